@@ -46,24 +46,24 @@ internal static class DeviceRun
 
     private static async Task<FenceResult> TriesAsync(ConfiguredDevice device, FenceRequest request, CancellationToken cancellation)
     {
+        // An "on" that failed may yet let the target in. That must be told, so that no cut begins before it (S3): the outcome of another try would hide it.
+        var tries = request.Action == FenceAction.On ? 1 : device.Device.Tries;
         var started = Stopwatch.GetTimestamp();
-        for (var left = device.Device.Tries; ; left--)
+        for (var left = tries; ; left--)
         {
             // Each try gets its share of what is left, so that the first one can't use it all up.
             var remaining = request.Deadline - Stopwatch.GetElapsedTime(started);
             var result = await GuardedAsync(device, request with { Deadline = left > 1 ? remaining / left : remaining }, cancellation).ConfigureAwait(false);
-            if (result.Succeeded || left <= 1 || !MayHelp(request.Action, result.Failure) || request.Deadline - Stopwatch.GetElapsedTime(started) < s_leastTry)
+            if (result.Succeeded || left <= 1 || !MayHelp(result.Failure) || request.Deadline - Stopwatch.GetElapsedTime(started) < s_leastTry)
             {
-                return left < device.Device.Tries ? result with { Detail = $"{result.Detail} (try {device.Device.Tries - left + 1} of {device.Device.Tries})" } : result;
+                return left < tries ? result with { Detail = $"{result.Detail} (try {tries - left + 1} of {tries})" } : result;
             }
         }
     }
 
     // Repeating a wrong password locks accounts; a missing right, a wrong configuration or a wrong machine stays what it is; a person is asked once.
-    // What may yet let the target in must be told, so that no cut begins before that (S3): the outcome of another try would hide it.
-    private static bool MayHelp(FenceAction action, FenceFailure failure) => AttemptOutcome.IsInDoubt(failure)
-        ? action != FenceAction.On
-        : failure is FenceFailure.Unreachable or FenceFailure.Device or FenceFailure.StillOn or FenceFailure.None;
+    private static bool MayHelp(FenceFailure failure) =>
+        AttemptOutcome.IsInDoubt(failure) || failure is FenceFailure.Unreachable or FenceFailure.Device or FenceFailure.StillOn or FenceFailure.None;
 
     private static async Task<FenceResult> GuardedAsync(ConfiguredDevice device, FenceRequest request, CancellationToken cancellation)
     {

@@ -36,13 +36,13 @@ public sealed record FenceDevice(
     /// <summary>How long switching off may take, all tries included; null: as long as the attempt.</summary>
     public TimeSpan? OffTimeout { get; init; }
 
-    /// <summary>How long switching on may take, all tries included; null: as long as the attempt.</summary>
+    /// <summary>How long switching on may take; null: as long as the attempt.</summary>
     public TimeSpan? OnTimeout { get; init; }
 
     /// <summary>How long a reading of the power state or a probe may take; null: what the caller grants.</summary>
     public TimeSpan? StatusTimeout { get; init; }
 
-    /// <summary>How often an action is tried within its time; 1 to <see cref="MostTries"/>.</summary>
+    /// <summary>How often an action other than switching on is tried within its time; 1 to <see cref="MostTries"/>.</summary>
     public int Tries { get; init; } = 1;
 
     /// <summary>How many actions it carries out at once, 1 to <see cref="MostAtOnce"/>.</summary>

@@ -34,13 +34,13 @@ public sealed record FenceDeviceSpec
     /// <summary>How long switching off may take, all tries included, in milliseconds; the attempt's own deadline if left out.</summary>
     public long? OffTimeoutMs { get; init; }
 
-    /// <summary>How long switching on may take, all tries included, in milliseconds; the attempt's own deadline if left out.</summary>
+    /// <summary>How long switching on may take, in milliseconds; the attempt's own deadline if left out.</summary>
     public long? OnTimeoutMs { get; init; }
 
     /// <summary>How long a probe may take, in milliseconds; 10 s if left out.</summary>
     public long? StatusTimeoutMs { get; init; }
 
-    /// <summary>How often an action is tried within its time; as the cluster's settings have it if left out.</summary>
+    /// <summary>How often an action other than switching on is tried within its time; as the cluster's settings have it if left out.</summary>
     public int? Tries { get; init; }
 
     /// <summary>How many actions it can carry out at once; 1 if left out.</summary>

@@ -4,7 +4,7 @@ using Cluster.Membership.Protocol;
 namespace Cluster.Membership;
 
 /// <summary>
-/// Attempts to let a node in that are over without anybody knowing what became of them. Their devices may do it yet, however many others have done it since: a node that is cut off meanwhile, and whose
+/// Attempts to let a node in that have failed, or are over without anybody knowing what became of them. Their devices may do it yet, however many others have done it since: a node that is cut off meanwhile, and whose
 /// locks are given away on the strength of that, would get its access back (S3). So no cut begins before the last of them has had all its time.
 /// </summary>
 /// <remarks>
@@ -50,7 +50,8 @@ internal sealed class LateUnfencing(ClusterState state, SettingsInForce settings
 
     private void Note(FenceOperation operation, FenceAttempt attempt, MonotonicTime now)
     {
-        bool isInDoubt = attempt.Ended && (AttemptFailures.IsInDoubt(attempt.Failure) || attempt.Detail == AttemptFailures.JoinedFirst);
+        // No kind of failure says that the order was not taken: a connection may break, or a password be refused, when the agent looks what came of it.
+        bool isInDoubt = attempt.Ended && (!attempt.Succeeded || attempt.Detail == AttemptFailures.JoinedFirst);
         if (operation.Kind == FenceKind.On && isInDoubt)
         {
             // Its executor's clock may be the slower one.

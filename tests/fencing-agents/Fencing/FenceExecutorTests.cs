@@ -170,6 +170,31 @@ public sealed class FenceExecutorTests
         Assert.Equal((calls, told), (_agents["a"].Calls, result.Failure));
     }
 
+    [Theory]
+    [InlineData(FenceFailure.Unreachable)]
+    [InlineData(FenceFailure.Device)]
+    public async Task An_order_to_let_a_target_in_whose_answer_was_lost_is_not_hidden_by_another_try(FenceFailure failure)
+    {
+        Add("a", (_, _) => Task.FromResult(_agents["a"].Calls == 1 ? FenceResult.Failed(failure, "the connection broke") : FenceResult.Done(PowerState.On, "done")));
+        _devices[0] = _devices[0] with { Tries = 3 };
+        var result = await RunAsync(FenceAction.On);
+        Assert.Equal((1, failure), (_agents["a"].Calls, result.Failure));
+    }
+
+    [Fact]
+    public async Task The_only_try_to_switch_on_has_all_the_time()
+    {
+        var told = TimeSpan.Zero;
+        Add("a", (request, _) =>
+        {
+            told = request.Deadline;
+            return Task.FromResult(FenceResult.Done(PowerState.On, "done"));
+        });
+        _devices[0] = _devices[0] with { Tries = 3 };
+        await RunAsync(FenceAction.On);
+        Assert.InRange(told, Plenty / 2, Plenty);
+    }
+
     [Fact]
     public async Task A_device_that_may_act_yet_gives_the_reason_before_one_that_does_not()
     {

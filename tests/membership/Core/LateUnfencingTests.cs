@@ -21,6 +21,9 @@ public sealed class LateUnfencingTests
     [InlineData(AttemptFailures.Unreported)]
     [InlineData(AttemptFailures.TimedOut)]
     [InlineData(AttemptFailures.PlugInFault)]
+    [InlineData("unreachable")]
+    [InlineData("device")]
+    [InlineData("authentication")]
     public void No_cut_begins_while_any_attempt_to_let_the_node_in_may_still_act_though_a_later_one_has_done_it(string failure)
     {
         _fencing.Rejoin(3, 31);

@@ -42,9 +42,9 @@ internal sealed class DeviceOptions
 
     private readonly Option<string?> _delayMax = new("--delay-max") { Description = "What the delay and the random part added to it come to at most.", HelpName = "TIME" };
     private readonly Option<string?> _off = new("--off-timeout") { Description = "How long switching off may take, all tries included.", HelpName = "TIME" };
-    private readonly Option<string?> _on = new("--on-timeout") { Description = "How long switching on may take, all tries included.", HelpName = "TIME" };
+    private readonly Option<string?> _on = new("--on-timeout") { Description = "How long switching on may take.", HelpName = "TIME" };
     private readonly Option<string?> _status = new("--status-timeout") { Description = "How long a probe may take.", HelpName = "TIME" };
-    private readonly Option<int?> _tries = new("--tries") { Description = "How often an action is tried within its time.", HelpName = "COUNT" };
+    private readonly Option<int?> _tries = new("--tries") { Description = "How often an action other than switching on is tried within its time.", HelpName = "COUNT" };
     private readonly Option<int?> _concurrency = new("--concurrency") { Description = "How many actions it can carry out at once.", HelpName = "COUNT" };
     private readonly Option<string?> _probe = new("--probe-every") { Description = "How often each of its ways is probed by each node.", HelpName = "TIME" };
     private readonly Option<bool> _disable = new("--disable") { Description = "Neither use nor probe it; a level that needs it is not used either." };
