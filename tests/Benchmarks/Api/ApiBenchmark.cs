@@ -16,10 +16,11 @@ internal static class ApiBenchmark
 
     private static readonly string[] s_method =
     [
-        "page: three daemons on loopback, mutual TLS, a BMC each; a real browser (chromium, headless) shows the page of each; processor time of the daemon's process over a minute, the browser's not counted",
+        "page: three daemons on loopback, mutual TLS, a BMC each; a real browser (chromium, headless) for each shows its page, whose event stream the daemon must count before and after; processor time of the daemon's process over a minute, the browser's not counted",
         "load: a commit is a group's member that comes or goes through the leader's member socket, twenty a second, and an event that each stream is told; all streams and all requests are the leader's. "
             + "Phases without and with readers take turns, so that other work on this machine hits both alike",
-        "fence: from just before the request until the first packet that reaches the BMC (a relay before ipmi_sim takes the time); orders by the two ways take turns. The target lives each time, and both orders wait until its lease has run out",
+        "fence: from just before the request until the first packet that reaches the BMC (a relay before ipmi_sim takes the time); orders by the two ways take turns. The target lives each time, and both orders wait until its lease has run out: "
+            + "from the leader's event that the operation is open to its event that the target is down",
     ];
 
     /// <summary>Runs it.</summary>
@@ -76,7 +77,7 @@ internal static class ApiBenchmark
 
         if (report.Fence is { } fence)
         {
-            AtMost(report, "fence by REST on a follower, later than on the leader's socket (medians)", Math.Round(fence.Follower.P50Ms - fence.Leader.P50Ms, 2), LaterAtMostMs, "ms");
+            AtMost(report, "fence by REST on a follower, later than on the leader's socket (medians, without the wait for the lease)", Math.Round(fence.FollowerWay.P50Ms - fence.LeaderWay.P50Ms, 2), LaterAtMostMs, "ms");
         }
     }
 

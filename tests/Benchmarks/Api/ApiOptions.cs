@@ -5,7 +5,7 @@ internal sealed record ApiOptions
 {
     public const string Usage =
         """
-        usage: ./cluster bench api [--json FILE] [--quick] [--streams N] [--reads N] [--rounds N] [--only PART,PART]
+        usage: ./cluster bench api [--json FILE] [--quick] [--streams N] [--reads N] [--seconds N] [--rounds N] [--only PART,PART]
 
           What the operators' surface costs the daemons: idle with their page open in a browser, commits while many read, and how much later a fence order
           reaches the BMC that was given to a follower by REST.
@@ -14,6 +14,7 @@ internal sealed record ApiOptions
           --quick        short and few; the numbers mean nothing
           --streams N    event streams beside the commits (default 1000)
           --reads N      requests a second beside the commits (default 200)
+          --seconds N    how long each phase of commits lasts; the streams connect anew for each (default 15)
           --rounds N     fence orders each way (default 12)
           --only PART,...  only these parts: page, load, fence
 
@@ -40,7 +41,10 @@ internal sealed record ApiOptions
     public TimeSpan IdleTime => TimeSpan.FromSeconds(Quick ? 3 : 60);
 
     /// <summary>How long each phase of commits lasts.</summary>
-    public TimeSpan PhaseTime => TimeSpan.FromSeconds(Quick ? 2 : 15);
+    public TimeSpan PhaseTime { get; init; } = TimeSpan.FromSeconds(15);
+
+    /// <summary>How long the phases last that are not measured.</summary>
+    public TimeSpan WarmUpTime => TimeSpan.FromSeconds(Quick ? 2 : 15);
 
     /// <exception cref="FormatException">The command line is not understood.</exception>
     public static ApiOptions Parse(IReadOnlyList<string> args)
@@ -53,9 +57,10 @@ internal sealed record ApiOptions
             options = name switch
             {
                 "--json" => options with { JsonFile = Value() },
-                "--quick" => options with { Quick = true, Streams = 50, Reads = 50, Rounds = 2 },
+                "--quick" => options with { Quick = true, Streams = 50, Reads = 50, Rounds = 2, PhaseTime = TimeSpan.FromSeconds(2) },
                 "--streams" => options with { Streams = OptionValues.Number(name, Value(), 1) },
                 "--reads" => options with { Reads = OptionValues.Number(name, Value(), 1) },
+                "--seconds" => options with { PhaseTime = TimeSpan.FromSeconds(OptionValues.Number(name, Value(), 1)) },
                 "--rounds" => options with { Rounds = OptionValues.Number(name, Value(), 1) },
                 "--only" => options with { Parts = OptionValues.Parts(Value(), s_parts) },
                 "--help" or "-h" => options with { Help = true },

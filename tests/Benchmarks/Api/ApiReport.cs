@@ -35,7 +35,9 @@ internal sealed record LoadReport(int Streams, double ReadsPerSecond, Spread Alo
 /// <summary>From a fence order to the first packet that the BMC gets.</summary>
 /// <param name="Leader">The order given on the leader's own socket.</param>
 /// <param name="Follower">The order given to a follower by REST.</param>
-internal sealed record FenceReport(Spread Leader, Spread Follower);
+/// <param name="LeaderWay">The first without the wait for the end of the target's lease, which differs by chance by up to the time between two renewals.</param>
+/// <param name="FollowerWay">The second without it.</param>
+internal sealed record FenceReport(Spread Leader, Spread Follower, Spread LeaderWay, Spread FollowerWay);
 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Net.Http.Json;
 using System.Net.Sockets;
 using Cluster.Api.Contract;
+using Cluster.Benchmarks.Detection;
 using Cluster.Benchmarks.Fencing;
 using Cluster.Benchmarks.Scale;
 using Cluster.Tests.DevCluster;
@@ -37,16 +38,17 @@ internal static class FencePart
         using AnswerClock clock = new(bmc.Port);
         using HttpClient byRest = new() { BaseAddress = follower.ApiUrl, Timeout = s_limit };
         using HttpClient bySocket = SocketClient(leader);
+        await using EventEar ear = new(cluster, leader);
         await AddDeviceAsync(byRest, target, clock.Port);
 
         // The first order of each way compiles its code.
-        List<double> leaderMs = [];
-        List<double> followerMs = [];
+        List<(double Whole, double Way)> leaderMs = [];
+        List<(double Whole, double Way)> followerMs = [];
         for (int round = 0; round <= options.Rounds; round++)
         {
-            double one = await FenceAsync(bySocket, target, clock);
+            (double, double) one = await FenceAsync(bySocket, target, clock, ear);
             await api.UntilUpAsync();
-            double other = await FenceAsync(byRest, target, clock);
+            (double, double) other = await FenceAsync(byRest, target, clock, ear);
             await api.UntilUpAsync();
             if (round > 0)
             {
@@ -55,16 +57,22 @@ internal static class FencePart
             }
         }
 
-        FenceReport report = new(Spread.Of(leaderMs), Spread.Of(followerMs));
-        tell(string.Create(
-            CultureInfo.InvariantCulture,
-            $"order to the BMC: leader's socket p50 {report.Leader.P50Ms} ms, worst {report.Leader.WorstMs} ms; follower by REST p50 {report.Follower.P50Ms} ms, worst {report.Follower.WorstMs} ms"));
+        FenceReport report = new(
+            Spread.Of(leaderMs.ConvertAll(ms => ms.Whole)),
+            Spread.Of(followerMs.ConvertAll(ms => ms.Whole)),
+            Spread.Of(leaderMs.ConvertAll(ms => ms.Way)),
+            Spread.Of(followerMs.ConvertAll(ms => ms.Way)));
+        tell(Text("order to the BMC", report.Leader, report.Follower));
+        tell(Text("without the wait for the lease", report.LeaderWay, report.FollowerWay));
         return report;
     }
 
+    private static string Text(string what, Spread leader, Spread follower) => string.Create(
+        CultureInfo.InvariantCulture, $"{what}: leader's socket p50 {leader.P50Ms} ms, worst {leader.WorstMs} ms; follower by REST p50 {follower.P50Ms} ms, worst {follower.WorstMs} ms");
+
     /// <summary>Has the target fenced, and waits until that is over.</summary>
-    /// <returns>Milliseconds from the request to the BMC's first packet.</returns>
-    private static async Task<double> FenceAsync(HttpClient http, NodeDefinition target, AnswerClock clock)
+    /// <returns>Milliseconds from the request to the BMC's first packet: all of them, and those in which the end of the target's lease was not waited for.</returns>
+    private static async Task<(double Whole, double Way)> FenceAsync(HttpClient http, NodeDefinition target, AnswerClock clock, EventEar ear)
     {
         // A life that has just begun has no lease yet, and its devices are probed anew: both would be taken for the order's way.
         await Task.Delay(s_settle);
@@ -89,9 +97,12 @@ internal static class FencePart
             operation = (await http.GetFromJsonAsync(new Uri(operation.Url, UriKind.Relative), ApiJson.Default.FenceOperationDocument))!;
         }
 
-        return clock.FirstArrival is { } first
-            ? Math.Round(Stopwatch.GetElapsedTime(asked, first).TotalMilliseconds, 2)
-            : throw new InvalidOperationException($"fence operation {operation.Id} ended, and nothing reached the BMC");
+        long arrived = clock.FirstArrival ?? throw new InvalidOperationException($"fence operation {operation.Id} ended, and nothing reached the BMC");
+        await Eventually.Holds(() => ear.HeardDown(target.Name, operation.Incarnation) is not null, $"the leader to tell that {target.Name} is down");
+        long opened = ear.Heard.First(heard => heard.Event.Data is FenceOpenedData data && data.Operation == operation.Id).At;
+        TimeSpan whole = Stopwatch.GetElapsedTime(asked, arrived);
+        TimeSpan lease = Stopwatch.GetElapsedTime(opened, ear.HeardDown(target.Name, operation.Incarnation)!.Value);
+        return (whole.TotalMilliseconds, (whole - lease).TotalMilliseconds);
     }
 
     private static async Task AddDeviceAsync(HttpClient http, NodeDefinition target, int port)

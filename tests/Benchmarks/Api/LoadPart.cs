@@ -15,6 +15,7 @@ internal static class LoadPart
     private const int Turns = 3;
     private const ulong OtherDescriptors = 1_000;
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan s_clearing = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(5);
 
     public static async Task<LoadReport> RunAsync(ApiOptions options, string folder, Action<string> tell)
@@ -25,25 +26,29 @@ internal static class LoadPart
         await using BenchApi api = new(cluster);
         ClusterDocument document = await api.UntilUpAsync();
         NodeDefinition leader = cluster.Nodes.Single(node => document.Nodes.Single(each => each.Name == node.Name).Leader);
-        using CancellationTokenSource limit = new(s_limit);
+        using CancellationTokenSource limit = new(s_limit + (2 * Turns * options.PhaseTime));
         await using MembershipClient client = await MembershipClient.ConnectAsync(leader.MembersSocket, limit.Token);
 
         // Code is compiled while both are done for the first time.
-        await CommitAsync(client, options.PhaseTime, limit.Token);
+        await CommitAsync(client, options.WarmUpTime, limit.Token);
         List<double> alone = [];
         List<double> beside = [];
         List<double> reads = [];
         double readingSeconds = 0;
         for (int turn = 0; turn <= Turns; turn++)
         {
-            List<double> quiet = await CommitAsync(client, options.PhaseTime, limit.Token);
+            TimeSpan time = turn == 0 ? options.WarmUpTime : options.PhaseTime;
+            List<double> quiet = await CommitAsync(client, time, limit.Token);
             string position = (await api.AskAsync(leader)).Position;
             using ReaderProcess streams = ReaderProcess.Start(leader.ApiSocket, position, options.Streams, Path.Combine(folder, string.Create(CultureInfo.InvariantCulture, $"streams-{turn}")));
             await streams.UntilReadyAsync(limit.Token);
             using RequestLoad requests = new(leader, options.Reads);
-            List<double> busy = await CommitAsync(client, options.PhaseTime, limit.Token);
+            List<double> busy = await CommitAsync(client, time, limit.Token);
             (List<double> took, double seconds) = await requests.EndAsync();
             await streams.EndAsync();
+
+            // While the daemon clears the streams away a commit is not alone, and slow ones there would flatter the ratio.
+            await Task.Delay(s_clearing, limit.Token);
             if (turn > 0)
             {
                 alone.AddRange(quiet);

@@ -39,7 +39,7 @@ internal sealed class RequestLoad : IDisposable
         long began = Stopwatch.GetTimestamp();
         while (!_end.IsCancellationRequested)
         {
-            for (int due = (int)(Stopwatch.GetElapsedTime(began).TotalSeconds * perSecond); asked.Count < due;)
+            for (int due = (int)(Stopwatch.GetElapsedTime(began).TotalSeconds * perSecond); asked.Count <= due;)
             {
                 asked.Add(AskAsync(s_paths[asked.Count % s_paths.Length], began + (long)((double)asked.Count / perSecond * Stopwatch.Frequency)));
             }

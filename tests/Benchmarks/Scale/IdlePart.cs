@@ -13,6 +13,8 @@ internal static class IdlePart
     /// <summary>Until start-up's work is over: what was compiled in the background is in use, and the log's first files are prepared.</summary>
     private static readonly TimeSpan s_settle = TimeSpan.FromSeconds(20);
 
+    private static readonly TimeSpan s_arrival = TimeSpan.FromMinutes(1);
+
     /// <param name="profile">The timing profile.</param>
     /// <param name="quick">Does not wait until start-up's work is over.</param>
     /// <param name="time">For how long they are watched.</param>
@@ -20,14 +22,15 @@ internal static class IdlePart
     /// <param name="tell">Takes lines for people.</param>
     /// <param name="company">Who keeps them company meanwhile; null for nobody.</param>
     public static async Task<IdleReport> RunAsync(
-        string profile, bool quick, TimeSpan time, string folder, Action<string> tell, Func<LocalCluster, Task<IDisposable>>? company = null)
+        string profile, bool quick, TimeSpan time, string folder, Action<string> tell, Func<LocalCluster, IIdleCompany>? company = null)
     {
         await using LocalCluster cluster = await LocalCluster.StartAsync(
             new LocalClusterOptions { NodeCount = Nodes, Folder = Path.Combine(folder, "idle"), WithLockd = false, Timing = profile },
             CancellationToken.None);
         await using BenchApi api = new(cluster);
         await api.UntilUpAsync();
-        using IDisposable? others = company is null ? null : await company(cluster);
+        using IIdleCompany? others = company?.Invoke(cluster);
+        await (others?.RequireAsync(api, s_arrival) ?? Task.CompletedTask);
         await Task.Delay(quick ? s_settle / 10 : s_settle);
         ClusterDocument document = await api.AskAsync(cluster.Nodes[0]);
         int[] processes = [.. cluster.Nodes.Select(node => NodeProcess.Find(node) ?? throw new InvalidOperationException($"the daemon of {node.Name} does not run"))];
@@ -37,6 +40,7 @@ internal static class IdlePart
         await Task.Delay(time);
         ThreadUsage[] after = [.. processes.Select(ThreadUsage.Read)];
         double seconds = Stopwatch.GetElapsedTime(began).TotalSeconds;
+        await (others?.RequireAsync(api, TimeSpan.Zero) ?? Task.CompletedTask);
 
         List<IdleNodeReport> nodes = [];
         for (int i = 0; i < Nodes; i++)
