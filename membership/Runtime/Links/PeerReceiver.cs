@@ -27,7 +27,7 @@ internal sealed class PeerReceiver(
     void IPulseReceiver.Received(LinkPeer peer, ReadOnlyMemory<byte> body) => Received(peer, body, byPulse: true);
 
     /// <inheritdoc/>
-    void IPulseReceiver.Idle() => inbox.Nudge(BootTime.Now);
+    TimeSpan? IPulseReceiver.Idle() => inbox.StandIn(BootTime.Now) - BootTime.Now;
 
     /// <inheritdoc/>
     void IPulseReceiver.Delayed(TimeSpan delay) => stalls.Note(StallPlace.Pulse, delay);

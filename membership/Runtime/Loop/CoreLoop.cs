@@ -36,7 +36,6 @@ internal sealed class CoreLoop(
     private MonotonicTime _lastTick;
     private MonotonicTime _nextTick;
     private TimeSpan _slack;
-    private MonotonicTime _wakesAt;
     private MonotonicTime _now;
     private int _inputs;
     private long _worstGapTicks;
@@ -81,7 +80,7 @@ internal sealed class CoreLoop(
     {
         _tickInterval = tickInterval;
         _stallThreshold = stallThreshold;
-        _nextTick = Earlier(_nextTick, _now + tickInterval);
+        _nextTick = MonotonicTime.Min(_nextTick, _now + tickInterval);
         _slack = TimeSpan.Zero;
     }
 
@@ -94,8 +93,7 @@ internal sealed class CoreLoop(
             inbox.AllowVisits(Visit);
             while (!_stop)
             {
-                _wakesAt = Earlier(_nextTick + _slack, core.TickDue);
-                RunBatch(inbox.Take(_wakesAt - BootTime.Now));
+                RunBatch(inbox.Take(Next));
             }
         }
         finally
@@ -107,14 +105,13 @@ internal sealed class CoreLoop(
         }
     }
 
-    private static MonotonicTime Earlier(MonotonicTime one, MonotonicTime other) => one < other ? one : other;
+    private NextTick Next => _stop ? NextTick.AtOnce : new(MonotonicTime.Min(_nextTick + _slack, core.TickDue), core.TicksAreLight);
 
     /// <summary>Runs a batch on the thread that brought it, while the loop sleeps.</summary>
-    /// <returns>True when the loop sleeps too long now.</returns>
-    private bool Visit(InboxBatch batch)
+    private NextTick Visit(InboxBatch batch)
     {
         RunBatch(batch);
-        return Earlier(_nextTick + _slack, core.TickDue) < _wakesAt;
+        return Next;
     }
 
     private Exception Reason => _reason ?? new RuntimeStoppedException();

@@ -17,6 +17,9 @@ internal interface ILoopCore
     /// </summary>
     TimeSpan TickSlack => TimeSpan.Zero;
 
+    /// <summary>Whether a tick is so little work now that the pulse thread, which reads no datagram meanwhile, may do it while the loop sleeps on.</summary>
+    bool TicksAreLight => false;
+
     /// <summary>Advances time; comes before what arrived, so that after a stall nothing old is believed.</summary>
     void Tick(MonotonicTime now);
 

@@ -17,19 +17,16 @@ internal sealed class Inbox
     /// <summary>The most messages that wait.</summary>
     public const int MaxMessages = 16 * 1024;
 
-    /// <summary>Any thread is woken a little late.</summary>
-    private static readonly TimeSpan s_late = TimeSpan.FromMilliseconds(5);
-
     private readonly Lock _gate = new();
     private readonly ThreadSignal _signal = new();
+    private readonly TickAlarm _alarm = new();
     private InboxBatch _arrived = new();
     private InboxBatch _taken = new();
     private Exception? _closed;
-    private Func<InboxBatch, bool>? _visit;
+    private Func<InboxBatch, NextTick>? _visit;
     private Turn _turn = Turn.Loop;
     private bool _loopWaits;
     private bool _poked;
-    private MonotonicTime _loopDue = MonotonicTime.DistantFuture;
 
     private enum Turn
     {
@@ -52,9 +49,9 @@ internal sealed class Inbox
 
     /// <summary>Lets threads that bring something visit.</summary>
     /// <param name="visit">
-    /// Runs the core over a batch; throws nothing. The thread that is in it is the only one. True when the loop has to be woken.
+    /// Runs the core over a batch; throws nothing. The thread that is in it is the only one. Says when it is to be run next.
     /// </param>
-    public void AllowVisits(Func<InboxBatch, bool> visit)
+    public void AllowVisits(Func<InboxBatch, NextTick> visit)
     {
         lock (_gate)
         {
@@ -154,37 +151,45 @@ internal sealed class Inbox
     }
 
     /// <summary>
-    /// Has the core run on this thread if the loop should be up by now and is not: the machine has no time for it, but had for the caller, whose thread may
-    /// come before others.
+    /// Has the core run on this thread if a light tick is due, or if the loop should be up by now and is not: the machine has no time for it, but had for the caller, whose thread may
+    /// come before others. For one thread only, which outlives the loop.
     /// </summary>
-    public void Nudge(MonotonicTime now)
+    /// <returns>When the caller has to call again at the latest, as the loop counts on it; null when it does not.</returns>
+    public MonotonicTime? StandIn(MonotonicTime now)
     {
         lock (_gate)
         {
-            if (_turn != Turn.Nobody || _visit is null || now < _loopDue + s_late)
+            if (_turn != Turn.Nobody || _visit is null || !_alarm.WantsStandIn(now))
             {
-                return;
+                return _alarm.StandInSleeps();
             }
 
             _turn = Turn.Visitor;
         }
 
         Visit();
-    }
-
-    /// <summary>Takes all that waits, after waiting for it at most for the given time. On the loop's thread, whose turn it is then.</summary>
-    /// <returns>Valid until the next call. Empty when nothing came.</returns>
-    public InboxBatch Take(TimeSpan patience)
-    {
         lock (_gate)
         {
-            if (!_arrived.IsEmpty || _poked || patience <= TimeSpan.Zero)
+            return _alarm.StandInSleeps();
+        }
+    }
+
+    /// <summary>Takes all that waits, after waiting for it or for a tick that nobody else sees to. On the loop's thread, whose turn it is then.</summary>
+    /// <returns>Valid until the next call. Empty when nothing came.</returns>
+    public InboxBatch Take(NextTick next)
+    {
+        TimeSpan patience;
+        lock (_gate)
+        {
+            MonotonicTime now = BootTime.Now;
+            _alarm.Next = next;
+            if (!_arrived.IsEmpty || _poked || next.Due <= now)
             {
                 return Swap();
             }
 
             _turn = Turn.Nobody;
-            _loopDue = BootTime.Now + patience;
+            patience = _alarm.LoopSleeps(now);
         }
 
         _signal.Wait(patience);
@@ -212,6 +217,7 @@ internal sealed class Inbox
         lock (_gate)
         {
             _closed ??= reason;
+            _alarm.Next = new NextTick(MonotonicTime.DistantFuture);
             left = [.. _arrived.Calls];
             _arrived.Clear();
         }
@@ -267,12 +273,17 @@ internal sealed class Inbox
             batch = Swap();
         }
 
-        bool wake = _visit!(batch);
+        NextTick next = _visit!(batch);
+        bool wake;
         lock (_gate)
         {
-            wake |= _loopWaits || _poked || !_arrived.IsEmpty;
+            _alarm.Next = next;
+            bool hasWork = _loopWaits || _poked || !_arrived.IsEmpty;
             _loopWaits = false;
-            _turn = wake ? Turn.Loop : Turn.Nobody;
+
+            // A loop that is only to keep the time gets no turn before it is up: the machine may have none for it, and visitors must go on meanwhile.
+            _turn = hasWork ? Turn.Loop : Turn.Nobody;
+            wake = hasWork || !_alarm.IsSet;
         }
 
         if (wake)

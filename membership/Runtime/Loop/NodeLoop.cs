@@ -6,6 +6,9 @@ namespace Cluster.Runtime.Loop;
 /// <summary>Runs a <see cref="ClusterNode"/> on a <see cref="CoreLoop"/>.</summary>
 internal sealed class NodeLoop : ILoopCore
 {
+    /// <summary>The answers of many more to one round of heartbeats could overflow a socket that nobody reads while the round is sent.</summary>
+    private const int MostNodesOfLightTicks = 32;
+
     private readonly EffectCarrier _effects;
     private readonly CoreLoop _loop;
     private MembershipTiming _timing;
@@ -61,6 +64,8 @@ internal sealed class NodeLoop : ILoopCore
     MonotonicTime ILoopCore.TickDue => Node.Log.TickDue;
 
     TimeSpan ILoopCore.TickSlack => _slack;
+
+    bool ILoopCore.TicksAreLight => _slack > TimeSpan.Zero && Node.State.Nodes.Count <= MostNodesOfLightTicks;
 
     void ILoopCore.Tick(MonotonicTime now)
     {

@@ -60,7 +60,7 @@ internal sealed unsafe class PulseThread(PulseHub hub, IPulseReceiver receiver, 
         IsRealtime = PulseNative.TryRaisePriority();
         PulseNative.PollRequest[] requests = [];
         PulseSocket[]? sockets = null;
-        int idleMs = Math.Max(1, (int)idleInterval.TotalMilliseconds);
+        TimeSpan patience = idleInterval;
         while (!_stop)
         {
             if (!ReferenceEquals(sockets, hub.Sockets))
@@ -78,7 +78,7 @@ internal sealed unsafe class PulseThread(PulseHub hub, IPulseReceiver receiver, 
             fixed (PulseNative.PollRequest* all = requests)
             {
                 // Also a call that was interrupted, or failed for want of memory, says only that it is time to look again.
-                _ = PulseNative.Poll(all, (nuint)requests.Length, idleMs);
+                _ = PulseNative.Poll(all, (nuint)requests.Length, Math.Max(1, (int)Math.Ceiling(patience.TotalMilliseconds)));
             }
 
             if (requests[0].Returned != 0)
@@ -96,7 +96,7 @@ internal sealed unsafe class PulseThread(PulseHub hub, IPulseReceiver receiver, 
 
             if (!_stop)
             {
-                receiver.Idle();
+                patience = receiver.Idle() ?? idleInterval;
             }
         }
     }

@@ -1,3 +1,4 @@
+using Cluster.Client;
 using Cluster.Consensus;
 using Cluster.Runtime.Loop;
 
@@ -159,6 +160,22 @@ public sealed class CoreLoopTests
         Assert.False(core.Overlapped, "two threads ran the core at once");
     }
 
+    [Fact]
+    public async Task Light_ticks_are_left_to_the_stand_in_and_the_first_other_one_wakes_the_loop()
+    {
+        var inbox = new Inbox();
+        var core = new CountingCore { TicksAreLight = true };
+        CoreLoop loop = Start(core, inbox, TimeSpan.FromMilliseconds(1));
+        await Eventually.Holds(() => inbox.StandIn(BootTime.Now) is not null && core.Visits > 20, "ticks by the stand-in");
+
+        int byLoop = core.TicksByLoop;
+        core.TicksAreLight = false;
+        await Eventually.Holds(() => inbox.StandIn(BootTime.Now) is null, "the stand-in to be let go");
+        await Eventually.Holds(() => core.TicksByLoop > byLoop + 5, "ticks by the loop");
+        loop.Stop(new InvalidOperationException("over"));
+        Assert.False(core.Overlapped, "two threads ran the core at once");
+    }
+
     private static CoreLoop Start(CountingCore core, Inbox inbox, TimeSpan tick)
     {
         var loop = new CoreLoop(core, inbox, tick, TimeSpan.FromHours(2), new StallBoard(), _ => { }, e => throw new InvalidOperationException("failed", e));
@@ -196,6 +213,8 @@ public sealed class CoreLoopTests
             get => new(Volatile.Read(ref _slackTicks));
             set => Volatile.Write(ref _slackTicks, value.Ticks);
         }
+
+        public bool TicksAreLight { get; set; }
 
         public bool FailsOnMessage { get; init; }
 

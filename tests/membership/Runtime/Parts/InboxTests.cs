@@ -6,6 +6,8 @@ namespace Cluster.Runtime.Tests.Parts;
 
 public sealed class InboxTests
 {
+    private static NextTick InAnHour => new(BootTime.Now + TimeSpan.FromHours(1));
+
     private static readonly RaftMessage s_beat =
         RaftMessage.Heartbeat(new NodeId(1), new NodeId(2), new Term(1), MonotonicTime.DistantPast, LogIndex.Zero, LogIndex.Zero);
 
@@ -19,12 +21,12 @@ public sealed class InboxTests
         inbox.TryPost(s_beat with { Term = new Term(2) });
         inbox.Post(new Call());
 
-        InboxBatch batch = inbox.Take(TimeSpan.Zero);
+        InboxBatch batch = inbox.Take(NextTick.AtOnce);
 
         Assert.Equal(5UL, batch.Persisted);
         Assert.Equal([new Term(1), new Term(2)], batch.RaftMessages.Select(message => message.Term));
         Assert.Single(batch.Calls);
-        Assert.True(inbox.Take(TimeSpan.Zero).IsEmpty);
+        Assert.True(inbox.Take(NextTick.AtOnce).IsEmpty);
     }
 
     [Fact]
@@ -40,7 +42,7 @@ public sealed class InboxTests
         foreach (Action<Inbox> arrive in arrivals)
         {
             var inbox = new Inbox();
-            Task taken = Task.Factory.StartNew(() => inbox.Take(TimeSpan.FromHours(1)), TaskCreationOptions.LongRunning);
+            Task taken = Task.Factory.StartNew(() => inbox.Take(InAnHour), TaskCreationOptions.LongRunning);
             arrive(inbox);
             await Eventually.Ends(taken, "the loop waking up");
         }
@@ -54,24 +56,24 @@ public sealed class InboxTests
         inbox.AllowVisits(_ =>
         {
             visits++;
-            return false;
+            return InAnHour;
         });
         MonotonicTime before = BootTime.Now;
-        inbox.Nudge(before + TimeSpan.FromHours(2));
+        inbox.StandIn(before + TimeSpan.FromHours(2));
         Assert.Equal(0, visits);
-        Task taken = Task.Factory.StartNew(() => inbox.Take(TimeSpan.FromHours(1)), TaskCreationOptions.LongRunning);
+        Task taken = Task.Factory.StartNew(() => inbox.Take(InAnHour), TaskCreationOptions.LongRunning);
         await Eventually.Holds(
             () =>
             {
-                inbox.Nudge(before + TimeSpan.FromHours(2));
+                inbox.StandIn(before + TimeSpan.FromHours(2));
                 return visits == 1;
             },
             "the visit");
-        inbox.Nudge(before + TimeSpan.FromMinutes(59));
+        inbox.StandIn(before + TimeSpan.FromMinutes(59));
         Assert.Equal(1, visits);
         inbox.Poke();
         await Eventually.Ends(taken, "the loop waking up");
-        inbox.Nudge(before + TimeSpan.FromHours(2));
+        inbox.StandIn(before + TimeSpan.FromHours(2));
         Assert.Equal(1, visits);
     }
 
@@ -96,7 +98,7 @@ public sealed class InboxTests
                 int count = 0;
                 while (count < Threads * Each)
                 {
-                    count += inbox.Take(TimeSpan.FromHours(1)).Calls.Count;
+                    count += inbox.Take(InAnHour).Calls.Count;
                 }
 
                 return count;
@@ -118,7 +120,7 @@ public sealed class InboxTests
 
         Assert.False(inbox.TryPost(s_beat));
         inbox.Post(new Call());
-        Assert.Single(inbox.Take(TimeSpan.Zero).Calls);
+        Assert.Single(inbox.Take(NextTick.AtOnce).Calls);
         Assert.True(inbox.TryPost(s_beat));
     }
 

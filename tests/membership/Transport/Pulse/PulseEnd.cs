@@ -62,7 +62,11 @@ internal sealed class PulseEnd : IPulseReceiver, IDisposable
         }
     }
 
-    void IPulseReceiver.Idle() => Interlocked.Increment(ref _idle);
+    TimeSpan? IPulseReceiver.Idle()
+    {
+        Interlocked.Increment(ref _idle);
+        return null;
+    }
 
     public void Dispose() => Hub.Dispose();
 }
