@@ -9,24 +9,26 @@ namespace Cluster.Api.Server.Fencing;
 /// Keeps the fence engine in step with the replicated state: devices, topology, nodes, settings; and tells the cluster what this node's probes find. Owned by the daemon,
 /// which awaits its end.
 /// </summary>
-internal sealed partial class FenceFollower(FenceEngine engine, ICluster cluster, IReadOnlyList<string> identities, ILogger<FenceFollower> log)
+internal sealed partial class FenceFollower(FenceEngine engine, ICluster cluster, Func<Task> nextApplied, IReadOnlyList<string> identities, ILogger<FenceFollower> log)
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
-    private bool _found;
+
+    /// <summary>Completed when there may be something to report.</summary>
+    private TaskCompletionSource _found = NothingFound();
 
     /// <summary>Follows until it is stopped.</summary>
     public async Task RunAsync(CancellationToken cancellation)
     {
-        engine.ClusterPaths.Changed += _ => Volatile.Write(ref _found, true);
+        engine.ClusterPaths.Changed += _ => NoteFound();
         Task probing = engine.RunAsync(cancellation);
         FencingView? view = null;
         ulong at = 0;
         var applied = new HashSet<string>(StringComparer.Ordinal);
         while (!cancellation.IsCancellationRequested)
         {
+            Task moved = nextApplied();
             try
             {
-                // An idle cluster is asked for one number a second, and nothing more.
                 ulong now = await cluster.ReadAppliedAsync(cancellation).ConfigureAwait(false);
                 bool listed = await engine.ClusterPaths.RefreshListsAsync(cancellation).ConfigureAwait(false);
                 if (view is null || now != at || listed)
@@ -35,11 +37,12 @@ internal sealed partial class FenceFollower(FenceEngine engine, ICluster cluster
                     at = now;
                     engine.Know(view);
                     TellTroubles(applied);
-                    Volatile.Write(ref _found, true);
+                    NoteFound();
                 }
 
-                if (Interlocked.Exchange(ref _found, false))
+                if (_found.Task.IsCompleted)
                 {
+                    Interlocked.Exchange(ref _found, NothingFound());
                     await ReportAsync(view, cancellation).ConfigureAwait(false);
                 }
             }
@@ -49,16 +52,26 @@ internal sealed partial class FenceFollower(FenceEngine engine, ICluster cluster
             }
             catch (Exception error) when (error is TimeoutException or OperationCanceledException or RuntimeStoppedException or Http.ProblemException)
             {
-                Volatile.Write(ref _found, true);
+                NoteFound();
                 // The loop is busy, there is no leader, or the daemon is stopping: what must be told is found anew.
                 LogLater(log, error.Message);
             }
 
             await Task.Delay(s_pause, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await UntilNewsAsync(moved, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         await probing.ConfigureAwait(false);
     }
+
+    private static TaskCompletionSource NothingFound() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    private void NoteFound() => Volatile.Read(ref _found).TrySetResult();
+
+    /// <summary>An idle daemon is not woken here, unless a device keeps a list of its targets: that grows old by itself.</summary>
+    private Task UntilNewsAsync(Task applied, CancellationToken cancellation) => engine.ClusterDevices.Devices.Any(device => device.TargetsListedByDevice)
+        ? Task.CompletedTask
+        : ((Task)Task.WhenAny(applied, _found.Task)).WaitAsync(cancellation);
 
     private async Task ReportAsync(FencingView view, CancellationToken cancellation)
     {
@@ -73,7 +86,7 @@ internal sealed partial class FenceFollower(FenceEngine engine, ICluster cluster
             new Command { PathReport = report, RequiredLevel = FeatureLevels.Fencing }, limit.Token).ConfigureAwait(false);
         if (!outcome.Accepted)
         {
-            Volatile.Write(ref _found, true);
+            NoteFound();
             LogLater(log, outcome.Detail);
         }
     }

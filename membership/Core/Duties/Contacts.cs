@@ -8,10 +8,10 @@ namespace Cluster.Membership;
 /// </summary>
 internal sealed class Contacts
 {
-    private readonly SortedDictionary<NodeId, Contact> _contacts = [];
-    private readonly SortedDictionary<NodeId, (Incarnation Life, MonotonicTime At)> _heard = [];
-    private readonly SortedDictionary<NodeId, MonotonicTime> _begun = [];
-    private readonly SortedDictionary<NodeId, Incarnation> _vouched = [];
+    private readonly NodeMap<Contact> _contacts = new();
+    private readonly NodeMap<(Incarnation Life, MonotonicTime At)> _heard = new();
+    private readonly NodeMap<MonotonicTime> _begun = new();
+    private readonly NodeMap<Incarnation> _vouched = new();
 
     public Contact Of(NodeId node)
     {
@@ -35,7 +35,7 @@ internal sealed class Contacts
     }
 
     /// <summary>When this process learnt of the newest life of a node, across tenures.</summary>
-    public MonotonicTime BegunAt(NodeId node) => _begun.GetValueOrDefault(node, MonotonicTime.DistantPast);
+    public MonotonicTime BegunAt(NodeId node) => _begun.TryGetValue(node, out MonotonicTime at) ? at : MonotonicTime.DistantPast;
 
     /// <summary>Remembers, across tenures, that this process has heard this life of a node now.</summary>
     public void MarkHeard(NodeId node, Incarnation incarnation, MonotonicTime now) => _heard[node] = (incarnation, now);

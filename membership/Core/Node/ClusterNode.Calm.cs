@@ -8,7 +8,12 @@ public sealed partial class ClusterNode
     /// <summary>How many heartbeats ago the leader may have been heard, beyond what is usual: one that is under way, and one that was lost.</summary>
     private const double FreshBeats = 2.5;
 
+    /// <summary>After so long a calm the duties have done what followed from the last change, and have their turn only once in this time.</summary>
+    private static readonly TimeSpan s_rest = TimeSpan.FromSeconds(1);
+
     private (LogIndex Applied, Term Term, NodeId Leader) _calmAt;
+    private MonotonicTime _calmSince;
+    private MonotonicTime _restsUntil = MonotonicTime.DistantPast;
     private MonotonicTime _leaderSpokeAt = MonotonicTime.DistantPast;
 
     /// <summary>
@@ -39,23 +44,53 @@ public sealed partial class ClusterNode
         }
     }
 
-    private void LookWhetherCalm(MonotonicTime now)
+    /// <summary>
+    /// A tick in a long calm: for the lease and the detector only. What else goes by time then (the end of a window, another try) does no harm by being late. One of two nodes
+    /// never rests so: it keeps a watch of its own over the other.
+    /// </summary>
+    /// <returns>False when all duties are to have their turn, with this same tick.</returns>
+    private bool TickAtRest(MonotonicTime now)
     {
-        IsCalm = IsAllWell(now);
-        _calmAt = Position;
+        if (!IsCalm || now >= _restsUntil || _settings.Values.Quorum.TwoNode)
+        {
+            return false;
+        }
+
+        Drain(now);
+        if (_calmAt != Position)
+        {
+            return false;
+        }
+
+        _holder.Tick(now, _leaderSpokeAt, Incarnation, _grantor, Own, Effects.Messages);
+        _detector.Tick(now, _wallClockMs, Incarnation, Effects.Messages);
+        return IsInTouch(now);
     }
 
-    private bool IsAllWell(MonotonicTime now)
+    private void TickAllDuties(MonotonicTime now)
+    {
+        bool wasCalm = IsCalm;
+        Advance(now);
+        _calmSince = wasCalm && _calmAt == Position ? _calmSince : now;
+        _restsUntil = now - _calmSince >= s_rest ? now + s_rest : MonotonicTime.DistantPast;
+        _calmAt = Position;
+        IsCalm = IsInTouch(now) && IsNothingUnderWay();
+    }
+
+    /// <summary>The part of the calm that time alone can end.</summary>
+    private bool IsInTouch(MonotonicTime now)
     {
         MembershipTiming timing = _settings.Timing;
         TimeSpan fresh = FreshBeats * timing.HeartbeatInterval;
-        ReplicatedLogStatus status = Log.Status;
-        if (!_isMember
-            || LeaseDeadline < now + timing.Lease - timing.LeaseRenewal - fresh
-            || (status.IsLeader ? !_detector.IsAllHeard : now - _leaderSpokeAt > fresh)
-            || _requests.Count + _reads.Count > 0
-            || State.OpenOperations.Count > 0
-            || !Log.IsAtRest)
+        return _isMember
+            && LeaseDeadline >= now + timing.Lease - timing.LeaseRenewal - fresh
+            && (Log.Status.IsLeader ? _detector.IsAllHeard : now - _leaderSpokeAt <= fresh)
+            && Log.IsAtRest;
+    }
+
+    private bool IsNothingUnderWay()
+    {
+        if (_requests.Count + _reads.Count > 0 || State.OpenOperations.Count > 0)
         {
             return false;
         }

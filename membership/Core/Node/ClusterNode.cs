@@ -162,8 +162,10 @@ public sealed partial class ClusterNode
         _wallClockMs = wallClockMs;
         Begin(now);
         Log.Tick(now);
-        Advance(now);
-        LookWhetherCalm(now);
+        if (!TickAtRest(now))
+        {
+            TickAllDuties(now);
+        }
     }
 
     /// <summary>

@@ -12,6 +12,12 @@ public sealed partial class ClusterState
     /// <summary>The operation that is open to stop a life of a node, if any.</summary>
     public FenceOperation? OpenOperation(NodeId node, Incarnation incarnation)
     {
+        // Asked for every lease; a walk allocates, also through an empty tree.
+        if (_openOperations.Count == 0)
+        {
+            return null;
+        }
+
         foreach (FenceOperation operation in _openOperations.Values)
         {
             if (operation.Node == node && operation.Incarnation == incarnation && operation.Kind != FenceKind.On)

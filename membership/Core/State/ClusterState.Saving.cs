@@ -144,7 +144,7 @@ public sealed partial class ClusterState
     /// </summary>
     private void RestoreNodes(SavedState saved)
     {
-        SortedDictionary<NodeId, NodeRecord> before = new(_nodes);
+        Dictionary<NodeId, NodeRecord> before = _nodes.Values.ToDictionary(node => node.Id);
         _nodes.Clear();
         foreach (SavedNode form in saved.Nodes)
         {

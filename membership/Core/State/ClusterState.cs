@@ -7,7 +7,7 @@ namespace Cluster.Membership;
 /// </summary>
 public sealed partial class ClusterState
 {
-    private readonly SortedDictionary<NodeId, NodeRecord> _nodes = [];
+    private readonly NodeMap<NodeRecord> _nodes = new();
     private readonly SortedDictionary<ulong, FenceOperation> _operations = [];
     private readonly SortedDictionary<string, GroupRecord> _groups = new(StringComparer.Ordinal);
 
@@ -50,7 +50,7 @@ public sealed partial class ClusterState
     public LogIndex AppliedIndex { get; private set; }
 
     /// <summary>Finds a node.</summary>
-    public NodeRecord? FindNode(NodeId id) => _nodes.GetValueOrDefault(id);
+    public NodeRecord? FindNode(NodeId id) => _nodes.TryGetValue(id, out NodeRecord? node) ? node : null;
 
     /// <summary>Finds a node by name.</summary>
     public NodeRecord? FindNode(string name)

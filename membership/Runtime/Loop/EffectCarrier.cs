@@ -35,6 +35,9 @@ internal sealed class EffectCarrier(
     /// <summary>What was last published. From any thread.</summary>
     public NodeRuntimeStatus Status => Volatile.Read(ref _status);
 
+    /// <summary>Raised when <see cref="NodeRuntimeStatus.AppliedIndex"/> has moved.</summary>
+    public ChangeNotifier Applied { get; } = new();
+
     public void CarryOut(NodeLoop loop, MonotonicTime now)
     {
         NodeEffects effects = loop.Node.Effects;
@@ -303,6 +306,10 @@ internal sealed class EffectCarrier(
                 QuorateSince = quorateSince,
                 LeaderSeenAt = leaderSeenAt,
             });
+        if (node.State.AppliedIndex != old.AppliedIndex)
+        {
+            Applied.Raise();
+        }
     }
 
     private static (int GroupsWaiting, int OpenOperations) Count(ClusterState state)

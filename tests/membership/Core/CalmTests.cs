@@ -32,6 +32,28 @@ public class CalmTests
     }
 
     [Fact]
+    public void After_a_long_calm_a_silent_member_is_declared_down_as_soon_as_without_any()
+    {
+        Assert.Equal(UntilDown(isAtRest: false), UntilDown(isAtRest: true));
+
+        static TimeSpan UntilDown(bool isAtRest)
+        {
+            NodeDriver driver = CalmLeader();
+            driver.Log.IsAtRest = isAtRest;
+            driver.Run(TimeSpan.FromSeconds(3.05), () => driver.Hear(2, 3));
+            Assert.Equal(isAtRest, driver.IsCalm());
+            MonotonicTime silentSince = driver.Now;
+            for (int step = 0; step < 300 && driver.StateOf(2) == NodeLifeState.Up; step++)
+            {
+                driver.Run(TimeSpan.FromMilliseconds(10), () => driver.Hear(3));
+            }
+
+            Assert.Equal(NodeLifeState.Down, driver.StateOf(2));
+            return driver.Now - silentSince;
+        }
+    }
+
+    [Fact]
     public void Neither_a_fence_operation_nor_a_group_that_waits_lets_a_node_be_calm()
     {
         NodeDriver driver = CalmLeader();

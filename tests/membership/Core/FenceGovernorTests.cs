@@ -26,6 +26,21 @@ public class FenceGovernorTests
     }
 
     [Fact]
+    public void A_window_ends_in_a_long_calm_too()
+    {
+        ReplicatedFencing fencing = new(new FencingSettings { WindowMs = 5_000, WindowMax = 1 });
+        FenceAndReturn(fencing, 31);
+        fencing.Driver.Log.IsAtRest = true;
+        fencing.Run(3);
+        Assert.True(fencing.Driver.IsCalm());
+        Assert.NotEmpty(fencing.State.FencesInWindow);
+
+        fencing.Run(3.1);
+
+        Assert.Empty(fencing.State.FencesInWindow);
+    }
+
+    [Fact]
     public void A_group_that_waits_says_that_the_operation_is_held_back()
     {
         ReplicatedFencing fencing = new(new FencingSettings { WindowMs = 5_000, WindowMax = 1 });
