@@ -71,8 +71,7 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
             VotersHeldUp = DocumentMap.Optional(node.VotersHeldUp),
             WaitsToTakePart = DocumentMap.Optional(node.WaitsToTakePart),
             VotersWithoutLog = node.VotersWithoutLog,
-            Policy = SettingsMap.Values(
-                node.Settings, "", new NodeNumbers([.. state.Nodes.Select(record => (record.Id, record.Name))])).Quorum,
+            Policy = SettingsMap.Values(node.Settings.Quorum, new NodeNumbers([.. state.Nodes.Select(record => (record.Id, record.Name))])),
             SettingsVersion = state.Settings.Version,
             Lease = new LeaseDocument(node.LeaseDeadline > now, (long)remainingMs),
             CommitIndex = log.CommitIndex.Value,

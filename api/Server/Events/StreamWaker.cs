@@ -17,15 +17,20 @@ internal static class StreamWaker
     /// <summary>Half of the processors at most: the other half is for the core, and for whoever reads.</summary>
     private static readonly int s_lanes = Math.Clamp(Environment.ProcessorCount / 2, 1, MostLanes);
 
+    /// <summary>
+    /// Many streams keep processors busy for many milliseconds. The commit that brought the event has yet to be answered, and told to lock managers and peers: those go first.
+    /// </summary>
+    private static readonly TimeSpan s_giveWay = TimeSpan.FromMilliseconds(2);
+
     /// <summary>Wakes all; ends when each has run.</summary>
-    public static Task WakeAsync(List<EventSubscriber> streams)
+    public static async Task WakeAsync(List<EventSubscriber> streams)
     {
-        int lanes = Math.Clamp(streams.Count / LeastInALane, 1, s_lanes);
-        if (lanes == 1)
+        if (streams.Count > Slice)
         {
-            return WakeAsync(streams, 0, 1);
+            await Task.Delay(s_giveWay).ConfigureAwait(false);
         }
 
+        int lanes = Math.Clamp(streams.Count / LeastInALane, 1, s_lanes);
         var all = new Task[lanes];
         for (int lane = 1; lane < lanes; lane++)
         {
@@ -34,7 +39,7 @@ internal static class StreamWaker
         }
 
         all[0] = WakeAsync(streams, 0, lanes);
-        return Task.WhenAll(all);
+        await Task.WhenAll(all).ConfigureAwait(false);
     }
 
     private static async Task WakeAsync(List<EventSubscriber> streams, int lane, int lanes)

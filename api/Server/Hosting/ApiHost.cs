@@ -171,9 +171,14 @@ internal static class ApiHost
         options.UnsafePreferInlineScheduling = true;
     }
 
-    /// <summary>The daemon's own meters and the framework's, which docs/metrics.md lists; other libraries may show more than anybody knows of.</summary>
+    /// <summary>
+    /// The daemon's own meters and the framework's, which docs/metrics.md lists; other libraries may show more than anybody knows of. Not that of the web server's buffers: it
+    /// measures three times for each event and each stream.
+    /// </summary>
     private static bool IsShown(string meter) =>
-        meter.StartsWith("Cluster", StringComparison.Ordinal) || meter.StartsWith("System.", StringComparison.Ordinal) || meter.StartsWith("Microsoft.AspNetCore.", StringComparison.Ordinal);
+        meter.StartsWith("Cluster", StringComparison.Ordinal)
+        || meter.StartsWith("System.", StringComparison.Ordinal)
+        || (meter.StartsWith("Microsoft.AspNetCore.", StringComparison.Ordinal) && meter != "Microsoft.AspNetCore.MemoryPool");
 
     private static void Meters(IServiceProvider services, ApiCertificate? certificate)
     {

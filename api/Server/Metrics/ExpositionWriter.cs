@@ -4,29 +4,44 @@ using System.Text;
 
 namespace Cluster.Api.Server.Metrics;
 
-/// <summary>Writes the text exposition format 0.0.4 (Prometheus documentation, "Exposition formats").</summary>
+/// <summary>
+/// Writes the text exposition format 0.0.4 (Prometheus documentation, "Exposition formats"). Used for one scrape after the other, and leaves no garbage: collecting it stops the
+/// node's loop too.
+/// </summary>
 internal sealed class ExpositionWriter
 {
-    private readonly StringBuilder _text = new(16 * 1024);
+    private const int LongestNumber = 32;
+
+    private readonly ArrayBufferWriter<byte> _text = new();
+
+    /// <summary>All that was written since <see cref="Clear"/>, in UTF-8.</summary>
+    public ReadOnlySpan<byte> Written => _text.WrittenSpan;
+
+    public void Clear() => _text.ResetWrittenCount();
 
     public void Write(MetricFamily family, long scrape)
     {
-        MetricSeries[] series = [.. family.Series.Where(each => !family.Observed || each.SeenInScrape == scrape)];
-        if (series.Length == 0)
+        bool hasHead = false;
+        foreach (MetricSeries series in family.Series)
         {
-            return;
-        }
+            if (family.Observed && series.SeenInScrape != scrape)
+            {
+                continue;
+            }
 
-        Head(family.Name, family.Kind, family.Help);
-        foreach (MetricSeries each in series)
-        {
+            if (!hasHead)
+            {
+                Head(family.Name, family.Kind, family.Help);
+                hasHead = true;
+            }
+
             if (family.Kind == MetricKind.Histogram)
             {
-                Histogram(family, each);
+                Histogram(family, series);
             }
             else
             {
-                Sample(family.Name, each.Labels, each.Value);
+                Text(family.Name).Sample(series.Labels, series.Value);
             }
         }
     }
@@ -34,28 +49,8 @@ internal sealed class ExpositionWriter
     public void WriteSingle(string name, MetricKind kind, string help, double value)
     {
         Head(name, kind, help);
-        Sample(name, "", value);
+        Text(name).Sample("", value);
     }
-
-    /// <summary>Puts out all that was written, piece by piece: in one it would be an array so large that only a full collection frees it.</summary>
-    public void CopyTo(IBufferWriter<byte> output)
-    {
-        Encoder encoder = Encoding.UTF8.GetEncoder();
-        foreach (ReadOnlyMemory<char> piece in _text.GetChunks())
-        {
-            encoder.Convert(piece.Span, output, flush: false, out _, out _);
-        }
-
-        encoder.Convert(ReadOnlySpan<char>.Empty, output, flush: true, out _, out _);
-    }
-
-    internal static string Number(double value) => value switch
-    {
-        double.PositiveInfinity => "+Inf",
-        double.NegativeInfinity => "-Inf",
-        _ when double.IsNaN(value) => "NaN",
-        _ => value.ToString("R", CultureInfo.InvariantCulture),
-    };
 
     private void Head(string name, MetricKind kind, string help)
     {
@@ -66,34 +61,52 @@ internal sealed class ExpositionWriter
             MetricKind.Gauge => "gauge",
             _ => "histogram",
         };
-        _text.Append("# HELP ").Append(name).Append(' ').Append(escaped).Append('\n');
-        _text.Append("# TYPE ").Append(name).Append(' ').Append(word).Append('\n');
+        Text("# HELP ").Text(name).Text(" ").Text(escaped).Text("\n");
+        Text("# TYPE ").Text(name).Text(" ").Text(word).Text("\n");
     }
 
-    private void Sample(string name, string labels, double value)
+    /// <summary>What follows the name in a line.</summary>
+    private void Sample(string labels, double value)
     {
-        _text.Append(name);
         if (labels.Length > 0)
         {
-            _text.Append('{').Append(labels).Append('}');
+            Text("{").Text(labels).Text("}");
         }
 
-        _text.Append(' ').Append(Number(value)).Append('\n');
+        Text(" ").Number(value).Text("\n");
     }
 
     private void Histogram(MetricFamily family, MetricSeries series)
     {
-        (long[] buckets, double sum, long count) = series.Histogram();
-        string prefix = series.Labels.Length == 0 ? "" : series.Labels + ",";
+        Span<long> buckets = stackalloc long[family.Bounds!.Length + 1];
+        (double sum, long count) = series.ReadHistogram(buckets);
         long below = 0;
         for (int at = 0; at < buckets.Length; at++)
         {
             below += buckets[at];
-            double bound = at < family.Bounds!.Length ? family.Bounds[at] : double.PositiveInfinity;
-            Sample($"{family.Name}_bucket", $"{prefix}le=\"{Number(bound)}\"", below);
+            double bound = at < family.Bounds.Length ? family.Bounds[at] : double.PositiveInfinity;
+            Text(family.Name).Text("_bucket{").Text(series.Labels).Text(series.Labels.Length == 0 ? "le=\"" : ",le=\"").Number(bound).Text("\"} ").Number(below).Text("\n");
         }
 
-        Sample($"{family.Name}_sum", series.Labels, sum);
-        Sample($"{family.Name}_count", series.Labels, count);
+        Text(family.Name).Text("_sum").Sample(series.Labels, sum);
+        Text(family.Name).Text("_count").Sample(series.Labels, count);
+    }
+
+    private ExpositionWriter Text(string text)
+    {
+        _text.Advance(Encoding.UTF8.GetBytes(text, _text.GetSpan(Encoding.UTF8.GetMaxByteCount(text.Length))));
+        return this;
+    }
+
+    private ExpositionWriter Number(double value)
+    {
+        if (double.IsInfinity(value))
+        {
+            return Text(value > 0 ? "+Inf" : "-Inf");
+        }
+
+        _ = value.TryFormat(_text.GetSpan(LongestNumber), out int length, "R", CultureInfo.InvariantCulture);
+        _text.Advance(length);
+        return this;
     }
 }

@@ -1,5 +1,5 @@
-using System.Buffers;
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using System.Globalization;
 
 namespace Cluster.Api.Server.Metrics;
@@ -9,6 +9,7 @@ internal sealed class MetricFamily
 {
     private readonly ConcurrentDictionary<string, MetricSeries> _series = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, MetricSeries>.AlternateLookup<ReadOnlySpan<char>> _lookup;
+    private readonly Lock _adding = new();
     private readonly int _mostSeries;
     private long _dropped;
 
@@ -37,7 +38,8 @@ internal sealed class MetricFamily
 
     public double[]? Bounds { get; }
 
-    public IEnumerable<MetricSeries> Series => _series.Values.OrderBy(series => series.Labels, StringComparer.Ordinal);
+    /// <summary>Ordered by their labels.</summary>
+    public ImmutableArray<MetricSeries> Series { get; private set; } = [];
 
     /// <summary>How many measurements were not kept because there were too many series.</summary>
     public long Dropped => Interlocked.Read(ref _dropped);
@@ -80,27 +82,29 @@ internal sealed class MetricFamily
 
     private MetricSeries? Find(ReadOnlySpan<KeyValuePair<string, object?>> tags)
     {
-        char[] buffer = ArrayPool<char>.Shared.Rent(1024);
-        try
+        if (tags.IsEmpty && Series is [{ Labels.Length: 0 } bare, ..])
         {
-            // Labels beyond the buffer are cut off: a metric is no place for long texts.
-            ReadOnlySpan<char> labels = buffer.AsSpan(0, LabelText.Write(tags, buffer));
-            if (_lookup.TryGetValue(labels, out MetricSeries? series))
-            {
-                return series;
-            }
-
-            if (_series.Count >= _mostSeries)
-            {
-                return null;
-            }
-
-            string key = labels.ToString();
-            return _series.GetOrAdd(key, static (text, family) => new MetricSeries(text, family.Bounds), this);
+            return bare;
         }
-        finally
+
+        // Labels beyond the buffer are cut off: a metric is no place for long texts.
+        Span<char> buffer = stackalloc char[1024];
+        ReadOnlySpan<char> labels = buffer[..LabelText.Write(tags, buffer)];
+        return _lookup.TryGetValue(labels, out MetricSeries? series) ? series : Add(labels);
+    }
+
+    private MetricSeries? Add(ReadOnlySpan<char> labels)
+    {
+        lock (_adding)
         {
-            ArrayPool<char>.Shared.Return(buffer);
+            if (!_lookup.TryGetValue(labels, out MetricSeries? series) && Series.Length < _mostSeries)
+            {
+                series = new MetricSeries(labels.ToString(), Bounds);
+                Series = Series.Add(series).Sort(static (one, other) => string.CompareOrdinal(one.Labels, other.Labels));
+                _series[series.Labels] = series;
+            }
+
+            return series;
         }
     }
 

@@ -67,11 +67,12 @@ internal sealed class MetricSeries(string labels, double[]? bounds)
     }
 
     /// <summary>A consistent copy of a histogram: counts for each bucket alone, the sum and the number of observations.</summary>
-    public (long[] Buckets, double Sum, long Count) Histogram()
+    public (double Sum, long Count) ReadHistogram(Span<long> buckets)
     {
         lock (_gate)
         {
-            return ((long[])_buckets.Clone(), _value, _count);
+            _buckets.CopyTo(buckets);
+            return (_value, _count);
         }
     }
 }

@@ -24,6 +24,7 @@ internal sealed partial class MetricsCollector : IDisposable
     private readonly ConcurrentDictionary<string, MetricFamily> _families = new(StringComparer.Ordinal);
     private readonly MeterListener _listener = new();
     private readonly Lock _scrapeGate = new();
+    private readonly ExpositionWriter _text = new();
     private readonly ILogger<MetricsCollector> _log;
     private readonly Func<Meter, bool> _accepts;
     private long _scrape;
@@ -67,23 +68,23 @@ internal sealed partial class MetricsCollector : IDisposable
             }
 
             ReadCounted();
-            var text = new ExpositionWriter();
-            ProcessMetrics.Write(text);
+            _text.Clear();
+            ProcessMetrics.Write(_text);
             long dropped = 0;
             foreach (MetricFamily family in _families.Values.OrderBy(family => family.Name, StringComparer.Ordinal))
             {
-                text.Write(family, _scrape);
+                _text.Write(family, _scrape);
                 dropped += family.Dropped;
             }
 
-            text.WriteSingle(
+            _text.WriteSingle(
                 "cluster_metrics_dropped_measurements_total", MetricKind.Counter, "Measurements not kept because their metric has too many series.", dropped);
-            text.WriteSingle(
+            _text.WriteSingle(
                 "cluster_metrics_refused_instruments_total",
                 MetricKind.Counter,
                 "Instruments not shown because their name is taken by another kind, or there are too many.",
                 Interlocked.Read(ref _refusedInstruments));
-            text.CopyTo(output);
+            output.Write(_text.Written);
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 
 namespace Cluster.Api.Server.Metrics;
 
@@ -8,6 +9,8 @@ namespace Cluster.Api.Server.Metrics;
 internal static class ProcessMetrics
 {
     private const int TicksPerSecond = 100; // USER_HZ, the same on every Linux that .NET runs on
+
+    private static double? s_bootTime;
 
     public static void Write(ExpositionWriter text)
     {
@@ -23,7 +26,7 @@ internal static class ProcessMetrics
 
     private static void WriteFromProc(ExpositionWriter text)
     {
-        string stat = File.ReadAllText("/proc/self/stat");
+        string stat = Encoding.UTF8.GetString(File.ReadAllBytes("/proc/self/stat"));
         // The second field, the name, may hold spaces and parentheses; the third begins after the last parenthesis.
         string[] fields = stat[(stat.LastIndexOf(')') + 2)..].Split(' ');
         double Field(int number) => double.Parse(fields[number - 3], CultureInfo.InvariantCulture);
@@ -35,7 +38,7 @@ internal static class ProcessMetrics
         text.WriteSingle(
             "process_resident_memory_bytes", MetricKind.Gauge, "Resident memory size.", Field(24) * Environment.SystemPageSize);
         text.WriteSingle(
-            "process_start_time_seconds", MetricKind.Gauge, "When the process was started, in seconds since 1970.", BootTime() + (Field(22) / TicksPerSecond));
+            "process_start_time_seconds", MetricKind.Gauge, "When the process was started, in seconds since 1970.", (s_bootTime ??= BootTime()) + (Field(22) / TicksPerSecond));
         text.WriteSingle("process_open_fds", MetricKind.Gauge, "Open file descriptors.", OpenFiles.Count());
     }
 

@@ -26,20 +26,7 @@ internal static class SettingsMap
             StallThresholdMs = Ms(settings.Timing.StallThreshold),
             StartupGraceMs = Ms(settings.Timing.StartupGrace),
         },
-        Quorum = new QuorumValues
-        {
-            VotersWanted = (uint)settings.Quorum.VotersWanted,
-            WaitForAll = settings.Quorum.WaitForAll,
-            StartupFencing = Word(settings.Quorum.StartupFencing),
-            LastManStanding = settings.Quorum.LastManStanding,
-            LastManStandingWindowMs = Ms(settings.Quorum.LastManStandingWindow),
-            TwoNode = settings.Quorum.TwoNode,
-            TwoNodeDelayMs = Ms(settings.Quorum.TwoNodeDelay),
-            TwoNodePriority = Said(settings.Quorum.TwoNodePriority),
-            TwoNodeFavoured = nodes.NameOf(settings.Quorum.TwoNodeFavoured.Value),
-            NoQuorum = Word(settings.Quorum.NoQuorum),
-            NoQuorumStopAfterMs = Ms(settings.Quorum.NoQuorumStopAfter),
-        },
+        Quorum = Values(settings.Quorum, nodes),
         Fencing = new FencingValues
         {
             OnDown = Word(settings.Fencing.OnDown),
@@ -54,6 +41,22 @@ internal static class SettingsMap
         },
         Groups = new GroupValues { AckDeadlineMs = Ms(settings.Groups.AckDeadline), LateMember = Word(settings.Groups.LateMember) },
         Limits = new LimitValues { EventsRetained = (uint)settings.Limits.EventsRetained, OperationsRetained = (uint)settings.Limits.OperationsRetained },
+    };
+
+    /// <summary>What is in force about quorum.</summary>
+    public static QuorumValues Values(QuorumPolicy quorum, NodeNumbers nodes) => new()
+    {
+        VotersWanted = (uint)quorum.VotersWanted,
+        WaitForAll = quorum.WaitForAll,
+        StartupFencing = Word(quorum.StartupFencing),
+        LastManStanding = quorum.LastManStanding,
+        LastManStandingWindowMs = Ms(quorum.LastManStandingWindow),
+        TwoNode = quorum.TwoNode,
+        TwoNodeDelayMs = Ms(quorum.TwoNodeDelay),
+        TwoNodePriority = Said(quorum.TwoNodePriority),
+        TwoNodeFavoured = nodes.NameOf(quorum.TwoNodeFavoured.Value),
+        NoQuorum = Word(quorum.NoQuorum),
+        NoQuorumStopAfterMs = Ms(quorum.NoQuorumStopAfter),
     };
 
     /// <summary>What was said.</summary>

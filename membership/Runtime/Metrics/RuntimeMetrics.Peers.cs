@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Diagnostics.Metrics;
 
 namespace Cluster.Runtime.Metrics;
@@ -5,18 +6,35 @@ namespace Cluster.Runtime.Metrics;
 /// <content>Peers, and each path to them.</content>
 internal sealed partial class RuntimeMetrics
 {
+    private static readonly TimeSpan s_sameScrape = TimeSpan.FromMilliseconds(1);
+
+    private IReadOnlyList<PeerLinkStatus> _peers = [];
+    private long _peersReadAt;
+
+    /// <summary>One look at the links for all instruments that are asked in a row.</summary>
+    private IReadOnlyList<PeerLinkStatus> PeersOf(NodeRuntime runtime)
+    {
+        if (Stopwatch.GetElapsedTime(Volatile.Read(ref _peersReadAt)) > s_sameScrape)
+        {
+            _peers = runtime.Peers;
+            Volatile.Write(ref _peersReadAt, Stopwatch.GetTimestamp());
+        }
+
+        return _peers;
+    }
+
     private void ObservePeers(NodeRuntime runtime)
     {
         _meter.CreateObservableGauge(
             "cluster.peer.connected",
-            () => runtime.Peers.Select(peer => Of(peer, peer.IsConnected ? 1 : 0)),
+            () => PeersOf(runtime).Select(peer => Of(peer, peer.IsConnected ? 1 : 0)),
             null,
             "1 while the urgent connection to a peer stands, over any path");
         _meter.CreateObservableCounter(
-            "cluster.peer.pulses.received", () => runtime.Peers.Select(peer => Of(peer, peer.PulsesReceived)), null, "Datagrams of a peer that were taken");
+            "cluster.peer.pulses.received", () => PeersOf(runtime).Select(peer => Of(peer, peer.PulsesReceived)), null, "Datagrams of a peer that were taken");
         _meter.CreateObservableCounter(
             "cluster.peer.pulses.refused",
-            () => runtime.Peers.Select(peer => Of(peer, peer.PulsesRefused)),
+            () => PeersOf(runtime).Select(peer => Of(peer, peer.PulsesRefused)),
             null,
             "Datagrams in a peer's name that were not its own, or had been here before");
         Path("cluster.peer.path.connected", "1 while the urgent connection over a path to a peer stands", path => path.IsConnected ? 1 : 0);
@@ -47,7 +65,7 @@ internal sealed partial class RuntimeMetrics
         IEnumerable<Measurement<T>> Paths<T>(Func<PeerPathStatus, T?> value)
             where T : struct
         {
-            foreach (PeerLinkStatus peer in runtime.Peers)
+            foreach (PeerLinkStatus peer in PeersOf(runtime))
             {
                 foreach (PeerPathStatus path in peer.Paths)
                 {

@@ -158,6 +158,24 @@ public sealed class MetricsTests : IDisposable
     }
 
     [Fact]
+    public void A_scrape_leaves_no_garbage_for_the_lines_that_it_writes()
+    {
+        Histogram<double> waits = _meter.CreateHistogram<double>("cluster.waits", "s", "Waits.");
+        for (int peer = 0; peer < 200; peer++)
+        {
+            waits.Record(0.1, new KeyValuePair<string, object?>("peer", peer));
+        }
+
+        var output = new ArrayBufferWriter<byte>();
+        _collector.Expose(output);
+        output = new ArrayBufferWriter<byte>(2 * output.WrittenCount);
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        _collector.Expose(output);
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, output.WrittenCount / 10);
+    }
+
+    [Fact]
     public async Task Promtool_finds_nothing_to_complain_of_in_the_whole_exposition()
     {
         Assert.SkipUnless(File.Exists("/usr/bin/promtool"), "promtool is not installed (Debian package prometheus)");
@@ -200,6 +218,7 @@ public sealed class MetricsTests : IDisposable
         try
         {
             Assert.InRange(OpenFiles.Count(), Files, int.MaxValue);
+            Assert.InRange(OpenFiles.Listed(), Files, int.MaxValue);
         }
         finally
         {
