@@ -6,6 +6,15 @@ namespace Cluster.Simulation.Tests;
 
 public sealed class SeedTests
 {
+    [Theory]
+    [InlineData(2796)] // One of two whose disk hangs answers pings and gives no vote: it is spared three times only.
+    [InlineData(5978)] // A node that left for good loses its vote by a change that is committed 16 s after it came back.
+    public void What_is_rare_and_allowed_is_no_violation(ulong seed)
+    {
+        SeedResult result = SeedRun.Run(seed, Mutant.None);
+        Assert.True(result.IsClean, $"seed {seed} broke {result.Rule}: {result.What}");
+    }
+
     [Fact]
     public void The_first_sixty_seeds_are_clean()
     {

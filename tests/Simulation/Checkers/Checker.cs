@@ -53,6 +53,11 @@ internal abstract class Checker(World world)
     {
     }
 
+    /// <summary>One of two nodes has taken back its own order to switch the other off.</summary>
+    public virtual void CalledBack(Daemon executor)
+    {
+    }
+
     /// <summary>A daemon has started; it has made its first step.</summary>
     public virtual void Launched(Daemon daemon)
     {

@@ -163,6 +163,14 @@ internal sealed class CheckerSet
         }
     }
 
+    public void CalledBack(Daemon executor)
+    {
+        foreach (Checker checker in _all)
+        {
+            checker.CalledBack(executor);
+        }
+    }
+
     public void Launched(Daemon daemon)
     {
         foreach (Checker checker in _all)

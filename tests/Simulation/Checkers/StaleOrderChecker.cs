@@ -1,3 +1,4 @@
+using Cluster.Consensus;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Cluster.Simulation.Machines;
@@ -7,11 +8,14 @@ namespace Cluster.Simulation.Checkers;
 
 /// <summary>
 /// L3: nobody is switched off for what is over. An agent asks nothing more of a switch once the life that it works for has lost its lease, as somebody else may have done the work and the target may be back; and
-/// of two nodes that lost each other none once it has heard the other again.
+/// of two nodes that lost each other none once it has heard the other again, unless it has spared it three times already and no quorum came of that.
 /// </summary>
 internal sealed class StaleOrderChecker(World world) : Checker(world)
 {
+    private const int MostSparedInVain = 3;
+
     private readonly SortedDictionary<(uint Machine, int Life, uint Attempt), int> _wordsBefore = [];
+    private readonly SortedDictionary<(uint Machine, int Life), int> _sparedInVain = [];
 
     public override string Rule => "L3";
 
@@ -23,6 +27,21 @@ internal sealed class StaleOrderChecker(World world) : Checker(world)
         }
     }
 
+    public override void CalledBack(Daemon executor) =>
+        _sparedInVain[(executor.Machine.Number, executor.Life)] = SparedInVain(executor) + 1;
+
+    public override void Stepped(Daemon daemon)
+    {
+        if (SparedInVain(daemon) > 0 && daemon.Machine.Clock.Now < QuorumUntil(daemon.Core))
+        {
+            _sparedInVain.Remove((daemon.Machine.Number, daemon.Life));
+        }
+    }
+
+    private static MonotonicTime QuorumUntil(ClusterNode node) => node.Log.Status is { IsLeader: true } status ? status.ConfirmedUntil : node.LeaseDeadline;
+
+    private int SparedInVain(Daemon daemon) => _sparedInVain.GetValueOrDefault((daemon.Machine.Number, daemon.Life));
+
     public override void Asking(FenceOrder order, Daemon executor, Machine target)
     {
         if (order.Action != AttemptAction.SwitchOff)
@@ -32,7 +51,8 @@ internal sealed class StaleOrderChecker(World world) : Checker(world)
 
         if (order.Operation.Value == 0)
         {
-            if (executor.WordsOf(target.Id.Value) > _wordsBefore.GetValueOrDefault((executor.Machine.Number, executor.Life, order.Attempt), int.MaxValue))
+            if (SparedInVain(executor) < MostSparedInVain
+                && executor.WordsOf(target.Id.Value) > _wordsBefore.GetValueOrDefault((executor.Machine.Number, executor.Life, order.Attempt), int.MaxValue))
             {
                 Fail($"{executor.Machine.Name} has {target.Name} switched off by its own attempt {order.Attempt}, and has heard it since that was ordered");
             }

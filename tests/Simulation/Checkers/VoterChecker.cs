@@ -1,3 +1,4 @@
+using Cluster.Consensus;
 using Cluster.Membership.Protocol;
 using Cluster.Simulation.Machines;
 using Cluster.Simulation.Worlds;
@@ -13,11 +14,32 @@ internal sealed class VoterChecker(World world) : Checker(world)
     private static readonly long s_onItsWay = SimTime.Seconds(3);
     private readonly SortedDictionary<uint, (bool IsOver, long OverUntil)> _lives = [];
     private readonly SortedSet<uint> _removed = [];
+    private readonly SortedDictionary<(ulong Index, ulong Term), long> _sentAt = [];
+    private readonly SortedDictionary<ulong, long> _begunAt = [];
     private SortedSet<uint> _voters = [.. world.Plan.Voters.Select(voter => voter.Value)];
     private uint _wanted = (uint)world.Plan.Quorum.VotersWanted;
     private bool _wasWantedLess;
 
     public override string Rule => "last man standing";
+
+    public override void Sending(Daemon from, in RaftMessage message)
+    {
+        foreach (ref readonly LogEntry entry in message.Entries.Span)
+        {
+            if (entry.Kind == EntryKind.Configuration)
+            {
+                _sentAt.TryAdd((entry.Index.Value, entry.Term.Value), World.Now);
+            }
+        }
+    }
+
+    public override void Committed(Daemon at, in LogEntry entry, bool first)
+    {
+        if (entry.Kind == EntryKind.Configuration && _sentAt.TryGetValue((entry.Index.Value, entry.Term.Value), out long sentAt))
+        {
+            _begunAt.TryAdd(entry.Index.Value, sentAt);
+        }
+    }
 
     public override void EventSeen(Daemon at, ClusterEvent clusterEvent, bool first)
     {
@@ -46,12 +68,12 @@ internal sealed class VoterChecker(World world) : Checker(world)
                 _wanted = wanted == 0 ? 7 : wanted;
                 break;
             case ClusterEvent.KindOneofCase.VotersChanged:
-                Check(clusterEvent.VotersChanged);
+                Check(clusterEvent.VotersChanged, _begunAt.GetValueOrDefault(clusterEvent.Index, World.Now));
                 break;
         }
     }
 
-    private void Check(VotersChangedEvent changed)
+    private void Check(VotersChangedEvent changed, long begunAt)
     {
         SortedSet<uint> voters = [.. changed.Voters];
 
@@ -61,7 +83,7 @@ internal sealed class VoterChecker(World world) : Checker(world)
         {
             foreach (uint voter in _voters)
             {
-                if (!voters.Contains(voter) && !MayGo(voter))
+                if (!voters.Contains(voter) && !MayGo(voter, begunAt))
                 {
                     Fail($"node {voter} loses its vote ({string.Join(' ', _voters)} → {string.Join(' ', voters)}), though it neither left nor is proven stopped");
                 }
@@ -78,9 +100,9 @@ internal sealed class VoterChecker(World world) : Checker(world)
         }
     }
 
-    // The change may have been on its way when the voter came back.
-    private bool MayGo(uint voter) =>
+    // The change may have been on its way when the voter came back, and for however long there was no majority to commit it.
+    private bool MayGo(uint voter, long begunAt) =>
         _removed.Contains(voter)
         || World.MachineOf(voter).IsWiped
-        || (_lives.TryGetValue(voter, out (bool IsOver, long OverUntil) life) && (life.IsOver || World.Now - life.OverUntil < s_onItsWay));
+        || (_lives.TryGetValue(voter, out (bool IsOver, long OverUntil) life) && (life.IsOver || begunAt - life.OverUntil < s_onItsWay));
 }

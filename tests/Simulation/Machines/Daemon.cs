@@ -296,6 +296,10 @@ internal sealed class Daemon : HostProcess
         foreach ((OperationId operation, uint attempt) in effects.FenceCancels)
         {
             _world.Power.Stop(this, order => order.Operation == operation && order.Attempt == attempt);
+            if (operation == default)
+            {
+                _world.Checks.CalledBack(this);
+            }
         }
 
         if (effects.IncarnationEnded is not null)
