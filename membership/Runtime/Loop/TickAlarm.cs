@@ -4,7 +4,7 @@ namespace Cluster.Runtime.Loop;
 
 /// <summary>
 /// Who wakes up for the next tick: the loop, or the pulse thread in its place. That one is woken for every heartbeat or its answer anyway, and on an idle node a second thread that
-/// wakes beside it costs as much as the work. Whoever ends a turn with the core leaves the alarm <see cref="IsSet"/>, or wakes the loop. Under the lock of the <see cref="Inbox"/>.
+/// wakes beside it doubles the wake-ups. Whoever ends a turn with the core leaves the alarm <see cref="IsSet"/>, or wakes the loop. Under the lock of the <see cref="Inbox"/>.
 /// </summary>
 internal sealed class TickAlarm
 {
