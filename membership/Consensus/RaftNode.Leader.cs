@@ -6,6 +6,7 @@ namespace Cluster.Consensus;
 public sealed partial class RaftNode
 {
     private MonotonicTime _leaderSince;
+    private MonotonicTime _roundAt;
     private MonotonicTime _heartbeatDue;
     private LogIndex _barrier;
     private long _uncommittedBytes;
@@ -107,7 +108,7 @@ public sealed partial class RaftNode
             return;
         }
 
-        if (_now >= _heartbeatDue)
+        if (_now >= NextHeartbeat)
         {
             BroadcastHeartbeats();
         }
@@ -137,6 +138,7 @@ public sealed partial class RaftNode
     private void BroadcastHeartbeats()
     {
         BeginReadRound();
+        _roundAt = _now;
         _heartbeatDue = _now + _options.HeartbeatInterval;
         foreach (Peer peer in _peers.All)
         {

@@ -96,7 +96,7 @@ internal sealed class EffectCarrier(
     }
 
     /// <summary>Goes by other durations from now on.</summary>
-    public void Retime(MembershipTiming timing) => links.HeartbeatInterval = timing.HeartbeatInterval;
+    public void Retime(MembershipTiming timing) => links.Patience = PathPatience.Of(timing);
 
     /// <summary>Counts what arrived of snapshots.</summary>
     public void NoteReceived(in RaftMessage message)

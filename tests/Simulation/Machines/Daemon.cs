@@ -135,6 +135,13 @@ internal sealed class Daemon : HostProcess
 
     protected override void Tick(MonotonicTime now)
     {
+        MembershipTiming timing = Core.Settings.Timing;
+        if (Core.IsCalm && now < Core.Log.TickDue && now < TickedAt + timing.HeartbeatInterval + timing.RestDelay)
+        {
+            // As the daemon's loop does, it sleeps over ticks.
+            return;
+        }
+
         Core.Tick(now, WallClockMs(_world.Now));
         TickedAt = now;
         Beats++;

@@ -11,6 +11,12 @@ internal sealed class ObservedLog(IReplicatedLog inner, Action<LogEntry> committ
 
     public ReplicatedLogStatus Status => inner.Status;
 
+    public MonotonicTime TickDue => inner.TickDue;
+
+    public bool IsAtRest => inner.IsAtRest;
+
+    public void DelayHeartbeatsAtRest(TimeSpan delay) => inner.DelayHeartbeatsAtRest(delay);
+
     public MonotonicTime HeardAt(NodeId voter) => inner.HeardAt(voter);
 
     public void Tick(MonotonicTime now)
