@@ -41,7 +41,10 @@ public sealed class ArchiveDatabase : IAsyncDisposable
             IncludeErrorDetail = false,
         };
         // Without a name it is called by its connection string in logs and metrics.
-        var builder = new NpgsqlDataSourceBuilder(text.ConnectionString) { Name = "archive" };
+        var builder = new NpgsqlSlimDataSourceBuilder(text.ConnectionString) { Name = "archive" };
+
+        // All ways to connect, but only the types that are used: each of the others takes memory in every daemon, with or without an archive.
+        builder.EnableTransportSecurity().EnableIntegratedSecurity().EnableArrays();
         if (options.Password is { } password)
         {
             builder.UsePasswordProvider(_ => password(), (_, _) => new ValueTask<string>(password()));

@@ -2,6 +2,7 @@ using Cluster.Api.Server.Cluster;
 using Cluster.Api.Server.Fencing;
 using Cluster.Api.Server.History;
 using Cluster.Api.Server.Hooks;
+using Cluster.Api.Server.Hosting.Memory;
 using Cluster.Api.Server.Http;
 using Cluster.Api.Server.Joining;
 using Cluster.Api.Server.Telemetry;
@@ -48,7 +49,7 @@ internal sealed partial class Daemon
         await app.StartAsync(hurry).ConfigureAwait(false);
         await using HookService? hooks = Hooks(cluster, loggers);
         Task archiving = archive?.RunAsync(cluster, following.Token) ?? Task.CompletedTask;
-        ReturnStartupMemory();
+        Task heap = HeapKeeper.RunAsync(following.Token);
         LogServing(log, string.Join(", ", app.Urls));
         serving([.. app.Urls]);
         manager.Ready(Standing(runtime));
@@ -68,6 +69,7 @@ internal sealed partial class Daemon
         await fencing.ConfigureAwait(false);
         await signs.ConfigureAwait(false);
         await archiving.ConfigureAwait(false);
+        await heap.ConfigureAwait(false);
         await spans.ConfigureAwait(false);
         return left;
     }
@@ -93,9 +95,6 @@ internal sealed partial class Daemon
     /// <summary>Where processes stand for machines, the firmware of the machine that they share says nothing of any of them.</summary>
     private IReadOnlyList<string> Identities() =>
         _configuration.Identities ?? (string.IsNullOrEmpty(Environment.GetEnvironmentVariable(BootIdVariable)) ? DmiIdentity.Read() : []);
-
-    /// <summary>What the start needed is given back to the machine: afterwards little is allocated, so it would stay for long.</summary>
-    private static void ReturnStartupMemory() => GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
 
     [LoggerMessage(5301, LogLevel.Information, "the API serves on {Addresses}")]
     private static partial void LogServing(ILogger log, string addresses);
