@@ -4,7 +4,7 @@
 #
 # SDK is a Debian or Ubuntu image with the .NET SDK of global.json, RUNTIME one with a C library at least as new as the first one's, OpenSSL 3 and CA certificates; it
 # needs no .NET. Whence you take them is for you to say.
-# Written without an engine at hand to build it: only `packaging/programs.sh` was run, and the daemon as this user.
+# No test builds it. It was built and run by hand with Buildah, on images of Debian 12; no Docker engine was at hand.
 
 ARG SDK
 ARG RUNTIME

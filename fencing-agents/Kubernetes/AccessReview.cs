@@ -10,8 +10,8 @@ internal static class AccessReview
     private static readonly (string Group, string Resource, string Verb)[] ToCut =
         [.. ToCordon, ("", "pods", "list"), ("", "pods", "delete"), ("storage.k8s.io", "volumeattachments", "list")];
 
-    /// <summary>What it may not do of what an "off" takes, as "patch nodes"; empty when it may do everything.</summary>
-    public static async Task<List<string>> MissingAsync(KubeApi api, bool cuts)
+    /// <summary>What it may not do of what an "off" of the node takes, as "patch nodes"; empty when it may do everything.</summary>
+    public static async Task<List<string>> MissingAsync(KubeApi api, string node, bool cuts)
     {
         var missing = new List<string>();
         foreach (var (group, resource, verb) in cuts ? ToCut : ToCordon)
@@ -22,7 +22,8 @@ internal static class AccessReview
                 ["kind"] = "SelfSubjectAccessReview",
                 ["spec"] = new JsonObject
                 {
-                    ["resourceAttributes"] = new JsonObject { ["group"] = group, ["resource"] = resource, ["verb"] = verb },
+                    // An empty name asks for all of the kind.
+                    ["resourceAttributes"] = new JsonObject { ["group"] = group, ["resource"] = resource, ["verb"] = verb, ["name"] = resource == "nodes" ? node : "" },
                 },
             }).ConfigureAwait(false);
             if (review["status"]?["allowed"] is not JsonValue value || !value.TryGetValue(out bool allowed) || !allowed)

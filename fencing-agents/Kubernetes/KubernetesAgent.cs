@@ -112,7 +112,7 @@ internal sealed class KubernetesAgent(KubernetesOptions options, ISecretSource s
         }
 
         var seen = new NodeObject(json);
-        var missing = await AccessReview.MissingAsync(api, options.ProvesByVolumes).ConfigureAwait(false);
+        var missing = await AccessReview.MissingAsync(api, node, options.ProvesByVolumes).ConfigureAwait(false);
         var identity = Identity(seen.SystemUuid, request.KnownIdentities);
         var failure = missing.Count > 0 ? FenceFailure.Privilege : identity == ProbeVerdict.Bad ? FenceFailure.WrongTarget : FenceFailure.None;
         var detail = failure switch

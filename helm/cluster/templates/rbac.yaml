@@ -1,7 +1,6 @@
 {{- if .Values.fencing.kubernetes.enabled }}
 {{- $name := printf "%s-%s-fencing" .Release.Namespace (include "cluster.fullname" .) }}
-# What the fence agent `kubernetes` does, and nothing else. Not narrowed to single nodes by resourceNames: the agent asks whether it may
-# patch nodes, and such a rule answers no.
+# What the fence agent `kubernetes` does, and nothing else. It may change only the machines of these pods; Kubernetes has no such limit for the pods of a machine.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -9,7 +8,8 @@ metadata:
   labels:
     {{- include "cluster.labels" (dict "root" . "component" "fencing") | nindent 4 }}
 rules:
-  - { apiGroups: [""], resources: [nodes], verbs: [get, list, patch] }
+  - { apiGroups: [""], resources: [nodes], verbs: [get, list] }
+  - { apiGroups: [""], resources: [nodes], verbs: [patch], resourceNames: {{ toJson .Values.fencing.kubernetes.nodes }} }
   {{- if eq .Values.fencing.kubernetes.evidence "volumes-detached" }}
   - { apiGroups: [""], resources: [pods], verbs: [list, delete] }
   - { apiGroups: [storage.k8s.io], resources: [volumeattachments], verbs: [list] }

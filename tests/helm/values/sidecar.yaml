@@ -2,6 +2,7 @@
 sidecars:
   - name: app
     image: example/app:1
+    securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
     ports: [{ name: locks, containerPort: 7300 }]
     volumeMounts:
       - { name: run, mountPath: /run/cluster }
