@@ -30,7 +30,8 @@ public sealed class HeapPlanTests
     [Fact]
     public void Work_that_begins_again_is_not_stopped_for_it()
     {
-        Assert.Equal([HeapChore.CollectAll], Pass(6, allocating: 0, committed: 60, alive: 4));
+        Pass(1, allocating: 5, committed: 60, alive: 4);
+        Assert.Equal([HeapChore.CollectYoung, HeapChore.CollectAll], Pass(6, allocating: 0, committed: 60, alive: 4));
         Assert.Empty(Pass(1, allocating: 5, committed: 60, alive: 4));
     }
 
