@@ -18,6 +18,9 @@ internal sealed class LateUnfencing(ClusterState state, SettingsInForce settings
 
     private readonly SortedDictionary<NodeId, MonotonicTime> _until = [];
 
+    // The newest attempt to switch each node on, and when this process learnt of it: one that is never reported does not say how long it took.
+    private readonly SortedDictionary<NodeId, (ulong Operation, uint Attempt, MonotonicTime At)> _begun = [];
+
     /// <summary>Whether a node may yet be let in by an attempt that is over.</summary>
     public bool MayStillLetIn(NodeId node, MonotonicTime now) => now < _until.GetValueOrDefault(node, MonotonicTime.DistantPast);
 
@@ -29,7 +32,11 @@ internal sealed class LateUnfencing(ClusterState state, SettingsInForce settings
     {
         for (int i = first; i < events.Count; i++)
         {
-            if (events[i].FenceAttemptEnded is { Action: AttemptAction.SwitchOn } ended && state.FindOperation(new OperationId(ended.Operation)) is { } operation)
+            if (events[i].FenceAttemptStarted is { Action: AttemptAction.SwitchOn } started)
+            {
+                _begun[new NodeId(started.Node)] = (started.Operation, started.Attempt, now);
+            }
+            else if (events[i].FenceAttemptEnded is { Action: AttemptAction.SwitchOn } ended && state.FindOperation(new OperationId(ended.Operation)) is { } operation)
             {
                 Note(operation, operation.Attempts[(int)ended.Attempt - 1], now);
             }
@@ -48,14 +55,24 @@ internal sealed class LateUnfencing(ClusterState state, SettingsInForce settings
         }
     }
 
+    private double UsedMs(FenceOperation operation, FenceAttempt attempt, MonotonicTime now)
+    {
+        (ulong id, uint number, MonotonicTime at) = _begun.GetValueOrDefault(operation.Node);
+        return attempt.TookMs == 0 && id == operation.Id.Value && number == attempt.Number ? (now - at).TotalMilliseconds / settings.Timing.ClockRateBound : attempt.TookMs;
+    }
+
     private void Note(FenceOperation operation, FenceAttempt attempt, MonotonicTime now)
     {
         // No kind of failure says that the order was not taken: a connection may break, or a password be refused, when the agent looks what came of it.
         bool isInDoubt = attempt.Ended && (!attempt.Succeeded || attempt.Detail == AttemptFailures.JoinedFirst);
         if (operation.Kind == FenceKind.On && isInDoubt)
         {
+            // A device has the attempt's time and as much again. It is no quicker for an attempt that ended early, as when its executor died.
+            TimeSpan action = planner.ActionOf(attempt);
+            double unusedMs = Math.Clamp(planner.SpanOf(attempt).TotalMilliseconds - UsedMs(operation, attempt, now), 0, action.TotalMilliseconds);
+
             // Its executor's clock may be the slower one.
-            MonotonicTime until = now + (settings.Timing.ClockRateBound * planner.ActionOf(attempt)) + s_grace;
+            MonotonicTime until = now + (settings.Timing.ClockRateBound * (TimeSpan.FromMilliseconds(unusedMs) + action)) + s_grace;
             _until[operation.Node] = MonotonicTime.Max(until, _until.GetValueOrDefault(operation.Node, MonotonicTime.DistantPast));
         }
     }

@@ -32,7 +32,7 @@ public sealed class LateUnfencingTests
         _fencing.Run(1.5);
         Assert.Equal(2U, _fencing.Last.Number);
 
-        AssertCutWaits(least: 17);
+        AssertCutWaits(least: 39);
     }
 
     [Fact]
@@ -44,7 +44,7 @@ public sealed class LateUnfencingTests
         _fencing.Rejoin(3, 31);
         _fencing.Run(0.1);
 
-        AssertCutWaits(least: 19);
+        AssertCutWaits(least: 41);
     }
 
     [Fact]
@@ -52,7 +52,7 @@ public sealed class LateUnfencingTests
     {
         _fencing.Rejoin(3, 31);
         _fencing.Run(0.1);
-        _fencing.Finish(s_letIn with { Succeeded = false, Failure = AttemptFailures.TimedOut });
+        _fencing.Finish(s_letIn with { Succeeded = false, Failure = AttemptFailures.TimedOut, Took = TimeSpan.FromSeconds(20) });
         _fencing.Run(1.5);
         _fencing.Finish(s_letIn);
         _fencing.Run(25);
@@ -75,7 +75,7 @@ public sealed class LateUnfencingTests
         _fencing.Run(least);
         Assert.Empty(_fencing.Operation.Attempts);
 
-        _fencing.Run(26 - least);
+        _fencing.Run(48 - least);
         Assert.Equal(AttemptAction.SwitchOff, _fencing.Last.Action);
     }
 

@@ -90,6 +90,7 @@ internal sealed class ReplicatedFencing
                 Succeeded = outcome.Succeeded,
                 Evidence = outcome.Evidence,
                 Failure = outcome.Failure,
+                TookMs = (long)outcome.Took.TotalMilliseconds,
             },
         });
     }
