@@ -381,14 +381,10 @@ public sealed partial class NodeRuntime : IAsyncDisposable
         {
             // What an operator can put right is said in the message; anything else is a fault of the program and shows where.
             string problem = reason is IOException or FeatureLevelException or UnauthorizedAccessException or OvertakenException ? reason.Message : reason.ToString();
-            Console.Error.WriteLine($"clusterd ends: {what} failed: {problem}");
-            NativeMethods.ExitAtOnce(FailureExitCode);
+            FailStop.End($"clusterd ends: {what} failed: {problem}");
         }
 
         _loop.Halt(new RuntimeStoppedException(reason));
         _completion.TrySetException(reason);
     }
-
-    /// <summary>EX_SOFTWARE of sysexits.h.</summary>
-    private const int FailureExitCode = 70;
 }

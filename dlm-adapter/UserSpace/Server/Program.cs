@@ -135,7 +135,13 @@ internal static class Program
                 console.UseUtcTimestamp = true;
                 console.ColorBehavior = LoggerColorBehavior.Disabled;
             })
-            .AddConsole(console => console.LogToStandardErrorThreshold = LogLevel.Trace));
+            .AddConsole(console =>
+            {
+                console.LogToStandardErrorThreshold = LogLevel.Trace;
+
+                // No lock waits for a journal that hangs.
+                console.QueueFullMode = ConsoleLoggerQueueFullMode.DropWrite;
+            }));
         ILogger logger = loggers.CreateLogger("lockd");
         TaskCompletionSource<string> signal = new(TaskCreationOptions.RunContinuationsAsynchronously);
         CancellationTokenSource left = new(); // Not disposed: a signal may come at any time.

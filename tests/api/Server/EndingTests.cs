@@ -58,6 +58,48 @@ public sealed class EndingTests
         Assert.Equal(await EventsAsync(nodes, other), await EventsAsync(nodes, leader));
     }
 
+    [Fact]
+    public async Task A_daemon_whose_log_nobody_reads_goes_on_and_says_later_that_lines_were_lost()
+    {
+        await using var nodes = new ProcessNodes(1) { LogLevel = "debug" };
+        await nodes.StartAsync(0);
+
+        await ChokeLogAsync(nodes, 0, requests: 1500);
+
+        await nodes.AllUpAsync(0);
+        nodes[0].IsLogUnread = false;
+        await Task.Delay(TimeSpan.FromSeconds(1), TestContext.Current.CancellationToken);
+        nodes[0].Terminate();
+        Assert.Contains("dropped", (await nodes[0].EndAsync()).Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_daemon_whose_disk_is_full_ends_though_nobody_reads_its_log()
+    {
+        await using var nodes = new ProcessNodes(3) { Extra = "log: { segmentKib: 64 }", LogLevel = "debug" };
+        using TinyDisk disk = TinyDisk.Mount(nodes.DataOf(0), 2048);
+        await nodes.StartAsync(0, 1, 2);
+        await nodes.AllUpAsync(1);
+        await ChokeLogAsync(nodes, 0, requests: 150);
+        disk.Fill();
+
+        // Several segments' worth.
+        int written = 0;
+        await WriteUntilAsync(nodes, 1, () => nodes[0].HasEnded || ++written > 1000);
+
+        Assert.Equal(70, (await nodes[0].EndAsync()).Code);
+    }
+
+    /// <summary>Each request logs several lines: a hundred fill the pipe, a thousand the daemon's queue too.</summary>
+    private static async Task ChokeLogAsync(ProcessNodes nodes, int at, int requests)
+    {
+        nodes[at].IsLogUnread = true;
+        for (int i = 0; i < requests; i++)
+        {
+            await nodes.GetAsync(at, "/v1/log-level");
+        }
+    }
+
     /// <summary>Commands that the cluster refuses: they stand in the log all the same.</summary>
     private static async Task WriteUntilAsync(ProcessNodes nodes, int through, Func<bool> enough)
     {

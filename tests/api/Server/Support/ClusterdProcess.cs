@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using System.Text;
 
 namespace Cluster.Api.Server.Tests.Support;
 
@@ -8,11 +9,12 @@ internal sealed partial class ClusterdProcess : IDisposable
 {
     private readonly Process _process;
     private readonly Task<string> _error;
+    private volatile bool _isLogUnread;
 
     private ClusterdProcess(Process process)
     {
         _process = process;
-        _error = process.StandardError.ReadToEndAsync();
+        _error = ReadLogAsync();
     }
 
     public static ClusterdProcess Start(params string[] args) => Start(new Dictionary<string, string>(), args);
@@ -47,6 +49,13 @@ internal sealed partial class ClusterdProcess : IDisposable
 
     public bool HasEnded => _process.HasExited;
 
+    /// <summary>While true, nobody takes what it writes to standard error, as when the journal hangs.</summary>
+    public bool IsLogUnread
+    {
+        get => _isLogUnread;
+        set => _isLogUnread = value;
+    }
+
     public async Task ReadyAsync()
     {
         string? line = await _process.StandardOutput.ReadLineAsync().WaitAsync(TimeSpan.FromSeconds(60));
@@ -57,6 +66,7 @@ internal sealed partial class ClusterdProcess : IDisposable
     public async Task<(int Code, string Error)> EndAsync()
     {
         await _process.WaitForExitAsync().WaitAsync(TimeSpan.FromSeconds(60));
+        IsLogUnread = false;
         return (_process.ExitCode, await _error);
     }
 
@@ -74,7 +84,24 @@ internal sealed partial class ClusterdProcess : IDisposable
             _process.WaitForExit();
         }
 
+        IsLogUnread = false;
         _process.Dispose();
+    }
+
+    private async Task<string> ReadLogAsync()
+    {
+        StreamReader error = _process.StandardError;
+        StringBuilder log = new();
+        while (await error.ReadLineAsync() is { } line)
+        {
+            log.AppendLine(line);
+            while (IsLogUnread)
+            {
+                await Task.Delay(20);
+            }
+        }
+
+        return log.ToString();
     }
 
     [LibraryImport("libc", EntryPoint = "kill")]
