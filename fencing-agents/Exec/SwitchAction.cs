@@ -3,6 +3,7 @@ namespace Cluster.Fencing.Exec;
 /// <summary>
 /// Off or on: the agent's action for each supply of the target, then its status until that is so for all of them. An order that
 /// failed in a way that may pass is repeated, and so is one that was accepted and has no effect when half of the time is gone.
+/// An order to let a target in is neither repeated nor excused by the status: see <see cref="FenceAction.On"/>.
 /// </summary>
 internal sealed class SwitchAction(AgentRun run, PowerState wanted)
 {
@@ -14,6 +15,8 @@ internal sealed class SwitchAction(AgentRun run, PowerState wanted)
 
     private readonly string _action = wanted == PowerState.Off ? "off" : "on";
     private int _repeats = run.Retries;
+
+    private bool LetsIn => wanted == PowerState.On && run.Metadata.IsFabric;
 
     public async Task<FenceResult> RunAsync()
     {
@@ -29,6 +32,11 @@ internal sealed class SwitchAction(AgentRun run, PowerState wanted)
 
         var half = run.Remaining / 2;
         var ordered = await OrderAsync().ConfigureAwait(false);
+        if (LetsIn && ordered.ExitCode != 0)
+        {
+            return run.Failed(_action, ordered);
+        }
+
         var lastRead = PowerState.Unknown;
         for (var pause = FirstPause; ; pause = pause * 2 < LongestPause ? pause * 2 : LongestPause)
         {
@@ -54,7 +62,7 @@ internal sealed class SwitchAction(AgentRun run, PowerState wanted)
             }
 
             await run.PauseAsync(pause).ConfigureAwait(false);
-            if (_repeats > 0 && (!accepted || (run.Remaining < half && power != PowerState.Unknown)))
+            if (!LetsIn && _repeats > 0 && (!accepted || (run.Remaining < half && power != PowerState.Unknown)))
             {
                 _repeats--;
                 var again = await OrderAsync().ConfigureAwait(false);

@@ -69,6 +69,12 @@ internal sealed class WebhookAgent(WebhookOptions options, ISecretSource secrets
             try
             {
                 trouble = ordered ? null : await OrderAsync(call, word, id).ConfigureAwait(false);
+                if (trouble is not null && wanted == PowerState.On && options.IsFabric)
+                {
+                    // It may be under way, and a later success would hide that: see FenceAction.On.
+                    return FenceResult.Failed(trouble.Failure, trouble.Message);
+                }
+
                 ordered |= trouble is null;
                 var answer = await call.AskAsync(options.StatusUrl, "status").ConfigureAwait(false);
                 last = Power(answer);

@@ -114,6 +114,25 @@ public sealed class PlugTests
         Assert.Equal(orders, device.Calls.Count(call => call == "off"));
     }
 
+    [Theory]
+    [InlineData(1, 2)] // The first order fails, and a second would work.
+    [InlineData(0, 2)] // The first is taken and has no effect yet.
+    [InlineData(1, 0)] // It fails, for a target that is not cut off.
+    public async Task An_order_to_let_in_that_may_be_under_way_is_told_as_failed_and_not_repeated(int firstOrder, int statusBefore)
+    {
+        await using var device = new ScriptedDevice($$"""
+            case $action in
+            on) [ -e $HERE/ordered ] || { touch $HERE/ordered; exit {{firstOrder}}; }; touch $HERE/in ;;
+            status) [ -e $HERE/in ] || exit {{statusBefore}} ;;
+            esac
+            exit 0
+            """, actions: "off on status monitor");
+
+        Assert.False((await device.RunAsync(FenceAction.On, seconds: 4)).Succeeded);
+        Assert.Single(device.Calls, call => call == "on");
+        Assert.True((await device.RunAsync(FenceAction.On)).Succeeded);
+    }
+
     [Fact]
     public async Task An_order_refused_for_its_credentials_is_not_repeated_because_that_locks_accounts()
     {

@@ -82,6 +82,26 @@ public sealed class WebhookAgentTests
         Assert.Single(orders.Distinct());
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task An_order_to_let_in_that_may_be_under_way_is_told_as_failed_and_not_repeated(bool isCutOff)
+    {
+        await using var hook = await HookService.StartAsync(null, ("effect", "fabric"));
+        await hook.RunAsync(isCutOff ? FenceAction.Off : FenceAction.Status);
+        var lost = 1;
+        hook.Instead = (request, http) =>
+        {
+            var isLost = (string)request["action"]! == "on" && lost-- > 0;
+            http.Response.StatusCode = isLost ? 504 : 200;
+            return Task.FromResult(isLost);
+        };
+
+        Assert.False((await hook.RunAsync(FenceAction.On)).Succeeded);
+        Assert.Single(hook.Actions, action => action == "on");
+        Assert.True((await hook.RunAsync(FenceAction.On)).Succeeded);
+    }
+
     [Fact]
     public async Task A_target_that_is_off_although_the_order_was_refused_is_off()
     {
