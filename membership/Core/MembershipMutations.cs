@@ -155,4 +155,10 @@ public enum MembershipMutations : long
 
     /// <summary>Let agents go on when the lease of their node has ended (breaks L3).</summary>
     ActWithoutLease = 1L << 48,
+
+    /// <summary>Cut a node off while an order to let it in may still be carried out (breaks S3).</summary>
+    IgnoreLateUnfencing = 1L << 49,
+
+    /// <summary>Wait the less for such an order the earlier its attempt ended (breaks S3).</summary>
+    ShortenUnfencingWait = 1L << 50,
 }

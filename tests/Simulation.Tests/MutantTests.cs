@@ -44,7 +44,15 @@ public sealed partial class MutantTests
     /// <summary>Each is caught by the rule itself, not by another that the mistake breaks too.</summary>
     [Theory]
     [MemberData(nameof(CaughtByTheRuleItself))]
-    public void The_checkers_of_tokens_and_of_exclusion_catch_a_mistake_themselves(string name, ulong from, string rule)
+    public void The_checkers_of_tokens_and_of_exclusion_catch_a_mistake_themselves(string name, ulong from, string rule) => AssertCaught(name, from, rule);
+
+    /// <summary>Few worlds have devices that cut off, so the first seeds don't show this. The hunt begins where it is shortest as the simulator is now.</summary>
+    [Theory]
+    [InlineData("late-let-in-ignored", 902)]
+    [InlineData("let-in-wait-shortened", 26168)]
+    public void A_slow_device_undoes_a_cut_only_when_it_is_not_waited_for(string name, ulong from) => AssertCaught(name, from, "S3");
+
+    private static void AssertCaught(string name, ulong from, string rule)
     {
         Mutant mutant = Mutant.Find(name)!;
         SeedResult caught = Enumerable.Range(0, 150).Select(number => SeedRun.Run(mutant.Seed(from, number), mutant)).First(result => !result.IsClean);

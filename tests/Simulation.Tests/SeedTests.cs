@@ -16,13 +16,6 @@ public sealed class SeedTests
     }
 
     [Fact]
-    public void A_slow_device_does_not_undo_a_cut_though_its_executor_died_right_after_the_order()
-    {
-        SeedResult result = SeedRun.Run(6352, Mutant.None);
-        Assert.True(result.IsClean, $"{result.Rule}: {result.What}");
-    }
-
-    [Fact]
     public void The_first_sixty_seeds_are_clean()
     {
         for (ulong seed = 1; seed <= 60; seed++)

@@ -240,6 +240,18 @@ internal sealed partial record Mutant
             World = SeedClass.Swarm,
             Suits = static plan => plan.Devices.SharesLinks,
         },
+        new("late-let-in-ignored", "S3", "cuts a node off while an order to let it in may still be carried out")
+        {
+            Membership = MembershipMutations.IgnoreLateUnfencing,
+            World = SeedClass.Swarm,
+            Suits = static plan => plan.Devices.CutsOff,
+        },
+        new("let-in-wait-shortened", "S3", "waits the less for an order to let a node in the earlier its attempt ended")
+        {
+            Membership = MembershipMutations.ShortenUnfencingWait,
+            World = SeedClass.Swarm,
+            Suits = static plan => plan.Devices.CutsOff,
+        },
         new("acknowledge-before-persisted", "S7, etcd #14370", "votes and acknowledges before the write is on disk")
         {
             Raft = RaftMutations.AcknowledgeBeforePersisted,

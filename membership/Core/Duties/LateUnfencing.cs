@@ -11,7 +11,7 @@ namespace Cluster.Membership;
 /// Each process counts from when it learns that an attempt is over, whoever leads then: its agent was begun before that, or is stopped as soon as its node learns the same, or has lost its lease. A process that has just
 /// started counts what it finds from its start.
 /// </remarks>
-internal sealed class LateUnfencing(ClusterState state, SettingsInForce settings, AttemptPlanner planner)
+internal sealed class LateUnfencing(ClusterState state, SettingsInForce settings, AttemptPlanner planner, MembershipMutations mutations)
 {
     /// <summary>How much longer than its deadline an agent may take to end.</summary>
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(1);
@@ -65,11 +65,13 @@ internal sealed class LateUnfencing(ClusterState state, SettingsInForce settings
     {
         // No kind of failure says that the order was not taken: a connection may break, or a password be refused, when the agent looks what came of it.
         bool isInDoubt = attempt.Ended && (!attempt.Succeeded || attempt.Detail == AttemptFailures.JoinedFirst);
-        if (operation.Kind == FenceKind.On && isInDoubt)
+        if (operation.Kind == FenceKind.On && isInDoubt && !mutations.HasFlag(MembershipMutations.IgnoreLateUnfencing))
         {
             // A device has the attempt's time and as much again. It is no quicker for an attempt that ended early, as when its executor died.
             TimeSpan action = planner.ActionOf(attempt);
-            double unusedMs = Math.Clamp(planner.SpanOf(attempt).TotalMilliseconds - UsedMs(operation, attempt, now), 0, action.TotalMilliseconds);
+            double unusedMs = mutations.HasFlag(MembershipMutations.ShortenUnfencingWait)
+                ? 0
+                : Math.Clamp(planner.SpanOf(attempt).TotalMilliseconds - UsedMs(operation, attempt, now), 0, action.TotalMilliseconds);
 
             // Its executor's clock may be the slower one.
             MonotonicTime until = now + (settings.Timing.ClockRateBound * (TimeSpan.FromMilliseconds(unusedMs) + action)) + s_grace;

@@ -74,7 +74,7 @@ public sealed partial class ClusterNode
         _detector = new Detector(options.Self, options, _settings, State, log, _contacts, _grantor, _formerLeases, _assembly, now);
         TargetLevels levels = new(options, _settings, State);
         AttemptPlanner planner = new(options.Self, options, _settings, State, _contacts, levels, _grantor);
-        _lateUnfencing = new LateUnfencing(State, _settings, planner);
+        _lateUnfencing = new LateUnfencing(State, _settings, planner, options.Mutations);
         _standoff = new TwoNodeStandoff(options, _settings, State, log, _grantor, _holder, _contacts, _formerLeases, levels);
         QuorumGuard guard = new(log, _settings, State);
         _supervisor = new FenceSupervisor(options.Self, options, _settings, State, log, _grantor, _standoff, planner, guard, _lateUnfencing)

@@ -16,6 +16,7 @@ internal sealed class FenceBeforeRecoverChecker(World world, Facts facts) : Chec
     private readonly SortedDictionary<string, List<GroupMemberInfo>> _members = new(StringComparer.Ordinal);
     private readonly SortedDictionary<ulong, ulong> _lostWithLife = [];
     private readonly SortedDictionary<ulong, Evidence> _evidence = [];
+    private readonly SortedDictionary<ulong, uint> _nodeOf = [];
     private (ulong Index, ulong Incarnation) _newestDown;
 
     public override string Rule => "S3";
@@ -36,6 +37,7 @@ internal sealed class FenceBeforeRecoverChecker(World world, Facts facts) : Chec
                 NodeFencedEvent fenced = clusterEvent.NodeFenced;
                 Evidence known = _evidence.GetValueOrDefault(fenced.Incarnation);
                 _evidence[fenced.Incarnation] = fenced.Evidence > known ? fenced.Evidence : known;
+                _nodeOf[fenced.Incarnation] = fenced.Node;
                 break;
             case ClusterEvent.KindOneofCase.GroupStop when clusterEvent.Index == _newestDown.Index:
                 foreach (ulong member in clusterEvent.GroupStop.Departed)
@@ -58,6 +60,15 @@ internal sealed class FenceBeforeRecoverChecker(World world, Facts facts) : Chec
             if (holder is { Alive: true, MemberKnown: true, Left: false, HasEnded: false } && _evidence.ContainsKey(holder.Incarnation.Value))
             {
                 Fail($"{executor.Machine.Name} lets {target.Name} in by {order.Operation}.{order.Attempt}, where {holder.Endpoint} lives, whose life {holder.Incarnation} counts as stopped");
+            }
+        }
+
+        // Whether a holder happens to be left there is luck: the evidence is false from now on.
+        foreach ((ulong life, Evidence evidence) in _evidence)
+        {
+            if (letsIn && evidence == Evidence.FabricCut && _nodeOf[life] == target.Number && target.IsOn && facts.BootOf(life) == target.Boot)
+            {
+                Fail($"{executor.Machine.Name} lets {target.Name} in by {order.Operation}.{order.Attempt}, which has run on since its life i{life} counts as cut off");
             }
         }
     }

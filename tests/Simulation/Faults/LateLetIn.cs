@@ -29,7 +29,7 @@ internal sealed class LateLetIn : MembershipFault
         Once(world, () => Known(world, machine) is { State: NodeLifeState.Fenced }, () =>
         {
             Bmc bmc = machine.Bmcs[0];
-            bmc.Fault = BmcFault.Late;
+            bmc.Fault = random.Chance(0.5) ? BmcFault.Late : BmcFault.BreaksOff;
             machine.PowerOn("by itself");
             Once(world, () => LettingIn(world, machine)?.Attempts.Any(attempt => attempt.Ended) == true, () =>
             {

@@ -27,6 +27,9 @@ internal enum BmcFault
     /// <summary>It does what it is told after the attempt was given up.</summary>
     Late,
 
+    /// <summary>It acts as late, but the connection breaks right after the order: the attempt is over at once.</summary>
+    BreaksOff,
+
     /// <summary>Now it works, now it does not.</summary>
     Flapping,
 

@@ -137,6 +137,9 @@ internal sealed class SimulatedPower(World world)
             case BmcFault.Late:
                 Act(attempt, bmc, (long)(_random.Between(1.5, 1.95) * deadline), deadline, isHeard: false);
                 break;
+            case BmcFault.BreaksOff:
+                Act(attempt, bmc, (long)(_random.Between(1.5, 1.95) * deadline), deadline: _random.LogMs(1, 30), isHeard: false, failure: "unreachable");
+                break;
             case BmcFault.Mute:
                 Act(attempt, bmc, _random.LogMs(2, 60), deadline, isHeard: false);
                 break;
@@ -166,7 +169,7 @@ internal sealed class SimulatedPower(World world)
     });
 
     /// <summary>The switch acts after a while, whatever has become of the agent; the agent reads the state back unless its time is over.</summary>
-    private void Act(Attempt attempt, Bmc bmc, long after, long deadline, bool isHeard, Machine? instead = null)
+    private void Act(Attempt attempt, Bmc bmc, long after, long deadline, bool isHeard, Machine? instead = null, string failure = "timed-out")
     {
         Machine reached = instead ?? attempt.Target;
         world.After(after, () =>
@@ -195,7 +198,7 @@ internal sealed class SimulatedPower(World world)
         });
         if (!isHeard || after > deadline)
         {
-            Answer(attempt, deadline, "timed-out");
+            Answer(attempt, deadline, failure);
         }
     }
 
