@@ -52,6 +52,16 @@ public sealed partial class MutantTests
     [InlineData("let-in-wait-shortened", 26168)]
     public void A_slow_device_undoes_a_cut_only_when_it_is_not_waited_for(string name, ulong from) => AssertCaught(name, from, "S3");
 
+    [Fact]
+    public void A_cut_that_is_undone_is_a_violation_though_no_holder_is_left_on_the_machine()
+    {
+        Mutant mutant = Mutant.Find("late-let-in-ignored")!;
+
+        Assert.Contains(
+            Enumerable.Range(0, 150),
+            number => SeedRun.Run(mutant.Seed(13432, number), mutant) is { Rule: "S3", What: { } what } && what.EndsWith("counts as cut off", StringComparison.Ordinal));
+    }
+
     private static void AssertCaught(string name, ulong from, string rule)
     {
         Mutant mutant = Mutant.Find(name)!;
