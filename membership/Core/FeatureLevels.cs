@@ -58,8 +58,11 @@ public static class FeatureLevels
     /// <summary>The cluster has no node in maintenance fenced because a member on it is late, either. Came with the same release.</summary>
     public const uint Maintenance = Bounds;
 
+    /// <summary>A farewell may ask to be refused when those who stay would have no quorum. An older build would take it all the same.</summary>
+    public const uint KeepQuorum = 9;
+
     /// <summary>The highest level that this build understands.</summary>
-    public const uint Understood = KnownFence;
+    public const uint Understood = KeepQuorum;
 
     /// <summary>
     /// The level that a command needs because of what came with <see cref="Fencing"/> or later; 0 when it uses none of that. Whoever hands commands in need not

@@ -11,6 +11,9 @@ public sealed partial class NodeRuntime
     private static readonly TimeSpan s_leavePatience = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_memberPause = TimeSpan.FromMilliseconds(20);
 
+    /// <summary>Completes when this node's farewell has taken effect, whoever handed it in. It does not join again; <see cref="StopAsync"/> does the rest.</summary>
+    public Task Left => _effects.Left.Task;
+
     /// <summary>
     /// Stops in good order: waits up to 5 s for a join under way to be decided, and as long for local processes to leave their groups, leaves the cluster, ends. When the
     /// join stays undecided, processes remain, or no majority takes the farewell within 5 s, it ends without leaving: the cluster declares the node down and fences it.
@@ -71,7 +74,7 @@ public sealed partial class NodeRuntime
         {
             Incarnation incarnation = await EndJoiningAsync(cancellation).ConfigureAwait(false);
             undecided = "no majority took the farewell in time";
-            if (incarnation == Incarnation.None)
+            if (incarnation == Incarnation.None && !await HasLeftAsync().ConfigureAwait(false))
             {
                 return true;
             }
@@ -86,8 +89,10 @@ public sealed partial class NodeRuntime
             using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
             patience.CancelAfter(s_leavePatience);
             var leave = new NodeLeave { Node = _options.Self.Value, Incarnation = incarnation.Value };
-            CommandOutcome outcome = await SubmitAsync(new Command { NodeLeave = leave }, patience.Token).ConfigureAwait(false);
-            if (!outcome.Accepted)
+            CommandOutcome? outcome = incarnation == Incarnation.None ? null : await SubmitAsync(new Command { NodeLeave = leave }, patience.Token).ConfigureAwait(false);
+
+            // A farewell that an operator handed in may have come first.
+            if (outcome is { Accepted: false } && !await HasLeftAsync().ConfigureAwait(false))
             {
                 RuntimeLog.StopsWithoutLeaving(_logger, outcome.Detail);
                 return false;
@@ -95,6 +100,10 @@ public sealed partial class NodeRuntime
 
             RuntimeLog.Left(_logger);
             await WaitUntilSparedAsync(patience.Token).ConfigureAwait(false);
+            return true;
+        }
+        catch (OperationCanceledException) when (Left.IsCompleted)
+        {
             return true;
         }
         catch (OperationCanceledException)
@@ -112,6 +121,13 @@ public sealed partial class NodeRuntime
             RuntimeLog.StopsWithoutLeaving(_logger, e.Message);
             return false;
         }
+    }
+
+    /// <summary>Asks the core, which knows it a moment before <see cref="Left"/> tells.</summary>
+    private async Task<bool> HasLeftAsync()
+    {
+        using var patience = new CancellationTokenSource(s_leavePatience);
+        return await ReadAsync(static (node, _) => node.HasLeft, patience.Token).ConfigureAwait(false);
     }
 
     /// <summary>Sees to it that this node becomes a member no more. A join that others may have seen can't be taken back, so its outcome is waited for.</summary>

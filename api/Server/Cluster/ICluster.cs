@@ -74,6 +74,9 @@ internal interface ICluster : IClusterHistory
     /// <summary>Whether the others would still have a quorum if a node left.</summary>
     Task<bool> CanSpareAsync(uint node, CancellationToken cancellation);
 
+    /// <summary>The incarnation of this daemon; 0 while it is no member. The list of nodes may show that of a daemon before it.</summary>
+    Task<ulong> ReadOwnLifeAsync(CancellationToken cancellation);
+
     /// <summary>
     /// Where this node is one of two and does not hear the other: takes a human's word that the other is stopped, upon which this node goes on alone.
     /// </summary>

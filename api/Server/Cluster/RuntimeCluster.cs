@@ -191,6 +191,9 @@ internal sealed partial class RuntimeCluster(
         OnLoopAsync((_, state, _) => state.FindNode(new NodeId(node)) is not { } record || !state.WouldLeaveNoQuorum(record), cancellation);
 
     /// <inheritdoc/>
+    public Task<ulong> ReadOwnLifeAsync(CancellationToken cancellation) => OnLoopAsync((node, _, _) => node.Incarnation.Value, cancellation);
+
+    /// <inheritdoc/>
     public Task<string?> ConfirmPeerAsync(NodeDocument node, ulong incarnation, string who, string note, bool isDry, CancellationToken cancellation) => OnLoopAsync(
         (core, _, now) => core.ConfirmPeer(new NodeId(node.Id), new Incarnation(incarnation), who, note, now, isDry), cancellation);
 

@@ -56,7 +56,8 @@ internal sealed partial class Daemon
         Task spans = FailoverSpans.FollowAsync(_configuration, cluster, () => runtime.Status.Log.IsLeader, following.Token);
         Task signs = manager.GiveSignsAsync(cancellation => runtime.ReadAsync((_, _) => Standing(runtime), cancellation), following.Token);
 
-        await Task.WhenAny(stop, leaving.Asked, runtime.Completion).ConfigureAwait(false);
+        // A farewell may take effect after its request has timed out, or its caller has hung up.
+        await Task.WhenAny(stop, leaving.Asked, runtime.Left, runtime.Completion).ConfigureAwait(false);
         LogStopping(log);
         manager.Stopping("leaving the cluster");
         archive?.End();

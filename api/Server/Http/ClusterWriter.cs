@@ -106,7 +106,7 @@ internal sealed class ClusterWriter(ICluster cluster, ApiLimits limits)
     /// <summary>From which feature level on builds know this kind of command: older ones must not be made to judge it.</summary>
     private static uint LevelOf(Command command) => Math.Max(
         FeatureLevels.NeededBy(command),
-        command.KindCase is Command.KindOneofCase.FenceOpen or Command.KindOneofCase.FenceConfirm ? 0 : FeatureLevels.Membership);
+        command.KindCase is Command.KindOneofCase.FenceOpen or Command.KindOneofCase.FenceConfirm or Command.KindOneofCase.NodeLeave ? 0 : FeatureLevels.Membership);
 
     private async Task WaitForLeaderAsync(string what, bool needsQuorum, CancellationToken cancellation)
     {

@@ -261,6 +261,11 @@ public sealed partial class ClusterState
             return Refused(OutcomeCode.WrongState, $"{node.Name} can't leave: fence operation {operation.Id} is open for it");
         }
 
+        if (leave.KeepQuorum && FeatureLevel >= FeatureLevels.KeepQuorum && WouldLeaveNoQuorum(node))
+        {
+            return Refused(OutcomeCode.WouldLoseQuorum, $"{node.Name} can't leave: those who stay have no majority without its vote");
+        }
+
         node.State = NodeLifeState.Left;
         node.AwaitsUnfencing = false;
         SupersedeUnfencing(node);

@@ -38,6 +38,9 @@ internal sealed class EffectCarrier(
     /// <summary>Raised when <see cref="NodeRuntimeStatus.AppliedIndex"/> has moved.</summary>
     public ChangeNotifier Applied { get; } = new();
 
+    /// <summary>Set when this node's life has ended by its own farewell.</summary>
+    public TaskCompletionSource Left { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
     public void CarryOut(NodeLoop loop, MonotonicTime now)
     {
         NodeEffects effects = loop.Node.Effects;
@@ -161,6 +164,11 @@ internal sealed class EffectCarrier(
 
         PublishLease(node, now, effects.IncarnationEnded, effects.StaysEnded);
         PublishStatus(node, now, effects.Events.Count > 0 || effects.Restored is not null);
+        if (effects.IncarnationEnded is not null && node.HasLeft)
+        {
+            Left.TrySetResult();
+        }
+
         if (effects.JoinRefused is { } refusal && refusal != _refusal)
         {
             // One line for each reason, not for each attempt.

@@ -172,7 +172,45 @@ public sealed class NodeChangeTests
         using HttpResponseMessage self = await api.PostAsync("/v1/nodes/n1/leave", """{"who":"Ada"}""");
         Assert.Equal(HttpStatusCode.Accepted, self.StatusCode);
         Assert.True(leaving.Asked.IsCompleted);
-        Assert.Equal(0, api.Cluster.Submitted);
+        Assert.Equal(new NodeLeave { Node = 1, Incarnation = 11, KeepQuorum = true }, Assert.Single(api.Cluster.Commands).NodeLeave);
+    }
+
+    [Fact]
+    public async Task A_farewell_that_another_request_said_first_is_no_refusal()
+    {
+        await using ApiFixture api = await ApiFixture.StartAsync();
+        api.Cluster.OnSubmit = (_, _) =>
+        {
+            api.Cluster.Nodes[0] = api.Cluster.Nodes[0] with { State = Contract.NodeState.Left };
+            return Task.FromResult(new CommandOutcome(OutcomeCode.Stale, 50, 0, "life i11 of n1 is not up any more"));
+        };
+        using HttpResponseMessage answer = await api.PostAsync("/v1/nodes/n1/leave", """{"who":"Ada"}""");
+        Assert.Equal(HttpStatusCode.Accepted, answer.StatusCode);
+        Assert.Contains("\"left\"", await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_daemon_that_is_no_member_ends_and_says_no_farewell_for_its_former_life()
+    {
+        var leaving = new LeaveOrder();
+        await using ApiFixture api = await ApiFixture.StartAsync(leaving: leaving);
+        api.Cluster.OwnLife = 0;
+        using HttpResponseMessage answer = await api.PostAsync("/v1/nodes/n1/leave", """{"who":"Ada"}""");
+        Assert.Equal((HttpStatusCode.Accepted, true, 0), (answer.StatusCode, leaving.Asked.IsCompleted, api.Cluster.Submitted));
+    }
+
+    [Theory]
+    [InlineData(OutcomeCode.WouldLoseQuorum, "would-lose-quorum")]
+    [InlineData(OutcomeCode.Stale, "stale")]
+    [InlineData(OutcomeCode.WrongState, "wrong-state")]
+    public async Task A_daemon_whose_farewell_is_refused_runs_on(OutcomeCode code, string type)
+    {
+        var leaving = new LeaveOrder();
+        await using ApiFixture api = await ApiFixture.StartAsync(leaving: leaving);
+        api.Cluster.OnSubmit = (_, _) => Task.FromResult(new CommandOutcome(code, 50, 0, "something came in between"));
+        using HttpResponseMessage refused = await api.PostAsync("/v1/nodes/n1/leave", """{"who":"Ada"}""");
+        await ApiFixture.AssertProblemAsync(refused, 409, type);
+        Assert.False(leaving.Asked.IsCompleted);
     }
 
     [Fact]
@@ -205,6 +243,7 @@ public sealed class NodeChangeTests
         Assert.False(leaving.Asked.IsCompleted);
         using HttpResponseMessage forced = await api.PostAsync("/v1/nodes/n1/leave", """{"who":"Ada","force":true}""");
         Assert.Equal(HttpStatusCode.Accepted, forced.StatusCode);
+        Assert.False(Assert.Single(api.Cluster.Commands).NodeLeave.KeepQuorum);
         Assert.True(leaving.Asked.IsCompleted);
     }
 }

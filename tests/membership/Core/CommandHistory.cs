@@ -61,7 +61,7 @@ internal sealed partial class CommandHistory(ulong seed, uint level = FeatureLev
                     NodeDown = new NodeDown { Node = node.Id.Value, Incarnation = life, Reason = "silent", SilentMs = 900, FenceKind = FenceKind.Reboot },
                 };
             case 3 when _random.Chance(0.3):
-                return new Command { NodeLeave = new NodeLeave { Node = node.Id.Value, Incarnation = life } };
+                return new Command { NodeLeave = new NodeLeave { Node = node.Id.Value, Incarnation = life, KeepQuorum = level >= FeatureLevels.KeepQuorum && life % 2 == 0 } };
             case 4 when _random.Chance(0.5):
                 return new Command { FenceOpen = Fence(node) };
             case 5 when operation is { Running: null }:

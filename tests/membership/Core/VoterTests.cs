@@ -95,6 +95,22 @@ public sealed class VoterTests
         Assert.True(driver.State.WouldLeaveNoQuorum(driver.Node(2)));
     }
 
+    [Theory]
+    [InlineData(FeatureLevels.KeepQuorum, true, OutcomeCode.WouldLoseQuorum)]
+    [InlineData(FeatureLevels.KeepQuorum, false, OutcomeCode.Accepted)]
+    [InlineData(FeatureLevels.KeepQuorum - 1, true, OutcomeCode.Accepted)]
+    public void A_second_farewell_of_three_is_refused_if_it_asks_for_that_and_all_builds_understand_it(uint level, bool keepQuorum, OutcomeCode expected)
+    {
+        var driver = new StateDriver();
+        driver.AllJoin();
+        Assert.True(driver.Apply(new Command { FeatureRaise = new FeatureRaise { Level = level } }).Accepted);
+        CommandOutcome Leave(uint node) => driver.Apply(new Command { NodeLeave = new NodeLeave { Node = node, Incarnation = driver.Life(node), KeepQuorum = keepQuorum } });
+
+        Assert.True(Leave(3).Accepted);
+        Assert.Equal(expected, Leave(2).Code);
+        Assert.Equal(expected == OutcomeCode.Accepted ? NodeLifeState.Left : NodeLifeState.Up, driver.Node(2).State);
+    }
+
     [Fact]
     public void Who_is_drained_leaves_its_last_partner_a_majority_and_the_last_one_leaves_nobody()
     {

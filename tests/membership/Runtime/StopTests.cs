@@ -119,6 +119,28 @@ public sealed class StopTests
         Assert.DoesNotContain(leader.Seen(), each => each.NodeDown is not null);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_node_whose_farewell_somebody_else_handed_in_has_left_in_order(bool isDecidedBeforeTheStop)
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync();
+        TestNode node = cluster[3];
+        Task left = node.Runtime.Left;
+        Assert.False(left.IsCompleted);
+
+        var leave = new Command { NodeLeave = new NodeLeave { Node = 3, Incarnation = node.Runtime.Status.Incarnation.Value } };
+        Task<CommandOutcome> farewell = node.Runtime.SubmitAsync(leave, CancellationToken.None);
+        if (isDecidedBeforeTheStop)
+        {
+            await Eventually.Ends(left, "the farewell to be told");
+        }
+
+        Assert.True(await node.StopAsync(), string.Join('\n', node.Log.Lines));
+        Assert.True((await farewell).Accepted);
+        Assert.True(left.IsCompleted);
+    }
+
     private static async Task<TestCluster> StartAsync(NoQuorumPolicy policy)
     {
         var cluster = new TestCluster(3, withDevices: true);

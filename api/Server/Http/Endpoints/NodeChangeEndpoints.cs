@@ -58,7 +58,7 @@ internal static class NodeChangeEndpoints
             .WithDescription("It says farewell, so nobody fences it. It must be asked of the node itself, and is refused while lock managers on it are in their groups (drain it first) or there is no "
                 + "quorum, and, without 'force', when those who stay would have none. It stays listed, and joins again when its daemon is started; DELETE takes it off the list.")
             .Accepts<NodeLeaveRequest>("application/json")
-            .Submits(ProblemKinds.UnknownNode, ProblemKinds.WrongNode, ProblemKinds.WouldLoseQuorum);
+            .Submits(ProblemKinds.UnknownNode, ProblemKinds.WrongNode, ProblemKinds.WouldLoseQuorum, ProblemKinds.Stale);
         routes.MapDelete("/v1/nodes/{name}", RemoveAsync)
             .WithName("removeNode").WithTags("nodes")
             .WithSummary("Take a node off the list")
@@ -203,17 +203,51 @@ internal static class NodeChangeEndpoints
             throw Problems.StillUsed(node.Name, members);
         }
 
-        if (body.Force != true && !await cluster.CanSpareAsync(node.Id, cancellation).ConfigureAwait(false))
-        {
-            throw Problems.Indispensable(node.Name);
-        }
-
+        node = await SayFarewellAsync(node, keepQuorum: body.Force != true, cluster, writer, cancellation).ConfigureAwait(false);
         if (!writer.IsDry)
         {
             order.Ask();
         }
 
         return TypedResults.Accepted(node.Url, node);
+    }
+
+    /// <summary>The state decides, so that no other node's farewell, and no lock manager's join, comes between the check and the deed. A node that is refused runs on.</summary>
+    /// <returns>The node afterwards.</returns>
+    private static async Task<NodeDocument> SayFarewellAsync(NodeDocument node, bool keepQuorum, ICluster cluster, ClusterWriter writer, CancellationToken cancellation)
+    {
+        // The only check for a daemon that votes and is no member, and below FeatureLevels.KeepQuorum.
+        if (keepQuorum && !await cluster.CanSpareAsync(node.Id, cancellation).ConfigureAwait(false))
+        {
+            throw Problems.Indispensable(node.Name);
+        }
+
+        ulong life = await cluster.ReadOwnLifeAsync(cancellation).ConfigureAwait(false);
+        if (life == 0)
+        {
+            return node;
+        }
+
+        try
+        {
+            var leave = new NodeLeave { Node = node.Id, Incarnation = life, KeepQuorum = keepQuorum };
+            await writer.SubmitAsync($"The farewell of {node.Name}", new Command { NodeLeave = leave }, cancellation).ConfigureAwait(false);
+        }
+        catch (ProblemException problem) when (problem.Type == ProblemTypes.WouldLoseQuorum)
+        {
+            throw Problems.Indispensable(node.Name);
+        }
+        catch (ProblemException problem) when (problem.Type == ProblemTypes.Stale)
+        {
+            // Another request, or a signal, may have said the same farewell first.
+            if ((await NodeEndpoints.FindAsync(node.Name, cluster, cancellation).ConfigureAwait(false)).State != NodeState.Left)
+            {
+                throw;
+            }
+        }
+
+        // Not read anew: the daemon is ending by now.
+        return node with { State = NodeState.Left };
     }
 
     private static async Task<Ok<NodeDocument>> RemoveAsync(

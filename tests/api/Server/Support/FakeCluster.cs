@@ -61,6 +61,10 @@ internal sealed partial class FakeCluster : ICluster
 
     public Task<bool> CanSpareAsync(uint node, CancellationToken cancellation) => Task.FromResult(CanSpareOne);
 
+    public ulong OwnLife { get; set; } = 11;
+
+    public Task<ulong> ReadOwnLifeAsync(CancellationToken cancellation) => Task.FromResult(OwnLife);
+
     /// <summary>What wait-for-all waits for.</summary>
     public List<string> Missing { get; set; } = [];
 
@@ -322,6 +326,11 @@ internal sealed partial class FakeCluster : ICluster
             }
 
             Nodes[at] = Nodes[at] with { State = NodeState.Fenced, Evidence = Evidence.ConfirmedByHuman, ConfirmedBy = confirm.Who };
+            return new CommandOutcome(OutcomeCode.Accepted, 50, 0, "");
+        }
+
+        if (command.NodeLeave is not null)
+        {
             return new CommandOutcome(OutcomeCode.Accepted, 50, 0, "");
         }
 
