@@ -4,9 +4,9 @@ using Cluster.Api.Server.Http;
 namespace Cluster.Api.Server.Access;
 
 /// <summary>
-/// Lets a request through when its sender may do what it asks, and writes down who changed what. What is refused here has reached nothing.
+/// Lets a request through when its sender may do what it asks, and has everything written down that takes more than a viewer. What is refused here has reached nothing.
 /// </summary>
-internal sealed partial class AccessGuard(RequestDelegate next, CallerReader callers, ApiLimits limits, ILogger<AccessGuard> log)
+internal sealed class AccessGuard(RequestDelegate next, CallerReader callers, ApiLimits limits, AuditLog audit)
 {
     private int _waiting;
 
@@ -19,21 +19,21 @@ internal sealed partial class AccessGuard(RequestDelegate next, CallerReader cal
             return;
         }
 
-        if (RoleNeeded.Of(endpoint, context.Request.Method) is not { } needed)
+        if (RoleNeeded.Of(endpoint, context.Request) is not { } needed)
         {
             // What everybody may do is written down all the same where it changes something: a node that is admitted.
-            await (OnlyReads(context) ? next(context) : WriteDownAsync(context, CallerReader.Anybody(context))).ConfigureAwait(false);
+            await (DryRun.IsWrite(context.Request.Method) ? WriteDownAsync(context, CallerReader.Anybody(context)) : next(context)).ConfigureAwait(false);
             return;
         }
 
         Caller caller = await FindAsync(context).ConfigureAwait(false);
         if (caller.Role is not { } role || role < needed)
         {
-            LogDenied(log, context.Request.Method, context.Request.Path, caller, needed);
+            audit.Denied(context.Request, caller, needed);
             throw AccessProblems.Denied(context.Request, caller, needed);
         }
 
-        if (needed == ApiRole.Viewer || OnlyReads(context))
+        if (needed == ApiRole.Viewer)
         {
             // Nothing is changed. Without the caller in the execution context: it would go along with every wake-up of thousands of event streams.
             await next(context).ConfigureAwait(false);
@@ -44,8 +44,8 @@ internal sealed partial class AccessGuard(RequestDelegate next, CallerReader cal
         await WriteDownAsync(context, caller).ConfigureAwait(false);
     }
 
-    private static bool OnlyReads(HttpContext context) => HttpMethods.IsGet(context.Request.Method) || HttpMethods.IsHead(context.Request.Method);
-
+    /// <param name="context">The request.</param>
+    /// <param name="caller">Who sent it; without a role for what is open to everybody, which has a door of its own.</param>
     private async Task WriteDownAsync(HttpContext context, Caller caller)
     {
         string outcome = "it was not answered";
@@ -57,12 +57,24 @@ internal sealed partial class AccessGuard(RequestDelegate next, CallerReader cal
         catch (ProblemException problem)
         {
             outcome = $"{problem.Status} {problem.Title}";
+            if (problem.Type == ProblemTypes.NotAdmitted)
+            {
+                await HoldAsync(context).ConfigureAwait(false);
+            }
+
             throw;
         }
         finally
         {
-            bool isDry = context.RequestServices.GetRequiredService<ClusterWriter>().IsDry;
-            LogChange(log, context.Request.Method, context.Request.Path, caller, isDry ? $"{outcome}, a dry run: nothing was changed" : outcome);
+            ClusterWriter writer = context.RequestServices.GetRequiredService<ClusterWriter>();
+            if (caller.Role is null && writer.Deed is null)
+            {
+                audit.Refused(context.Request, caller, outcome);
+            }
+            else
+            {
+                audit.Done(context.Request, caller, $"{(writer.Deed is { } deed ? $"{deed}: " : "")}{outcome}{(writer.IsDry ? ", a dry run: nothing was changed" : "")}");
+            }
         }
     }
 
@@ -74,7 +86,7 @@ internal sealed partial class AccessGuard(RequestDelegate next, CallerReader cal
         }
         catch (ProblemException refusal) when (refusal.Status == StatusCodes.Status401Unauthorized)
         {
-            LogUnknown(log, context.Request.Method, context.Request.Path, context.Connection.RemoteIpAddress?.ToString() ?? "the Unix socket", refusal.Message);
+            audit.Refused(context.Request, CallerReader.Anybody(context), refusal.Message);
             await HoldAsync(context).ConfigureAwait(false);
             throw;
         }
@@ -97,13 +109,4 @@ internal sealed partial class AccessGuard(RequestDelegate next, CallerReader cal
             Interlocked.Decrement(ref _waiting);
         }
     }
-
-    [LoggerMessage(5801, LogLevel.Information, "{Method} {Path} by {Caller}: {Outcome}")]
-    private static partial void LogChange(ILogger log, string method, PathString path, Caller caller, string outcome);
-
-    [LoggerMessage(5802, LogLevel.Warning, "Denied: {Method} {Path} by {Caller}, which takes the role {Needed}")]
-    private static partial void LogDenied(ILogger log, string method, PathString path, Caller caller, ApiRole needed);
-
-    [LoggerMessage(5803, LogLevel.Warning, "Denied: {Method} {Path} from {Address}: {Why}")]
-    private static partial void LogUnknown(ILogger log, string method, PathString path, string address, string why);
 }

@@ -32,5 +32,6 @@ internal static class AccessProblems
     private static string What(HttpRequest request) =>
         string.Create(CultureInfo.InvariantCulture, $"{Problems.Shown(request.Method)} {Problems.Shown(request.Path.Value ?? "/")}");
 
-    private static string Word(ApiRole role) => role.ToString().ToLowerInvariant();
+    /// <summary>A role as the API writes it.</summary>
+    public static string Word(ApiRole role) => role.ToString().ToLowerInvariant();
 }

@@ -35,17 +35,6 @@ internal sealed class CallerReader(ICluster cluster, ApiConfiguration api, Clien
         return new Caller("", IsLocal(context) ? ApiRole.Admin : api.Anonymous, origin);
     }
 
-    /// <summary>For what takes a higher role than the rest of its endpoint.</summary>
-    /// <exception cref="ProblemException">The sender has not got it.</exception>
-    public async ValueTask RequireAsync(HttpContext context, ApiRole needed)
-    {
-        Caller caller = await ReadAsync(context).ConfigureAwait(false);
-        if (caller.Role is not { } role || role < needed)
-        {
-            throw AccessProblems.Denied(context.Request, caller, needed);
-        }
-    }
-
     /// <summary>Whoever sends what everybody may: only whence it comes is known.</summary>
     public static Caller Anybody(HttpContext context) => new("", null, Origin(context));
 

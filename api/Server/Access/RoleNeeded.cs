@@ -6,6 +6,13 @@ namespace Cluster.Api.Server.Access;
 /// <param name="Role">The least that will do; null: it is open to everybody.</param>
 internal sealed record RoleNeeded(ApiRole? Role)
 {
+    /// <summary>Which requests take an admin all the same; null for none.</summary>
+    public Func<HttpRequest, bool>? AdminWhen { get; init; }
+
+    /// <summary>What one request takes.</summary>
+    public static ApiRole? Of(Endpoint endpoint, HttpRequest request) =>
+        endpoint.Metadata.GetMetadata<RoleNeeded>()?.AdminWhen?.Invoke(request) == true ? ApiRole.Admin : Of(endpoint, request.Method);
+
     /// <summary>What an endpoint takes that says nothing: reading takes a viewer, anything else an admin.</summary>
     /// <param name="endpoint">The endpoint.</param>
     /// <param name="method">The request's method.</param>
@@ -22,8 +29,9 @@ internal sealed record RoleNeeded(ApiRole? Role)
 /// <summary>Lets endpoints say it.</summary>
 internal static class RoleNeededExtensions
 {
-    /// <summary>Callers need this role or a higher one.</summary>
-    public static RouteHandlerBuilder Takes(this RouteHandlerBuilder endpoint, ApiRole role) => endpoint.WithMetadata(new RoleNeeded(role));
+    /// <summary>Callers need this role or a higher one; for some requests, those of <paramref name="adminWhen"/>, the highest.</summary>
+    public static RouteHandlerBuilder Takes(this RouteHandlerBuilder endpoint, ApiRole role, Func<HttpRequest, bool>? adminWhen = null) =>
+        endpoint.WithMetadata(new RoleNeeded(role) { AdminWhen = adminWhen });
 
     /// <summary>Everybody may call it.</summary>
     public static RouteHandlerBuilder IsOpen(this RouteHandlerBuilder endpoint) => endpoint.WithMetadata(new RoleNeeded(Role: null));

@@ -88,6 +88,7 @@ internal static class ApiHost
         builder.Services.AddSingleton(levels ?? new LogLevelSwitch(LogLevel.Information, TimeProvider.System));
         builder.Services.AddSingleton(clients);
         builder.Services.AddSingleton<CallerReader>();
+        builder.Services.AddSingleton(services => new AuditLog(services.GetRequiredService<ILogger<AuditLog>>(), limits, TimeProvider.System));
         builder.Services.AddScoped<ClusterWriter>();
         builder.Services.AddSingleton<LockInspector>();
         builder.Services.AddSingleton(new HistoryBook(cluster, archive));

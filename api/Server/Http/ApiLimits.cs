@@ -18,6 +18,9 @@ internal sealed record ApiLimits
     /// <summary>How many may wait so; the token of who comes on top is not good either, and is answered at once that there are too many.</summary>
     public int RefusalsAtOnce { get; init; } = 100;
 
+    /// <summary>How many refusals a minute have a line of their own in the log.</summary>
+    public int RefusalsLoggedPerMinute { get; init; } = 100;
+
     /// <summary>How long one stream may be silent before a comment shows that it lives.</summary>
     public TimeSpan KeepAlive { get; init; } = TimeSpan.FromSeconds(15);
 

@@ -17,6 +17,9 @@ internal sealed class ClusterWriter(ICluster cluster, ApiLimits limits)
     /// <summary>True when the request only asks what would be: then nothing may change anywhere. What does not go through this writer has to heed it by itself.</summary>
     public bool IsDry { get; set; }
 
+    /// <summary>What the request is about, in words, for the audit: what was submitted, unless its endpoint has said it better. Null when it has not come so far.</summary>
+    public string? Deed { get; set; }
+
     /// <summary>The cluster with the effect of what was submitted: as it is, or in a dry run as it would be.</summary>
     public ICluster After => _after ?? cluster;
 
@@ -27,6 +30,7 @@ internal sealed class ClusterWriter(ICluster cluster, ApiLimits limits)
     /// <exception cref="ProblemException">It was refused, or there is no quorum, or it was not committed in time.</exception>
     public async Task<CommandOutcome> SubmitAsync(string what, Command command, CancellationToken cancellation, bool needsQuorum = true)
     {
+        Deed ??= what;
         command.RequiredLevel = LevelOf(command);
         await WaitForLeaderAsync(what, needsQuorum, cancellation).ConfigureAwait(false);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);

@@ -1,3 +1,5 @@
+using Cluster.Api.Server.Access;
+
 namespace Cluster.Api.Server.Telemetry;
 
 /// <summary>What this daemon logs at least, which can be changed while it runs, for good or for a while. Safe for concurrent use.</summary>
@@ -34,13 +36,14 @@ internal sealed class LogLevelSwitch(LogLevel configured, TimeProvider time) : I
         }
     }
 
-    /// <summary>Whether a line is written. Each request's own line of the web server is worth one only when somebody looks for trouble.</summary>
+    /// <summary>Whether a line is written. The audit always is; each request's own line of the web server only when somebody looks for trouble.</summary>
     /// <param name="category">Who writes it.</param>
     /// <param name="level">How grave it is.</param>
     public bool Allows(string? category, LogLevel level)
     {
         LogLevel least = _present.Level;
-        return level >= least && (least <= LogLevel.Debug || level >= LogLevel.Warning || category?.StartsWith("Microsoft", StringComparison.Ordinal) != true);
+        return category == AuditLog.Category
+            || (level >= least && (least <= LogLevel.Debug || level >= LogLevel.Warning || category?.StartsWith("Microsoft", StringComparison.Ordinal) != true));
     }
 
     public void Dispose()

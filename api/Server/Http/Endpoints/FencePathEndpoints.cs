@@ -19,6 +19,9 @@ internal static class FencePathEndpoints
             .WithDescription("Those of the answering node's daemon, each with what a device sets.");
         routes.MapGet("/v1/fencing/agents/{agent}", GetAgentAsync)
             .WithName("getFenceAgent").WithTags("fencing")
+
+            // The daemon runs the program that is named, with its own rights: whoever may name one could as well configure it for a device.
+            .Takes(ApiRole.Viewer, adminWhen: request => Word((string)request.RouteValues["agent"]!).Contains(':', StringComparison.Ordinal))
             .WithSummary("What one fencing plug-in, or one program of a family, takes and can do")
             .WithDescription("E.g. ipmi, or exec:fence_apc, which runs the program to ask it and therefore takes the role admin. A slash in the name is written %2F. Reaches no device.")
             .AnswersProblems(ProblemKinds.UnknownAgent);
@@ -34,8 +37,9 @@ internal static class FencePathEndpoints
             .AnswersProblems(ProblemKinds.UnknownDevice);
         routes.MapGet("/v1/fencing/devices/{name}/targets", TargetsAsync)
             .WithName("listFenceDeviceTargets").WithTags("fencing")
+            .Takes(ApiRole.Operator)
             .WithSummary("Ask a device, from this node, which targets it has")
-            .WithDescription("Only agents that can tell.")
+            .WithDescription("Only agents that can tell. The daemon logs in to the device for it, as for a probe.")
             .AnswersProblems(ProblemKinds.UnknownDevice, ProblemKinds.DeviceTrouble);
     }
 
@@ -51,19 +55,9 @@ internal static class FencePathEndpoints
     }
 
     private static async Task<Ok<FenceAgentDocument>> GetAgentAsync(
-        [Description("The plug-in's word, or with a program of its family.")] string agent,
-        HttpContext context,
-        CallerReader callers,
-        FenceEngine engine,
-        CancellationToken cancellation)
+        [Description("The plug-in's word, or with a program of its family.")] string agent, FenceEngine engine, CancellationToken cancellation)
     {
-        string word = Uri.UnescapeDataString(agent);
-        if (word.Contains(':', StringComparison.Ordinal))
-        {
-            // The daemon runs the program that is named, with its own rights: whoever may name one could as well configure it for a device.
-            await callers.RequireAsync(context, ApiRole.Admin).ConfigureAwait(false);
-        }
-
+        string word = Word(agent);
         try
         {
             return TypedResults.Ok(DeviceDocuments.Of(await engine.Registry.DescribeAsync(word, cancellation).ConfigureAwait(false)));
@@ -73,6 +67,9 @@ internal static class FencePathEndpoints
             throw Problems.UnknownAgent(word, error.Message, engine.Registry.Words);
         }
     }
+
+    /// <summary>The web server leaves %2F as it is.</summary>
+    private static string Word(string agent) => Uri.UnescapeDataString(agent);
 
     private static async Task<Ok<FenceReadinessList>> ReadinessAsync(ICluster cluster, FenceEngine engine, CancellationToken cancellation)
     {

@@ -25,7 +25,7 @@ internal static class JoinEndpoints
         .WithDescription("The cluster's id, the node's number, the founders, the nodes there are, and with secured links the CA's certificates; a certificate "
             + "too, if one is asked for and this node holds the CA's key; and what fencing needs on its machine. 'clusterctl join' asks this and writes the configuration.")
         .Accepts<JoinRequest>("application/json")
-            .Submits(ProblemKinds.NotAdmitted, ProblemKinds.Conflict, ProblemKinds.UnknownNode);
+        .Submits(ProblemKinds.NotAdmitted, ProblemKinds.TooManyTries, ProblemKinds.Conflict, ProblemKinds.UnknownNode);
 
     private static async Task<Ok<JoinDocument>> JoinAsync(
         HttpRequest request, ICluster cluster, ClusterWriter writer, JoinMaterial material, FenceEngine engine, CancellationToken cancellation)

@@ -49,6 +49,7 @@ internal static class LogLevelEndpoints
 
         TimeSpan? period = body.Minutes is { } minutes ? TimeSpan.FromMinutes(minutes) : null;
         string node = await NodeAsync(cluster, cancellation).ConfigureAwait(false);
+        writer.Deed = $"Changing the log level to {level}";
         LogLevelChoice choice = writer.IsDry
             ? new LogLevelChoice((LogLevel)level, DateTimeOffset.UtcNow + period)
             : levels.Change((LogLevel)level, period);

@@ -187,7 +187,7 @@ internal static class NodeChangeEndpoints
     {
         NodeDocument node = await NodeEndpoints.FindAsync(name, cluster, cancellation).ConfigureAwait(false);
         NodeLeaveRequest body = await RequestBody.ReadAsync(request, ApiJson.Default.NodeLeaveRequest, WhoExample).ConfigureAwait(false);
-        RequestBody.Who(body.Who);
+        writer.Deed = $"The farewell of {node.Name}, asked by {RequestBody.Who(body.Who)}{(body.Force == true ? ", whatever becomes of the quorum" : "")}";
         string answering = (await cluster.ReadAsync(cancellation).ConfigureAwait(false)).AnsweredBy;
         if (node.Name != answering)
         {

@@ -14,7 +14,6 @@ namespace Cluster.Api.Server.Http.Endpoints;
 internal static class NodeEndpoints
 {
     private const int LongestReason = 512;
-    private const int LongestWho = 128;
 
     public static void MapNodes(this IEndpointRouteBuilder routes)
     {
@@ -123,7 +122,7 @@ internal static class NodeEndpoints
         NodeDocument node = await FindAsync(name, cluster, cancellation).ConfigureAwait(false);
         ConfirmFencedRequest body = await RequestBody.ReadAsync(
             request, ApiJson.Default.ConfirmFencedRequest, $$"""{"who":"your name","note":"how you know","node":"{{node.Name}}"}""").ConfigureAwait(false);
-        string who = RequestBody.Required(body.Who, "who", LongestWho, "Say who gives the word: it stays in the ledger.");
+        string who = RequestBody.Who(body.Who);
         string note = RequestBody.Optional(body.Note, "note", LongestReason);
         if (body.Node != node.Name)
         {
@@ -151,7 +150,7 @@ internal static class NodeEndpoints
                 Incarnation = incarnation,
                 Who = who,
                 Note = note,
-                Whence = request.HttpContext.Connection.RemoteIpAddress?.ToString() ?? "the Unix socket",
+                Whence = request.HttpContext.Connection.RemoteIpAddress?.ToString() ?? CallerReader.Anybody(request.HttpContext).Origin,
             },
         };
         await writer.SubmitAsync(what, command, cancellation).ConfigureAwait(false);

@@ -86,7 +86,10 @@ internal static class TokenEndpoints
         };
         try
         {
-            await writer.SubmitAsync("Issuing a token", new Command { TokenIssue = issue }, cancellation).ConfigureAwait(false);
+            await writer.SubmitAsync(
+                body.Role is { } role ? $"Issuing the access token {token.Id} (role {AccessProblems.Word(role)})" : $"Issuing the join token {token.Id}",
+                new Command { TokenIssue = issue },
+                cancellation).ConfigureAwait(false);
         }
         catch (ProblemException problem) when (problem.Type == ProblemTypes.Conflict && key.Length > 0 && body.Role is null)
         {

@@ -17,6 +17,7 @@ public sealed class RoleTests
     [
         "POST /v1/nodes/{name}/fence", "POST /v1/nodes/{name}/confirm-fenced", "POST /v1/nodes/{name}/unfence", "POST /v1/nodes/{name}/drain", "POST /v1/nodes/{name}/maintenance",
         "POST /v1/nodes/{name}/leave", "POST /v1/fencing/operations/{id}/override", "POST /v1/fencing/devices/{name}/probe", "POST /v1/quorum/assemble", "DELETE /v1/locks/{space}/orphans", "PUT /v1/log-level",
+        "GET /v1/fencing/devices/{name}/targets",
     ];
 
     private static readonly string[] s_forAdmins =
@@ -56,7 +57,7 @@ public sealed class RoleTests
         var cluster = new FakeCluster();
         (string lower, string owner) = (Issue(cluster, ApiRole.Operator), Issue(cluster, ApiRole.Admin));
         await using ApiFixture api = await ApiFixture.StartAsync(cluster, anonymous: ApiRole.Viewer);
-        foreach (string agent in new[] { "exec:%2Fhome%2Fmallory%2Fx", "exec:fence_apc", "stonith:external%2Fssh" })
+        foreach (string agent in new[] { "exec:%2Fhome%2Fmallory%2Fx", "exec:fence_apc", "stonith:external%2Fssh", "exec%253Afence_apc" })
         {
             using HttpResponseMessage nobody = await SendAsync(api, HttpMethod.Get, $"/v1/fencing/agents/{agent}", token: null);
             await ApiFixture.AssertProblemAsync(nobody, 401, "not-authenticated");

@@ -57,13 +57,13 @@ internal sealed class ApiFixture : IAsyncDisposable
 
     public static Task<ApiFixture> StartAsync(
         FakeCluster? cluster = null, ApiLimits? limits = null, JoinMaterial? material = null, LeaveOrder? leaving = null, FenceEngine? fencing = null,
-        ApiRole? anonymous = ApiRole.Admin, ApiTlsFiles? tls = null, ArchiveDatabase? archive = null) =>
-        ServeAsync(cluster ?? new FakeCluster(), limits, material, leaving, fencing, anonymous, tls, archive);
+        ApiRole? anonymous = ApiRole.Admin, ApiTlsFiles? tls = null, ArchiveDatabase? archive = null, KeptLog? log = null) =>
+        ServeAsync(cluster ?? new FakeCluster(), limits, material, leaving, fencing, anonymous, tls, archive, log);
 
     /// <summary>The same for a node that the test has.</summary>
     public static async Task<ApiFixture> ServeAsync(
         ICluster cluster, ApiLimits? limits = null, JoinMaterial? material = null, LeaveOrder? leaving = null, FenceEngine? fencing = null,
-        ApiRole? anonymous = ApiRole.Admin, ApiTlsFiles? tls = null, ArchiveDatabase? archive = null)
+        ApiRole? anonymous = ApiRole.Admin, ApiTlsFiles? tls = null, ArchiveDatabase? archive = null, KeptLog? log = null)
     {
         string folder = Directory.CreateTempSubdirectory("api-").FullName;
         var api = new ApiConfiguration(
@@ -73,7 +73,8 @@ internal sealed class ApiFixture : IAsyncDisposable
             Tls = tls,
         };
         WebApplication app = ApiHost.Build(
-            api, ApiCredentials.Load(cluster.Name, tls), cluster, limits ?? ShortLimits, logging => logging.SetMinimumLevel(LogLevel.None), material, leaving, fencing, archive);
+            api, ApiCredentials.Load(cluster.Name, tls), cluster, limits ?? ShortLimits, log is null ? logging => logging.SetMinimumLevel(LogLevel.None) : log.AddTo,
+            material, leaving, fencing, archive, log?.Levels);
         await app.StartAsync();
         return new ApiFixture(app, folder, cluster);
     }
