@@ -38,6 +38,7 @@ api:
   #   clients: /etc/cluster/pki/ca.crt  # callers may show a certificate of this CA instead of a token: 'clusterctl pki user'
   allowPlainRemote: false           # true: beyond loopback without TLS. Whoever listens on the way learns the tokens: only on a closed network
   anonymous: viewer                 # what callers by TCP may do without a token: none, viewer, operator, admin. Default: viewer on loopback, none beyond
+  maxConnections: 20000             # default, and the most. By TCP; one address gets at most three quarters. Where memory is limited, see docs/access.md
   advertise: "http://127.0.0.1:7200"  # where others reach it; default: http:// or https:// and `listen`
   socket: /run/cluster/api.sock     # default; owner and group may connect, and may do everything
 

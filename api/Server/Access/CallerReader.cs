@@ -1,4 +1,5 @@
 using System.Net;
+using System.Security.Cryptography.X509Certificates;
 using Cluster.Api.Contract;
 using Cluster.Api.Server.Cluster;
 using Cluster.Api.Server.Configuration;
@@ -17,29 +18,73 @@ internal sealed class CallerReader(ICluster cluster, ApiConfiguration api, Clien
     private const string Bearer = "Bearer ";
 
     /// <exception cref="ProblemException">A token was shown that is not good.</exception>
-    public async ValueTask<Caller> ReadAsync(HttpContext context)
+    public async ValueTask<Caller> ReadAsync(HttpContext context) =>
+        await ProveAsync(context.Request.Headers.Authorization, CertificateOf(context), context.RequestAborted).ConfigureAwait(false) is { } proven
+            ? new Caller(proven.Name, proven.Role, Origin(context))
+            : new Caller("", IsLocal(context) ? ApiRole.Admin : api.Anonymous, Origin(context));
+
+    /// <summary>Ends an answer that has no end of its own when the token or certificate that it was asked with is good no more.</summary>
+    /// <param name="context">The request.</param>
+    /// <param name="period">How often it is looked.</param>
+    /// <param name="answer">Is signalled then. Whoever signals it otherwise ends the looking.</param>
+    public async Task EndWithProofAsync(HttpContext context, TimeSpan period, CancellationTokenSource answer)
     {
-        string origin = Origin(context);
         string? shown = context.Request.Headers.Authorization;
-        if (!string.IsNullOrEmpty(shown))
+        X509Certificate2? certificate = CertificateOf(context);
+        if (string.IsNullOrEmpty(shown) && authorities.Find(certificate) is null && (api.Anonymous is not null || IsLocal(context)))
         {
-            KnownToken token = await TokenAsync(shown, context.RequestAborted).ConfigureAwait(false);
-            return new Caller(token.Id, token.Role, origin);
+            // It needed no proof.
+            return;
         }
 
-        if (context.Request.IsHttps && authorities.Find(context.Connection.ClientCertificate) is { } user)
+        try
         {
-            return new Caller(user.Name, user.Role, origin);
-        }
+            do
+            {
+                await Task.Delay(period, answer.Token).ConfigureAwait(false);
+            }
+            while (await IsStillProvenAsync(shown, certificate, answer.Token).ConfigureAwait(false));
 
-        return new Caller("", IsLocal(context) ? ApiRole.Admin : api.Anonymous, origin);
+            await answer.CancelAsync().ConfigureAwait(false);
+        }
+        catch (Exception error) when (answer.IsCancellationRequested && error is OperationCanceledException or ObjectDisposedException)
+        {
+            // The answer has ended otherwise.
+        }
     }
 
     /// <summary>Whoever sends what everybody may: only whence it comes is known.</summary>
     public static Caller Anybody(HttpContext context) => new("", null, Origin(context));
 
     /// <summary>A request by the Unix socket has no addresses.</summary>
-    private static bool IsLocal(HttpContext context) => context.Connection.LocalIpAddress is null;
+    public static bool IsLocal(HttpContext context) => context.Connection.LocalIpAddress is null;
+
+    private static X509Certificate2? CertificateOf(HttpContext context) => context.Request.IsHttps ? context.Connection.ClientCertificate : null;
+
+    /// <returns>Null when nothing is shown that proves anybody.</returns>
+    private async ValueTask<(string Name, ApiRole? Role)?> ProveAsync(string? shown, X509Certificate2? certificate, CancellationToken cancellation)
+    {
+        if (string.IsNullOrEmpty(shown))
+        {
+            return authorities.Find(certificate);
+        }
+
+        KnownToken token = await TokenAsync(shown, cancellation).ConfigureAwait(false);
+        return (token.Id, token.Role);
+    }
+
+    private async Task<bool> IsStillProvenAsync(string? shown, X509Certificate2? certificate, CancellationToken cancellation)
+    {
+        try
+        {
+            return await ProveAsync(shown, certificate, cancellation).ConfigureAwait(false) is not null;
+        }
+        catch (Exception error) when (error is ProblemException or TimeoutException)
+        {
+            // Also when the node's loop can't say: the reader comes again, and shows what it has then.
+            return false;
+        }
+    }
 
     private static string Origin(HttpContext context)
     {

@@ -24,6 +24,7 @@ internal static partial class ConfigurationFile
         string socket = SocketPath(map, "/run/cluster/api.sock", directory);
         ApiRole? anonymous = map.Word("anonymous", AnonymousRoles);
         ApiTlsFiles? tls = map.Has("tls") ? ReadApiTls(map.Map("tls"), directory) : null;
+        int connections = map.Number("maxConnections", 16, ApiConfiguration.MostConnections) ?? ApiConfiguration.MostConnections;
         map.Close();
         if (!listenText.Contains(':', StringComparison.Ordinal) || !IPEndPoint.TryParse(listenText, out IPEndPoint? listen))
         {
@@ -53,6 +54,7 @@ internal static partial class ConfigurationFile
         {
             Anonymous = (anonymous ?? (isLoopback ? ApiRole.Viewer : Nobody)) is var role and not Nobody ? role : null,
             Tls = tls,
+            MaxConnections = connections,
         };
     }
 

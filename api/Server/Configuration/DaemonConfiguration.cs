@@ -116,6 +116,12 @@ internal sealed record NodeEntry(uint Id, string Name, IReadOnlyList<PeerAddress
 /// <param name="AllowPlainRemote">Whether it may listen beyond loopback without encryption.</param>
 internal sealed record ApiConfiguration(IPEndPoint Listen, Uri Advertise, string Socket, bool AllowPlainRemote)
 {
+    /// <summary>The default of <see cref="MaxConnections"/>, and the most that it may be.</summary>
+    public const int MostConnections = 20_000;
+
+    /// <summary>How many TCP connections it has at most.</summary>
+    public int MaxConnections { get; init; } = MostConnections;
+
     /// <summary>What callers may do by TCP who show no token; null for nothing.</summary>
     public ApiRole? Anonymous { get; init; }
 

@@ -7,7 +7,7 @@ using Cluster.Membership.Protocol;
 namespace Cluster.Api.Server.Events;
 
 /// <summary>Events page by page, with long polling.</summary>
-internal sealed class EventPages(ICluster cluster, StreamGate gate)
+internal sealed class EventPages(ICluster cluster, StreamGate gate, bool isLocal)
 {
     /// <exception cref="ProblemException">The events are gone (410), or too many requests wait.</exception>
     public async Task<EventPage> ReadAsync(EventPosition after, int limit, TimeSpan wait, CancellationToken cancellation)
@@ -30,7 +30,7 @@ internal sealed class EventPages(ICluster cluster, StreamGate gate)
 
     private async Task<bool> AnyWithinAsync(EventPosition after, TimeSpan wait, CancellationToken cancellation)
     {
-        using IDisposable place = gate.Enter();
+        using IDisposable place = gate.Enter(isLocal);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(wait);
         try

@@ -2,27 +2,37 @@ using Cluster.Api.Server.Http;
 
 namespace Cluster.Api.Server.Events;
 
-/// <summary>Bounds how many event streams and waiting requests are open: each holds memory as long as its reader likes.</summary>
+/// <summary>
+/// Bounds how many event streams and waiting requests are open: each holds memory as long as its reader likes. The Unix socket has places of its own, which no viewer by TCP can take.
+/// </summary>
 internal sealed class StreamGate(ApiLimits limits)
 {
-    private int _open;
+    private readonly Room _remote = new();
+    private readonly Room _local = new();
 
     /// <summary>How many are open.</summary>
-    public int Open => Volatile.Read(ref _open);
+    public int Open => Volatile.Read(ref _remote.Open) + Volatile.Read(ref _local.Open);
 
+    /// <param name="isLocal">Whether the request came by the Unix socket.</param>
     /// <exception cref="ProblemException">Too many are open.</exception>
-    public IDisposable Enter()
+    public IDisposable Enter(bool isLocal)
     {
-        if (Interlocked.Increment(ref _open) > limits.Streams)
+        Room room = isLocal ? _local : _remote;
+        if (Interlocked.Increment(ref room.Open) > limits.Streams)
         {
-            Interlocked.Decrement(ref _open);
+            Interlocked.Decrement(ref room.Open);
             throw Problems.TooManyStreams(limits.Streams);
         }
 
-        return new Place(this);
+        return new Place(room);
     }
 
-    private sealed class Place(StreamGate gate) : IDisposable
+    private sealed class Room
+    {
+        public int Open;
+    }
+
+    private sealed class Place(Room room) : IDisposable
     {
         private int _left;
 
@@ -30,7 +40,7 @@ internal sealed class StreamGate(ApiLimits limits)
         {
             if (Interlocked.Exchange(ref _left, 1) == 0)
             {
-                Interlocked.Decrement(ref gate._open);
+                Interlocked.Decrement(ref room.Open);
             }
         }
     }

@@ -52,6 +52,14 @@ internal sealed partial class ApiCertificate
         // Asked for, not demanded: those who show none may have a token.
         ClientCertificateRequired = _files.Clients is not null,
         RemoteCertificateValidationCallback = static (_, _, _, _) => true,
+
+        // The handshake builds a chain all the same, and would fetch whatever a stranger's certificate names as its issuer, holding a thread meanwhile.
+        CertificateChainPolicy = new X509ChainPolicy
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            DisableCertificateDownloads = true,
+            RevocationMode = X509RevocationMode.NoCheck,
+        },
         ServerCertificateContext = _context.Current,
         EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
         ApplicationProtocols = [SslApplicationProtocol.Http11],

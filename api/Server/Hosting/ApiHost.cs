@@ -68,8 +68,9 @@ internal static class ApiHost
             builder.WebHost.UseKestrelHttpsConfiguration();
         }
 
-        builder.WebHost.ConfigureKestrel(options => Configure(options, api, certificate, limits));
-        builder.WebHost.UseSockets(options => Configure(options, sockets));
+        var connections = new ConnectionGate(api.MaxConnections);
+        builder.WebHost.ConfigureKestrel(options => Configure(options, api, certificate, limits, connections));
+        builder.WebHost.UseSockets(options => Configure(options, sockets, limits));
         builder.Services.Configure<HostOptions>(options => options.ShutdownTimeout = TimeSpan.FromSeconds(3));
         builder.Services.AddSingleton<IHostLifetime, NoHostLifetime>();
         builder.Services.ConfigureHttpJsonOptions(options =>
@@ -109,7 +110,7 @@ internal static class ApiHost
         WebApplication app = builder.Build();
         // Listens from the start, not from the first scrape: what happened before it would be missing.
         app.Services.GetRequiredService<MetricsCollector>();
-        Meters(app.Services, certificate);
+        Meters(app.Services, certificate, connections);
         certificate?.ReportTo(app.Logger);
         clients.ReportTo(app.Logger);
         app.Use(NoStore);
@@ -144,17 +145,19 @@ internal static class ApiHost
         return app;
     }
 
-    private static void Configure(KestrelServerOptions options, ApiConfiguration api, ApiCertificate? certificate, ApiLimits limits)
+    private static void Configure(KestrelServerOptions options, ApiConfiguration api, ApiCertificate? certificate, ApiLimits limits, ConnectionGate connections)
     {
         options.AddServerHeader = false;
         options.Limits.MaxRequestBodySize = Problems.MaxBodyBytes;
-        options.Limits.MaxResponseBufferSize = limits.ResponseBufferBytes;
-        options.Limits.RequestHeadersTimeout = TimeSpan.FromSeconds(10);
+        options.Limits.RequestHeadersTimeout = limits.HeadersWait;
         options.Limits.KeepAliveTimeout = TimeSpan.FromSeconds(130);
-        options.Limits.MaxConcurrentConnections = 20_000;
+
+        // Of each listener by itself, so this is the Unix socket's: no flood by TCP keeps an operator on the machine out.
+        options.Limits.MaxConcurrentConnections = ApiConfiguration.MostConnections;
         options.Listen(api.Listen, listen =>
         {
             listen.Protocols = HttpProtocols.Http1;
+            listen.Use(next => connection => connections.ServeAsync(connection, next));
             if (certificate is not null)
             {
                 listen.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => ValueTask.FromResult(certificate.Options()) });
@@ -163,9 +166,13 @@ internal static class ApiHost
         options.ListenUnixSocket(api.Socket, listen => listen.Protocols = HttpProtocols.Http1);
     }
 
-    private static void Configure(SocketTransportOptions options, ListenSockets? sockets)
+    private static void Configure(SocketTransportOptions options, ListenSockets? sockets, ApiLimits limits)
     {
         options.CreateBoundListenSocket = sockets is null ? ListenSockets.Bind : sockets.At;
+
+        // Left alone it reads a megabyte ahead for each connection: a stranger who sends and never reads would have a gigabyte held with a thousand.
+        options.MaxReadBufferSize = limits.BufferBytes;
+        options.MaxWriteBufferSize = limits.BufferBytes;
 
         // An event that goes to thousands of streams is handed to the kernel by the thread that writes it: through the transport's own queues it would change
         // threads twice for each stream. No handler blocks the thread it runs on, and the pool has others if one did.
@@ -181,7 +188,7 @@ internal static class ApiHost
         || meter.StartsWith("System.", StringComparison.Ordinal)
         || (meter.StartsWith("Microsoft.AspNetCore.", StringComparison.Ordinal) && meter != "Microsoft.AspNetCore.MemoryPool");
 
-    private static void Meters(IServiceProvider services, ApiCertificate? certificate)
+    private static void Meters(IServiceProvider services, ApiCertificate? certificate, ConnectionGate connections)
     {
         StreamGate gate = services.GetRequiredService<StreamGate>();
         EventHub hub = services.GetRequiredService<EventHub>();
@@ -193,6 +200,7 @@ internal static class ApiHost
             () => certificate is null ? [] : new[] { new Measurement<long>(certificate.NotAfter.ToUnixTimeSeconds()) },
             "s",
             "When the API's certificate expires, in seconds since 1970; absent without TLS");
+        meter.CreateObservableCounter("cluster.api.connections.refused", () => connections.Refused, null, "TCP connections that were closed at once because too many were open");
         meter.CreateObservableGauge("cluster.api.streams.open", () => gate.Open, null, "Event streams and waiting requests that are open");
         meter.CreateObservableCounter("cluster.api.streams.behind", () => hub.Behind, null, "Event streams that were ended because their reader was too slow");
         Histogram<double> handOut = meter.CreateHistogram(

@@ -11,9 +11,13 @@ namespace Cluster.Api.Server.Hosting;
 internal sealed class ListenSockets : IDisposable
 {
     /// <summary>
-    /// What the kernel holds for a reader that does not read: connections inherit it. Left alone it would grow to megabytes for each (tcp_wmem, tcp(7)).
+    /// What the kernel holds for a reader that does not read, and of what it sends meanwhile: connections inherit both. Left alone they would grow to megabytes for each (tcp_wmem,
+    /// tcp_rmem, tcp(7)).
     /// </summary>
     private const int SendBufferBytes = 64 * 1024;
+
+    /// <inheritdoc cref="SendBufferBytes"/>
+    private const int ReceiveBufferBytes = 16 * 1024;
 
     private readonly Socket _tcp;
     private readonly Socket _unix;
@@ -54,6 +58,7 @@ internal sealed class ListenSockets : IDisposable
         else
         {
             socket.SendBufferSize = SendBufferBytes;
+            socket.ReceiveBufferSize = ReceiveBufferBytes;
         }
 
         return socket;

@@ -27,7 +27,7 @@ internal sealed record ApiLimits
     /// <summary>The longest that a long poll waits.</summary>
     public TimeSpan LongestWait { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>How many event streams and waiting requests are open at most.</summary>
+    /// <summary>How many event streams and waiting requests are open at most by TCP, and how many on the Unix socket.</summary>
     public int Streams { get; init; } = 10_000;
 
     /// <summary>How many bytes of encoded events are kept for all streams together. A reader that is further behind than that is told to come again.</summary>
@@ -36,6 +36,12 @@ internal sealed record ApiLimits
     /// <summary>How long a write to a stream may wait for its reader before the connection is cut.</summary>
     public TimeSpan StallLimit { get; init; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>How many bytes of one response are held for a reader that does not read, beside what the kernel holds.</summary>
-    public long ResponseBufferBytes { get; init; } = 16 * 1024;
+    /// <summary>How many bytes are held for one connection in each direction, beside what the kernel holds.</summary>
+    public long BufferBytes { get; init; } = 16 * 1024;
+
+    /// <summary>How long the headers of a request may take to arrive.</summary>
+    public TimeSpan HeadersWait { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>How often it is looked whether the token or certificate of an open stream is still good.</summary>
+    public TimeSpan StreamRecheck { get; init; } = TimeSpan.FromSeconds(15);
 }

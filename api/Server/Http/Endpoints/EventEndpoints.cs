@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Cluster.Api.Contract;
+using Cluster.Api.Server.Access;
 using Cluster.Api.Server.Cluster;
 using Cluster.Api.Server.Events;
 using Cluster.Membership;
@@ -20,7 +21,7 @@ internal static class EventEndpoints
             .WithDescription("With Accept: text/event-stream a stream that never ends: each event is a CloudEvents document, its id the position; "
                 + "a stream that broke is resumed with Last-Event-ID. Otherwise one page as JSON. The order is the same on every node, so a "
                 + "reader may go on at another one. Events that are no longer retained: the stream sends 'event: reset', a page is answered 410. "
-                + "A reader that is too slow is sent 'event: behind', and the stream ends: it reads again from where it stands.")
+                + "A reader that is too slow is sent 'event: behind', and the stream ends: it reads again from where it stands. It also ends soon after its token or certificate.")
             .Produces<EventPage>(200, "application/json", EventStream.MediaType)
             .AnswersProblems(ProblemKinds.EventsTrimmed, ProblemKinds.TooManyStreams)
             .WithMetadata(new RequestHeaderMetadata("Last-Event-ID", "The position of the last event that was seen; goes before 'after'."));
@@ -29,6 +30,7 @@ internal static class EventEndpoints
     private static async Task<IResult> GetAsync(
         HttpRequest request,
         ICluster cluster,
+        CallerReader callers,
         StreamGate gate,
         EventHub hub,
         ApiLimits limits,
@@ -44,14 +46,25 @@ internal static class EventEndpoints
             ? QueryValues.Position(lastSeen.ToString(), "Last-Event-ID")
             : await StartAsync(after, cluster, cancellation).ConfigureAwait(false);
         using var stopping = CancellationTokenSource.CreateLinkedTokenSource(cancellation, lifetime.ApplicationStopping);
+        bool isLocal = CallerReader.IsLocal(request.HttpContext);
         if (stream)
         {
-            using IDisposable place = gate.Enter();
-            await new EventStream(cluster, hub).WriteAsync(request.HttpContext, position, stopping.Token).ConfigureAwait(false);
+            using IDisposable place = gate.Enter(isLocal);
+            Task watching = callers.EndWithProofAsync(request.HttpContext, limits.StreamRecheck, stopping);
+            try
+            {
+                await new EventStream(cluster, hub).WriteAsync(request.HttpContext, position, stopping.Token).ConfigureAwait(false);
+            }
+            finally
+            {
+                await stopping.CancelAsync().ConfigureAwait(false);
+                await watching.ConfigureAwait(false);
+            }
+
             return Results.Empty;
         }
 
-        var page = new EventPages(cluster, gate);
+        var page = new EventPages(cluster, gate, isLocal);
         return TypedResults.Ok(await page.ReadAsync(
             position,
             QueryValues.Number(limit, "limit", 100, 1, MostEvents),

@@ -57,13 +57,13 @@ internal sealed class ApiFixture : IAsyncDisposable
 
     public static Task<ApiFixture> StartAsync(
         FakeCluster? cluster = null, ApiLimits? limits = null, JoinMaterial? material = null, LeaveOrder? leaving = null, FenceEngine? fencing = null,
-        ApiRole? anonymous = ApiRole.Admin, ApiTlsFiles? tls = null, ArchiveDatabase? archive = null, KeptLog? log = null) =>
-        ServeAsync(cluster ?? new FakeCluster(), limits, material, leaving, fencing, anonymous, tls, archive, log);
+        ApiRole? anonymous = ApiRole.Admin, ApiTlsFiles? tls = null, ArchiveDatabase? archive = null, KeptLog? log = null, int maxConnections = ApiConfiguration.MostConnections) =>
+        ServeAsync(cluster ?? new FakeCluster(), limits, material, leaving, fencing, anonymous, tls, archive, log, maxConnections);
 
     /// <summary>The same for a node that the test has.</summary>
     public static async Task<ApiFixture> ServeAsync(
         ICluster cluster, ApiLimits? limits = null, JoinMaterial? material = null, LeaveOrder? leaving = null, FenceEngine? fencing = null,
-        ApiRole? anonymous = ApiRole.Admin, ApiTlsFiles? tls = null, ArchiveDatabase? archive = null, KeptLog? log = null)
+        ApiRole? anonymous = ApiRole.Admin, ApiTlsFiles? tls = null, ArchiveDatabase? archive = null, KeptLog? log = null, int maxConnections = ApiConfiguration.MostConnections)
     {
         string folder = Directory.CreateTempSubdirectory("api-").FullName;
         var api = new ApiConfiguration(
@@ -71,6 +71,7 @@ internal sealed class ApiFixture : IAsyncDisposable
         {
             Anonymous = anonymous,
             Tls = tls,
+            MaxConnections = maxConnections,
         };
         WebApplication app = ApiHost.Build(
             api, ApiCredentials.Load(cluster.Name, tls), cluster, limits ?? ShortLimits, log is null ? logging => logging.SetMinimumLevel(LogLevel.None) : log.AddTo,
