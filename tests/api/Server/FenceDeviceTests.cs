@@ -42,6 +42,8 @@ public sealed class FenceDeviceTests
         await ApiFixture.AssertProblemAsync(anonymous, 400, "invalid-body");
         using HttpResponseMessage removed = await api.SendAsync(HttpMethod.Delete, Path + "?who=ann");
         Assert.Equal(HttpStatusCode.OK, removed.StatusCode);
+        using HttpResponseMessage replaced = await SendAsync(api, HttpMethod.Put, Body("\"address\":\"10.0.1.3\""), ("If-Match", "*"));
+        await ApiFixture.AssertProblemAsync(replaced, 412, "changed-meanwhile");
         using HttpResponseMessage gone = await api.Client.GetAsync(Path);
         JsonElement problem = await ApiFixture.AssertProblemAsync(gone, 404, "unknown-device");
         Assert.Contains("bmc-n2", problem.GetProperty("detail").GetString(), StringComparison.Ordinal);

@@ -140,6 +140,21 @@ public sealed class JoinTests : IDisposable
     }
 
     [Fact]
+    public async Task A_request_that_cannot_be_signed_lists_no_node_and_leaves_the_token_good()
+    {
+        await using ApiFixture api = await ApiFixture.StartAsync(material: Authority(withKey: true));
+        IssuedToken issued = await IssueAsync(api, """{"who":"Ada"}""");
+        using HttpResponseMessage refused = await JoinAsync(api, issued.Token, "no request");
+        await ApiFixture.AssertProblemAsync(refused, 400, "invalid-body");
+        Assert.DoesNotContain(api.Cluster.Commands, command => command.NodeAdd is not null);
+
+        using HttpResponseMessage tried = await JoinAsync(api, issued.Token, NodeKey.Draw("n4").RequestPem, "?dryRun=true");
+        Assert.Null((await ReadAsync(tried)).Certificate);
+        using HttpResponseMessage corrected = await JoinAsync(api, issued.Token, NodeKey.Draw("n4").RequestPem);
+        Assert.NotNull((await ReadAsync(corrected)).Certificate);
+    }
+
+    [Fact]
     public async Task Without_the_CAs_key_the_node_is_admitted_and_gets_no_certificate()
     {
         await using ApiFixture api = await ApiFixture.StartAsync(material: Authority(withKey: false));
@@ -202,8 +217,8 @@ public sealed class JoinTests : IDisposable
         return JsonSerializer.Deserialize(await response.Content.ReadAsStringAsync(), ApiJson.Default.IssuedToken)!;
     }
 
-    private static Task<HttpResponseMessage> JoinAsync(ApiFixture api, string token, string? request = null) => api.PostAsync(
-        "/v1/join",
+    private static Task<HttpResponseMessage> JoinAsync(ApiFixture api, string token, string? request = null, string query = "") => api.PostAsync(
+        $"/v1/join{query}",
         JsonSerializer.Serialize(
             new JoinRequest { Token = token, Name = "n4", Addresses = ["10.0.0.4:7101"], CertificateRequest = request }, ApiJson.Default.JoinRequest));
 

@@ -49,6 +49,21 @@ public sealed class WritingTests
         Assert.Equal(now, api.Cluster.Commands[^1].FenceOpen.Incarnation);
     }
 
+    [Theory]
+    [InlineData(FeatureLevels.Preconditions, HttpStatusCode.Accepted)]
+    [InlineData(FeatureLevels.Preconditions - 1, HttpStatusCode.Conflict)]
+    public async Task A_repetition_after_the_node_is_back_is_left_to_a_state_that_compares_lives(uint level, HttpStatusCode expected)
+    {
+        await using ApiFixture api = await ApiFixture.StartAsync(new FakeCluster { FeatureLevel = level });
+        const string Body = """{"reason":"it hangs","incarnation":13}""";
+        using HttpResponseMessage first = await api.PostAsync("/v1/nodes/n3/fence", Body, "k");
+        api.Cluster.Nodes[2] = api.Cluster.Nodes[2] with { Incarnation = 77 };
+        using HttpResponseMessage again = await api.PostAsync("/v1/nodes/n3/fence", Body, "k");
+        Assert.Equal(expected, again.StatusCode);
+        Assert.All(api.Cluster.Commands, command => Assert.Equal(13UL, command.FenceOpen.Incarnation));
+        Assert.Single(api.Cluster.Operations);
+    }
+
     [Fact]
     public async Task Without_a_kind_a_node_is_rebooted()
     {

@@ -75,6 +75,13 @@ internal static class FenceDeviceEndpoints
         KnownDevice? present = view.FindDevice(name);
         ulong? basedOn = EntityVersions.BasedOn(request, body.BasedOn);
         CheckVersion(name, present, basedOn);
+        if (present is null && request.Headers.IfMatch == "*")
+        {
+            // RFC 9110 §13.1.1: any version, but there must be one.
+            throw new ProblemException(
+                ProblemKinds.ChangedMeanwhile, $"Fence device {Problems.Shown(name)} was to be replaced (If-Match: *), but there is none. Nothing was done. Leave the header out to add it.");
+        }
+
         FenceDeviceConfig config = DeviceForms.Config(name, DeviceSpecRules.Checked(spec));
         IReadOnlyList<string> warnings = await CheckAsync(config, view, engine, cancellation).ConfigureAwait(false);
         var change = new DeviceConfigure { Device = config, Who = who };

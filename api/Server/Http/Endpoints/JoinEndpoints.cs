@@ -53,10 +53,10 @@ internal static class JoinEndpoints
         }
 
         string? authority = Usable(material.AuthorityPem);
+
+        // Signed first and handed out last: a request that can't be signed must neither list the node nor use the token up.
+        string? certificate = body.CertificateRequest is { } wanted && material.CanSign ? Usable(() => material.Sign(wanted, name, Hosts(add.Addresses))) : null;
         await writer.SubmitAsync($"Admitting node {name}", new Command { NodeAdd = add }, cancellation).ConfigureAwait(false);
-        string? certificate = body.CertificateRequest is { } wanted && material.CanSign && !writer.IsDry
-            ? Usable(() => material.Sign(wanted, name, Hosts(add.Addresses)))
-            : null;
         IReadOnlyList<NodeDocument> nodes = (await writer.After.ReadAsync(cancellation).ConfigureAwait(false)).Nodes;
         return TypedResults.Ok(new JoinDocument
         {
@@ -66,7 +66,7 @@ internal static class JoinEndpoints
             Peers = [.. nodes.Select(node => new JoinPeer(node.Id, node.Name, node.Addresses))],
             Links = authority is null ? PeerLinks.Plain : PeerLinks.Tls,
             Authority = authority,
-            Certificate = certificate,
+            Certificate = writer.IsDry ? null : certificate,
             Fencing = material.Fencing.Tell(await writer.After.ReadFencingAsync(cancellation).ConfigureAwait(false), engine, name),
         });
     }
@@ -137,6 +137,7 @@ internal static class JoinEndpoints
         }
     }
 
+    /// <summary>An address without a port is the state's to refuse.</summary>
     private static string[] Hosts(IEnumerable<string> addresses) =>
-        [.. addresses.Select(address => address[..address.LastIndexOf(':')].Trim('[', ']')).Distinct()];
+        [.. addresses.Select(address => (address.LastIndexOf(':') is >= 0 and var colon ? address[..colon] : address).Trim('[', ']')).Distinct()];
 }

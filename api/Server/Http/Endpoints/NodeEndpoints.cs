@@ -75,7 +75,10 @@ internal static class NodeEndpoints
         FenceRequest body = await RequestBody.ReadAsync(
             request, ApiJson.Default.FenceRequest, """{"reason":"why it must be fenced","kind":"reboot"}""").ConfigureAwait(false);
         string reason = RequestBody.Required(body.Reason, "reason", LongestReason, "Say why the node must be fenced: it stays in the ledger.");
-        if (body.Incarnation is { } meant && meant != node.Incarnation)
+
+        // A repetition is answered with its operation, whichever life has begun since. Only the state knows the keys; it compares lives too, if it is new enough.
+        if (body.Incarnation is { } meant && meant != node.Incarnation
+            && (key.Length == 0 || meant == 0 || (await cluster.ReadAsync(cancellation).ConfigureAwait(false)).FeatureLevel < FeatureLevels.Preconditions))
         {
             throw Problems.AnotherLife(node, meant);
         }

@@ -36,6 +36,8 @@ internal sealed partial class FakeCluster : ICluster
 
     public List<GroupDocument> Groups { get; set; } = [];
 
+    public uint FeatureLevel { get; init; }
+
     public bool Quorate { get; set; } = true;
 
     public string? Leader { get; set; } = "n1";
@@ -169,6 +171,7 @@ internal sealed partial class FakeCluster : ICluster
                 Cluster = Name,
                 AnsweredBy = Self,
                 Version = Version,
+                FeatureLevel = FeatureLevel,
                 Healthy = attention.Count == 0,
                 Epoch = 7,
                 Position = (_events.Count == 0 ? DroppedThrough : EventLog.PositionOf(_events[^1])).ToString(),

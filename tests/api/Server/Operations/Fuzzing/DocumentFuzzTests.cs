@@ -4,7 +4,9 @@ using System.Text;
 using System.Text.Json;
 using Cluster.Api.Server.Cluster;
 using Cluster.Api.Server.Http;
+using Cluster.Api.Server.Joining;
 using Cluster.Api.Server.Tests.Support;
+using Cluster.Transport.Security;
 
 namespace Cluster.Api.Server.Tests.Operations.Fuzzing;
 
@@ -42,7 +44,9 @@ public sealed class DocumentFuzzTests(ITestOutputHelper output)
         SortedDictionary<int, int> answers = [];
         await using LiveNode node = await LiveNode.StartAsync();
         (ICluster cluster, SubmissionWatch watch) = SubmissionWatch.Over(node.Cluster);
-        await using ApiFixture api = await ApiFixture.ServeAsync(cluster, new ApiLimits { RefusalPause = TimeSpan.FromMilliseconds(1) }, fencing: node.Bench.Engine);
+        using var authority = new TemporaryFolder();
+        var material = new JoinMaterial(CertificateFolder.CreateAuthority(authority["ca"], "test", 10, DateTimeOffset.UtcNow), authority["ca/ca.key"]);
+        await using ApiFixture api = await ApiFixture.ServeAsync(cluster, new ApiLimits { RefusalPause = TimeSpan.FromMilliseconds(1) }, material, fencing: node.Bench.Engine);
         ApiDocument document = await ApiDocument.ReadAsync(api);
         var fuzzer = new RequestFuzzer(new Random(seed), api.Address, document);
         (string state, ulong applied) = await node.SettledAsync();
