@@ -61,8 +61,11 @@ public static class FeatureLevels
     /// <summary>A farewell may ask to be refused when those who stay would have no quorum. An older build would take it all the same.</summary>
     public const uint KeepQuorum = 9;
 
+    /// <summary>An access token that was revoked or has expired gives its name to a new one. An older build would refuse that.</summary>
+    public const uint Renewal = 10;
+
     /// <summary>The highest level that this build understands.</summary>
-    public const uint Understood = KeepQuorum;
+    public const uint Understood = Renewal;
 
     /// <summary>
     /// The level that a command needs because of what came with <see cref="Fencing"/> or later; 0 when it uses none of that. Whoever hands commands in need not

@@ -29,9 +29,19 @@ public sealed partial class ClusterState
 
         if (_tokens.TryGetValue(issue.Id, out TokenRecord? known))
         {
-            return known.SecretSha256.Span.SequenceEqual(issue.SecretSha256.Span) && known.Role == issue.Role
-                ? Accepted()
-                : Refused(OutcomeCode.Conflict, $"there is a token {issue.Id} with another secret; give the new one another name");
+            if (known.SecretSha256.Span.SequenceEqual(issue.SecretSha256.Span) && known.Role == issue.Role)
+            {
+                return Accepted();
+            }
+
+            // The name of an access token says whose it is, and they need one again. That of a join token may stand for a request, which is to be done once.
+            bool isRenewal = known.Role != AccessRole.None && issue.Role != AccessRole.None && FeatureLevel >= FeatureLevels.Renewal;
+            if (!isRenewal || known.WhyUseless(_applyingAtUnixMs) is null)
+            {
+                return Refused(OutcomeCode.Conflict, $"there is a token {issue.Id} with another secret; {(isRenewal ? "revoke that first, or " : "")}give the new one another name");
+            }
+
+            _tokens.Remove(issue.Id);
         }
 
         if (_tokens.Count >= TokenLimit)

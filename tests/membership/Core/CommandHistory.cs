@@ -127,6 +127,11 @@ internal sealed partial class CommandHistory(ulong seed, uint level = FeatureLev
                 return command;
             case 2:
                 command.TokenIssue = new TokenIssue { Id = $"t{Below(3)}", SecretSha256 = ByteString.CopyFrom(new byte[32]), Uses = 2, ExpiresAtUnixMs = 1_800_000_000_000, Who = "ann", Role = (AccessRole)(_random.Chance(0.3) ? 2 : 0) };
+                if (level >= FeatureLevels.Renewal && command.TokenIssue.Role != AccessRole.None)
+                {
+                    command.TokenIssue.SecretSha256 = ByteString.CopyFrom([.. Enumerable.Repeat((byte)(state.AppliedIndex.Value % 2), 32)]);
+                }
+
                 return command;
             case 3 when _random.Chance(0.2):
                 command.TokenRevoke = new TokenRevoke { Id = $"t{Below(3)}", Who = "ann" };

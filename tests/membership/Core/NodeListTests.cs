@@ -243,6 +243,26 @@ public sealed class NodeListTests
         Assert.Equal(AccessRole.Admin, _driver.Copy().FindToken("ada")!.Role);
     }
 
+    [Theory]
+    [InlineData(FeatureLevels.Renewal, AccessRole.Viewer, true)]
+    [InlineData(FeatureLevels.Renewal, AccessRole.None, false)]
+    [InlineData(FeatureLevels.Renewal - 1, AccessRole.Viewer, false)]
+    public void An_access_token_that_is_good_no_more_gives_its_name_to_a_new_one(uint level, AccessRole role, bool isRenewed)
+    {
+        _driver.Apply(new Command { FeatureRaise = new FeatureRaise { Level = level } });
+        Assert.True(_driver.Issue("ada", role: role).Accepted);
+        Assert.Equal(OutcomeCode.Conflict, _driver.Issue("ada", secret: 2, role: role).Code);
+        _driver.Apply(new Command { TokenRevoke = new TokenRevoke { Id = "ada", Who = "ann" } });
+
+        // The first request once more must not undo the withdrawal.
+        Assert.True(_driver.Issue("ada", role: role).Accepted);
+        Assert.True(_driver.State.FindToken("ada")!.IsRevoked);
+
+        Assert.Equal(isRenewed, _driver.Issue("ada", secret: 2, role: role).Accepted);
+        TokenRecord token = _driver.Copy().FindToken("ada")!;
+        Assert.Equal((!isRenewed, isRenewed ? 2 : 1), (token.IsRevoked, (int)token.SecretSha256.Span[0]));
+    }
+
     [Fact]
     public void A_token_is_issued_once()
     {
