@@ -57,7 +57,6 @@ internal static class CommandLine
             new DiskCommand(common, console).Build(),
             new CompletionCommand(console).Build(),
         };
-        DryRunOption.AddTo(root);
         common.AddTo(root);
         new NodeNames(common, console).AddTo(root);
         if (Flags.IsQuestion(args))

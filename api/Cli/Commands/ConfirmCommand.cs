@@ -28,6 +28,7 @@ internal sealed class ConfirmCommand(CommonOptions common, CliConsole console)
             _who,
             _note,
             _yes,
+            new DryRunOption(),
         };
         command.SetAction(RunAsync);
         return command;

@@ -61,6 +61,7 @@ internal sealed class FenceCommand(CommonOptions common, CliConsole console)
             _tolerate,
             _who,
             _yes,
+            new DryRunOption(),
             _wait,
             _timeout,
             new FenceOverrideCommand(common, console).Build(),

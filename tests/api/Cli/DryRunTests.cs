@@ -16,6 +16,7 @@ public sealed class DryRunTests
         "nodes replace n3 --yes --who ada",
         "token issue --who ada",
         "leave n1 --who ada",
+        "maintenance n2 --who ada",
     ];
 
     [Theory]

@@ -90,6 +90,21 @@ public sealed class RecoveryTests : IDisposable
         Assert.Empty(Directory.GetDirectories(less, "before-*"));
     }
 
+    [Fact]
+    public async Task A_dry_run_founds_nothing_anew()
+    {
+        string folder = Survivor("n1", entries: 4);
+        Assert.Equal(0, await new Terminal(Offline).RunAsync("recover", folder, "--who", "ann", "--yes", "blue", "--dry-run"));
+        Assert.Empty(Directory.GetDirectories(folder, "before-*"));
+
+        await using ApiFixture api = await ApiFixture.StartAsync();
+        Assert.Equal(0, await new Terminal(api.Address.ToString()).RunAsync("backup", _root["b"]));
+        Terminal restoring = new(Offline);
+        Assert.Equal(2, await restoring.RunAsync("restore", _root["b"], "--data-dir", _root["d"], "--node", "n1", "--who", "ann", "--yes", "test", "--dry-run"));
+        Assert.Contains("--dry-run", restoring.Error, StringComparison.Ordinal);
+        Assert.False(Directory.Exists(_root["d"]));
+    }
+
     private string Survivor(string name, int entries)
     {
         string folder = _root[name];

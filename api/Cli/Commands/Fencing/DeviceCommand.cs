@@ -64,7 +64,7 @@ internal sealed class DeviceCommand(CommonOptions common, CliConsole console)
         Argument<string> name = Name();
         Option<string?> who = CommonOptions.WhoOption();
         Option<bool> yes = new("--yes", "-y") { Description = "Do not ask." };
-        var command = new Command("remove", "Remove a fence device. It must not stand in the topology.") { name, who, yes };
+        var command = new Command("remove", "Remove a fence device. It must not stand in the topology.") { name, who, yes, new DryRunOption() };
         command.SetAction(async (result, cancellation) =>
         {
             string device = result.GetRequiredValue(name);

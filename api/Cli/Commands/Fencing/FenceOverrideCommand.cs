@@ -14,7 +14,7 @@ internal sealed class FenceOverrideCommand(CommonOptions common, CliConsole cons
         Option<string> reason = new("--reason", "-r") { Description = "Why it may go on; it stays in the ledger.", Required = true, HelpName = "TEXT" };
         Option<string?> who = CommonOptions.WhoOption();
         Option<bool> yes = new("--yes", "-y") { Description = "Do not ask." };
-        var command = new Command("override", "Let a fence operation go on that is held back, this once.") { operation, reason, who, yes };
+        var command = new Command("override", "Let a fence operation go on that is held back, this once.") { operation, reason, who, yes, new DryRunOption() };
         command.SetAction(async (result, cancellation) =>
         {
             using ApiClient api = common.Connect(result, console);

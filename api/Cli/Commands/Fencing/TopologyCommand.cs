@@ -41,7 +41,7 @@ internal sealed class TopologyCommand(CommonOptions common, CliConsole console)
             Arity = ArgumentArity.OneOrMore,
         };
         Option<string?> who = CommonOptions.WhoOption();
-        var command = new Command("set", "Say the levels of some nodes, instead of what was said of them before.") { targets, levels, who };
+        var command = new Command("set", "Say the levels of some nodes, instead of what was said of them before.") { targets, levels, who, new DryRunOption() };
         command.SetAction((result, cancellation) => ChangeAsync(
             result,
             result.GetRequiredValue(targets),
@@ -55,7 +55,7 @@ internal sealed class TopologyCommand(CommonOptions common, CliConsole console)
     {
         Argument<string> targets = Targets();
         Option<string?> who = CommonOptions.WhoOption();
-        var command = new Command("clear", "Say nothing of some nodes any more: the levels that their devices carry count.") { targets, who };
+        var command = new Command("clear", "Say nothing of some nodes any more: the levels that their devices carry count.") { targets, who, new DryRunOption() };
         command.SetAction((result, cancellation) => ChangeAsync(result, result.GetRequiredValue(targets), [], who, cancellation));
         return command;
     }

@@ -70,7 +70,7 @@ internal sealed class NodesCommand(CommonOptions common, CliConsole console)
         Option<string?> who = CommonOptions.WhoOption();
         var command = new Command("add", "Admit a node. Its daemon joins when it is started; 'join' does both ends with a token.")
         {
-            name, addresses, labels, arbiter, votes, id, who,
+            name, addresses, labels, arbiter, votes, id, who, new DryRunOption(),
         };
         command.SetAction(async (result, cancellation) =>
         {
@@ -103,7 +103,7 @@ internal sealed class NodesCommand(CommonOptions common, CliConsole console)
         Option<string?> who = CommonOptions.WhoOption();
         var command = new Command("set", "Change a node's addresses, votes, arbitership or labels; each option is the whole new value.")
         {
-            name, addresses, labels, unlabel, votes, arbiter, basedOn, who,
+            name, addresses, labels, unlabel, votes, arbiter, basedOn, who, new DryRunOption(),
         };
         command.SetAction(async (result, cancellation) =>
         {
@@ -144,7 +144,7 @@ internal sealed class NodesCommand(CommonOptions common, CliConsole console)
             "replace",
             "Put a new machine in the place of one that is gone for good: the old number is removed, and the name is admitted under a new one.")
         {
-            name, addresses, yes, who,
+            name, addresses, yes, who, new DryRunOption(),
         };
         command.SetAction(async (result, cancellation) =>
         {
@@ -187,7 +187,7 @@ internal sealed class NodesCommand(CommonOptions common, CliConsole console)
         Argument<string> name = NodeOptions.Name();
         Option<bool> yes = NodeOptions.Yes();
         Option<string?> who = CommonOptions.WhoOption();
-        var command = new Command("remove", "Take a node off the list that has left, is fenced or never came. Its number is never used again.") { name, yes, who };
+        var command = new Command("remove", "Take a node off the list that has left, is fenced or never came. Its number is never used again.") { name, yes, who, new DryRunOption() };
         command.SetAction(async (result, cancellation) =>
         {
             string node = result.GetRequiredValue(name);

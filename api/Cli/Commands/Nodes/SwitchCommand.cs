@@ -39,7 +39,7 @@ internal sealed class SwitchCommand(CommonOptions common, CliConsole console)
         var command = new Command(
             "leave", "Let a node leave the cluster in order and end its daemon: ask that daemon itself. Nobody fences it; it joins again when it is started.")
         {
-            name, who, force,
+            name, who, force, new DryRunOption(),
         };
         command.SetAction(async (result, cancellation) =>
         {
@@ -66,7 +66,7 @@ internal sealed class SwitchCommand(CommonOptions common, CliConsole console)
         Argument<string> name = NodeOptions.Name();
         Option<bool> end = new("--end") { Description = "End it." };
         Option<string?> who = CommonOptions.WhoOption();
-        var command = new Command(verb, description) { name, end, who };
+        var command = new Command(verb, description) { name, end, who, new DryRunOption() };
         if (wait is not null && timeout is not null)
         {
             command.Add(wait);

@@ -19,7 +19,7 @@ internal sealed class TokenCommand(CommonOptions common, CliConsole console)
         role.AcceptOnlyFromAmong("viewer", "operator", "admin");
         Option<string?> name = new("--name") { Description = "Whose access token it is; kept with every change that its bearer makes. Required with --role.", HelpName = "NAME" };
         Option<string?> who = CommonOptions.WhoOption();
-        var command = new Command("issue", "Issue a token. It is shown this once: the cluster keeps only a hash of its secret.") { role, name, minutes, uses, who };
+        var command = new Command("issue", "Issue a token. It is shown this once: the cluster keeps only a hash of its secret.") { role, name, minutes, uses, who, new DryRunOption() };
         command.SetAction(async (result, cancellation) =>
         {
             using ApiClient api = common.Connect(result, console);
@@ -86,7 +86,7 @@ internal sealed class TokenCommand(CommonOptions common, CliConsole console)
     {
         Argument<string> id = new("token") { Description = "The token's id: what stands before its first dot.", HelpName = "ID" };
         Option<string?> who = CommonOptions.WhoOption();
-        var command = new Command("revoke", "Withdraw a token. Nodes that were added with it stay.") { id, who };
+        var command = new Command("revoke", "Withdraw a token. Nodes that were added with it stay.") { id, who, new DryRunOption() };
         command.SetAction(async (result, cancellation) =>
         {
             using ApiClient api = common.Connect(result, console);

@@ -14,7 +14,7 @@ internal sealed class AssembleCommand(CommonOptions common, CliConsole console)
         Option<string?> who = CommonOptions.WhoOption();
         var command = new Command("assemble", "After a start of the whole cluster: go on without the nodes that it waits for (wait-for-all). Ask the leader.")
         {
-            force, yes, who,
+            force, yes, who, new DryRunOption(),
         };
         command.SetAction(async (result, cancellation) =>
         {

@@ -18,7 +18,7 @@ internal sealed class RecoverCommand(CommonOptions common, CliConsole console)
         HelpName = "DIR",
     };
 
-    private readonly Option<bool> _check = new("--check") { Description = "Change nothing: tell what is there, and what other survivors are to be compared by." };
+    private readonly Option<bool> _check = new("--check", "--dry-run") { Description = "Change nothing: tell what is there, and what other survivors are to be compared by." };
 
     private readonly Option<bool> _force = new("--force") { Description = "Go on although the daemon of another node answers." };
 
