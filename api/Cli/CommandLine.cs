@@ -94,6 +94,10 @@ internal static class CommandLine
             else
             {
                 await console.Error.WriteLineAsync(error.Message).ConfigureAwait(false);
+                if (parsed.GetValue(common.Json))
+                {
+                    await console.Out.WriteLineAsync(error.AsProblem()).ConfigureAwait(false);
+                }
             }
 
             return error.Code;

@@ -49,7 +49,8 @@ internal sealed class EventsCommand(CommonOptions common, CliConsole console)
         return ExitCode.Ok;
     }
 
-    private async Task PagesAsync(ApiClient api, string? after, bool json, CancellationToken cancellation)
+    /// <returns>The position after the last event.</returns>
+    private async Task<string?> PagesAsync(ApiClient api, string? after, bool json, CancellationToken cancellation)
     {
         while (true)
         {
@@ -64,18 +65,23 @@ internal sealed class EventsCommand(CommonOptions common, CliConsole console)
                 await ShowAsync(each, json).ConfigureAwait(false);
             }
 
+            after = page.GetProperty("next").GetString();
             if (events.GetArrayLength() == 0)
             {
-                return;
+                return after;
             }
-
-            after = page.GetProperty("next").GetString();
         }
     }
 
     /// <summary>Follows the stream; when it breaks, resumes it after the last event seen.</summary>
     private async Task FollowAsync(ApiClient api, string? after, bool json, CancellationToken cancellation)
     {
+        if (after == "now")
+        {
+            // Once and for all: a stream that breaks before its first event would be resumed at a later now.
+            after = await PagesAsync(api, after, json, cancellation).ConfigureAwait(false);
+        }
+
         bool connected = false;
         while (true)
         {

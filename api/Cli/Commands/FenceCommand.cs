@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Cluster.Api.Cli.Commands.Fencing;
+using Cluster.Api.Cli.Commands.Nodes;
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Cli.Output;
 using Cluster.Api.Contract;
@@ -9,8 +10,6 @@ namespace Cluster.Api.Cli.Commands;
 /// <summary><c>clusterctl fence NODE --reason TEXT</c>.</summary>
 internal sealed class FenceCommand(CommonOptions common, CliConsole console)
 {
-    private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(200);
-
     private readonly Argument<string> _node = new("node") { Description = "The node's name.", HelpName = "NODE" };
 
     private readonly Option<string?> _reason = new("--reason", "-r") { Description = "Why; it stays in the ledger. Required, but for --plan.", HelpName = "TEXT" };
@@ -41,12 +40,7 @@ internal sealed class FenceCommand(CommonOptions common, CliConsole console)
 
     private readonly Option<bool> _wait = new("--wait", "-w") { Description = "Wait until the operation is over; ends with 1 unless the node is fenced." };
 
-    private readonly Option<int> _timeout = new("--timeout")
-    {
-        Description = "With --wait: how many seconds at most.",
-        DefaultValueFactory = _ => 120,
-        HelpName = "SECONDS",
-    };
+    private readonly Option<int> _timeout = NodeOptions.Timeout();
 
     public Command Build()
     {
@@ -85,6 +79,9 @@ internal sealed class FenceCommand(CommonOptions common, CliConsole console)
             throw new CliException(ExitCode.Usage, "Option '--reason' is required. Say why the node must be fenced: it stays in the ledger.");
         }
 
+        // The life that the person means: should the cluster reboot the node while the question stands, the new one is not switched off.
+        string path = $"/v1/nodes/{Uri.EscapeDataString(node)}";
+        (NodeDocument seen, _) = await api.GetAsync(path, ApiJson.Default.NodeDocument, cancellation).ConfigureAwait(false);
         await TypedConfirmation.AskAsync(
             console, node, $"{node} will be switched off by force.", result.GetValue(_yes), cancellation).ConfigureAwait(false);
         var body = new FenceRequest
@@ -93,9 +90,10 @@ internal sealed class FenceCommand(CommonOptions common, CliConsole console)
             Who = CommonOptions.WhoIfNamed(result, _who, console),
             Kind = result.GetValue(_kind) == "off" ? FenceKind.Off : FenceKind.Reboot,
             TolerateSince = result.GetValue(_tolerate),
+            Incarnation = seen.Incarnation,
         };
         (FenceOperationDocument operation, string text) = await api.PostAsync(
-            $"/v1/nodes/{Uri.EscapeDataString(node)}/fence",
+            $"{path}/fence",
             body,
             ApiJson.Default.FenceRequest,
             ApiJson.Default.FenceOperationDocument,
@@ -110,7 +108,10 @@ internal sealed class FenceCommand(CommonOptions common, CliConsole console)
             return ExitCode.Ok;
         }
 
-        return await WaitAsync(api, operation, text, json, TimeSpan.FromSeconds(result.GetValue(_timeout)), cancellation).ConfigureAwait(false);
+        (operation, text) = await new OperationWait(api, console.Error)
+            .EndAsync(operation, text, TimeSpan.FromSeconds(result.GetValue(_timeout)), cancellation).ConfigureAwait(false);
+        await console.Out.WriteLineAsync(json ? text : $"{operation.Node}: {operation.Result} (evidence: {Words.Of(operation.Evidence)})").ConfigureAwait(false);
+        return operation.Result is "fenced" or "powered-on" or "on-failed" or "confirmed" ? ExitCode.Ok : ExitCode.Refused;
     }
 
     private async Task<int> PlanAsync(ApiClient api, string node, ParseResult result, CancellationToken cancellation)
@@ -127,39 +128,5 @@ internal sealed class FenceCommand(CommonOptions common, CliConsole console)
         }
 
         return plan.Possible ? ExitCode.Ok : ExitCode.Refused;
-    }
-
-    private async Task<int> WaitAsync(
-        ApiClient api, FenceOperationDocument operation, string text, bool json, TimeSpan timeout, CancellationToken cancellation)
-    {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(timeout);
-        int told = 0;
-        try
-        {
-            while (operation.Phase != FenceOperationPhase.Closed)
-            {
-                await Task.Delay(Poll, limit.Token).ConfigureAwait(false);
-                (operation, text) = await api.GetAsync(operation.Url, ApiJson.Default.FenceOperationDocument, limit.Token).ConfigureAwait(false);
-                foreach (FenceAttemptDocument attempt in operation.Attempts.Where(each => each.State != FenceAttemptState.Running).Skip(told))
-                {
-                    told++;
-                    await console.Error.WriteLineAsync(Words.Attempt(attempt)).ConfigureAwait(false);
-                }
-            }
-        }
-        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
-        {
-            throw new CliException(
-                ExitCode.Refused,
-                $"Fence operation {operation.Id} for {operation.Node} is not over after {timeout.TotalSeconds:0} s; it goes on. "
-                    + "'clusterctl status' says what is wrong and what to do.");
-        }
-
-        bool fenced = operation.Result is "fenced" or "powered-on" or "on-failed" or "confirmed";
-        await console.Out.WriteLineAsync(json
-            ? text
-            : $"{operation.Node}: {operation.Result} (evidence: {Words.Of(operation.Evidence)})").ConfigureAwait(false);
-        return fenced ? ExitCode.Ok : ExitCode.Refused;
     }
 }

@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace Cluster.Api.Cli.Http;
 
 /// <summary>The command can't go on; the message is for the user, who never sees a stack trace.</summary>
@@ -7,6 +9,18 @@ internal sealed class CliException(int code, string message) : Exception(message
 {
     public int Code => code;
 
-    /// <summary>The problem document as it came, when there was one: <c>--json</c> prints it.</summary>
+    /// <summary>The daemon's document that says it, as it came, when there was one: <c>--json</c> prints it.</summary>
     public string? Document { get; init; }
+
+    /// <summary>What went wrong in this program, in the form of the daemon's problems (RFC 9457). It has no HTTP status.</summary>
+    public string AsProblem()
+    {
+        (string word, string title) = code switch
+        {
+            ExitCode.Usage => ("usage", "Wrong usage"),
+            ExitCode.Unreachable => ("unreachable", "The daemon can't be reached"),
+            _ => ("failed", "It was not done"),
+        };
+        return new JsonObject { ["type"] = $"urn:cluster:clusterctl:{word}", ["title"] = title, ["detail"] = Message }.ToJsonString();
+    }
 }

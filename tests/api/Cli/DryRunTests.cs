@@ -45,13 +45,13 @@ public sealed class DryRunTests
         Assert.Equal(0, api.Cluster.Submitted);
     }
 
-    /// <summary>One that overlooks the parameter would fence in earnest.</summary>
+    /// <summary>One that overlooks the parameter would do it in earnest.</summary>
     [Fact]
     public async Task A_daemon_that_knows_no_dry_runs_is_asked_nothing()
     {
         using var old = new HalfAnswerServer("HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: 2\r\nConnection: close\r\n\r\n{}");
         var terminal = new Terminal(old.Address.ToString());
-        Assert.Equal(1, await terminal.RunAsync("fence", "n2", "--reason", "test", "--yes", "--dry-run"));
+        Assert.Equal(1, await terminal.RunAsync("unfence", "n2", "--reason", "test", "--dry-run"));
         Assert.Contains("would really do it", terminal.Error, StringComparison.Ordinal);
     }
 }

@@ -1,6 +1,8 @@
 using System.Text.Json;
+using Cluster.Api.Server.Events;
 using Cluster.Api.Server.Tests.Support;
 using Cluster.Membership;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Cluster.Api.Cli.Tests;
 
@@ -62,6 +64,30 @@ public sealed class EventsTests
         await api.DisposeAsync();
         await Eventually.Holds(() => terminal.Error.Contains("trying again", StringComparison.Ordinal), "the broken stream is told");
         Assert.False(following.IsCompleted);
+    }
+
+    [Fact]
+    public async Task What_happens_while_a_stream_from_now_is_broken_is_not_lost()
+    {
+        await using ApiFixture api = await ApiFixture.StartAsync(limits: ApiFixture.ShortLimits with { StreamRecheck = TimeSpan.FromMilliseconds(10) });
+        api.Cluster.EmitDown(5);
+        using var folder = new TemporaryFolder();
+        var issuing = new Terminal(api.Address.ToString());
+        Assert.Equal(0, await issuing.RunAsync("token", "issue", "--role", "viewer", "--name", "ada", "--who", "ann"));
+        await File.WriteAllTextAsync(folder["token"], issuing.Out, TestContext.Current.CancellationToken);
+        var terminal = new Terminal(api.Address.ToString());
+        _ = terminal.RunAsync("events", "-f", "--after", "now", "--json", "--token-file", folder["token"]);
+        StreamGate streams = api.Services.GetRequiredService<StreamGate>();
+        await Eventually.Holds(() => streams.Open == 1, "the stream to be open");
+
+        // A token that is not found for once ends the stream; the command comes again after a second. On a machine that stalls the event may miss that gap, which does no harm.
+        api.Cluster.HidesTokensOnce = true;
+        await Eventually.Holds(() => !api.Cluster.HidesTokensOnce, "the token to be looked for");
+        await Task.Delay(200, TestContext.Current.CancellationToken);
+        api.Cluster.EmitDown(6);
+
+        await Eventually.Holds(() => terminal.Out.Length > 0, "the event to be shown", () => terminal.Error);
+        Assert.Equal("6.1", Id(terminal.Out));
     }
 
     private static string Id(string line)

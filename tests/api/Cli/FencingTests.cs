@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Cluster.Api.Contract;
 using Cluster.Api.Server.Fencing;
 using Cluster.Api.Server.Tests.Support;
@@ -110,6 +111,10 @@ public sealed class FencingTests
         Terminal one = New(api);
         Assert.Equal(4, await one.RunAsync("readiness", "n2"));
         Assert.Contains("bmc from n3: wrong-target: It belongs to n3.", one.Out, StringComparison.Ordinal);
+        Terminal without = New(api);
+        Assert.Equal(4, await without.RunAsync("readiness", "n1", "--json"));
+        Assert.Equal("n1", Assert.Single(JsonDocument.Parse(without.Out).RootElement.GetProperty("nodes").EnumerateArray()).GetProperty("node").GetString());
+        api.Cluster.Nodes[0] = api.Cluster.Nodes[0] with { FenceLevels = [1] };
         Assert.Equal(0, await New(api).RunAsync("readiness", "n1"));
         Assert.Equal(1, await New(api).RunAsync("readiness", "n9"));
         Terminal status = New(api);

@@ -18,6 +18,9 @@ internal sealed class Terminal(string endpoint)
 
     public string Input { get; init; } = "";
 
+    /// <summary>What happens while a question stands.</summary>
+    public Action? WhileAsked { get; init; }
+
     public int Width { get; init; } = 240;
 
     public int Height { get; init; }
@@ -26,13 +29,22 @@ internal sealed class Terminal(string endpoint)
         .RunAsync(args, new CliConsole(
             _out.Writer(),
             _error.Writer(),
-            new StringReader(Input),
+            new Person(Input, WhileAsked),
             Interactive,
             Colours,
             Width,
             name => name == "CLUSTER_ENDPOINT" ? endpoint : null,
             Height))
         .WaitAsync(TimeSpan.FromSeconds(60));
+
+    private sealed class Person(string input, Action? meanwhile) : StringReader(input)
+    {
+        public override ValueTask<string?> ReadLineAsync(CancellationToken cancellationToken)
+        {
+            meanwhile?.Invoke();
+            return base.ReadLineAsync(cancellationToken);
+        }
+    }
 
     /// <summary>What was written so far may be read while more is written.</summary>
     private sealed class Sink

@@ -1,4 +1,6 @@
 using System.CommandLine;
+using System.Text.Json;
+using Cluster.Api.Cli.Doctor.Checks;
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Cli.Output;
 using Cluster.Api.Contract;
@@ -11,7 +13,7 @@ internal sealed class ReadinessCommand(CommonOptions common, CliConsole console)
     public Command Build()
     {
         Argument<string?> node = new("node") { Description = "Only this node, with every way to it.", HelpName = "NODE", Arity = ArgumentArity.ZeroOrOne };
-        var command = new Command("readiness", "Show whether each node could be fenced now, and why not. Ends with 4 when one could not.") { node };
+        var command = new Command("readiness", "Show whether each node could be fenced now, and why not. Ends with 4 when one could not, or has no device.") { node };
         command.SetAction(async (result, cancellation) =>
         {
             using ApiClient api = common.Connect(result, console);
@@ -24,14 +26,16 @@ internal sealed class ReadinessCommand(CommonOptions common, CliConsole console)
 
             if (result.GetValue(common.Json))
             {
-                await console.Out.WriteLineAsync(text).ConfigureAwait(false);
+                await console.Out.WriteLineAsync(shown.Length == list.Nodes.Count ? text : JsonSerializer.Serialize(new FenceReadinessList(shown), ApiJson.Default.FenceReadinessList)).ConfigureAwait(false);
             }
             else
             {
                 FencingScreen.Write(console.Rich(), shown, result.GetValue(node) is not null);
             }
 
-            return Array.Exists(shown, each => each.Readiness == FenceReadiness.NotReady) ? ExitCode.NotHealthy : ExitCode.Ok;
+            (NodeList nodes, _) = await api.GetListAsync("/v1/nodes", ApiJson.Default.NodeList, cancellation).ConfigureAwait(false);
+            bool HasNoDevice(string name) => nodes.Nodes.Any(each => each.Name == name && !each.Arbiter && FencingCheck.HasNoDevice(each));
+            return Array.Exists(shown, each => each.Readiness == FenceReadiness.NotReady || HasNoDevice(each.Node)) ? ExitCode.NotHealthy : ExitCode.Ok;
         });
         return command;
     }

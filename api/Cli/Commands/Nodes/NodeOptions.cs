@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Globalization;
 using Cluster.Api.Cli.Http;
 
 namespace Cluster.Api.Cli.Commands.Nodes;
@@ -6,6 +7,8 @@ namespace Cluster.Api.Cli.Commands.Nodes;
 /// <summary>Options that several commands about nodes have. Each is made afresh: an option belongs to one command.</summary>
 internal static class NodeOptions
 {
+    private const int LongestWaitSeconds = 7 * 24 * 3600;
+
     public static Argument<string> Name() => new("node") { Description = "The node's name.", HelpName = "NODE" };
 
     public static Option<string[]> Addresses(bool required) => new("--address")
@@ -26,6 +29,17 @@ internal static class NodeOptions
         Description = "With --wait: how many seconds at most.",
         DefaultValueFactory = _ => 120,
         HelpName = "SECONDS",
+        Validators =
+        {
+            result =>
+            {
+                // What is no number is refused by the parser.
+                if (int.TryParse(result.Tokens is [{ } token] ? token.Value : null, CultureInfo.InvariantCulture, out int seconds) && seconds is < 1 or > LongestWaitSeconds)
+                {
+                    result.AddError($"--timeout is {seconds}. Write 1 to {LongestWaitSeconds} seconds.");
+                }
+            },
+        },
     };
 
     /// <summary>Null when none is given: then nothing is said of labels.</summary>

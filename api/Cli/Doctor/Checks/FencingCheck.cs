@@ -24,7 +24,8 @@ internal static class FencingCheck
             "give the cluster devices for them: clusterctl device --help"));
     }
 
-    private static bool HasNoDevice(NodeDocument node) => node is { Readiness: FenceReadiness.Unknown, FenceLevels.Count: 0 };
+    /// <summary>Whether neither the cluster nor the answering daemon's file names a device for it.</summary>
+    public static bool HasNoDevice(NodeDocument node) => node is { Readiness: FenceReadiness.Unknown, FenceLevels.Count: 0 };
 
     /// <summary>Whether a device in a daemon's own file works, which the cluster knows nothing of; null when none was probed.</summary>
     private static bool? ByFiles(NodeDocument node, IReadOnlyList<NodeReport> reports)

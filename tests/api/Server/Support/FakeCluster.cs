@@ -22,6 +22,7 @@ internal sealed partial class FakeCluster : ICluster
     private ulong _nextId = 41;
     private FenceOperationDocument? _once;
     private int _submitted;
+    private bool _hidesTokens;
 
     public FakeCluster()
     {
@@ -75,6 +76,9 @@ internal sealed partial class FakeCluster : ICluster
         [new SettingsView(1, ClusterSettings.Default, new Membership.Protocol.Settings(), "configuration of n1", 1_700_000_000_000)];
 
     public List<KnownToken> Tokens { get; } = [];
+
+    /// <summary>The next look at the tokens finds none.</summary>
+    public bool HidesTokensOnce { get => _hidesTokens; set => _hidesTokens = value; }
 
     /// <summary>Every command that was handed in.</summary>
     public List<Command> Commands { get; } = [];
@@ -252,7 +256,8 @@ internal sealed partial class FakeCluster : ICluster
         ? Task.FromException<StateCopy>(fault)
         : Task.FromResult(new StateCopy("n1", 0, new ClusterState([.. Nodes.Select(node => new ConfiguredNode(new NodeId(node.Id), node.Name))]).Save()));
 
-    public Task<IReadOnlyList<KnownToken>> ReadTokensAsync(CancellationToken cancellation) => Task.FromResult<IReadOnlyList<KnownToken>>([.. Tokens]);
+    public Task<IReadOnlyList<KnownToken>> ReadTokensAsync(CancellationToken cancellation) =>
+        Task.FromResult<IReadOnlyList<KnownToken>>(Interlocked.Exchange(ref _hidesTokens, false) ? [] : [.. Tokens]);
 
     public Task<IReadOnlyList<JoinPeer>> ReadFoundersAsync(CancellationToken cancellation) => Task.FromResult<IReadOnlyList<JoinPeer>>(
         [.. Enumerable.Range(1, 3).Select(number => new JoinPeer((uint)number, $"n{number}", [$"10.0.0.{number}:7101"]))]);
