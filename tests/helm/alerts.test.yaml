@@ -69,6 +69,43 @@ tests:
       - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 30s, exp_samples: [] }
       - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 5m, exp_samples: [{ labels: '{alertname="ClusterNodeWithoutQuorum"}', value: 1 }] }
 
+  - name: a majority is back and waits for the rest, while a daemon that has not joined calls itself quorate
+    interval: 30s
+    input_series:
+      - { series: 'cluster_quorate{job="cluster",namespace="prod",instance="n1:7200"}', values: '0x20' }
+      - { series: 'cluster_quorum_missing{job="cluster",namespace="prod",instance="n1:7200"}', values: '1x20' }
+      - { series: 'cluster_quorate{job="cluster",namespace="prod",instance="n2:7200"}', values: '1x20' }
+      - { series: 'cluster_quorum_missing{job="cluster",namespace="prod",instance="n2:7200"}', values: '0x20' }
+    promql_expr_test:
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing",severity="critical"})', eval_time: 4m, exp_samples: [] }
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing",severity="critical"})', eval_time: 6m, exp_samples: [{ labels: '{alertname="ClusterWaitsForAll"}', value: 1 }] }
+
+  - name: a voter has left and stays away; a learner and one in maintenance may
+    interval: 30s
+    input_series:
+      - { series: 'cluster_quorate{job="cluster",namespace="prod",instance="n1:7200"}', values: '1x40' }
+      - { series: 'cluster_node_state{job="cluster",namespace="prod",instance="n1:7200",node="n2",state="left"}', values: '1x40' }
+      - { series: 'cluster_node_flags{job="cluster",namespace="prod",instance="n1:7200",node="n2",flag="voting"}', values: '1x40' }
+      - { series: 'cluster_node_flags{job="cluster",namespace="prod",instance="n1:7200",node="n2",flag="maintenance"}', values: '0x40' }
+      - { series: 'cluster_node_state{job="cluster",namespace="prod",instance="n1:7200",node="n3",state="left"}', values: '1x40' }
+      - { series: 'cluster_node_flags{job="cluster",namespace="prod",instance="n1:7200",node="n3",flag="voting"}', values: '1x40' }
+      - { series: 'cluster_node_flags{job="cluster",namespace="prod",instance="n1:7200",node="n3",flag="maintenance"}', values: '1x40' }
+      - { series: 'cluster_node_state{job="cluster",namespace="prod",instance="n1:7200",node="n4",state="left"}', values: '1x40' }
+      - { series: 'cluster_node_flags{job="cluster",namespace="prod",instance="n1:7200",node="n4",flag="voting"}', values: '0x40' }
+      - { series: 'cluster_node_flags{job="cluster",namespace="prod",instance="n1:7200",node="n4",flag="maintenance"}', values: '0x40' }
+    promql_expr_test:
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 14m, exp_samples: [] }
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 16m, exp_samples: [{ labels: '{alertname="ClusterVoterAway"}', value: 1 }] }
+
+  - name: series are left out
+    interval: 30s
+    input_series:
+      - { series: 'cluster_quorate{job="cluster",namespace="prod",instance="n1:7200"}', values: '1x20' }
+      - { series: 'cluster_metrics_dropped_measurements_total{job="cluster",namespace="prod",instance="n1:7200"}', values: '0x10 6+6x9' }
+    promql_expr_test:
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 4m, exp_samples: [] }
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 8m, exp_samples: [{ labels: '{alertname="ClusterMetricsDropped"}', value: 1 }] }
+
   - name: two clusters do not speak for each other
     interval: 30s
     input_series:

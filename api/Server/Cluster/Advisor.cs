@@ -39,6 +39,14 @@ internal static class Advisor
                 $"see that nodes with at least {quorum.Majority} of the {quorum.Votes} votes run clusterd and reach each other; it heals by itself then"
                     + (quorum is { Leader: { } leader, Policy.WaitForAll: true } ? $". If the whole cluster was down, {leader} says whom it waits for" : "")));
         }
+        else if (!quorum.Lease.Held)
+        {
+            // A daemon that has not joined counts as quorate when it knows a leader, and the state may still show its former life as up.
+            all.Add(new AttentionDocument(
+                "quorum",
+                "this node has not joined yet, so nothing is granted here",
+                $"wait a moment; if it stays so, its log says why it is refused, and 'clusterctl status' on {quorum.Leader ?? "the leader"} what the cluster waits for"));
+        }
 
         if (quorum.VotersHeldUp is { } heldUp)
         {
@@ -80,6 +88,23 @@ internal static class Advisor
         return all;
     }
 
+    /// <summary>The document with the answering node's watchdog, which the node's loop knows nothing of. One that is not petted is more urgent than all else.</summary>
+    public static ClusterDocument With(ClusterDocument cluster, WatchdogDocument? watchdog) => watchdog is not { Petted: false }
+        ? cluster with { Watchdog = watchdog }
+        : cluster with
+        {
+            Watchdog = watchdog,
+            Healthy = false,
+            Attention =
+            [
+                new AttentionDocument(
+                    cluster.AnsweredBy,
+                    $"the watchdog of {cluster.AnsweredBy} is not petted ({Word(watchdog.Verdict)}): the machine is about to be reset",
+                    "let it happen, and do not stop the watchdog: the other nodes count on the reset"),
+                .. cluster.Attention,
+            ],
+        };
+
     private static AttentionDocument? Advise(NodeDocument node, FenceOperationDocument? operation, bool isWaitedFor) => node.State switch
     {
         NodeState.Absent => new AttentionDocument(
@@ -100,6 +125,10 @@ internal static class Advisor
             node.Name,
             $"{node.Name} is fenced ({Word(node.Evidence)}{By(node)}) and has not come back",
             $"switch {node.Name} on, or start clusterd on it, when it is in order; it joins by itself"),
+        NodeState.Left when node.Voting => new AttentionDocument(
+            node.Name,
+            $"{node.Name} has left and its vote is missing: the cluster survives fewer failures without it",
+            $"start clusterd on {node.Name} before another node is stopped; if it is gone for good: clusterctl nodes remove {node.Name}"),
         NodeState.Up when operation is not null => new AttentionDocument(
             node.Name,
             $"{node.Name} is about to be fenced: {operation.Reason}{LastFailure(operation)}",
@@ -230,6 +259,7 @@ internal static class Advisor
 
     private static string By(NodeDocument node) => node.ConfirmedBy is { } who ? $" by {who}" : "";
 
-    private static string Word(Evidence evidence) =>
-        System.Text.Json.JsonNamingPolicy.KebabCaseLower.ConvertName(evidence.ToString());
+    private static string Word<T>(T value)
+        where T : struct, Enum =>
+        System.Text.Json.JsonNamingPolicy.KebabCaseLower.ConvertName(value.ToString());
 }

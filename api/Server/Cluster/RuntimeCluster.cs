@@ -51,7 +51,7 @@ internal sealed partial class RuntimeCluster(
 
     /// <inheritdoc/>
     public async Task<ClusterDocument> ReadAsync(CancellationToken cancellation) =>
-        await OnLoopAsync(projection.Of, cancellation).ConfigureAwait(false) with { Watchdog = watchdog?.Invoke() };
+        Advisor.With(await OnLoopAsync(projection.Of, cancellation).ConfigureAwait(false), watchdog?.Invoke());
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<FenceOperationDocument>> ReadOperationsAsync(OperationQuery query, CancellationToken cancellation) =>

@@ -19,16 +19,11 @@ internal sealed class ExpositionWriter
 
     public void Clear() => _text.ResetWrittenCount();
 
-    public void Write(MetricFamily family, long scrape)
+    public void Write(MetricFamily family)
     {
         bool hasHead = false;
         foreach (MetricSeries series in family.Series)
         {
-            if (family.Observed && series.SeenInScrape != scrape)
-            {
-                continue;
-            }
-
             if (!hasHead)
             {
                 Head(family.Name, family.Kind, family.Help);

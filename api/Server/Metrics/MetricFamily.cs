@@ -7,6 +7,8 @@ namespace Cluster.Api.Server.Metrics;
 /// <summary>One metric: its name, kind and all its series. The number of series is bounded; what comes beyond is counted, not kept.</summary>
 internal sealed class MetricFamily
 {
+    private static readonly Comparer<MetricSeries> s_byLabels = Comparer<MetricSeries>.Create(static (one, other) => string.CompareOrdinal(one.Labels, other.Labels));
+
     private readonly ConcurrentDictionary<string, MetricSeries> _series = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, MetricSeries>.AlternateLookup<ReadOnlySpan<char>> _lookup;
     private readonly Lock _adding = new();
@@ -80,6 +82,31 @@ internal sealed class MetricFamily
         }
     }
 
+    /// <summary>Forgets what an observable instrument has not reported in this scrape: it is not shown, and takes no other series' place.</summary>
+    public void ForgetUnseen(long scrape)
+    {
+        if (!Observed)
+        {
+            return;
+        }
+
+        lock (_adding)
+        {
+            foreach (MetricSeries series in Series)
+            {
+                if (series.SeenInScrape != scrape)
+                {
+                    _series.TryRemove(series.Labels, out _);
+                }
+            }
+
+            if (_series.Count < Series.Length)
+            {
+                Series = [.. _series.Values.Order(s_byLabels)];
+            }
+        }
+    }
+
     private MetricSeries? Find(ReadOnlySpan<KeyValuePair<string, object?>> tags)
     {
         if (tags.IsEmpty && Series is [{ Labels.Length: 0 } bare, ..])
@@ -100,7 +127,7 @@ internal sealed class MetricFamily
             if (!_lookup.TryGetValue(labels, out MetricSeries? series) && Series.Length < _mostSeries)
             {
                 series = new MetricSeries(labels.ToString(), Bounds);
-                Series = Series.Add(series).Sort(static (one, other) => string.CompareOrdinal(one.Labels, other.Labels));
+                Series = Series.Insert(~Series.BinarySearch(series, s_byLabels), series);
                 _series[series.Labels] = series;
             }
 

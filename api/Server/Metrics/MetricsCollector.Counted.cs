@@ -12,7 +12,7 @@ internal sealed partial class MetricsCollector
     /// <param name="read">Reads it, by labels.</param>
     public void AddCounted(string name, string help, double[] bounds, Func<IEnumerable<CountedDistribution>> read)
     {
-        MetricFamily family = _families.GetOrAdd(name, _ => new MetricFamily(name, MetricKind.Histogram, help, 1, observed: true, bounds, MostSeriesPerFamily));
+        MetricFamily family = _families.GetOrAdd(name, _ => new MetricFamily(name, MetricKind.Histogram, help, 1, observed: true, bounds, MostRecordedSeries));
         lock (_scrapeGate)
         {
             _counted.Add((family, read));

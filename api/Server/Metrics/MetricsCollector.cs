@@ -13,7 +13,10 @@ internal sealed partial class MetricsCollector : IDisposable
     public const string ContentType = "text/plain; version=0.0.4; charset=utf-8";
 
     private const int MostFamilies = 1000;
-    private const int MostSeriesPerFamily = 500;
+    private const int MostRecordedSeries = 500;
+
+    /// <summary>What is observed tells the state, a few series for each node and lock space, and alerts go by it.</summary>
+    private const int MostObservedSeries = 20_000;
 
     // Where the recorder of a distribution gives no advice: from 0.5 ms to 10 s, or powers of four.
     private static readonly double[] SecondsBounds =
@@ -73,7 +76,8 @@ internal sealed partial class MetricsCollector : IDisposable
             long dropped = 0;
             foreach (MetricFamily family in _families.Values.OrderBy(family => family.Name, StringComparer.Ordinal))
             {
-                _text.Write(family, _scrape);
+                family.ForgetUnseen(_scrape);
+                _text.Write(family);
                 dropped += family.Dropped;
             }
 
@@ -112,7 +116,7 @@ internal sealed partial class MetricsCollector : IDisposable
             name.Scale,
             instrument.IsObservable,
             known.kind == MetricKind.Histogram ? Bounds(instrument, name) : null,
-            MostSeriesPerFamily));
+            instrument.IsObservable ? MostObservedSeries : MostRecordedSeries));
         if (family is null || family.Kind != known.kind || family.Observed != instrument.IsObservable)
         {
             Interlocked.Increment(ref _refusedInstruments);

@@ -25,6 +25,16 @@ groups:
           description: No node of {{ $labels.job }} belongs to a majority. No lock is granted and no failed node is fenced. Run 'clusterctl status' on any node; bring voters back until they are a majority.
           runbook_url: docs/alerts.md#clusternoquorum
 
+      - alert: ClusterWaitsForAll
+        # Only the leader knows, and it is not quorate meanwhile; a daemon that waits to join may say that it is.
+        expr: max by (job, namespace) (cluster_quorum_missing) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: The cluster waits for nodes after it was down as a whole
+          description: "{{ $labels.job }} grants nothing before it has heard all nodes; missing: {{ $value }}. Run 'clusterctl status' on the leader: it names them, and how to go on without."
+          runbook_url: docs/alerts.md#clusterwaitsforall
+
       - alert: ClusterNodeWithoutQuorum
         expr: cluster_quorate == 0 and on (job, namespace) max by (job, namespace) (cluster_quorate) == 1
         for: 1m
@@ -52,6 +62,19 @@ groups:
           summary: "Node {{ $labels.node }} is down"
           description: "{{ $labels.node }} failed and has not come back. The cluster survives fewer further failures without it: 'clusterctl quorum simulate'. See 'clusterctl nodes show {{ $labels.node }}', mend the machine and start it."
           runbook_url: docs/alerts.md#clusternodedown
+
+      - alert: ClusterVoterAway
+        # Long enough for a reboot or an upgrade.
+        expr: |
+          max by (job, namespace, node) (cluster_node_state{state=~"left|absent"} and on (job, namespace, instance) cluster_quorate == 1) == 1
+          and on (job, namespace, node) max by (job, namespace, node) (cluster_node_flags{flag="voting"}) == 1
+          unless on (job, namespace, node) max by (job, namespace, node) (cluster_node_flags{flag="maintenance"}) == 1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "Node {{ $labels.node }} votes and is not there"
+          description: "{{ $labels.node }} has left in order, or never came, and its vote is missing. The cluster survives fewer failures without it. Start clusterd there before another node is stopped."
+          runbook_url: docs/alerts.md#clustervoteraway
 
   - name: cluster-fencing
     rules:
@@ -171,7 +194,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The certificate of {{ $labels.instance }} expires"
-          description: In {{ $value | humanizeDuration }} other nodes, or those who use its API, refuse new connections to this one. Issue a new certificate ('clusterctl pki issue') and move it over the old one; nothing is restarted.
+          description: In {{ $value | humanizeDuration }} other nodes, or those who use its API, refuse new connections to this one. Make the next certificate, for the same hosts ('clusterctl pki renew'), and move it over the old one; nothing is restarted.
           runbook_url: docs/alerts.md#clustercertificateexpiring
 
       - alert: ClusterClockOff
@@ -190,6 +213,14 @@ groups:
           summary: "{{ $labels.instance }} stands still again and again"
           description: clusterd was not run for longer than the stall threshold several times within ten minutes. The machine is too busy, or stopped from outside by its hypervisor. The metric cluster_stall_worst_seconds says what stood still.
           runbook_url: docs/alerts.md#clusternodestalls
+
+      - alert: ClusterMetricsDropped
+        expr: increase(cluster_metrics_dropped_measurements_total[1h]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} leaves series out"
+          description: A metric has more series than the daemon keeps, so alerts may miss the nodes, devices or lock spaces that are left out.
+          runbook_url: docs/alerts.md#clustermetricsdropped
 
       - alert: ClusterVersionSkew
         expr: count by (job, namespace) (count by (job, namespace, version) (cluster_build_info)) > 1

@@ -10,6 +10,7 @@ namespace Cluster.Runtime.Metrics;
 internal sealed class FailoverTimes(long sinceUnixMs, Action<string, TimeSpan> record)
 {
     private readonly Dictionary<ulong, long> _downAt = [];
+    private readonly Dictionary<ulong, long> _openedAt = [];
     private readonly Dictionary<string, long> _stoppedAt = new(StringComparer.Ordinal);
 
     /// <summary>Takes the next event.</summary>
@@ -28,6 +29,15 @@ internal sealed class FailoverTimes(long sinceUnixMs, Action<string, TimeSpan> r
                 break;
             case ClusterEvent.KindOneofCase.NodeFenced when _downAt.Remove(next.NodeFenced.Incarnation, out long down):
                 record("fencing", Between(down, next));
+                break;
+            case ClusterEvent.KindOneofCase.FenceOpened:
+                _openedAt[next.FenceOpened.Operation] = next.AtUnixMs;
+                break;
+            case ClusterEvent.KindOneofCase.FenceAttemptStarted when _openedAt.Remove(next.FenceAttemptStarted.Operation, out long opened):
+                record("fence-wait", Between(opened, next));
+                break;
+            case ClusterEvent.KindOneofCase.FenceClosed:
+                _openedAt.Remove(next.FenceClosed.Operation);
                 break;
             case ClusterEvent.KindOneofCase.GroupStop:
                 // A group that is stopped again before it was ready has been stopped since the first time.

@@ -2,6 +2,7 @@ using Cluster.Api.Cli.Doctor;
 using Cluster.Api.Cli.Doctor.Checks;
 using Cluster.Api.Contract;
 using Cluster.Api.Planning;
+using Cluster.Api.Server.Cluster;
 using Cluster.Api.Server.Tests.Support;
 
 namespace Cluster.Api.Cli.Tests;
@@ -101,6 +102,17 @@ public sealed class DoctorCheckTests
 
     private static string Told(IEnumerable<Finding> findings) =>
         string.Join('\n', findings.Select(each => $"{each.Severity.ToString().ToLowerInvariant()}: {each.What}"));
+
+    [Fact]
+    public async Task A_watchdog_that_is_not_petted_is_serious_whatever_else_is_told_of_the_node()
+    {
+        var cluster = new FakeCluster();
+        cluster.Nodes[0] = cluster.Nodes[0] with { Readiness = FenceReadiness.NotReady };
+        Examination sound = await OfAsync("", cluster);
+        var watchdog = new WatchdogDocument { Identity = "i6300ESB", TimeoutMs = 5000, SincePetMs = 900, MarginMs = 4100, Petted = false, Verdict = WatchdogVerdict.Poisoned };
+        Examination poisoned = sound with { Reports = [sound.Reports[0] with { Cluster = Advisor.With(sound.Cluster, watchdog) }] };
+        Assert.StartsWith("serious: the watchdog of n1 is not petted", Told(StateCheck.Run(poisoned)), StringComparison.Ordinal);
+    }
 
     private static async Task<Examination> OfAsync(string metrics, FakeCluster? cluster = null) => new()
     {

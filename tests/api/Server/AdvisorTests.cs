@@ -1,4 +1,5 @@
 using Cluster.Api.Contract;
+using Cluster.Api.Server.Cluster;
 using Cluster.Api.Server.Tests.Support;
 using Cluster.Membership;
 
@@ -8,6 +9,32 @@ public sealed class AdvisorTests
 {
     [Fact]
     public async Task A_healthy_cluster_needs_nothing() => Assert.Empty((await new FakeCluster().ReadAsync(default)).Attention);
+
+    /// <summary>Whoever upgrades one node after the other waits for "healthy" before the next.</summary>
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public async Task A_node_that_has_left_is_missed_while_it_votes(bool votes, bool isHealthy)
+    {
+        var cluster = new FakeCluster();
+        cluster.Nodes[2] = cluster.Nodes[2] with { State = NodeState.Left, Voting = votes };
+        Assert.Equal(isHealthy, (await cluster.ReadAsync(default)).Healthy);
+    }
+
+    [Fact]
+    public async Task A_daemon_that_knows_a_leader_and_has_not_joined_is_not_healthy() =>
+        Assert.Contains("has not joined", Assert.Single((await new FakeCluster { LeaseHeld = false }.ReadAsync(default)).Attention).Problem, StringComparison.Ordinal);
+
+    [Fact]
+    public async Task Nor_is_a_machine_that_is_about_to_be_reset()
+    {
+        ClusterDocument sound = await new FakeCluster().ReadAsync(default);
+        var watchdog = new WatchdogDocument { Identity = "i6300ESB", TimeoutMs = 5000, SincePetMs = 900, MarginMs = 4100, Petted = true, Verdict = WatchdogVerdict.HasLease };
+        Assert.True(Advisor.With(sound, watchdog).Healthy);
+        ClusterDocument poisoned = Advisor.With(sound, watchdog with { Petted = false, Verdict = WatchdogVerdict.Poisoned });
+        Assert.False(poisoned.Healthy);
+        Assert.Contains("not petted (poisoned)", Assert.Single(poisoned.Attention).Problem, StringComparison.Ordinal);
+    }
 
     [Fact]
     public async Task A_wrong_password_is_told_with_the_device_and_both_ways_out()

@@ -105,6 +105,19 @@ public sealed class MetricsTests : IDisposable
     }
 
     [Fact]
+    public void The_state_of_a_thousand_nodes_is_shown_whole_and_what_is_gone_takes_no_place()
+    {
+        int first = 0;
+        _meter.CreateObservableGauge("state", () => Enumerable.Range(first, 5000).Select(at => new Measurement<int>(1, new KeyValuePair<string, object?>("at", at))));
+        for (; first < 30_000; first += 5000)
+        {
+            string text = Text();
+            Assert.Equal(5000, text.Split('\n').Count(line => line.StartsWith("state{", StringComparison.Ordinal)));
+            Assert.Contains("cluster_metrics_dropped_measurements_total 0\n", text, StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
     public void A_name_taken_by_another_kind_is_refused_and_counted()
     {
         _meter.CreateGauge<int>("thing_total").Record(1);

@@ -8,6 +8,7 @@ internal static class FencingCheck
     /// <summary>Whether all that the daemon says of a node is that it is not ready to be fenced: then it is told here and not twice.</summary>
     public static bool TellsAll(ClusterDocument cluster, NodeDocument node) =>
         node is { State: NodeState.Up, AwaitsUnfencing: false, Readiness: FenceReadiness.NotReady or FenceReadiness.Degraded }
+        && !StateCheck.IsAboutToBeReset(cluster, node.Name)
         && !cluster.OpenFenceOperations.Any(operation => operation.Node == node.Name)
         && !cluster.Quorum.VotersWithoutLog.Contains(node.Name)
         && !cluster.Quorum.LeftToOperator.Contains(node.Name)

@@ -13,12 +13,13 @@ internal static class LeaseCheck
             QuorumDocument quorum = report.Cluster.Quorum;
 
             // Of the first one the check of the cluster has told it.
-            if (!quorum.Quorate && report != examination.Reports[0])
+            bool isTold = report == examination.Reports[0];
+            if (!quorum.Quorate && !isTold)
             {
                 yield return new Finding(
                     Severity.Serious, $"{report.Node} itself sees no quorum: nothing is granted there", $"see what it says and whom it reaches: clusterctl status and links on {report.Node}");
             }
-            else if (quorum.Quorate && !quorum.Lease.Held)
+            else if (!quorum.Lease.Held && !isTold)
             {
                 yield return new Finding(Severity.Serious, $"{report.Node} has no lease: nothing is granted there", $"see whom it reaches: clusterctl links on {report.Node}");
             }

@@ -21,8 +21,12 @@ internal static class StateCheck
             .Select(each => new Finding(Of(cluster, each.Subject), each.Problem, each.Remedy));
     }
 
+    /// <summary>Only of the answering node it is known.</summary>
+    public static bool IsAboutToBeReset(ClusterDocument cluster, string node) => node == cluster.AnsweredBy && cluster.Watchdog is { Petted: false };
+
     private static Severity Of(ClusterDocument cluster, string subject) =>
         subject == "quorum"
+        || IsAboutToBeReset(cluster, subject)
         || cluster.Nodes.Any(node => node.Name == subject && node.State == NodeState.Down)
         || cluster.Groups.Any(group => group.Name == subject && group.State == GroupState.Stopped)
             ? Severity.Serious

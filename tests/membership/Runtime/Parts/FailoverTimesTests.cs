@@ -13,6 +13,9 @@ public sealed class FailoverTimesTests
         var times = new FailoverTimes(1000, (step, took) => _told.Add((step, took.TotalSeconds)));
         times.Note(new ClusterEvent { AtUnixMs = 2000, NodeDown = new NodeDownEvent { Node = 3, Incarnation = 13, SilentMs = 800 } });
         times.Note(new ClusterEvent { AtUnixMs = 2000, GroupStop = new GroupStopEvent { Group = "files", Generation = 4 } });
+        times.Note(new ClusterEvent { AtUnixMs = 2000, FenceOpened = new FenceOpenedEvent { Operation = 19 } });
+        times.Note(new ClusterEvent { AtUnixMs = 2100, FenceAttemptStarted = new FenceAttemptStartedEvent { Operation = 19, Attempt = 1 } });
+        times.Note(new ClusterEvent { AtUnixMs = 2300, FenceAttemptStarted = new FenceAttemptStartedEvent { Operation = 19, Attempt = 2 } });
         times.Note(new ClusterEvent { AtUnixMs = 2500, NodeFenced = new NodeFencedEvent { Node = 3, Incarnation = 13 } });
         times.Note(new ClusterEvent { AtUnixMs = 2600, GroupStop = new GroupStopEvent { Group = "files", Generation = 5 } });
         times.Note(new ClusterEvent { AtUnixMs = 3000, GroupReady = new GroupReadyEvent { Group = "files", Generation = 6 } });
@@ -20,7 +23,7 @@ public sealed class FailoverTimesTests
         // Better evidence for a life that is fenced already is no second fencing.
         times.Note(new ClusterEvent { AtUnixMs = 9000, NodeFenced = new NodeFencedEvent { Node = 3, Incarnation = 13 } });
 
-        Assert.Equal([("detection", 0.8), ("fencing", 0.5), ("groups", 1)], _told);
+        Assert.Equal([("detection", 0.8), ("fence-wait", 0.1), ("fencing", 0.5), ("groups", 1)], _told);
     }
 
     [Fact]
