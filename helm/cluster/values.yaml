@@ -64,7 +64,7 @@ storage:
   size: 1Gi
   accessMode: ReadWriteOncePod  # or ReadWriteOnce, where the driver knows no better
 
-# Containers beside the daemon that use its locks and groups. They find its sockets in /run/cluster by mounting the volume `run` there.
+# Containers beside the daemon that use its locks and groups. They find its socket for members in /run/cluster by mounting the volume `run` there.
 sidecars: []
 extraVolumes: []
 
@@ -92,7 +92,7 @@ networkPolicy:
 
 serviceAccount:
   create: true
-  name: ""
+  name: ""                    # FULLNAME if left out, or `default` where none is created, which fencing.kubernetes refuses
   annotations: {}
 
 monitoring:

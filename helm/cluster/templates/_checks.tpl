@@ -7,6 +7,9 @@
 {{- if and $kubernetes.enabled (ne (len (uniq $kubernetes.nodes)) (len $kubernetes.nodes)) -}}
 {{- fail "fencing.kubernetes.nodes names a node twice; fencing one pod would cut off the other one" -}}
 {{- end -}}
+{{- if and $kubernetes.enabled (eq (include "cluster.serviceAccount" .) "default") -}}
+{{- fail "fencing.kubernetes would give its rights to the service account 'default', and so to every pod of the namespace that names no other; set serviceAccount.name to an account for these pods alone" -}}
+{{- end -}}
 {{- $old := lookup "v1" "ConfigMap" .Release.Namespace (include "cluster.fullname" .) -}}
 {{- if and $old $old.data (ne (len $old.data) (int .Values.replicas)) -}}
 {{- fail (printf "replicas can't go from %d to %d: the founders are fixed once the cluster has begun. Use 'clusterctl join' and 'clusterctl leave'" (len $old.data) (int .Values.replicas)) -}}

@@ -31,7 +31,8 @@ api:
   {{- end }}
   anonymous: {{ $values.api.anonymous }}
   advertise: "{{ include "cluster.scheme" $root }}://{{ $self }}.{{ include "cluster.domain" $root }}:7200"
-  socket: /run/cluster/api.sock
+  # Apart from the members' socket: who opens this one is an admin, and can have a fence agent send the daemon's secrets anywhere.
+  socket: /run/cluster-admin/api.sock
 members:
   socket: /run/cluster/members.sock
 timing: {{ $values.timing }}

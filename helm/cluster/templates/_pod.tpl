@@ -16,7 +16,8 @@ metadata:
     checksum/config: {{ include (print $root.Template.BasePath "/configmap.yaml") $root | sha256sum }}
 spec:
   serviceAccountName: {{ include "cluster.serviceAccount" $root }}
-  automountServiceAccountToken: {{ $values.fencing.kubernetes.enabled }}
+  # Kubernetes would hand it to every container.
+  automountServiceAccountToken: false
   {{- with $values.imagePullSecrets }}
   imagePullSecrets:
     {{- toYaml . | nindent 4 }}
@@ -47,6 +48,8 @@ spec:
       env:
         - name: POD_NAME
           valueFrom: { fieldRef: { fieldPath: metadata.name } }
+        # For clusterctl by 'kubectl exec'.
+        - { name: CLUSTER_ENDPOINT, value: "unix:/run/cluster-admin/api.sock" }
         # The runtime's own sockets for debuggers; the root file system is read-only.
         - { name: DOTNET_EnableDiagnostics, value: "0" }
       ports:
@@ -88,6 +91,10 @@ spec:
         {{- if $values.archive.secretName }}
         - { name: archive, mountPath: /etc/cluster/archive, readOnly: true }
         {{- end }}
+        {{- if $values.fencing.kubernetes.enabled }}
+        - { name: account, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true }
+        {{- end }}
+        - { name: admin, mountPath: /run/cluster-admin }
         - { name: run, mountPath: /run/cluster }
         - { name: tmp, mountPath: /tmp }
     {{- /* Another user than the daemon's: processes of one user can read each other's files, keys too, where they see each other. The group opens the sockets. */}}
@@ -114,6 +121,16 @@ spec:
     - name: archive
       secret: { secretName: {{ . }}, defaultMode: 0440 }
     {{- end }}
+    {{- if $values.fencing.kubernetes.enabled }}
+    - name: account
+      projected:
+        defaultMode: 0440
+        sources:
+          - serviceAccountToken: { path: token }
+          - configMap: { name: kube-root-ca.crt, items: [{ key: ca.crt, path: ca.crt }] }
+    {{- end }}
+    - name: admin
+      emptyDir: { medium: Memory, sizeLimit: 1Mi }
     - name: run
       emptyDir: { medium: Memory, sizeLimit: 1Mi }
     - name: tmp

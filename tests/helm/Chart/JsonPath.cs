@@ -14,5 +14,8 @@ internal static class JsonPath
     /// <summary>The elements of a list; none when there is no list.</summary>
     public static IEnumerable<JsonNode> Items(this JsonNode? node, params string[] way) => (node.At(way) as JsonArray ?? []).OfType<JsonNode>();
 
+    /// <summary>The containers of a pod in the order in which they are started; the chart's own is the first.</summary>
+    public static JsonNode[] Containers(this JsonNode? pod) => [.. pod.Items("spec", "initContainers"), .. pod.Items("spec", "containers")];
+
     public static string Name(this JsonNode? manifest) => manifest.Text("metadata", "name");
 }

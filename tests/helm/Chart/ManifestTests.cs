@@ -135,7 +135,8 @@ public sealed class ManifestTests
         string[] expected = !fences ? [] : [.. documented.Where(right => cuts || right.EndsWith(" nodes", StringComparison.Ordinal)).Order()];
         Assert.Equal(expected, set.Of("ClusterRole").SelectMany(Rights).Order());
         Assert.Empty(set.Of("Role"));
-        Assert.All(set.Of("StatefulSet"), one => Assert.Equal(fences ? "true" : "false", one.Text("spec", "template", "spec", "automountServiceAccountToken")));
+        Assert.All(set.Pods, pod => Assert.Equal("false", pod.Text("spec", "automountServiceAccountToken")));
+        Assert.All(set.Of("StatefulSet"), one => Assert.Equal(fences, one.Items("spec", "template", "spec", "volumes").Any(volume => volume.At("projected") is not null)));
         Assert.All(set.Of("ClusterRoleBinding"), binding =>
         {
             Assert.Contains(set.Of("ClusterRole"), one => one.Name() == binding.Text("roleRef", "name"));

@@ -1,0 +1,36 @@
+using System.Text.Json.Nodes;
+
+namespace Cluster.Chart.Tests;
+
+/// <summary>The daemon's container, and the programs beside it.</summary>
+public sealed class PodTests
+{
+    [Fact]
+    public async Task Only_the_daemon_has_the_accounts_token_and_the_socket_of_admins()
+    {
+        (JsonNode pod, JsonNode file) = await FirstPodAsync("kubernetes-fencing-with-sidecar.yaml");
+        (JsonNode daemon, JsonNode program) = (pod.Containers()[0], pod.Containers()[1]);
+
+        Assert.Equal("false", pod.Text("spec", "automountServiceAccountToken"));
+        string account = VolumeOf(daemon, "/var/run/secrets/kubernetes.io/serviceaccount/token");
+        JsonNode[] sources = [.. pod.Items("spec", "volumes").Single(volume => volume.Text("name") == account).Items("projected", "sources")];
+        Assert.Equal(("token", "ca.crt"), (sources[0].Text("serviceAccountToken", "path"), sources[1].Items("configMap", "items").Single().Text("path")));
+
+        string shared = Assert.Single(program.Items("volumeMounts")).Text("name");
+        Assert.Equal(shared, VolumeOf(daemon, file.Text("members", "socket")));
+        Assert.NotEqual(shared, VolumeOf(daemon, file.Text("api", "socket")));
+        Assert.Equal($"unix:{file.Text("api", "socket")}", Variable(daemon, "CLUSTER_ENDPOINT"));
+    }
+
+    /// <summary>A daemon's pod, and the file that it reads.</summary>
+    private static async Task<(JsonNode Pod, JsonNode File)> FirstPodAsync(string values)
+    {
+        ManifestSet set = await ChartRenderer.ManifestsAsync(values);
+        return (set.Pods.First(), ManifestSet.ParseOne(set.Of("ConfigMap").First().Text("data", $"{set.DaemonNames.First()}.yaml"))!);
+    }
+
+    private static string VolumeOf(JsonNode container, string file) =>
+        Assert.Single(container.Items("volumeMounts"), mount => mount.Text("mountPath") == Path.GetDirectoryName(file)).Text("name");
+
+    private static string Variable(JsonNode container, string name) => container.Items("env").SingleOrDefault(one => one.Text("name") == name).Text("value");
+}
