@@ -81,6 +81,9 @@ priorityClassName: ""
 podAnnotations: {}
 podLabels: {}
 
+# RollingUpdate: an upgrade exchanges one pod after another, and is refused unless all are ready. OnDelete, as always with fencing.kubernetes: it stops none, you do.
+updateStrategy: RollingUpdate
+
 podDisruptionBudget:
   enabled: true
 

@@ -18,4 +18,10 @@
 {{- if and $old $old.data (not (hasKey $old.data (printf "%s.yaml" $first))) -}}
 {{- fail (printf "the first pod would now be called %s, but nodes keep their names. Leave fencing.kubernetes.enabled as it was, or uninstall first" $first) -}}
 {{- end -}}
+{{- /* A rolling update of pods that start in parallel begins with the last one whatever the others do, and asks no disruption budget. */ -}}
+{{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "cluster.fullname" .) -}}
+{{- $ready := int (default dict $set.status).readyReplicas -}}
+{{- if and $set (eq (include "cluster.updateStrategy" .) "RollingUpdate") (lt $ready (int .Values.replicas)) -}}
+{{- fail (printf "only %d of %d pods are ready, and the upgrade would stop another one, which can cost the quorum. Bring all up first. If the upgrade is the repair, set updateStrategy=OnDelete and delete the pods yourself, first those that are not ready (docs/kubernetes.md)" $ready (int .Values.replicas)) -}}
+{{- end -}}
 {{- end -}}

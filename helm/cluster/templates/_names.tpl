@@ -61,6 +61,11 @@ helm.sh/chart: {{ printf "%s-%s" .root.Chart.Name .root.Chart.Version | replace 
 {{- end -}}
 {{- end -}}
 
+{{/* Kubernetes would exchange the pods of several StatefulSets at once, so those that are bound to a machine are left to the operator. */}}
+{{- define "cluster.updateStrategy" -}}
+{{- ternary "OnDelete" .Values.updateStrategy .Values.fencing.kubernetes.enabled -}}
+{{- end -}}
+
 {{/*
 A pod's name by its number. Pods that are bound to a machine each have a StatefulSet of their own, because the pods of one
 can't be given different machines.

@@ -23,10 +23,8 @@ spec:
   replicas: {{ $set.replicas }}
   # A new cluster begins when all founders run, so none may wait for another one to be ready.
   podManagementPolicy: Parallel
-  {{- if $set.machine }}
-  # Kubernetes would exchange the pods of all sets at once. docs/kubernetes.md says how to go one by one.
-  updateStrategy: { type: OnDelete }
-  {{- end }}
+  # Said even where it is the default: Kubernetes would add settings for rolling, and refuse OnDelete for them later.
+  updateStrategy: { type: {{ include "cluster.updateStrategy" $ }} }
   selector:
     matchLabels:
       {{- include "cluster.selectorLabels" $ | nindent 6 }}

@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Text.Json;
 using Cluster.Fencing;
 using Cluster.Fencing.Kubernetes;
 using Cluster.Tests.DevCluster;
@@ -20,6 +22,7 @@ public sealed class InstallTests(ControlPlane kubernetes) : IClassFixture<Contro
         await kubernetes.RunAsync("helm", "lint", "--strict", s_chart, "--values", ChartRenderer.PathOf("values", values));
         await kubernetes.ApplyAsync(await kubernetes.RunAsync("helm", "get", "hooks", "test", "-n", _namespace), "-n", _namespace, "--dry-run=server");
 
+        await ReportReadyAsync(missing: 0);
         await kubernetes.RunAsync("helm", Upgrade("image.repository=example/next"));
         Assert.Contains("example/next", await kubernetes.RunAsync("kubectl", "get", "statefulsets", "-n", _namespace, "-o", "wide"), StringComparison.Ordinal);
 
@@ -38,6 +41,23 @@ public sealed class InstallTests(ControlPlane kubernetes) : IClassFixture<Contro
 
         Assert.NotEqual(0, result.ExitCode);
         Assert.Contains(refusal, result.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task While_a_pod_is_down_only_an_upgrade_that_stops_no_other_is_taken()
+    {
+        await InstallAsync("defaults.yaml");
+        await ReportReadyAsync(missing: 1);
+
+        ProcessResult rolling = await kubernetes.TryAsync("helm", Upgrade("image.tag=next"));
+        Assert.NotEqual(0, rolling.ExitCode);
+        Assert.Contains("only 2 of 3 pods are ready", rolling.Error, StringComparison.Ordinal);
+
+        await kubernetes.RunAsync("helm", Upgrade("image.tag=next,updateStrategy=OnDelete"));
+        Assert.Equal("OnDelete", await ReadAsync("statefulset/test-cluster", ".spec.updateStrategy.type"));
+
+        await ReportReadyAsync(missing: 0);
+        await kubernetes.RunAsync("helm", Upgrade("updateStrategy=RollingUpdate"));
     }
 
     [Fact]
@@ -84,9 +104,20 @@ public sealed class InstallTests(ControlPlane kubernetes) : IClassFixture<Contro
     private static Task<FenceResult> OrderAsync(IFenceAgent agent, string node, FenceAction action) =>
         agent.ExecuteAsync(new FenceRequest(node, action, Eventually.Deadline), TestContext.Current.CancellationToken);
 
-    private Task<string> ReadAsync(string what, string field) => kubernetes.RunAsync("kubectl", "get", what, "-o", $"jsonpath={{{field}}}");
+    private Task<string> ReadAsync(string what, string field) => kubernetes.RunAsync("kubectl", "get", what, "-n", _namespace, "-o", $"jsonpath={{{field}}}");
 
     private string[] Upgrade(string change) => ["upgrade", "test", s_chart, "-n", _namespace, "--reuse-values", "--set", change];
+
+    /// <summary>Says of each StatefulSet what its controller would, of which there is none here.</summary>
+    private async Task ReportReadyAsync(int missing)
+    {
+        foreach (string set in (await kubernetes.RunAsync("kubectl", "get", "statefulsets", "-n", _namespace, "-o", "name")).Split('\n'))
+        {
+            int replicas = int.Parse(await ReadAsync(set, ".spec.replicas"), CultureInfo.InvariantCulture);
+            string patch = JsonSerializer.Serialize(new { status = new { replicas, readyReplicas = replicas - missing } });
+            await kubernetes.RunAsync("kubectl", "patch", set, "-n", _namespace, "--subresource=status", "--type=merge", "--patch", patch);
+        }
+    }
 
     /// <summary>Into a namespace of its own, in which the server warns of whatever the strictest Pod Security Standard forbids.</summary>
     private async Task InstallAsync(string values)

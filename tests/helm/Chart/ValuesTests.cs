@@ -52,7 +52,8 @@ public sealed class ValuesTests
     public async Task An_upgrade_leaves_the_founders_as_they_are(string values, string? refusal)
     {
         using var folder = new TemporaryFolder();
-        await File.WriteAllTextAsync(folder["installed"], (await ChartRenderer.ManifestsAsync("defaults.yaml")).Text);
+        string installed = (await ChartRenderer.ManifestsAsync("defaults.yaml")).Text;
+        await File.WriteAllTextAsync(folder["installed"], installed.Replace("\nkind: StatefulSet\n", "\nkind: StatefulSet\nstatus: { readyReplicas: 3 }\n", StringComparison.Ordinal));
         ProcessResult result = await ChartRenderer.RunAsync("values", values, "-installed", folder["installed"]);
         Assert.Equal(refusal is null ? 0 : 1, result.ExitCode);
         Assert.Contains(refusal ?? "", result.Error, StringComparison.Ordinal);
