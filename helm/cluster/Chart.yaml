@@ -4,5 +4,5 @@ description: Cluster membership, fencing and quorum, one daemon a pod
 type: application
 version: 0.6.0
 appVersion: "0.6.0"
-kubeVersion: ">=1.27.0-0"
+kubeVersion: ">=1.29.0-0"
 keywords: [membership, quorum, fencing, locks]

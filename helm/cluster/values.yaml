@@ -67,6 +67,8 @@ storage:
 # Containers beside the daemon that use its locks and groups. They find its socket for members in /run/cluster by mounting the volume `run` there.
 sidecars: []
 extraVolumes: []
+# How long a pod has to end: what these containers take, and then 15 s for the daemon's farewell. A pod that is killed before that is fenced.
+terminationGracePeriodSeconds: 60
 
 resources:
   requests: { cpu: 100m, memory: 128Mi }

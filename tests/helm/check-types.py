@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 """Reads a file of manifests and checks every field against Kubernetes' own types, as an API server with strict validation would:
 a key that is not known, a value of another type, a field that is missing. Prints a line for each problem and ends with 1 if there is any."""
+import inspect
 import re
 import sys
 
@@ -9,6 +10,10 @@ from kubernetes.client import models
 
 GROUPS = ("v1", "apps", "policy", "networking.k8s.io", "rbac.authorization.k8s.io")
 PLAIN = {"str": str, "bool": bool, "int": int, "float": (int, float)}
+
+# Kubernetes 1.29 has it; Debian's client library is older.
+models.V1Container.attribute_map["restart_policy"] = "restartPolicy"
+models.V1Container.openapi_types["restart_policy"] = "str"
 
 
 def check(value, kind, path):
@@ -46,7 +51,8 @@ def check_model(value, model, path):
             yield f"{path}.{key}: is not known; a {model.__name__} has {', '.join(sorted(names))}"
     try:
         # The constructor refuses what lacks a required field.
-        model(**{names[key]: item for key, item in value.items() if key in names})
+        known = inspect.signature(model).parameters
+        model(**{names[key]: item for key, item in value.items() if names.get(key) in known})
     except ValueError as problem:
         yield f"{path}: {problem}"
 

@@ -25,8 +25,7 @@ spec:
   {{- with $values.priorityClassName }}
   priorityClassName: {{ . }}
   {{- end }}
-  # It waits 5 s for lock managers to leave, then says farewell.
-  terminationGracePeriodSeconds: 30
+  terminationGracePeriodSeconds: {{ int $values.terminationGracePeriodSeconds }}
   {{- if $values.sidecars }}
   # The daemon must see whether processes that held locks have ended.
   shareProcessNamespace: true
@@ -39,8 +38,15 @@ spec:
     fsGroupChangePolicy: OnRootMismatch
     seccompProfile: { type: RuntimeDefault }
   {{- include "cluster.placement" . | nindent 2 }}
+  {{- if $values.sidecars }}
+  # What Kubernetes calls a sidecar: it starts before the others, and is asked to end when they have. Asked with them, it would wait 5 s and end without a farewell.
+  initContainers:
+    - name: clusterd
+      restartPolicy: Always
+  {{- else }}
   containers:
     - name: clusterd
+  {{- end }}
       image: {{ include "cluster.image" $root | quote }}
       imagePullPolicy: {{ $values.image.pullPolicy }}
       command: [clusterd]
@@ -56,7 +62,7 @@ spec:
         - { name: peer, containerPort: 7100, protocol: TCP }
         - { name: pulse, containerPort: 7100, protocol: UDP }
         - { name: api, containerPort: 7200, protocol: TCP }
-      # A long log takes its time to be read.
+      # A long log takes its time to be read. The other containers wait for this, so it asks for no quorum.
       startupProbe:
         httpGet: { path: /healthz/live, port: api, scheme: {{ include "cluster.scheme" $root | upper }} }
         periodSeconds: 2
@@ -97,6 +103,9 @@ spec:
         - { name: admin, mountPath: /run/cluster-admin }
         - { name: run, mountPath: /run/cluster }
         - { name: tmp, mountPath: /tmp }
+  {{- if $values.sidecars }}
+  containers:
+  {{- end }}
     {{- /* Another user than the daemon's: processes of one user can read each other's files, keys too, where they see each other. The group opens the sockets. */}}
     {{- range $values.sidecars }}
     {{- $own := deepCopy . }}

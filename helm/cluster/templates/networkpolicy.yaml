@@ -18,9 +18,9 @@ spec:
             matchLabels:
               {{- include "cluster.selectorLabels" . | nindent 14 }}
       ports:
-        - { port: peer, protocol: TCP }
-        - { port: pulse, protocol: UDP }
-        - { port: api, protocol: TCP }
+        - { port: 7100, protocol: TCP }
+        - { port: 7100, protocol: UDP }
+        - { port: 7200, protocol: TCP }
     # The API: the pod of 'helm test', and whom the values name. Probes come from the machine itself, which is always let in.
     - from:
         - podSelector:
@@ -31,7 +31,7 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
       ports:
-        - { port: api, protocol: TCP }
+        - { port: 7200, protocol: TCP }
     {{- with .Values.networkPolicy.extraIngress }}
     {{- toYaml . | nindent 4 }}
     {{- end }}

@@ -24,7 +24,7 @@ public sealed class InstallTests(ControlPlane kubernetes) : IClassFixture<Contro
 
         await ReportReadyAsync(missing: 0);
         await kubernetes.RunAsync("helm", Upgrade("image.repository=example/next"));
-        Assert.Contains("example/next", await kubernetes.RunAsync("kubectl", "get", "statefulsets", "-n", _namespace, "-o", "wide"), StringComparison.Ordinal);
+        Assert.Contains("example/next", await kubernetes.RunAsync("kubectl", "get", "statefulsets", "-n", _namespace, "-o", "jsonpath={..image}"), StringComparison.Ordinal);
 
         await kubernetes.RunAsync("helm", "uninstall", "test", "-n", _namespace);
         Assert.Empty(await kubernetes.RunAsync("kubectl", "get", "statefulsets,services,configmaps", "-n", _namespace, "-o", "name"));

@@ -61,14 +61,20 @@ public sealed class ManifestTests
         string[] probes = ["startupProbe", "livenessProbe", "readinessProbe"];
         foreach (JsonNode pod in set.Of("StatefulSet").Select(one => one.At("spec", "template")!))
         {
-            JsonNode[] containers = [.. pod.Items("spec", "containers")];
-            HashSet<string> open = [.. containers.SelectMany(one => one.Items("ports")).Select(port => $"{port.Text("name")} {port.Text("protocol")}".Trim())];
+            JsonNode[] containers = pod.Containers();
+
+            // Not all that reads services and policies finds the names of an init container's ports.
+            HashSet<string> open =
+            [
+                .. containers.SelectMany(one => Ports(one, "containerPort")),
+                .. pod.Items("spec", "containers").SelectMany(one => Ports(one, "name")),
+            ];
             Assert.All(
                 set.Of("Service").SelectMany(one => one.Items("spec", "ports")), port => Assert.Contains($"{port.Text("targetPort")} {port.Text("protocol")}", open));
             Assert.All(
                 set.Of("NetworkPolicy").SelectMany(one => one.Items("spec", "ingress")).SelectMany(rule => rule.Items("ports")),
                 port => Assert.Contains(open, name => name.Split(' ')[0] == port.Text("port")));
-            Assert.All(probes, probe => Assert.Contains($"{containers[0].Text(probe, "httpGet", "port")} TCP", open));
+            Assert.All(probes, probe => Assert.Contains($"{containers[0].Text(probe, "httpGet", "port")} TCP", Ports(containers[0], "name")));
         }
 
         Assert.All(set.Of("ServiceMonitor").SelectMany(one => one.Items("spec", "endpoints")), end => Assert.Contains(
@@ -84,7 +90,7 @@ public sealed class ManifestTests
         {
             JsonNode pod = owner.At("spec", "template")!;
             string[] volumes = [.. pod.Items("spec", "volumes").Concat(owner.Items("spec", "volumeClaimTemplates")).Select(one => one.At("metadata") is null ? one.Text("name") : one.Name())];
-            Assert.All(pod.Items("spec", "containers").SelectMany(one => one.Items("volumeMounts")), mount => Assert.Contains(mount.Text("name"), volumes));
+            Assert.All(pod.Containers().SelectMany(one => one.Items("volumeMounts")), mount => Assert.Contains(mount.Text("name"), volumes));
             Assert.All(
                 pod.Items("spec", "volumes").Where(one => one.At("configMap") is not null),
                 one => Assert.Contains(set.Of("ConfigMap"), map => map.Name() == one.Text("configMap", "name")));
@@ -101,14 +107,14 @@ public sealed class ManifestTests
         ManifestSet set = await ChartRenderer.ManifestsAsync(values);
         Assert.All(set.Pods, pod =>
         {
-            JsonNode container = pod.Items("spec", "containers").First();
+            JsonNode container = pod.Containers()[0];
             Assert.Equal("true", pod.Text("spec", "securityContext", "runAsNonRoot"));
             Assert.Equal("true", container.Text("securityContext", "readOnlyRootFilesystem"));
             Assert.Equal("false", container.Text("securityContext", "allowPrivilegeEscalation"));
             Assert.Equal("ALL", Assert.Single(container.Items("securityContext", "capabilities", "drop")).ToString());
 
             // Whoever shares the daemon's user and sees its processes could read its keys.
-            Assert.All(pod.Items("spec", "containers").Skip(1), other => Assert.NotEqual(pod.Text("spec", "securityContext", "runAsUser"), other.Text("securityContext", "runAsUser")));
+            Assert.All(pod.Containers().Skip(1), other => Assert.NotEqual(pod.Text("spec", "securityContext", "runAsUser"), other.Text("securityContext", "runAsUser")));
         });
     }
 
@@ -143,6 +149,8 @@ public sealed class ManifestTests
             Assert.All(set.Of("StatefulSet"), one => Assert.Equal(one.Text("spec", "template", "spec", "serviceAccountName"), binding.Items("subjects").Single().Text("name")));
         });
     }
+
+    private static IEnumerable<string> Ports(JsonNode container, string by) => container.Items("ports").Select(port => $"{port.Text(by)} {port.Text("protocol")}".Trim());
 
     private static IEnumerable<string> Rights(JsonNode role) =>
         from rule in role.Items("rules")

@@ -22,6 +22,19 @@ public sealed class PodTests
         Assert.Equal($"unix:{file.Text("api", "socket")}", Variable(daemon, "CLUSTER_ENDPOINT"));
     }
 
+    /// <summary>A daemon that is asked to end while they still hold locks says no farewell, and its node is fenced.</summary>
+    [Fact]
+    public async Task The_daemon_starts_before_the_programs_beside_it_and_ends_after_them()
+    {
+        (JsonNode pod, _) = await FirstPodAsync("sidecar.yaml");
+
+        JsonNode daemon = Assert.Single(pod.Items("spec", "initContainers"));
+        Assert.Equal(("clusterd", "Always"), (daemon.Text("name"), daemon.Text("restartPolicy")));
+        Assert.Equal("/healthz/live", daemon.Text("startupProbe", "httpGet", "path"));
+        Assert.Equal("app", Assert.Single(pod.Items("spec", "containers")).Text("name"));
+        Assert.Equal("120", pod.Text("spec", "terminationGracePeriodSeconds"));
+    }
+
     /// <summary>A daemon's pod, and the file that it reads.</summary>
     private static async Task<(JsonNode Pod, JsonNode File)> FirstPodAsync(string values)
     {

@@ -7,6 +7,7 @@ sidecars:
     volumeMounts:
       - { name: run, mountPath: /run/cluster }
       - { name: shared, mountPath: /srv }
+terminationGracePeriodSeconds: 120
 extraVolumes:
   - name: shared
     persistentVolumeClaim: { claimName: shared }
