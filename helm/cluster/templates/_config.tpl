@@ -21,7 +21,7 @@ peerTls:
 {{- end }}
 api:
   # Probes, Prometheus and the service come from outside the pod.
-  listen: "0.0.0.0:7200"
+  listen: "{{ ternary "[::]" "0.0.0.0" $values.api.ipv6 }}:7200"
   {{- if eq $values.peerTls.mode "plain" }}
   allowPlainRemote: true
   {{- else }}

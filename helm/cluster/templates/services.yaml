@@ -8,6 +8,8 @@ metadata:
     {{- include "cluster.labels" (dict "root" . "component" "peers") | nindent 4 }}
 spec:
   clusterIP: None
+  # A daemon listens at one address of its name. Where pods have two, that may be either, so the others must learn both.
+  ipFamilyPolicy: PreferDualStack
   publishNotReadyAddresses: true
   selector:
     {{- include "cluster.selectorLabels" . | nindent 4 }}

@@ -35,6 +35,18 @@ public sealed class PodTests
         Assert.Equal("120", pod.Text("spec", "terminationGracePeriodSeconds"));
     }
 
+    [Theory]
+    [InlineData("defaults.yaml", "[::]:7200")]
+    [InlineData("plain-links.yaml", "0.0.0.0:7200")]
+    public async Task The_daemon_is_reached_whichever_addresses_its_pod_has(string values, string listen)
+    {
+        (_, JsonNode file) = await FirstPodAsync(values);
+        Assert.Equal(listen, file.Text("api", "listen"));
+
+        JsonNode names = Assert.Single((await ChartRenderer.ManifestsAsync(values)).Of("Service"), one => one.Text("spec", "clusterIP") == "None");
+        Assert.Equal("PreferDualStack", names.Text("spec", "ipFamilyPolicy"));
+    }
+
     /// <summary>A daemon's pod, and the file that it reads.</summary>
     private static async Task<(JsonNode Pod, JsonNode File)> FirstPodAsync(string values)
     {

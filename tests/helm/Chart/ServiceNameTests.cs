@@ -26,7 +26,7 @@ public sealed class ServiceNameTests
                 .Replace("/var/lib/cluster", folder["data"], StringComparison.Ordinal)
                 .Replace("/run/cluster", folder["run"], StringComparison.Ordinal)
                 .Replace("test-cluster-0.test-cluster-peers.default.svc.cluster.local:7100", $"127.0.0.1:{peer}", StringComparison.Ordinal)
-                .Replace("0.0.0.0:7200", $"127.0.0.1:{api}", StringComparison.Ordinal));
+                .Replace("[::]:7200", $"127.0.0.1:{api}", StringComparison.Ordinal));
         using var daemon = Process.Start(RepositoryLayout.Program("api/Server", "clusterd"), ["--config", folder["clusterd.yaml"]]);
         try
         {

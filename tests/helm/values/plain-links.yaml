@@ -1,7 +1,7 @@
 # One node on a closed network, for a look.
 replicas: 1
 peerTls: { mode: plain }
-api: { anonymous: admin }
+api: { anonymous: admin, ipv6: false }
 antiAffinity: preferred
 zoneSpread: false
 podDisruptionBudget: { enabled: false }
