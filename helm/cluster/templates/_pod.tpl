@@ -56,6 +56,9 @@ spec:
           valueFrom: { fieldRef: { fieldPath: metadata.name } }
         # For clusterctl by 'kubectl exec'.
         - { name: CLUSTER_ENDPOINT, value: "unix:/run/cluster-admin/api.sock" }
+        {{- if ne $values.peerTls.mode "plain" }}
+        - { name: CLUSTER_CA, value: /etc/cluster/pki/ca.crt }
+        {{- end }}
         # The runtime's own sockets for debuggers; the root file system is read-only.
         - { name: DOTNET_EnableDiagnostics, value: "0" }
       ports:

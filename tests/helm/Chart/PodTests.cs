@@ -1,4 +1,6 @@
 using System.Text.Json.Nodes;
+using Cluster.Tests.DevCluster;
+using Cluster.Tests.Support;
 
 namespace Cluster.Chart.Tests;
 
@@ -45,6 +47,19 @@ public sealed class PodTests
 
         JsonNode names = Assert.Single((await ChartRenderer.ManifestsAsync(values)).Of("Service"), one => one.Text("spec", "clusterIP") == "None");
         Assert.Equal("PreferDualStack", names.Text("spec", "ipFamilyPolicy"));
+    }
+
+    /// <summary><c>clusterctl doctor</c> asks each daemon at the address that it advertises.</summary>
+    [Fact]
+    public async Task In_a_pod_clusterctl_believes_the_certificates_that_the_guide_makes_for_the_others()
+    {
+        ProcessResult rendered = await ChartRenderer.RunAsync("values", "defaults.yaml", "-release", "locks", "-namespace", "locks");
+        var set = ManifestSet.Parse(rendered.Output);
+        JsonNode file = ManifestSet.ParseOne(set.Of("ConfigMap").First().Text("data", "locks-cluster-1.yaml"))!;
+        string guide = await File.ReadAllTextAsync(Path.Combine(RepositoryLayout.Root, "docs", "kubernetes.md"));
+
+        Assert.Contains($"--host {new Uri(file.Text("api", "advertise")).Host} ", guide.Replace("$n", "1", StringComparison.Ordinal), StringComparison.Ordinal);
+        Assert.Equal(file.Text("peerTls", "ca"), Variable(set.Pods.First().Containers()[0], "CLUSTER_CA"));
     }
 
     /// <summary>A daemon's pod, and the file that it reads.</summary>
