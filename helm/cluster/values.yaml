@@ -38,7 +38,7 @@ quorum: {}                    # keys of the daemon's `quorum`, e.g. { lastManSta
 logLevel: information
 
 fencing:
-  onDown: reboot              # or off
+  onDown: reboot              # or "off", in quotes: helm reads the bare word as false
   # Fence devices as in the daemon's file. Targets are pods' names. Secrets are references into the secret below:
   #   - name: bmc-0
   #     agent: ipmi
