@@ -1,21 +1,14 @@
-using System.Runtime.CompilerServices;
 using Cluster.Tests.Support;
 
 namespace Cluster.Packaging.Tests;
 
-/// <summary>The Debian package, from its building to its removal.</summary>
-public sealed class PackageTests
+/// <summary>The Debian package where no systemd runs, from its building to its removal.</summary>
+public sealed class PackageTests(BuiltPackages packages)
 {
-    private const int NoRuntime = 3;
-    private const string NewerVersion = "99.0.0";
-
     [Fact]
     public async Task It_is_installed_serves_is_upgraded_with_its_configuration_and_goes_without_a_trace()
     {
-        Assert.SkipUnless(Programs.Installed("dpkg", "dpkg-deb"), Programs.Missing("dpkg", "dpkg-deb"));
-        Assert.SkipUnless(Environment.IsPrivilegedProcess, "only root can install a package");
-        using var made = new TemporaryFolder();
-        (string package, string plugIns) = await BuildAsync(made.Path);
+        (string package, string plugIns, string newer) = await packages.GetAsync();
         using var root = new ThrowAwayRoot();
 
         await root.DpkgAsync("--install", package);
@@ -35,8 +28,8 @@ public sealed class PackageTests
         await root.DpkgAsync("--install", plugIns);
         await CheckPlugInsAsync(root, configuration);
 
-        await root.DpkgAsync("--install", await NewerAsync(package, made));
-        Assert.Equal($"installed {NewerVersion}", await root.StateAsync());
+        await root.DpkgAsync("--install", newer);
+        Assert.Equal($"installed {BuiltPackages.NewerVersion}", await root.StateAsync());
         Assert.Equal(Changed, await File.ReadAllTextAsync(root["etc/cluster/lockd.env"], TestContext.Current.CancellationToken));
         await ServeAsync(root, configuration);
 
@@ -54,17 +47,6 @@ public sealed class PackageTests
         Assert.False(Directory.Exists(root["usr"]));
     }
 
-    /// <returns>The package with the programs, and that for plug-ins of others.</returns>
-    private static async Task<(string Programs, string PlugIns)> BuildAsync(string folder)
-    {
-        ProcessResult built = await ProcessRunner.RunAsync(Path.Combine(Root(), "cluster"), ["package", "--out", folder], TimeSpan.FromMinutes(10));
-        Assert.SkipWhen(built.ExitCode == NoRuntime, "the compiler or the .NET runtime can't be fetched here");
-        Assert.True(built.ExitCode == 0, built.Output + built.Error);
-        string[] packages = built.Output.Trim().Split('\n');
-        Assert.Equal(2, packages.Length);
-        return (packages[0], packages[1]);
-    }
-
     /// <summary>The daemon is compiled to machine code and loads no plug-in itself: it needs the program of the other package, which brings its own runtime.</summary>
     private static async Task CheckPlugInsAsync(ThrowAwayRoot root, string configuration)
     {
@@ -75,19 +57,6 @@ public sealed class PackageTests
         Assert.Contains("good: node n1", await ThrowAwayRoot.RunAsync(root["usr/sbin/clusterd"], ["--config", file, "--check"]), StringComparison.Ordinal);
         File.Delete(file);
         Directory.Delete(folder);
-    }
-
-    /// <summary>The same package under a higher version, with other contents in the file that the operator has changed: dpkg has to choose.</summary>
-    private static async Task<string> NewerAsync(string package, TemporaryFolder made)
-    {
-        string tree = made["newer"];
-        await ThrowAwayRoot.RunAsync("dpkg-deb", ["--raw-extract", package, tree]);
-        string control = Path.Combine(tree, "DEBIAN/control");
-        string[] lines = await File.ReadAllLinesAsync(control);
-        await File.WriteAllLinesAsync(control, lines.Select(line => line.StartsWith("Version:", StringComparison.Ordinal) ? $"Version: {NewerVersion}" : line));
-        await File.AppendAllTextAsync(Path.Combine(tree, "etc/cluster/lockd.env"), "# new in this version\n");
-        await ThrowAwayRoot.RunAsync("dpkg-deb", ["-Znone", "--root-owner-group", "--build", tree, made["newer.deb"]]);
-        return made["newer.deb"];
     }
 
     /// <summary>systemd reads the units where the programs are; so they are shown to it with this root's paths.</summary>
@@ -144,6 +113,4 @@ public sealed class PackageTests
         await lockd.StopAsync();
         await clusterd.StopAsync();
     }
-
-    private static string Root([CallerFilePath] string file = "") => Path.GetFullPath(Path.Combine(Path.GetDirectoryName(file)!, "../.."));
 }
