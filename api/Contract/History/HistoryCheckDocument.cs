@@ -4,7 +4,7 @@ namespace Cluster.Api.Contract;
 /// <param name="FirstRow">The first row of the archive; older ones were deleted, as its retention says.</param>
 /// <param name="LastRow">The newest row of the archive.</param>
 /// <param name="CheckedThrough">Rows up to here are good, as far as this and the checks before it have seen.</param>
-/// <param name="Next">What to pass as <c>after</c> for the rest; absent when the check is over.</param>
+/// <param name="Next">What to pass as <c>cursor</c> for the rest; absent when the check is over.</param>
 /// <param name="Bad">The first row that is not as it was written; absent when all are good.</param>
 public sealed record HistoryCheckDocument(long FirstRow, long LastRow, long CheckedThrough, string? Next, HistoryFaultDocument? Bad);
 

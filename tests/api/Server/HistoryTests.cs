@@ -36,6 +36,15 @@ public sealed class HistoryTests
     }
 
     [Fact]
+    public async Task It_takes_a_cursor_as_other_lists_do()
+    {
+        await using ApiFixture api = await ApiFixture.StartAsync(With(5));
+        JsonElement first = await api.GetAsync("/v1/history?limit=2&cursor=");
+        Assert.Equal("5.1 4.1", Ids(first));
+        Assert.Equal("3.1 2.1", Ids(await api.GetAsync($"/v1/history?limit=2&cursor={first.GetProperty("next").GetString()}")));
+    }
+
+    [Fact]
     public async Task Every_event_is_told_once_however_the_pages_fall()
     {
         FakeCluster cluster = With(60);
@@ -80,6 +89,7 @@ public sealed class HistoryTests
 
     [Theory]
     [InlineData("after=x")]
+    [InlineData("cursor=x")]
     [InlineData("limit=0")]
     [InlineData("limit=1001")]
     [InlineData("operation=n1")]

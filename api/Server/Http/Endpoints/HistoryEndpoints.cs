@@ -35,7 +35,8 @@ internal static class HistoryEndpoints
 
     private static async Task<Ok<HistoryPage>> GetAsync(
         HistoryBook history,
-        [Description("Only what is older: the 'next' of the page before.")] string? after,
+        [Description("Only what is older: the 'next' of the page before.")] string? cursor,
+        [Description("What cursor was called before; still heeded where that is left out.")] string? after,
         [Description("How many at most, 1 to 1000; 100 if left out.")] string? limit,
         [Description("Only what names this node.")] string? node,
         [Description("Only what belongs to the fence operation of this id.")] string? operation,
@@ -50,9 +51,9 @@ internal static class HistoryEndpoints
         var query = new HistoryQuery
         {
             Limit = QueryValues.Number(limit, "limit", 100, 1, MostEntries),
-            Before = after is null ? null
-                : HistoryPosition.TryParse(after, out HistoryPosition position) ? position
-                : throw Problems.InvalidParameter($"after={Problems.Shown(after)} makes no sense; write the 'next' of the page before."),
+            Before = Given(cursor ?? after) is not { } place ? null
+                : HistoryPosition.TryParse(place, out HistoryPosition position) ? position
+                : throw NoPlace(cursor, after),
             Node = Given(node),
             Operation = operation is null ? null
                 : QueryValues.TryOperation(operation, out ulong id) && id <= long.MaxValue ? (long)id
@@ -69,14 +70,17 @@ internal static class HistoryEndpoints
 
     private static async Task<Ok<HistoryCheckDocument>> CheckAsync(
         HistoryBook history,
-        [Description("Go on from here: the 'next' of the answer before.")] string? after,
+        [Description("Go on from here: the 'next' of the answer before.")] string? cursor,
+        [Description("What cursor was called before; still heeded where that is left out.")] string? after,
         [Description("How many rows at most, 1 to 10000; 2000 if left out.")] string? limit,
         CancellationToken cancellation)
     {
-        ChainPlace? place = after is null ? null
-            : ChainPlace.Parse(after) ?? throw Problems.InvalidParameter($"after={Problems.Shown(after)} makes no sense; write the 'next' of the answer before.");
+        ChainPlace? place = Given(cursor ?? after) is { } text ? ChainPlace.Parse(text) ?? throw NoPlace(cursor, after) : null;
         return TypedResults.Ok(await history.CheckAsync(place, QueryValues.Number(limit, "limit", 2000, 1, MostRows), cancellation).ConfigureAwait(false));
     }
+
+    private static ProblemException NoPlace(string? cursor, string? after) => Problems.InvalidParameter(
+        $"{(cursor is null ? "after" : "cursor")}={Problems.Shown(cursor ?? after!)} makes no sense; write the 'next' of the answer before, or leave it out to begin anew.");
 
     /// <summary>No document has a NUL in it, and PostgreSQL takes none in a question.</summary>
     private static string? Given(string? text) => string.IsNullOrEmpty(text) ? null : text.Replace('\0', '\uFFFD');
