@@ -327,3 +327,39 @@ tests:
     promql_expr_test:
       - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 15m, exp_samples: [] }
       - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 22m, exp_samples: [{ labels: '{alertname="ClusterArchiveLagging"}', value: 1 }] }
+
+  - name: events are lost under a new leader; what the former one lost long ago is no news
+    interval: 30s
+    input_series:
+      - { series: 'cluster_quorate{job="cluster",namespace="prod",instance="n1:7200"}', values: '1x240' }
+      - { series: 'cluster_archive_gaps_total{job="cluster",namespace="prod",instance="n1:7200"}', values: '2x240' }
+      - { series: 'process_start_time_seconds{job="cluster",namespace="prod",instance="n1:7200"}', values: '-86400x240' }
+      - { series: 'cluster_archive_gaps_total{job="cluster",namespace="prod",instance="n2:7200"}', values: '0x20 1x219' }
+      - { series: 'process_start_time_seconds{job="cluster",namespace="prod",instance="n2:7200"}', values: '-86400x240' }
+    promql_expr_test:
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 9m, exp_samples: [] }
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 12m, exp_samples: [{ labels: '{alertname="ClusterArchiveLostEvents"}', value: 1 }] }
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 65m, exp_samples: [{ labels: '{alertname="ClusterArchiveLostEvents"}', value: 1 }] }
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 75m, exp_samples: [] }
+
+  - name: events are lost before a daemon is first scraped
+    interval: 30s
+    input_series:
+      - { series: 'cluster_quorate{job="cluster",namespace="prod",instance="n1:7200"}', values: '1x240' }
+      - { series: 'cluster_archive_gaps_total{job="cluster",namespace="prod",instance="n1:7200"}', values: '_x20 1x219' }
+      - { series: 'process_start_time_seconds{job="cluster",namespace="prod",instance="n1:7200"}', values: '_x20 590x219' }
+    promql_expr_test:
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 9m, exp_samples: [] }
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 12m, exp_samples: [{ labels: '{alertname="ClusterArchiveLostEvents"}', value: 1 }] }
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 75m, exp_samples: [] }
+
+  - name: a daemon that is started again loses events as often as before
+    interval: 30s
+    input_series:
+      - { series: 'cluster_quorate{job="cluster",namespace="prod",instance="n1:7200"}', values: '1x240' }
+      - { series: 'cluster_archive_gaps_total{job="cluster",namespace="prod",instance="n1:7200"}', values: '1x240' }
+      - { series: 'process_start_time_seconds{job="cluster",namespace="prod",instance="n1:7200"}', values: '-86400x20 590x219' }
+    promql_expr_test:
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 9m, exp_samples: [] }
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 12m, exp_samples: [{ labels: '{alertname="ClusterArchiveLostEvents"}', value: 1 }] }
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 75m, exp_samples: [] }

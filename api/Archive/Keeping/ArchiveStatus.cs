@@ -14,7 +14,7 @@ public sealed class ArchiveStatus
     /// <summary>Tries that failed since it started.</summary>
     public long Failures => Volatile.Read(ref _failures);
 
-    /// <summary>Times that events were lost before this node could archive them.</summary>
+    /// <summary>Times that events or a fence operation were lost before this node could archive them.</summary>
     public long Gaps => Volatile.Read(ref _gaps);
 
     /// <summary>What waits; null on a node that does not lead and so does not archive.</summary>

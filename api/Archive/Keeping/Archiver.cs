@@ -1,3 +1,4 @@
+using Cluster.Api.Archive.Records;
 using Cluster.Api.Archive.Writing;
 using Cluster.Membership;
 using Microsoft.Extensions.Logging;
@@ -125,6 +126,12 @@ public sealed partial class Archiver(ArchiveDatabase database, IHistorySource so
         }
 
         var records = await source.ReadAsync(head.Last.Event, head.WholeAfter, pace.Batch, stop).ConfigureAwait(false);
+        foreach (HistoryRecord note in records.Where(record => record.Kind == HistoryNotes.GapKind))
+        {
+            Status.Lost();
+            LogForgotten(log, note.Facts.Operation);
+        }
+
         return records.Count == 0 ? head : await writer.AppendAsync(head, records, stop).ConfigureAwait(false);
     }
 
@@ -179,4 +186,7 @@ public sealed partial class Archiver(ArchiveDatabase database, IHistorySource so
         LogLevel.Warning,
         "by the database's clock it is {Database:yyyy-MM-dd}, by this node's {Node:yyyy-MM-dd}: set the wrong one right; old months of the history are deleted only when they are old by both")]
     private static partial void LogClocks(ILogger log, DateOnly database, DateOnly node);
+
+    [LoggerMessage(5906, LogLevel.Warning, "fence operation {Operation} is gone from the ledger and was never archived as a whole; the archive says so")]
+    private static partial void LogForgotten(ILogger log, long? operation);
 }

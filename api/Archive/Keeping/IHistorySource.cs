@@ -13,7 +13,7 @@ public interface IHistorySource
     Task<SourceStanding> StandAsync(EventPosition? after, CancellationToken cancellation);
 
     /// <summary>
-    /// Events after a position as records, in order, and after each that closed a fence operation that operation. As many as make a batch: few if they are large, and none if the first ones are gone.
+    /// Events after a position as records, in order, and after each that closed a fence operation that operation, or a note that it is forgotten. As many as make a batch: few if they are large, and none if the first ones are gone.
     /// </summary>
     Task<IReadOnlyList<HistoryRecord>> ReadAsync(EventPosition after, ulong wholeAfter, int limit, CancellationToken cancellation);
 

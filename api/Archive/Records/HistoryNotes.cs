@@ -4,11 +4,18 @@ using Cluster.Membership;
 namespace Cluster.Api.Archive.Records;
 
 /// <summary>What the archive says of itself, as entries of the history.</summary>
-internal static class HistoryNotes
+public static class HistoryNotes
 {
+    /// <summary>The kind of what says that something is missing.</summary>
+    internal const string GapKind = "history-gap";
+
     /// <summary>Events after one position, through another, are missing.</summary>
     public static HistoryRecord Gap(string cluster, EventPosition from, EventPosition to, DateTime now) =>
-        Of(cluster, new HistoryPosition(to, 0), "history-gap", new HistoryGapData(from.ToString(), to.ToString()) { Epoch = 0 }, now);
+        Of(cluster, new HistoryPosition(to, 0), GapKind, new HistoryGapData(from.ToString(), to.ToString()) { Epoch = 0 }, now);
+
+    /// <summary>Stands in the place of a fence operation that the ledger had forgotten before the event that closed it was archived.</summary>
+    public static HistoryRecord Forgotten(string cluster, HistoryPosition place, ulong operation, DateTime closedAt) =>
+        Of(cluster, place, GapKind, new HistoryGapData(place.Event.ToString(), place.ToString()) { Epoch = 0, Operation = operation }, closedAt);
 
     /// <summary>Rows up to one were deleted. Being part of the chain, this vouches for where the chain now begins.</summary>
     public static HistoryRecord Dropped(string cluster, HistoryPosition after, long row, ReadOnlySpan<byte> hash, DateTime now) =>

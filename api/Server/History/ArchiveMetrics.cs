@@ -18,7 +18,7 @@ internal sealed class ArchiveMetrics : IDisposable
             "cluster.archive.lag", () => Of(status, lag => lag.Events == 0 ? 0 : Math.Max(0, (time.GetUtcNow().ToUnixTimeMilliseconds() - lag.SinceUnixMs) / 1000.0)), "s", "On the leader: age of the oldest event that is not archived yet; 0 when all are");
         _meter.CreateObservableCounter("cluster.archive.rows", () => status.Rows, null, "Rows that this node has archived");
         _meter.CreateObservableCounter("cluster.archive.failures", () => status.Failures, null, "Tries to archive that failed");
-        _meter.CreateObservableCounter("cluster.archive.gaps", () => status.Gaps, null, "Times that events were lost before they could be archived");
+        _meter.CreateObservableCounter("cluster.archive.gaps", () => status.Gaps, null, "Times that events or a fence operation were lost before they could be archived");
     }
 
     public void Dispose() => _meter.Dispose();

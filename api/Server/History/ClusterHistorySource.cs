@@ -37,10 +37,14 @@ internal sealed class ClusterHistorySource(ICluster cluster) : IHistorySource
         {
             bytes += each.CalculateSize();
             records.Add(HistoryProjection.Of(each, cluster.Name));
-            if (each.FenceClosed is { } closed && await cluster.ReadOperationAsync(closed.Operation, cancellation).ConfigureAwait(false) is { } operation)
+            if (each.FenceClosed is { } closed)
             {
-                // Its events tell it already, if they are archived from its beginning on.
-                records.Add(HistoryProjection.Of(operation, new HistoryPosition(EventLog.PositionOf(each), 1), isListed: operation.Id <= wholeAfter));
+                var place = new HistoryPosition(EventLog.PositionOf(each), 1);
+
+                // Its events tell it already, if they are archived from its beginning on. The ledger does not wait for the archive as events do.
+                records.Add(await cluster.ReadOperationAsync(closed.Operation, cancellation).ConfigureAwait(false) is { } operation
+                    ? HistoryProjection.Of(operation, place, isListed: operation.Id <= wholeAfter)
+                    : HistoryNotes.Forgotten(cluster.Name, place, closed.Operation, DocumentMap.Time(each.AtUnixMs)));
             }
         }
 

@@ -239,3 +239,15 @@ groups:
           summary: The history of {{ $labels.job }} is not archived
           description: "The oldest event that PostgreSQL lacks is {{ $value | humanizeDuration }} old. Nothing else waits for it; but the cluster keeps only so many events, and what is dropped before it is archived is lost. The leader's log says what is wrong."
           runbook_url: docs/alerts.md#clusterarchivelagging
+
+      # Whoever leads counts, so any node may. A daemon may count before it is first scraped, and then no increase is seen: all that a young one has counted is new.
+      - alert: ClusterArchiveLostEvents
+        expr: |
+          group by (job, namespace) (
+            increase(cluster_archive_gaps_total[1h]) > 0
+            or (cluster_archive_gaps_total > 0 and on (job, namespace, instance) time() - process_start_time_seconds < 3600))
+        labels: { severity: warning }
+        annotations:
+          summary: Part of the history of {{ $labels.job }} is lost
+          description: The cluster dropped events or fence operations before they were archived. 'clusterctl history --kind history' says which.
+          runbook_url: docs/alerts.md#clusterarchivelostevents

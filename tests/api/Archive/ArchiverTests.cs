@@ -103,6 +103,18 @@ public sealed class ArchiverTests(PostgresFixture postgres)
     }
 
     [Fact]
+    public async Task A_fence_operation_that_was_forgotten_counts_as_a_gap()
+    {
+        await using TestArchive archive = postgres.New();
+        var history = new FakeHistory();
+        history.Emit(9);
+        history.Forget(7);
+        await using var archiver = new RunningArchiver(archive.Database(), history.NewNode(1));
+        await HoldsAsync(archive, history);
+        Assert.Equal((1, 1), (archiver.Status.Gaps, await archive.CountAsync("kind = 'history-gap' and operation = 7")));
+    }
+
+    [Fact]
     public async Task An_archive_that_reaches_further_than_the_cluster_is_not_gone_on_with()
     {
         await using TestArchive archive = postgres.New();

@@ -87,6 +87,15 @@ public sealed class HistoryTests
         Assert.Empty(await source.ReadAsync(new EventPosition(20, 1), 0, 10, default));
     }
 
+    [Fact]
+    public async Task An_operation_that_the_ledger_has_forgotten_is_said_to_be_missing()
+    {
+        FakeCluster cluster = With(40);
+        cluster.Emit(new ClusterEvent { Index = 41, Epoch = 41, FenceClosed = new FenceClosedEvent { Operation = 7, Name = "n3" } });
+        var records = await new ClusterHistorySource(cluster).ReadAsync(new EventPosition(40, 1), 0, 10, default);
+        Assert.Equal(["41.1 fence-closed 7", "41.1.1 history-gap 7"], records.Select(record => $"{record.Position} {record.Kind} {record.Facts.Operation}"));
+    }
+
     [Theory]
     [InlineData("after=x")]
     [InlineData("cursor=x")]

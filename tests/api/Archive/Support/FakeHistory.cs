@@ -1,5 +1,6 @@
 using System.Globalization;
 using Cluster.Api.Archive.Keeping;
+using Cluster.Api.Archive.Reading;
 using Cluster.Api.Archive.Records;
 using Cluster.Api.Archive.Writing;
 using Cluster.Api.Contract;
@@ -16,7 +17,7 @@ internal sealed class FakeHistory
 
     public EventPosition DroppedThrough { get; private set; }
 
-    public (Guid Archive, EventPosition Through) Mark { get; private set; }
+    public (KnownRow? Row, EventPosition Through) Mark { get; private set; }
 
     public int Marks { get; private set; }
 
@@ -56,6 +57,15 @@ internal sealed class FakeHistory
         }
     }
 
+    /// <summary>The newest event has closed an operation that the ledger knows no more.</summary>
+    public void Forget(ulong operation)
+    {
+        lock (_gate)
+        {
+            _events.Add(HistoryNotes.Forgotten("test", _events[^1].Position with { Part = 1 }, operation, DateTime.UnixEpoch));
+        }
+    }
+
     /// <summary>The oldest events are gone.</summary>
     public void Drop(int count)
     {
@@ -86,7 +96,7 @@ internal sealed class FakeHistory
                     Waiting = waiting.Length,
                     WaitingSinceUnixMs = waiting.FirstOrDefault()?.AtUnixMs ?? 0,
                     CanMark = true,
-                    MarkedArchive = history.Marks == 0 ? null : $"{history.Mark.Archive}",
+                    MarkedArchive = history.Mark.Row?.Archive,
                     MarkedThrough = history.Mark.Through,
                 });
             }
@@ -113,7 +123,7 @@ internal sealed class FakeHistory
         {
             lock (history._gate)
             {
-                history.Mark = (head.Archive, head.Last.Event);
+                history.Mark = (new KnownRow($"{head.Archive}", head.Row, head.Hash), head.Last.Event);
                 history.Marks++;
             }
 
