@@ -26,4 +26,7 @@ public sealed record ArchivePace
 
     /// <summary>How often partitions are made and dropped.</summary>
     public TimeSpan Tend { get; init; } = TimeSpan.FromHours(6);
+
+    /// <summary>How soon that is tried again when it has failed.</summary>
+    public TimeSpan TendAgain { get; init; } = TimeSpan.FromMinutes(15);
 }

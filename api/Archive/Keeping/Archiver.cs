@@ -75,6 +75,7 @@ public sealed partial class Archiver(ArchiveDatabase database, IHistorySource so
         var marker = new ArchiveMarker(pace, time);
         marker.Archived(rows: 0);
         long tended = time.GetTimestamp();
+        TimeSpan tendAfter = TimeSpan.Zero;
         while (true)
         {
             _reached = head.Last.Event;
@@ -90,9 +91,9 @@ public sealed partial class Archiver(ArchiveDatabase database, IHistorySource so
                 marker.Marked();
             }
 
-            if (time.GetElapsedTime(tended) >= pace.Tend)
+            if (time.GetElapsedTime(tended) >= tendAfter)
             {
-                head = await writer.TendAsync(stop).ConfigureAwait(false);
+                (head, tendAfter) = await TendAsync(writer, head, stop).ConfigureAwait(false);
                 tended = time.GetTimestamp();
             }
 
@@ -112,6 +113,21 @@ public sealed partial class Archiver(ArchiveDatabase database, IHistorySource so
 
             // Whoever catches up rests for as long as it has worked: it takes half of a processor at most.
             await Task.Delay(time.GetElapsedTime(began), time, stop).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>A backup of the database keeps old months from being dropped for hours, and nothing else is to wait for that.</summary>
+    private async Task<(ArchiveHead Head, TimeSpan Again)> TendAsync(ArchiveWriter writer, ArchiveHead head, CancellationToken stop)
+    {
+        try
+        {
+            return (await writer.TendAsync(stop).ConfigureAwait(false), pace.Tend);
+        }
+        catch (ArchiveException error) when (error.Fault == ArchiveFault.Unavailable)
+        {
+            Status.Failed();
+            LogUntended(log, error.Message);
+            return (head, pace.TendAgain);
         }
     }
 
@@ -189,4 +205,7 @@ public sealed partial class Archiver(ArchiveDatabase database, IHistorySource so
 
     [LoggerMessage(5906, LogLevel.Warning, "fence operation {Operation} is gone from the ledger and was never archived as a whole; the archive says so")]
     private static partial void LogForgotten(ILogger log, long? operation);
+
+    [LoggerMessage(5907, LogLevel.Warning, "months of the archive are not made or dropped at this moment, and tried again later; archiving does not wait for that: {Trouble}")]
+    private static partial void LogUntended(ILogger log, string trouble);
 }

@@ -27,12 +27,13 @@ internal sealed class ArchiveWriter(ArchiveDatabase database, ulong term)
                 return true;
             },
             cancellation).ConfigureAwait(false);
-        return await TendAsync(cancellation).ConfigureAwait(false);
+        return await database.WriteAsync(
+            async (connection, token) => (await HeadRow.TakeAsync(connection, Options, term, token).ConfigureAwait(false)).Head, cancellation).ConfigureAwait(false);
     }
 
-    /// <summary>Makes partitions ahead of their time and drops those that are older than what is kept; to be called now and then.</summary>
+    /// <summary>Makes partitions ahead of their time and drops those that are older than what is kept; to be called now and then. Archiving does without it.</summary>
     /// <returns>Where the archive stands.</returns>
-    /// <exception cref="ArchiveException">It can't be written, or another node writes.</exception>
+    /// <exception cref="ArchiveException">It can't be written, somebody reads what is to be dropped, or another node writes.</exception>
     public Task<ArchiveHead> TendAsync(CancellationToken cancellation) => database.WriteAsync(
         async (connection, token) =>
         {
@@ -82,7 +83,7 @@ internal sealed class ArchiveWriter(ArchiveDatabase database, ulong term)
             }
 
             DateOnly month = Later(last, (await Months.PresentAsync(connection, Options, token).ConfigureAwait(false)).Month);
-            if (month != last)
+            if (month != last && !(await Months.ListAsync(connection, token).ConfigureAwait(false)).Contains(month))
             {
                 await Months.MakeAsync(connection, month, token).ConfigureAwait(false);
             }

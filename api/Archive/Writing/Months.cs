@@ -9,6 +9,7 @@ internal static class Months
     /// <summary>How many months beyond the present one have their partition.</summary>
     public const int Ahead = 2;
 
+    private const int DropWithinMs = 1000;
     private const string Prefix = "history_";
     private const string Format = "yyyy_MM";
 
@@ -44,17 +45,24 @@ internal static class Months
         return months;
     }
 
+    /// <summary>Makes the partition of a month that has none. Apart, and then attached: <c>create table ... partition of</c> would wait for all readers.</summary>
     public static async Task MakeAsync(NpgsqlConnection connection, DateOnly month, CancellationToken cancellation)
     {
         await using var command = new NpgsqlCommand(
-            string.Create(CultureInfo.InvariantCulture, $"create table if not exists {TableOf(month)} partition of history for values from ('{month:yyyy-MM-dd}') to ('{month.AddMonths(1):yyyy-MM-dd}')"),
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"""
+                create table {TableOf(month)} (like history);
+                alter table history attach partition {TableOf(month)} for values from ('{month:yyyy-MM-dd}') to ('{month.AddMonths(1):yyyy-MM-dd}')
+                """),
             connection);
         await command.ExecuteNonQueryAsync(cancellation).ConfigureAwait(false);
     }
 
+    /// <summary>Needs <c>history</c> for itself, and all new readers wait behind it: so it gives up long before they do.</summary>
     public static async Task DropAsync(NpgsqlConnection connection, DateOnly month, CancellationToken cancellation)
     {
-        await using var command = new NpgsqlCommand($"drop table {TableOf(month)}", connection);
+        await using var command = new NpgsqlCommand($"set local lock_timeout = {DropWithinMs}; drop table {TableOf(month)}", connection);
         await command.ExecuteNonQueryAsync(cancellation).ConfigureAwait(false);
     }
 

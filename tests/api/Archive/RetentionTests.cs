@@ -14,7 +14,8 @@ public sealed class RetentionTests(PostgresFixture postgres)
     {
         await using TestArchive archive = postgres.New();
         var writer = new ArchiveWriter(archive.Database(today: () => _today), 1);
-        ArchiveHead head = await writer.OpenAsync(default);
+        await writer.OpenAsync(default);
+        ArchiveHead head = await writer.TendAsync(default);
         Assert.Equal("history_2026_11 history_2026_12 history_2027_01", await PartitionsAsync(archive));
 
         // Nobody looked after them for long.
@@ -59,7 +60,9 @@ public sealed class RetentionTests(PostgresFixture postgres)
     public async Task One_clock_that_is_years_off_deletes_nothing(int monthsOffThere, int monthsOffHere)
     {
         await using TestArchive archive = postgres.New();
-        await new ArchiveWriter(archive.Database(today: () => _today), 1).OpenAsync(default);
+        var first = new ArchiveWriter(archive.Database(today: () => _today), 1);
+        await first.OpenAsync(default);
+        await first.TendAsync(default);
         DateOnly there = _today.AddMonths(monthsOffThere);
         DateOnly here = _today.AddMonths(monthsOffHere);
         TwoClocks? told = null;
