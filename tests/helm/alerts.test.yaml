@@ -363,3 +363,24 @@ tests:
       - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 9m, exp_samples: [] }
       - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 12m, exp_samples: [{ labels: '{alertname="ClusterArchiveLostEvents"}', value: 1 }] }
       - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 75m, exp_samples: [] }
+
+  - name: the archive is not the one that the cluster remembers
+    interval: 30s
+    input_series:
+      - { series: 'cluster_quorate{job="cluster",namespace="prod",instance="n1:7200"}', values: '1x240' }
+      - { series: 'cluster_archive_breaks_total{job="cluster",namespace="prod",instance="n1:7200"}', values: '0x20 1x219' }
+      - { series: 'process_start_time_seconds{job="cluster",namespace="prod",instance="n1:7200"}', values: '-86400x240' }
+    promql_expr_test:
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 9m, exp_samples: [] }
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 12m, exp_samples: [{ labels: '{alertname="ClusterArchiveBroken"}', value: 1 }] }
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 75m, exp_samples: [] }
+
+  - name: a daemon finds the archive broken before it is first scraped
+    interval: 30s
+    input_series:
+      - { series: 'cluster_quorate{job="cluster",namespace="prod",instance="n1:7200"}', values: '1x240' }
+      - { series: 'cluster_archive_breaks_total{job="cluster",namespace="prod",instance="n1:7200"}', values: '_x20 1x219' }
+      - { series: 'process_start_time_seconds{job="cluster",namespace="prod",instance="n1:7200"}', values: '_x20 590x219' }
+    promql_expr_test:
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 12m, exp_samples: [{ labels: '{alertname="ClusterArchiveBroken"}', value: 1 }] }
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 75m, exp_samples: [] }

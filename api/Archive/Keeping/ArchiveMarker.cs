@@ -1,3 +1,4 @@
+using Cluster.Api.Archive.Reading;
 using Cluster.Api.Archive.Writing;
 
 namespace Cluster.Api.Archive.Keeping;
@@ -11,12 +12,11 @@ internal sealed class ArchiveMarker(ArchivePace pace, TimeProvider time)
     private long _rows;
     private long? _since;
 
-    /// <summary>Something was archived since the last mark, or may have been.</summary>
-    public void Archived(long rows)
-    {
-        _rows += rows;
-        _since ??= time.GetTimestamp();
-    }
+    /// <summary>What the cluster was told last, whether or not it has taken it; null before that.</summary>
+    public KnownRow? Told { get; private set; }
+
+    /// <summary>Something was archived since the last mark.</summary>
+    public void Archived(long rows) => _rows += rows;
 
     public bool IsDue(ArchiveHead head, SourceStanding standing)
     {
@@ -25,12 +25,18 @@ internal sealed class ArchiveMarker(ArchivePace pace, TimeProvider time)
             return false;
         }
 
-        return standing.MarkedArchive != $"{head.Archive}"
-            || (head.Last.Event > standing.MarkedThrough && (_rows >= pace.MarkAfterRows || (_since is { } since && time.GetElapsedTime(since) >= pace.MarkAfter)));
+        if (standing.Marked is not { } marked || marked.Archive != $"{head.Archive}")
+        {
+            return true;
+        }
+
+        _since = marked.Hash.Span.SequenceEqual(head.Hash.Span) ? null : _since ?? time.GetTimestamp();
+        return _since is { } since && (_rows >= pace.MarkAfterRows || time.GetElapsedTime(since) >= pace.MarkAfter);
     }
 
-    public void Marked()
+    public void Marked(ArchiveHead head)
     {
+        Told = new KnownRow($"{head.Archive}", head.Row, head.Hash);
         _rows = 0;
         _since = null;
     }

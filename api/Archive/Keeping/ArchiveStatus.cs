@@ -6,6 +6,7 @@ public sealed class ArchiveStatus
     private long _rows;
     private long _failures;
     private long _gaps;
+    private long _breaks;
     private volatile Lag? _lag;
 
     /// <summary>Rows that this node has archived since it started.</summary>
@@ -17,6 +18,9 @@ public sealed class ArchiveStatus
     /// <summary>Times that events or a fence operation were lost before this node could archive them.</summary>
     public long Gaps => Volatile.Read(ref _gaps);
 
+    /// <summary>Times that this node found the archive not to be the one that the cluster remembers.</summary>
+    public long Breaks => Volatile.Read(ref _breaks);
+
     /// <summary>What waits; null on a node that does not lead and so does not archive.</summary>
     public Lag? Waiting => _lag;
 
@@ -25,6 +29,8 @@ public sealed class ArchiveStatus
     internal void Failed() => Interlocked.Increment(ref _failures);
 
     internal void Lost() => Interlocked.Increment(ref _gaps);
+
+    internal void Broken() => Interlocked.Increment(ref _breaks);
 
     internal void Note(SourceStanding standing) => _lag = standing.LeadsTerm is null ? null : new Lag(standing.Waiting, standing.WaitingSinceUnixMs);
 

@@ -1,3 +1,4 @@
+using Cluster.Api.Archive.Reading;
 using Cluster.Api.Archive.Records;
 using Cluster.Api.Archive.Writing;
 using Cluster.Membership;
@@ -73,7 +74,6 @@ public sealed partial class Archiver(ArchiveDatabase database, IHistorySource so
         ArchiveHead head = await writer.OpenAsync(stop).ConfigureAwait(false);
         await Lineage.CheckAsync(database, head, source, standing, stop).ConfigureAwait(false);
         var marker = new ArchiveMarker(pace, time);
-        marker.Archived(rows: 0);
         long tended = time.GetTimestamp();
         TimeSpan tendAfter = TimeSpan.Zero;
         while (true)
@@ -87,13 +87,14 @@ public sealed partial class Archiver(ArchiveDatabase database, IHistorySource so
 
             if (marker.IsDue(head, standing))
             {
+                head = await VouchAsync(writer, head, marker.Told ?? standing.Marked, stop).ConfigureAwait(false);
                 await source.MarkAsync(head, stop).ConfigureAwait(false);
-                marker.Marked();
+                marker.Marked(head);
             }
 
             if (time.GetElapsedTime(tended) >= tendAfter)
             {
-                (head, tendAfter) = await TendAsync(writer, head, stop).ConfigureAwait(false);
+                (head, tendAfter) = await TendAsync(writer, head, standing, stop).ConfigureAwait(false);
                 tended = time.GetTimestamp();
             }
 
@@ -116,12 +117,32 @@ public sealed partial class Archiver(ArchiveDatabase database, IHistorySource so
         }
     }
 
+    /// <summary>
+    /// What may take the place of the row that the cluster remembers: a head that follows from it, or else a note of the break. The note is under the new mark then, so whoever
+    /// takes it out breaks the chain again.
+    /// </summary>
+    private async Task<ArchiveHead> VouchAsync(ArchiveWriter writer, ArchiveHead head, KnownRow? known, CancellationToken stop)
+    {
+        if (known is null || await new ChainChecker(database).FollowsAsync(known, head, pace.Batch, stop).ConfigureAwait(false))
+        {
+            return head;
+        }
+
+        HistoryRecord note = HistoryNotes.Broken(database.Options.Cluster, head.Last, known.Archive, known.Row, known.Hash.Span, time.GetUtcNow().UtcDateTime);
+        head = await writer.AppendAsync(head, [note], stop).ConfigureAwait(false);
+
+        // Told only once it is written: a database that was put back refuses the note, and its rows may yet be written again as they were.
+        Status.Broken();
+        LogBroken(log, $"{new ChainPlace(known.Row, known.Hash)}", known.Archive);
+        return head;
+    }
+
     /// <summary>A backup of the database keeps old months from being dropped for hours, and nothing else is to wait for that.</summary>
-    private async Task<(ArchiveHead Head, TimeSpan Again)> TendAsync(ArchiveWriter writer, ArchiveHead head, CancellationToken stop)
+    private async Task<(ArchiveHead Head, TimeSpan Again)> TendAsync(ArchiveWriter writer, ArchiveHead head, SourceStanding standing, CancellationToken stop)
     {
         try
         {
-            return (await writer.TendAsync(stop).ConfigureAwait(false), pace.Tend);
+            return (await writer.TendAsync(standing.Marked?.Row, stop).ConfigureAwait(false), pace.Tend);
         }
         catch (ArchiveException error) when (error.Fault == ArchiveFault.Unavailable)
         {
@@ -208,4 +229,10 @@ public sealed partial class Archiver(ArchiveDatabase database, IHistorySource so
 
     [LoggerMessage(5907, LogLevel.Warning, "months of the archive are not made or dropped at this moment, and tried again later; archiving does not wait for that: {Trouble}")]
     private static partial void LogUntended(ILogger log, string trouble);
+
+    [LoggerMessage(
+        5908,
+        LogLevel.Error,
+        "the archive does not follow from row {Place} of archive {Archive}, which the cluster remembers: it was changed, or is a new one or an old backup; it says so and is gone on with. Run 'clusterctl history verify'")]
+    private static partial void LogBroken(ILogger log, string place, string archive);
 }

@@ -1,3 +1,4 @@
+using Cluster.Api.Archive.Reading;
 using Cluster.Membership;
 
 namespace Cluster.Api.Archive.Keeping;
@@ -23,8 +24,8 @@ public sealed record SourceStanding
     /// <summary>Whether the cluster can remember how far it is archived: all nodes' releases know how.</summary>
     public required bool CanMark { get; init; }
 
-    /// <summary>The archive that it remembers; null for none.</summary>
-    public required string? MarkedArchive { get; init; }
+    /// <summary>The row of an archive that it remembers; null for none.</summary>
+    public required KnownRow? Marked { get; init; }
 
     /// <summary>How far it remembers that to reach.</summary>
     public required EventPosition MarkedThrough { get; init; }

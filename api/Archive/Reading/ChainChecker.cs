@@ -1,3 +1,4 @@
+using System.Globalization;
 using Cluster.Api.Archive.Records;
 using Cluster.Api.Archive.Schema;
 using Cluster.Api.Archive.Writing;
@@ -7,10 +8,13 @@ namespace Cluster.Api.Archive.Reading;
 
 /// <summary>
 /// Goes along the chain and finds the first row that was changed, removed or put in. A chain that was cut at its end, or written anew as a whole, is good in itself: that
-/// shows by a row that the cluster remembers.
+/// shows by a row that the cluster remembers, or by the note that the leader left before the cluster forgot that row.
 /// </summary>
 public sealed class ChainChecker(ArchiveDatabase database)
 {
+    /// <summary>The note of a break that somebody has looked into. By its hash it stands for all rows before it, so for no later change of them.</summary>
+    public ChainPlace? Accepted { get; init; }
+
     /// <summary>Checks some rows.</summary>
     /// <param name="from">Where a check before ended; null from the beginning.</param>
     /// <param name="limit">How many rows at most.</param>
@@ -32,17 +36,65 @@ public sealed class ChainChecker(ArchiveDatabase database)
             ChainPlace start = from is null || from.Row < anchor.Row ? anchor : from;
             (ChainPlace place, int rows, BadRow? bad) = await WalkAsync(connection, start, limit, known?.Archive == $"{head.Archive}" ? known : null, token).ConfigureAwait(false);
             bool isOver = bad is not null || rows < limit;
-            return new ChainFindings(anchor.Row + 1, head.Row, place, isOver, bad ?? (isOver ? Ending(place, head, known) : null));
+            if (isOver)
+            {
+                bad ??= Ending(place, head, known) ?? await BreakAsync(connection, token).ConfigureAwait(false);
+            }
+
+            return new ChainFindings(anchor.Row + 1, head.Row, place, isOver, bad);
         },
         cancellation);
+
+    /// <summary>
+    /// Whether the hashes lead from a row that is known to where the archive stands; then the latter vouches for all that the former did. They are all computed: that the known row
+    /// still shows its hash proves nothing, for it may be given the forged one afterwards.
+    /// </summary>
+    /// <exception cref="ArchiveException">The archive can't be read, or not in time.</exception>
+    internal async Task<bool> FollowsAsync(KnownRow known, ArchiveHead head, int rowsAtOnce, CancellationToken cancellation)
+    {
+        if (known.Archive != $"{head.Archive}")
+        {
+            return false;
+        }
+
+        var place = new ChainPlace(known.Row, known.Hash);
+        while (place.Row < head.Row)
+        {
+            int limit = (int)Math.Min(rowsAtOnce, head.Row - place.Row);
+            (place, int rows, _) = await database.ReadAsync((connection, token) => WalkAsync(connection, place, limit, null, token), cancellation).ConfigureAwait(false);
+            if (rows < limit)
+            {
+                return false;
+            }
+        }
+
+        return place.Hash.Span.SequenceEqual(head.Hash.Span);
+    }
+
+    /// <summary>The newest note of a break, unless it is accepted.</summary>
+    private async Task<BadRow?> BreakAsync(NpgsqlConnection connection, CancellationToken cancellation)
+    {
+        await using var command = new NpgsqlCommand("select row_number, hash, at from history where kind = 'history-broken' order by row_number desc limit 1", connection);
+        await using NpgsqlDataReader reader = await command.ExecuteReaderAsync(cancellation).ConfigureAwait(false);
+        if (!await reader.ReadAsync(cancellation).ConfigureAwait(false))
+        {
+            return null;
+        }
+
+        var note = new ChainPlace(reader.GetInt64(0), reader.GetFieldValue<byte[]>(1));
+        return $"{note}" == $"{Accepted}" ? null : new BadRow(
+            note.Row,
+            null,
+            string.Create(CultureInfo.InvariantCulture, $"says that at {reader.GetDateTime(2):u} the rows before it were not those that the cluster remembered: ")
+            + $"they were changed, or the archive is a new one or an old backup. When you know why, check with --accept {note}");
+    }
 
     /// <summary>Nothing before the first row says whether it is the first: the chain itself must vouch for what retention has dropped.</summary>
     private static async Task<BadRow?> BeginningAsync(NpgsqlConnection connection, ArchiveHead head, ChainPlace anchor, KnownRow? known, CancellationToken cancellation)
     {
         if (known is not null && known.Archive != $"{head.Archive}")
         {
-            return new BadRow(
-                anchor.Row + 1, null, $"is of another archive ({head.Archive}) than the one that the cluster last wrote ({known.Archive}); when archiving into a new schema has just begun, ask again in a minute");
+            return new BadRow(anchor.Row + 1, null, $"is of another archive ({head.Archive}) than the one that the cluster last wrote ({known.Archive})");
         }
 
         if (await EarlyAsync(connection, anchor, cancellation).ConfigureAwait(false) is { } early)
@@ -59,7 +111,7 @@ public sealed class ChainChecker(ArchiveDatabase database)
         command.Parameters.Add(new NpgsqlParameter<long> { TypedValue = anchor.Row });
         string? said = await command.ExecuteScalarAsync(cancellation).ConfigureAwait(false) as string;
         return said is not null && HistoryRecord.Read(said).Data is Contract.HistoryDroppedData dropped && dropped.Row == anchor.Row && dropped.Hash == Convert.ToHexStringLower(anchor.Hash.Span)
-            ? await ForgottenAsync(connection, anchor, known, cancellation).ConfigureAwait(false)
+            ? Forgotten(anchor, known)
             : new BadRow(anchor.Row, null, "is not there, and no row of the chain says that retention dropped it");
     }
 
@@ -74,21 +126,11 @@ public sealed class ChainChecker(ArchiveDatabase database)
             : null;
     }
 
-    /// <summary>
-    /// Whether the row that the cluster remembers was dropped although there are newer events, of which it would have been told: then nothing vouches for them. Notes of the archive itself
-    /// are not told to it.
-    /// </summary>
-    private static async Task<BadRow?> ForgottenAsync(NpgsqlConnection connection, ChainPlace anchor, KnownRow? known, CancellationToken cancellation)
-    {
-        if (known is null || known.Row > anchor.Row || (known.Row == anchor.Row && known.Hash.Span.SequenceEqual(anchor.Hash.Span)))
-        {
-            return null;
-        }
-
-        await using var command = new NpgsqlCommand("select 1 from history where kind not like 'history-%' limit 1", connection);
-        return await command.ExecuteScalarAsync(cancellation).ConfigureAwait(false) is null ? null : new BadRow(
-            known.Row, null, "is gone, and the cluster remembers none of those that are there; when archiving has just gone on after months, ask again in ten minutes");
-    }
+    /// <summary>Retention drops nothing that is newer than the row that the cluster remembers.</summary>
+    private static BadRow? Forgotten(ChainPlace anchor, KnownRow? known) =>
+        known is null || known.Row > anchor.Row || (known.Row == anchor.Row && known.Hash.Span.SequenceEqual(anchor.Hash.Span))
+            ? null
+            : new BadRow(known.Row, null, "is gone, and the cluster remembers none of those that are there");
 
     private static async Task<(ChainPlace Place, int Rows, BadRow? Bad)> WalkAsync(
         NpgsqlConnection connection, ChainPlace place, int limit, KnownRow? known, CancellationToken cancellation)

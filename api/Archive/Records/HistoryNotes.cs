@@ -21,6 +21,10 @@ public static class HistoryNotes
     public static HistoryRecord Dropped(string cluster, HistoryPosition after, long row, ReadOnlySpan<byte> hash, DateTime now) =>
         Of(cluster, after with { Part = after.Part + 1 }, "history-dropped", new HistoryDroppedData(row, Convert.ToHexStringLower(hash)) { Epoch = 0 }, now);
 
+    /// <summary>What stands before does not follow from the row that the cluster remembered, which is kept here.</summary>
+    public static HistoryRecord Broken(string cluster, HistoryPosition after, string archive, long row, ReadOnlySpan<byte> hash, DateTime now) =>
+        Of(cluster, after with { Part = after.Part + 1 }, "history-broken", new HistoryBrokenData(archive, row, Convert.ToHexStringLower(hash)) { Epoch = 0 }, now);
+
     private static HistoryRecord Of(string cluster, HistoryPosition position, string kind, EventData data, DateTime now) => HistoryRecord.Of(position, new CloudEvent
     {
         Id = position.ToString(),

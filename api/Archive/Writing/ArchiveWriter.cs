@@ -32,9 +32,11 @@ internal sealed class ArchiveWriter(ArchiveDatabase database, ulong term)
     }
 
     /// <summary>Makes partitions ahead of their time and drops those that are older than what is kept; to be called now and then. Archiving does without it.</summary>
+    /// <param name="remembered">The row that the cluster remembers: no newer one is dropped. Null for none.</param>
+    /// <param name="cancellation">Gives up.</param>
     /// <returns>Where the archive stands.</returns>
     /// <exception cref="ArchiveException">It can't be written, somebody reads what is to be dropped, or another node writes.</exception>
-    public Task<ArchiveHead> TendAsync(CancellationToken cancellation) => database.WriteAsync(
+    public Task<ArchiveHead> TendAsync(long? remembered, CancellationToken cancellation) => database.WriteAsync(
         async (connection, token) =>
         {
             await ArchiveSchema.CheckAsync(connection, Options.Schema, token).ConfigureAwait(false);
@@ -57,7 +59,7 @@ internal sealed class ArchiveWriter(ArchiveDatabase database, ulong term)
             }
 
             return Options.RetentionMonths is { } kept
-                ? await Retention.ApplyAsync(connection, Options, head, current, [.. months.Where(month => month < present.AddMonths(-kept))], token).ConfigureAwait(false)
+                ? await Retention.ApplyAsync(connection, Options, head, current, [.. months.Where(month => month < present.AddMonths(-kept))], remembered, token).ConfigureAwait(false)
                 : head;
         },
         cancellation);

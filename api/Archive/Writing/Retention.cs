@@ -11,9 +11,10 @@ internal static class Retention
     /// <param name="head">Where the archive stands.</param>
     /// <param name="month">Where new rows go.</param>
     /// <param name="old">The months to drop, in order.</param>
+    /// <param name="remembered">The row that the cluster remembers; null for none.</param>
     /// <param name="cancellation">Gives up.</param>
     public static async Task<ArchiveHead> ApplyAsync(
-        NpgsqlConnection connection, ArchiveOptions options, ArchiveHead head, DateOnly month, IReadOnlyList<DateOnly> old, CancellationToken cancellation)
+        NpgsqlConnection connection, ArchiveOptions options, ArchiveHead head, DateOnly month, IReadOnlyList<DateOnly> old, long? remembered, CancellationToken cancellation)
     {
         if (old.Count == 0)
         {
@@ -21,6 +22,12 @@ internal static class Retention
         }
 
         (long Row, byte[] Hash)? anchor = await LastOfAsync(connection, old[^1], cancellation).ConfigureAwait(false);
+        if (anchor?.Row > remembered)
+        {
+            // The next mark is checked by the rows after the last one. So these stay until it is made, and a claim to have dropped them is never true.
+            return head;
+        }
+
         foreach (DateOnly each in old)
         {
             await Months.DropAsync(connection, each, cancellation).ConfigureAwait(false);

@@ -13,9 +13,15 @@ internal sealed class HistoryVerifyCommand(CommonOptions common, CliConsole cons
     /// <summary>How often a person who waits is told how far it is.</summary>
     private const int PagesBetweenWords = 20;
 
+    private readonly Option<string?> _accept = new("--accept")
+    {
+        Description = "A break of the chain whose reason you know, as the check has named it: it and those before it do not count as bad.",
+        HelpName = "ROW-HASH",
+    };
+
     public Command Build()
     {
-        var command = new Command("verify", "Check that no row of the archive was changed, removed or put in; says which is the first bad one, and ends with 1 then.");
+        var command = new Command("verify", "Check that no row of the archive was changed, removed or put in; says which is the first bad one, and ends with 1 then.") { _accept };
         command.SetAction(RunAsync);
         return command;
     }
@@ -25,10 +31,11 @@ internal sealed class HistoryVerifyCommand(CommonOptions common, CliConsole cons
         using ApiClient api = common.Connect(result, console);
         long? first = null;
         string after = "";
+        string accept = result.GetValue(_accept) is { } note ? $"&accept={Uri.EscapeDataString(note)}" : "";
         for (int page = 1; ; page++)
         {
             (HistoryCheckDocument found, string text) = await api.GetAsync(
-                string.Create(CultureInfo.InvariantCulture, $"/v1/history/check?limit={RowsAtOnce}{after}"), ApiJson.Default.HistoryCheckDocument, cancellation).ConfigureAwait(false);
+                string.Create(CultureInfo.InvariantCulture, $"/v1/history/check?limit={RowsAtOnce}{accept}{after}"), ApiJson.Default.HistoryCheckDocument, cancellation).ConfigureAwait(false);
             first ??= found.FirstRow;
             if (found.Bad is null && found.Next is { } next)
             {
@@ -41,16 +48,17 @@ internal sealed class HistoryVerifyCommand(CommonOptions common, CliConsole cons
                 continue;
             }
 
-            await console.Out.WriteLineAsync(result.GetValue(common.Json) ? text : Words(found, first.Value)).ConfigureAwait(false);
+            await console.Out.WriteLineAsync(result.GetValue(common.Json) ? text : Words(found, first.Value, accept.Length > 0)).ConfigureAwait(false);
             return found.Bad is null ? ExitCode.Ok : ExitCode.Refused;
         }
     }
 
-    private static string Words(HistoryCheckDocument found, long first)
+    private static string Words(HistoryCheckDocument found, long first, bool accepts)
     {
         string good = found.CheckedThrough < first ? "No row before it is there" : string.Create(CultureInfo.InvariantCulture, $"Rows {first} to {found.CheckedThrough} are as they were written");
         return found.Bad is { } bad
-            ? string.Create(CultureInfo.InvariantCulture, $"BAD: row {bad.Row}{(bad.Position is { } position ? $" (event {position})" : "")} {bad.Detail}.\n{good}.")
-            : found.LastRow < first ? "The archive is empty." : $"{good}: nothing was changed, removed or put in.";
+            ? string.Create(CultureInfo.InvariantCulture, $"BAD: row {bad.Row}{(bad.Position is { } position ? $" (event {position})" : "")} {bad.Detail}.{(found.CheckedThrough < bad.Row ? $"\n{good}." : "")}")
+            : found.LastRow < first ? "The archive is empty."
+            : $"{good}{(accepts ? ", or as they were accepted" : "")}: nothing was changed, removed or put in{(accepts ? " since" : "")}.";
     }
 }

@@ -28,6 +28,7 @@ namespace Cluster.Api.Contract;
 [JsonDerivedType(typeof(FenceOperationData), "fence-operation")]
 [JsonDerivedType(typeof(HistoryGapData), "history-gap")]
 [JsonDerivedType(typeof(HistoryDroppedData), "history-dropped")]
+[JsonDerivedType(typeof(HistoryBrokenData), "history-broken")]
 [JsonDerivedType(typeof(UnknownData), "unknown")]
 public abstract record EventData
 {

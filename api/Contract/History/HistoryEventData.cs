@@ -13,3 +13,11 @@ public sealed record HistoryGapData(string From, string To) : HistoryEntryData
 /// <param name="Row">The last row that was deleted.</param>
 /// <param name="Hash">Its hash, in hexadecimal.</param>
 public sealed record HistoryDroppedData(long Row, string Hash) : HistoryEntryData;
+
+/// <summary>
+/// The rows before this one do not follow from the row that the cluster remembered: they were changed, or the archive is a new one or an old backup. Nothing vouches for them.
+/// </summary>
+/// <param name="Archive">Which archive the cluster remembered.</param>
+/// <param name="Row">The row that that had reached.</param>
+/// <param name="Hash">Its hash, in hexadecimal.</param>
+public sealed record HistoryBrokenData(string Archive, long Row, string Hash) : HistoryEntryData;

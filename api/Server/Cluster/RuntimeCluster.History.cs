@@ -41,15 +41,14 @@ internal sealed partial class RuntimeCluster
                 Waiting = state.Events.Count - first,
                 WaitingSinceUnixMs = first < state.Events.Count ? state.Events[first].AtUnixMs : 0,
                 CanMark = state.FeatureLevel >= FeatureLevels.Archive,
-                MarkedArchive = state.Archive?.Archive,
+                Marked = KnownRowOf(state),
                 MarkedThrough = marked,
             };
         },
         cancellation);
 
     /// <inheritdoc/>
-    public Task<KnownRow?> ReadArchivedRowAsync(CancellationToken cancellation) => OnLoopAsync(
-        (node, state, _) => state.Archive is { } mark ? new KnownRow(mark.Archive, (long)mark.Row, mark.Hash.Memory) : null, cancellation);
+    public Task<KnownRow?> ReadArchivedRowAsync(CancellationToken cancellation) => OnLoopAsync((node, state, _) => KnownRowOf(state), cancellation);
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<FenceOperationDocument>> ReadUntoldOperationsAsync(EventPosition from, EventPosition through, CancellationToken cancellation) =>
@@ -74,4 +73,6 @@ internal sealed partial class RuntimeCluster
                 ];
             },
             cancellation);
+
+    private static KnownRow? KnownRowOf(ClusterState state) => state.Archive is { } mark ? new KnownRow(mark.Archive, (long)mark.Row, mark.Hash.Memory) : null;
 }

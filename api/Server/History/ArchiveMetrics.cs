@@ -19,6 +19,7 @@ internal sealed class ArchiveMetrics : IDisposable
         _meter.CreateObservableCounter("cluster.archive.rows", () => status.Rows, null, "Rows that this node has archived");
         _meter.CreateObservableCounter("cluster.archive.failures", () => status.Failures, null, "Tries to archive that failed");
         _meter.CreateObservableCounter("cluster.archive.gaps", () => status.Gaps, null, "Times that events or a fence operation were lost before they could be archived");
+        _meter.CreateObservableCounter("cluster.archive.breaks", () => status.Breaks, null, "Times that the archive was not the one that the cluster remembers");
     }
 
     public void Dispose() => _meter.Dispose();

@@ -38,7 +38,7 @@ internal sealed class HistoryBook(ICluster cluster, ArchiveDatabase? archive)
 
     /// <summary>Checks part of the archive's chain.</summary>
     /// <exception cref="ProblemException">There is no archive (409), or it does not answer (503).</exception>
-    public async Task<HistoryCheckDocument> CheckAsync(ChainPlace? from, int limit, CancellationToken cancellation)
+    public async Task<HistoryCheckDocument> CheckAsync(ChainPlace? from, int limit, ChainPlace? accepted, CancellationToken cancellation)
     {
         if (archive is null)
         {
@@ -48,7 +48,7 @@ internal sealed class HistoryBook(ICluster cluster, ArchiveDatabase? archive)
         KnownRow? known = await cluster.ReadArchivedRowAsync(cancellation).ConfigureAwait(false);
         try
         {
-            ChainFindings found = await new ChainChecker(archive).CheckAsync(from, limit, known, cancellation).ConfigureAwait(false);
+            ChainFindings found = await new ChainChecker(archive) { Accepted = accepted }.CheckAsync(from, limit, known, cancellation).ConfigureAwait(false);
             return new HistoryCheckDocument(
                 found.FirstRow,
                 found.LastRow,

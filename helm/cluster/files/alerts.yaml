@@ -251,3 +251,14 @@ groups:
           summary: Part of the history of {{ $labels.job }} is lost
           description: The cluster dropped events or fence operations before they were archived. 'clusterctl history --kind history' says which.
           runbook_url: docs/alerts.md#clusterarchivelostevents
+
+      - alert: ClusterArchiveBroken
+        expr: |
+          group by (job, namespace) (
+            increase(cluster_archive_breaks_total[1h]) > 0
+            or (cluster_archive_breaks_total > 0 and on (job, namespace, instance) time() - process_start_time_seconds < 3600))
+        labels: { severity: warning }
+        annotations:
+          summary: The archive of {{ $labels.job }} is not the one that the cluster remembers
+          description: Somebody has changed the history in PostgreSQL, or the database is a new one or an old backup. Archiving goes on. Run 'clusterctl history verify'.
+          runbook_url: docs/alerts.md#clusterarchivebroken

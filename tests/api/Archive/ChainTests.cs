@@ -29,7 +29,7 @@ public sealed class ChainTests(PostgresFixture postgres)
         await using TestArchive archive = postgres.New();
         var writer = new ArchiveWriter(archive.Database(), 1);
         await writer.AppendAsync(await writer.OpenAsync(default), FakeHistory.Some(1, Rows), default);
-        await writer.TendAsync(default);
+        await writer.TendAsync(null, default);
         Assert.Null((await CheckAsync(archive, 7, null)).Bad);
         await archive.SqlAsync(tampering);
         Assert.Equal((row, detail), ((await CheckAsync(archive, 7, null)).Bad is { } bad ? (bad.Row, bad.Detail) : default));

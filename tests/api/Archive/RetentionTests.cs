@@ -15,14 +15,14 @@ public sealed class RetentionTests(PostgresFixture postgres)
         await using TestArchive archive = postgres.New();
         var writer = new ArchiveWriter(archive.Database(today: () => _today), 1);
         await writer.OpenAsync(default);
-        ArchiveHead head = await writer.TendAsync(default);
+        ArchiveHead head = await writer.TendAsync(null, default);
         Assert.Equal("history_2026_11 history_2026_12 history_2027_01", await PartitionsAsync(archive));
 
         // Nobody looked after them for long.
         _today = new DateOnly(2027, 6, 1);
         await writer.AppendAsync(head, FakeHistory.Some(1, 2), default);
         Assert.Equal(2, await archive.CountAsync("month = '2027-06-01'"));
-        await writer.TendAsync(default);
+        await writer.TendAsync(null, default);
         Assert.EndsWith("history_2027_06 history_2027_07 history_2027_08", await PartitionsAsync(archive), StringComparison.Ordinal);
     }
 
@@ -39,11 +39,11 @@ public sealed class RetentionTests(PostgresFixture postgres)
         }
 
         // It is April: February and March are whole months that are kept.
-        head = await writer.TendAsync(default);
+        head = await writer.TendAsync(null, default);
         Assert.Equal("history_2027_02 history_2027_03 history_2027_04 history_2027_05 history_2027_06", await PartitionsAsync(archive));
         Assert.Equal(51, head.Row);
         Assert.Equal(20, await archive.CountAsync("kind = 'node-down'"));
-        Assert.Equal(head, await writer.TendAsync(default));
+        Assert.Equal(head, await writer.TendAsync(null, default));
         ChainFindings found = await new ChainChecker(archive.Database()).CheckAsync(null, 1000, null, default);
         Assert.Equal((31, 51, 51, null), (found.FirstRow, found.LastRow, found.Place.Row, found.Bad));
 
@@ -62,7 +62,7 @@ public sealed class RetentionTests(PostgresFixture postgres)
         await using TestArchive archive = postgres.New();
         var first = new ArchiveWriter(archive.Database(today: () => _today), 1);
         await first.OpenAsync(default);
-        await first.TendAsync(default);
+        await first.TendAsync(null, default);
         DateOnly there = _today.AddMonths(monthsOffThere);
         DateOnly here = _today.AddMonths(monthsOffHere);
         TwoClocks? told = null;
@@ -70,7 +70,7 @@ public sealed class RetentionTests(PostgresFixture postgres)
 
         ArchiveHead head = await writer.OpenAsync(default);
         await writer.AppendAsync(head, FakeHistory.Some(1, 10), default);
-        await writer.TendAsync(default);
+        await writer.TendAsync(null, default);
 
         Assert.Contains("history_2026_11 history_2026_12 history_2027_01", await PartitionsAsync(archive), StringComparison.Ordinal);
         Assert.Equal(new TwoClocks(there, here), told);
@@ -122,7 +122,7 @@ public sealed class RetentionTests(PostgresFixture postgres)
         var writer = new ArchiveWriter(archive.Database(today: () => _today, retention: 1), 1);
         await writer.AppendAsync(await writer.OpenAsync(default), FakeHistory.Some(1, 10), default);
         _today = _today.AddMonths(12);
-        ArchiveHead head = await writer.TendAsync(default);
+        ArchiveHead head = await writer.TendAsync(null, default);
         Assert.Equal((11, "10.1.1"), (head.Row, $"{head.Last}"));
         head = await writer.AppendAsync(head, FakeHistory.Some(11, 1), default);
         ChainFindings found = await new ChainChecker(archive.Database()).CheckAsync(null, 1000, null, default);

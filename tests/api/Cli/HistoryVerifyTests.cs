@@ -1,7 +1,9 @@
 using Cluster.Api.Archive;
 using Cluster.Api.Archive.Keeping;
+using Cluster.Api.Archive.Reading;
 using Cluster.Api.Server.History;
 using Cluster.Api.Server.Tests.Support;
+using Cluster.Membership.Protocol;
 using Microsoft.Extensions.Logging.Abstractions;
 using Npgsql;
 
@@ -43,6 +45,34 @@ public sealed class HistoryVerifyTests
     }
 
     [Fact]
+    public async Task A_break_ends_with_1_until_it_is_accepted()
+    {
+        Assert.SkipUnless(PostgresServer.Installed, PostgresServer.Missing);
+        await using PostgresServer server = await PostgresServer.StartAsync();
+        await using var archive = new ArchiveDatabase(new ArchiveOptions { Cluster = "test", Node = "n1", Connection = server.Connection });
+        var cluster = new FakeCluster { ArchivedRow = new KnownRow("a former one", 7, new byte[32]) };
+        cluster.EmitDown(1);
+        using (var stop = new CancellationTokenSource())
+        {
+            var archiver = new Archiver(archive, new ClusterHistorySource(cluster), new ArchivePace(), NullLogger.Instance, TimeProvider.System);
+            Task running = archiver.RunAsync(stop.Token);
+            await Eventually.Holds(() => cluster.Submitted > 0, "the new archive to be made known");
+            await stop.CancelAsync();
+            await running;
+        }
+
+        ArchiveMark mark = cluster.Commands[0].ArchiveMark;
+        cluster.ArchivedRow = new KnownRow(mark.Archive, (long)mark.Row, mark.Hash.Memory);
+        await using ApiFixture api = await ApiFixture.StartAsync(cluster, archive: archive);
+        string note = $"{new ChainPlace(2, mark.Hash.Memory)}";
+        (int code, string said) = await VerifyAsync(api);
+        Assert.Equal(1, code);
+        Assert.Matches($"^BAD: row 2 says that at .* --accept {note}.\n$", said);
+        Assert.Equal(
+            (0, "Rows 1 to 2 are as they were written, or as they were accepted: nothing was changed, removed or put in since.\n"), await VerifyAsync(api, "--accept", note));
+    }
+
+    [Fact]
     public async Task Without_an_archive_it_says_so()
     {
         await using ApiFixture api = await ApiFixture.StartAsync();
@@ -51,9 +81,9 @@ public sealed class HistoryVerifyTests
         Assert.Contains("this node has none", terminal.Error, StringComparison.Ordinal);
     }
 
-    private static async Task<(int Code, string Out)> VerifyAsync(ApiFixture api)
+    private static async Task<(int Code, string Out)> VerifyAsync(ApiFixture api, params string[] options)
     {
         var terminal = new Terminal(api.Address.ToString());
-        return (await terminal.RunAsync("history", "verify"), terminal.Out);
+        return (await terminal.RunAsync(["history", "verify", .. options]), terminal.Out);
     }
 }

@@ -37,7 +37,7 @@ internal static class ParameterSchemas
         "who" => Text(LongestWho),
         "Idempotency-Key" => new OpenApiSchema { Type = JsonSchemaType.String, MinLength = 1, MaxLength = QueryValues.LongestKey, Pattern = "^[!-~]+$" },
         "confirm" or "node" or "target" => Text(PeerName.LongestName),
-        "name" or "space" or "id" or "agent" or "cursor" or "after" or "If-Match" or "If-None-Match" or "Last-Event-ID" => Text(LongestPath),
+        "name" or "space" or "id" or "agent" or "cursor" or "after" or "accept" or "If-Match" or "If-None-Match" or "Last-Event-ID" => Text(LongestPath),
         _ => null,
     };
 

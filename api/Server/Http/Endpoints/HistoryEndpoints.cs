@@ -73,10 +73,13 @@ internal static class HistoryEndpoints
         [Description("Go on from here: the 'next' of the answer before.")] string? cursor,
         [Description("What cursor was called before; still heeded where that is left out.")] string? after,
         [Description("How many rows at most, 1 to 10000; 2000 if left out.")] string? limit,
+        [Description("A break of the chain whose reason is known, as the check has named it: it and those before it are not told as bad.")] string? accept,
         CancellationToken cancellation)
     {
         ChainPlace? place = Given(cursor ?? after) is { } text ? ChainPlace.Parse(text) ?? throw NoPlace(cursor, after) : null;
-        return TypedResults.Ok(await history.CheckAsync(place, QueryValues.Number(limit, "limit", 2000, 1, MostRows), cancellation).ConfigureAwait(false));
+        ChainPlace? accepted = Given(accept) is not { } note ? null
+            : ChainPlace.Parse(note) ?? throw Problems.InvalidParameter($"accept={Problems.Shown(note)} makes no sense; write row and hash as the check names them when it is left out.");
+        return TypedResults.Ok(await history.CheckAsync(place, QueryValues.Number(limit, "limit", 2000, 1, MostRows), accepted, cancellation).ConfigureAwait(false));
     }
 
     private static ProblemException NoPlace(string? cursor, string? after) => Problems.InvalidParameter(

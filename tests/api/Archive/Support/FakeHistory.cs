@@ -96,7 +96,7 @@ internal sealed class FakeHistory
                     Waiting = waiting.Length,
                     WaitingSinceUnixMs = waiting.FirstOrDefault()?.AtUnixMs ?? 0,
                     CanMark = true,
-                    MarkedArchive = history.Mark.Row?.Archive,
+                    Marked = history.Mark.Row,
                     MarkedThrough = history.Mark.Through,
                 });
             }

@@ -38,8 +38,8 @@ internal sealed partial class FakeCluster
                 Last = _events.Count == 0 ? DroppedThrough : EventLog.PositionOf(_events[^1]),
                 Waiting = waiting.Length,
                 WaitingSinceUnixMs = waiting.FirstOrDefault()?.AtUnixMs ?? 0,
-                CanMark = false,
-                MarkedArchive = null,
+                CanMark = ArchivedRow is not null,
+                Marked = ArchivedRow,
                 MarkedThrough = EventPosition.Start,
             });
         }
