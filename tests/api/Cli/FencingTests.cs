@@ -99,6 +99,33 @@ public sealed class FencingTests
     }
 
     [Fact]
+    public async Task A_node_that_is_spoken_of_anew_leaves_the_entry_that_it_shared()
+    {
+        await using ApiFixture api = await ApiFixture.StartAsync(fencing: new FenceBench().Engine);
+        foreach (string device in new[] { "old", "new" })
+        {
+            Assert.Equal(0, await New(api).RunAsync("device", "add", device, "-a", "fake", "-t", "n2", "-p", "address=x", "--who", "ann"));
+        }
+
+        Assert.Equal(0, await New(api).RunAsync("topology", "set", "n1,n2,n3", "1=old", "--who", "ann"));
+        Assert.Equal(0, await New(api).RunAsync("topology", "set", "n1", "1=new", "--who", "ann"));
+        Assert.Equal(0, await New(api).RunAsync("topology", "clear", "n3", "--who", "ann"));
+        Assert.Equal(["n2: old", "n1: new"], api.Cluster.Topology.Levels.Select(level => $"{string.Join(',', level.Targets.Names)}: {string.Join(',', level.Devices)}"));
+    }
+
+    [Theory]
+    [InlineData("device add pdu -a fake -t n1 -p address=x --plug n1=3 --plug n1=4")]
+    [InlineData("topology set n1 2=pdu-a 2=pdu-b")]
+    public async Task A_second_power_supply_does_not_take_the_place_of_the_first(string command)
+    {
+        await using ApiFixture api = await ApiFixture.StartAsync(fencing: new FenceBench().Engine);
+        Terminal terminal = New(api);
+        Assert.Equal(2, await terminal.RunAsync([.. command.Split(' '), "--who", "ann"]));
+        Assert.Contains("twice", terminal.Error, StringComparison.Ordinal);
+        Assert.Equal(0, api.Cluster.Submitted);
+    }
+
+    [Fact]
     public async Task Readiness_is_shown_and_its_want_is_an_exit_code()
     {
         await using ApiFixture api = await ApiFixture.StartAsync(fencing: new FenceBench().Engine);

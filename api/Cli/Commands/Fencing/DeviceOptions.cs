@@ -30,7 +30,7 @@ internal sealed class DeviceOptions
     };
 
     private readonly Option<string[]> _unset = new("--unset") { Description = "A parameter that is not to be set any more; may be repeated.", HelpName = "NAME" };
-    private readonly Option<string[]> _plugs = new("--plug") { Description = "What a target is called at the device: n1=3, or n1=3,4 for two supplies; n1= for its own name again. May be repeated.", HelpName = "NODE=PLUGS" };
+    private readonly Option<string[]> _plugs = new("--plug") { Description = "What a target is called at the device: n1=3, or n1=3,4 for two supplies; n1= for its own name again. May be repeated for other nodes.", HelpName = "NODE=PLUGS" };
     private readonly Option<int?> _level = new("--level", "-l") { Description = "The level that it makes of targets that the topology does not name, 1 to 9.", HelpName = "LEVEL" };
     private readonly Option<string?> _delay = new("--delay") { Description = "How long to wait before its first action of an operation, e.g. 5s.", HelpName = "TIME" };
 
@@ -94,7 +94,7 @@ internal sealed class DeviceOptions
 
     public static string[] Split(string text) => text.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 
-    /// <exception cref="CliException">An entry has no equals sign.</exception>
+    /// <exception cref="CliException">An entry has no equals sign, or a name stands twice.</exception>
     public static SortedDictionary<string, string> Pairs(IEnumerable<string> texts, string option)
     {
         var pairs = new SortedDictionary<string, string>(StringComparer.Ordinal);
@@ -107,7 +107,11 @@ internal sealed class DeviceOptions
                 throw new CliException(ExitCode.Usage, $"{option} needs NAME=VALUE, and one of them has no name or no equals sign.");
             }
 
-            pairs[text[..equals]] = text[(equals + 1)..];
+            if (!pairs.TryAdd(text[..equals], text[(equals + 1)..]))
+            {
+                // Taking the last one would leave out a power supply, and the other one's being off would pass for proof.
+                throw new CliException(ExitCode.Usage, $"{option} names '{text[..equals]}' twice. Name it once; several plugs or devices stand in one list, as in n1=3,4 or 2=pdu-a,pdu-b.");
+            }
         }
 
         return pairs;

@@ -66,8 +66,8 @@ internal sealed class TopologyCommand(CommonOptions common, CliConsole console)
         FenceTargetsDocument wanted = Read(targets);
         using ApiClient api = common.Connect(result, console);
         (FenceTopologyDocument present, _) = await api.GetAsync(Path, ApiJson.Default.FenceTopologyDocument, cancellation).ConfigureAwait(false);
-        FenceTopologyEntry[] others = [.. present.Levels.Where(entry => !Same(entry.Targets, wanted))];
-        if (levels.Count == 0 && others.Length == present.Levels.Count)
+        FenceTopologyEntry[] others = [.. present.Levels.Select(entry => Without(entry, wanted)).OfType<FenceTopologyEntry>()];
+        if (levels.Count == 0 && others.SequenceEqual(present.Levels))
         {
             throw new CliException(ExitCode.Refused, $"The topology says nothing of '{targets}'. 'clusterctl topology show' shows what it says.");
         }
@@ -89,6 +89,18 @@ internal sealed class TopologyCommand(CommonOptions common, CliConsole console)
         text.Length > 2 && text[0] == '/' && text[^1] == '/' ? new FenceTargetsDocument { Pattern = text[1..^1] }
         : text.StartsWith("label:", StringComparison.Ordinal) ? new FenceTargetsDocument { Labels = DeviceOptions.Pairs(DeviceOptions.Split(text["label:".Length..]), "label:") }
         : new FenceTargetsDocument { Names = [.. DeviceOptions.Split(text).Distinct().Order(StringComparer.Ordinal)] };
+
+    /// <summary>What an entry still says when some nodes are spoken of anew; null for nothing. Entries that name a node alike add up, so it must not stay in one that it shared.</summary>
+    private static FenceTopologyEntry? Without(FenceTopologyEntry entry, FenceTargetsDocument gone)
+    {
+        if (entry.Targets is not { } targets || !targets.Names.Intersect(gone.Names).Any())
+        {
+            return Same(entry.Targets, gone) ? null : entry;
+        }
+
+        FenceTargetsDocument rest = targets with { Names = [.. targets.Names.Except(gone.Names)] };
+        return rest is { Names.Count: 0, Pattern: null or "", Labels.Count: 0 } ? null : entry with { Targets = rest };
+    }
 
     private static bool Same(FenceTargetsDocument? one, FenceTargetsDocument other) =>
         one is not null
