@@ -84,6 +84,11 @@ public static class Refounding
             Stop(group, leftOut);
         }
 
+        foreach (SavedDevice device in saved.Devices)
+        {
+            device.Config.Disabled |= plan.DisablesDevices;
+        }
+
         var configuration = new ClusterConfiguration(plan.Voters);
         saved.AppliedIndex = plan.Founding.Start.Value;
         saved.Epoch = plan.Founding.Start.Value;

@@ -17,6 +17,9 @@ public sealed record RefoundingPlan
     /// <summary>Nodes of which <see cref="Who"/> vouches that nothing runs on them that ran before.</summary>
     public IReadOnlyCollection<NodeId> Stopped { get; init; } = [];
 
+    /// <summary>True where the cluster of the copy may run on beside the new one: the copy's fence devices reach its machines.</summary>
+    public bool DisablesDevices { get; init; }
+
     /// <summary>Who does it.</summary>
     public required string Who { get; init; }
 

@@ -49,6 +49,7 @@ public static class FreshFolder
             Founding = Founding.Of(number, mark),
             Voters = [.. founders.Select(node => new NodeId(node.Id))],
             Stopped = [.. stopped.Select(node => new NodeId(node.Id))],
+            DisablesDevices = cluster != backup.Head.Cluster,
             Who = options.Who,
             AtUnixMs = backup.Head.TakenAt.ToUnixTimeMilliseconds(),
         });

@@ -32,6 +32,18 @@ public sealed class RecoveryTests : IDisposable
     }
 
     [Fact]
+    public async Task What_a_node_without_quorum_has_does_not_take_the_place_of_a_backup_unasked()
+    {
+        await using ApiFixture api = await ApiFixture.StartAsync(new FakeCluster { Quorate = false, Leader = null });
+        await File.WriteAllTextAsync(_root["b"], "yesterday's", TestContext.Current.CancellationToken);
+        Terminal terminal = new(api.Address.ToString());
+        Assert.Equal(1, await terminal.RunAsync("backup", _root["b"]));
+        Assert.Contains("--stale", terminal.Error, StringComparison.Ordinal);
+        Assert.Equal("yesterday's", await File.ReadAllTextAsync(_root["b"], TestContext.Current.CancellationToken));
+        Assert.Equal(0, await terminal.RunAsync("backup", _root["stale"], "--stale"));
+    }
+
+    [Fact]
     public async Task Without_a_daemon_without_a_file_and_with_a_damaged_one_the_codes_say_which()
     {
         Terminal terminal = new(Offline);

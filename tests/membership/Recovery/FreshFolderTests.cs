@@ -36,6 +36,17 @@ public sealed class FreshFolderTests : IDisposable
         Assert.True(Assert.Single(state.Groups).Generation > 4 * Founding.GenerationsLeftOut);
     }
 
+    [Theory]
+    [InlineData(null, false)]
+    [InlineData("trial", true)]
+    public async Task A_trial_has_no_device_that_switches_off_the_real_machines(string? name, bool isDisabled)
+    {
+        var device = new FenceDeviceConfig { Name = "cloud", Agent = "exec", Level = 1, Targets = new TargetSelector { Names = { "n2" } } };
+        _cluster.Add(new Command { DeviceConfigure = new DeviceConfigure { Device = device, Who = "ann" } });
+        FreshFolder.Make(New("n1"), BackupFile.Read(await _cluster.BackupAsync()), Options("n1") with { Cluster = name });
+        Assert.Equal(isDisabled, Assert.Single(OldCluster.StateIn(New("n1")).Devices).Config.Disabled);
+    }
+
     [Fact]
     public async Task Founders_that_are_given_other_words_go_by_other_marks()
     {

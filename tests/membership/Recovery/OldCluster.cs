@@ -41,6 +41,9 @@ internal sealed class OldCluster : IDisposable
         _commands.Add(new Command { TokenIssue = new TokenIssue { Id = "t1", SecretSha256 = ByteString.CopyFrom(new byte[32]), ExpiresAtUnixMs = long.MaxValue, Who = "ann" } });
     }
 
+    /// <summary>One more entry of the log.</summary>
+    public void Add(Command command) => _commands.Add(command);
+
     public string Root => _root.Path;
 
     public ulong LastIndex => (ulong)_commands.Count;

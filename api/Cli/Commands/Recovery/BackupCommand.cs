@@ -4,6 +4,7 @@ using System.Text.Json;
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Cli.Output;
 using Cluster.Api.Cli.Recovery;
+using Cluster.Api.Contract;
 using Cluster.Recovery;
 
 namespace Cluster.Api.Cli.Commands.Recovery;
@@ -15,13 +16,16 @@ internal sealed class BackupCommand(CommonOptions common, CliConsole console)
 
     private readonly Option<bool> _check = new("--check") { Description = "Write nothing: tell whether FILE is whole, and what is in it. Needs no daemon." };
 
+    private readonly Option<bool> _stale = new("--stale") { Description = "Take what the node has although it belongs to no majority: that may be old, or nothing at all." };
+
     public Command Build()
     {
         var command = new Command(
-            "backup", "Write the cluster's state to a file: nodes, settings, fence devices, tokens (hashes only), ledger, groups, events. Any node will do; it takes an admin.")
+            "backup", "Write the cluster's state to a file: nodes, settings, fence devices, tokens (hashes only), ledger, groups, events. Any node with a quorum will do; it takes an admin.")
         {
             _file,
             _check,
+            _stale,
         };
         command.SetAction((result, cancellation) => OfflineGuard.RunAsync(() => RunAsync(result, cancellation)));
         return command;
@@ -39,7 +43,21 @@ internal sealed class BackupCommand(CommonOptions common, CliConsole console)
     private async Task<Backup> TakeAsync(string file, ParseResult result, CancellationToken cancellation)
     {
         using ApiClient api = common.Connect(result, console);
-        return await BackupFile.StoreAsync(file, target => api.DownloadAsync("/v1/backup", target, cancellation)).ConfigureAwait(false);
+
+        // A node that was wiped has a whole and empty state, which must not take the place of yesterday's backup.
+        string path = result.GetValue(_stale) ? "/v1/backup" : "/v1/backup?consistency=linearizable";
+        try
+        {
+            return await BackupFile.StoreAsync(file, target => api.DownloadAsync(path, target, cancellation)).ConfigureAwait(false);
+        }
+        catch (CliException error) when (error.Document?.Contains(ProblemTypes.NoQuorum, StringComparison.Ordinal) == true)
+        {
+            throw new CliException(
+                error.Code, $"No backup was written: {api.Endpoint.Text} belongs to no majority, so what it has may be old. Ask another node, or write it to a file of its own with --stale.")
+            {
+                Document = error.Document,
+            };
+        }
     }
 
     private static string Text(BackupDocument backup)

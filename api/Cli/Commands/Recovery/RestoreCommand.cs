@@ -33,7 +33,7 @@ internal sealed class RestoreCommand(CommonOptions common, CliConsole console)
         HelpName = "FOUNDING",
     };
 
-    private readonly Option<string?> _rename = new("--as") { Description = "Another name for the cluster that begins.", HelpName = "CLUSTER" };
+    private readonly Option<string?> _rename = new("--as") { Description = "Another name for the cluster that begins, as for a trial. Its fence devices are disabled then.", HelpName = "CLUSTER" };
 
     private readonly Option<string?> _who = CommonOptions.WhoOption();
 
