@@ -114,7 +114,7 @@ internal static partial class RuntimeLog
     [LoggerMessage(1028, LogLevel.Warning, "{Problem}")]
     public static partial void PeersFileUnusable(ILogger logger, string problem);
 
-    [LoggerMessage(1029, LogLevel.Warning, "This node does not listen at {Address}: {Problem}; its peers reach it at its other addresses only")]
+    [LoggerMessage(1029, LogLevel.Warning, "This node does not listen at {Address}: {Problem}; until it does, its peers reach it at its other addresses only")]
     public static partial void NotListening(ILogger logger, string address, string problem);
 
     [LoggerMessage(1050, LogLevel.Information, "Peers: {Peers}")]

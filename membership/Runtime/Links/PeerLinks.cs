@@ -72,7 +72,7 @@ internal sealed class PeerLinks : IAsyncDisposable
         };
         _receiver = new PeerReceiver(options.Self, _table, _admission, inbox, stalls, Close, logger);
         _pulse = new PulseHub(options.Self.Value, _credentials is not null, _receiver, options.Timing.HeartbeatInterval);
-        _listeners = new PeerListeners(_options, _receiver, _pulse, problem => RuntimeLog.NoPulse(logger, problem));
+        _listeners = new PeerListeners(_options, _receiver, _pulse, _background, problem => RuntimeLog.NoPulse(logger, problem));
         _peersFile = PeersFile.Of(options.DataDirectory);
         _table.Update(PeersFile.Merge(options.Nodes, KnownPeers()));
         Listen();

@@ -9,10 +9,15 @@ namespace Cluster.Runtime.Links;
 /// <param name="options">Settings of links.</param>
 /// <param name="receiver">Takes what arrives at any of them.</param>
 /// <param name="pulse">Listens for pulses at the same addresses.</param>
+/// <param name="background">Whose turn it is to change them, once the node has started.</param>
 /// <param name="noPulse">Told why it does not at one of them.</param>
-internal sealed class PeerListeners(LinkOptions options, ILinkReceiver receiver, PulseHub pulse, Action<string> noPulse) : IAsyncDisposable
+internal sealed class PeerListeners(LinkOptions options, ILinkReceiver receiver, PulseHub pulse, BackgroundWork background, Action<string> noPulse) : IAsyncDisposable
 {
+    private static readonly TimeSpan s_againAfter = TimeSpan.FromSeconds(2);
+
     private Entry[] _entries = [];
+    private IReadOnlyList<PeerAddress> _wanted = [];
+    private Timer? _again;
 
     /// <summary>Where this node listens.</summary>
     public IReadOnlyList<IPEndPoint> EndPoints => [.. Volatile.Read(ref _entries).Select(entry => (IPEndPoint)entry.Listener.EndPoint)];
@@ -34,11 +39,12 @@ internal sealed class PeerListeners(LinkOptions options, ILinkReceiver receiver,
     }
 
     /// <summary>
-    /// Listens at the addresses given and no others. An address that can't be listened at (its interface is gone, most likely) is told and tried again with
-    /// the next change: the others still serve.
+    /// Listens at the addresses given and no others. An address that can't be listened at is told, and the others still serve. It may come to the machine
+    /// after the cluster was told of it, so it is tried again and again, silently.
     /// </summary>
     public async Task UpdateAsync(IReadOnlyList<PeerAddress> addresses, Action<PeerAddress, string> failed)
     {
+        _wanted = addresses;
         Entry[] over = [.. _entries.Where(entry => !addresses.Contains(entry.Address))];
         Volatile.Write(ref _entries, [.. _entries.Except(over)]);
         foreach (Entry entry in over)
@@ -61,6 +67,8 @@ internal sealed class PeerListeners(LinkOptions options, ILinkReceiver receiver,
             catch (Exception e) when (e is IOException or SocketException)
             {
                 failed(address, e.Message);
+                _again ??= new Timer(_ => background.Run("listening at all addresses", () => UpdateAsync(_wanted, static (_, _) => { })));
+                _again.Change(s_againAfter, Timeout.InfiniteTimeSpan);
             }
         }
     }
@@ -75,7 +83,15 @@ internal sealed class PeerListeners(LinkOptions options, ILinkReceiver receiver,
     }
 
     /// <inheritdoc/>
-    public async ValueTask DisposeAsync() => await DisposeAsync(_entries).ConfigureAwait(false);
+    public async ValueTask DisposeAsync()
+    {
+        if (_again is not null)
+        {
+            await _again.DisposeAsync().ConfigureAwait(false);
+        }
+
+        await DisposeAsync(_entries).ConfigureAwait(false);
+    }
 
     private static Task DisposeAsync(IEnumerable<Entry> entries) =>
         Task.WhenAll(entries.Select(entry => entry.Listener.DisposeAsync().AsTask()));

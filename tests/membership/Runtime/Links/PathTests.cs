@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Cluster.Consensus;
 using Cluster.Runtime.Tests.Support;
 
@@ -99,6 +101,22 @@ public sealed class PathTests : IAsyncLifetime
             _two.Ping(1);
             return true;
         }
+    }
+
+    [Fact]
+    public async Task An_address_that_the_machine_gets_after_the_cluster_was_told_is_listened_at()
+    {
+        NodePeer[] nodes = [new(new NodeId(1), "n1", "127.0.0.1", _port1), new(new NodeId(2), "n2", "127.0.0.1", FreePorts.Take())];
+        using (var inTheWay = new TcpListener(IPAddress.Loopback, nodes[1].Addresses[0].Port))
+        {
+            inTheWay.Start();
+            _two.Links.Update(nodes);
+            await Eventually.Holds(() => _two.Log.Lines.Any(line => line.Contains("does not listen at", StringComparison.Ordinal)), "the failure to be told");
+        }
+
+        _one.Links.Update(nodes);
+        await _one.ReachesAsync(_two, "a message to the new address");
+        Assert.Single(_two.Log.Lines, line => line.Contains("does not listen at", StringComparison.Ordinal));
     }
 
     [Fact]
