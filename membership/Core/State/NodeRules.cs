@@ -4,7 +4,7 @@ using Cluster.Membership.Protocol;
 namespace Cluster.Membership;
 
 /// <summary>What may be said of a node.</summary>
-internal static class NodeRules
+public static class NodeRules
 {
     /// <summary><see cref="IsName"/> in words.</summary>
     public const string NameRule = "1 to 64 characters of a-z A-Z 0-9 . _ -";

@@ -60,6 +60,14 @@ public sealed class NodesTests : IDisposable
     }
 
     [Fact]
+    public async Task No_node_is_removed_for_a_successor_without_a_good_address()
+    {
+        await using ApiFixture api = await ApiFixture.StartAsync();
+        Assert.Equal(2, await new Terminal(api.Address.ToString()).RunAsync("nodes", "replace", "n3", "--address", "10.0.0.3", "--yes", "--who", "Ada"));
+        Assert.Equal(0, api.Cluster.Submitted);
+    }
+
+    [Fact]
     public async Task Somebody_must_be_named_who_changes_something()
     {
         await using ApiFixture api = await ApiFixture.StartAsync();

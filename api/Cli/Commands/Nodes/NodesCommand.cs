@@ -2,6 +2,7 @@ using System.CommandLine;
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Cli.Output;
 using Cluster.Api.Contract;
+using NodeRules = Cluster.Membership.NodeRules;
 
 namespace Cluster.Api.Cli.Commands.Nodes;
 
@@ -150,6 +151,12 @@ internal sealed class NodesCommand(CommonOptions common, CliConsole console)
         {
             string node = result.GetRequiredValue(name);
             string by = CommonOptions.Who(result, who, console);
+            if (NodeRules.Fault(result.GetValue(addresses) ?? []) is { } fault)
+            {
+                // The daemon would say so when the old node is gone already.
+                throw new CliException(ExitCode.Usage, $"{node} can't be replaced: {fault}. Nothing was done.");
+            }
+
             using ApiClient api = common.Connect(result, console);
             (NodeDocument old, _) = await api.GetAsync(PathOf(node), ApiJson.Default.NodeDocument, cancellation).ConfigureAwait(false);
             await TypedConfirmation.AskAsync(
@@ -175,8 +182,11 @@ internal sealed class NodesCommand(CommonOptions common, CliConsole console)
             }
             catch (CliException error)
             {
+                string options = string.Concat(body.Addresses.Select(address => $" --address {address}").Concat(old.Labels.Select(label => $" --label '{label.Key}={label.Value}'")));
                 throw new CliException(
-                    error.Code, $"Node {old.Id} {node} was removed, but its successor is not admitted yet: {error.Message} Go on with 'clusterctl nodes add {node}'.");
+                    error.Code,
+                    Words.Safe($"Node {old.Id} {node} was removed, but its successor is not admitted yet: {error.Message} Go on with: ")
+                        + Words.Safe($"clusterctl nodes add {node}{options} --votes {old.Votes}{(old.Arbiter ? " --arbiter" : "")}"));
             }
         });
         return command;
