@@ -142,7 +142,7 @@ internal sealed class LockInspector(ICluster cluster)
     // "member/resource": after that resource of that member; without a resource, from its first one on.
     private static (int At, string? From) PlaceOf(GroupDocument group, string? after)
     {
-        if (after is null)
+        if (string.IsNullOrEmpty(after))
         {
             return (0, null);
         }

@@ -35,7 +35,7 @@ internal static class FencingEndpoints
         CancellationToken cancellation)
     {
         ulong from = 0;
-        if ((cursor ?? after) is { } place && !QueryValues.TryOperation(place, out from))
+        if ((cursor ?? after) is { Length: > 0 } place && !QueryValues.TryOperation(place, out from))
         {
             throw Problems.InvalidParameter($"cursor={Problems.Shown(place)} is no place in this list. Write the 'next' of the page before, or leave it out to begin anew.");
         }

@@ -31,6 +31,17 @@ public sealed class PageTests
         Assert.Equal(steady, told.Intersect(steady));
     }
 
+    /// <summary>The loop in docs/api.md begins so.</summary>
+    [Theory]
+    [InlineData("/v1/fencing/operations")]
+    [InlineData("/v1/locks/disks/waits")]
+    [InlineData("/v1/locks/disks/resources")]
+    public async Task An_empty_cursor_asks_for_the_first_page(string path)
+    {
+        await using ApiFixture api = await ApiFixture.StartAsync(ExampleCluster.Make());
+        Assert.Equal($"{await api.GetAsync(path)}", $"{await api.GetAsync($"{path}?cursor=")}");
+    }
+
     [Theory]
     [InlineData("/v1/nodes?cursor=!")]
     [InlineData("/v1/nodes?cursor=Z3JvdXBzOng")]
