@@ -27,6 +27,24 @@ public sealed class ConnectionTests(Browser browser)
     }
 
     [Fact]
+    public async Task A_question_that_fails_is_told_and_asked_again()
+    {
+        await using ApiFixture api = await ApiFixture.StartAsync(Scenes.Healthy(), anonymous: ApiRole.Viewer);
+        await using OpenPage page = await OpenPage.OpenAsync(browser, api.Address);
+        await page.Tab.RouteAsync("**/v1/fencing/operations?*", route => route.FulfillAsync(new RouteFulfillOptions
+        {
+            Status = 503,
+            ContentType = "application/problem+json",
+            Body = """{"type":"urn:cluster:problem:not-live","title":"Stuck","status":503,"detail":"The loop is stuck."}""",
+        }));
+        await page.Tab.GotoAsync(new Uri(api.Address, "/#/nodes/n2").ToString());
+        await page.SeesAsync("Some of this may be old, or missing: The loop is stuck.");
+
+        await page.Tab.UnrouteAsync("**/v1/fencing/operations?*");
+        await page.Tab.GetByText("The loop is stuck.").WaitForAsync(new LocatorWaitForOptions { State = WaitForSelectorState.Detached });
+    }
+
+    [Fact]
     public async Task While_nothing_happens_it_asks_one_small_question_every_few_seconds()
     {
         await using ApiFixture api = await ApiFixture.StartAsync(Scenes.Healthy(), anonymous: ApiRole.Viewer);

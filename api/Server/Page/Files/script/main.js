@@ -51,7 +51,10 @@ function content(view, name) {
       h('button.button.solid', { type: 'button', onclick: () => signIn(live) }, 'Sign in'));
   }
   if (!live.cluster) return h('p.quiet.waiting', { key: 'waiting' }, live.lost ? `${live.lost.why} Trying again…` : 'Asking the daemon…');
-  return view.draw(live, name);
+  // What a view has of such a question is from before, and must not pass for the present.
+  const problems = new Set(view.wants(name).map(({ path }) => live.data.get(path)?.problem?.detail).filter(Boolean));
+  const [head, ...rest] = [view.draw(live, name)].flat();
+  return [head, problems.size > 0 && h('p.trouble', { key: 'problem' }, `Some of this may be old, or missing: ${[...problems].join(' ')}`), ...rest];
 }
 
 /** The tab's title says when something is wrong; a screen reader is told once when that changes. */

@@ -148,7 +148,9 @@ export class Live {
   #loadDue(isNew) {
     for (const { path, everyMs } of this.#wants) {
       const known = this.data.get(path);
-      if (isNew || (!known && !this.#loading.has(path)) || Date.now() - known?.at >= everyMs) this.#load(path);
+      // One that is under way is not asked again for its age: a question that hangs until its time is over would never get to say so.
+      const isDue = !known || Date.now() - known.at >= (known.problem ? lookEveryMs : everyMs);
+      if (isNew || (isDue && !this.#loading.has(path))) this.#load(path);
     }
   }
 

@@ -17,13 +17,12 @@ export const fencing = {
   title: 'Fencing',
   wants: () => [{ path: operationsPath, everyMs: Infinity }, { path: readinessPath, everyMs: 30_000 }],
   draw(state) {
-    const { value: ledger, problem } = state.data.get(operationsPath) ?? {};
+    const ledger = state.data.get(operationsPath)?.value;
     const known = state.data.get(readinessPath)?.value?.nodes;
     const ready = known?.filter(each => each.readiness === 'ready').length;
     return [
       h('header.page', { key: 'head' }, h('div', {}, h('h1', {}, 'Fencing'), h('p.quiet', {}, 'What a failed node held is given to others only when the node is proven stopped.'))),
       h('section.card', { key: 'operations', 'aria-labelledby': 'operations' }, h('header', {}, h('h2', { id: 'operations' }, 'Operations'), ledger?.next && h('span.quiet', {}, 'the newest 100')),
-        problem && h('p.trouble', {}, problem.detail),
         ledger?.operations.length > 0 ? bounded('operations', ledger.operations, operationCard, { size: 20, what: 'ul.operations' }) : nothing(ledger ? 'No node was ever fenced.' : 'Asking…')),
       h('section.card', { key: 'readiness', 'aria-labelledby': 'readiness' }, h('header', {}, h('h2', { id: 'readiness' }, 'Could each node be fenced now?'),
         known && h('span.quiet', {}, `${count(ready)} of ${many(known.length, 'node')} ready`)),

@@ -12,12 +12,12 @@ export const locks = {
   title: 'Locks',
   wants: () => [{ path, everyMs: 10_000 }],
   draw(state) {
-    const { value, problem } = state.data.get(path) ?? {};
+    const value = state.data.get(path)?.value;
     const spaces = [...(value?.spaces ?? [])].sort((one, other) => (one.waitsFor.length === 0) - (other.waitsFor.length === 0));
     return [
       h('header.page', { key: 'head' }, h('div', {}, h('h1', {}, 'Lock spaces'),
         h('p.quiet', {}, 'Each is a group of lock managers that share locks. Choose one to see who holds what and who waits for whom.'))),
-      h('section.card', { key: 'list' }, problem && h('p.trouble', {}, problem.detail),
+      h('section.card', { key: 'list' },
         spaces.length > 0 ? bounded('spaces', spaces, spaceRow) : nothing(value ? 'No lock manager has joined a lock space.' : 'Asking the lock managers…')),
     ];
   },

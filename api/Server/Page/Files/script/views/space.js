@@ -24,13 +24,12 @@ export const space = {
   wants: name => [{ path: base(name), everyMs: 5000 }, { path: `${base(name)}/waits`, everyMs: 5000 }, { path: resourcesPath(name), everyMs: 5000 }],
   draw(state, name) {
     const group = state.cluster.groups.find(each => each.name === name);
-    const { value: told, problem } = state.data.get(base(name)) ?? {};
+    const told = state.data.get(base(name))?.value;
     const waitsFor = told?.waitsFor ?? group?.waitsFor ?? [];
     return [
       h('header.page', { key: 'head' }, h('div', {}, h('a.back', { href: '#/locks' }, 'Lock spaces'), h('h1', {}, name),
         group && h('p', {}, status(groupStanding(group)), h('span.quiet', {}, ` generation ${count(group.generation)}`)),
         waitsFor.length > 0 && h('ul.obstacles', {}, waitsFor.map(wait => h('li', {}, `Waits for ${ended(wait)}`))))),
-      problem && h('p.trouble', { key: 'problem' }, problem.detail),
       waitsCard(state.data.get(`${base(name)}/waits`)?.value, name),
       resourcesCard(state.data.get(resourcesPath(name)), name),
       h('section.card', { key: 'members', 'aria-labelledby': 'members' }, h('header', {}, h('h2', { id: 'members' }, 'Members')),
@@ -44,7 +43,7 @@ function waitsCard(told, name) {
     told?.waits.length > 0 && h('span.quiet', {}, many(told.waits.length, 'wait'))),
     !told ? nothing('Asking…') : told.waits.length === 0 ? nothing('Nobody waits.') : [
       circleNote(told.waits), graph(told.waits), bounded(`waits:${name}`, told.waits, waitLine, { size: 20, what: 'ul.lines' })],
-    told?.incomplete && h('p.quiet', { key: 'more' }, 'There are more waits than these.'), missing(told));
+    (told?.incomplete || told?.next) && h('p.quiet', { key: 'more' }, 'There are more waits than these.'), missing(told));
 }
 
 /** A circle of locks is a deadlock. One of nodes only may be one: who owns which locks is not told. */
@@ -70,7 +69,6 @@ function resourcesCard(known, name) {
   return h('section.card', { key: 'resources', 'aria-labelledby': 'resources' }, h('header', {}, h('h2', { id: 'resources' }, 'Resources'),
     h('div.filters', {}, only.field,
       h('input.search', { type: 'search', value: wanted.value, placeholder: 'Exact name, then Enter', 'aria-label': 'Exact name of a resource', onchange: event => redraw(() => (wanted.value = event.target.value.trim())) }))),
-  known?.problem && h('p.trouble', {}, known.problem.detail),
   found?.length > 0 ? bounded(`resources:${name}:${only.value}`, found, resourceRow, { what: 'ul.operations' }) : nothing(found ? 'None.' : 'Asking…'),
   known?.value?.next && h('p.quiet', { key: 'next' }, `These are the first ${mostResources}. Ask for one by its name, or see all: `, h('code', {}, `clusterctl locks ${name}`)), missing(known?.value));
 }
