@@ -30,6 +30,7 @@ api:
   # What callers by the network may do without an access token: none, viewer, operator or admin (docs/access.md). 'helm test' and a Prometheus
   # without a token need viewer.
   anonymous: viewer
+  maxConnections: 800         # each may cost 400 KB before anybody knows who calls: raise it together with the limit of memory
   ipv6: true                  # it listens by IPv6 and IPv4; false where the kernel was started without IPv6
 
 # How the cluster begins; later 'clusterctl settings' changes it.

@@ -30,6 +30,7 @@ api:
     key: /etc/cluster/pki/{{ $self }}.key
   {{- end }}
   anonymous: {{ $values.api.anonymous }}
+  maxConnections: {{ int $values.api.maxConnections }}
   advertise: "{{ include "cluster.scheme" $root }}://{{ $self }}.{{ include "cluster.domain" $root }}:7200"
   # Apart from the members' socket: who opens this one is an admin, and can have a fence agent send the daemon's secrets anywhere.
   socket: /run/cluster-admin/api.sock
