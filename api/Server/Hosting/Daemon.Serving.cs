@@ -54,7 +54,7 @@ internal sealed partial class Daemon
         serving([.. app.Urls]);
         manager.Ready(Standing(runtime));
         Task spans = FailoverSpans.FollowAsync(_configuration, cluster, () => runtime.Status.Log.IsLeader, following.Token);
-        Task signs = manager.GiveSignsAsync(cancellation => runtime.ReadAsync((_, _) => Standing(runtime), cancellation), following.Token);
+        Task signs = manager.GiveSignsAsync(cancellation => runtime.ReadAsync((_, _) => Standing(runtime), cancellation), () => runtime.IsQuorate, following.Token);
 
         // A farewell may take effect after its request has timed out, or its caller has hung up.
         await Task.WhenAny(stop, leaving.Asked, runtime.Left, runtime.Completion).ConfigureAwait(false);

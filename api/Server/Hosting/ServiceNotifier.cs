@@ -12,6 +12,7 @@ namespace Cluster.Api.Server.Hosting;
 internal sealed class ServiceNotifier : IDisposable
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_unsettled = TimeSpan.FromSeconds(1);
 
     private readonly Socket? _socket;
     private readonly UnixDomainSocketEndPoint? _manager;
@@ -58,8 +59,9 @@ internal sealed class ServiceNotifier : IDisposable
 
     /// <summary>Gives signs of life for as long as the node gives them.</summary>
     /// <param name="answer">Asks the node; what it says of itself is the status. While it does not answer, no sign is given.</param>
+    /// <param name="isSettled">Whether the status is likely to stay. One that is not, as right after the start, is renewed each second: somebody is looking at it.</param>
     /// <param name="cancellation">Ends it.</param>
-    public async Task GiveSignsAsync(Func<CancellationToken, Task<string>> answer, CancellationToken cancellation)
+    public async Task GiveSignsAsync(Func<CancellationToken, Task<string>> answer, Func<bool> isSettled, CancellationToken cancellation)
     {
         if (SignEvery is not { } pause)
         {
@@ -71,6 +73,7 @@ internal sealed class ServiceNotifier : IDisposable
         {
             do
             {
+                timer.Period = isSettled() || pause < s_unsettled ? pause : s_unsettled;
                 string status = await answer(cancellation).ConfigureAwait(false);
                 Tell($"WATCHDOG=1\nSTATUS={status}");
             }

@@ -32,7 +32,7 @@ public sealed class ServiceNotifierTests
         using var end = new CancellationTokenSource();
         var stuck = new TaskCompletionSource<string>();
         int asked = 0;
-        Task signs = notifier.GiveSignsAsync(cancellation => ++asked <= 2 ? Task.FromResult("fine") : stuck.Task.WaitAsync(cancellation), end.Token);
+        Task signs = notifier.GiveSignsAsync(cancellation => ++asked <= 2 ? Task.FromResult("fine") : stuck.Task.WaitAsync(cancellation), () => true, end.Token);
 
         Assert.Equal(["WATCHDOG=1", "STATUS=fine"], await manager.HearAsync());
         Assert.Equal(["WATCHDOG=1", "STATUS=fine"], await manager.HearAsync());
@@ -41,6 +41,22 @@ public sealed class ServiceNotifierTests
 
         stuck.SetResult("late");
         Assert.Equal(["WATCHDOG=1", "STATUS=late"], await manager.HearAsync());
+        await end.CancelAsync();
+        await signs;
+    }
+
+    [Fact]
+    public async Task A_status_that_will_not_stay_is_renewed_long_before_the_next_sign_is_due()
+    {
+        using var folder = new TemporaryFolder();
+        using var manager = new FakeServiceManager(folder["notify"]);
+        using var notifier = new ServiceNotifier(folder["notify"], TimeSpan.FromHours(1));
+        using var end = new CancellationTokenSource();
+        int asked = 0;
+        Task signs = notifier.GiveSignsAsync(_ => Task.FromResult(++asked == 1 ? "without" : "with"), () => asked > 0, end.Token);
+
+        Assert.Equal("STATUS=without", (await manager.HearAsync())[1]);
+        Assert.Equal("STATUS=with", (await manager.HearAsync())[1]);
         await end.CancelAsync();
         await signs;
     }
@@ -55,7 +71,7 @@ public sealed class ServiceNotifierTests
         none.Ready("unheard");
         dead.Ready("unheard");
 
-        await none.GiveSignsAsync(_ => throw new InvalidOperationException("nobody wants to know"), CancellationToken.None);
+        await none.GiveSignsAsync(_ => throw new InvalidOperationException("nobody wants to know"), () => true, CancellationToken.None);
     }
 
     [Fact]
