@@ -3,9 +3,10 @@ using System.Text.Json.Serialization;
 
 namespace Cluster.Api.Contract;
 
-/// <summary>How the documents are written: camel case, absent instead of null, and unknown properties in requests are refused.</summary>
+/// <summary>How the documents are written: camel case, absent instead of null, and properties of requests that are unknown or stand twice are refused.</summary>
 [JsonSourceGenerationOptions(
     JsonSerializerDefaults.Web,
+    AllowDuplicateProperties = false,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
     NumberHandling = JsonNumberHandling.Strict)]
 [JsonSerializable(typeof(ClusterDocument))]

@@ -88,6 +88,7 @@ internal sealed record ExecOptions(
             }
         }
 
+        ListedPlugs.Exclude(device, read, "plug", "hostMap");
         var plug = read.Optional("plug", "");
         CheckLine(read, "plug", plug);
         var plugs = HostMap(read, read.Optional("hostMap", ""));

@@ -33,7 +33,7 @@ internal static class RequestBody
             string where = error.LineNumber is { } line ? $" at line {line + 1}, byte {error.BytePositionInLine + 1}" : "";
             string path = string.IsNullOrEmpty(error.Path) || error.Path == "$" ? "" : $" ({Problems.Shown(error.Path)})";
             throw Problems.BadJson(
-                $"The body could not be read{where}{path}: it is not JSON, has a property that is not known, or a value of the wrong kind. "
+                $"The body could not be read{where}{path}: it is not JSON, has a property that is not known or stands twice, or a value of the wrong kind. "
                 + $"Expected was e.g. {example}.");
         }
     }

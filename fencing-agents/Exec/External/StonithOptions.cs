@@ -57,6 +57,7 @@ internal sealed record StonithOptions(
                 .ToDictionary(pair => pair.Key[VerifyPrefix.Length..], pair => pair.Value, StringComparer.Ordinal))
             : null;
         CheckEvidence(read, verifier is not null);
+        ListedPlugs.Exclude(device, read, "hostMap");
         return new StonithOptions(device.Name, FindExecutable(read), HostMap(read, read.Optional("hostMap", "")), settings, verifier);
     }
 

@@ -116,6 +116,7 @@ public sealed class FencingTests
     [Theory]
     [InlineData("device add pdu -a fake -t n1 -p address=x --plug n1=3 --plug n1=4")]
     [InlineData("topology set n1 2=pdu-a 2=pdu-b")]
+    [InlineData("nodes set n1 --label pdu=a --label pdu=b")]
     public async Task A_second_power_supply_does_not_take_the_place_of_the_first(string command)
     {
         await using ApiFixture api = await ApiFixture.StartAsync(fencing: new FenceBench().Engine);

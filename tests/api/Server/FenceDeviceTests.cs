@@ -209,6 +209,26 @@ public sealed class FenceDeviceTests
         Assert.False(after.TryGetProperty("held", out _));
     }
 
+    [Theory]
+    [InlineData("""{"n2":["3"],"n2":["4"]}""")]
+    [InlineData("""{"n2":["3"]},"plugs":{"n2":["4"]}""")]
+    public async Task A_second_supply_does_not_take_the_place_of_the_first(string plugs)
+    {
+        await using ApiFixture api = await StartAsync(new FenceBench());
+        using HttpResponseMessage twice = await api.SendAsync(HttpMethod.Put, Path, Body("\"address\":\"x\"")[..^2] + ",\"plugs\":" + plugs + "}}");
+        await ApiFixture.AssertProblemAsync(twice, 400, "bad-json");
+    }
+
+    [Theory]
+    [InlineData("""{"labels":{"rack":"7,room=a"}},"plugs":{}""", "no node bears")]
+    [InlineData("""{"names":["n2"]},"plugs":{"nz":["3","4"]}""", "no node 'nz'")]
+    public async Task What_is_said_of_no_node_is_warned_of(string targets, string warning)
+    {
+        await using ApiFixture api = await StartAsync(new FenceBench());
+        using HttpResponseMessage put = await api.SendAsync(HttpMethod.Put, Path, """{"who":"ann","device":{"agent":"fake","parameters":{"address":"x"},"targets":""" + targets + "}}");
+        Assert.Contains((await ApiFixture.JsonAsync(put)).GetProperty("warnings").EnumerateArray(), each => each.GetString()!.Contains(warning, StringComparison.Ordinal));
+    }
+
     private static Task<ApiFixture> StartAsync(FenceBench bench) => ApiFixture.StartAsync(fencing: bench.Engine);
 
     private static string Body(string parameters) =>

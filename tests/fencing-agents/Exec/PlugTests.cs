@@ -45,6 +45,17 @@ public sealed class PlugTests
         Assert.False(device.Has("plug-4") || device.Has("plug-6"));
     }
 
+    [Theory]
+    [InlineData("exec", "hostMap", "n1:3,4")]
+    [InlineData("exec", "plug", "3")]
+    [InlineData("stonith", "hostMap", "n1:web1")]
+    public void Plugs_that_the_devices_own_list_would_go_before_are_refused(string agent, string name, string value)
+    {
+        var device = new FenceDevice("pdu", agent, [], new Dictionary<string, string> { [name] = value }) { TargetsListedByDevice = true };
+        var error = Assert.Throws<FenceConfigurationException>(() => agent == "exec" ? ExecOptions.From(device) : (object)Cluster.Fencing.Exec.External.StonithOptions.From(device));
+        Assert.Contains("passed over", error.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task One_plug_is_not_taken_for_two_targets()
     {

@@ -43,7 +43,7 @@ internal static class NodeOptions
     };
 
     /// <summary>Null when none is given: then nothing is said of labels.</summary>
-    /// <exception cref="CliException">One is no KEY=VALUE.</exception>
+    /// <exception cref="CliException">One is no KEY=VALUE, or a key stands twice.</exception>
     public static IReadOnlyDictionary<string, string>? LabelsOf(string[]? texts)
     {
         if (texts is not { Length: > 0 })
@@ -60,7 +60,10 @@ internal static class NodeOptions
                 throw new CliException(ExitCode.Usage, $"--label: '{text}' is no label. Write KEY=VALUE.");
             }
 
-            labels[text[..equals]] = text[(equals + 1)..];
+            if (!labels.TryAdd(text[..equals], text[(equals + 1)..]))
+            {
+                throw new CliException(ExitCode.Usage, $"--label names '{text[..equals]}' twice, and a key has one value. Fence devices choose nodes by labels: give each a key of its own.");
+            }
         }
 
         return labels;

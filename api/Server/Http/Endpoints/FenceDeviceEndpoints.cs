@@ -161,10 +161,14 @@ internal static class FenceDeviceEndpoints
         config.OnRunsOnTarget = about.OnRunsOnTarget;
         string[] strangers =
         [
-            .. (config.Targets?.Names ?? []).Where(target => view.FindTarget(target) is null)
+            .. device.Targets.Union(device.Plugs.Keys).Where(target => view.FindTarget(target) is null)
                 .Select(target => $"Fence device '{config.Name}': there is no node '{target}' now. It counts when a node of that name is added; correct it if it is a typing error."),
         ];
-        return [.. findings.Warnings, .. strangers];
+
+        // Of a level of two supplies, the one whose device names nobody is left out, and the other one passes for the whole.
+        bool areLabelsBorne = device.TargetLabels.Count == 0 || view.Targets.Any(target => !device.TargetLabels.Except(target.Node.Labels).Any());
+        string[] unborne = areLabelsBorne ? [] : [$"Fence device '{config.Name}': no node bears all of its labels now. Correct them if it is a typing error."];
+        return [.. findings.Warnings, .. strangers, .. unborne];
     }
 
     private static void CheckVersion(string name, KnownDevice? present, ulong? basedOn)
