@@ -42,7 +42,8 @@ public class FenceCrashTests(ITestOutputHelper output)
         }
 
         Assert.Contains(rounds, round => round.WasMidway);
-        IReadOnlyList<FenceOperationDocument> ledger = await cluster.LedgerAsync(cluster.Leader(await cluster.AllUpAsync()));
+        ClusterDocument before = await cluster.AllUpAsync();
+        IReadOnlyList<FenceOperationDocument> ledger = await cluster.LedgerAsync(cluster.Leader(before));
         foreach (FenceRound round in rounds)
         {
             RequireEvidence(ledger, round);
@@ -54,7 +55,9 @@ public class FenceCrashTests(ITestOutputHelper output)
             node.Power.On();
         }
 
-        await cluster.AllUpAsync();
+        // The former lives are up in the log too, and a majority shows them so before the last daemon listens.
+        ulong newest = before.Nodes.Max(node => node.Incarnation);
+        await cluster.UntilAsync("all nodes have joined anew", cluster.Nodes, seen => seen.Nodes.All(node => node.State == NodeState.Up && node.Incarnation > newest));
         string told = Text(ledger);
         foreach (NodeDefinition node in cluster.Nodes)
         {
