@@ -163,13 +163,16 @@ public sealed partial class Archiver(ArchiveDatabase database, IHistorySource so
         }
 
         var records = await source.ReadAsync(head.Last.Event, head.WholeAfter, pace.Batch, stop).ConfigureAwait(false);
+        head = records.Count == 0 ? head : await writer.AppendAsync(head, records, stop).ConfigureAwait(false);
+
+        // After the write: each one that fails reads the same records again.
         foreach (HistoryRecord note in records.Where(record => record.Kind == HistoryNotes.GapKind))
         {
             Status.Lost();
             LogForgotten(log, note.Facts.Operation);
         }
 
-        return records.Count == 0 ? head : await writer.AppendAsync(head, records, stop).ConfigureAwait(false);
+        return head;
     }
 
     private async Task<SourceStanding> StandAsync(EventPosition? after, CancellationToken stop)

@@ -152,7 +152,7 @@ internal static class ApiHost
         options.Limits.RequestHeadersTimeout = limits.HeadersWait;
         options.Limits.KeepAliveTimeout = TimeSpan.FromSeconds(130);
 
-        // Of each listener by itself, so this is the Unix socket's: no flood by TCP keeps an operator on the machine out.
+        // Counted for each listener by itself: no flood by TCP keeps an operator on the machine out. TCP has a gate of its own, which is never wider.
         options.Limits.MaxConcurrentConnections = ApiConfiguration.MostConnections;
         options.Listen(api.Listen, listen =>
         {
