@@ -1,0 +1,143 @@
+using System.Text;
+using System.Text.Json;
+using Cluster.Tests.DevCluster;
+using Cluster.Tests.Support;
+
+namespace Cluster.Integration.Tests.Release;
+
+/// <summary>One node on loopback, whose programs are started one by one and reached by REST and clusterctl only.</summary>
+internal sealed class Node(int id, string clusterFolder, ProgramSet programs) : IAsyncDisposable
+{
+    public const string ClusterName = "sample";
+
+    private readonly IReadOnlyList<int> _ports = FreePorts.Take(4);
+    private readonly HttpClient _http = new() { Timeout = Eventually.Deadline };
+    private readonly List<Service> _started = [];
+
+    public string Name => $"n{id}";
+
+    public string Folder { get; } = Directory.CreateDirectory(Path.Combine(clusterFolder, $"n{id}")).FullName;
+
+    public string DataFolder => Path.Combine(Folder, "data");
+
+    public string Journal => Path.Combine(Folder, "workload.journal");
+
+    public string Address => $"127.0.0.1:{_ports[0]}";
+
+    /// <summary>What the next start of a program uses.</summary>
+    public ProgramSet Programs { get; set; } = programs;
+
+    public Service? Daemon { get; private set; }
+
+    public Service? Lockd { get; private set; }
+
+    public Service? Workload { get; private set; }
+
+    public string Tails => string.Concat(Daemon?.Tail, Lockd?.Tail, Workload?.Tail);
+
+    private string Entry => $$"""{ id: {{id}}, name: {{Name}}, address: "{{Address}}" }""";
+
+    private string MembersSocket => Path.Combine(Folder, "members.sock");
+
+    /// <summary>Writes <c>clusterd.yaml</c>; a node that is no initial member is configured as joined.</summary>
+    /// <param name="initial">The initial members.</param>
+    /// <param name="more">Further top-level keys.</param>
+    /// <param name="peerTls">The value of that key.</param>
+    public void Configure(IReadOnlyList<Node> initial, string more = "", string peerTls = "plain") =>
+        File.WriteAllText(Path.Combine(Folder, "clusterd.yaml"), $$"""
+            cluster: {{ClusterName}}
+            node: {{Name}}
+            joined: {{(initial.Contains(this) ? "false" : "true")}}
+            nodes: [{{string.Join(", ", initial.Union([this]).Select(node => node.Entry))}}]
+            dataDirectory: ./data
+            peerTls: {{peerTls}}
+            api: { listen: "127.0.0.1:{{_ports[1]}}", socket: ./api.sock, anonymous: admin }
+            members: { socket: ./members.sock }
+            log: { segmentKib: 64, snapshotAfterEntries: 100 }
+            # A lease that outlasts the stalls of a busy machine.
+            timing: { profile: lan, lease: 4s, electionTimeoutMin: 1s, electionTimeoutMax: 2s }
+            {{more}}
+            """);
+
+    /// <summary>Starts clusterd and waits until it serves its API.</summary>
+    public Task LaunchDaemonAsync() => (Daemon = Start(Programs.Clusterd, "--config", "clusterd.yaml")).ReadyAsync();
+
+    /// <summary>Starts clusterd and waits until the node is a member and has the cluster's settings.</summary>
+    public async Task StartDaemonAsync()
+    {
+        await LaunchDaemonAsync();
+        await UntilMemberAsync();
+    }
+
+    public Task UntilMemberAsync() => UntilAsync("/v1/quorum", "the node to hold a lease", quorum =>
+        quorum.At("lease.held").GetBoolean() && quorum.Text("settingsVersion") != "0");
+
+    public Task StartLockdAsync() => (Lockd = Start(
+        Programs.Lockd, "--membership-socket", MembersSocket, "--client-socket", "lockd.sock",
+        "--listen", $"127.0.0.1:{_ports[2]}", "--space", LocalCluster.UserSpaceSpace)).ReadyAsync();
+
+    public Task StartWorkloadAsync(int nodeCount, string sharedFolder) => (Workload = Start(
+        Programs.Workload, "--node", Name, "--nodes", $"{nodeCount}", "--membership-socket", MembersSocket,
+        "--lockd-socket", "lockd.sock", "--listen", $"127.0.0.1:{_ports[3]}", "--shared", sharedFolder,
+        "--journal", Journal, "--stop-file", "stop", "--pause-ms", "25")).ReadyAsync();
+
+    /// <summary>Runs clusterctl against this node; it must succeed.</summary>
+    public Task<string> CtlAsync(params string[] arguments) => Programs.CtlAsync([.. Endpoint, .. arguments]);
+
+    /// <summary>The options that direct clusterctl to this node.</summary>
+    public string[] Endpoint => ["--endpoint", $"unix:{Path.Combine(Folder, "api.sock")}"];
+
+    public async Task<string> GetTextAsync(string path)
+    {
+        using HttpResponseMessage answer = await _http.GetAsync(Url(path));
+        string body = await answer.Content.ReadAsStringAsync();
+        Assert.True(answer.IsSuccessStatusCode, $"GET {path} on {Name}: {(int)answer.StatusCode} {body}");
+        return body;
+    }
+
+    public async Task<JsonElement> GetAsync(string path) => JsonElement.Parse(await GetTextAsync(path));
+
+    /// <summary>Replaces the labels of this node by one: a write that takes one log entry.</summary>
+    public async Task SetLabelAsync(string key, string value)
+    {
+        string body = $$"""{ "who": "operator", "labels": { "{{key}}": "{{value}}" } }""";
+        using StringContent content = new(body, Encoding.UTF8, "application/json");
+        using HttpResponseMessage answer = await _http.PatchAsync(Url($"/v1/nodes/{Name}"), content);
+        Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
+    }
+
+    /// <summary>Waits until a document fits, and returns it.</summary>
+    public async Task<JsonElement> UntilAsync(string path, string what, Func<JsonElement, bool> fits)
+    {
+        JsonElement last = default;
+        await Eventually.Holds(async () => fits(last = await GetAsync(path)), $"{what} ({Name})", () => $"{last}{Tails}");
+        return last;
+    }
+
+    /// <summary>Admits another node and starts its daemon.</summary>
+    public async Task AdmitAsync(Node other, string more = "")
+    {
+        await CtlAsync("nodes", "add", other.Name, "--address", other.Address, "--who", "operator");
+        other.Configure([this], more);
+        await other.StartDaemonAsync();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (Service service in _started)
+        {
+            await service.DisposeAsync();
+        }
+
+        _http.Dispose();
+    }
+
+    private Uri Url(string path) => new($"http://127.0.0.1:{_ports[1]}{path}");
+
+    private Service Start(string program, params string[] arguments)
+    {
+        Service service = new(program, Folder, arguments);
+        _started.Add(service);
+        return service;
+    }
+}

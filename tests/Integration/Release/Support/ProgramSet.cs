@@ -1,0 +1,18 @@
+using Cluster.Tests.DevCluster;
+using Cluster.Tests.Support;
+
+namespace Cluster.Integration.Tests.Release;
+
+/// <summary>The paths of the programs that a node runs; they need not come from one build.</summary>
+internal sealed record ProgramSet(string Clusterd, string Clusterctl, string Lockd, string Workload)
+{
+    /// <summary>The programs of this checkout.</summary>
+    public static ProgramSet Current => new(
+        RepositoryLayout.Program("api/Server", "clusterd"),
+        RepositoryLayout.Program("api/Cli", "clusterctl"),
+        RepositoryLayout.Program("dlm-adapter/UserSpace/Server", "lockd"),
+        RepositoryLayout.Program("tests/Workload", "cluster-workload"));
+
+    /// <summary>Runs clusterctl, which must succeed, and returns its output.</summary>
+    public Task<string> CtlAsync(params string[] arguments) => Command.RunAsync(Clusterctl, arguments, Eventually.Deadline);
+}

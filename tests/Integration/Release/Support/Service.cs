@@ -1,0 +1,81 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using Cluster.Tests.Support;
+
+namespace Cluster.Integration.Tests.Release;
+
+/// <summary>A long-running process. Nothing restarts it, so a crash can't go unnoticed; disposing kills it.</summary>
+internal sealed class Service : IAsyncDisposable
+{
+    private readonly ConcurrentQueue<string> _lines = new();
+    private readonly Process _process;
+
+    public Service(string program, string folder, params string[] arguments)
+    {
+        ProcessStartInfo start = new(program, arguments)
+        {
+            WorkingDirectory = folder,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+
+        // Each start of a daemon stands for a boot of its machine, and stored data gets no real boot id.
+        start.Environment["CLUSTER_BOOT_ID"] = Guid.NewGuid().ToString();
+        _process = Process.Start(start)!;
+        _process.OutputDataReceived += Keep;
+        _process.ErrorDataReceived += Keep;
+        _process.BeginOutputReadLine();
+        _process.BeginErrorReadLine();
+    }
+
+    /// <summary>The program and the end of its output, for the message of a failure.</summary>
+    public string Tail => $"\n--- {_process.StartInfo.FileName}\n{string.Join('\n', _lines.TakeLast(20))}";
+
+    public void AssertRunning()
+    {
+        if (_process.HasExited)
+        {
+            _process.WaitForExit(Eventually.Deadline);
+            Assert.Fail($"A program exited with {_process.ExitCode}:{Tail}");
+        }
+    }
+
+    /// <summary>Waits until it has printed <c>ready</c>.</summary>
+    public Task ReadyAsync() => Eventually.Holds(
+        () =>
+        {
+            AssertRunning();
+            return _lines.Contains("ready");
+        },
+        "a program to be ready",
+        () => Tail);
+
+    /// <summary>Sends SIGTERM and expects a clean exit.</summary>
+    public async Task StopAsync()
+    {
+        AssertRunning();
+        await Command.RunAsync("sh", "-c", $"kill -TERM {_process.Id}");
+        await Eventually.Ends(_process.WaitForExitAsync(), "a program to exit", () => Tail);
+        Assert.True(_process.ExitCode == 0, $"A program exited with {_process.ExitCode} on SIGTERM:{Tail}");
+    }
+
+    public async Task KillAsync()
+    {
+        _process.Kill(entireProcessTree: true);
+        await Eventually.Ends(_process.WaitForExitAsync(), "a killed program to exit");
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await KillAsync();
+        _process.Dispose();
+    }
+
+    private void Keep(object sender, DataReceivedEventArgs line)
+    {
+        if (line.Data is { } text)
+        {
+            _lines.Enqueue(text);
+        }
+    }
+}

@@ -1,0 +1,40 @@
+namespace Cluster.Integration.Tests.Release;
+
+/// <summary>A cluster of the latest release is upgraded node by node while both lock managers are in use.</summary>
+public sealed class RollingUpgradeTests
+{
+    [Fact]
+    public async Task Whole_nodes_are_upgraded_one_at_a_time_and_both_managers_keep_granting()
+    {
+        ReleasedBuild release = await ReleasedBuild.GetAsync();
+        await using WorkingCluster cluster = new(3, release.Programs);
+        await cluster.StartAsync();
+
+        await RollAsync(cluster, ProgramSet.Current);
+
+        await cluster.StopAndAuditAsync();
+    }
+
+    [Fact]
+    public async Task Released_programs_keep_working_when_first_clusterd_and_then_lockd_is_upgraded_under_them()
+    {
+        ReleasedBuild release = await ReleasedBuild.GetAsync();
+        await using WorkingCluster cluster = new(3, release.Programs);
+        await cluster.StartAsync();
+
+        await RollAsync(cluster, release.Programs with { Clusterd = ProgramSet.Current.Clusterd });
+        await RollAsync(cluster, ProgramSet.Current with { Workload = release.Programs.Workload });
+
+        string nodes = await release.Programs.CtlAsync([.. cluster.Nodes[0].Endpoint, "nodes"]);
+        Assert.All(cluster.Nodes, node => Assert.Matches($@"\b{node.Name}\b.*\bup\b", nodes));
+        await cluster.StopAndAuditAsync();
+    }
+
+    private static async Task RollAsync(WorkingCluster cluster, ProgramSet programs)
+    {
+        foreach (Node node in cluster.Nodes)
+        {
+            await cluster.RestartAsync(node, programs);
+        }
+    }
+}
