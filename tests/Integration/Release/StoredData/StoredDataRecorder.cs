@@ -1,0 +1,92 @@
+using System.Text.Json;
+using Cluster.Tests.Support;
+
+namespace Cluster.Integration.Tests.Release;
+
+/// <summary>Has the programs of a release write a data folder, a backup, an archive and a poison-pill disk.</summary>
+/// <remarks>
+/// The cluster ends with one node, so that a daemon that opens its data connects to no recorded address. The tests assert the
+/// values that are written here.
+/// </remarks>
+internal static class StoredDataRecorder
+{
+    public const string EventsPath = "/v1/events?after=0&limit=1000";
+    public const string OperationsPath = "/v1/fencing/operations";
+
+    /// <summary>The identity keeps the firmware's serial numbers out of the recording.</summary>
+    public const string Configuration = "quorum: { votersWanted: 1 }\nfencing: { identities: [sample-machine] }";
+
+    private static readonly string[] s_who = ["--who", "operator"];
+
+    public static async Task RecordAsync(ReleasedBuild release, string path)
+    {
+        Assert.True(PostgresServer.Installed, PostgresServer.Missing);
+        using StoredFiles files = new();
+        await RecordClusterAsync(release.Programs, files);
+        await RecordPillDiskAsync(release, files);
+        await files.PackAsync(path);
+    }
+
+    private static async Task RecordClusterAsync(ProgramSet programs, StoredFiles files)
+    {
+        await using PostgresServer database = await PostgresServer.StartAsync();
+        await using Node node = new(1, files.Folder, programs);
+        node.Configure([node], $"{Configuration}\n{database.ArchiveSection()}");
+        await node.StartDaemonAsync();
+
+        await node.CtlAsync(["settings", "set", "groups.ackDeadlineMs=77000", .. s_who]);
+        await node.CtlAsync(["device", "add", "by-hand", "--agent", "manual", "--targets", "n1", "--level", "3", .. s_who]);
+        await node.CtlAsync(["token", "issue", "--role", "viewer", "--name", "dashboard", .. s_who]);
+        await node.StartLockdAsync();
+        await FenceAndRemoveAsync(node, new Node(2, files.Folder, programs));
+        for (int round = 0; round < 100 && Directory.GetFiles($"{files.DataFolder}/log", "*.snap").Length == 0; round++)
+        {
+            await node.SetLabelAsync("round", $"{round}");
+        }
+
+        await Eventually.Holds(() => Directory.GetFiles($"{files.DataFolder}/log", "*.snap").Length > 0, "a snapshot");
+
+        // These are in the log only, after the snapshot.
+        await node.SetLabelAsync("rack", "7");
+        await node.CtlAsync(["settings", "set", "fencing.windowMax=4", .. s_who]);
+        await node.CtlAsync(["device", "add", "spare", "--agent", "manual", "--targets", "n1", "--disable", .. s_who]);
+        await node.CtlAsync(["token", "issue", "--uses", "3", .. s_who]);
+
+        await File.WriteAllTextAsync(files.Events, await node.GetTextAsync(EventsPath));
+        await File.WriteAllTextAsync(files.Operations, await node.GetTextAsync(OperationsPath));
+        await node.CtlAsync("backup", files.Backup);
+        await Eventually.Holds(
+            async () => (await node.GetTextAsync("/metrics")).Split('\n').Contains("cluster_archive_lag_events 0"),
+            "the archive to catch up");
+
+        // A power failure: the group keeps its member.
+        await node.Daemon!.KillAsync();
+        await database.DumpAsync(files.ArchiveDump);
+    }
+
+    private static async Task FenceAndRemoveAsync(Node node, Node other)
+    {
+        await using (other)
+        {
+            await node.AdmitAsync(other, Configuration);
+        }
+
+        await node.UntilAsync("/v1/nodes/n2", "n2 to be declared down", seen => seen.Text("state") == "down");
+        await node.CtlAsync(["confirm", "n2", "--note", "unplugged", "--yes", .. s_who]);
+        await node.UntilAsync(OperationsPath, "the fence operation to close", page =>
+            page.Items("operations") is [JsonElement only] && only.TryGetProperty("closedAt", out _));
+        await node.CtlAsync(["nodes", "remove", "n2", "--yes", .. s_who]);
+    }
+
+    private static async Task RecordPillDiskAsync(ReleasedBuild release, StoredFiles files)
+    {
+        await File.WriteAllBytesAsync(files.PillDisk, new byte[256 * 1024]);
+        await release.Programs.CtlAsync(
+            "disk", "init", files.PillDisk, "--cluster", Node.ClusterName, "--slots", "4", "--read-timeout", "7");
+        string claim = await release.CompileAsync(
+            Path.Combine(Recordings.Sources, "StoredData", "ClaimSlot.cs.txt"), Path.Combine(files.Folder, "claim-slot"));
+        await Command.RunAsync(claim, files.PillDisk, Node.ClusterName, "1", "n1", "11");
+        await Command.RunAsync(claim, files.PillDisk, Node.ClusterName, "2", "n2", "22");
+        await release.Programs.CtlAsync("disk", "message", files.PillDisk, "--node", "n2", "--action", "off", "--yes", "n2");
+    }
+}
