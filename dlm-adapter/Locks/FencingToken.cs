@@ -43,11 +43,15 @@ public readonly record struct FencingToken(ulong Value) : IComparable<FencingTok
     /// <inheritdoc/>
     public override string ToString() => $"{Generation}.{Counter}";
 
+    /// <summary>Whether <paramref name="left"/> sorts before <paramref name="right"/>.</summary>
     public static bool operator <(FencingToken left, FencingToken right) => left.Value < right.Value;
 
+    /// <summary>Whether <paramref name="left"/> sorts after <paramref name="right"/>.</summary>
     public static bool operator >(FencingToken left, FencingToken right) => left.Value > right.Value;
 
+    /// <summary>Whether <paramref name="left"/> does not sort after <paramref name="right"/>.</summary>
     public static bool operator <=(FencingToken left, FencingToken right) => left.Value <= right.Value;
 
+    /// <summary>Whether <paramref name="left"/> does not sort before <paramref name="right"/>.</summary>
     public static bool operator >=(FencingToken left, FencingToken right) => left.Value >= right.Value;
 }

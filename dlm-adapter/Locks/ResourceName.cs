@@ -83,16 +83,22 @@ public readonly struct ResourceName : IEquatable<ResourceName>, IComparable<Reso
     /// <inheritdoc/>
     public override string ToString() => Text;
 
+    /// <summary>Whether both have the same bytes.</summary>
     public static bool operator ==(ResourceName left, ResourceName right) => left.Equals(right);
 
+    /// <summary>Whether their bytes differ.</summary>
     public static bool operator !=(ResourceName left, ResourceName right) => !left.Equals(right);
 
+    /// <summary>Whether <paramref name="left"/> sorts before <paramref name="right"/>.</summary>
     public static bool operator <(ResourceName left, ResourceName right) => left.CompareTo(right) < 0;
 
+    /// <summary>Whether <paramref name="left"/> sorts after <paramref name="right"/>.</summary>
     public static bool operator >(ResourceName left, ResourceName right) => left.CompareTo(right) > 0;
 
+    /// <summary>Whether <paramref name="left"/> does not sort after <paramref name="right"/>.</summary>
     public static bool operator <=(ResourceName left, ResourceName right) => left.CompareTo(right) <= 0;
 
+    /// <summary>Whether <paramref name="left"/> does not sort before <paramref name="right"/>.</summary>
     public static bool operator >=(ResourceName left, ResourceName right) => left.CompareTo(right) >= 0;
 
     private static bool TryCreateWide(string text, Span<byte> utf8, out ResourceName name)
