@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Cluster.Api.Server.Configuration;
+using Cluster.Transport;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 
 namespace Cluster.Api.Server.Hosting;
@@ -31,7 +32,7 @@ internal sealed class ListenSockets : IDisposable
         Socket tcp = Listen(api.Listen, "Give api.listen an address of this machine and a port that nothing else uses");
         try
         {
-            SocketFile.Prepare(api.Socket);
+            SocketFileAt(api.Socket).Prepare();
             return new ListenSockets(tcp, Listen(new UnixDomainSocketEndPoint(api.Socket), "Give api.socket another path"));
         }
         catch
@@ -40,6 +41,14 @@ internal sealed class ListenSockets : IDisposable
             throw;
         }
     }
+
+    /// <summary>The file of the API's Unix socket. A user who may write to it may fence nodes.</summary>
+    public static SocketFile SocketFileAt(string path) => new(path)
+    {
+        NotASocketError = $"{path} is in the way and is no socket; choose another path or remove it",
+        InUseError = $"another process listens on {path}; stop it, or give this node a socket of its own",
+        ProbeError = e => $"{path} is in the way and can't be tried ({e.SocketErrorCode}); choose another path or remove it",
+    };
 
     /// <summary>The socket for an endpoint of the API; the web server closes it when it ends.</summary>
     public Socket At(EndPoint endpoint) => endpoint is UnixDomainSocketEndPoint ? _unix : _tcp;

@@ -59,7 +59,7 @@ public sealed class Lockd : IAsyncDisposable
         }
 
         // Before anything is joined: a join stops the spaces of all members for a moment, and one in vain would do so twice.
-        UnixSocketFile.RemoveLeftover(settings.ClientSocket);
+        SessionListener.SocketFileAt(settings.ClientSocket).Prepare();
         Lockd lockd = new(
             MemberNetwork.Listen(settings.Listen, membership.Current.Self, logger),
             new SortedDictionary<string, LockSpaceHost>(StringComparer.Ordinal),

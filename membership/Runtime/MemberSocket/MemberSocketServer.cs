@@ -3,6 +3,7 @@ using Cluster.Client.Processes;
 using Cluster.Client.Protocol;
 using Cluster.Client;
 using Cluster.Membership;
+using Cluster.Transport;
 using Google.Protobuf;
 using Microsoft.Extensions.Logging;
 
@@ -37,7 +38,7 @@ internal sealed class MemberSocketServer : IAsyncDisposable
     {
         _host = host;
         _logger = logger;
-        _listener = SocketFile.Listen(path);
+        _listener = new SocketFile(path).Listen();
         _sessions = new MemberSessions(host, logger);
         _requests = new MemberRequests(host, _sessions, logger);
         _inspections = new MemberInspections(_sessions);

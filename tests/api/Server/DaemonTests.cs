@@ -229,13 +229,13 @@ public sealed class DaemonTests
         {
             listener.Bind(new UnixDomainSocketEndPoint(path));
             listener.Listen();
-            string message = Assert.Throws<IOException>(() => SocketFile.Prepare(path)).Message;
+            string message = Assert.Throws<IOException>(() => ListenSockets.SocketFileAt(path).Prepare()).Message;
             Assert.Contains("another process listens", message, StringComparison.Ordinal);
             Assert.True(File.Exists(path));
         }
 
         await File.WriteAllTextAsync(Path.Combine(folder, "text"), "not a socket");
-        Assert.Throws<IOException>(() => SocketFile.Prepare(Path.Combine(folder, "text")));
+        Assert.Throws<IOException>(() => ListenSockets.SocketFileAt(Path.Combine(folder, "text")).Prepare());
         Directory.Delete(folder, recursive: true);
     }
 

@@ -11,7 +11,7 @@ public sealed class HangUpTests
     {
         DirectoryInfo folder = Directory.CreateTempSubdirectory("lockd-");
         string path = Path.Combine(folder.FullName, "s");
-        using Socket listener = UnixSocketFile.Listen(path);
+        using Socket listener = SessionListener.SocketFileAt(path).Listen();
         using Socket near = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         await near.ConnectAsync(new UnixDomainSocketEndPoint(path));
         Socket far = await listener.AcceptAsync();

@@ -185,7 +185,7 @@ public sealed class SessionTests
         Assert.False(cluster.Cluster.HasGroup("other"), "it joined nothing in vain");
 
         string leftover = Path.Combine(cluster.Folder, "left.sock");
-        using (Socket dead = UnixSocketFile.Listen(leftover + ".bound"))
+        using (Socket dead = SessionListener.SocketFileAt(leftover + ".bound").Listen())
         {
             // Closing removes the file; one that was renamed stays, as after a process that was killed.
             File.Move(leftover + ".bound", leftover);
@@ -264,7 +264,7 @@ public sealed class SessionTests
     {
         string path = Path.Combine(Directory.CreateTempSubdirectory("lockd-").FullName, "precious");
         File.WriteAllText(path, "data");
-        IOException refused = Assert.Throws<IOException>(() => UnixSocketFile.Listen(path));
+        IOException refused = Assert.Throws<IOException>(() => SessionListener.SocketFileAt(path).Listen());
         Assert.Contains("not a socket", refused.Message, StringComparison.Ordinal);
         Assert.Equal("data", File.ReadAllText(path));
         Directory.Delete(Path.GetDirectoryName(path)!, recursive: true);

@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using Cluster.Client.Processes;
 using Cluster.Locks.Hosting;
 using Cluster.Locks.UserSpace.Protocol;
+using Cluster.Transport;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Locks.UserSpace.Server;
@@ -33,8 +34,22 @@ internal sealed class SessionListener : IAsyncDisposable
         _sessions = sessions;
         _farewellTimeout = farewellTimeout;
         _logger = logger;
-        _listener = UnixSocketFile.Listen(path);
+        _listener = SocketFileAt(path).Listen(backlog: 512);
         _accepting = Task.Run(AcceptAsync);
+    }
+
+    /// <summary>The file of the clients' socket. Its folder's permissions and the umask decide who may connect.</summary>
+    public static SocketFile SocketFileAt(string path)
+    {
+        string cannot = $"cannot listen for clients on {path}";
+        return new SocketFile(path)
+        {
+            CreatesFolder = false,
+            IsRestricted = false,
+            NotASocketError = $"{cannot}: it is a file, not a socket; choose another path",
+            InUseError = $"{cannot}: another process does; stop it or choose another path",
+            ListenError = e => $"{cannot}: {e.Message}; check that its folder exists and is writable",
+        };
     }
 
     /// <summary>

@@ -1,5 +1,5 @@
 using System.Net.Sockets;
-using Cluster.Runtime.MemberSocket;
+using Cluster.Transport;
 
 namespace Cluster.Runtime.Tests.Parts;
 
@@ -13,7 +13,7 @@ public sealed class SocketFileTests : IDisposable
     public void Only_owner_and_group_may_connect()
     {
         string path = Path.Combine(_folder, "sub", "s");
-        using Socket socket = SocketFile.Listen(path);
+        using Socket socket = new SocketFile(path).Listen();
 
         Assert.Equal("0660", "0" + Convert.ToString((int)File.GetUnixFileMode(path), 8));
     }
@@ -31,7 +31,7 @@ public sealed class SocketFileTests : IDisposable
         }
 
         Assert.True(File.Exists(path));
-        using Socket socket = SocketFile.Listen(path);
+        using Socket socket = new SocketFile(path).Listen();
         Assert.True(File.Exists(path));
     }
 
@@ -39,9 +39,9 @@ public sealed class SocketFileTests : IDisposable
     public void A_socket_that_somebody_listens_on_is_left_alone()
     {
         string path = Path.Combine(_folder, "s");
-        using Socket first = SocketFile.Listen(path);
+        using Socket first = new SocketFile(path).Listen();
 
-        IOException refusal = Assert.Throws<IOException>(() => SocketFile.Listen(path));
+        IOException refusal = Assert.Throws<IOException>(() => new SocketFile(path).Listen());
         Assert.Contains("another process listens", refusal.Message, StringComparison.Ordinal);
         Assert.True(File.Exists(path));
     }
@@ -49,7 +49,7 @@ public sealed class SocketFileTests : IDisposable
     [Fact]
     public void A_path_that_is_too_long_is_refused_with_the_limit()
     {
-        IOException refusal = Assert.Throws<IOException>(() => SocketFile.Listen("/tmp/" + new string('x', 110)));
+        IOException refusal = Assert.Throws<IOException>(() => new SocketFile("/tmp/" + new string('x', 110)).Listen());
         Assert.Contains("at most 107", refusal.Message, StringComparison.Ordinal);
     }
 }
