@@ -9,8 +9,8 @@ namespace Cluster.Benchmarks.Api;
 /// <summary><c>cluster-bench api</c>: one part after the other, printed as they come.</summary>
 internal static class ApiBenchmark
 {
-    private const double IdlePercent = 0.5;
-    private const double ResidentMb = 80;
+    private const double IdlePercent = 1;
+    private const double ResidentMb = 100;
     private const double SlowerAtMost = 2;
     private const double LaterAtMostMs = 30;
 

@@ -6,9 +6,9 @@ namespace Cluster.Benchmarks.Consensus;
 /// <summary>What is aimed at, as ratios within one run wherever that is possible.</summary>
 internal static class Targets
 {
-    private const double AllowanceUs = 100;
+    private const double TimesRawCommit = 1.5;
     private const double CommitsPerSecond = 50_000;
-    private const double TimesEtcd = 5;
+    private const double TimesEtcd = 10;
     private const double FailoverMs = 400;
     private const double TimesIdleP99 = 3;
     private const double OpenSeconds = 2;
@@ -22,10 +22,10 @@ internal static class Targets
 
         if (One("cluster", 1) is { } one && report.Raw is { } raw)
         {
-            double target = raw.RoundTrip.P50Us + raw.Sync.P50Us + AllowanceUs;
+            double target = TimesRawCommit * (raw.RoundTrip.P50Us + raw.TwoOfThree.P50Us);
             verdicts.Add(new Verdict(
                 "1 proposer, p50",
-                Inv($"<= round trip + fdatasync + 100 us = {target:0} us"),
+                Inv($"<= {TimesRawCommit} x (round trip + two of three syncs) = {target:0} us"),
                 Inv($"{one.Latency.P50Us:0} us"),
                 one.Latency.P50Us <= target));
         }
@@ -37,7 +37,8 @@ internal static class Targets
             if (One("etcd", 256) is { } etcd)
             {
                 double times = many.CommitsPerSecond / etcd.CommitsPerSecond;
-                verdicts.Add(new Verdict("256 proposers, times etcd", ">= 5", Inv($"{times:0.0}"), times >= TimesEtcd));
+                verdicts.Add(new Verdict(
+                    "256 proposers, times etcd", Inv($">= {TimesEtcd}"), Inv($"{times:0.0}"), times >= TimesEtcd));
             }
         }
 

@@ -10,7 +10,8 @@ internal static class FencingTargets
 
     private const string Native = "native";
     private static readonly (string Action, string What, double Ms)[] s_budgets = [("status", "status", 5), ("off", "off until observed off", 30)];
-    private static readonly (string Tool, double Times)[] s_rivals = [("ipmitool", 4), ("fence_ipmilan", 10)];
+    private static readonly (string Action, string Tool, double Times)[] s_rivals =
+        [("status", "ipmitool", 4), ("status", "fence_ipmilan", 10), ("off", "ipmitool", 10), ("off", "fence_ipmilan", 10)];
 
     public static void Judge(FencingReport report)
     {
@@ -22,7 +23,7 @@ internal static class FencingTargets
             }
 
             report.Verdicts.Add(new Verdict(what, Inv($"<= {ms:0} ms"), Inv($"{own.MedianMs:0.00} ms"), own.MedianMs <= ms));
-            foreach ((string tool, double times) in s_rivals)
+            foreach ((_, string tool, double times) in s_rivals.Where(rival => rival.Action == action))
             {
                 if (report.Find(tool, action) is { } rival)
                 {

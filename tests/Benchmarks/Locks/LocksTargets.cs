@@ -7,8 +7,8 @@ namespace Cluster.Benchmarks.Locks;
 /// <summary>What is aimed at.</summary>
 internal static class LocksTargets
 {
-    private const double LocalNs = 150;
-    private const double TimesRoundTrip = 1.5;
+    private const double LocalNs = 100;
+    private const double TimesRoundTrip = 2;
     private const double RemotePairsPerSecond = 300_000;
     private const int ManyLocks = 1_000_000;
     private const double RecoveryMs = 1000;

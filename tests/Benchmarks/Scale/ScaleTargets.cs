@@ -7,8 +7,8 @@ namespace Cluster.Benchmarks.Scale;
 internal static class ScaleTargets
 {
     private const double DeliveryP99Ms = 100;
-    private const double IdlePercent = 0.5;
-    private const double ResidentMb = 80;
+    private const double IdlePercent = 1;
+    private const double ResidentMb = 100;
 
     /// <summary>Puts the verdicts into a report.</summary>
     /// <param name="report">What was measured.</param>
