@@ -2,6 +2,9 @@ using System.Net;
 using System.Text.Json;
 using Cluster.Api.Server.Tests.Support;
 using Cluster.Membership;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
 
 namespace Cluster.Api.Server.Tests;
 
@@ -168,11 +171,16 @@ public sealed class EventTests
     [Fact]
     public async Task A_daemon_that_stops_ends_its_streams_at_once()
     {
-        ApiFixture api = await ApiFixture.StartAsync();
+        await using ApiFixture api = await ApiFixture.StartAsync();
+
+        // The web server cuts connections after its shutdown timeout. Without one, only the daemon can end the stream.
+        api.Services.GetRequiredService<IOptions<HostOptions>>().Value.ShutdownTimeout = Timeout.InfiniteTimeSpan;
         await using SseReader stream = await SseReader.OpenAsync(api.Client, "/v1/events");
         await stream.NextCommentAsync();
-        // The web server would otherwise wait three seconds and then cut connections.
-        Task stopping = api.DisposeAsync().AsTask();
+
+        Task stopping = api.Services.GetRequiredService<IHost>().StopAsync();
+
+        Assert.True(await stream.EndsAsync(), "the stream is still open although the daemon is stopping");
         await stopping.WaitAsync(TimeSpan.FromSeconds(20));
     }
 }

@@ -177,7 +177,8 @@ public sealed class HookTests : IDisposable
         await using HookService service = Start();
         await _log.UntilAsync("can be written by everybody");
         _cluster.EmitDown(1);
-        Assert.Empty(new HookPositions(_folder["positions"]).Files());
+        DirectoryInfo positions = new(_folder["positions"]);
+        Assert.Empty(positions.Exists ? positions.GetFiles() : []);
         File.SetUnixFileMode(path, sound);
         await PlacedAsync("node-down/a");
         _cluster.EmitDown(2);

@@ -69,6 +69,21 @@ internal sealed class SseReader(HttpResponseMessage response, StreamReader reade
         }
     }
 
+    /// <summary>Reads to the end. False if the stream is still open at the deadline; throws if the connection is cut.</summary>
+    public async Task<bool> EndsAsync()
+    {
+        using CancellationTokenSource deadline = new(TimeSpan.FromSeconds(20));
+        try
+        {
+            await reader.ReadToEndAsync(deadline.Token);
+            return true;
+        }
+        catch (OperationCanceledException) when (deadline.IsCancellationRequested)
+        {
+            return false;
+        }
+    }
+
     public ValueTask DisposeAsync()
     {
         reader.Dispose();
