@@ -18,18 +18,6 @@ internal sealed class DeviceGate(int concurrency)
     // Never disposed: it holds no handle unless its AvailableWaitHandle is asked for, and a late action may still release it.
     private SemaphoreSlim Slots { get; } = new(concurrency, concurrency);
 
-    /// <summary>Whether an action is there or waits.</summary>
-    public bool IsBusy
-    {
-        get
-        {
-            lock (_lock)
-            {
-                return _actions > 0;
-            }
-        }
-    }
-
     /// <summary>Waits for a slot, and for the end of a probe for as long as <paramref name="probeGrace"/>.</summary>
     /// <returns>False when there was no slot in time.</returns>
     public async Task<bool> EnterAsync(TimeSpan limit, TimeSpan probeGrace, CancellationToken cancellation)

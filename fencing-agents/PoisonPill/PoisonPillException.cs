@@ -8,10 +8,4 @@ public sealed class PoisonPillException : Exception
         : base(message)
     {
     }
-
-    /// <summary>With a message for the operator, and the cause.</summary>
-    public PoisonPillException(string message, Exception cause)
-        : base(message, cause)
-    {
-    }
 }

@@ -7,8 +7,6 @@ internal sealed class ConfigErrors(string file)
 {
     private readonly List<(long Line, string Text)> _errors = [];
 
-    public string File => file;
-
     public bool Any => _errors.Count > 0;
 
     public void Add(Mark at, string key, string problem) => _errors.Add((at.Line, $"{file}:{at.Line}: {key}: {problem}"));

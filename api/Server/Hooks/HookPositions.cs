@@ -40,9 +40,6 @@ internal sealed class HookPositions(string directory)
     /// <summary>The hook is gone: one of the same name begins anew.</summary>
     public void Forget(Hook hook) => File.Delete(PathOf(hook));
 
-    /// <summary>The names of all hooks with a position, as files.</summary>
-    public IReadOnlyList<string> Files() => Directory.Exists(directory) ? Directory.GetFiles(directory) : [];
-
     /// <summary>A hook's file. The slash becomes a colon, which no sub-folder's name has, so two hooks never share one.</summary>
     public string PathOf(Hook hook) => Path.Combine(directory, hook.Name.Replace('/', ':'));
 }

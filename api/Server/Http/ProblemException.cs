@@ -5,8 +5,6 @@ namespace Cluster.Api.Server.Http;
 /// <summary>A problem to be answered, thrown wherever it is noticed and written by <see cref="ProblemMiddleware"/>.</summary>
 internal sealed class ProblemException(ProblemKind kind, string detail) : Exception(detail)
 {
-    public ProblemKind Kind => kind;
-
     public int Status => kind.Status;
 
     public string Type => kind.Type;

@@ -26,11 +26,11 @@ internal sealed class PillSender(string cluster, string sender, Func<string, IBl
         }
         catch (PoisonPillException error)
         {
-            return LeftMessage.Failed(path, FenceFailure.Configuration, error.Message);
+            return LeftMessage.Failed(FenceFailure.Configuration, error.Message);
         }
         catch (IOException error)
         {
-            return LeftMessage.Failed(path, FenceFailure.Unreachable, error.Message);
+            return LeftMessage.Failed(FenceFailure.Unreachable, error.Message);
         }
         finally
         {
@@ -44,7 +44,6 @@ internal sealed class PillSender(string cluster, string sender, Func<string, IBl
         if (set.Count != devices)
         {
             return LeftMessage.Failed(
-                device.Path,
                 FenceFailure.Configuration,
                 $"{device.Path} is one of {set.Count} devices that were initialised together, but {devices} are configured; name all of them");
         }
@@ -54,14 +53,13 @@ internal sealed class PillSender(string cluster, string sender, Func<string, IBl
         if (owner is null)
         {
             return LeftMessage.Failed(
-                device.Path,
                 FenceFailure.Configuration,
                 $"on {device.Path} {target} does not say that this life of it looks for pills, so leaving one would prove nothing; configure poisonPill and watchdog on {target}");
         }
 
         if (objection(set, owner) is { } why)
         {
-            return LeftMessage.Failed(device.Path, FenceFailure.Configuration, why);
+            return LeftMessage.Failed(FenceFailure.Configuration, why);
         }
 
         // A message that is damaged or half written is nobody's any more.
@@ -69,7 +67,7 @@ internal sealed class PillSender(string cluster, string sender, Func<string, IBl
         var message = new MessageBlock(set.Set, owner.Slot, owner.Life, action, (before?.Sequence ?? owner.Sequence) + 1, Guid.NewGuid(), sender);
         device.WriteMessage(message);
         return device.ReadMessage(owner.Slot) == message
-            ? new LeftMessage(device.Path, device, owner, message, FenceFailure.None, "")
-            : LeftMessage.Failed(device.Path, FenceFailure.Device, $"{device.Path} does not hold what was written to it; replace it");
+            ? new LeftMessage(device, owner, message, FenceFailure.None, "")
+            : LeftMessage.Failed(FenceFailure.Device, $"{device.Path} does not hold what was written to it; replace it");
     }
 }

@@ -55,9 +55,6 @@ public sealed partial class PillWatcher : IPillGuard, IDisposable
         }
     }
 
-    /// <summary>For how long the node may go on that reads no majority of the devices.</summary>
-    public TimeSpan ReadTimeout => _set.ReadTimeout;
-
     /// <summary>How many of the devices were read lately enough.</summary>
     public int ReadLately(TimeSpan now) => _devices.Count(device => device.GoodSince is { } since && since >= now - _set.ReadTimeout);
 

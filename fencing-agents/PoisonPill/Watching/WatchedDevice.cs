@@ -15,9 +15,6 @@ internal sealed class WatchedDevice(string path, Func<string, IBlockDevice> open
 
     public string Path => path;
 
-    /// <summary>What the device says of itself, once it was opened.</summary>
-    public Superblock? Superblock { get; private set; }
-
     /// <summary>When the newest good read began; null when there was none. From any thread.</summary>
     public TimeSpan? GoodSince => Volatile.Read(ref _goodSinceTicks) is var ticks && ticks == Never ? null : new TimeSpan(ticks);
 
@@ -53,7 +50,6 @@ internal sealed class WatchedDevice(string path, Func<string, IBlockDevice> open
         }
 
         _device = device;
-        Superblock = found;
         return found;
     }
 

@@ -5,11 +5,10 @@ namespace Cluster.Fencing.Redfish.Model;
 /// <summary>What can be switched: a ComputerSystem, or a Chassis that a device names by its path (DSP0268).</summary>
 /// <param name="Path">Where it is at the service.</param>
 /// <param name="Id">What the service calls it.</param>
-/// <param name="Name">What it is called for people.</param>
 /// <param name="Power">Its power state.</param>
 /// <param name="Identity">What it says it is.</param>
 /// <param name="Reset">How it is switched; null when it offers no way.</param>
-internal sealed record ComputerSystem(string Path, string Id, string Name, SystemPower Power, SystemIdentity Identity, ResetAction? Reset)
+internal sealed record ComputerSystem(string Path, string Id, SystemPower Power, SystemIdentity Identity, ResetAction? Reset)
 {
     public static ComputerSystem From(string path, JsonElement body)
     {
@@ -18,7 +17,6 @@ internal sealed record ComputerSystem(string Path, string Id, string Name, Syste
         return new ComputerSystem(
             path,
             id.Length > 0 ? id : LastSegment(path),
-            Fields.Text(body, "Name"),
             PowerOf(body),
             new SystemIdentity(Fields.Text(body, "UUID"), Fields.Text(body, "SerialNumber"), Fields.Text(body, "HostName"))
             {

@@ -5,9 +5,6 @@ internal sealed class HeldMessages
 {
     private readonly List<Held> _held = [];
 
-    /// <summary>How many wait.</summary>
-    public int Count => _held.Count;
-
     /// <summary>Keeps a message back until the write with <paramref name="ticket"/> is on disk.</summary>
     public void Add(ulong ticket, in RaftMessage message) => _held.Add(new Held(ticket, message));
 

@@ -29,9 +29,6 @@ internal ref struct WireReader(ReadOnlyMemory<byte> source)
         return tag;
     }
 
-    /// <summary>Declares that the message is not plain.</summary>
-    public void GiveUp() => IsPlain = false;
-
     /// <summary>Reads a varint.</summary>
     public ulong Varint()
     {
