@@ -50,11 +50,8 @@ public interface IReplicatedLog
     /// </summary>
     bool IsAtRest => false;
 
-    /// <summary>
-    /// Lets a leader send each heartbeat later, while it <see cref="IsAtRest"/> and everybody has answered the one before. After one that lacks an answer the next is on time. No promise
-    /// rests on when heartbeats are sent; an engine may ignore this.
-    /// </summary>
-    /// <param name="delay">Zero, as at the start, for none. At most half a heartbeat interval of it counts.</param>
+    /// <summary>Has no effect: an idle leader sends its heartbeats on time. Kept for programs that call it.</summary>
+    /// <param name="delay">Ignored.</param>
     void DelayHeartbeatsAtRest(TimeSpan delay)
     {
     }

@@ -6,7 +6,6 @@ namespace Cluster.Consensus;
 public sealed partial class RaftNode
 {
     private MonotonicTime _leaderSince;
-    private MonotonicTime _roundAt;
     private MonotonicTime _heartbeatDue;
     private LogIndex _barrier;
     private long _uncommittedBytes;
@@ -108,7 +107,7 @@ public sealed partial class RaftNode
             return;
         }
 
-        if (_now >= NextHeartbeat)
+        if (_now >= _heartbeatDue)
         {
             BroadcastHeartbeats();
         }
@@ -138,7 +137,6 @@ public sealed partial class RaftNode
     private void BroadcastHeartbeats()
     {
         BeginReadRound();
-        _roundAt = _now;
         _heartbeatDue = _now + _options.HeartbeatInterval;
         foreach (Peer peer in _peers.All)
         {

@@ -60,7 +60,6 @@ public sealed partial class RaftNode
         KeepPromise();
         bool isShorter = next.ElectionTimeoutMin < _options.ElectionTimeoutMin;
         _options = next;
-        DelayHeartbeatsAtRest(_restDelay);
         if (isShorter && Breaks(RaftMutations.ShortensPatienceAtOnce))
         {
             _quietUntil = MonotonicTime.Min(_quietUntil, _now + next.ElectionTimeoutMin);

@@ -3,31 +3,11 @@ namespace Cluster.Consensus;
 // When the owner may let this engine be: between heartbeats an idle cluster has nothing to do.
 public sealed partial class RaftNode
 {
-    private TimeSpan _restDelay;
-
     /// <inheritdoc/>
-    public MonotonicTime TickDue => _role == LogRole.Leader ? MonotonicTime.Min(_noticeDue, NextHeartbeat) : MonotonicTime.DistantFuture;
+    public MonotonicTime TickDue => _role == LogRole.Leader ? MonotonicTime.Min(_noticeDue, _heartbeatDue) : MonotonicTime.DistantFuture;
 
     /// <inheritdoc/>
     public bool IsAtRest => _commit == _log.LastIndex && !Configuration.IsJoint && (_role == LogRole.Leader ? LeaderIsAtRest : FollowerIsAtRest);
-
-    private MonotonicTime NextHeartbeat => _restDelay > TimeSpan.Zero && IsRoundAnswered && IsAtRest ? _heartbeatDue + _restDelay : _heartbeatDue;
-
-    private bool IsRoundAnswered
-    {
-        get
-        {
-            foreach (Peer peer in _peers.All)
-            {
-                if (peer.Progress.EchoedAt < _roundAt)
-                {
-                    return false;
-                }
-            }
-
-            return true;
-        }
-    }
 
     // Every peer answers from the end of the log: nothing is under way that might have to be sent again.
     private bool LeaderIsAtRest
@@ -55,5 +35,7 @@ public sealed partial class RaftNode
         _role == LogRole.Follower && !_leader.IsNone && _incoming is null && !_forwardedReads.IsAsking && !_forwardedReads.AreWaiting && !_isNewcomer;
 
     /// <inheritdoc/>
-    public void DelayHeartbeatsAtRest(TimeSpan delay) => _restDelay = TimeSpan.FromTicks(Math.Min(delay.Ticks, _options.HeartbeatInterval.Ticks / 2));
+    public void DelayHeartbeatsAtRest(TimeSpan delay)
+    {
+    }
 }

@@ -51,31 +51,14 @@ public sealed record MembershipTiming
     {
         get
         {
-            TimeSpan wanted = SpareLease < Lease / 7 ? SpareLease : Lease / 7;
+            TimeSpan spare = Lease - ElectionTimeoutMax - (2 * HeartbeatInterval);
+            TimeSpan wanted = spare < Lease / 7 ? spare : Lease / 7;
             return wanted > HeartbeatInterval ? wanted : HeartbeatInterval;
         }
     }
 
-    /// <summary>
-    /// How much later each heartbeat goes after a second in which nothing happened and all were answered (docs/decisions/0012): half an interval, as far as the other durations have
-    /// room for it; zero where they have none.
-    /// </summary>
-    public TimeSpan RestDelay
-    {
-        get
-        {
-            // Two heartbeats in a row may be lost without an election, and half of the time that is left then stays.
-            TimeSpan byElection = (ElectionTimeoutMin - (3 * HeartbeatInterval)) / 2;
-
-            // Nobody takes the sleep between two heartbeats for a stall.
-            TimeSpan byStall = (StallThreshold / 2) - HeartbeatInterval;
-
-            // A lease, asked for with the first heartbeat after it is due, outlasts a change of the leader.
-            TimeSpan byLease = SpareLease - LeaseRenewal - HeartbeatInterval;
-            long room = Math.Min(byElection.Ticks, Math.Min(byStall.Ticks, byLease.Ticks));
-            return TimeSpan.FromTicks(Math.Max(0, Math.Min(room, HeartbeatInterval.Ticks / 2)));
-        }
-    }
+    /// <summary>Always zero: an idle leader sends its heartbeats on time. Kept for programs that read it.</summary>
+    public TimeSpan RestDelay { get; }
 
     /// <summary>
     /// The greatest ratio between the rates of two clocks: 1.11 covers ±5 % each (1.05 / 0.95 = 1.106). Leases and the consensus engine follow a change while they run; what was
@@ -91,9 +74,6 @@ public sealed record MembershipTiming
 
     /// <summary>How long the leader waits, by its own clock, for a lease to end by the holder's.</summary>
     public TimeSpan LeaseBound => TimeSpan.FromTicks((long)(Lease.Ticks * ClockRateBound));
-
-    /// <summary>What a change of the leader leaves of a lease.</summary>
-    private TimeSpan SpareLease => Lease - ElectionTimeoutMax - (2 * HeartbeatInterval);
 
     /// <summary>Fills in what the profile gives.</summary>
     /// <exception cref="ArgumentException">The durations do not fit together; the message shows the arithmetic.</exception>

@@ -9,7 +9,7 @@ public sealed partial class ClusterNode
     /// <summary>Does what follows from an input: takes over the engine's effects, applies what is committed, does this node's duties.</summary>
     private void Advance(MonotonicTime now)
     {
-        EndCalm();
+        IsCalm = false;
         Drain(now);
         ReplicatedLogStatus status = Log.Status;
         if (status.IsLeader && _leading != status.Term)

@@ -45,12 +45,13 @@ public sealed partial class ClusterNode
     }
 
     /// <summary>
-    /// A tick in a long calm: for the lease and the detector only. What else goes by time then (the end of a window, another try) does no harm by being late.
+    /// A tick in a long calm: for the lease and the detector only. What else goes by time then (the end of a window, another try) does no harm by being late. One of two nodes
+    /// never rests so: it keeps a watch of its own over the other.
     /// </summary>
     /// <returns>False when all duties are to have their turn, with this same tick.</returns>
     private bool TickAtRest(MonotonicTime now)
     {
-        if (!IsResting(now))
+        if (!IsCalm || now >= _restsUntil || _settings.Values.Quorum.TwoNode)
         {
             return false;
         }
@@ -74,19 +75,6 @@ public sealed partial class ClusterNode
         _restsUntil = now - _calmSince >= s_rest ? now + s_rest : MonotonicTime.DistantPast;
         _calmAt = Position;
         IsCalm = IsInTouch(now) && IsNothingUnderWay();
-        if (IsResting(now))
-        {
-            Log.DelayHeartbeatsAtRest(_settings.Timing.RestDelay);
-        }
-    }
-
-    /// <summary>One of two nodes never rests: it keeps a watch of its own over the other.</summary>
-    private bool IsResting(MonotonicTime now) => IsCalm && now < _restsUntil && !_settings.Values.Quorum.TwoNode;
-
-    private void EndCalm()
-    {
-        IsCalm = false;
-        Log.DelayHeartbeatsAtRest(TimeSpan.Zero);
     }
 
     /// <summary>The part of the calm that time alone can end.</summary>

@@ -63,7 +63,7 @@ internal sealed class PeerLink
     public PulsePeer Pulse { get; }
 
     /// <summary>How long a path may be silent before traffic leaves it.</summary>
-    public required PathPatience Patience { get; set; }
+    public TimeSpan Patience { get; set; } = TimeSpan.FromMilliseconds(125);
 
     /// <summary>Told when traffic moves from one path to another.</summary>
     public Action<PeerLink, PeerPath, PeerPath>? Moved { get; init; }
@@ -97,7 +97,7 @@ internal sealed class PeerLink
     /// <returns>False when it found no room.</returns>
     public bool Beat(OutgoingFrame frame)
     {
-        if (!Pulse.Send(frame) || !Pulse.IsEchoed(Patience.Answer))
+        if (!Pulse.Send(frame) || !Pulse.IsEchoed(Patience))
         {
             return QueueUrgent(frame);
         }
@@ -152,8 +152,8 @@ internal sealed class PeerLink
     {
         for (int i = 0; i < paths.Length; i++)
         {
-            _health[i] = paths[i].HealthOfLink(nowMs, Patience.Answer > s_patienceWithTcp ? Patience.Answer : s_patienceWithTcp);
-            if (_health[i] == PathHealth.Good && Pulse.IsSilent(paths[i].Number, Patience.Pulse))
+            _health[i] = paths[i].HealthOfLink(nowMs, Patience > s_patienceWithTcp ? Patience : s_patienceWithTcp);
+            if (_health[i] == PathHealth.Good && Pulse.IsSilent(paths[i].Number, Patience))
             {
                 _health[i] = PathHealth.Silent;
             }

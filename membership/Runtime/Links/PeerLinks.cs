@@ -35,7 +35,7 @@ internal sealed class PeerLinks : IAsyncDisposable
     private readonly BackgroundWork _background;
     private readonly NodePeer _own;
     private readonly string _peersFile;
-    private PathPatience _patience;
+    private TimeSpan _heartbeat;
 
     /// <summary>Listens, and prepares the links; they connect with the first message.</summary>
     /// <exception cref="CertificateException">The certificates can't be used.</exception>
@@ -45,7 +45,7 @@ internal sealed class PeerLinks : IAsyncDisposable
         _logger = logger;
         _news = new PeerLinkNews(options.Self, logger);
         _own = options.Own;
-        _patience = PathPatience.Of(options.Timing);
+        _heartbeat = options.Timing.HeartbeatInterval;
         _background = new BackgroundWork(logger);
         _credentials = options.PeerTls is { } files
             ? PeerCredentials.Load(files, new PeerName(options.ClusterId, _own.Name), changed: change => _news.Changed(_credentials!, change))
@@ -71,7 +71,7 @@ internal sealed class PeerLinks : IAsyncDisposable
             Admission = _admission.RefusalOf,
         };
         _receiver = new PeerReceiver(options.Self, _table, _admission, inbox, stalls, Close, logger);
-        _pulse = new PulseHub(options.Self.Value, _credentials is not null, _receiver, options.Timing.HeartbeatInterval);
+        _pulse = new PulseHub(options.Self.Value, _credentials is not null, _receiver, _heartbeat);
         _listeners = new PeerListeners(_options, _receiver, _pulse, _background, problem => RuntimeLog.NoPulse(logger, problem));
         _peersFile = PeersFile.Of(options.DataDirectory);
         _table.Update(PeersFile.Merge(options.Nodes, KnownPeers()));
@@ -145,13 +145,15 @@ internal sealed class PeerLinks : IAsyncDisposable
         }
     }
 
-    /// <summary>How long paths may be silent.</summary>
-    public PathPatience Patience
+    /// <summary>
+    /// Between heartbeats. A path that carries nothing for two and a half of them is left: a single one that is lost does not count.
+    /// </summary>
+    public TimeSpan HeartbeatInterval
     {
-        get => _patience;
+        get => _heartbeat;
         set
         {
-            _patience = value;
+            _heartbeat = value;
             foreach (PeerLink peer in _table.All)
             {
                 peer.Patience = Patience;
@@ -171,6 +173,8 @@ internal sealed class PeerLinks : IAsyncDisposable
 
     /// <summary>Datagrams that came in the name of no peer.</summary>
     public long StrangePulses => _pulse.Strangers;
+
+    private TimeSpan Patience => 2.5 * _heartbeat;
 
     /// <summary>
     /// Takes the whole new list of nodes, this one among them: links to new ones are prepared, those to removed ones close, and those to moved ones follow.

@@ -99,7 +99,7 @@ internal sealed class EffectCarrier(
     }
 
     /// <summary>Goes by other durations from now on.</summary>
-    public void Retime(MembershipTiming timing) => links.Patience = PathPatience.Of(timing);
+    public void Retime(MembershipTiming timing) => links.HeartbeatInterval = timing.HeartbeatInterval;
 
     /// <summary>Counts what arrived of snapshots.</summary>
     public void NoteReceived(in RaftMessage message)

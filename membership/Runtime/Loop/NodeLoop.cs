@@ -135,7 +135,7 @@ internal sealed class NodeLoop : ILoopCore
     private static TimeSpan SlackOf(MembershipTiming timing)
     {
         TimeSpan bound = (timing.StallThreshold / 2) - TickIntervalOf(timing);
-        return timing.RestDelay + (bound < TimeSpan.Zero ? TimeSpan.Zero : bound < timing.HeartbeatInterval ? bound : timing.HeartbeatInterval);
+        return bound < TimeSpan.Zero ? TimeSpan.Zero : bound < timing.HeartbeatInterval ? bound : timing.HeartbeatInterval;
     }
 
     /// <summary>

@@ -135,8 +135,7 @@ internal sealed class Daemon : HostProcess
 
     protected override void Tick(MonotonicTime now)
     {
-        MembershipTiming timing = Core.Settings.Timing;
-        if (Core.IsCalm && now < Core.Log.TickDue && now < TickedAt + timing.HeartbeatInterval + timing.RestDelay)
+        if (Core.IsCalm && now < Core.Log.TickDue && now < TickedAt + Core.Settings.Timing.HeartbeatInterval)
         {
             // As the daemon's loop does, it sleeps over ticks.
             return;

@@ -54,39 +54,6 @@ public class CalmTests
     }
 
     [Fact]
-    public void Heartbeats_are_delayed_after_a_second_of_calm_until_something_happens_or_somebody_is_silent()
-    {
-        NodeDriver driver = CalmLeader();
-        Assert.Equal(TimeSpan.Zero, After(0.5, 2, 3));
-        Assert.Equal(s_beat / 2, After(0.6, 2, 3));
-
-        driver.Commit(new Command { NodeLeave = new NodeLeave { Node = 3, Incarnation = driver.Node.State.FindNode(new NodeId(3))!.Incarnation.Value } });
-        Assert.Equal(TimeSpan.Zero, driver.Log.RestDelay);
-        Assert.Equal(TimeSpan.Zero, After(0.5, 2));
-        Assert.Equal(s_beat / 2, After(2, 2));
-        Assert.Equal(TimeSpan.Zero, After(0.25));
-
-        TimeSpan After(double seconds, params uint[] heard)
-        {
-            driver.Run(TimeSpan.FromSeconds(seconds), () => driver.Hear(heard));
-            return driver.Log.RestDelay;
-        }
-    }
-
-    [Theory]
-    [InlineData("lan", 0, 0, 0, 25)]
-    [InlineData("fast", 0, 0, 0, 0)]
-    [InlineData("wan", 0, 0, 0, 100)]
-    [InlineData("lan", 170, 0, 0, 10)]
-    [InlineData("lan", 0, 100, 0, 0)]
-    [InlineData("lan", 0, 0, 595, 10)]
-    public void Heartbeats_are_delayed_only_as_far_as_elections_stalls_and_leases_leave_room(string profile, uint electionMs, uint stallMs, uint leaseMs, int delayMs)
-    {
-        TimingSettings settings = new() { Profile = profile, ElectionTimeoutMinMs = electionMs, StallThresholdMs = stallMs, LeaseMs = leaseMs };
-        Assert.Equal(TimeSpan.FromMilliseconds(delayMs), MembershipTiming.From(settings).RestDelay);
-    }
-
-    [Fact]
     public void Neither_a_fence_operation_nor_a_group_that_waits_lets_a_node_be_calm()
     {
         NodeDriver driver = CalmLeader();

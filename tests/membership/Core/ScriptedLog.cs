@@ -55,12 +55,6 @@ internal sealed class ScriptedLog : IReplicatedLog
     /// <inheritdoc/>
     public bool IsAtRest { get; set; }
 
-    /// <summary>What the owner allows now.</summary>
-    public TimeSpan RestDelay { get; private set; }
-
-    /// <inheritdoc/>
-    public void DelayHeartbeatsAtRest(TimeSpan delay) => RestDelay = delay;
-
     /// <summary>Voters that answered for the last time at a moment that is not long ago.</summary>
     public Dictionary<NodeId, MonotonicTime> HeardLast { get; } = [];
 

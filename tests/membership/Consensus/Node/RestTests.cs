@@ -24,32 +24,6 @@ public class RestTests
     }
 
     [Fact]
-    public void A_heartbeat_is_delayed_only_when_everybody_has_answered_the_last()
-    {
-        TestVoter leader = Resting(TimeSpan.FromMilliseconds(20));
-        TimeSpan beat = leader.Options.HeartbeatInterval;
-        leader.Pass((int)beat.TotalMilliseconds + 19);
-        Assert.Empty(leader.Sent(RaftMessageKind.Heartbeat));
-        leader.Pass(1);
-        Assert.Equal(2, leader.Sent(RaftMessageKind.Heartbeat).Count);
-
-        leader.Receive(leader.Echo(2, leader.Now, 1, 1));
-        Assert.Equal(leader.Now + beat, leader.Node.TickDue);
-        leader.Receive(leader.Echo(3, leader.Now, 1, 1));
-        Assert.Equal(leader.Now + beat + TimeSpan.FromMilliseconds(20), leader.Node.TickDue);
-    }
-
-    [Fact]
-    public void A_heartbeat_is_delayed_by_half_an_interval_at_most_and_not_while_an_entry_is_under_way()
-    {
-        TestVoter leader = Resting(TimeSpan.FromHours(1));
-        Assert.Equal(leader.Now + (1.5 * leader.Options.HeartbeatInterval), leader.Node.TickDue);
-
-        leader.Propose("a");
-        Assert.Equal(leader.Now + leader.Options.HeartbeatInterval, leader.Node.TickDue);
-    }
-
-    [Fact]
     public void A_leader_is_at_rest_once_everybody_has_all_of_its_log()
     {
         TestVoter leader = Leader();
@@ -99,20 +73,5 @@ public class RestTests
         Assert.True(follower.Node.TryRead(7, follower.Now));
         follower.Flush();
         Assert.False(follower.Node.IsAtRest);
-    }
-
-    /// <summary>A leader whose heartbeat of this moment both peers have answered.</summary>
-    private static TestVoter Resting(TimeSpan delay)
-    {
-        TestVoter leader = Leader();
-        leader.Node.DelayHeartbeatsAtRest(delay);
-        foreach (uint peer in (uint[])[2, 3])
-        {
-            leader.Receive(Ack(peer, 1, 1));
-            leader.Receive(leader.Echo(peer, leader.Now, 1, 1));
-        }
-
-        leader.TakeSent();
-        return leader;
     }
 }
