@@ -37,7 +37,7 @@ public sealed class SocketFile(string path)
     public Func<Exception, string> ListenError { get; init; } =
         e => $"can't listen at {path}: {e.Message}; check the folder's permissions";
 
-    /// <summary>Lets only owner and group connect. Call it between bind and listen, so that no other user gets in first.</summary>
+    /// <summary>Lets only owner and group connect. Call it between bind and listen, before a client can get in.</summary>
     public static void Restrict(string path)
     {
         if (!OperatingSystem.IsWindows())
