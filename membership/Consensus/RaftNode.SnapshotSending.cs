@@ -55,7 +55,7 @@ public sealed partial class RaftNode
             outgoing.Offer,
             offset,
             data,
-            Checksum.Of(data.Span)) with
+            Crc32C.Of(data.Span)) with
         {
             Session = peer.Session,
         });

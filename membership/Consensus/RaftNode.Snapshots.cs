@@ -46,7 +46,7 @@ public sealed partial class RaftNode
 
         LogIndex index = Breaks(RaftMutations.CompactsBeyondApplied) ? _log.LastIndex : through;
         var meta = new SnapshotMeta(
-            index, _log.TermAt(index), _configurations.At(index), state.Length, Checksum.Of(state.Span));
+            index, _log.TermAt(index), _configurations.At(index), state.Length, Crc32C.Of(state.Span));
         _ownSave = new Snapshot(meta, state);
         Save(_ownSave);
         FlushProposals();

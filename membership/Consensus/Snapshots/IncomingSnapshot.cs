@@ -45,7 +45,7 @@ internal sealed class IncomingSnapshot
             return ChunkVerdict.Damaged;
         }
 
-        if (!ignoresChecksum && Checksum.Of(data) != checksum)
+        if (!ignoresChecksum && Crc32C.Of(data) != checksum)
         {
             return ChunkVerdict.Damaged;
         }
@@ -65,7 +65,7 @@ internal sealed class IncomingSnapshot
         ReadOnlySpan<byte> fresh = data[known..];
         fresh.CopyTo(_state.AsSpan(_received));
         _received += fresh.Length;
-        _checksum = ignoresChecksum && IsComplete ? Meta.Checksum : Checksum.Of(fresh, _checksum);
+        _checksum = ignoresChecksum && IsComplete ? Meta.Checksum : Crc32C.Of(fresh, _checksum);
         return ChunkVerdict.Taken;
     }
 }

@@ -2,22 +2,6 @@ using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership;
 
-/// <summary>Where a group stands.</summary>
-public enum GroupPhase
-{
-    /// <summary>Nobody is in it.</summary>
-    Empty,
-
-    /// <summary>Stopped: it waits for proof about departed members.</summary>
-    Stopped,
-
-    /// <summary>Started: members recover and acknowledge.</summary>
-    Starting,
-
-    /// <summary>All members have acknowledged.</summary>
-    Ready,
-}
-
 /// <summary>What the replicated state knows of one group. Read it; only <see cref="ClusterState"/> changes it.</summary>
 public sealed class GroupRecord
 {

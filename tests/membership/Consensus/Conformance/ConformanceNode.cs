@@ -137,7 +137,7 @@ internal sealed class ConformanceNode(NodeId id, Func<RecoveredLog, IReplicatedL
         }
 
         Assert.True(snapshot.Meta.Index > Applied, "a restore goes forward");
-        Assert.Equal(snapshot.Meta.Checksum, Checksum.Of(snapshot.State.Span));
+        Assert.Equal(snapshot.Meta.Checksum, Crc32C.Of(snapshot.State.Span));
         Assert.Equal(snapshot.Meta.Bytes, snapshot.State.Length);
         string text = Encoding.UTF8.GetString(snapshot.State.Span);
         State = text.Length == 0 ? [] : [.. text.Split('\n')];

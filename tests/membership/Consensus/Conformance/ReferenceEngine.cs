@@ -173,7 +173,7 @@ internal sealed class ReferenceEngine : IReplicatedLog
         }
 
         Save(new Snapshot(
-            new SnapshotMeta(through, _truth.TermAt(through), ClusterConfiguration.Empty, state.Length, Checksum.Of(state.Span)), state));
+            new SnapshotMeta(through, _truth.TermAt(through), ClusterConfiguration.Empty, state.Length, Crc32C.Of(state.Span)), state));
         return true;
     }
 

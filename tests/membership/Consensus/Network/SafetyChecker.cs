@@ -21,7 +21,7 @@ internal sealed class SafetyChecker(SimulatedVoter[] voters, ClusterConfiguratio
     public static ulong Id(in LogEntry entry) => entry.Kind switch
     {
         EntryKind.Barrier => 0,
-        EntryKind.Configuration => Checksum.Of(entry.Payload.Span),
+        EntryKind.Configuration => Crc32C.Of(entry.Payload.Span),
         _ => BinaryPrimitives.ReadUInt64LittleEndian(entry.Payload.Span),
     };
 

@@ -19,7 +19,7 @@ internal sealed partial class TestVoter
     {
         byte[] bytes = Encoding.UTF8.GetBytes(state);
         var meta = new SnapshotMeta(
-            new LogIndex(index), new Term(term), new ClusterConfiguration([One, Two, Three]), bytes.Length, Checksum.Of(bytes));
+            new LogIndex(index), new Term(term), new ClusterConfiguration([One, Two, Three]), bytes.Length, Crc32C.Of(bytes));
         return new Snapshot(meta, bytes);
     }
 
@@ -27,7 +27,7 @@ internal sealed partial class TestVoter
     public static RaftMessage Chunk(Snapshot snapshot, ulong term, int offset = 0, int? length = null, ulong offer = 1)
     {
         ReadOnlyMemory<byte> data = snapshot.State.Slice(offset, length ?? snapshot.State.Length - offset);
-        return RaftMessage.SnapshotChunk(Two, One, new Term(term), snapshot.Meta, offer, offset, data, Checksum.Of(data.Span));
+        return RaftMessage.SnapshotChunk(Two, One, new Term(term), snapshot.Meta, offer, offset, data, Crc32C.Of(data.Span));
     }
 
     public bool Compact(ulong through, string state)

@@ -67,7 +67,7 @@ public class IncomingSnapshotTests
         IncomingSnapshot incoming = Begin();
         byte[] data = new byte[length];
 
-        Assert.Equal(ChunkVerdict.Damaged, incoming.Accept(offset, data, Checksum.Of(data), ignoresChecksum: false));
+        Assert.Equal(ChunkVerdict.Damaged, incoming.Accept(offset, data, Crc32C.Of(data), ignoresChecksum: false));
     }
 
     [Fact]
@@ -93,16 +93,16 @@ public class IncomingSnapshotTests
     public void The_checksum_is_CRC_32C()
     {
         // The check value of the Castagnoli polynomial for "123456789" (RFC 3720 gives the polynomial; any CRC catalogue the value).
-        Assert.Equal(0xE3069283u, Checksum.Of("123456789"u8));
-        Assert.Equal(0xE3069283u, Checksum.Of("6789"u8, Checksum.Of("12345"u8)));
+        Assert.Equal(0xE3069283u, Crc32C.Of("123456789"u8));
+        Assert.Equal(0xE3069283u, Crc32C.Of("6789"u8, Crc32C.Of("12345"u8)));
     }
 
     private static IncomingSnapshot Begin() => new(
-        new SnapshotMeta(new LogIndex(5), new Term(1), ClusterConfiguration.Empty, s_state.Length, Checksum.Of(s_state)));
+        new SnapshotMeta(new LogIndex(5), new Term(1), ClusterConfiguration.Empty, s_state.Length, Crc32C.Of(s_state)));
 
     private static ChunkVerdict Give(IncomingSnapshot incoming, int offset, int length)
     {
         ReadOnlySpan<byte> data = s_state.AsSpan(offset, length);
-        return incoming.Accept(offset, data, Checksum.Of(data), ignoresChecksum: false);
+        return incoming.Accept(offset, data, Crc32C.Of(data), ignoresChecksum: false);
     }
 }

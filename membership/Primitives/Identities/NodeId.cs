@@ -15,11 +15,15 @@ public readonly record struct NodeId(uint Value) : IComparable<NodeId>
     /// <inheritdoc/>
     public override string ToString() => $"#{Value}";
 
+    /// <summary>Whether <paramref name="left"/> is less than <paramref name="right"/>.</summary>
     public static bool operator <(NodeId left, NodeId right) => left.Value < right.Value;
 
+    /// <summary>Whether <paramref name="left"/> is greater than <paramref name="right"/>.</summary>
     public static bool operator >(NodeId left, NodeId right) => left.Value > right.Value;
 
+    /// <summary>Whether <paramref name="left"/> is at most <paramref name="right"/>.</summary>
     public static bool operator <=(NodeId left, NodeId right) => left.Value <= right.Value;
 
+    /// <summary>Whether <paramref name="left"/> is at least <paramref name="right"/>.</summary>
     public static bool operator >=(NodeId left, NodeId right) => left.Value >= right.Value;
 }

@@ -25,18 +25,25 @@ public readonly record struct MonotonicTime(long Nanoseconds) : IComparable<Mono
     /// <inheritdoc/>
     public override string ToString() => $"{Nanoseconds / 1_000_000.0:F3}ms";
 
+    /// <summary>The time <paramref name="span"/> later.</summary>
     public static MonotonicTime operator +(MonotonicTime time, TimeSpan span) => new(time.Nanoseconds + (span.Ticks * 100));
 
+    /// <summary>The time <paramref name="span"/> earlier.</summary>
     public static MonotonicTime operator -(MonotonicTime time, TimeSpan span) => new(time.Nanoseconds - (span.Ticks * 100));
 
+    /// <summary>How much later <paramref name="left"/> is than <paramref name="right"/>.</summary>
     public static TimeSpan operator -(MonotonicTime left, MonotonicTime right) =>
         new((left.Nanoseconds - right.Nanoseconds) / 100);
 
+    /// <summary>Whether <paramref name="left"/> is less than <paramref name="right"/>.</summary>
     public static bool operator <(MonotonicTime left, MonotonicTime right) => left.Nanoseconds < right.Nanoseconds;
 
+    /// <summary>Whether <paramref name="left"/> is greater than <paramref name="right"/>.</summary>
     public static bool operator >(MonotonicTime left, MonotonicTime right) => left.Nanoseconds > right.Nanoseconds;
 
+    /// <summary>Whether <paramref name="left"/> is at most <paramref name="right"/>.</summary>
     public static bool operator <=(MonotonicTime left, MonotonicTime right) => left.Nanoseconds <= right.Nanoseconds;
 
+    /// <summary>Whether <paramref name="left"/> is at least <paramref name="right"/>.</summary>
     public static bool operator >=(MonotonicTime left, MonotonicTime right) => left.Nanoseconds >= right.Nanoseconds;
 }

@@ -15,11 +15,15 @@ public readonly record struct Generation(ulong Value) : IComparable<Generation>
     /// <inheritdoc/>
     public override string ToString() => $"g{Value}";
 
+    /// <summary>Whether <paramref name="left"/> is less than <paramref name="right"/>.</summary>
     public static bool operator <(Generation left, Generation right) => left.Value < right.Value;
 
+    /// <summary>Whether <paramref name="left"/> is greater than <paramref name="right"/>.</summary>
     public static bool operator >(Generation left, Generation right) => left.Value > right.Value;
 
+    /// <summary>Whether <paramref name="left"/> is at most <paramref name="right"/>.</summary>
     public static bool operator <=(Generation left, Generation right) => left.Value <= right.Value;
 
+    /// <summary>Whether <paramref name="left"/> is at least <paramref name="right"/>.</summary>
     public static bool operator >=(Generation left, Generation right) => left.Value >= right.Value;
 }

@@ -55,11 +55,15 @@ public readonly record struct EventPosition(ulong Index, uint Ordinal) : ICompar
     /// <inheritdoc/>
     public override string ToString() => Ordinal == uint.MaxValue ? $"{Index}" : $"{Index}.{Ordinal}";
 
+    /// <summary>Whether <paramref name="left"/> is less than <paramref name="right"/>.</summary>
     public static bool operator <(EventPosition left, EventPosition right) => left.CompareTo(right) < 0;
 
+    /// <summary>Whether <paramref name="left"/> is greater than <paramref name="right"/>.</summary>
     public static bool operator >(EventPosition left, EventPosition right) => left.CompareTo(right) > 0;
 
+    /// <summary>Whether <paramref name="left"/> is at most <paramref name="right"/>.</summary>
     public static bool operator <=(EventPosition left, EventPosition right) => left.CompareTo(right) <= 0;
 
+    /// <summary>Whether <paramref name="left"/> is at least <paramref name="right"/>.</summary>
     public static bool operator >=(EventPosition left, EventPosition right) => left.CompareTo(right) >= 0;
 }

@@ -7,7 +7,7 @@ namespace Cluster;
 /// Assertions that stay on in release builds. A broken invariant means that the state can no longer be trusted: the shell
 /// that sees the exception ends the process instead of going on (S7, "fail fast").
 /// </summary>
-internal static class Invariant
+public static class Invariant
 {
     /// <summary>Throws when <paramref name="condition"/> is false.</summary>
     /// <exception cref="InvalidOperationException">The invariant does not hold.</exception>

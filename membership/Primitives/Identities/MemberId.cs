@@ -12,11 +12,15 @@ public readonly record struct MemberId(ulong Value) : IComparable<MemberId>
     /// <inheritdoc/>
     public override string ToString() => $"m{Value}";
 
+    /// <summary>Whether <paramref name="left"/> is less than <paramref name="right"/>.</summary>
     public static bool operator <(MemberId left, MemberId right) => left.Value < right.Value;
 
+    /// <summary>Whether <paramref name="left"/> is greater than <paramref name="right"/>.</summary>
     public static bool operator >(MemberId left, MemberId right) => left.Value > right.Value;
 
+    /// <summary>Whether <paramref name="left"/> is at most <paramref name="right"/>.</summary>
     public static bool operator <=(MemberId left, MemberId right) => left.Value <= right.Value;
 
+    /// <summary>Whether <paramref name="left"/> is at least <paramref name="right"/>.</summary>
     public static bool operator >=(MemberId left, MemberId right) => left.Value >= right.Value;
 }

@@ -4,7 +4,7 @@ using System.Numerics;
 namespace Cluster;
 
 /// <summary>CRC-32C (Castagnoli; RFC 3720 appendix B.4): initial value and final complement included.</summary>
-internal static class Crc32C
+public static class Crc32C
 {
     /// <summary>
     /// The check value of <paramref name="data"/>, or of everything before and <paramref name="data"/> when <paramref
