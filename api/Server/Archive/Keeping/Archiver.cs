@@ -2,7 +2,6 @@ using Cluster.Api.Archive.Reading;
 using Cluster.Api.Archive.Records;
 using Cluster.Api.Archive.Writing;
 using Cluster.Membership;
-using Microsoft.Extensions.Logging;
 
 namespace Cluster.Api.Archive.Keeping;
 
