@@ -1,6 +1,6 @@
 using Cluster.Api.Contract;
-using Cluster.Api.Server.Fencing;
 using Cluster.Api.Server.Settings;
+using Cluster.Fencing.Driver;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Cluster.Runtime.Inspection;

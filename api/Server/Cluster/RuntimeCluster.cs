@@ -5,6 +5,7 @@ using Cluster.Api.Server.Http;
 using Cluster.Api.Server.Settings;
 using Cluster.Client;
 using Cluster.Consensus;
+using Cluster.Fencing.Driver;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Cluster.Runtime;
@@ -156,7 +157,7 @@ internal sealed partial class RuntimeCluster(
         cancellation);
 
     /// <inheritdoc/>
-    public Task<FencingView> ReadFencingAsync(CancellationToken cancellation) => OnLoopAsync((node, state, _) => FencingProjection.Of(node, state, self), cancellation);
+    public Task<FencingView> ReadFencingAsync(CancellationToken cancellation) => OnLoopAsync((node, state, _) => FencingViewReader.Read(node, state, self), cancellation);
 
     /// <inheritdoc/>
     public Task<ulong> ReadAppliedAsync(CancellationToken cancellation) => Task.FromResult((tried?.AppliedIndex ?? runtime.Status.AppliedIndex).Value);

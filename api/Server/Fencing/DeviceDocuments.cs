@@ -1,6 +1,7 @@
 using Cluster.Api.Contract;
 using Cluster.Api.Server.Cluster;
 using Cluster.Fencing;
+using Cluster.Fencing.Driver;
 
 namespace Cluster.Api.Server.Fencing;
 

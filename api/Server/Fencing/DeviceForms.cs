@@ -4,7 +4,7 @@ using Cluster.Membership.Protocol;
 
 namespace Cluster.Api.Server.Fencing;
 
-/// <summary>One fence device in its three forms: as the API has it, as the replicated state has it, as its agent is made from. Pure.</summary>
+/// <summary>One fence device as the API has it and as the replicated state has it. Pure.</summary>
 internal static class DeviceForms
 {
     /// <summary>The replicated form.</summary>
@@ -88,33 +88,6 @@ internal static class DeviceForms
         Level = device.Level,
     };
 
-    /// <summary>What an agent is made from.</summary>
-    /// <param name="config">The replicated form.</param>
-    /// <param name="version">Its version.</param>
-    /// <param name="tries">How often an action is tried, where the device does not say.</param>
-    public static FenceDevice Device(FenceDeviceConfig config, ulong version, int tries) => new(
-        config.Name,
-        config.Agent,
-        [.. (config.Targets ?? new TargetSelector()).Names],
-        config.Parameters.ToDictionary(parameter => parameter.Name, parameter => parameter.Value, StringComparer.Ordinal),
-        Math.Max(config.Level, 1))
-    {
-        TargetPattern = config.Targets?.Pattern ?? "",
-        TargetLabels = (config.Targets?.Labels ?? []).ToDictionary(label => label.Key, label => label.Value, StringComparer.Ordinal),
-        TargetsListedByDevice = config.Targets?.ListedByDevice ?? false,
-        Plugs = config.Plugs.ToDictionary(map => map.Target, map => (IReadOnlyList<string>)[.. map.Plugs], StringComparer.Ordinal),
-        OffTimeout = config.HasOffTimeoutMs ? Span(config.OffTimeoutMs) : null,
-        OnTimeout = config.HasOnTimeoutMs ? Span(config.OnTimeoutMs) : null,
-        StatusTimeout = config.HasStatusTimeoutMs ? Span(config.StatusTimeoutMs) : null,
-        Tries = config.Tries == 0 ? Math.Max(tries, 1) : (int)config.Tries,
-        Concurrency = config.Concurrency == 0 ? 1 : (int)config.Concurrency,
-        DelayBase = Span(config.DelayBaseMs),
-        DelayMax = Span(config.DelayMaxMs),
-        ProbeEvery = config.ProbeEveryMs == 0 ? null : Span(config.ProbeEveryMs),
-        Disabled = config.Disabled,
-        Version = version,
-    };
-
     public static TargetSelector Selector(FenceTargetsDocument? targets)
     {
         var selector = new TargetSelector { Pattern = targets?.Pattern ?? "", ListedByDevice = targets?.ListedByDevice ?? false };
@@ -149,6 +122,4 @@ internal static class DeviceForms
     private static long? Unless0(uint ms) => ms == 0 ? null : ms;
 
     private static uint Ms(long? ms) => (uint)Math.Clamp(ms ?? 0, 0, uint.MaxValue);
-
-    private static TimeSpan Span(uint ms) => TimeSpan.FromMilliseconds(ms);
 }

@@ -1,4 +1,5 @@
 using Cluster.Api.Server.Cluster;
+using Cluster.Fencing.Driver;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Cluster.Runtime;

@@ -4,6 +4,7 @@ using Cluster.Api.Server.Joining;
 using Cluster.Api.Server.Telemetry;
 using Cluster.Consensus;
 using Cluster.Fencing;
+using Cluster.Fencing.Driver;
 using Cluster.Fencing.PlugIns;
 using Cluster.Membership;
 using Cluster.Runtime;
@@ -107,7 +108,7 @@ internal sealed partial class Daemon : IAsyncDisposable
         // Before anything is promised to the others: a port that is taken then costs nothing but this start.
         using ListenSockets sockets = ListenSockets.Open(_configuration.Api);
         using var meters = new FenceMeters(_fencing);
-        var driver = new FenceDriver(_fencing, meters, loggers.CreateLogger<FenceDriver>()) { Cluster = _configuration.Cluster };
+        var driver = new FenceDriver(_fencing, meters, loggers.CreateLogger(FenceDriver.LogCategory)) { Cluster = _configuration.Cluster };
         string? bootId = Environment.GetEnvironmentVariable(BootIdVariable) is { Length: > 0 } given ? given : null;
         using NodeGuard? guard = NodeGuard.Arm(_configuration, _means, bootId, loggers);
         await using NodeRuntime runtime = await StartAsync(guard, Options(bootId, guard, driver), driver, loggers, hurry).ConfigureAwait(false);

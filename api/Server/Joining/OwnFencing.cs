@@ -1,7 +1,7 @@
 using Cluster.Api.Contract;
 using Cluster.Api.Server.Configuration;
-using Cluster.Api.Server.Fencing;
 using Cluster.Fencing;
+using Cluster.Fencing.Driver;
 using Cluster.Membership.Protocol;
 
 namespace Cluster.Api.Server.Joining;

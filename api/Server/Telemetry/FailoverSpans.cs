@@ -1,6 +1,7 @@
 using Cluster.Api.Server.Cluster;
 using Cluster.Api.Server.Configuration;
 using Cluster.Api.Server.Http;
+using Cluster.Fencing.Driver;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 

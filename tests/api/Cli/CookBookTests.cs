@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 using Cluster.Api.Server.Fencing;
 using Cluster.Api.Server.Tests.Support;
 using Cluster.Fencing;
+using Cluster.Fencing.Driver;
 
 namespace Cluster.Api.Cli.Tests;
 

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Cluster.Api.Contract;
-using Cluster.Api.Server.Fencing;
 using Cluster.Api.Server.Tests.Support;
 using Cluster.Fencing;
+using Cluster.Fencing.Driver;
 
 namespace Cluster.Api.Cli.Tests;
 

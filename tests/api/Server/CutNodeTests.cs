@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Cluster.Api.Server.Fencing;
 using Cluster.Api.Server.Tests.FenceNames;
 using Cluster.Api.Server.Tests.Support;
+using Cluster.Fencing.Driver;
 using Cluster.Membership.Protocol;
 
 namespace Cluster.Api.Server.Tests;

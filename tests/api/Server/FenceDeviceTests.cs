@@ -2,9 +2,9 @@ using System.Net;
 using System.Text;
 using System.Text.Json;
 using Cluster.Api.Contract;
-using Cluster.Api.Server.Fencing;
 using Cluster.Api.Server.Tests.Support;
 using Cluster.Fencing;
+using Cluster.Fencing.Driver;
 
 namespace Cluster.Api.Server.Tests;
 

@@ -1,5 +1,5 @@
-using Cluster.Api.Server.Fencing;
 using Cluster.Fencing;
+using Cluster.Fencing.Driver;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Microsoft.Extensions.Logging.Abstractions;

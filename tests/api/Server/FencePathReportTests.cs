@@ -1,6 +1,6 @@
 using Cluster.Api.Contract;
-using Cluster.Api.Server.Fencing;
 using Cluster.Fencing;
+using Cluster.Fencing.Driver;
 using Cluster.Membership.Protocol;
 
 namespace Cluster.Api.Server.Tests;
@@ -83,8 +83,8 @@ public sealed class FencePathReportTests
         Topology = KnownTopology.None,
         Targets =
         [
-            new KnownTarget(new FenceNode("n1"), true, false, [], FenceReadiness.Unknown, "", []),
-            new KnownTarget(new FenceNode("n2"), true, true, [new FenceLevelDocument(1, ["bmc"])], FenceReadiness.Ready, "", paths),
+            new KnownTarget(new FenceNode("n1"), true, false, [], Readiness.Unknown, "", []),
+            new KnownTarget(new FenceNode("n2"), true, true, [new(1, ["bmc"])], Readiness.Ready, "", paths),
         ],
         ProbeEvery = TimeSpan.FromMinutes(1),
         Tries = 1,

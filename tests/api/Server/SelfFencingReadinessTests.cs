@@ -1,9 +1,9 @@
 using System.Net;
 using System.Text.Json;
-using Cluster.Api.Server.Fencing;
 using Cluster.Api.Server.Tests.FenceNames;
 using Cluster.Api.Server.Tests.Support;
 using Cluster.Fencing;
+using Cluster.Fencing.Driver;
 using Cluster.Membership.Protocol;
 
 namespace Cluster.Api.Server.Tests;
@@ -48,7 +48,7 @@ public sealed class SelfFencingReadinessTests
             IsReplicated = true,
             Devices = [.. new[] { "bmc", "dog", "slow" }.Select(name => new KnownDevice(Config(name), 7, "ann", 0))],
             Topology = KnownTopology.None,
-            Targets = [new KnownTarget(new FenceNode("n2"), true, true, [new(1, ["bmc"]), new(2, ["dog", "slow"])], Contract.FenceReadiness.Unknown, "", [])],
+            Targets = [new KnownTarget(new FenceNode("n2"), true, true, [new(1, ["bmc"]), new(2, ["dog", "slow"])], Membership.Protocol.Readiness.Unknown, "", [])],
             ProbeEvery = TimeSpan.FromMinutes(1),
             AttemptDeadline = TimeSpan.FromSeconds(20),
             Tries = 1,

@@ -1,7 +1,7 @@
 using Cluster.Api.Contract;
-using Cluster.Api.Server.Fencing;
 using Cluster.Api.Server.Tests.Support;
 using Cluster.Fencing;
+using Cluster.Fencing.Driver;
 using Cluster.Membership.Protocol;
 using Attempt = Cluster.Fencing.FenceAttempt;
 
@@ -126,8 +126,8 @@ public sealed class WrongMachineTests
         Topology = KnownTopology.None,
         Targets =
         [
-            new KnownTarget(new FenceNode("n1") { Identities = identitiesOfN1 }, true, true, [new FenceLevelDocument(1, ["bmc"])], FenceReadiness.Unknown, "", []),
-            new KnownTarget(new FenceNode("n2") { Identities = identitiesOfN1.Length > 0 ? [Other] : [] }, true, false, [], FenceReadiness.Unknown, "", []),
+            new KnownTarget(new FenceNode("n1") { Identities = identitiesOfN1 }, true, true, [new Membership.FenceLevel(1, ["bmc"])], Membership.Protocol.Readiness.Unknown, "", []),
+            new KnownTarget(new FenceNode("n2") { Identities = identitiesOfN1.Length > 0 ? [Other] : [] }, true, false, [], Membership.Protocol.Readiness.Unknown, "", []),
         ],
         ProbeEvery = TimeSpan.FromMinutes(1),
         Tries = 1,

@@ -3,6 +3,7 @@ using Cluster.Api.Contract;
 using Cluster.Api.Server.Cluster;
 using Cluster.Api.Server.Fencing;
 using Cluster.Fencing;
+using Cluster.Fencing.Driver;
 using Cluster.Membership.Protocol;
 using Microsoft.AspNetCore.Http.HttpResults;
 
@@ -137,7 +138,7 @@ internal static class FenceDeviceEndpoints
 
     private static async Task<IReadOnlyList<string>> CheckAsync(FenceDeviceConfig config, FencingView view, FenceEngine engine, CancellationToken cancellation)
     {
-        FenceDevice device = DeviceForms.Device(config, 0, view.Tries);
+        FenceDevice device = ReplicatedDevice.Of(config, 0, view.Tries);
         FenceDeviceFindings findings = await engine.Registry.CheckAsync(device, engine.Secrets, cancellation).ConfigureAwait(false);
         foreach (DeviceParameter parameter in config.Parameters.Where(parameter => SecretNames.IsLikely(parameter.Name) && parameter.Value.Length > 0))
         {

@@ -4,6 +4,7 @@ using Cluster.Api.Server.Access;
 using Cluster.Api.Server.Cluster;
 using Cluster.Api.Server.Fencing;
 using Cluster.Fencing;
+using Cluster.Fencing.Driver;
 using Microsoft.AspNetCore.Http.HttpResults;
 
 namespace Cluster.Api.Server.Http.Endpoints;
@@ -84,14 +85,14 @@ internal static class FencePathEndpoints
         {
             return new FenceReadinessDocument(
                 target.Node.Name,
-                target.Readiness,
+                FencingProjection.Of(target.Readiness),
                 DocumentMap.Optional(target.Because),
                 [.. target.Paths.Select(path => DeviceDocuments.Of(path, target.Node.Name))]);
         }
 
         // Devices of daemons' own files are nobody's business but theirs: what this one found is all that can be said here.
         FencePathDocument[] own = [.. ofFile.Where(finding => finding.Path.Target == target.Node.Name).Select(finding => DeviceDocuments.Of(finding, view.Self))];
-        FenceReadiness readiness = own.Length == 0 ? target.Readiness : Array.TrueForAll(own, path => path.Sound) ? FenceReadiness.Ready
+        FenceReadiness readiness = own.Length == 0 ? FencingProjection.Of(target.Readiness) : Array.TrueForAll(own, path => path.Sound) ? FenceReadiness.Ready
             : Array.Exists(own, path => path.Sound) ? FenceReadiness.Degraded : FenceReadiness.NotReady;
         return new FenceReadinessDocument(
             target.Node.Name,

@@ -1,6 +1,7 @@
 using Cluster.Api.Contract;
 using Cluster.Api.Server.Cluster;
 using Cluster.Api.Server.Fencing;
+using Cluster.Fencing.Driver;
 using Cluster.Membership.Protocol;
 using Microsoft.AspNetCore.Http.HttpResults;
 
@@ -106,7 +107,7 @@ internal static class FenceTopologyEndpoints
         [.. view.Targets.Select(target => Of(target, engine))]);
 
     private static FenceTargetLevels Of(KnownTarget target, FenceEngine engine) => target.IsOfCluster
-        ? new FenceTargetLevels(target.Node.Name, FenceDeviceSource.Cluster, target.Levels)
+        ? new FenceTargetLevels(target.Node.Name, FenceDeviceSource.Cluster, [.. target.Levels.Select(level => new FenceLevelDocument(level.Number, level.Devices))])
         : new FenceTargetLevels(
             target.Node.Name,
             FenceDeviceSource.File,

@@ -1,5 +1,5 @@
 using Cluster.Api.Contract;
-using Cluster.Api.Server.Fencing;
+using Cluster.Fencing.Driver;
 using Cluster.Membership.Protocol;
 using Evidence = Cluster.Api.Contract.Evidence;
 using FenceKind = Cluster.Api.Contract.FenceKind;

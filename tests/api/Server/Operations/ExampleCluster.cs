@@ -1,7 +1,7 @@
 using Cluster.Api.Contract;
 using Cluster.Api.Server.Cluster;
-using Cluster.Api.Server.Fencing;
 using Cluster.Api.Server.Tests.Support;
+using Cluster.Fencing.Driver;
 using Cluster.Locks.Inspection;
 using Cluster.Membership.Protocol;
 using Evidence = Cluster.Api.Contract.Evidence;

@@ -1,6 +1,6 @@
 using Cluster.Api.Contract;
-using Cluster.Api.Server.Fencing;
 using Cluster.Fencing;
+using Cluster.Fencing.Driver;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using FenceKind = Cluster.Membership.Protocol.FenceKind;
@@ -48,15 +48,16 @@ internal sealed partial class FakeCluster
 
     private KnownTarget Target(NodeDocument node)
     {
-        FenceLevelDocument[] byTopology = [.. Topology.Levels.Where(level => level.Targets.Names.Contains(node.Name)).Select(level => new FenceLevelDocument(level.Level, [.. level.Devices]))];
-        FenceLevelDocument[] byDevice =
+        FenceLevel[] byTopology = [.. Topology.Levels.Where(level => level.Targets.Names.Contains(node.Name)).Select(level => new FenceLevel(level.Level, [.. level.Devices]))];
+        FenceLevel[] byDevice =
         [
             .. Devices.Values.Where(device => device.Config.Targets.Names.Contains(node.Name)).GroupBy(device => device.Config.Level)
-                .OrderBy(level => level.Key).Select(level => new FenceLevelDocument(level.Key, [.. level.Select(device => device.Config.Name)])),
+                .OrderBy(level => level.Key).Select(level => new FenceLevel(level.Key, [.. level.Select(device => device.Config.Name)])),
         ];
-        FenceLevelDocument[] levels = byTopology.Length > 0 ? byTopology : byDevice;
+        FenceLevel[] levels = byTopology.Length > 0 ? byTopology : byDevice;
+        Readiness readiness = Enum.GetValues<Readiness>().First(each => Fencing.FencingProjection.Of(each) == node.Readiness);
         return new KnownTarget(
-            new FenceNode(node.Name) { Labels = node.Labels.ToDictionary() }, node.State == NodeState.Up, levels.Length > 0, levels, node.Readiness, node.ReadinessBecause ?? "", Paths.GetValueOrDefault(node.Name) ?? []);
+            new FenceNode(node.Name) { Labels = node.Labels.ToDictionary() }, node.State == NodeState.Up, levels.Length > 0, levels, readiness, node.ReadinessBecause ?? "", Paths.GetValueOrDefault(node.Name) ?? []);
     }
 
     private CommandOutcome? ApplyFencing(Command command)

@@ -1,4 +1,5 @@
 using Cluster.Api.Server.Cluster;
+using Cluster.Fencing.Driver;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 
@@ -61,7 +62,7 @@ internal sealed partial class FakeCluster
             copy.Tokens.AddRange(Tokens);
             copy.Settings.Clear();
             copy.Settings.AddRange(Settings);
-            foreach ((string name, Fencing.KnownDevice device) in Devices)
+            foreach ((string name, KnownDevice device) in Devices)
             {
                 copy.Devices.Add(name, device);
             }

@@ -1,5 +1,5 @@
-using Cluster.Api.Server.Fencing;
 using Cluster.Fencing;
+using Cluster.Fencing.Driver;
 
 namespace Cluster.Api.Server.Tests.Support;
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Cluster.Api.Server.Telemetry;
 using Cluster.Api.Server.Tests.Support;
+using Cluster.Fencing.Driver;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Api.Server.Tests.Telemetry;

@@ -1,8 +1,8 @@
 using System.Diagnostics;
-using Cluster.Api.Server.Fencing;
 using Cluster.Api.Server.Telemetry;
 using Cluster.Api.Server.Tests.Support;
 using Cluster.Fencing;
+using Cluster.Fencing.Driver;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,4 +1,4 @@
-namespace Cluster.Api.Server.Fencing;
+namespace Cluster.Fencing.Driver;
 
 /// <summary>All that the replicated state says of fencing, read at one moment.</summary>
 internal sealed record FencingView

@@ -3,12 +3,11 @@ using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using Cluster.Client;
 using Cluster.Consensus;
-using Cluster.Fencing;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Cluster.Runtime;
 
-namespace Cluster.Api.Server.Fencing;
+namespace Cluster.Fencing.Driver;
 
 /// <summary>
 /// Which levels of fence devices each node has. Devices name nodes, and which node bears a name is known only while the cluster runs: nodes come and go. Read

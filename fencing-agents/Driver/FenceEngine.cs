@@ -1,6 +1,4 @@
-using Cluster.Fencing;
-
-namespace Cluster.Api.Server.Fencing;
+namespace Cluster.Fencing.Driver;
 
 /// <summary>
 /// The fence devices that this daemon can use, with their probers: those of the cluster, which every daemon knows alike, and those of its own file, which count for targets
@@ -91,7 +89,7 @@ internal sealed class FenceEngine : IAsyncDisposable
 
     private void KnowAlone(FencingView view)
     {
-        ClusterDevices.Apply(view.Devices.Select(device => DeviceForms.Device(device.Config, device.Version, view.Tries)));
+        ClusterDevices.Apply(view.Devices.Select(device => ReplicatedDevice.Of(device.Config, device.Version, view.Tries)));
         FenceNode[] nodes = [.. view.Targets.Select(target => target.Node)];
         FilePaths.Know(view.Self, nodes, view.Members, view.ProbeEvery, granted: (_, _) => view.AttemptDeadline);
         ClusterPaths.Know(view.Self, nodes, view.Members, view.ProbeEvery, UsedFor(view), (device, target) => GrantedFor(view, device, target));

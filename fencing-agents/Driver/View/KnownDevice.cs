@@ -1,6 +1,6 @@
 using Cluster.Membership.Protocol;
 
-namespace Cluster.Api.Server.Fencing;
+namespace Cluster.Fencing.Driver;
 
 /// <summary>A fence device of the cluster, copied from the replicated state.</summary>
 /// <param name="Config">As it was given. Shared: do not change it.</param>

@@ -1,7 +1,7 @@
-using Cluster.Api.Contract;
-using Cluster.Fencing;
+using Cluster.Membership;
+using Cluster.Membership.Protocol;
 
-namespace Cluster.Api.Server.Fencing;
+namespace Cluster.Fencing.Driver;
 
 /// <summary>A node as a target of fence devices, copied from the replicated state.</summary>
 /// <param name="Node">The node.</param>
@@ -15,8 +15,8 @@ internal sealed record KnownTarget(
     FenceNode Node,
     bool IsUp,
     bool IsOfCluster,
-    IReadOnlyList<FenceLevelDocument> Levels,
-    FenceReadiness Readiness,
+    IReadOnlyList<FenceLevel> Levels,
+    Readiness Readiness,
     string Because,
     IReadOnlyList<KnownPath> Paths);
 

@@ -1,7 +1,6 @@
-using Cluster.Fencing;
 using Cluster.Membership.Protocol;
 
-namespace Cluster.Api.Server.Fencing;
+namespace Cluster.Fencing.Driver;
 
 /// <summary>
 /// Says what must still be reported of this node's paths: what it found, compared with what the replicated state holds of it in this life. A comparison and no memory of what

@@ -1,7 +1,6 @@
 using System.Diagnostics.Metrics;
-using Cluster.Fencing;
 
-namespace Cluster.Api.Server.Fencing;
+namespace Cluster.Fencing.Driver;
 
 /// <summary>What this daemon's fence devices did and what its probes found, as metrics.</summary>
 internal sealed class FenceMeters : IDisposable

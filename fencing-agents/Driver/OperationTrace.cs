@@ -3,7 +3,7 @@ using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text;
 
-namespace Cluster.Api.Server.Telemetry;
+namespace Cluster.Fencing.Driver;
 
 /// <summary>
 /// One trace for each fence operation, whichever nodes took part: its id follows from the cluster's name and the operation's number, so nothing has to be

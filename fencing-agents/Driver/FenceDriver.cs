@@ -1,20 +1,21 @@
 using System.Diagnostics;
-using Cluster.Api.Server.Telemetry;
 using Cluster.Consensus;
-using Cluster.Fencing;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Cluster.Runtime;
-using Attempt = Cluster.Fencing.FenceAttempt;
+using Microsoft.Extensions.Logging;
 
-namespace Cluster.Api.Server.Fencing;
+namespace Cluster.Fencing.Driver;
 
 /// <summary>
 /// Carries a committed fence attempt to the devices and what they observed back to the ledger. The ledger's words for failures are stable: clients
 /// and the advice for operators depend on them.
 /// </summary>
-internal sealed partial class FenceDriver(FenceEngine engine, FenceMeters meters, ILogger<FenceDriver> log) : IFenceDriver
+internal sealed partial class FenceDriver(FenceEngine engine, FenceMeters meters, ILogger log) : IFenceDriver
 {
+    /// <summary>The category of its log lines, as released: operators filter by it.</summary>
+    public const string LogCategory = "Cluster.Api.Server.Fencing.FenceDriver";
+
     private Func<OperationId, CancellationToken, Task<bool>>? _mayStillRun;
     private Func<CancellationToken, Task<FencingView>>? _readFencing;
 
@@ -24,13 +25,13 @@ internal sealed partial class FenceDriver(FenceEngine engine, FenceMeters meters
     /// <summary>From now on the ledger is asked of what an operation has observed, and how devices are set. Before the first order.</summary>
     public void Follow(NodeRuntime runtime, NodeId self) => Follow(
         (operation, cancellation) => runtime.ReadAsync((node, _) => LedgerWords.MayStillRun(node.State, operation), cancellation),
-        cancellation => runtime.ReadAsync((node, _) => FencingProjection.Of(node, node.State, self), cancellation));
+        cancellation => runtime.ReadAsync((node, _) => FencingViewReader.Read(node, node.State, self), cancellation));
 
     internal void Follow(Func<OperationId, CancellationToken, Task<bool>> mayStillRun, Func<CancellationToken, Task<FencingView>>? readFencing = null) =>
         (_mayStillRun, _readFencing) = (mayStillRun, readFencing);
 
     /// <inheritdoc/>
-    public async Task<AttemptOutcome> ExecuteAsync(FenceOrder order, CancellationToken cancellation)
+    public async Task<Membership.AttemptOutcome> ExecuteAsync(FenceOrder order, CancellationToken cancellation)
     {
         if (_readFencing is { } read)
         {
@@ -39,7 +40,7 @@ internal sealed partial class FenceDriver(FenceEngine engine, FenceMeters meters
         }
 
         FenceAction action = order.Action == AttemptAction.SwitchOn ? FenceAction.On : FenceAction.Off;
-        var attempt = new Attempt(order.Target, order.Level, action, order.Deadline)
+        var attempt = new FenceAttempt(order.Target, order.Level, action, order.Deadline)
         {
             Devices = order.Devices,
             SelfFencing = Of(order.Guard),
@@ -63,7 +64,7 @@ internal sealed partial class FenceDriver(FenceEngine engine, FenceMeters meters
             LogFailure(log, order.Operation.Value, order.Attempt, order.Target, action, Word(result.Failure), result.Detail);
         }
 
-        return new AttemptOutcome(
+        return new Membership.AttemptOutcome(
             result.Succeeded, Of(result.Evidence), result.Succeeded ? "" : Word(result.Failure), result.Detail, devices, took);
     }
 

@@ -1,7 +1,7 @@
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 
-namespace Cluster.Api.Server.Fencing;
+namespace Cluster.Fencing.Driver;
 
 /// <summary>What the ledger says of an operation to who carries it out. Runs on the node's loop: it only looks.</summary>
 internal static class LedgerWords

@@ -1,6 +1,6 @@
 using Cluster.Membership.Protocol;
 
-namespace Cluster.Api.Server.Fencing;
+namespace Cluster.Fencing.Driver;
 
 /// <summary>The topology of the cluster's fence devices, copied from the replicated state.</summary>
 /// <param name="Levels">As they were given. Shared: do not change them.</param>

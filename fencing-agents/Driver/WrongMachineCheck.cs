@@ -1,7 +1,6 @@
 using System.Diagnostics;
-using Cluster.Fencing;
 
-namespace Cluster.Api.Server.Fencing;
+namespace Cluster.Fencing.Driver;
 
 /// <summary>
 /// Before devices act: whether each is its target's. What the last probe found counts, but one that found another machine is repeated, because somebody may have put it right since;
