@@ -14,7 +14,7 @@ public class BenchTests
     public async Task The_consensus_benchmark_measures_every_part_and_writes_it_down()
     {
         using TemporaryFolder folder = new();
-        string program = RepositoryLayout.Program("tests/Benchmarks", "cluster-bench");
+        string program = RepositoryLayout.Program("tests/tools/Benchmarks", "cluster-bench");
         string[] arguments = ["consensus", "--quick", "--no-etcd", "--json", folder["report.json"]];
 
         ProcessResult result = await ProcessRunner.RunAsync(program, arguments, s_limit);
@@ -40,7 +40,7 @@ public class BenchTests
     {
         Assert.SkipWhen(NamespaceNetwork.Missing is not null, NamespaceNetwork.Missing ?? "");
         using TemporaryFolder folder = new();
-        string program = RepositoryLayout.Program("tests/Benchmarks", "cluster-bench");
+        string program = RepositoryLayout.Program("tests/tools/Benchmarks", "cluster-bench");
         string[] arguments = ["detection", "--quick", "--only", "cluster,kills,idle", "--json", folder["report.json"]];
 
         ProcessResult result = await ProcessRunner.RunAsync(program, arguments, s_limit);
@@ -58,7 +58,7 @@ public class BenchTests
     public async Task The_scale_benchmark_measures_every_part_and_declares_nobody_down_that_lives()
     {
         using TemporaryFolder folder = new();
-        string program = RepositoryLayout.Program("tests/Benchmarks", "cluster-bench");
+        string program = RepositoryLayout.Program("tests/tools/Benchmarks", "cluster-bench");
 
         ProcessResult result = await ProcessRunner.RunAsync(program, ["scale", "--quick", "--json", folder["report.json"]], s_limit);
 
@@ -76,7 +76,7 @@ public class BenchTests
     {
         Assert.SkipUnless(IpmiSimProcess.Installed, Programs.Missing("ipmi_sim"));
         using TemporaryFolder folder = new();
-        string program = RepositoryLayout.Program("tests/Benchmarks", "cluster-bench");
+        string program = RepositoryLayout.Program("tests/tools/Benchmarks", "cluster-bench");
 
         ProcessResult result = await ProcessRunner.RunAsync(program, ["fencing", "--quick", "--json", folder["report.json"]], s_limit);
 
@@ -92,7 +92,7 @@ public class BenchTests
     public async Task The_api_benchmark_measures_every_part_and_writes_it_down()
     {
         using TemporaryFolder folder = new();
-        string program = RepositoryLayout.Program("tests/Benchmarks", "cluster-bench");
+        string program = RepositoryLayout.Program("tests/tools/Benchmarks", "cluster-bench");
 
         ProcessResult result = await ProcessRunner.RunAsync(program, ["api", "--quick", "--json", folder["report.json"]], s_limit);
 
@@ -114,7 +114,7 @@ public class BenchTests
     [Fact]
     public async Task An_option_that_is_not_known_is_refused_with_the_list_of_those_that_are()
     {
-        string program = RepositoryLayout.Program("tests/Benchmarks", "cluster-bench");
+        string program = RepositoryLayout.Program("tests/tools/Benchmarks", "cluster-bench");
 
         ProcessResult result = await ProcessRunner.RunAsync(program, ["consensus", "--fast"], s_limit);
 

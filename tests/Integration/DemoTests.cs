@@ -17,7 +17,7 @@ public class DemoTests
     {
         string report = Path.GetTempFileName();
         using Process demo = Process.Start(new ProcessStartInfo(
-            RepositoryLayout.Program("tests/Demo", "cluster-demo"), ["demo", option, value, "--report", report])
+            RepositoryLayout.Program("tests/tools/Demo", "cluster-demo"), ["demo", option, value, "--report", report])
         {
             RedirectStandardOutput = true,
         })!;

@@ -15,7 +15,7 @@ public class UpTests
     {
         CancellationToken cancellation = TestContext.Current.CancellationToken;
         using TemporaryFolder temporary = new();
-        ProcessStartInfo start = new(RepositoryLayout.Program("tests/Demo", "cluster-demo"), ["up"]) { RedirectStandardOutput = true };
+        ProcessStartInfo start = new(RepositoryLayout.Program("tests/tools/Demo", "cluster-demo"), ["up"]) { RedirectStandardOutput = true };
         start.Environment["TMPDIR"] = temporary.Path;
         using Process up = Process.Start(start)!;
         if (formed)
