@@ -1,5 +1,3 @@
-using Cluster.Locks.UserSpace.Server;
-
 namespace Cluster.Locks.UserSpace.Tests;
 
 public sealed class CommandLineTests
@@ -8,7 +6,7 @@ public sealed class CommandLineTests
 
     [Fact]
     public void All_that_is_needed_suffices_and_spaces_may_be_several() =>
-        Assert.Empty(Program.Command().Parse([.. Needed, "--space", "b", "--log-level", "Debug", "--evidence", "ObservedOff"]).Errors);
+        Assert.Empty(Server.Program.Command().Parse([.. Needed, "--space", "b", "--log-level", "Debug", "--evidence", "ObservedOff"]).Errors);
 
     [Theory]
     [InlineData("--membership-socket")]
@@ -19,7 +17,7 @@ public sealed class CommandLineTests
     {
         int at = Array.IndexOf(Needed, option);
         string[] rest = [.. Needed[..at], .. Needed[(at + 2)..]];
-        Assert.Contains(Program.Command().Parse(rest).Errors, e => e.Message.Contains(option, StringComparison.Ordinal));
+        Assert.Contains(Server.Program.Command().Parse(rest).Errors, e => e.Message.Contains(option, StringComparison.Ordinal));
     }
 
     [Fact]
@@ -27,7 +25,7 @@ public sealed class CommandLineTests
     {
         string[] wrong = [.. Needed];
         wrong[Array.IndexOf(Needed, "--listen") + 1] = "here";
-        Assert.Contains(Program.Command().Parse(wrong).Errors, e => e.Message.Contains("'here'", StringComparison.Ordinal));
+        Assert.Contains(Server.Program.Command().Parse(wrong).Errors, e => e.Message.Contains("'here'", StringComparison.Ordinal));
     }
 
     [Theory]
@@ -37,7 +35,7 @@ public sealed class CommandLineTests
     [InlineData("12", false)]
     [InlineData("264", false)]
     public void A_value_block_has_a_multiple_of_8_bytes(string bytes, bool isValid) =>
-        Assert.Equal(isValid, Program.Command().Parse([.. Needed, "--value-block-size", bytes]).Errors.Count == 0);
+        Assert.Equal(isValid, Server.Program.Command().Parse([.. Needed, "--value-block-size", bytes]).Errors.Count == 0);
 
     [Theory]
     [InlineData("0.5", true)]
@@ -45,5 +43,5 @@ public sealed class CommandLineTests
     [InlineData("-1", false)]
     [InlineData("100000", false)]
     public void A_deadlock_interval_is_at_most_a_day(string seconds, bool isValid) =>
-        Assert.Equal(isValid, Program.Command().Parse([.. Needed, "--deadlock-interval", seconds]).Errors.Count == 0);
+        Assert.Equal(isValid, Server.Program.Command().Parse([.. Needed, "--deadlock-interval", seconds]).Errors.Count == 0);
 }

@@ -20,8 +20,8 @@ internal sealed class HolderProcess : IAsyncDisposable
 
     public static async Task<HolderProcess> StartAsync(string socket, string resource, LockFlags flags = LockFlags.None)
     {
-        string program = Path.Combine(AppContext.BaseDirectory, "Cluster.Locks.Tests.LockHolder.dll");
-        ProcessStartInfo start = new("dotnet", [program, socket, "s", resource, flags.ToString()])
+        string program = Path.Combine(AppContext.BaseDirectory, "Cluster.Locks.Tests.dll");
+        ProcessStartInfo start = new("dotnet", [program, "hold", socket, "s", resource, flags.ToString()])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,

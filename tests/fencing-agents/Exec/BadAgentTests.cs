@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using Cluster.Tests.Support;
 
 namespace Cluster.Fencing.Exec.Tests;
 

@@ -1,5 +1,3 @@
-using Cluster.Tests.Support;
-
 namespace Cluster.Fencing.Exec.Tests;
 
 /// <summary>Against agents of Debian's package fence-agents.</summary>

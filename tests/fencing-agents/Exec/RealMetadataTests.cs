@@ -1,5 +1,3 @@
-using Cluster.Tests.Support;
-
 namespace Cluster.Fencing.Exec.Tests;
 
 /// <summary>Every agent that is installed here, each asked for its own description.</summary>

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Cluster.Tests.Support;
 
 namespace Cluster.Fencing.Exec.Tests;
 

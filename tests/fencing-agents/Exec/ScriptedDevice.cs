@@ -1,5 +1,3 @@
-using Cluster.Tests.Support;
-
 namespace Cluster.Fencing.Exec.Tests;
 
 /// <summary>A device whose agent is a small shell script. <c>$action</c>, <c>$plug</c> and <c>$input</c> are set for it; <c>$HERE</c> is its folder.</summary>

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Cluster.Tests.Support;
 
 namespace Cluster.Fencing.Tests;
 

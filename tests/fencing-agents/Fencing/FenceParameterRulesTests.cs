@@ -1,5 +1,3 @@
-using Cluster.Tests.Support;
-
 namespace Cluster.Fencing.Tests;
 
 public sealed class FenceParameterRulesTests

@@ -1,5 +1,3 @@
-using Cluster.Tests.Support;
-
 namespace Cluster.Fencing.Tests;
 
 /// <summary>Devices that change while they are used, and what a device says of its actions.</summary>

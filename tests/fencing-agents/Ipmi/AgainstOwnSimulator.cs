@@ -1,5 +1,4 @@
 using Cluster.Tests.BmcSimulator;
-using Cluster.Tests.Support;
 
 namespace Cluster.Fencing.Ipmi.Tests;
 

@@ -1,5 +1,3 @@
-using Cluster.Tests.Support;
-
 namespace Cluster.Fencing.Ipmi.Tests;
 
 /// <summary>An agent for a BMC on this machine, with its password in a file.</summary>

@@ -1,5 +1,4 @@
 using Cluster.Tests.KubernetesSimulator;
-using Cluster.Tests.Support;
 
 namespace Cluster.Fencing.Kubernetes.Tests;
 

@@ -1,5 +1,3 @@
-using Cluster.Tests.Support;
-
 namespace Cluster.Fencing.Redfish.Tests;
 
 public sealed class ConfigurationTests

@@ -1,5 +1,3 @@
-using Cluster.Tests.Support;
-
 namespace Cluster.Fencing.Redfish.Tests;
 
 /// <summary>An agent for a service on this machine, with its password in a file.</summary>

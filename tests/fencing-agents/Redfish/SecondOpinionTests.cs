@@ -1,5 +1,4 @@
 using Cluster.Tests.RedfishSimulator;
-using Cluster.Tests.Support;
 
 namespace Cluster.Fencing.Redfish.Tests;
 

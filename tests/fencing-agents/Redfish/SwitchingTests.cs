@@ -1,6 +1,5 @@
 using Cluster.Tests.BmcSimulator;
 using Cluster.Tests.RedfishSimulator;
-using Cluster.Tests.Support;
 
 namespace Cluster.Fencing.Redfish.Tests;
 

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Cluster.Tests.RedfishSimulator;
-using Cluster.Tests.Support;
 
 namespace Cluster.Fencing.Redfish.Tests;
 

@@ -4,7 +4,6 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json.Nodes;
 using Cluster.Tests.HttpSimulator;
-using Cluster.Tests.Support;
 using Microsoft.AspNetCore.Http;
 
 namespace Cluster.Fencing.Webhook.Tests;

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
 using Cluster.Tests.HttpSimulator;
-using Cluster.Tests.Support;
 using Microsoft.AspNetCore.Http;
 
 namespace Cluster.Fencing.Webhook.Tests;

@@ -145,8 +145,8 @@ public sealed class MemberProcessTests
 
     private static Process StartMember(TestNode node, string group, TimeSpan grace = default)
     {
-        string program = Path.Combine(AppContext.BaseDirectory, "Cluster.Tests.MemberProcess.dll");
-        var start = new ProcessStartInfo("dotnet", [program, node.SocketPath, group, $"{grace.TotalMilliseconds}"]) { RedirectStandardOutput = true, RedirectStandardError = true };
+        string program = Path.Combine(AppContext.BaseDirectory, "Cluster.Membership.Tests.dll");
+        var start = new ProcessStartInfo("dotnet", [program, "member", node.SocketPath, group, $"{grace.TotalMilliseconds}"]) { RedirectStandardOutput = true, RedirectStandardError = true };
         return Process.Start(start)!;
     }
 }

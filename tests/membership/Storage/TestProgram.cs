@@ -5,7 +5,7 @@ using Cluster.Consensus;
 namespace Cluster.Storage.Tests;
 
 /// <summary>
-/// The tests, and what they need other processes for: <c>hold FOLDER</c> and <c>write FOLDER</c>. By hand: <c>measure FOLDER MB
+/// The tests, and what they need other processes for: <c>member SOCKET GROUP</c>, <c>hold FOLDER</c> and <c>write FOLDER</c>. By hand: <c>measure FOLDER MB
 /// PAYLOAD</c> tells how fast a log is written, <c>measure FOLDER</c> how fast it is opened,
 /// <c>measure-save FOLDER MB</c> how long syncs take beside the save of a snapshot.
 /// </summary>
@@ -17,6 +17,8 @@ internal static class TestProgram
         {
             case ["hold", string folder]:
                 return Hold(folder);
+            case ["member", .. string[] rest]:
+                return Runtime.Tests.Support.MemberProcess.RunAsync(rest).GetAwaiter().GetResult();
             case ["write", string folder]:
                 return WriteUntilKilled(folder);
             case ["measure", string folder, string megabytes, string payload]:
@@ -32,7 +34,7 @@ internal static class TestProgram
     }
 
     public static Process Start(params string[] arguments) => Process.Start(new ProcessStartInfo(
-        Path.Combine(AppContext.BaseDirectory, "Cluster.Storage.Tests"), arguments)
+        Path.Combine(AppContext.BaseDirectory, "Cluster.Membership.Tests"), arguments)
     {
         RedirectStandardInput = true,
         RedirectStandardOutput = true,

@@ -11,7 +11,7 @@ internal sealed record ProgramSet(string Clusterd, string Clusterctl, string Loc
         RepositoryLayout.Program("api/Server", "clusterd"),
         RepositoryLayout.Program("api/Cli", "clusterctl"),
         RepositoryLayout.Program("dlm-adapter/UserSpace/Server", "lockd"),
-        RepositoryLayout.Program("tests/Workload", "cluster-workload"));
+        RepositoryLayout.Program("tests/tools/Workload", "cluster-workload"));
 
     /// <summary>Runs clusterctl, which must succeed, and returns its output.</summary>
     public Task<string> CtlAsync(params string[] arguments) => Command.RunAsync(Clusterctl, arguments, Eventually.Deadline);

@@ -21,7 +21,7 @@ public sealed partial class AlertRulesTests
     public async Task Each_alert_fires_when_it_should_and_only_then()
     {
         SkipWithoutPromtool();
-        string tests = MetricsPage.InRepository("tests/helm/alerts.test.yaml");
+        string tests = MetricsPage.InRepository("tests/Deployment/helm/alerts.test.yaml");
         await PromtoolAsync("test", "rules", tests);
         string text = await File.ReadAllTextAsync(tests);
         Assert.All(await AlertsAsync(), alert => Assert.Contains($"alertname=\"{alert}\"", text, StringComparison.Ordinal));

@@ -1,5 +1,6 @@
 using Cluster.Linearizability.Locks;
 using Cluster.Membership;
+using RecordedValue = Cluster.Linearizability.Locks.ValueBlock;
 
 namespace Cluster.Locks.Mastering.Tests.Simulation;
 
@@ -32,7 +33,7 @@ internal sealed partial class LockLedger
     /// <summary>The contents as the specification has them: a new block has zeros there, nothing here.</summary>
     public static string Text(ValueContents contents) => contents.Span.ContainsAnyExcept((byte)0) ? contents.ToString() : "";
 
-    private IEnumerable<LockCall> Conversion(UserLock user, LockMode to, FencingToken token, bool demoted, ValueBlock? seen) =>
+    private IEnumerable<LockCall> Conversion(UserLock user, LockMode to, FencingToken token, bool demoted, RecordedValue? seen) =>
         LockCall.Conversion(
             user.Number,
             user.Before,

@@ -1,6 +1,7 @@
 using Cluster.Linearizability;
 using Cluster.Linearizability.Locks;
 using Cluster.Membership;
+using RecordedValue = Cluster.Linearizability.Locks.ValueBlock;
 
 namespace Cluster.Locks.Mastering.Tests.Simulation;
 
@@ -125,7 +126,7 @@ internal sealed partial class LockLedger
         IsUndecided = result.Verdict == Verdict.Unknown;
     }
 
-    public void Completed(LockCompletion completion, ValueBlock value)
+    public void Completed(LockCompletion completion, RecordedValue value)
     {
         if (!_locks.TryGetValue(completion.Id, out UserLock? user) || !user.IsAsking || user.Operation != completion.Operation)
         {
@@ -201,7 +202,7 @@ internal sealed partial class LockLedger
         }
     }
 
-    private void Record(UserLock user, LockCompletion completion, ValueBlock value)
+    private void Record(UserLock user, LockCompletion completion, RecordedValue value)
     {
         NotValid += user.UsesValue && !value.IsValid ? 1 : 0;
         ValuesRead += user.UsesValue && value is { IsValid: true, Contents.Length: > 0 } ? 1 : 0;

@@ -1,7 +1,7 @@
 using Cluster.Consensus;
-using Cluster.Linearizability.Locks;
 using Cluster.Locks.Mastering.Wire;
 using Cluster.Membership;
+using RecordedValue = Cluster.Linearizability.Locks.ValueBlock;
 
 namespace Cluster.Locks.Mastering.Tests.Simulation;
 
@@ -275,7 +275,7 @@ internal sealed partial class SimulatedSpace
 
             _trace?.Add($"{_now} {member.Id}: {completion}");
             ValueContents value = member.Core.ValueOf(completion.Id, out bool isValid);
-            Ledger.Completed(completion, new ValueBlock(isValid ? LockLedger.Text(value) : "", isValid));
+            Ledger.Completed(completion, new RecordedValue(isValid ? LockLedger.Text(value) : "", isValid));
         }
 
         foreach (BlockingNotice notice in effects.BlockingNotices)

@@ -1,5 +1,4 @@
 using Cluster.Fencing.Exec.External;
-using Cluster.Tests.Support;
 
 namespace Cluster.Fencing.Exec.Tests.External;
 

@@ -1,5 +1,3 @@
-using Cluster.Tests.Support;
-
 namespace Cluster.Fencing.Exec.Tests.FenceNames;
 
 /// <summary>

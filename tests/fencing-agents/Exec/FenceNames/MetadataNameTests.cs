@@ -1,5 +1,3 @@
-using Cluster.Tests.Support;
-
 namespace Cluster.Fencing.Exec.Tests.FenceNames;
 
 /// <summary>What agents say of themselves, and what devices are checked against. The last words of a title are a name of the list in docs/fencing-names.md.</summary>

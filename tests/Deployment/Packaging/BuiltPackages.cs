@@ -1,0 +1,52 @@
+using System.Runtime.CompilerServices;
+using Cluster.Tests.Support;
+
+[assembly: AssemblyFixture(typeof(Cluster.Packaging.Tests.BuiltPackages))]
+
+namespace Cluster.Packaging.Tests;
+
+/// <summary>The Debian packages, built once for all tests, when the first one asks.</summary>
+public sealed class BuiltPackages : IDisposable
+{
+    internal const string NewerVersion = "99.0.0";
+    private const int NoRuntime = 3;
+
+    private readonly TemporaryFolder _made = new();
+    private readonly Lazy<Task<(string, string, string)>> _built;
+
+    public BuiltPackages() => _built = new(BuildAsync);
+
+    /// <summary>Skips the test where they can't be built or installed.</summary>
+    /// <returns>Files of one folder: the package with the programs, that for plug-ins of others, and the first one as <see cref="NewerVersion"/>.</returns>
+    internal Task<(string Programs, string PlugIns, string Newer)> GetAsync() => _built.Value;
+
+    /// <summary>Where a file of the repository is.</summary>
+    internal static string Source(string path, [CallerFilePath] string file = "") => Path.GetFullPath(Path.Combine(Path.GetDirectoryName(file)!, "../../..", path));
+
+    public void Dispose() => _made.Dispose();
+
+    private async Task<(string, string, string)> BuildAsync()
+    {
+        Assert.SkipUnless(Programs.Installed("dpkg", "dpkg-deb"), Programs.Missing("dpkg", "dpkg-deb"));
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "only root can install a package");
+        ProcessResult built = await ProcessRunner.RunAsync(Source("cluster"), ["package", "--out", _made.Path], TimeSpan.FromMinutes(10));
+        Assert.SkipWhen(built.ExitCode == NoRuntime, "the compiler or the .NET runtime can't be fetched here");
+        Assert.True(built.ExitCode == 0, built.Output + built.Error);
+        string[] packages = built.Output.Trim().Split('\n');
+        Assert.Equal(2, packages.Length);
+        return (packages[0], packages[1], await NewerAsync(packages[0]));
+    }
+
+    /// <summary>The same package under a higher version, with other contents in the file that the operator has changed: dpkg has to choose.</summary>
+    private async Task<string> NewerAsync(string package)
+    {
+        string tree = _made["newer"];
+        await ThrowAwayRoot.RunAsync("dpkg-deb", ["--raw-extract", package, tree]);
+        string control = Path.Combine(tree, "DEBIAN/control");
+        string[] lines = await File.ReadAllLinesAsync(control);
+        await File.WriteAllLinesAsync(control, lines.Select(line => line.StartsWith("Version:", StringComparison.Ordinal) ? $"Version: {NewerVersion}" : line));
+        await File.AppendAllTextAsync(Path.Combine(tree, "etc/cluster/lockd.env"), "# new in this version\n");
+        await ThrowAwayRoot.RunAsync("dpkg-deb", ["-Znone", "--root-owner-group", "--build", tree, _made["newer.deb"]]);
+        return _made["newer.deb"];
+    }
+}

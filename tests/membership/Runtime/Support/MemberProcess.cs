@@ -1,0 +1,32 @@
+using System.Globalization;
+using Cluster.Client;
+
+namespace Cluster.Runtime.Tests.Support;
+
+/// <summary>A process that joins a group and stays, for tests that kill it.</summary>
+internal static class MemberProcess
+{
+    public static async Task<int> RunAsync(string[] args)
+    {
+        // SOCKET GROUP [GRACE_MS]. Prints "asks" on standard error, then "joined m<id>"; acknowledges every start.
+
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        MembershipClient client = await MembershipClient.ConnectAsync(args[0], timeout.Token);
+        int graceMs = args.Length > 2 ? int.Parse(args[2], CultureInfo.InvariantCulture) : 0;
+        Task<IGroupMembership> joining = client.JoinGroupAsync(
+            new GroupJoinOptions(args[1], "127.0.0.1:1") { GraceAfterExit = TimeSpan.FromMilliseconds(graceMs) },
+            timeout.Token);
+        await Console.Error.WriteLineAsync("asks");
+        IGroupMembership stay = await joining;
+        Console.WriteLine($"joined {stay.Id}");
+        await foreach (GroupChange change in stay.Changes.ReadAllAsync())
+        {
+            if (change is GroupChange.Started started)
+            {
+                await stay.AcknowledgeAsync(started.Generation, CancellationToken.None);
+            }
+        }
+
+        return 3;
+    }
+}
