@@ -1,4 +1,3 @@
-using Cluster.Api.Contract;
 using Cluster.Fencing;
 using Cluster.Fencing.Driver;
 using Cluster.Membership.Protocol;

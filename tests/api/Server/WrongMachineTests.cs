@@ -1,4 +1,3 @@
-using Cluster.Api.Contract;
 using Cluster.Api.Server.Tests.Support;
 using Cluster.Fencing;
 using Cluster.Fencing.Driver;
