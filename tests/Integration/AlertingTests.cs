@@ -6,6 +6,8 @@ using Cluster.Tests.Support;
 namespace Cluster.Integration.Tests;
 
 /// <summary>From a machine that dies to the one who is on call, through real Prometheus and Alertmanager with the rules that come with the program.</summary>
+[Tier(Tier.Full)]
+[RetryAfterTimeout]
 public sealed partial class AlertingTests
 {
     [Fact]

@@ -6,6 +6,7 @@ using Cluster.Tests.Support.Network;
 namespace Cluster.Integration.Tests;
 
 /// <summary>The benchmark program as a user runs it, only quickly: that it measures, not what.</summary>
+[Tier(Tier.Full)]
 public class BenchTests
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(5);

@@ -7,6 +7,7 @@ namespace Cluster.Integration.Tests;
 /// The API's own document, and every read that it names, asked of a daemon as it is shipped: what is compiled to machine code lacks whatever only reflection would have found, and tells so no
 /// sooner than when it is asked.
 /// </summary>
+[RetryAfterTimeout]
 public sealed class EveryReadTests
 {
     [Fact]

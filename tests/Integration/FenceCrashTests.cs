@@ -12,6 +12,7 @@ namespace Cluster.Integration.Tests;
 /// promised, and the ledger outlives the whole cluster. CLUSTER_FENCE_SECONDS makes it last longer than the 20 seconds of rounds of an ordinary run; CLUSTER_FENCE_SEED repeats a run's
 /// choices, though not its timing.
 /// </summary>
+[Tier(Tier.Full)]
 public class FenceCrashTests(ITestOutputHelper output)
 {
     private const int FewestRounds = 2;

@@ -5,6 +5,7 @@ using Cluster.Tests.DevCluster;
 namespace Cluster.Integration.Tests;
 
 /// <summary>S3 and S4 when BMCs fail: never a success, the group stays stopped and says why.</summary>
+[Tier(Tier.Full)]
 public class FencingTroubleTests
 {
     [Theory]

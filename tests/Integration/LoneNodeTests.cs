@@ -5,6 +5,7 @@ using Cluster.Tests.Support;
 namespace Cluster.Integration.Tests;
 
 /// <summary>One of two nodes that has lost the other, and an operator at night.</summary>
+[Tier(Tier.Full)]
 public class LoneNodeTests
 {
     private const string TwoNodes = "quorum: { twoNode: true, twoNodeDelay: 2s }\n";

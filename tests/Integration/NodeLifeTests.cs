@@ -8,6 +8,7 @@ using Evidence = Cluster.Api.Contract.Evidence;
 namespace Cluster.Integration.Tests;
 
 /// <summary>What becomes of nodes in the hands of operators and of the cluster: real daemons, real BMCs, the real command line.</summary>
+[Tier(Tier.Full)]
 public class NodeLifeTests
 {
     [Fact]

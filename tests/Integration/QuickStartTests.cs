@@ -5,6 +5,7 @@ using Cluster.Tests.Support;
 namespace Cluster.Integration.Tests;
 
 /// <summary>The quick start, as somebody types it who has just cloned the repository.</summary>
+[Tier(Tier.Full)]
 public sealed partial class QuickStartTests
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(8);

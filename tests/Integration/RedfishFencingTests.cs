@@ -4,6 +4,7 @@ using Cluster.Tests.DevCluster;
 namespace Cluster.Integration.Tests;
 
 /// <summary>Real daemons fence through Redfish, over TLS with a pinned certificate, as an account that may do no more than that.</summary>
+[Tier(Tier.Full)]
 public class RedfishFencingTests
 {
     [Fact]

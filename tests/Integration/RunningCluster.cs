@@ -70,7 +70,7 @@ internal sealed class RunningCluster : IAsyncDisposable
         }
 
         string seen = last is null ? "nobody answered" : JsonSerializer.Serialize(last, ApiJson.Default.ClusterDocument);
-        throw new TimeoutException($"waited {s_limit.TotalSeconds} s in vain until {what}; last seen: {seen}\n{LogTails()}");
+        throw new WaitTimeoutException($"waited {s_limit.TotalSeconds} s in vain until {what}; last seen: {seen}\n{LogTails()}");
     }
 
     /// <summary>The newest lines of every daemon's log: the folder does not outlive the test.</summary>

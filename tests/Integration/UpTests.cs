@@ -5,6 +5,7 @@ using Cluster.Tests.Support;
 namespace Cluster.Integration.Tests;
 
 /// <summary>The development cluster as a user starts and stops it.</summary>
+[Tier(Tier.Full)]
 public class UpTests
 {
     [Theory]

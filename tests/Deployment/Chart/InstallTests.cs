@@ -8,6 +8,7 @@ using Cluster.Tests.Support;
 namespace Cluster.Chart.Tests;
 
 /// <summary>The chart in the hands of helm itself, and what Kubernetes' own API server says to it and to the fence agent that it sets up.</summary>
+[Tier(Tier.Full)]
 public sealed class InstallTests(ControlPlane kubernetes) : IClassFixture<ControlPlane>
 {
     private static readonly string s_chart = Path.Combine(RepositoryLayout.Root, "helm", "cluster");

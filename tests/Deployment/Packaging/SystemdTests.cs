@@ -1,6 +1,7 @@
 namespace Cluster.Packaging.Tests;
 
 /// <summary>The package on a machine that systemd runs. That machine is node n1.</summary>
+[Tier(Tier.Full)]
 public sealed partial class SystemdTests(BuiltPackages packages)
 {
     /// <summary>The container's dpkg knows of no other package.</summary>

@@ -11,6 +11,7 @@ namespace Cluster.Integration.Tests.Namespaces;
 /// </summary>
 public class LinkCutTests(ITestOutputHelper output)
 {
+    [Tier(Tier.Full)]
     [Theory]
     [InlineData(3)]
     [InlineData(5)]
@@ -50,6 +51,7 @@ public class LinkCutTests(ITestOutputHelper output)
         cluster.AssertOneSide(after);
     }
 
+    [Tier(Tier.Full)]
     [Fact]
     public async Task What_one_network_loses_another_carries()
     {

@@ -9,6 +9,7 @@ namespace Cluster.Integration.Tests.Namespaces;
 /// Two nodes, of which one goes on alone after it has had the other switched off. The link between them is cut at random moments; the way to the BMCs is not.
 /// Never do both act for the cluster, and never are both switched off. CLUSTER_NETNS=full makes more rounds.
 /// </summary>
+[Tier(Tier.Full)]
 public class TwoNodeTests(ITestOutputHelper output)
 {
     private const string Settings = "quorum:\n  twoNode: true\n  twoNodeDelay: 3s\n";

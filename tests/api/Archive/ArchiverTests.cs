@@ -4,6 +4,7 @@ using Cluster.Api.Archive.Writing;
 
 namespace Cluster.Api.Archive.Tests;
 
+[Tier(Tier.Default)]
 public sealed class ArchiverTests(PostgresFixture postgres)
 {
     [Fact]

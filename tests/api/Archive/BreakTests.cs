@@ -7,6 +7,7 @@ using Cluster.Api.Archive.Writing;
 namespace Cluster.Api.Archive.Tests;
 
 /// <summary>An archive that is not the one that the cluster remembers is gone on with, and the check goes on saying so.</summary>
+[Tier(Tier.Default)]
 public sealed class BreakTests(PostgresFixture postgres)
 {
     private const string Emptying = "delete from history; update archive set last_row = 0, last_index = 0, last_ordinal = 0, last_hash = anchor_hash";

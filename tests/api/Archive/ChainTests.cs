@@ -5,6 +5,7 @@ using Cluster.Api.Archive.Writing;
 
 namespace Cluster.Api.Archive.Tests;
 
+[Tier(Tier.Default)]
 public sealed class ChainTests(PostgresFixture postgres)
 {
     private const int Rows = 50;

@@ -6,6 +6,7 @@ using Cluster.Api.Server.Tests.Support;
 namespace Cluster.Api.Archive.Tests;
 
 /// <summary>The database fails at the worst moment, and everything is archived once all the same. Each test has a server of its own.</summary>
+[Tier(Tier.Default)]
 public sealed class CrashTests
 {
     /// <summary>Each commit of rows waits as long as there is a pause: all rows are written by then, and nothing counts yet.</summary>

@@ -7,6 +7,7 @@ using Cluster.Membership;
 
 namespace Cluster.Api.Archive.Tests;
 
+[Tier(Tier.Default)]
 public sealed class QueryTests(PostgresFixture postgres)
 {
     private static readonly DateTime s_begin = new(2026, 5, 1, 12, 0, 0, DateTimeKind.Utc);

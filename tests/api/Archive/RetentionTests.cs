@@ -5,6 +5,7 @@ using Cluster.Api.Archive.Writing;
 
 namespace Cluster.Api.Archive.Tests;
 
+[Tier(Tier.Default)]
 public sealed class RetentionTests(PostgresFixture postgres)
 {
     private DateOnly _today = new(2026, 11, 15);

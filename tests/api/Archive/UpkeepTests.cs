@@ -8,6 +8,7 @@ using Npgsql;
 namespace Cluster.Api.Archive.Tests;
 
 /// <summary>Partitions are made and dropped while somebody reads for long, as <c>pg_dump</c> does.</summary>
+[Tier(Tier.Default)]
 public sealed class UpkeepTests(PostgresFixture postgres)
 {
     private static readonly DateOnly s_first = new(2026, 1, 15);

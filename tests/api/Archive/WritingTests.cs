@@ -8,6 +8,7 @@ using Npgsql;
 
 namespace Cluster.Api.Archive.Tests;
 
+[Tier(Tier.Default)]
 public sealed class WritingTests(PostgresFixture postgres)
 {
     [Fact]

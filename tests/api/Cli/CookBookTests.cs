@@ -10,6 +10,7 @@ namespace Cluster.Api.Cli.Tests;
 /// <summary>Each device of the fencing cook-book is checked against its agent, as <c>--dry-run</c> does.</summary>
 public sealed partial class CookBookTests
 {
+    [Tier(Tier.Default)]
     [Fact]
     public async Task Every_device_of_the_page_is_taken()
     {

@@ -11,6 +11,7 @@ namespace Cluster.Api.Cli.Tests;
 
 public sealed class HistoryVerifyTests
 {
+    [Tier(Tier.Default)]
     [Fact]
     public async Task The_first_bad_row_is_named_and_ends_with_1()
     {
@@ -44,6 +45,7 @@ public sealed class HistoryVerifyTests
         Assert.Equal((1, "BAD: row 12 (event 12.1) is not as it was written.\nRows 1 to 11 are as they were written.\n"), await VerifyAsync(api));
     }
 
+    [Tier(Tier.Default)]
     [Fact]
     public async Task A_break_ends_with_1_until_it_is_accepted()
     {

@@ -6,6 +6,7 @@ using Deque.AxeCore.Playwright;
 namespace Cluster.Api.Page.Tests;
 
 /// <summary>Every view in light and dark: readable for everybody, and kept as a picture.</summary>
+[Tier(Tier.Full)]
 public sealed class LookTests(Browser browser)
 {
     private static readonly Dictionary<string, Func<FakeCluster>> s_scenes = new()

@@ -5,6 +5,7 @@ using Npgsql;
 namespace Cluster.Api.Server.Tests;
 
 /// <summary>Real daemons with a real PostgreSQL, which comes and goes.</summary>
+[Tier(Tier.Default)]
 public sealed class ArchiveDaemonTests
 {
     private const string Password = "opensesame-4711";

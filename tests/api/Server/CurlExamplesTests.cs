@@ -8,6 +8,7 @@ using Cluster.Membership;
 namespace Cluster.Api.Server.Tests;
 
 /// <summary>The examples of docs/events.md, run by real curl against a real server on a Unix socket.</summary>
+[Tier(Tier.Default)]
 public sealed partial class CurlExamplesTests
 {
     private const string DocumentedSocket = "/run/cluster/api.sock";

@@ -23,6 +23,7 @@ public sealed class EndingTests
         Assert.Contains("ended without leaving the cluster", error, StringComparison.Ordinal);
     }
 
+    [Tier(Tier.Default)]
     [Fact]
     public async Task A_leader_whose_disk_is_full_ends_at_once_another_leads_and_it_starts_again_when_there_is_space()
     {
@@ -73,6 +74,7 @@ public sealed class EndingTests
         Assert.Contains("dropped", (await nodes[0].EndAsync()).Error, StringComparison.Ordinal);
     }
 
+    [Tier(Tier.Default)]
     [Fact]
     public async Task A_daemon_whose_disk_is_full_ends_though_nobody_reads_its_log()
     {

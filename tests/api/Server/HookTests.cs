@@ -186,6 +186,7 @@ public sealed class HookTests : IDisposable
         Assert.Equal(["2.1"], await File.ReadAllLinesAsync(Told));
     }
 
+    [Tier(Tier.Default)]
     [Fact]
     public async Task What_belongs_to_somebody_else_is_not_run()
     {

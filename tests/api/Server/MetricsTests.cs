@@ -188,6 +188,7 @@ public sealed class MetricsTests : IDisposable
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, output.WrittenCount / 10);
     }
 
+    [Tier(Tier.Default)]
     [Fact]
     public async Task Promtool_finds_nothing_to_complain_of_in_the_whole_exposition()
     {

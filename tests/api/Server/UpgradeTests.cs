@@ -5,6 +5,7 @@ using Cluster.Membership;
 namespace Cluster.Api.Server.Tests;
 
 /// <summary>A cluster of the release before this one becomes one of this release, node by node, and nobody who uses it notices.</summary>
+[Tier(Tier.Full)]
 public sealed class UpgradeTests
 {
     [Fact]

@@ -56,6 +56,7 @@ public sealed class ConfigurationTests : IDisposable
         Assert.Contains("chmod go-w", error.Message, StringComparison.Ordinal);
     }
 
+    [Tier(Tier.Default)]
     [Theory]
     [InlineData("fence_own")]
     [InlineData(".")]

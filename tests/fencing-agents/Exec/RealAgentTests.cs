@@ -1,6 +1,7 @@
 namespace Cluster.Fencing.Exec.Tests;
 
 /// <summary>Against agents of Debian's package fence-agents.</summary>
+[Tier(Tier.Default)]
 public sealed class RealAgentTests : IDisposable
 {
     private static readonly TimeSpan Plenty = TimeSpan.FromSeconds(60);

@@ -1,6 +1,7 @@
 namespace Cluster.Fencing.Exec.Tests;
 
 /// <summary>Every agent that is installed here, each asked for its own description.</summary>
+[Tier(Tier.Default)]
 public sealed class RealMetadataTests
 {
     private const string Folder = "/usr/sbin";

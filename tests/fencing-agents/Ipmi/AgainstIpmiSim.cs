@@ -2,6 +2,7 @@ using System.Diagnostics;
 
 namespace Cluster.Fencing.Ipmi.Tests;
 
+[Tier(Tier.Default)]
 public sealed class AgainstIpmiSim : IAsyncLifetime
 {
     private IpmiSimProcess? _bmc;

@@ -15,6 +15,7 @@ public sealed class AgainstOwnSimulator : IAsyncDisposable
         }
     }
 
+    [Tier(Tier.Default)]
     [Theory]
     [InlineData(3)]
     [InlineData(17)]

@@ -81,6 +81,7 @@ public sealed class OtherMachineTests
         await RefusesAsync(bmc, new KnownMachine([Mine, "SN-1111"], "", [s_n2]), "belongs to n2");
     }
 
+    [Tier(Tier.Default)]
     [Fact]
     public async Task Ipmi_sim_is_refused_by_another_guid_and_fenced_by_its_own()
     {

@@ -121,6 +121,7 @@ public sealed class ProbeTests
         Assert.Equal(FenceEvidence.ObservedOff, (await device.RunAsync(FenceAction.Off)).Evidence);
     }
 
+    [Tier(Tier.Default)]
     [Fact]
     public async Task Ipmi_sim_tells_its_guid_and_a_good_privilege_is_one_that_suffices_to_switch()
     {

@@ -75,6 +75,7 @@ public sealed class CommandLineTests
         Assert.Matches(@"^seeds from \d+ on for 0.01 minutes, commit \S+$", lines[0]);
     }
 
+    [Tier(Tier.Default)]
     [Fact]
     public void All_mutants_are_hunted_and_one_that_survives_is_failure()
     {

@@ -9,6 +9,7 @@ namespace Cluster.Simulation.Tests;
 /// The leader or the executor dies after each thing that happens to a fence operation: no fence is lost, none succeeds without evidence, and nobody's death
 /// costs more than one action more of each switch.
 /// </summary>
+[Tier(Tier.Default)]
 public sealed class FenceStepTests
 {
     public static TheoryData<string> Stories { get; } =

@@ -90,6 +90,7 @@ public sealed class DiskFullTests
         WriteAheadLog.Open(Options, disk.Start(), out _).Dispose();
     }
 
+    [Tier(Tier.Default)]
     [Fact]
     public void A_small_real_file_system_fills_up_and_the_log_starts_again_after_space_is_made()
     {

@@ -9,6 +9,7 @@ public class SilenceTests
 {
     private static readonly TimeSpan s_long = TimeSpan.FromMilliseconds(300);
 
+    [Tier(Tier.Default)]
     [Fact]
     public async Task Only_a_connection_whose_other_machine_acknowledges_nothing_is_silent()
     {

@@ -16,7 +16,7 @@ public static class Eventually
     /// <param name="condition">Asked again and again.</param>
     /// <param name="what">What is waited for, for the message.</param>
     /// <param name="detail">Asked after a wait in vain: the state that explains it, for the message.</param>
-    /// <exception cref="TimeoutException">It did not hold within <see cref="Deadline"/>, or one answer took longer than that.</exception>
+    /// <exception cref="WaitTimeoutException">It did not hold within <see cref="Deadline"/>, or one answer took longer than that.</exception>
     public static Task Holds(Func<bool> condition, string what, Func<string>? detail = null) =>
         Holds(() => Task.FromResult(condition()), what, detail);
 
@@ -33,7 +33,7 @@ public static class Eventually
     /// <summary>Returns the first thing that <paramref name="look"/> finds; passes on what it throws.</summary>
     /// <param name="look">Asked again and again; null when there is nothing yet.</param>
     /// <param name="what">What is waited for, for the message.</param>
-    /// <exception cref="TimeoutException">It found nothing within <see cref="Deadline"/>, or one look took longer than that.</exception>
+    /// <exception cref="WaitTimeoutException">It found nothing within <see cref="Deadline"/>, or one look took longer than that.</exception>
     public static async Task<T> Gives<T>(Func<Task<T?>> look, string what)
         where T : class
     {
@@ -53,7 +53,7 @@ public static class Eventually
     /// <param name="task">Goes on after a wait in vain.</param>
     /// <param name="what">What is waited for, for the message.</param>
     /// <param name="detail">Asked after a wait in vain: the state that explains it, for the message.</param>
-    /// <exception cref="TimeoutException">It did not end within <see cref="Deadline"/>.</exception>
+    /// <exception cref="WaitTimeoutException">It did not end within <see cref="Deadline"/>.</exception>
     public static async Task Ends(Task task, string what, Func<string>? detail = null)
     {
         await task.WaitAsync(Deadline).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -78,9 +78,9 @@ public static class Eventually
     private static Task PauseAsync(long started, string what, Func<string>? detail) =>
         Stopwatch.GetElapsedTime(started) < Deadline ? Task.Delay(s_pause) : throw InVain(what, detail);
 
-    private static TimeoutException InVain(string what, Func<string>? detail)
+    private static WaitTimeoutException InVain(string what, Func<string>? detail)
     {
         var message = $"Waited {Deadline.TotalSeconds} s in vain for: {what}.";
-        return new TimeoutException(detail is null ? message : $"{message} {detail()}");
+        return new WaitTimeoutException(detail is null ? message : $"{message} {detail()}");
     }
 }

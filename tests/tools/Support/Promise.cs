@@ -1,8 +1,7 @@
 namespace Cluster.Tests.Support;
 
 /// <summary>
-/// What tests with real processes hold the product to, however busy the machine is. <c>./cluster test</c> gives a test that depends on the clock a second try; none is given
-/// where a promise was broken.
+/// What tests with real processes hold the product to, however busy the machine is.
 /// </summary>
 public static class Promise
 {

@@ -4,6 +4,7 @@ using Cluster.Tests.Support;
 namespace Cluster.Integration.Tests.Release;
 
 /// <summary>A program compiled against the released libraries runs on the current ones without being recompiled.</summary>
+[Tier(Tier.Full)]
 public sealed class ReleasedLibraryUserTests
 {
     [Fact]

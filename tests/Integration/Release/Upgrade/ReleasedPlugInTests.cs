@@ -4,6 +4,7 @@ using Cluster.Tests.Support;
 namespace Cluster.Integration.Tests.Release;
 
 /// <summary>A fencing plug-in compiled against the latest release works in the current daemon.</summary>
+[Tier(Tier.Full)]
 public sealed class ReleasedPlugInTests
 {
     [Fact]

@@ -1,6 +1,7 @@
 namespace Cluster.Integration.Tests.Release;
 
 /// <summary>A cluster of the latest release is upgraded node by node while both lock managers are in use.</summary>
+[Tier(Tier.Full)]
 public sealed class RollingUpgradeTests
 {
     [Fact]

@@ -5,23 +5,29 @@ using Npgsql;
 namespace Cluster.Api.Archive.Tests.Support;
 
 /// <summary>One server for all tests that leave it alone; each has a schema of its own.</summary>
-public sealed class PostgresFixture : IAsyncLifetime
+public sealed class PostgresFixture : IAsyncDisposable
 {
     private static int s_schemas;
-    private PostgresServer? _server;
+
+    // Started by the first test that asks: most suites of this program need no database.
+    private readonly Lazy<Task<PostgresServer>> _server = new(() => Task.Run(() => PostgresServer.StartAsync()));
 
     public PostgresServer Server
     {
         get
         {
             Assert.SkipUnless(PostgresServer.Installed, PostgresServer.Missing);
-            return _server!;
+            return _server.Value.GetAwaiter().GetResult();
         }
     }
 
-    public async ValueTask InitializeAsync() => _server = PostgresServer.Installed ? await PostgresServer.StartAsync() : null;
-
-    public ValueTask DisposeAsync() => _server?.DisposeAsync() ?? ValueTask.CompletedTask;
+    public async ValueTask DisposeAsync()
+    {
+        if (_server.IsValueCreated)
+        {
+            await (await _server.Value).DisposeAsync();
+        }
+    }
 
     /// <summary>A new archive on the common server.</summary>
     internal TestArchive New() => new(Server, $"s{Interlocked.Increment(ref s_schemas)}");

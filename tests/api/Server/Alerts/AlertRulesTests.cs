@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 namespace Cluster.Api.Server.Tests.Alerts;
 
 /// <summary>The alerts and the dashboard that come with the program: sound, explained, and about metrics that there are.</summary>
+[Tier(Tier.Default)]
 public sealed partial class AlertRulesTests
 {
     private static readonly string s_rules = MetricsPage.InRepository("helm/cluster/files/alerts.yaml");

@@ -6,6 +6,7 @@ using Cluster.Api.Server.Tests.Support;
 namespace Cluster.Api.Server.Tests.Operations;
 
 /// <summary>The examples of docs/api.md, run by real curl.</summary>
+[Tier(Tier.Default)]
 public sealed partial class ApiPageTests
 {
     /// <summary>What must stand in the output of each example.</summary>

@@ -3,6 +3,7 @@ using Cluster.Fencing.Exec.External;
 namespace Cluster.Fencing.Exec.Tests.External;
 
 /// <summary>Against the external plug-ins of Debian's package cluster-glue.</summary>
+[Tier(Tier.Default)]
 public sealed class RealPluginTests : IDisposable
 {
     private const string Folder = "/usr/lib/stonith/plugins/external";

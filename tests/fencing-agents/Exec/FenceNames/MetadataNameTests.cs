@@ -24,6 +24,7 @@ public sealed class MetadataNameTests : IDisposable
         Assert.Contains("fence_nobody", error.Message, StringComparison.Ordinal);
     }
 
+    [Tier(Tier.Default)]
     [Fact]
     public async Task The_description_of_fence_dummy_is_what_it_says__check_metadata_dummy()
     {
@@ -38,6 +39,7 @@ public sealed class MetadataNameTests : IDisposable
         Assert.Equal((true, "debug_file"), (debug.Deprecated, debug.ReplacedBy));
     }
 
+    [Tier(Tier.Default)]
     [Fact]
     public async Task A_device_of_fence_dummy_is_checked_against_what_it_says__validate_dummy()
     {

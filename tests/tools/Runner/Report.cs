@@ -1,0 +1,70 @@
+namespace Cluster.Tests.Runner;
+
+/// <summary>Prints failures as soon as their suite ends, and a summary whose last line is "N passed, N failed".</summary>
+/// <param name="output">Where to print.</param>
+/// <param name="expectedSkips">How the reasons of allowed skips begin; null if every skip is allowed.</param>
+internal sealed class Report(TextWriter output, IReadOnlyList<string>? expectedSkips)
+{
+    private const int SlowestShown = 10;
+
+    private readonly Lock _gate = new();
+    private readonly List<TestResult> _results = [];
+
+    public void Add(Suite suite, IEnumerable<TestResult> reported, TimeSpan took)
+    {
+        List<TestResult> results = [.. reported.Select(FailUnexpectedSkip)];
+        lock (_gate)
+        {
+            _results.AddRange(results);
+            foreach (TestResult result in results.Where(result => result.Outcome == Outcome.Failed || result.IsRetry))
+            {
+                output.WriteLine($"{(result.IsRetry ? "TIMED OUT ONCE" : "FAILED")} {result.Name}");
+                output.WriteLine("    " + result.Detail.TrimEnd().ReplaceLineEndings("\n    "));
+            }
+
+            output.WriteLine($"{suite.Tier.ToString().ToLowerInvariant(),-8}{suite.Name,-36}{took.TotalSeconds,6:0.0} s  "
+                + $"({Counts(results)})");
+        }
+    }
+
+    /// <returns>Whether no test failed.</returns>
+    public bool Finish()
+    {
+        output.WriteLine("slowest tests:");
+        foreach ((string method, double seconds) in _results.GroupBy(result => result.Method)
+            .Select(rows => (rows.Key, Seconds: rows.Sum(row => row.Seconds)))
+            .OrderByDescending(test => test.Seconds).Take(SlowestShown))
+        {
+            output.WriteLine($"{seconds,8:0.0} s  {method}");
+        }
+
+        foreach ((string reason, int count) in _results.Where(result => result.Outcome == Outcome.Skipped)
+            .CountBy(result => result.Detail))
+        {
+            output.WriteLine($"skipped ({count}): {reason}");
+        }
+
+        foreach (TestResult result in _results.Where(result => result.Outcome == Outcome.Failed || result.IsRetry))
+        {
+            output.WriteLine($"{(result.IsRetry ? "passed only when run again" : "failed")}: {result.Name}");
+        }
+
+        output.WriteLine(Counts(_results));
+        return _results.TrueForAll(result => result.Outcome != Outcome.Failed);
+    }
+
+    private static string Counts(List<TestResult> results)
+    {
+        int Of(Outcome outcome) => results.Count(result => result.Outcome == outcome);
+        return $"{Of(Outcome.Passed)} passed, {Of(Outcome.Failed)} failed"
+            + (Of(Outcome.Skipped) > 0 ? $", {Of(Outcome.Skipped)} skipped" : "");
+    }
+
+    private TestResult FailUnexpectedSkip(TestResult result) =>
+        result.Outcome == Outcome.Skipped && !IsExpected(result.Detail)
+            ? result with { Outcome = Outcome.Failed, Detail = $"skipped, which CI=true does not allow: {result.Detail}" }
+            : result;
+
+    private bool IsExpected(string reason) =>
+        expectedSkips is null || expectedSkips.Any(start => reason.StartsWith(start, StringComparison.Ordinal));
+}
