@@ -63,7 +63,7 @@ internal sealed class PeerLink
     public PulsePeer Pulse { get; }
 
     /// <summary>How long a path may be silent before traffic leaves it.</summary>
-    public TimeSpan Patience { get; set; } = TimeSpan.FromMilliseconds(125);
+    public required TimeSpan Patience { get; set; }
 
     /// <summary>Told when traffic moves from one path to another.</summary>
     public Action<PeerLink, PeerPath, PeerPath>? Moved { get; init; }

@@ -14,6 +14,9 @@ public sealed partial class ClusterState
     /// <summary>What members report of the ways to fence a node, ordered by device and reporter.</summary>
     public IEnumerable<PathRecord> PathsTo(NodeId target) => _paths.About(target);
 
+    /// <summary>What one member has last reported of one path; null for nothing that counts any more.</summary>
+    public PathRecord? FindPath(string device, NodeId target, NodeId reporter) => _paths.Find(device, target, reporter);
+
     /// <summary>
     /// The members that are up and are not the target, in the order in which an attempt is given to them: those that have found all paths of the level sound, those that
     /// can't tell yet, those that have found one broken; within each the preferred one first, then by number.

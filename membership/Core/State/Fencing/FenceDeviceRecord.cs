@@ -35,6 +35,20 @@ public sealed class FenceDeviceRecord
     /// <summary>Which level it makes of a target that no topology names.</summary>
     public int Level => Math.Max(Config.Level, 1);
 
+    /// <summary>What a target is called at the device; empty: as its name.</summary>
+    public IReadOnlyList<string> PlugsOf(string target)
+    {
+        foreach (PlugMap map in Config.Plugs)
+        {
+            if (map.Target == target)
+            {
+                return map.Plugs;
+            }
+        }
+
+        return [];
+    }
+
     internal bool IsDisprovedFor(string target) => Disproved.Contains(target);
 
     /// <summary>The same for a new machine under that name.</summary>
