@@ -1,7 +1,7 @@
 namespace Cluster.Fencing.Driver;
 
 /// <summary>All that the replicated state says of fencing, read at one moment.</summary>
-internal sealed record FencingView
+public sealed record FencingView
 {
     /// <summary>The answering node's name.</summary>
     public required string Self { get; init; }

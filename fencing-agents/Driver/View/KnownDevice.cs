@@ -7,4 +7,4 @@ namespace Cluster.Fencing.Driver;
 /// <param name="Version">The log index of its last change.</param>
 /// <param name="Who">Who made that change.</param>
 /// <param name="ChangedAtUnixMs">When.</param>
-internal sealed record KnownDevice(FenceDeviceConfig Config, ulong Version, string Who, long ChangedAtUnixMs);
+public sealed record KnownDevice(FenceDeviceConfig Config, ulong Version, string Who, long ChangedAtUnixMs);

@@ -11,7 +11,7 @@ namespace Cluster.Fencing.Driver;
 /// <param name="Readiness">Whether it could be fenced now.</param>
 /// <param name="Because">Why not; empty when it could.</param>
 /// <param name="Paths">What members reported, by device and member.</param>
-internal sealed record KnownTarget(
+public sealed record KnownTarget(
     FenceNode Node,
     bool IsUp,
     bool IsOfCluster,
@@ -29,5 +29,5 @@ internal sealed record KnownTarget(
 /// <param name="Detail">A sentence, or empty.</param>
 /// <param name="SeenIdentity">What the device says it belongs to, or empty.</param>
 /// <param name="AtUnixMs">When.</param>
-internal sealed record KnownPath(
+public sealed record KnownPath(
     string Device, ulong DeviceVersion, string Reporter, bool Sound, string Failure, string Detail, string SeenIdentity, long AtUnixMs);

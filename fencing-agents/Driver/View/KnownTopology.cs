@@ -7,7 +7,7 @@ namespace Cluster.Fencing.Driver;
 /// <param name="Version">The log index of the last change; 0 before the first.</param>
 /// <param name="Who">Who made that change.</param>
 /// <param name="ChangedAtUnixMs">When.</param>
-internal sealed record KnownTopology(IReadOnlyList<TopologyLevel> Levels, ulong Version, string Who, long ChangedAtUnixMs)
+public sealed record KnownTopology(IReadOnlyList<TopologyLevel> Levels, ulong Version, string Who, long ChangedAtUnixMs)
 {
     public static KnownTopology None { get; } = new([], 0, "", 0);
 }

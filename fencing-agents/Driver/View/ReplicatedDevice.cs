@@ -20,7 +20,8 @@ internal static class ReplicatedDevice
         TargetLabels = (config.Targets?.Labels ?? [])
             .ToDictionary(label => label.Key, label => label.Value, StringComparer.Ordinal),
         TargetsListedByDevice = config.Targets?.ListedByDevice ?? false,
-        Plugs = config.Plugs.ToDictionary(map => map.Target, map => (IReadOnlyList<string>)[.. map.Plugs], StringComparer.Ordinal),
+        Plugs = config.Plugs
+            .ToDictionary(map => map.Target, map => (IReadOnlyList<string>)[.. map.Plugs], StringComparer.Ordinal),
         OffTimeout = config.HasOffTimeoutMs ? Span(config.OffTimeoutMs) : null,
         OnTimeout = config.HasOnTimeoutMs ? Span(config.OnTimeoutMs) : null,
         StatusTimeout = config.HasStatusTimeoutMs ? Span(config.StatusTimeoutMs) : null,

@@ -179,7 +179,7 @@ public sealed class GoldenTests
         Assert.All(golden, pair => Assert.Equal(pair.Value, written[pair.Key]));
     }
 
-    private static string Golden(string version) => Path.Combine(AppContext.BaseDirectory, "Golden", version);
+    private static string Golden(string version) => Path.Combine(AppContext.BaseDirectory, "Storage", "Golden", version);
 
     private static LogFolder Copy(string version)
     {

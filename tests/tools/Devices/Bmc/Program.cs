@@ -35,7 +35,8 @@ internal static class Program
             values[args[at][2..]] = flag ? "yes" : args[++at];
         }
 
-        string[] known = ["address", "port", "user", "password-file", "power-command", "suites", "guid", "stay-on", "silent", "delay-ms", "lose-every"];
+        string[] known =
+            ["address", "port", "user", "password-file", "power-command", "suites", "guid", "stay-on", "silent", "delay-ms", "lose-every"];
         if (values.Keys.Except(known).FirstOrDefault() is { } unknown)
         {
             await Console.Error.WriteLineAsync($"The option --{unknown} is not known.\n{Usage}");
@@ -58,8 +59,12 @@ internal static class Program
             Address = values.TryGetValue("address", out var address) ? IPAddress.Parse(address) : IPAddress.Loopback,
             Port = Number(port),
             Users = [new BmcUser(user, (await File.ReadAllTextAsync(passwordFile)).TrimEnd('\n'))],
-            Power = values.TryGetValue("power-command", out var command) ? new CommandPowerSwitch(command) : new MemoryPowerSwitch(on: true),
-            Guid = values.TryGetValue("guid", out var guid) ? Guid.Parse(guid).ToByteArray(bigEndian: true) : "simulated-bmc-01"u8.ToArray(),
+            Power = values.TryGetValue("power-command", out var command)
+                ? new CommandPowerSwitch(command)
+                : new MemoryPowerSwitch(on: true),
+            Guid = values.TryGetValue("guid", out var guid)
+                ? Guid.Parse(guid).ToByteArray(bigEndian: true)
+                : "simulated-bmc-01"u8.ToArray(),
             Suites = values.TryGetValue("suites", out var suites) ? [.. suites.Split(',').Select(Number)] : [3, 17],
         });
         bmc.Faults.StaysOn = values.ContainsKey("stay-on");

@@ -27,7 +27,8 @@ internal static class Program
             """;
 
         string[] flags = ["plain", "stay-on"];
-        string[] known = ["port", "user", "password-file", "address", "power-command", "system", "uuid", "serial", "role", "tasks", "off-takes", .. flags];
+        string[] known =
+            ["port", "user", "password-file", "address", "power-command", "system", "uuid", "serial", "role", "tasks", "off-takes", .. flags];
         var values = new Dictionary<string, string>(StringComparer.Ordinal);
         for (var at = 0; at < args.Length; at++)
         {
@@ -55,14 +56,17 @@ internal static class Program
 
         var address = values.GetValueOrDefault("address", "127.0.0.1");
         using var certificate = values.ContainsKey("plain") ? null : SimulatorCertificate.SelfSigned(address);
-        IPowerSwitch power = values.TryGetValue("power-command", out var command) ? new CommandPowerSwitch(command) : new MemoryPowerSwitch(on: true);
+        IPowerSwitch power = values.TryGetValue("power-command", out var command)
+            ? new CommandPowerSwitch(command)
+            : new MemoryPowerSwitch(on: true);
+        var password = (await File.ReadAllTextAsync(passwordFile)).TrimEnd('\n');
         var system = new SimulatedSystem(values.GetValueOrDefault("system", "1"), power);
         await using var service = await SimulatedRedfish.StartAsync(new SimulatorOptions
         {
             Address = IPAddress.Parse(address),
             Port = Number(port),
             Certificate = certificate,
-            Users = [new RedfishUser(user, (await File.ReadAllTextAsync(passwordFile)).TrimEnd('\n'), values.GetValueOrDefault("role", "Administrator"))],
+            Users = [new RedfishUser(user, password, values.GetValueOrDefault("role", "Administrator"))],
             Systems =
             [
                 system with
