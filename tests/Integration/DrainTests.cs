@@ -8,7 +8,6 @@ using Cluster.Tests.Support;
 namespace Cluster.Integration.Tests;
 
 /// <summary>The operations guide's way out of a cluster: drain, then leave.</summary>
-[RetryAfterTimeout]
 public class DrainTests
 {
     [Fact]

@@ -2,7 +2,7 @@ using Cluster.Tests.Support;
 
 namespace Cluster.Integration.Tests.Runner;
 
-/// <summary>Tests that misbehave in their first run and pass in any later one. Only <see cref="RunnerTests"/> runs them.</summary>
+/// <summary>Tests that misbehave in their first run and pass later. Only <see cref="RunnerTests"/> runs them.</summary>
 public sealed class Specimens
 {
     /// <summary>Names the file to which each run of a specimen appends a line.</summary>

@@ -45,7 +45,7 @@ internal sealed class TestProgram(string path, IReadOnlyList<string> options)
         {
             (int? code, string output) = await StartAsync(["-noColor", "-xml", report, .. selection]);
             List<TestResult> results = ReadOrNothing(report);
-            if (results.Count == 0 || (code != 0 && results.TrueForAll(result => result.Outcome != Outcome.Failed)))
+            if (results.Count == 0 || code != (results.Exists(result => result.Outcome == Outcome.Failed) ? 1 : 0))
             {
                 string how = code is null ? $"was killed after {s_limit.TotalMinutes} minutes" : $"exited with {code}";
                 results.Add(TestResult.Error(name, $"the test program {how} and reported {results.Count} tests:\n{output}"));
@@ -82,9 +82,11 @@ internal sealed class TestProgram(string path, IReadOnlyList<string> options)
     private async Task<(int? Code, string Output)> StartAsync(IEnumerable<string> arguments)
     {
         // To a file: a pipe stays open, and would hold up the run, as long as a process that a test left behind lives.
+        // With default signal handling: a run in the background inherits an ignored SIGINT, which some tests send.
+        const string Script = "exec env --default-signal \"$@\" </dev/null >\"$0\" 2>&1";
         string log = Path.GetTempFileName();
         using Process process = Process.Start(new ProcessStartInfo(
-            "/bin/sh", ["-c", "exec \"$@\" </dev/null >\"$0\" 2>&1", log, path, "-noAutoReporters", .. options, .. arguments])
+            "/bin/sh", ["-c", Script, log, path, "-noAutoReporters", .. options, .. arguments])
         {
             WorkingDirectory = Path.GetDirectoryName(path),
         })!;
