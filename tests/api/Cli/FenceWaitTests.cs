@@ -5,6 +5,7 @@ using Cluster.Api.Server.Tests.Support;
 namespace Cluster.Api.Cli.Tests;
 
 /// <summary>What <c>clusterctl fence</c> does when things take their time.</summary>
+[Tier(Tier.Default)]
 public sealed class FenceWaitTests
 {
     private static readonly string[] s_fence = ["fence", "n3", "--reason", "smoke", "--yes", "--wait"];

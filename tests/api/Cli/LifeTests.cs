@@ -5,6 +5,7 @@ using Cluster.Membership;
 namespace Cluster.Api.Cli.Tests;
 
 /// <summary>The life of a node with real daemons and the real command line, as an operator leads it.</summary>
+[Tier(Tier.Default)]
 public sealed class LifeTests
 {
     [Fact]

@@ -7,6 +7,7 @@ using Cluster.Membership.Protocol;
 namespace Cluster.Api.Server.Tests;
 
 /// <summary>A node that was cut off, and that nobody has seen stopped, is let in by its own join or by an operator, and never by the end of the operation that cut it off.</summary>
+[Tier(Tier.Default)]
 public sealed class CutNodeTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -9,6 +9,7 @@ using Cluster.Api.Server.Tests.Support;
 namespace Cluster.Api.Server.Tests;
 
 /// <summary>The whole daemon, as one node of a cluster of one and of three, over the real runtime and disk.</summary>
+[Tier(Tier.Default)]
 public sealed class DaemonTests
 {
     [Fact]
@@ -75,6 +76,7 @@ public sealed class DaemonTests
         Assert.Equal(told[0], told[1]);
     }
 
+    [Tier(Tier.Full)]
     [Fact]
     public async Task A_humans_word_for_a_crashed_node_that_no_device_can_stop_is_recorded()
     {

@@ -14,6 +14,7 @@ namespace Cluster.Api.Server.Tests;
 /// Real daemons fence a node by one level with a device of each kind that is given a secret and that <see cref="FencingProcessTests"/> does not use; nothing of a secret anywhere but where
 /// an agent's own interface demands it.
 /// </summary>
+[Tier(Tier.Default)]
 public sealed class FencingSecretsTests : IDisposable
 {
     private const string Machine = "38947555-7742-3448-3784-823347823834";

@@ -10,6 +10,7 @@ using Cluster.Transport.Security;
 namespace Cluster.Api.Server.Tests;
 
 /// <summary>The watchdog of a daemon that runs in this process: its device tells of the reset instead of doing it.</summary>
+[Tier(Tier.Default)]
 public sealed class GuardTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -5,6 +5,7 @@ using Cluster.Api.Server.Tests.Support;
 namespace Cluster.Api.Server.Tests;
 
 /// <summary>Hooks of a real daemon, and what its file says of them.</summary>
+[Tier(Tier.Default)]
 public sealed class HookDaemonTests
 {
     private const string Base = """

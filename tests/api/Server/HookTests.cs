@@ -11,6 +11,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Cluster.Api.Server.Tests;
 
+[Tier(Tier.Default)]
 public sealed class HookTests : IDisposable
 {
     private const UnixFileMode Executable = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;

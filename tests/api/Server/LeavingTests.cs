@@ -6,8 +6,10 @@ using Cluster.Membership;
 namespace Cluster.Api.Server.Tests;
 
 /// <summary>Real daemons that an operator asks to leave.</summary>
+[Tier(Tier.Default)]
 public sealed class LeavingTests
 {
+    [Tier(Tier.Full)]
     [Fact]
     public async Task Of_two_of_three_that_are_asked_to_leave_at_the_same_moment_one_stays()
     {

@@ -4,6 +4,7 @@ using Cluster.Api.Server.Tests.Support;
 namespace Cluster.Api.Server.Tests;
 
 /// <summary>Fencing plug-ins of others as a real daemon has them, with the sample of the documentation.</summary>
+[Tier(Tier.Default)]
 public sealed class PlugInDaemonTests
 {
     [Fact]

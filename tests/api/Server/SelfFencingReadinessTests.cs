@@ -9,6 +9,7 @@ using Cluster.Membership.Protocol;
 namespace Cluster.Api.Server.Tests;
 
 /// <summary>Whether a node that is to stop itself could be counted on is known before it is needed.</summary>
+[Tier(Tier.Default)]
 public sealed class SelfFencingReadinessTests
 {
     [Fact]

@@ -6,6 +6,7 @@ namespace Cluster.Locks.Mastering.Tests;
 /// Transactions that run into deadlocks over several resources and masters, while members die and join. Each run ends only when all
 /// of them have come to their end, without a user that gives up.
 /// </summary>
+[Tier(Tier.Default)]
 public sealed class DeadlockSimulationTests
 {
     private const int Steps = 1500;

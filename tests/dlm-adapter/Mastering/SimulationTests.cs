@@ -2,6 +2,7 @@ using Cluster.Locks.Mastering.Tests.Simulation;
 
 namespace Cluster.Locks.Mastering.Tests;
 
+[Tier(Tier.Default)]
 public sealed class SimulationTests
 {
     private const int Steps = 3000;

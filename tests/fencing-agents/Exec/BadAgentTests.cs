@@ -4,6 +4,7 @@ using System.Globalization;
 namespace Cluster.Fencing.Exec.Tests;
 
 /// <summary>Agents that are broken or mean harm: each a clear error, bounded in time and memory, and nothing stays.</summary>
+[Tier(Tier.Default)]
 public sealed class BadAgentTests
 {
     [Fact]

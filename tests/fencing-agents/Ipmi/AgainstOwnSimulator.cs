@@ -2,6 +2,7 @@ using Cluster.Tests.BmcSimulator;
 
 namespace Cluster.Fencing.Ipmi.Tests;
 
+[Tier(Tier.Default)]
 public sealed class AgainstOwnSimulator : IAsyncDisposable
 {
     private readonly MemoryPowerSwitch _power = new(on: true);

@@ -3,6 +3,7 @@ using Cluster.Tests.BmcSimulator;
 namespace Cluster.Fencing.Ipmi.Tests;
 
 /// <summary>Addresses may be exchanged after the last probe: whose a BMC is gets looked at in the session that switches.</summary>
+[Tier(Tier.Default)]
 public sealed class OtherMachineTests
 {
     private const string Mine = "6f1a2b3c-0d4e-4f5a-8b6c-7d8e9fa0b1c2";

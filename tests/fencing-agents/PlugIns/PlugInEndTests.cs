@@ -5,6 +5,7 @@ using Cluster.Fencing.PlugIns.Protocol;
 namespace Cluster.Fencing.PlugIns.Tests;
 
 /// <summary>Plug-ins that break down or never end, and what of it others notice.</summary>
+[Tier(Tier.Default)]
 public sealed class PlugInEndTests
 {
     [Fact]

@@ -3,6 +3,7 @@ using Cluster.Tests.RedfishSimulator;
 
 namespace Cluster.Fencing.Redfish.Tests;
 
+[Tier(Tier.Default)]
 public sealed class SwitchingTests : RedfishTest
 {
     [Fact]

@@ -28,6 +28,7 @@ public sealed class SavedStateTests
         SavedState.ArchiveFieldNumber,
     ];
 
+    [Tier(Tier.Default)]
     [Fact]
     public void A_restored_state_goes_on_like_the_one_that_was_saved()
     {

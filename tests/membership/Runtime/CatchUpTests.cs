@@ -7,6 +7,7 @@ using Cluster.Runtime.Tests.Support;
 namespace Cluster.Runtime.Tests;
 
 /// <summary>Linearizable looks at a node's state.</summary>
+[Tier(Tier.Default)]
 public sealed class CatchUpTests
 {
     [Fact]

@@ -5,6 +5,7 @@ using Cluster.Runtime.Tests.Support;
 namespace Cluster.Runtime.Tests;
 
 /// <summary>A member that does not acknowledge, over real daemons.</summary>
+[Tier(Tier.Default)]
 public sealed class LateMemberTests
 {
     private static readonly TimeSpan s_within = 2 * (TestCluster.Timing.ElectionTimeoutMax + TestCluster.Timing.LeaseBound);

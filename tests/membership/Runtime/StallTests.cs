@@ -11,6 +11,7 @@ namespace Cluster.Runtime.Tests;
 /// is renewed belongs to what is promised, so it is the product's own (profile lan).
 /// </summary>
 [Collection(nameof(Apart))]
+[Tier(Tier.Default)]
 public sealed class StallTests
 {
     private static readonly TimeSpan s_stall = TimeSpan.FromSeconds(3);

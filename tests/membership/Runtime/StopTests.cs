@@ -6,6 +6,7 @@ using Cluster.Runtime.Tests.Support;
 namespace Cluster.Runtime.Tests;
 
 /// <summary>Lock managers on a node that loses its quorum, or its life, while its daemon runs on.</summary>
+[Tier(Tier.Default)]
 public sealed class StopTests
 {
     [Fact]

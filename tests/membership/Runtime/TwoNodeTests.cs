@@ -5,6 +5,7 @@ using Cluster.Runtime.Tests.Support;
 namespace Cluster.Runtime.Tests;
 
 /// <summary>Two nodes, the real engine, real folders: the one that has proven the other off goes on alone.</summary>
+[Tier(Tier.Default)]
 public sealed class TwoNodeTests
 {
     [Theory]

@@ -2,6 +2,7 @@ using Cluster.Simulation.Cli;
 
 namespace Cluster.Simulation.Tests;
 
+[Tier(Tier.Default)]
 public sealed class CommandLineTests
 {
     [Fact]
@@ -75,7 +76,7 @@ public sealed class CommandLineTests
         Assert.Matches(@"^seeds from \d+ on for 0.01 minutes, commit \S+$", lines[0]);
     }
 
-    [Tier(Tier.Default)]
+    [Tier(Tier.Full)]
     [Fact]
     public void All_mutants_are_hunted_and_one_that_survives_is_failure()
     {

@@ -26,6 +26,7 @@ public sealed class FenceStepTests
     public void Whoever_dies_at_whichever_step_no_fence_is_lost(string story) => DieAtEachStep(story, isLong: false);
 
     /// <summary>The same where each attempt is delayed, the first level's devices fail, the second's do it, and the target must be let in again.</summary>
+    [Tier(Tier.Full)]
     [Theory]
     [MemberData(nameof(Stories))]
     public void Whoever_dies_at_whichever_step_no_fence_is_lost_on_the_long_way_through_levels_devices_and_delays(string story) => DieAtEachStep(story, isLong: true);

@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 namespace Cluster.Simulation.Tests;
 
 /// <summary>What must be true of the list of mistakes for it to prove anything of the checkers.</summary>
+[Tier(Tier.Default)]
 public sealed partial class MutantTests
 {
     private static readonly string[] s_promises = ["S1", "S2", "S3", "S4", "S5", "S6", "S7", "S8", "L1", "L2", "L3"];

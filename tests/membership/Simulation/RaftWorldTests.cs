@@ -60,6 +60,7 @@ public sealed class RaftWorldTests
     }
 
     /// <summary>A fault that never strikes, or a change that is always refused, would be missed by no checker.</summary>
+    [Tier(Tier.Full)]
     [Fact]
     public void What_the_consensus_world_is_to_go_through_does_happen()
     {

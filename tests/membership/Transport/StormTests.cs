@@ -10,6 +10,7 @@ namespace Cluster.Transport.Tests;
 /// Two nodes that begin at random moments, with attempts that fail, that time out in the listener's backlog, and that take each other's
 /// place; peers that begin anew. Whatever happened before: once both are up, every direction and priority works.
 /// </summary>
+[Tier(Tier.Default)]
 public sealed class StormTests
 {
     private static readonly TimeSpan s_duration = TimeSpan.FromSeconds(

@@ -13,6 +13,7 @@ using Cluster.Transport.Security;
 namespace Cluster.Api.Server.Tests.Access;
 
 /// <summary>What those can do to a daemon who may do little or nothing.</summary>
+[Tier(Tier.Default)]
 public sealed class StrangerTests : IDisposable
 {
     private const string Request = "GET /healthz/live HTTP/1.1\r\nHost: localhost\r\n\r\n";

@@ -14,6 +14,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Cluster.Api.Server.Tests.Alerts;
 
 /// <summary><c>docs/metrics.md</c> lists what daemons expose, all of it and nothing else.</summary>
+[Tier(Tier.Default)]
 public sealed partial class MetricsPageTests
 {
     [Fact]

@@ -11,6 +11,7 @@ namespace Cluster.Api.Server.Tests.Operations;
 /// <summary>
 /// The examples of the OpenAPI document are what the API is asked and answers in <see cref="OperationRows"/>. With CLUSTER_GOLDEN=write they are written anew, to be reviewed as a diff.
 /// </summary>
+[Tier(Tier.Default)]
 public sealed class ExampleTests
 {
     private static readonly JsonSerializerOptions s_readable = new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };

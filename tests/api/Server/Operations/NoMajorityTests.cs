@@ -5,6 +5,7 @@ using Cluster.Api.Server.Tests.Support;
 namespace Cluster.Api.Server.Tests.Operations;
 
 /// <summary>Real daemons, of which the majority is dead: the one that is left still tells what it knows, and says that it may be old.</summary>
+[Tier(Tier.Full)]
 public sealed class NoMajorityTests
 {
     [Fact]

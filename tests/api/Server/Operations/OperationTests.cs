@@ -11,6 +11,7 @@ using Microsoft.AspNetCore.Http;
 namespace Cluster.Api.Server.Tests.Operations;
 
 /// <summary>Every operation of the OpenAPI document: success, a dry run, bad input, a role that is too low, and no quorum.</summary>
+[Tier(Tier.Default)]
 public sealed class OperationTests
 {
     public static TheoryData<string> Rows => [.. OperationRows.All.Select(row => row.Operation)];

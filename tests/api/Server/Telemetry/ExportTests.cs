@@ -7,6 +7,7 @@ using Microsoft.Extensions.Logging;
 namespace Cluster.Api.Server.Tests.Telemetry;
 
 /// <summary>What real daemons write and send.</summary>
+[Tier(Tier.Full)]
 public sealed class ExportTests
 {
     [Fact]

@@ -3,6 +3,7 @@ using System.Diagnostics;
 namespace Cluster.Fencing.Exec.Tests.FenceNames;
 
 /// <summary>What is known of a device before it is needed. The last words of a title are a name of the list in docs/fencing-names.md.</summary>
+[Tier(Tier.Default)]
 public sealed class MonitorNameTests : IAsyncDisposable
 {
     private const string MonitorFails = "[ $action = monitor ] && { echo 'no answer' >&2; exit 1; }";

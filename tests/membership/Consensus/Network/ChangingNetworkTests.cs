@@ -1,6 +1,7 @@
 namespace Cluster.Consensus.Tests.Network;
 
 /// <summary>Changes of the configuration and transfers of leadership under fire.</summary>
+[Tier(Tier.Default)]
 public class ChangingNetworkTests
 {
     [Theory]

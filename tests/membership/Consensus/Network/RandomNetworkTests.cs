@@ -1,5 +1,6 @@
 namespace Cluster.Consensus.Tests.Network;
 
+[Tier(Tier.Default)]
 public class RandomNetworkTests
 {
     [Theory]

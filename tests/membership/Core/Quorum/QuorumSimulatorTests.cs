@@ -130,6 +130,7 @@ public sealed class QuorumSimulatorTests
         Assert.Equal(new QuorumCount(1, 3), Simulate(design with { LastManStanding = false }).Successive);
     }
 
+    [Tier(Tier.Full)]
     [Fact]
     public void Many_voters_are_counted_and_not_listed()
     {

@@ -5,6 +5,7 @@ using Cluster.Api.Server.Tests.Support;
 namespace Cluster.Api.Server.Tests.Operations.Fuzzing;
 
 /// <summary>On a real node: what a dry run answers is, but for the time, what the real request then does answer, and only that one changes anything.</summary>
+[Tier(Tier.Default)]
 public sealed partial class LiveDryRunTests
 {
     private static readonly (string Method, string Path, string? Body)[] s_writes =
