@@ -21,9 +21,9 @@ public static class FreePorts
     private static readonly Lock s_gate = new();
     private static readonly HashSet<int> s_taken = [];
 
-    // Never closed: closing any descriptor of the file would give back all of this process's locks.
+    // Never closed: closing any descriptor of the file would give back all of this process's locks. One file for each user: only its owner may lock it.
     private static readonly FileStream s_claims = new(
-        Path.Combine(Path.GetTempPath(), "cluster-test-ports"), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite);
+        Path.Combine(Path.GetTempPath(), $"cluster-test-ports-{Environment.UserName}"), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite);
 
     /// <summary>One port.</summary>
     public static int Take() => Take(1)[0];
