@@ -6,6 +6,7 @@ using Cluster.Runtime.Tests.Support;
 namespace Cluster.Runtime.Tests;
 
 /// <summary>Nodes that let go of their log, over real sockets and folders.</summary>
+[Tier(Tier.Default)]
 public sealed class CompactionTests
 {
     private const int Some = 60;

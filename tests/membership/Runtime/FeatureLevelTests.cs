@@ -6,6 +6,7 @@ using Cluster.Runtime.Tests.Support;
 namespace Cluster.Runtime.Tests;
 
 /// <summary>Nodes with builds of different age.</summary>
+[Tier(Tier.Default)]
 public sealed class FeatureLevelTests
 {
     [Fact]

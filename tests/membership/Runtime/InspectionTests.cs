@@ -5,6 +5,7 @@ using Cluster.Runtime.Tests.Support;
 
 namespace Cluster.Runtime.Tests;
 
+[Tier(Tier.Default)]
 public sealed class InspectionTests
 {
     [Fact]

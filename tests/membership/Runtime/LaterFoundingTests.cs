@@ -6,6 +6,7 @@ using Cluster.Runtime.Tests.Support;
 namespace Cluster.Runtime.Tests;
 
 /// <summary>A healthy cluster meets one that was founded anew from the data of a node that was only cut off (decision 10).</summary>
+[Tier(Tier.Default)]
 public sealed class LaterFoundingTests
 {
     private const string Refusal = "refuses it for good";

@@ -6,6 +6,7 @@ namespace Cluster.Storage.Tests;
 /// <summary>
 /// Every step of save, rename, reference, roll-over and delete, and every step of the starts that follow, is the last one once.
 /// </summary>
+[Tier(Tier.Default)]
 public sealed class SnapshotCrashTests
 {
     private static readonly WriteAheadLogOptions Options =

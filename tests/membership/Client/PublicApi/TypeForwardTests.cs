@@ -15,6 +15,7 @@ public sealed class TypeForwardTests
 
         Assert.Contains(typeof(Generation), released);
         Assert.All(released, type => Assert.Same(
-            type, (type.Namespace == "Cluster.Consensus" ? typeof(Term) : typeof(ClusterState)).Assembly.GetType(type.FullName!)));
+            type,
+            (type.Namespace == "Cluster.Consensus" ? typeof(Term) : typeof(ClusterState)).Assembly.GetType(type.FullName!)));
     }
 }

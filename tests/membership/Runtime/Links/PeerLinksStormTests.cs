@@ -7,6 +7,7 @@ using Cluster.Runtime.Tests.Support;
 
 namespace Cluster.Runtime.Tests.Links;
 
+[Tier(Tier.Default)]
 public sealed class PeerLinksStormTests
 {
     [Fact]

@@ -36,7 +36,10 @@ internal static class Program
         }
 
         string[] known =
-            ["address", "port", "user", "password-file", "power-command", "suites", "guid", "stay-on", "silent", "delay-ms", "lose-every"];
+        [
+            "address", "port", "user", "password-file", "power-command", "suites", "guid",
+            "stay-on", "silent", "delay-ms", "lose-every",
+        ];
         if (values.Keys.Except(known).FirstOrDefault() is { } unknown)
         {
             await Console.Error.WriteLineAsync($"The option --{unknown} is not known.\n{Usage}");

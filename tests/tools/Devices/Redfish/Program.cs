@@ -28,7 +28,10 @@ internal static class Program
 
         string[] flags = ["plain", "stay-on"];
         string[] known =
-            ["port", "user", "password-file", "address", "power-command", "system", "uuid", "serial", "role", "tasks", "off-takes", .. flags];
+        [
+            "port", "user", "password-file", "address", "power-command", "system", "uuid", "serial", "role",
+            "tasks", "off-takes", .. flags,
+        ];
         var values = new Dictionary<string, string>(StringComparer.Ordinal);
         for (var at = 0; at < args.Length; at++)
         {
