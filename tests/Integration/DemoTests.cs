@@ -10,10 +10,16 @@ public class DemoTests
     [Theory]
     [InlineData("--stop", "follower", "observed-off")]
     [InlineData("--stop", "leader", "observed-off")]
-    [InlineData("--break", "bmc-password", "confirmed-by-human")]
-    [InlineData("--break", "bmc-lies", "observed-off")]
-    [InlineData("--break", "leader-dies-midway", "observed-off")]
-    public async Task The_demo_ends_well_and_reports_it(string option, string value, string evidence)
+    public Task The_demo_ends_well_and_reports_it(string option, string value, string evidence) => RunAsync(option, value, evidence);
+
+    [Tier(Tier.Full)]
+    [Theory]
+    [InlineData("bmc-password", "confirmed-by-human")]
+    [InlineData("bmc-lies", "observed-off")]
+    [InlineData("leader-dies-midway", "observed-off")]
+    public Task The_demo_ends_well_when_something_else_breaks(string what, string evidence) => RunAsync("--break", what, evidence);
+
+    private static async Task RunAsync(string option, string value, string evidence)
     {
         string report = Path.GetTempFileName();
         using Process demo = Process.Start(new ProcessStartInfo(

@@ -14,6 +14,7 @@ public class DisasterTests
     private const string Name = "dev";
     private const string Resource = "volume-7";
 
+    [Tier(Tier.Full)]
     [Fact]
     public async Task A_survivor_goes_on_alone_gives_nothing_away_unproven_and_nobody_of_before_gets_in_its_way()
     {

@@ -5,6 +5,7 @@ using Cluster.Tests.Support;
 namespace Cluster.Integration.Tests;
 
 /// <summary>S1 and S7: what anybody was told survives SIGKILL of all nodes at the same moment, unchanged.</summary>
+[Tier(Tier.Full)]
 public class KillAllTests
 {
     [Theory]

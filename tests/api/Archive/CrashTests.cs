@@ -67,6 +67,7 @@ public sealed class CrashTests
         await ArchiverTests.HoldsAsync(archive, history);
     }
 
+    [Tier(Tier.Full)]
     [Fact]
     public async Task A_server_that_stands_still_holds_nobody_up_for_long()
     {

@@ -5,6 +5,7 @@ using Cluster.Api.Page.Tests.Support;
 namespace Cluster.Api.Page.Tests;
 
 /// <summary>The page stays true when the daemon does not answer, and costs it next to nothing when all is calm.</summary>
+[Tier(Tier.Full)]
 public sealed class ConnectionTests(Browser browser)
 {
     [Fact]

@@ -53,6 +53,7 @@ public sealed class ArchiveDaemonTests
         }
     }
 
+    [Tier(Tier.Full)]
     [Fact]
     public async Task What_was_dropped_before_there_was_an_archive_is_told_and_fence_operations_are_there_all_the_same()
     {

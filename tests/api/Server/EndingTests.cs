@@ -5,7 +5,7 @@ using Cluster.Api.Server.Tests.Support;
 namespace Cluster.Api.Server.Tests;
 
 /// <summary>How real daemons end, and what the others make of it.</summary>
-[Tier(Tier.Default)]
+[Tier(Tier.Full)]
 public sealed class EndingTests
 {
     [Fact]

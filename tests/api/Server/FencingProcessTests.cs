@@ -14,7 +14,7 @@ public sealed class FencingProcessTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Tier(Tier.Default)]
+    [Tier(Tier.Full)]
     [Fact]
     public async Task A_fencing_run_does_what_the_plan_said_and_leaks_no_secret()
     {

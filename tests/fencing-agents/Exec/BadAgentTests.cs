@@ -137,6 +137,7 @@ public sealed class BadAgentTests
         await Eventually.Holds(() => !AnyRunsWith(device.Folder), "everything that the agent started to be gone");
     }
 
+    [Tier(Tier.Full)]
     [Fact]
     public async Task One_that_a_signal_ends_is_told_so_and_proves_nothing()
     {

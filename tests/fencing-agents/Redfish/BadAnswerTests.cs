@@ -25,6 +25,7 @@ public sealed class BadAnswerTests : RedfishTest
         return all;
     }
 
+    [Tier(Tier.Full)]
     [Theory]
     [MemberData(nameof(Everywhere))]
     public async Task A_bad_answer_is_a_bounded_failure_and_never_evidence(string path, BadAnswer kind)

@@ -147,6 +147,7 @@ public sealed class OperationTests
         Assert.Equal(row.Status, (int)allowed.StatusCode);
     }
 
+    [Tier(Tier.Full)]
     [Theory]
     [MemberData(nameof(Rows))]
     public async Task Without_quorum_reads_are_marked_stale_and_writes_are_refused_in_time(string operation)

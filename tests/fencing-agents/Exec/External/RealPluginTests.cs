@@ -37,6 +37,7 @@ public sealed class RealPluginTests : IDisposable
             parameter => Assert.True(parameter.Secret));
     }
 
+    [Tier(Tier.Full)]
     [Fact]
     public async Task External_ipmi_fences_through_ipmi_sim_and_fence_ipmilan_observes_it()
     {
