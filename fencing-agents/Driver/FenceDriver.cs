@@ -90,6 +90,8 @@ internal sealed partial class FenceDriver(FenceEngine engine, FenceMeters meters
         FenceFailure.Configuration => "configuration",
         FenceFailure.NeedsHuman => "needs-human",
         FenceFailure.WrongTarget => "wrong-target",
+        FenceFailure.Unproven => "unproven",
+        FenceFailure.OffWhileRunning => "off-while-running",
         FenceFailure.PlugInFault => AttemptFailures.PlugInFault,
         _ => "device",
     };

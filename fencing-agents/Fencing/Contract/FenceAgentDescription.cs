@@ -22,6 +22,12 @@ public sealed record FenceAgentDescription(
     /// <summary>Whether <see cref="FenceAction.On"/> must be run by the target itself (<c>on_target</c> in fence-agents' metadata).</summary>
     public bool OnRunsOnTarget { get; init; }
 
+    /// <summary>
+    /// Whether the device can report "off" before an <see cref="FenceAction.Off"/> has done all its work. If such an action
+    /// is interrupted, for example because its executor dies, a later attempt does not accept a target that already reads off.
+    /// </summary>
+    public bool OffMustFinish { get; init; }
+
     /// <summary>Whether a device may set parameters that are not listed.</summary>
     public bool AcceptsOtherParameters { get; init; }
 }

@@ -14,4 +14,7 @@ public enum FenceAgentKind
 
     /// <summary>A person does it.</summary>
     Human,
+
+    /// <summary>It stops nothing and gives no evidence. It runs before the other devices of its level, and can fail the level.</summary>
+    Veto,
 }

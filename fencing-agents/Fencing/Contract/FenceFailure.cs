@@ -35,4 +35,10 @@ public enum FenceFailure
 
     /// <summary>The agent broke down with an error that it should have reported. What it was doing may have been done, or be done yet.</summary>
     PlugInFault,
+
+    /// <summary>The device has not been seen to report the target as on, so its "off" is no evidence (S9).</summary>
+    Unproven,
+
+    /// <summary>The device reported the target as off while the target was running.</summary>
+    OffWhileRunning,
 }

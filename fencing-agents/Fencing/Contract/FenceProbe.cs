@@ -19,6 +19,9 @@ public sealed record FenceProbe(
     FenceFailure Failure,
     string Detail)
 {
+    /// <inheritdoc cref="FenceResult.HasSupplyOff"/>
+    public bool HasSupplyOff { get; init; }
+
     /// <summary>Whether the path could be used now: nothing that was checked failed.</summary>
     public bool IsSound =>
         Failure == FenceFailure.None
@@ -39,6 +42,9 @@ public sealed record FenceProbe(
             result.Power,
             "",
             result.Failure,
-            result.Detail);
+            result.Detail)
+        {
+            HasSupplyOff = result.HasSupplyOff,
+        };
     }
 }

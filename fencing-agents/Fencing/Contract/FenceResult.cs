@@ -16,6 +16,18 @@ public sealed record FenceResult(
     FenceFailure Failure,
     string Detail)
 {
+    /// <summary>
+    /// Set with <see cref="PowerState.On"/> when at least one of the target's supplies was read as off. That supply has not
+    /// shown that it feeds the target, so the reading does not earn the device any trust (S9).
+    /// </summary>
+    public bool HasSupplyOff { get; init; }
+
+    /// <summary>
+    /// Set on a failed <see cref="FenceAction.Off"/> that was started and then failed its own verification, or was killed.
+    /// The device's "off" then proves nothing until it has reported the target as on again.
+    /// </summary>
+    public bool IsOffUnfinished { get; init; }
+
     /// <summary>The target was observed to be off.</summary>
     public static FenceResult ObservedOff(string detail) =>
         new(true, FenceEvidence.ObservedOff, PowerState.Off, FenceFailure.None, detail);

@@ -300,7 +300,7 @@ public sealed class PathProber
         var probe = configured.Trouble is { } trouble
             ? ProbeRun.Failed(FenceFailure.Configuration, trouble)
             : await ProbeRun.GuardedAsync(configured, deadline + s_grace, (agent, token) => agent.ProbeAsync(request, token), ProbeRun.Failed, cancellation).ConfigureAwait(false);
-        return probe is null ? null : Remember(path, PathJudge.Identified(probe, path.Target, nodes), Stopwatch.GetElapsedTime(started));
+        return probe is null ? null : Remember(path, IdentityJudge.Identified(probe, path.Target, nodes), Stopwatch.GetElapsedTime(started));
     }
 
     private PathFinding? Remember(FencePath path, FenceProbe probe, TimeSpan took)
