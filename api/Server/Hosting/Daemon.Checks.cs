@@ -47,7 +47,7 @@ internal sealed partial class Daemon
         var warnings = new List<string>();
         foreach (FenceDevice device in _configuration.Devices)
         {
-            FenceDeviceFindings findings = await _fencing.Registry.CheckAsync(device, _fencing.Secrets, CancellationToken.None).ConfigureAwait(false);
+            FenceDeviceFindings findings = await _fencing.Registry.CheckExistingAsync(device, _fencing.Secrets, CancellationToken.None).ConfigureAwait(false);
             errors.AddRange(findings.Errors.Select(Placed));
             warnings.AddRange(findings.Warnings.Select(Placed));
         }

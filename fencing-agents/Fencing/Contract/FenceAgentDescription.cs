@@ -28,6 +28,18 @@ public sealed record FenceAgentDescription(
     /// </summary>
     public bool OffMustFinish { get; init; }
 
+    /// <summary>How long <see cref="FenceAction.Off"/> takes at the described device; null if the agent does not know.</summary>
+    public FenceActionTime? OffTime { get; init; }
+
+    /// <summary>How long <see cref="FenceAction.On"/> takes at the described device; null if the agent does not know.</summary>
+    public FenceActionTime? OnTime { get; init; }
+
+    /// <summary>
+    /// For each target that the described device names or maps, one key for each thing that it switches. Two devices of one agent
+    /// with an equal key switch the same thing. Keys are only compared, never shown. Null if the agent does not know.
+    /// </summary>
+    public IReadOnlyDictionary<string, IReadOnlyList<string>>? SwitchedByTarget { get; init; }
+
     /// <summary>Whether a device may set parameters that are not listed.</summary>
     public bool AcceptsOtherParameters { get; init; }
 }

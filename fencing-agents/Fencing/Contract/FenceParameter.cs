@@ -14,6 +14,9 @@ public sealed record FenceParameter(string Name, bool Required, bool Secret, str
     /// <summary>The words it may be, when <see cref="Type"/> is <see cref="FenceParameterType.Choice"/>.</summary>
     public IReadOnlyList<string> Choices { get; init; } = [];
 
+    /// <summary>Whether the agent takes <see cref="Choices"/> in any case.</summary>
+    public bool IgnoresCase { get; init; }
+
     /// <summary>The name to use instead, when this one is kept for old configurations only.</summary>
     public string? ReplacedBy { get; init; }
 

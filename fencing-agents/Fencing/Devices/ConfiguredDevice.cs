@@ -33,6 +33,12 @@ internal sealed class ConfiguredDevice
 
     public FenceDevice Device { get; }
 
+    /// <summary>Whether its <see cref="Trouble"/> is a rule for new devices, which must not keep a daemon from starting.</summary>
+    public bool IsRefused { get; private init; }
+
+    /// <summary>What its agent says of it; null until the agent has been asked and has accepted it.</summary>
+    public FenceAgentDescription? Description { get; set; }
+
     /// <summary>Null when there is <see cref="Trouble"/>.</summary>
     public IFenceAgent? Agent { get; }
 
@@ -42,7 +48,7 @@ internal sealed class ConfiguredDevice
     /// <summary>Why it can't be used: it is not configured as its agent needs. One sentence, never a secret.</summary>
     public string? Trouble { get; }
 
-    public TargetMatcher Matcher { get; }
+    public TargetMatcher Matcher { get; private init; }
 
     public DeviceGate Gate { get; }
 
@@ -55,6 +61,10 @@ internal sealed class ConfiguredDevice
 
     /// <summary>What the device said of its targets when it was asked last; null before.</summary>
     public FenceTargetList? Listed { get; set; }
+
+    /// <summary>A device that loads and keeps its targets, but fails every action and probe with the reason.</summary>
+    public static ConfiguredDevice Refused(FenceDevice device, string reason) =>
+        new(device, reason) { IsRefused = true, Matcher = new TargetMatcher(device) };
 
     /// <summary>What a target is called at the device: as the configuration says, else as the device lists it, else empty.</summary>
     public IReadOnlyList<string> PlugsOf(string target, IReadOnlyList<FenceNode> nodes)

@@ -67,15 +67,27 @@ public sealed class FenceAgentRegistry
     /// Checks a device as its agent would take it: the agent, its parameters, and, by making an agent and throwing it away, what only the plug-in knows. Reaches no device.
     /// A secret that this daemon cannot read is a warning: others may be able to.
     /// </summary>
-    public async Task<FenceDeviceFindings> CheckAsync(FenceDevice device, ISecretSource secrets, CancellationToken cancellation)
+    public Task<FenceDeviceFindings> CheckAsync(FenceDevice device, ISecretSource secrets, CancellationToken cancellation) =>
+        CheckAsync(WrittenOut(device), secrets, isNew: true, cancellation);
+
+    /// <summary>
+    /// Checks a device that is already in use, as <see cref="CheckAsync(FenceDevice, ISecretSource, CancellationToken)"/> does. A
+    /// device that loads but gives no evidence is a warning here, not an error. A plug-in marks such a device by refusing it in
+    /// <see cref="IFenceAgentFactory.DescribeAsync"/> and accepting it in <see cref="IFenceAgentFactory.Create"/>.
+    /// </summary>
+    public Task<FenceDeviceFindings> CheckExistingAsync(FenceDevice device, ISecretSource secrets, CancellationToken cancellation) =>
+        CheckAsync(WrittenOut(device), secrets, isNew: false, cancellation);
+
+    private async Task<FenceDeviceFindings> CheckAsync(
+        FenceDevice device, ISecretSource secrets, bool isNew, CancellationToken cancellation)
     {
-        device = WrittenOut(device);
         var structure = FenceDeviceChecker.CheckStructure(device, needsTargets: true);
         if (Find(device) is not { } factory)
         {
             return structure with { Errors = [.. structure.Errors, Unknown(device)] };
         }
 
+        List<string> refusals = structure.IsGood && FenceDeviceChecker.Refusal(device) is { } refusal ? [refusal] : [];
         FenceDeviceFindings parameters;
         try
         {
@@ -84,11 +96,25 @@ public sealed class FenceAgentRegistry
         }
         catch (FenceConfigurationException error)
         {
-            parameters = new FenceDeviceFindings([FenceDeviceChecker.NamingDevice(device, error.Message)], []);
+            var message = FenceDeviceChecker.NamingDevice(device, error.Message);
+            var general = await GeneralDescriptionAsync(factory, device, cancellation).ConfigureAwait(false);
+            refusals.AddRange(general is null ? [] : [message]);
+            parameters = general is null
+                ? new FenceDeviceFindings([message], [])
+                : FenceParameterRules.Check(device, general.Parameters, general.AcceptsOtherParameters);
         }
 
         List<string> errors = [.. structure.Errors, .. parameters.Errors];
         List<string> warnings = [.. structure.Warnings, .. parameters.Warnings];
+        if (isNew)
+        {
+            errors.InsertRange(structure.Errors.Count, refusals);
+        }
+        else
+        {
+            warnings.AddRange(refusals.Select(reason => $"{reason} Until then the device loads, but gives no evidence."));
+        }
+
         if (errors.Count == 0)
         {
             var lenient = new LenientSecretSource(secrets);
@@ -109,6 +135,23 @@ public sealed class FenceAgentRegistry
         }
 
         return new FenceDeviceFindings(errors, warnings);
+    }
+
+    // What the device's agent says of itself without the device; null if the agent itself is missing or broken.
+    private static async Task<FenceAgentDescription?> GeneralDescriptionAsync(
+        IFenceAgentFactory factory, FenceDevice device, CancellationToken cancellation)
+    {
+        var member = MemberParameter(factory);
+        var parameters = device.Parameters.Where(pair => pair.Key == member).ToDictionary(StringComparer.Ordinal);
+        try
+        {
+            var bare = member is null ? null : new FenceDevice(device.Name, device.Agent, [], parameters);
+            return await factory.DescribeAsync(bare, cancellation).ConfigureAwait(false);
+        }
+        catch (FenceConfigurationException)
+        {
+            return null;
+        }
     }
 
     internal string Unknown(FenceDevice device) => $"Fence device '{device.Name}': {Unknown(device.Agent)}";

@@ -54,6 +54,9 @@ internal sealed class FenceDeviceChecker(FenceAgentRegistry registry)
         return new FenceDeviceFindings(errors, []);
     }
 
+    /// <summary>Why a device with a sound structure gives no evidence, whatever its agent; null if it may.</summary>
+    public static string? Refusal(FenceDevice device) => FencePlugRules.Complaint(device, "the map of plugs (--plug)", device.Plugs);
+
     /// <summary>What a secret source says knows no device; what a plug-in says names it already.</summary>
     public static string NamingDevice(FenceDevice device, string message) =>
         message.Contains($"'{device.Name}'", StringComparison.Ordinal) ? message : $"Fence device '{device.Name}': {message}";

@@ -56,7 +56,7 @@ public sealed class FenceDeviceSet : IAsyncDisposable
             {
                 var configured = set.Make(device, former: null);
                 made.Add(configured);
-                complaints.AddRange(configured.Trouble is { } trouble ? [trouble] : []);
+                complaints.AddRange(configured is { Trouble: { } trouble, IsRefused: false } ? [trouble] : []);
             }
 
             errors.AddRange(complaints);
@@ -109,6 +109,19 @@ public sealed class FenceDeviceSet : IAsyncDisposable
     /// <summary>Why a device cannot be used; null when it can, or when there is none of that name.</summary>
     public string? TroubleOf(string name) => Configured(name)?.Trouble;
 
+    /// <summary>
+    /// What a device's agent says of it as it is configured. Reaches no device. The answer is kept until the device changes, so
+    /// only the first call may run a program; a refusal is not kept.
+    /// </summary>
+    /// <param name="device">The device's name.</param>
+    /// <param name="cancellation">Gives up.</param>
+    /// <exception cref="FenceConfigurationException">There is no such device, or its agent refuses or can't describe it.</exception>
+    public Task<FenceAgentDescription> DescribeAsync(string device, CancellationToken cancellation) =>
+        Configured(device) is { } configured
+            ? DescribeAsync(configured, cancellation)
+            : Task.FromException<FenceAgentDescription>(
+                new FenceConfigurationException($"Fence device '{device}' is not known to this daemon. Add it."));
+
     /// <summary>The levels at which the target can be fenced, ascending; empty when no device can fence it.</summary>
     public IReadOnlyList<int> Levels(string target) =>
         [.. Now.Where(configured => IsFor(configured, target)).Select(configured => configured.Device.Level).Distinct().Order()];
@@ -134,18 +147,28 @@ public sealed class FenceDeviceSet : IAsyncDisposable
 
     internal ConfiguredDevice? Configured(string name) => Now.Find(configured => configured.Device.Name == name);
 
-    /// <summary>What a device does to its targets. A program of a family is asked.</summary>
-    /// <exception cref="FenceConfigurationException">It can't be told.</exception>
-    internal async Task<FenceAgentKind> KindOfAsync(ConfiguredDevice configured, CancellationToken cancellation)
+    /// <exception cref="FenceConfigurationException">Its agent refuses or can't describe it.</exception>
+    internal async Task<FenceAgentDescription> DescribeAsync(ConfiguredDevice configured, CancellationToken cancellation)
     {
-        var factory = _registry.Find(configured.Device) ?? throw new FenceConfigurationException(_registry.Unknown(configured.Device));
-        return (await factory.DescribeAsync(configured.Device, cancellation).ConfigureAwait(false)).Kind;
+        var device = configured.Device;
+        var factory = _registry.Find(device) ?? throw new FenceConfigurationException(_registry.Unknown(device));
+        try
+        {
+            return configured.Description ??= await factory.DescribeAsync(device, cancellation).ConfigureAwait(false);
+        }
+        catch (Exception error) when (error is not (FenceConfigurationException or OperationCanceledException))
+        {
+            // The message is left out: a third-party plug-in's exception may quote a secret.
+            throw new FenceConfigurationException(
+                $"Fence device '{device.Name}': agent '{device.Agent}' failed with {error.GetType().Name} when it was asked to "
+                + "describe itself. Report it to its author.");
+        }
     }
 
     /// <summary>The device itself, or, when it could not be used, a new try to make its agent: the secret file that was missing may be there now.</summary>
     internal ConfiguredDevice Healed(ConfiguredDevice configured)
     {
-        if (configured.Trouble is null)
+        if (configured.Trouble is null || configured.IsRefused)
         {
             return configured;
         }
@@ -181,6 +204,11 @@ public sealed class FenceDeviceSet : IAsyncDisposable
         if (_registry.Find(device) is not { } factory)
         {
             return new ConfiguredDevice(device, _registry.Unknown(device));
+        }
+
+        if (FenceDeviceChecker.Refusal(device) is { } refusal)
+        {
+            return ConfiguredDevice.Refused(device, refusal);
         }
 
         // What is at work at the former version is at work at the same device: the new one waits for it.

@@ -75,7 +75,8 @@ internal static class FenceParameterRules
         FenceParameterType.Integer when !long.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out _) => "Write a whole number.",
         FenceParameterType.Duration when !IsDuration(value) => "Write a time in seconds, or with its unit: 500ms, 20s, 2m.",
         FenceParameterType.Boolean when !s_booleans.Contains(value, StringComparer.OrdinalIgnoreCase) => "Write true or false.",
-        FenceParameterType.Choice when parameter.Choices.Count > 0 && !parameter.Choices.Contains(value, StringComparer.Ordinal) =>
+        FenceParameterType.Choice when parameter.Choices.Count > 0
+            && !parameter.Choices.Contains(value, parameter.IgnoresCase ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal) =>
             $"Write one of: {string.Join(", ", parameter.Choices)}.",
         _ => null,
     };

@@ -12,20 +12,30 @@ internal static class AttemptOutcome
         var judged = Array.ConvertAll(results, result => Judge(action, result));
         var detail = string.Join(' ', judged.Select((result, at) => $"{devices[at].Device.Name}: {result.Detail}"));
         var power = Power(judged);
+        var supplyOff = power == PowerState.On && Array.Exists(judged, result => result.HasSupplyOff || result.Power == PowerState.Off);
         if ((Array.Find(judged, result => !result.Succeeded && IsInDoubt(result.Failure)) ?? Array.Find(judged, result => !result.Succeeded)) is { } failed)
         {
-            return FenceResult.Failed(failed.Failure, detail, power);
+            return FenceResult.Failed(failed.Failure, detail, power) with
+            {
+                HasSupplyOff = supplyOff,
+                IsOffUnfinished = Array.Exists(judged, result => result.IsOffUnfinished),
+            };
         }
 
-        return new FenceResult(true, Weakest(judged), power, FenceFailure.None, detail);
+        return new FenceResult(true, Weakest(judged), power, FenceFailure.None, detail) { HasSupplyOff = supplyOff };
     }
 
     /// <summary>Whether what was asked for may have been done, or be done yet.</summary>
     public static bool IsInDoubt(FenceFailure failure) => failure is FenceFailure.TimedOut or FenceFailure.PlugInFault;
 
     // S4: success of "off" is what was observed, not what an agent claims.
-    private static FenceResult Judge(FenceAction action, FenceResult result)
+    public static FenceResult Judge(FenceAction action, FenceResult result)
     {
+        if (result is { Succeeded: true, IsOffUnfinished: true })
+        {
+            return result with { Succeeded = false, Evidence = FenceEvidence.None, Failure = FenceFailure.Device };
+        }
+
         if (action == FenceAction.Off && result.Succeeded && result.Evidence == FenceEvidence.None)
         {
             return FenceResult.Failed(

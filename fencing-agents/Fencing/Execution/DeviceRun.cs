@@ -38,23 +38,34 @@ internal static class DeviceRun
         }
         catch (TimeoutException)
         {
-            return FenceResult.Failed(
+            return Interrupted(
+                device,
+                request,
                 FenceFailure.TimedOut,
                 $"The agent '{device.Device.Agent}' ran past its deadline and did not obey its cancellation; the outcome is unknown.");
         }
     }
+
+    private static FenceResult Interrupted(ConfiguredDevice device, FenceRequest request, FenceFailure failure, string detail) =>
+        FenceResult.Failed(failure, detail) with
+        {
+            IsOffUnfinished = request.Action == FenceAction.Off && device.Description is { OffMustFinish: true },
+        };
 
     private static async Task<FenceResult> TriesAsync(ConfiguredDevice device, FenceRequest request, CancellationToken cancellation)
     {
         // An "on" that failed may yet let the target in. That must be told, so that no cut begins before it (S3): the outcome of another try would hide it.
         var tries = request.Action == FenceAction.On ? 1 : device.Device.Tries;
         var started = Stopwatch.GetTimestamp();
+
+        // An off that is cut short at its share could not be tried again, so such an agent gets all the time at once.
+        var undivided = request.Action == FenceAction.Off && device.Description is { OffMustFinish: true } or { OffTime: not null };
         for (var left = tries; ; left--)
         {
             // Each try gets its share of what is left, so that the first one can't use it all up.
             var remaining = request.Deadline - Stopwatch.GetElapsedTime(started);
-            var result = await GuardedAsync(device, request with { Deadline = left > 1 ? remaining / left : remaining }, cancellation).ConfigureAwait(false);
-            if (result.Succeeded || left <= 1 || !MayHelp(result.Failure) || request.Deadline - Stopwatch.GetElapsedTime(started) < s_leastTry)
+            var result = await GuardedAsync(device, request with { Deadline = left > 1 && !undivided ? remaining / left : remaining }, cancellation).ConfigureAwait(false);
+            if (result.Succeeded || result.IsOffUnfinished || left <= 1 || !MayHelp(result.Failure) || request.Deadline - Stopwatch.GetElapsedTime(started) < s_leastTry)
             {
                 return left < tries ? result with { Detail = $"{result.Detail} (try {tries - left + 1} of {tries})" } : result;
             }
@@ -71,11 +82,11 @@ internal static class DeviceRun
         limit.CancelAfter(request.Deadline + s_grace);
         try
         {
-            return await device.Agent!.ExecuteAsync(request, limit.Token).ConfigureAwait(false);
+            return await SupplyReading.ExecuteAsync(device.Agent!, request, limit.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            return FenceResult.Failed(FenceFailure.TimedOut, "The agent was cancelled past its deadline; the outcome is unknown.");
+            return Interrupted(device, request, FenceFailure.TimedOut, "The agent was cancelled past its deadline; the outcome is unknown.");
         }
         catch (FenceConfigurationException error)
         {
@@ -85,7 +96,9 @@ internal static class DeviceRun
         {
             // A plug-in may come from anybody: its fault must become a failed attempt, not the end of the service. The message
             // is left out because nobody vouches for what a stranger's exception quotes.
-            return FenceResult.Failed(
+            return Interrupted(
+                device,
+                request,
                 FenceFailure.PlugInFault,
                 $"The agent '{device.Device.Agent}' failed with {error.GetType().Name}, which it should not. Report it to its author.");
         }

@@ -35,33 +35,59 @@ public sealed class FenceExecutor(FenceDeviceSet devices)
     /// <param name="cancellation">Gives the attempt up.</param>
     /// <exception cref="OperationCanceledException"><paramref name="cancellation"/> was signalled; the outcome is unknown.</exception>
     /// <exception cref="ArgumentOutOfRangeException">The deadline is not more than zero.</exception>
-    public async Task<FenceResult> ExecuteAsync(FenceAttempt attempt, CancellationToken cancellation)
+    public async Task<FenceResult> ExecuteAsync(FenceAttempt attempt, CancellationToken cancellation) =>
+        (await ExecuteLevelAsync(attempt, cancellation).ConfigureAwait(false)).Result;
+
+    /// <summary>
+    /// Does what <see cref="ExecuteAsync(FenceAttempt, CancellationToken)"/> does, and also returns each device's result. For
+    /// <see cref="FenceAction.Off"/> the level's <see cref="FenceAgentKind.Veto"/> devices run first; if one fails, nothing is
+    /// switched. <see cref="FenceAction.Status"/> reads each of a target's plugs by itself.
+    /// </summary>
+    /// <param name="attempt">What to do.</param>
+    /// <param name="cancellation">Gives the attempt up.</param>
+    /// <exception cref="OperationCanceledException"><paramref name="cancellation"/> was signalled; the outcome is unknown.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The deadline is not more than zero.</exception>
+    public async Task<FenceLevelResult> ExecuteLevelAsync(FenceAttempt attempt, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(attempt);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(attempt.Deadline, TimeSpan.Zero);
+        var deadline = new Deadline(attempt.Deadline);
+        var byDevice = new Dictionary<string, FenceResult>(StringComparer.Ordinal);
         var (chosen, missing) = Choose(attempt);
         if (missing is not null || chosen.Count == 0)
         {
-            return FenceResult.Failed(
-                FenceFailure.Configuration,
-                missing ?? $"No fence device can do '{attempt.Action}' on {attempt.Target} at level {attempt.Level}. Configure a device with {attempt.Target} among its targets.");
+            missing ??= $"No fence device can do '{attempt.Action}' on {attempt.Target} at level {attempt.Level}. "
+                + $"Configure a device with {attempt.Target} among its targets.";
+            return new(FenceResult.Failed(FenceFailure.Configuration, missing), byDevice);
         }
 
-        if (attempt is { Action: FenceAction.On, IsAfterCut: true })
+        var roles = await LevelRoles.OfAsync(devices, chosen, attempt, cancellation).ConfigureAwait(false);
+        if (roles.Outcome is { } outcome)
         {
-            var (kept, unknown) = await PowerOnlyAsync(chosen, cancellation).ConfigureAwait(false);
-            if (unknown is not null || kept.Count == 0)
+            return new(outcome, byDevice);
+        }
+
+        // A veto owes no evidence, so it is judged as a reading is.
+        if (roles.Vetoes.Count > 0
+            && await RunAllAsync(roles.Vetoes, FenceAction.Status).ConfigureAwait(false) is { Succeeded: false } veto)
+        {
+            var detail = $"Nothing was switched, because a veto device did not agree. {veto.Detail}";
+            return new(FenceResult.Failed(AttemptOutcome.IsInDoubt(veto.Failure) ? FenceFailure.Device : veto.Failure, detail), byDevice);
+        }
+
+        return new(await RunAllAsync(roles.Actors, attempt.Action).ConfigureAwait(false), byDevice);
+
+        async Task<FenceResult> RunAllAsync(List<ConfiguredDevice> group, FenceAction judgedAs)
+        {
+            var rest = attempt with { Deadline = deadline.Remaining };
+            var results = await Task.WhenAll(group.Select(device => RunAsync(device, rest, cancellation))).ConfigureAwait(false);
+            foreach (var (device, result) in group.Zip(results))
             {
-                return unknown ?? FenceResult.Done(
-                    PowerState.Unknown,
-                    $"{attempt.Target} was cut off and not seen off, so nothing is switched on: it may still run. It is let in when it joins anew, or by 'clusterctl unfence {attempt.Target}'.");
+                byDevice[device.Device.Name] = AttemptOutcome.Judge(judgedAs, result);
             }
 
-            chosen = kept;
+            return AttemptOutcome.Combine(judgedAs, group, results);
         }
-
-        var results = await Task.WhenAll(chosen.Select(device => RunAsync(device, attempt, cancellation))).ConfigureAwait(false);
-        return AttemptOutcome.Combine(attempt.Action, chosen, results);
     }
 
     // All devices of a level must succeed, so one that is not there fails it before any other has switched anything.
@@ -89,30 +115,6 @@ public sealed class FenceExecutor(FenceDeviceSet devices)
         }
 
         return (chosen, null);
-    }
-
-    /// <summary>
-    /// The devices that switch power. That a level's evidence was a cut means that one of its devices cut off: where none is known to, each may be the one.
-    /// </summary>
-    private async Task<(List<ConfiguredDevice> Kept, FenceResult? Unknown)> PowerOnlyAsync(List<ConfiguredDevice> chosen, CancellationToken cancellation)
-    {
-        var kept = new List<ConfiguredDevice>();
-        foreach (var device in chosen)
-        {
-            try
-            {
-                if (await devices.KindOfAsync(device, cancellation).ConfigureAwait(false) != FenceAgentKind.Fabric)
-                {
-                    kept.Add(device);
-                }
-            }
-            catch (FenceConfigurationException error)
-            {
-                return ([], FenceResult.Failed(FenceFailure.Configuration, error.Message));
-            }
-        }
-
-        return (kept.Count == chosen.Count ? [] : kept, null);
     }
 
     private static async Task<FenceResult> RunAsync(ConfiguredDevice device, FenceAttempt attempt, CancellationToken cancellation)
