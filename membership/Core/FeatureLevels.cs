@@ -64,8 +64,14 @@ public static class FeatureLevels
     /// <summary>An access token that was revoked or has expired gives its name to a new one. An older build would refuse that.</summary>
     public const uint Renewal = 10;
 
+    /// <summary>
+    /// The state records what each fence device has shown about each node (S9), running members are unfenced when a fabric device
+    /// changes, and a new boot is no proof while the former incarnation may hold its lease.
+    /// </summary>
+    public const uint EarnedEvidence = 11;
+
     /// <summary>The highest level that this build understands.</summary>
-    public const uint Understood = Renewal;
+    public const uint Understood = EarnedEvidence;
 
     /// <summary>
     /// The level that a command needs because of what came with <see cref="Fencing"/> or later; 0 when it uses none of that. Whoever hands commands in need not
@@ -78,6 +84,7 @@ public static class FeatureLevels
             or Command.KindOneofCase.FenceWindowPassed => Fencing,
         Command.KindOneofCase.FenceOpen when command.FenceOpen.Kind == FenceKind.On || command.FenceOpen.TolerateSinceIndex != 0 => Fencing,
         Command.KindOneofCase.ArchiveMark => Archive,
+        Command.KindOneofCase.DeviceReport or Command.KindOneofCase.NodeCopied => EarnedEvidence,
         Command.KindOneofCase.NodeRemove when command.NodeRemove.BasedOn != 0 => Preconditions,
         Command.KindOneofCase.TokenIssue when command.TokenIssue.Role != AccessRole.None => Access,
         Command.KindOneofCase.SettingsChange when UsesFencing(command.SettingsChange.Settings) => Fencing,

@@ -161,4 +161,28 @@ public enum MembershipMutations : long
 
     /// <summary>Wait the less for such an order the earlier its attempt ended (breaks S3).</summary>
     ShortenUnfencingWait = 1L << 50,
+
+    /// <summary>Accept "off" from a device that was never seen to report the node as on (breaks S9).</summary>
+    TrustUnseenDevices = 1L << 51,
+
+    /// <summary>Keep trusting a device that reported a running node as off (breaks S9).</summary>
+    IgnoreOffWhileRunning = 1L << 52,
+
+    /// <summary>Accept "off" although the target still answers (breaks S9).</summary>
+    IgnoreHeardAfterOff = 1L << 53,
+
+    /// <summary>Let a later reading overrule an off that did not finish (breaks S9).</summary>
+    ForgetUnfinishedOff = 1L << 54,
+
+    /// <summary>Accept a cut from a fabric device that has not unfenced the incarnation (breaks S9).</summary>
+    TrustWithoutUnfencing = 1L << 55,
+
+    /// <summary>Keep what a device has shown although it now selects another machine (breaks S9).</summary>
+    TrustChangedDevices = 1L << 56,
+
+    /// <summary>Take a new boot for proof while the former incarnation may hold its lease (breaks S3).</summary>
+    TrustNewBootEarly = 1L << 57,
+
+    /// <summary>Take a new boot for proof although the machine's identity has changed (breaks S3).</summary>
+    TrustOtherMachine = 1L << 58,
 }

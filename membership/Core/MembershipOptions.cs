@@ -29,6 +29,9 @@ public sealed record MembershipOptions
     /// <summary>Identifies the boot of this machine: after a reboot nothing of a former life can still run.</summary>
     public required string BootId { get; init; }
 
+    /// <summary>The machine's UUID and serial numbers. A new boot ends a former incarnation only if it is on the same machine.</summary>
+    public IReadOnlyList<string> Identities { get; init; } = [];
+
     /// <summary>
     /// Within which time of its own clock, after the end of this node's last lease, its machine has been stopped by its own watchdog, which the shell has armed before; zero: none
     /// promises that. Told to the others (<see cref="NodeRecord.SelfFencing"/>), who rely on it.

@@ -11,7 +11,7 @@ public interface IFenceDriver
     /// </summary>
     /// <param name="order">What to do, and within which time.</param>
     /// <param name="cancellation">
-    /// Signalled when the order's deadline has passed or the daemon stops. The runtime then waits one second more before it
+    /// Signalled shortly after the order's deadline, or when the daemon stops. One second after the deadline the runtime
     /// reports the attempt as timed out.
     /// </param>
     /// <returns>Success only with evidence (switching off) or an observed effect (switching on).</returns>

@@ -54,6 +54,7 @@ internal static class NodeFactory
             ApiUrl = options.ApiUrl,
             Nonce = nonce,
             BootId = options.BootId ?? File.ReadAllText(BootIdPath).Trim(),
+            Identities = options.Identities,
             Timing = options.Timing,
             StoredTiming = stored,
             Fencing = options.Fencing,

@@ -299,6 +299,12 @@ public sealed partial class NodeRuntime : IAsyncDisposable
     public IAsyncEnumerable<ClusterEvent> WatchAsync(EventPosition after, CancellationToken cancellation) =>
         _feed.ReadAsync(after, cancellation);
 
+    /// <inheritdoc cref="ClusterNode.DeviceProbed"/>
+    public void DeviceProbed(ReadingStart start, bool isOn) => Inbox.Post(new DeviceReadCall(start, isOn, isProbe: true));
+
+    /// <inheritdoc cref="ClusterNode.DeviceSeenOn"/>
+    public void DeviceSeenOn(ReadingStart start) => Inbox.Post(new DeviceReadCall(start, isOn: true, isProbe: false));
+
     private void Report(FenceOrder order, AttemptOutcome outcome) => Inbox.Post(new AttemptFinishedCall(order, outcome));
 
     private void LogSynced(TimeSpan took)

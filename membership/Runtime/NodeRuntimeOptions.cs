@@ -79,6 +79,9 @@ public sealed record NodeRuntimeOptions
     /// </summary>
     public string? BootId { get; init; }
 
+    /// <inheritdoc cref="MembershipOptions.Identities"/>
+    public IReadOnlyList<string> Identities { get; init; } = [];
+
     /// <summary>
     /// Within which time of its own clock, after the end of this node's last lease, its machine has been stopped by its own watchdog, which is armed already; zero: none promises
     /// that. The others count on it: whoever sets it goes by <see cref="NodeRuntime.Vitals"/>.

@@ -94,14 +94,16 @@ internal sealed class Detector(
             return;
         }
 
-        if (!(assembly.IsComplete || assembly.IsEverybodyThere) || assembly.IsLeftToAnOperator(node))
+        // The end of an incarnation that has a successor fences no node, so only its lease is waited for.
+        bool isFenced = node.Successor is null;
+        if (isFenced && (!(assembly.IsComplete || assembly.IsEverybodyThere) || assembly.IsLeftToAnOperator(node)))
         {
             return;
         }
 
         MonotonicTime heard = Breaks(MembershipMutations.ForgetPredecessorsLeases) ? contact.LastHeard : MonotonicTime.Max(contact.LastHeard, tenure);
         MonotonicTime knownSince = MonotonicTime.Max(processStart, contacts.BegunAt(node.Id));
-        if (!contacts.HasSpoken(node.Id, node.Incarnation) && now < knownSince + settings.Timing.StartupGrace)
+        if (isFenced && !contacts.HasSpoken(node.Id, node.Incarnation) && now < knownSince + settings.Timing.StartupGrace)
         {
             // The whole cluster may be starting, each node at its own pace; or this one still reads the log up to its own join. Before it has, it is in no
             // group: nobody waits for what it holds.

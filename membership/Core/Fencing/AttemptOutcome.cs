@@ -15,4 +15,8 @@ public sealed record AttemptOutcome(
     string Failure,
     string Detail,
     string Device,
-    TimeSpan Took);
+    TimeSpan Took)
+{
+    /// <summary>The devices that read a state in this attempt. Each must have earned its evidence (S9).</summary>
+    public IReadOnlyList<DeviceUse> Uses { get; init; } = [];
+}

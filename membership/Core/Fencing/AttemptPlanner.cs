@@ -139,7 +139,7 @@ internal sealed class AttemptPlanner(
     }
 
     /// <summary>Others go by their leases, and have none before the cluster is assembled.</summary>
-    private bool IsAlive(NodeRecord node, MonotonicTime now, Incarnation ownLife) =>
+    public bool IsAlive(NodeRecord node, MonotonicTime now, Incarnation ownLife) =>
         node.State == NodeLifeState.Up
         && (node.Id == self ? node.Incarnation == ownLife : grantor.IsGranting(now) && now - contacts.Of(node.Id).LastHeard < settings.Timing.Lease);
 }

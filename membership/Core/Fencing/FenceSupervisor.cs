@@ -202,7 +202,10 @@ internal sealed class FenceSupervisor(
         return gone || IsOverdue(running, care, now);
     }
 
-    private bool IsOverdue(FenceAttempt running, FenceCare care, MonotonicTime now) => now > care.BegunAt + planner.SpanOf(running) + s_reportGrace;
+    private bool IsOverdue(FenceAttempt running, FenceCare care, MonotonicTime now) => now > care.BegunAt + planner.SpanOf(running) + ReportGrace;
+
+    /// <summary>The executor may listen to the target for two leases before it reports.</summary>
+    private TimeSpan ReportGrace => 3 * settings.Timing.Lease > s_reportGrace ? 3 * settings.Timing.Lease : s_reportGrace;
 
     /// <summary>Whether something may still let the target in: a cut now would prove nothing.</summary>
     private bool MayStillBeLetIn(FenceOperation operation, MonotonicTime now) =>
@@ -263,6 +266,8 @@ internal sealed class FenceSupervisor(
             guard.MarkAtWork(operation.Node, now);
         }
 
+        MonotonicTime heard = MonotonicTime.Max(log.HeardAt(operation.Node), log.Status.LeaderSince);
+        start.TargetIsSilent = !on && operation.Node != self && now >= heard + (settings.Timing.Lease / 2);
         Propose(new Command { FenceAttemptStart = start }, now, wallClockMs);
         if (start.Executor == self.Value)
         {

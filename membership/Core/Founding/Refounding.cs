@@ -106,6 +106,7 @@ public static class Refounding
         // Without a known boot it joins only once it is proven stopped (ClusterState.IsOfForgottenPast).
         node.BootId = "";
         node.SelfFencingMs = 0;
+        node.Successor = null;
         if (node.State is not (SavedLifeState.NodeUp or SavedLifeState.NodeDown))
         {
             CloseOperations(state, node, "superseded", plan);

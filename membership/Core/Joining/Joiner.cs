@@ -82,6 +82,7 @@ internal sealed class Joiner(MembershipOptions options, ClusterState state, IRep
             KnowsOfFence = own is { State: NodeLifeState.Fenced, Evidence: Evidence.ObservedOff },
             SelfFencingMs = (uint)Math.Ceiling(options.SelfFencing.TotalMilliseconds),
         };
+        join.Identities.AddRange(options.Identities);
         bool proven = true;
         bool sameBoot = own.BootId.Length == 0 || own.BootId == options.BootId;
         foreach ((_, MemberId member, int processId, ulong processStart) in state.UnprovenMembers(own.Id, own.Incarnation))

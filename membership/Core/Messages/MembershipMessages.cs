@@ -42,7 +42,11 @@ public sealed record Ping(NodeId From, NodeId To, NodeId Origin, ulong Probe) : 
 
 /// <summary>A sign of life.</summary>
 public sealed record Pong(NodeId From, NodeId To, NodeId Origin, ulong Probe, Incarnation Incarnation)
-    : MembershipMessage(From, To);
+    : MembershipMessage(From, To)
+{
+    /// <summary>The boot of the answering machine; empty from builds that do not report it.</summary>
+    public string BootId { get; init; } = "";
+}
 
 /// <summary>The prober tells the leader that the silent node answered.</summary>
 public sealed record ProbeAnswer(NodeId From, NodeId To, NodeId Target, ulong Probe, Incarnation Incarnation)

@@ -32,14 +32,17 @@ public sealed partial class ClusterNode
         }
 
         _timekeeper.Tick(now, Effects);
+        _evidence.Tick(now, Effects.Messages);
+        _witness.Tick(now, Effects.Messages, SubmitInternal);
         _requests.Tick(now, Effects.RaftMessages, _wallClockMs, MayGo);
         _reads.Tick(now);
         _holder.Tick(now, _leaderSpokeAt, Incarnation, _grantor, Own, Effects.Messages);
         _stop.Tick(now, _isMember, KnowsOfQuorum(now), Effects);
-        _orders.Tick(now, Incarnation, Effects, SubmitInternal);
-        _standoff.Tick(now, _wallClockMs, Incarnation, Effects);
+        TickOrders(now);
+        _copies.Tick(now, _wallClockMs);
         _detector.Tick(now, _wallClockMs, Incarnation, Effects.Messages);
         _supervisor.Tick(now, _wallClockMs, Incarnation);
+        _unfencer.Tick(now, _wallClockMs, Incarnation);
         _features.Tick(now, _wallClockMs);
         _assembly.Tick(now, _wallClockMs, _grantor);
         _acks.Tick(now, _wallClockMs);
@@ -125,10 +128,11 @@ public sealed partial class ClusterNode
         {
             FenceAttemptStart start = command.FenceAttemptStart;
             _orders.Committed(new OperationId(start.Operation), start.Attempt, Incarnation, now);
+            _evidence.Committed(start);
         }
-        else if (outcome.Id == entry.Index.Value && command.KindCase == Command.KindOneofCase.NodeJoin)
+        else if (outcome.Id == entry.Index.Value && (command.NodeJoin?.Node ?? command.NodeDown?.Node) is { } joined)
         {
-            _contacts.Renew(new NodeId(command.NodeJoin.Node), now);
+            _contacts.Renew(new NodeId(joined), now);
         }
         else if (outcome.Accepted && command.KindCase == Command.KindOneofCase.ClusterAssemble)
         {
@@ -182,6 +186,7 @@ public sealed partial class ClusterNode
             Effects.JoinRefused = outcome.Accepted ? Effects.JoinRefused : outcome.Detail;
         }
 
+        _witness.Answered(request);
         (bool found, bool isInternal) = _requests.Complete(request);
         if (found && !isInternal)
         {

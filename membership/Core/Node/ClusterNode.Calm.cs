@@ -90,7 +90,7 @@ public sealed partial class ClusterNode
 
     private bool IsNothingUnderWay()
     {
-        if (_requests.Count + _reads.Count > 0 || State.OpenOperations.Count > 0)
+        if (_requests.Count + _reads.Count > 0 || State.OpenOperations.Count > 0 || _witness.IsListening)
         {
             return false;
         }

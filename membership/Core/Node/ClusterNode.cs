@@ -32,6 +32,11 @@ public sealed partial class ClusterNode
     private readonly GuardTeller _guard;
     private readonly AttemptOrders _orders;
     private readonly Compactor _compactor;
+    private readonly Listener _listener;
+    private readonly DeviceWitness _witness;
+    private readonly EvidenceJudge _evidence;
+    private readonly Unfencer _unfencer;
+    private readonly CopyWatch _copies;
     private MonotonicTime _lastSeen;
     private long _wallClockMs;
     private Term _leading;
@@ -89,6 +94,11 @@ public sealed partial class ClusterNode
         _joiner = new Joiner(options, State, log);
         _guard = new GuardTeller(options, State);
         _orders = new AttemptOrders(options, _settings, State, _grantor, _holder, planner);
+        _listener = new Listener(options.Self, _settings, State);
+        _witness = new DeviceWitness(State, _listener, options.Mutations);
+        _evidence = new EvidenceJudge(State, _settings, _witness, _listener, options.Mutations, ReportAttempt);
+        _unfencer = new Unfencer(options.Self, State, log, _grantor, planner);
+        _copies = new CopyWatch(options.Self, _settings, State, log, _contacts, _grantor);
         _compactor = new Compactor(options.Compaction, options.Nonce, State, log);
         _stop = new NoQuorumStop(_settings, options.Mutations);
         _timekeeper = new Timekeeper(options.StoredTiming ?? StoredTiming.Configured(options.Timing), State, _settings, log, now);
@@ -250,34 +260,6 @@ public sealed partial class ClusterNode
     /// <returns>False while a join is under way that has left this node: it may become a member yet, and has to say farewell then. To be asked again.</returns>
     public bool EndJoining() => _joiner.End(_requests.Withdraw);
 
-    /// <summary>Reports what came of a fence order.</summary>
-    public void AttemptFinished(OperationId operation, uint attempt, AttemptOutcome outcome, MonotonicTime now)
-    {
-        Begin(now);
-        if (operation == default)
-        {
-            _standoff.Finished(attempt, outcome, now);
-            Advance(now);
-            return;
-        }
-
-        SubmitInternal(new Command
-        {
-            FenceAttemptEnd = new FenceAttemptEnd
-            {
-                Operation = operation.Value,
-                Attempt = attempt,
-                Succeeded = outcome.Succeeded,
-                Evidence = outcome.Evidence,
-                Detail = outcome.Detail,
-                Device = outcome.Device,
-                TookMs = (long)outcome.Took.TotalMilliseconds,
-                Failure = outcome.Failure,
-            },
-        });
-        Advance(now);
-    }
-
     /// <summary>Reports that these members of this node's former life are proven gone.</summary>
     public void MembersExited(IReadOnlyList<MemberId> members, MonotonicTime now)
     {
@@ -354,6 +336,7 @@ public sealed partial class ClusterNode
 
         _contacts.Forgive(now);
         _standoff.Forgive(now);
+        _listener.Forgive(now);
         _acks.Reset();
         _stop.Stalled(now);
         if (gap >= _settings.Timing.ElectionTimeoutMin)
@@ -382,10 +365,10 @@ public sealed partial class ClusterNode
                 Effects.Messages.Add(new Ping(_options.Self, probe.Target, probe.From, probe.Probe));
                 break;
             case Ping ping:
-                Effects.Messages.Add(new Pong(_options.Self, ping.From, ping.Origin, ping.Probe, Incarnation));
+                Effects.Messages.Add(new Pong(_options.Self, ping.From, ping.Origin, ping.Probe, Incarnation) { BootId = _options.BootId });
                 break;
             case Pong pong when pong.Origin == _options.Self:
-                // Asked for its own sake: that it came is all that it says.
+                _listener.Receive(pong, now);
                 break;
             case Pong pong:
                 Effects.Messages.Add(new ProbeAnswer(_options.Self, pong.Origin, pong.From, pong.Probe, pong.Incarnation));

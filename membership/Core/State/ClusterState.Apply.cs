@@ -111,6 +111,8 @@ public sealed partial class ClusterState
         Command.KindOneofCase.FenceOverride => ApplyFenceOverride(command.FenceOverride),
         Command.KindOneofCase.FenceHold => ApplyFenceHold(command.FenceHold),
         Command.KindOneofCase.FenceWindowPassed => ApplyFenceWindowPassed(command.FenceWindowPassed),
+        Command.KindOneofCase.DeviceReport => ApplyDeviceReport(command.DeviceReport),
+        Command.KindOneofCase.NodeCopied => ApplyNodeCopied(command.NodeCopied),
         Command.KindOneofCase.ArchiveMark => ApplyArchiveMark(command.ArchiveMark),
         _ => Unknown(),
     };
@@ -128,6 +130,7 @@ public sealed partial class ClusterState
             or Command.KindOneofCase.PathReport or Command.KindOneofCase.FenceOverride or Command.KindOneofCase.FenceHold
             or Command.KindOneofCase.FenceWindowPassed or Command.KindOneofCase.NodeGuard => FeatureLevels.Fencing,
         Command.KindOneofCase.ArchiveMark => FeatureLevels.Archive,
+        Command.KindOneofCase.DeviceReport or Command.KindOneofCase.NodeCopied => FeatureLevels.EarnedEvidence,
         _ => FeatureLevels.First,
     };
 

@@ -15,6 +15,9 @@ internal sealed class FenceRunner(IFenceDriver driver, Action<FenceOrder, Attemp
     /// <summary>How long a driver may take to end after its deadline before it is given up.</summary>
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(1);
 
+    /// <summary>An agent gives up at the deadline and names the cause. Cancelling it in that same moment would lose the cause.</summary>
+    private static readonly TimeSpan s_timeToExplain = TimeSpan.FromMilliseconds(600);
+
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _stop = new();
     private readonly Dictionary<(OperationId, uint), Run> _running = [];
@@ -96,7 +99,7 @@ internal sealed class FenceRunner(IFenceDriver driver, Action<FenceOrder, Attemp
         long start = Stopwatch.GetTimestamp();
         AttemptOutcome outcome;
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(over);
-        deadline.CancelAfter(order.Deadline);
+        deadline.CancelAfter(order.Deadline + s_timeToExplain);
         try
         {
             outcome = await driver.ExecuteAsync(order, deadline.Token)

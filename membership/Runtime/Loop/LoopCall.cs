@@ -150,6 +150,22 @@ internal sealed class AttemptFinishedCall(FenceOrder order, AttemptOutcome outco
         loop.Node.AttemptFinished(order.Operation, order.Attempt, outcome, now);
 }
 
+/// <summary>A reading of a fence device.</summary>
+internal sealed class DeviceReadCall(ReadingStart start, bool isOn, bool isProbe) : NodeCall
+{
+    public override void Run(NodeLoop loop, MonotonicTime now)
+    {
+        if (isProbe)
+        {
+            loop.Node.DeviceProbed(start, isOn, now);
+        }
+        else
+        {
+            loop.Node.DeviceSeenOn(start, now);
+        }
+    }
+}
+
 /// <summary>A member of this node's former life is proven gone.</summary>
 internal sealed class MemberExitedCall(MemberId member) : NodeCall
 {

@@ -65,6 +65,7 @@ internal static partial class PeerCodec
                     Origin = pong.Origin.Value,
                     Probe = pong.Probe,
                     Incarnation = pong.Incarnation.Value,
+                    BootId = pong.BootId,
                 };
                 break;
             case ProbeAnswer answer:
@@ -99,7 +100,10 @@ internal static partial class PeerCodec
             to,
             new NodeId(envelope.PingAnswer.Origin),
             envelope.PingAnswer.Probe,
-            new Incarnation(envelope.PingAnswer.Incarnation)),
+            new Incarnation(envelope.PingAnswer.Incarnation))
+        {
+            BootId = envelope.PingAnswer.BootId,
+        },
         PeerEnvelope.KindOneofCase.ProbeResult => new ProbeAnswer(
             from,
             to,

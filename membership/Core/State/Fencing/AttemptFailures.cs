@@ -15,6 +15,12 @@ public static class AttemptFailures
     /// <summary>The plug-in broke down with an error of its own. What its device did is not known; but it counts as a failure like any other, or one that always breaks would be asked again at once, for ever.</summary>
     public const string PlugInFault = "plug-in-fault";
 
+    /// <summary>A device has not earned its evidence (S9).</summary>
+    public const string Unproven = "unproven";
+
+    /// <summary>A device reported the target as off while the target was running.</summary>
+    public const string OffWhileRunning = "off-while-running";
+
     /// <summary>No failure, but the detail of an attempt to switch a node on, or to let it in, that was not waited for, as the node had joined: nobody has said what its devices did.</summary>
     public const string JoinedFirst = "the node joined before the attempt was reported";
 

@@ -92,6 +92,8 @@ public sealed partial class ClusterState
             return Refused(OutcomeCode.Stale, $"attempt {end.Attempt} of operation f{end.Operation} is over");
         }
 
+        TakeNotes(end.Notes);
+
         // S4: switching off without something observed is no success, whatever the agent says.
         bool off = attempt.Action == AttemptAction.SwitchOff;
         Evidence evidence = end.Evidence;

@@ -61,7 +61,7 @@ public sealed partial class ClusterState
         }
 
         // One that was found to switch another machine may have been mended by moving a cable.
-        if (present is { Disproved.Count: 0 } && present.Config.Equals(device))
+        if (present is { Disproved.Count: 0 } && present.Config.Equals(device) && !IsDisprovedForAny(present))
         {
             return Accepted(present.Version);
         }
@@ -72,6 +72,11 @@ public sealed partial class ClusterState
         }
 
         Topology.Put(new FenceDeviceRecord(device.Clone(), _applying.Value, change.Who, _applyingAtUnixMs));
+        if (present is not null)
+        {
+            CarryTrust(present, Topology.FindDevice(device.Name));
+        }
+
         if (!Breaks(MembershipMutations.CountStalePaths))
         {
             _paths.Drop(path => path.Device == device.Name);
@@ -107,6 +112,7 @@ public sealed partial class ClusterState
         }
 
         Topology.Remove(present.Name);
+        CarryTrust(present, null);
         _paths.Drop(path => path.Device == present.Name);
         EmitDevices(present.Name, removed: true, change.Who);
         return Accepted(_applying.Value);

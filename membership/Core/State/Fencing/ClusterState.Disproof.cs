@@ -8,6 +8,11 @@ public sealed partial class ClusterState
     /// <summary>Why a fenced node may not join before its machine has booted anew; null when it may.</summary>
     private CommandOutcome? RefuseWhoRunsOn(NodeRecord node, NodeJoin join)
     {
+        if (node is { State: NodeLifeState.Fenced, Evidence: Evidence.FabricCut, ConfirmedBy.Length: 0 } && RefuseOtherMachine(node, join) is { } other)
+        {
+            return other;
+        }
+
         if (node.State != NodeLifeState.Fenced || HasBootedAnew(node, join))
         {
             return null;
@@ -63,6 +68,11 @@ public sealed partial class ClusterState
         if (operation is null || proof is null)
         {
             return "a fence device";
+        }
+
+        if (proof.Devices.Count == 0)
+        {
+            DisproveFileDevices(node, proof.Device);
         }
 
         foreach (string name in proof.Devices)

@@ -175,6 +175,14 @@ public sealed partial class ClusterState
             return Refused(OutcomeCode.Stale, $"life i{confirm.Incarnation} of {node.Name} is over; its newest is {node.Incarnation}");
         }
 
+        if (HasTrust && node is { State: NodeLifeState.Fenced, Evidence: Evidence.FabricCut } && OpenOperation(node.Id, node.Incarnation) is null)
+        {
+            // A node that was only cut off may still run. This lets another machine take its place.
+            node.ConfirmedFrom = confirm.Whence;
+            MarkFenced(node, Evidence.ConfirmedByHuman, default, confirm.Who, confirm.Whence, confirm.Note);
+            return Accepted();
+        }
+
         if (node.State != NodeLifeState.Down)
         {
             return Refused(

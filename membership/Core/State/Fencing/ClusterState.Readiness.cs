@@ -28,7 +28,14 @@ public sealed partial class ClusterState
                 break;
             case Command.KindOneofCase.DeviceConfigure or Command.KindOneofCase.DeviceRemove or Command.KindOneofCase.TopologyConfigure:
                 break;
+            case Command.KindOneofCase.FeatureRaise when HasTrust:
+                break;
             case Command.KindOneofCase.PathReport:
+                if (Topology.HasListedTargets)
+                {
+                    RequireUnfencing();
+                }
+
                 RenewReadiness(NamedIn(command.PathReport));
                 return;
             default:
@@ -36,6 +43,7 @@ public sealed partial class ClusterState
         }
 
         EndNeedlessUnfencing();
+        RequireUnfencing();
         RenewReadiness(_nodes.Values);
     }
 

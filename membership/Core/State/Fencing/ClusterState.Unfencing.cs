@@ -48,7 +48,7 @@ public sealed partial class ClusterState
         }
 
         FenceOperation operation = OpenUnfencing(node.Id) ?? OpenOn(node, open.Reason, open.Requester, open.IdempotencyKey);
-        operation.IsAskedFor = true;
+        operation.IsAskedFor |= !HasTrust || open.Requester != FenceOperation.ByCluster;
         if (open.IdempotencyKey.Length > 0)
         {
             RememberKey(open.IdempotencyKey, request with { Operation = operation.Id });
@@ -114,7 +114,8 @@ public sealed partial class ClusterState
         }
         else if (succeeded)
         {
-            node.AwaitsUnfencing = false;
+            NoteUnfenced(node, operation);
+            node.AwaitsUnfencing = LacksUnfencing(node);
             Close(operation, node.State == NodeLifeState.Up ? "unfenced" : "powered-on");
         }
         else if (!node.AwaitsUnfencing && CountSwitchOns(operation) >= SwitchOnAttempts)

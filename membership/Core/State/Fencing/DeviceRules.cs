@@ -8,6 +8,7 @@ internal static class DeviceRules
 {
     public const int MaxDevices = 1024;
     public const int MaxPathsInAReport = 4096;
+    public const int MaxNotesInAReport = 512;
     public const int LowestLevel = 1;
     public const int HighestLevel = 9;
     private const int MaxEntries = 1024;

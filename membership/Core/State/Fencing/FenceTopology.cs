@@ -82,6 +82,9 @@ public sealed class FenceTopology
         return (least, Math.Max(least, first.DelayMaxMs));
     }
 
+    /// <summary>Whether reports can change which nodes a device names.</summary>
+    internal bool HasListedTargets => _listsByItself > 0;
+
     internal TargetPlan PlanOf(NodeRecord node)
     {
         if (!_plans.TryGetValue(node.Id, out TargetPlan? plan))

@@ -37,7 +37,8 @@ internal static class ReadinessRules
         }
 
         List<NodeRecord> reporters = Reporters(target, find, paths);
-        List<LevelView> views = [.. plan.Levels.Select(level => View(level, target, others, reporters, paths))];
+        List<LevelView> views =
+            [.. plan.Levels.Select(level => Distrusted(level, target, topology) ?? View(level, target, others, reporters, paths))];
         if (views[0].Able >= Math.Min(2, others) && plan.Unusable.Count == 0)
         {
             return new TargetReadiness(Readiness.Ready, "");
@@ -87,6 +88,21 @@ internal static class ReadinessRules
         }
 
         return reporters;
+    }
+
+    /// <summary>What one member has found against a device breaks the level for all, whatever their last probes said.</summary>
+    private static LevelView? Distrusted(FenceLevel level, NodeRecord target, FenceTopology topology)
+    {
+        foreach (string device in level.Devices)
+        {
+            DeviceTrust trust = TrustRules.Find(target, DeviceKey.Of(topology.FindDevice(device)!));
+            if (trust.Standing >= DeviceStanding.StandingOffWhileRunning)
+            {
+                return new LevelView(0, IsProbed: true, $"level {level.Number} needs {device}, which reported {target.Name} off while it was running");
+            }
+        }
+
+        return null;
     }
 
     private static LevelView View(FenceLevel level, NodeRecord target, int others, List<NodeRecord> reporters, FencePaths paths)

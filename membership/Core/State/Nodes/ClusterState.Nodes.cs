@@ -81,6 +81,7 @@ public sealed partial class ClusterState
         // A farewell that was said is over; a node that was only switched off while it was drained stays drained.
         bool wasDraining = node.IsDraining;
         node.IsDraining &= node.State != NodeLifeState.Left;
+        TakeMachine(node, join);
         node.Incarnation = new Incarnation(_applying.Value);
         node.State = NodeLifeState.Up;
         node.Nonce = join.Nonce;
@@ -128,6 +129,11 @@ public sealed partial class ClusterState
                 + "wait until it is fenced, or confirm that nothing of before runs there");
         }
 
+        if (RefuseOtherMachine(node, join) is { } other)
+        {
+            return other;
+        }
+
         bool rebooted = HasBootedAnew(node, join);
         foreach ((GroupRecord group, MemberId member, _, _) in UnprovenMembers(node.Id, node.Incarnation))
         {
@@ -163,6 +169,11 @@ public sealed partial class ClusterState
                 OutcomeCode.WrongState,
                 $"{node.Name} can't join now: an operator asked to fence it (operation {operation.Id}); "
                 + "it may join when that has ended, or when a human has confirmed that it is stopped");
+        }
+
+        if (AwaitLease(node, join) is { } early)
+        {
+            return early;
         }
 
         if (node.State == NodeLifeState.Up)
@@ -212,7 +223,13 @@ public sealed partial class ClusterState
             return Refused(OutcomeCode.Stale, $"life i{down.Incarnation} of {node.Name} is not up any more");
         }
 
-        MarkDown(node, down.Reason, down.SilentMs);
+        NodeJoin? successor = node.Successor;
+        MarkDown(node, successor is null ? down.Reason : "its machine has rebooted", down.SilentMs);
+        if (successor is not null && ApplyNodeJoin(successor) is { Accepted: true } joined)
+        {
+            return joined;
+        }
+
         if (OpenOperation(node.Id, node.Incarnation) is not null)
         {
             return Accepted();
@@ -267,6 +284,7 @@ public sealed partial class ClusterState
         }
 
         node.State = NodeLifeState.Left;
+        node.Successor = null;
         node.AwaitsUnfencing = false;
         SupersedeUnfencing(node);
         node.ChangedAtUnixMs = _applyingAtUnixMs;
@@ -282,6 +300,7 @@ public sealed partial class ClusterState
     {
         Invariant.Check(node.State == NodeLifeState.Up, "only a node that is up goes down");
         node.State = NodeLifeState.Down;
+        node.Successor = null;
         node.DownReason = reason;
         node.ChangedAtUnixMs = _applyingAtUnixMs;
         Epoch = new Epoch(_applying.Value);

@@ -93,6 +93,15 @@ public sealed class NodeRecord
     /// <summary>Wall clock of the last change of state, Unix milliseconds, for people.</summary>
     public long ChangedAtUnixMs { get; internal set; }
 
+    /// <summary>What each fence device has shown about this node (S9). Shared: do not change the elements.</summary>
+    public IReadOnlyList<DeviceTrust> DeviceTrust { get; internal set; } = [];
+
+    /// <summary>Whether another boot asked to join while this incarnation kept renewing its lease: a copy of the machine exists.</summary>
+    public bool HasCopy { get; internal set; }
+
+    /// <summary>A join from a new boot that is accepted once this incarnation's lease has ended; null for none.</summary>
+    internal NodeJoin? Successor { get; set; }
+
     /// <summary>What the log says; the same on every node.</summary>
     internal IReadOnlyList<string> ReplicatedAddresses { get; set; } = [];
 

@@ -22,6 +22,9 @@ internal static class SavedForms
         saved.Labels.AddRange(Labels(node));
         saved.IsFounder = node.IsFounder;
         saved.Identities.AddRange(node.Identities);
+        saved.DeviceTrust.AddRange(node.DeviceTrust);
+        saved.Successor = node.Successor;
+        saved.HasCopy = node.HasCopy;
         saved.ConfirmedFrom = node.ConfirmedFrom;
         saved.AwaitsUnfencing = node.AwaitsUnfencing;
         saved.SelfFencingMs = (uint)node.SelfFencing.TotalMilliseconds;
@@ -72,6 +75,9 @@ internal static class SavedForms
         node.IsDraining = saved.Draining;
         node.IsFounder = saved.IsFounder;
         node.Identities = [.. saved.Identities];
+        node.DeviceTrust = [.. saved.DeviceTrust];
+        node.Successor = saved.Successor;
+        node.HasCopy = saved.HasCopy;
         node.ConfirmedFrom = saved.ConfirmedFrom;
         node.AwaitsUnfencing = saved.AwaitsUnfencing;
         node.SelfFencing = TimeSpan.FromMilliseconds(saved.SelfFencingMs);

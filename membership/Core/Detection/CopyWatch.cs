@@ -1,0 +1,50 @@
+using Cluster.Consensus;
+using Cluster.Membership.Protocol;
+using Google.Protobuf;
+
+namespace Cluster.Membership;
+
+/// <summary>
+/// The leader's watch over incarnations that a new boot wants to replace. One that goes on renewing its lease was not ended by
+/// a reboot: the join came from a copy of the machine, and must not be accepted when the original falls silent later.
+/// </summary>
+internal sealed class CopyWatch(
+    NodeId self, SettingsInForce settings, ClusterState state, IReplicatedLog log, Contacts contacts, LeaseGrantor grantor)
+{
+    private readonly SortedDictionary<NodeId, (Incarnation Incarnation, MonotonicTime Since)> _claimed = [];
+
+    public void Tick(MonotonicTime now, long wallClockMs)
+    {
+        if (!grantor.MayGrant(now))
+        {
+            return;
+        }
+
+        foreach (NodeRecord node in state.Nodes)
+        {
+            if (node.Successor is null)
+            {
+                continue;
+            }
+
+            if (!_claimed.TryGetValue(node.Id, out var claim) || claim.Incarnation != node.Incarnation)
+            {
+                _claimed[node.Id] = (node.Incarnation, now);
+            }
+            else if (contacts.HeardAt(node.Id, node.Incarnation) > claim.Since + settings.Timing.Lease)
+            {
+                // A lease's length leaves time for requests that were still under way.
+                _claimed[node.Id] = (node.Incarnation, now);
+                NodeCopied copied = new() { Node = node.Id.Value, Incarnation = node.Incarnation.Value };
+                Command command = new()
+                {
+                    AtUnixMs = wallClockMs,
+                    Proposer = self.Value,
+                    RequiredLevel = FeatureLevels.EarnedEvidence,
+                    NodeCopied = copied,
+                };
+                log.TryPropose(command.ToByteArray(), now, out _);
+            }
+        }
+    }
+}

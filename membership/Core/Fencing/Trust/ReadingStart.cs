@@ -1,0 +1,11 @@
+using Cluster.Consensus;
+
+namespace Cluster.Membership;
+
+/// <summary>What was known of a node just before a device was asked for its power state.</summary>
+/// <param name="Device">The device.</param>
+/// <param name="Target">The node.</param>
+/// <param name="Incarnation">Its newest incarnation.</param>
+/// <param name="AsOf">The log index that was applied.</param>
+/// <param name="MustBeOn">Whether the node was a member, and unfenced by this device if it needs that.</param>
+public sealed record ReadingStart(DeviceKey Device, NodeId Target, Incarnation Incarnation, LogIndex AsOf, bool MustBeOn);

@@ -1,0 +1,55 @@
+using Cluster.Consensus;
+using Cluster.Membership.Protocol;
+using Google.Protobuf;
+
+namespace Cluster.Membership;
+
+/// <summary>
+/// The leader's duty to unfence running members after a fabric device was added or changed. The change itself can't open the
+/// operations, because a log entry opens one at most.
+/// </summary>
+internal sealed class Unfencer(NodeId self, ClusterState state, IReplicatedLog log, LeaseGrantor grantor, AttemptPlanner planner)
+{
+    private static readonly TimeSpan s_proposeAgain = TimeSpan.FromSeconds(1);
+
+    private MonotonicTime _proposeAgainAt = MonotonicTime.DistantPast;
+
+    public void Tick(MonotonicTime now, long wallClockMs, Incarnation ownLife)
+    {
+        if (state.Topology.Devices.Count == 0
+            || state.FeatureLevel < FeatureLevels.EarnedEvidence
+            || now < _proposeAgainAt
+            || !grantor.MayGrant(now))
+        {
+            return;
+        }
+
+        foreach (NodeRecord node in state.Nodes)
+        {
+            // A member that is not heard is about to be fenced, and an unfencing under way would delay that.
+            if (node.AwaitsUnfencing
+                && state.OpenUnfencing(node.Id) is null
+                && state.OpenOperation(node.Id, node.Incarnation) is null
+                && planner.IsAlive(node, now, ownLife))
+            {
+                _proposeAgainAt = now + s_proposeAgain;
+                log.TryPropose(CommandFor(node, wallClockMs).ToByteArray(), now, out _);
+            }
+        }
+    }
+
+    private Command CommandFor(NodeRecord node, long wallClockMs) => new()
+    {
+        AtUnixMs = wallClockMs,
+        Proposer = self.Value,
+        RequiredLevel = FeatureLevels.EarnedEvidence,
+        FenceOpen = new FenceOpen
+        {
+            Node = node.Id.Value,
+            Incarnation = node.Incarnation.Value,
+            Kind = FenceKind.On,
+            Requester = FenceOperation.ByCluster,
+            Reason = $"a fabric device was added or changed: {string.Join(", ", state.Topology.UnfencingOf(node))} must unfence it",
+        },
+    };
+}

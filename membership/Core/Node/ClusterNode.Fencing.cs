@@ -1,0 +1,83 @@
+using Cluster.Consensus;
+using Cluster.Membership.Protocol;
+
+namespace Cluster.Membership;
+
+/// <content>What the shell reports of fence devices, and what it asks before it uses one (S9).</content>
+public sealed partial class ClusterNode
+{
+    /// <summary>Reports what came of a fence order.</summary>
+    public void AttemptFinished(OperationId operation, uint attempt, AttemptOutcome outcome, MonotonicTime now)
+    {
+        Begin(now);
+        _evidence.Finished(operation, attempt, outcome, now);
+        Advance(now);
+    }
+
+    /// <summary>To be called just before a device is asked for a node's power state. Changes nothing.</summary>
+    /// <returns>Null if there is no such node.</returns>
+    public ReadingStart? BeginReading(DeviceKey device, string target) => _witness.Begin(device, target);
+
+    /// <summary>Reports that a probe read "on" for every supply of its target, or "off" for at least one.</summary>
+    public void DeviceProbed(ReadingStart start, bool isOn, MonotonicTime now)
+    {
+        Begin(now);
+        _witness.Probed(start, isOn, now);
+        Advance(now);
+    }
+
+    /// <summary>Reports that an attempt read "on" for every supply of its target, so that later attempts can build on it.</summary>
+    public void DeviceSeenOn(ReadingStart start, MonotonicTime now)
+    {
+        Begin(now);
+        _witness.Note(start, DeviceStanding.StandingSeenOn, hasLease: false);
+        Advance(now);
+    }
+
+    /// <summary>Whether a reported reading has had all its effect on <see cref="DistrustOf(DeviceKey, string)"/>, on every node.</summary>
+    public bool IsSettled(ReadingStart start) => _witness.IsSettled(start);
+
+    /// <summary>Why a device's "off" would be no evidence for a node now; null if it would be.</summary>
+    public Distrust? DistrustOf(DeviceKey device, string target) =>
+        State.FindNode(target) is { } node ? _witness.Judge(node, device) : Distrust.Unseen(target);
+
+    /// <summary>Why a device's "off" would be no evidence in an attempt; null if it would be.</summary>
+    public Distrust? DistrustOf(FenceOrder order, DeviceUse use) => _evidence.Judge(order, use);
+
+    /// <summary>Gives the orders that are due, and follows them until their outcome is judged.</summary>
+    private void TickOrders(MonotonicTime now)
+    {
+        int given = Effects.FenceOrders.Count;
+        _orders.Tick(now, Incarnation, Effects, SubmitInternal);
+        _standoff.Tick(now, _wallClockMs, Incarnation, Effects);
+        for (int i = given; i < Effects.FenceOrders.Count; i++)
+        {
+            _evidence.Ordered(Effects.FenceOrders[i], now);
+        }
+    }
+
+    private void ReportAttempt(OperationId operation, uint attempt, AttemptOutcome outcome, List<DeviceNote> notes, MonotonicTime now)
+    {
+        if (operation == default)
+        {
+            _standoff.Finished(attempt, outcome, now);
+            return;
+        }
+
+        SubmitInternal(new Command
+        {
+            FenceAttemptEnd = new FenceAttemptEnd
+            {
+                Operation = operation.Value,
+                Attempt = attempt,
+                Succeeded = outcome.Succeeded,
+                Evidence = outcome.Evidence,
+                Detail = outcome.Detail,
+                Device = outcome.Device,
+                TookMs = (long)outcome.Took.TotalMilliseconds,
+                Failure = outcome.Failure,
+                Notes = { notes },
+            },
+        });
+    }
+}
