@@ -16,6 +16,7 @@ internal sealed partial class FenceDriver(FenceEngine engine, FenceMeters meters
     /// <summary>The category of its log lines, as released: operators filter by it.</summary>
     public const string LogCategory = "Cluster.Api.Server.Fencing.FenceDriver";
 
+    private NodeRuntime? _runtime;
     private Func<OperationId, CancellationToken, Task<bool>>? _mayStillRun;
     private Func<CancellationToken, Task<FencingView>>? _readFencing;
 
@@ -23,9 +24,14 @@ internal sealed partial class FenceDriver(FenceEngine engine, FenceMeters meters
     public string Cluster { get; init; } = "";
 
     /// <summary>From now on the ledger is asked of what an operation has observed, and how devices are set. Before the first order.</summary>
-    public void Follow(NodeRuntime runtime, NodeId self) => Follow(
-        (operation, cancellation) => runtime.ReadAsync((node, _) => LedgerWords.MayStillRun(node.State, operation), cancellation),
-        cancellation => runtime.ReadAsync((node, _) => FencingViewReader.Read(node, node.State, self), cancellation));
+    public void Follow(NodeRuntime runtime, NodeId self)
+    {
+        _runtime = runtime;
+        engine.Follow(runtime);
+        Follow(
+            (operation, cancellation) => runtime.ReadAsync((node, _) => LedgerWords.MayStillRun(node.State, operation), cancellation),
+            cancellation => runtime.ReadAsync((node, _) => FencingViewReader.Read(node, node.State, self), cancellation));
+    }
 
     internal void Follow(Func<OperationId, CancellationToken, Task<bool>> mayStillRun, Func<CancellationToken, Task<FencingView>>? readFencing = null) =>
         (_mayStillRun, _readFencing) = (mayStillRun, readFencing);
@@ -51,7 +57,8 @@ internal sealed partial class FenceDriver(FenceEngine engine, FenceMeters meters
         using Activity? span = OperationTrace.Begin(Cluster, order.Operation.Value, $"attempt {order.Attempt}: {action} {order.Target}");
         span?.SetTag("cluster.node", order.Target);
         long started = Stopwatch.GetTimestamp();
-        FenceResult result = await engine.ExecuteAsync(attempt, cancellation).ConfigureAwait(false);
+        TrustCheck? trust = action == FenceAction.Off && _runtime is { } runtime ? new TrustCheck(runtime, order) : null;
+        (FenceResult result, IReadOnlyList<DeviceUse> uses) = await engine.ExecuteAsync(attempt, trust, cancellation).ConfigureAwait(false);
         TimeSpan took = Stopwatch.GetElapsedTime(started);
         meters.Attempted(action, result, took);
         span?.SetStatus(result.Succeeded ? ActivityStatusCode.Ok : ActivityStatusCode.Error, result.Succeeded ? null : Word(result.Failure));
@@ -65,7 +72,10 @@ internal sealed partial class FenceDriver(FenceEngine engine, FenceMeters meters
         }
 
         return new Membership.AttemptOutcome(
-            result.Succeeded, Of(result.Evidence), result.Succeeded ? "" : Word(result.Failure), result.Detail, devices, took);
+            result.Succeeded, Of(result.Evidence), result.Succeeded ? "" : Word(result.Failure), result.Detail, devices, took)
+        {
+            Uses = uses,
+        };
     }
 
     internal static SelfFencing? Of(TargetGuard? guard) => guard is null
@@ -80,6 +90,9 @@ internal sealed partial class FenceDriver(FenceEngine engine, FenceMeters meters
         _ => Evidence.None,
     };
 
+    internal static FenceFailure FailureOf(Distrust distrust) =>
+        distrust.Failure == AttemptFailures.OffWhileRunning ? FenceFailure.OffWhileRunning : FenceFailure.Unproven;
+
     internal static string Word(FenceFailure failure) => failure switch
     {
         FenceFailure.Unreachable => "unreachable",
@@ -90,8 +103,8 @@ internal sealed partial class FenceDriver(FenceEngine engine, FenceMeters meters
         FenceFailure.Configuration => "configuration",
         FenceFailure.NeedsHuman => "needs-human",
         FenceFailure.WrongTarget => "wrong-target",
-        FenceFailure.Unproven => "unproven",
-        FenceFailure.OffWhileRunning => "off-while-running",
+        FenceFailure.Unproven => AttemptFailures.Unproven,
+        FenceFailure.OffWhileRunning => AttemptFailures.OffWhileRunning,
         FenceFailure.PlugInFault => AttemptFailures.PlugInFault,
         _ => "device",
     };

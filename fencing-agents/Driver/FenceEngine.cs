@@ -1,3 +1,7 @@
+using Cluster.Membership;
+using Cluster.Membership.Protocol;
+using Cluster.Runtime;
+
 namespace Cluster.Fencing.Driver;
 
 /// <summary>
@@ -7,9 +11,9 @@ namespace Cluster.Fencing.Driver;
 internal sealed class FenceEngine : IAsyncDisposable
 {
     private readonly Lock _knowing = new();
-    private readonly FenceExecutor _ofFile;
-    private readonly FenceExecutor _ofCluster;
-    private ulong _known;
+    private readonly DeviceSource _ofFile;
+    private readonly DeviceSource _ofCluster;
+    private volatile FencingView? _view;
 
     public FenceEngine(FenceAgentRegistry registry, ISecretSource secrets, FenceDeviceSet fileDevices, ProberOptions? probing = null, TimeProvider? time = null)
     {
@@ -17,10 +21,10 @@ internal sealed class FenceEngine : IAsyncDisposable
         Secrets = secrets;
         FileDevices = fileDevices;
         ClusterDevices = new FenceDeviceSet(registry, secrets);
-        _ofFile = new FenceExecutor(FileDevices);
-        _ofCluster = new FenceExecutor(ClusterDevices);
         FilePaths = new PathProber(FileDevices, probing ?? new ProberOptions(), time ?? TimeProvider.System);
         ClusterPaths = new PathProber(ClusterDevices, probing ?? new ProberOptions(), time ?? TimeProvider.System);
+        _ofFile = new DeviceSource(FileDevices, FilePaths, isFile: true);
+        _ofCluster = new DeviceSource(ClusterDevices, ClusterPaths, isFile: false);
     }
 
     public FenceAgentRegistry Registry { get; }
@@ -47,42 +51,59 @@ internal sealed class FenceEngine : IAsyncDisposable
     /// Carries out an attempt: with the cluster's devices that it names, or else with those of this daemon's file. Where a device says that it is another machine's than the target's,
     /// none of the level is asked anything: what it would switch off is the other one, and what it would observe is no evidence.
     /// </summary>
-    public async Task<FenceResult> ExecuteAsync(FenceAttempt attempt, CancellationToken cancellation)
+    /// <returns>The result, and the devices whose evidence the core has to judge.</returns>
+    public async Task<(FenceResult Result, IReadOnlyList<DeviceUse> Uses)> ExecuteAsync(
+        FenceAttempt attempt, TrustCheck? trust, CancellationToken cancellation)
     {
-        (PathProber paths, FenceExecutor executor) = attempt.Devices.Count > 0 ? (ClusterPaths, _ofCluster) : (FilePaths, _ofFile);
+        DeviceSource source = attempt.Devices.Count > 0 ? _ofCluster : _ofFile;
         IReadOnlyList<string> devices = DevicesOf(attempt);
-        (FenceAttempt left, FenceResult? wrong) = await new WrongMachineCheck(paths).RunAsync(attempt, devices, cancellation).ConfigureAwait(false);
+        (FenceAttempt left, FenceResult? wrong) = await new WrongMachineCheck(source.Paths).RunAsync(attempt, devices, cancellation).ConfigureAwait(false);
         if (wrong is not null)
         {
-            return wrong;
+            return (wrong, []);
         }
 
-        FenceResult result = await executor.ExecuteAsync(left, cancellation).ConfigureAwait(false);
-        if (result.Failure == FenceFailure.WrongTarget)
+        var deadline = new Deadline(left.Deadline);
+        FenceLevelResult? refused = trust is null ? null : await trust.RunAsync(source, left, devices, cancellation).ConfigureAwait(false);
+        left = left with { Deadline = deadline.Passed ? TimeSpan.FromTicks(1) : deadline.Remaining };
+        FenceLevelResult level = refused ?? await source.Executor.ExecuteLevelAsync(left, cancellation).ConfigureAwait(false);
+        foreach ((string name, FenceResult result) in level.ByDevice)
         {
-            // The probes had found otherwise: readiness is to say so soon.
-            foreach (string device in devices)
+            if (result is { Succeeded: false, Failure: not FenceFailure.NeedsHuman } && source.Devices.Find(name) is { } device)
             {
-                paths.Hurry(device, attempt.Target);
+                source.Paths.Failed(new FencePath(name, device.Version, attempt.Target), result);
             }
         }
 
-        return result;
+        return (level.Result, trust?.UsesAfter(source, refused is null ? level : null) ?? []);
+    }
+
+    /// <summary>From now on probes are compared with what the cluster knows of their targets. Before the first probe.</summary>
+    public void Follow(NodeRuntime runtime)
+    {
+        FilePaths.Witness = new ProbeWitness(_ofFile, runtime, (device, target) =>
+            FileDevices.Find(device) is { } found ? [_ofFile.Executor.DeviceNames(target, found.Level)] : []);
+        ClusterPaths.Witness = new ProbeWitness(_ofCluster, runtime, (device, target) =>
+            (_view?.FindTarget(target)?.Levels ?? []).Select(level => level.Devices).Where(level => level.Contains(device)));
     }
 
     /// <summary>The names of the devices that an attempt uses.</summary>
     public IReadOnlyList<string> DevicesOf(FenceAttempt attempt) =>
-        attempt.Devices.Count > 0 ? attempt.Devices : _ofFile.DeviceNames(attempt.Target, attempt.Level);
+        attempt.Devices.Count > 0 ? attempt.Devices : _ofFile.Executor.DeviceNames(attempt.Target, attempt.Level);
 
     /// <summary>This is what the cluster knows from now on. A view that is older than one that was known already, as one of two requests may bring it, is left out.</summary>
     public void Know(FencingView view)
     {
         lock (_knowing)
         {
-            if (view.Applied >= _known)
+            if (_view is var former && view.Applied >= (former?.Applied ?? 0))
             {
-                _known = view.Applied;
+                _view = view;
                 KnowAlone(view);
+                foreach (KnownTarget target in view.Targets)
+                {
+                    ProbeAgain(target, former?.FindTarget(target.Node.Name));
+                }
             }
         }
     }
@@ -93,6 +114,28 @@ internal sealed class FenceEngine : IAsyncDisposable
         FenceNode[] nodes = [.. view.Targets.Select(target => target.Node)];
         FilePaths.Know(view.Self, nodes, view.Members, view.ProbeEvery, granted: (_, _) => view.AttemptDeadline);
         ClusterPaths.Know(view.Self, nodes, view.Members, view.ProbeEvery, UsedFor(view), (device, target) => GrantedFor(view, device, target));
+    }
+
+    /// <summary>Probes soon the paths about which another member has found out something that this one's probe does not show.</summary>
+    private void ProbeAgain(KnownTarget target, KnownTarget? former)
+    {
+        string name = target.Node.Name;
+        foreach (DeviceTrust trust in target.Trust.Except(former?.Trust ?? target.Trust))
+        {
+            PathProber paths = trust.IsOfFile ? FilePaths : ClusterPaths;
+            if (paths.FindingOf(trust.Device, name)?.IsSound == (trust.Standing != DeviceStanding.StandingSeenOn))
+            {
+                paths.Hurry(trust.Device, name);
+            }
+        }
+
+        foreach (KnownPath path in target.Paths.Except(former?.Paths ?? target.Paths))
+        {
+            if (path is { Sound: false, Failure: not "authentication" } && ClusterPaths.FindingOf(path.Device, name)?.IsSound == true)
+            {
+                ClusterPaths.Hurry(path.Device, name);
+            }
+        }
     }
 
     /// <summary>Probes until it is stopped.</summary>

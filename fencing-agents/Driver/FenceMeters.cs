@@ -16,6 +16,12 @@ internal sealed class FenceMeters : IDisposable
         _meter.CreateObservableGauge(
             "cluster.fence.path.sound", () => Paths(engine).Select(path => Of(path.Finding.IsSound ? 1 : 0, path.Source, path.Finding)), null, "1 when this node's last probe found the way to a target sound, 0 when broken");
         _meter.CreateObservableGauge(
+            "cluster.fence.path.wrong",
+            () => Paths(engine).Select(path => Of(
+                path.Finding.Probe.Failure is FenceFailure.OffWhileRunning or FenceFailure.WrongTarget ? 1 : 0, path.Source, path.Finding)),
+            null,
+            "1 when a device reported its running target as off, or belongs to another machine");
+        _meter.CreateObservableGauge(
             "cluster.fence.path.probe.duration",
             () => Paths(engine).Select(path => Of(path.Finding.Took.TotalSeconds, path.Source, path.Finding)),
             "s",

@@ -79,7 +79,7 @@ internal static class Advisor
             {
                 all.Add(new AttentionDocument(
                     node.Name,
-                    $"{node.Name} has come back and may hold nothing before its fence devices have let it in",
+                    $"{node.Name} can join no lock space until its fabric devices have unfenced it",
                     $"wait: they are tried again; if it stays so, see what they say, or ask once more: clusterctl unfence {node.Name} --reason TEXT"));
             }
         }
@@ -221,6 +221,8 @@ internal static class Advisor
         "configuration" => "the fence device is not configured as it should be",
         "device" => "the fence device reported an error",
         "wrong-target" => "the fence device belongs to another machine",
+        "unproven" => "the fence device's \"off\" proves nothing",
+        "off-while-running" => "the fence device reported the node as off while it was running",
         "needs-human" => "somebody must stop it by hand",
         "plug-in-fault" => "the fencing plug-in broke down",
         _ => "the outcome is not known",
@@ -237,6 +239,7 @@ internal static class Advisor
             "still-on" => $"look at {device} and at {node}'s power supply",
             "configuration" => $"correct the configuration of {device}",
             "wrong-target" => $"see which machine {device} belongs to, and correct its address",
+            "unproven" or "off-while-running" => $"check the address and plug of {device}",
             "plug-in-fault" => $"see in the log of {failed.Executor} what the plug-in did, and tell its author",
             "needs-human" => $"stop {node} by hand, then say so: clusterctl confirm {node} --who YOUR-NAME",
             _ => $"look at {device}",

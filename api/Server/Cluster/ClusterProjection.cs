@@ -17,6 +17,9 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
     public static readonly string Version =
         typeof(ClusterProjection).Assembly.GetName().Version?.ToString(3) ?? "0.0.0";
 
+    /// <summary>By node name, the readiness that this daemon's own devices give; null where they give none.</summary>
+    public Func<string, TargetReadiness?> FileReadiness { get; init; } = _ => null;
+
     /// <param name="node">The node.</param>
     /// <param name="state">The state that is shown: the node's, or one in which something was tried.</param>
     /// <param name="now">The time.</param>
@@ -101,8 +104,8 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
         Leader = record.Name == leader,
         Evidence = DocumentMap.Of(record.Evidence),
         FenceLevels = state.Topology.Names(record) ? [.. state.Topology.LevelsOf(record).Select(level => level.Number)] : policy.Levels.GetValueOrDefault(record.Id) ?? [],
-        Readiness = FencingProjection.Of(state.ReadinessOf(record.Id).Readiness),
-        ReadinessBecause = DocumentMap.Optional(state.ReadinessOf(record.Id).Because),
+        Readiness = FencingProjection.Of(ReadinessOf(record, state).Readiness),
+        ReadinessBecause = DocumentMap.Optional(ReadinessOf(record, state).Because),
         AwaitsUnfencing = record.AwaitsUnfencing,
         SelfFencingMs = record.SelfFencing > TimeSpan.Zero ? (long)record.SelfFencing.TotalMilliseconds : null,
         ApiUrl = DocumentMap.Optional(record.ApiUrl),
@@ -142,4 +145,7 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
         ],
         WaitsFor = [.. node.WaitsFor(record, now)],
     };
+
+    private TargetReadiness ReadinessOf(NodeRecord record, ClusterState state) =>
+        (state.Topology.Names(record) || record.IsArbiter ? null : FileReadiness(record.Name)) ?? state.ReadinessOf(record.Id);
 }

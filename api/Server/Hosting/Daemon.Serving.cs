@@ -8,6 +8,7 @@ using Cluster.Api.Server.Joining;
 using Cluster.Api.Server.Telemetry;
 using Cluster.Consensus;
 using Cluster.Fencing;
+using Cluster.Fencing.Driver;
 using Cluster.Runtime;
 
 namespace Cluster.Api.Server.Hosting;
@@ -37,7 +38,10 @@ internal sealed partial class Daemon
             runtime,
             _configuration.Cluster,
             self,
-            new ClusterProjection(_configuration.Cluster, self, _policy),
+            new ClusterProjection(_configuration.Cluster, self, _policy)
+            {
+                FileReadiness = node => FileReadiness.Of(_fencing, node, _configuration.Self.Name),
+            },
             _fencing,
             _policy,
             guard is null ? null : guard.Document);

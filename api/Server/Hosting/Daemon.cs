@@ -168,6 +168,7 @@ internal sealed partial class Daemon : IAsyncDisposable
         LogSegmentBytes = _configuration.Log.SegmentBytes,
         ApiUrl = _configuration.Api.Advertise.ToString().TrimEnd('/'),
         BootId = bootId,
+        Identities = Identities(),
         SelfFencing = guard?.Promise ?? TimeSpan.Zero,
         IsGuarded = guard is not null,
         BeforeStart = runtime =>

@@ -50,7 +50,10 @@ internal static class FencingViewReader
             [.. state.Topology.LevelsOf(record)],
             readiness.Readiness,
             readiness.Because,
-            [.. state.PathsTo(record.Id).Select(path => Path(path, state))]);
+            [.. state.PathsTo(record.Id).Select(path => Path(path, state))])
+        {
+            Trust = record.DeviceTrust,
+        };
     }
 
     private static KnownPath Path(PathRecord path, ClusterState state) => new(

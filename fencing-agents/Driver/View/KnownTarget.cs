@@ -18,7 +18,11 @@ public sealed record KnownTarget(
     IReadOnlyList<FenceLevel> Levels,
     Readiness Readiness,
     string Because,
-    IReadOnlyList<KnownPath> Paths);
+    IReadOnlyList<KnownPath> Paths)
+{
+    /// <summary>What each device has shown about it.</summary>
+    public IReadOnlyList<DeviceTrust> Trust { get; init; } = [];
+}
 
 /// <summary>What a member reported of a way to a node.</summary>
 /// <param name="Device">The device.</param>

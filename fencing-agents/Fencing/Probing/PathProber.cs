@@ -41,6 +41,9 @@ public sealed class PathProber
     /// <summary>Told after each probe that changed what is known of a path. Called on the thread pool; must be quick.</summary>
     public event Action<PathFinding>? Changed;
 
+    /// <summary>Judges each probe before it counts; null for none. To be set before the first probe.</summary>
+    internal IProbeWitness? Witness { get; set; }
+
     /// <summary>What is known of each path that was probed, by device and target.</summary>
     public IReadOnlyList<PathFinding> Findings
     {
@@ -131,6 +134,18 @@ public sealed class PathProber
                 _schedule.Hurry(new FencePath(device, known.Version, target), Now);
                 Change();
             }
+        }
+    }
+
+    /// <summary>An action has failed on a path: it is broken until a probe finds otherwise.</summary>
+    internal void Failed(FencePath path, FenceResult result)
+    {
+        Remember(path, FenceProbe.From(result), TimeSpan.Zero);
+
+        // A refused password is not repeated sooner than it must be: controllers lock accounts.
+        if (result.Failure != FenceFailure.Authentication)
+        {
+            Hurry(path.Device, path.Target);
         }
     }
 
@@ -296,11 +311,24 @@ public sealed class PathProber
             SelfFencing = target?.SelfFencing,
             OffWithin = _granted is { } granted ? configured.Device.TimeFor(FenceAction.Off, granted(path.Device, path.Target)) : null,
         };
-        var started = Stopwatch.GetTimestamp();
-        var probe = configured.Trouble is { } trouble
-            ? ProbeRun.Failed(FenceFailure.Configuration, trouble)
-            : await ProbeRun.GuardedAsync(configured, deadline + s_grace, (agent, token) => agent.ProbeAsync(request, token), ProbeRun.Failed, cancellation).ConfigureAwait(false);
-        return probe is null ? null : Remember(path, IdentityJudge.Identified(probe, path.Target, nodes), Stopwatch.GetElapsedTime(started));
+        var took = TimeSpan.Zero;
+        var probe = configured.Trouble is { } trouble ? ProbeRun.Failed(FenceFailure.Configuration, trouble)
+            : Witness is { } witness ? await witness.WatchAsync(path, RunAsync, cancellation).ConfigureAwait(false)
+            : await RunAsync(readsPower: false).ConfigureAwait(false);
+        return probe is null ? null : Remember(path, probe, took);
+
+        async Task<FenceProbe?> RunAsync(bool readsPower)
+        {
+            var started = Stopwatch.GetTimestamp();
+            var answer = await ProbeRun.GuardedAsync(
+                configured,
+                deadline + s_grace,
+                (agent, token) => readsPower ? PowerProbe.RunAsync(agent, request, token) : agent.ProbeAsync(request, token),
+                ProbeRun.Failed,
+                cancellation).ConfigureAwait(false);
+            took = Stopwatch.GetElapsedTime(started);
+            return answer is null ? null : IdentityJudge.Identified(answer, path.Target, nodes);
+        }
     }
 
     private PathFinding? Remember(FencePath path, FenceProbe probe, TimeSpan took)

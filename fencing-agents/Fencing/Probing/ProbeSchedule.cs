@@ -98,8 +98,8 @@ internal sealed class ProbeSchedule(ProberOptions options, Func<double> chance)
         }
 
         entry.Patience = 0;
-        // The first failure after a success: looked at again soon, before anybody is told.
-        return finding is { IsSound: true, FailuresInARow: > 0 } ? Shorter(entry.Every) : Jittered(entry.Every);
+        // A failure counts at once, so one that was only a hiccup should not count for long.
+        return finding.FailuresInARow == 1 ? Shorter(entry.Every) : Jittered(entry.Every);
     }
 
     private TimeSpan Shorter(TimeSpan every) => Jittered(every < options.RecheckAfter ? every : options.RecheckAfter);

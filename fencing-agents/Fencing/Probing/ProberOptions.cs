@@ -12,7 +12,7 @@ public sealed record ProberOptions
     /// <summary>Within which time after the start, or after a change, a path is probed first.</summary>
     public TimeSpan FirstWithin { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>How soon a failure is looked at again before it is believed.</summary>
+    /// <summary>How soon a path is probed again after its first failure.</summary>
     public TimeSpan RecheckAfter { get; init; } = TimeSpan.FromSeconds(3);
 
     /// <summary>How many probes this daemon has under way at most, at different devices.</summary>

@@ -97,6 +97,14 @@ groups:
           description: "There is no way to switch {{ $labels.node }} off, or none that works. If it fails now, what it held stays locked until somebody goes there. Run 'clusterctl readiness {{ $labels.node }}' and mend the device that it names."
           runbook_url: docs/alerts.md#clusterfencingnotready
 
+      - alert: ClusterFenceDeviceWrong
+        expr: max by (job, namespace, node, device) (cluster_fence_path_wrong) == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "Fence device {{ $labels.device }} does not control {{ $labels.node }}"
+          description: "The device reported the running node as off, or belongs to another machine. It gives no evidence for {{ $labels.node }}. Run 'clusterctl readiness {{ $labels.node }}' and correct the device's address or plug."
+          runbook_url: docs/alerts.md#clusterfencedevicewrong
+
       - alert: ClusterFencingFailing
         expr: max by (job, namespace, node) (cluster_fence_open_failures and on (job, namespace, instance) cluster_quorate == 1) >= 2
         for: 30s

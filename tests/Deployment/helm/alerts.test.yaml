@@ -159,6 +159,15 @@ tests:
       - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 4m, exp_samples: [] }
       - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 10m, exp_samples: [{ labels: '{alertname="ClusterFencingNotReady"}', value: 1 }] }
 
+  - name: a device calls a running node off, although another level works
+    interval: 30s
+    input_series:
+      - { series: 'cluster_fence_path_wrong{job="cluster",namespace="prod",instance="n1:7200",node="n3",device="pdu",source="cluster"}', values: '0 0 0 1x20' }
+      - { series: 'cluster_fence_path_wrong{job="cluster",namespace="prod",instance="n1:7200",node="n3",device="bmc",source="cluster"}', values: '0x20' }
+    promql_expr_test:
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 1m, exp_samples: [] }
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 2m, exp_samples: [{ labels: '{alertname="ClusterFenceDeviceWrong"}', value: 1 }] }
+
   - name: a node has a device that works in a file
     interval: 30s
     input_series:

@@ -103,8 +103,8 @@ public sealed class WrongMachineTests
         Assert.Equal([FenceAction.Off], _bench.Done);
     }
 
-    private Task<FenceResult> OffAsync() => _bench.Engine.ExecuteAsync(
-        new Attempt("n1", 1, FenceAction.Off, TimeSpan.FromSeconds(20)) { Devices = ["bmc"] }, CancellationToken.None);
+    private async Task<FenceResult> OffAsync() => (await _bench.Engine.ExecuteAsync(
+        new Attempt("n1", 1, FenceAction.Off, TimeSpan.FromSeconds(20)) { Devices = ["bmc"] }, null, CancellationToken.None)).Result;
 
     private void Know(params string[] identitiesOfN1)
     {

@@ -75,11 +75,10 @@ internal static class FencePathEndpoints
     private static async Task<Ok<FenceReadinessList>> ReadinessAsync(ICluster cluster, FenceEngine engine, CancellationToken cancellation)
     {
         FencingView view = await cluster.ReadFencingAsync(cancellation).ConfigureAwait(false);
-        IReadOnlyList<PathFinding> ofFile = engine.FilePaths.Findings;
-        return TypedResults.Ok(new FenceReadinessList([.. view.Targets.Select(target => Of(target, view, ofFile))]));
+        return TypedResults.Ok(new FenceReadinessList([.. view.Targets.Select(target => Of(target, view, engine))]));
     }
 
-    private static FenceReadinessDocument Of(KnownTarget target, FencingView view, IReadOnlyList<PathFinding> ofFile)
+    private static FenceReadinessDocument Of(KnownTarget target, FencingView view, FenceEngine engine)
     {
         if (target.IsOfCluster)
         {
@@ -91,16 +90,10 @@ internal static class FencePathEndpoints
         }
 
         // Devices of daemons' own files are nobody's business but theirs: what this one found is all that can be said here.
-        FencePathDocument[] own = [.. ofFile.Where(finding => finding.Path.Target == target.Node.Name).Select(finding => DeviceDocuments.Of(finding, view.Self))];
-        FenceReadiness readiness = own.Length == 0 ? FencingProjection.Of(target.Readiness) : Array.TrueForAll(own, path => path.Sound) ? FenceReadiness.Ready
-            : Array.Exists(own, path => path.Sound) ? FenceReadiness.Degraded : FenceReadiness.NotReady;
-        return new FenceReadinessDocument(
-            target.Node.Name,
-            readiness,
-            own.Length == 0 ? DocumentMap.Optional(target.Because)
-                : readiness == FenceReadiness.Ready ? null
-                : string.Join("; ", own.Where(path => !path.Sound).Select(path => $"{path.Device} from {view.Self}: {path.Failure}")),
-            own);
+        FencePathDocument[] own = [.. engine.FilePaths.Findings.Where(finding => finding.Path.Target == target.Node.Name).Select(finding => DeviceDocuments.Of(finding, view.Self))];
+        (Membership.Protocol.Readiness readiness, string because) =
+            FileReadiness.Of(engine, target.Node.Name, view.Self) ?? new(target.Readiness, target.Because);
+        return new FenceReadinessDocument(target.Node.Name, FencingProjection.Of(readiness), DocumentMap.Optional(because), own);
     }
 
     private static async Task<Ok<FenceProbeDocument>> ProbeAsync(

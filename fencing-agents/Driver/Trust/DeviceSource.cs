@@ -1,0 +1,47 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
+using Cluster.Membership;
+
+namespace Cluster.Fencing.Driver;
+
+/// <summary>The devices of the cluster, or those of this daemon's file, with what probes and uses them.</summary>
+internal sealed class DeviceSource(FenceDeviceSet devices, PathProber paths, bool isFile)
+{
+    public FenceDeviceSet Devices => devices;
+
+    public PathProber Paths => paths;
+
+    public FenceExecutor Executor { get; } = new(devices);
+
+    /// <summary>A device in its present configuration; null if there is none of that name.</summary>
+    public DeviceKey? KeyOf(string name, string target) =>
+        devices.Find(name) is { } device ? new DeviceKey(name, isFile, isFile ? Hash(device, target) : device.Version) : null;
+
+    /// <summary>What a device's agent says of it.</summary>
+    /// <exception cref="FenceConfigurationException">The device can give no evidence.</exception>
+    public async Task<FenceAgentDescription> DescribeAsync(string name, CancellationToken cancellation)
+    {
+        FenceAgentDescription about = await devices.DescribeAsync(name, cancellation).ConfigureAwait(false);
+        return isFile && about is { UnfencesAtJoin: true, OnRunsOnTarget: true }
+            ? throw new FenceConfigurationException(
+                $"Fence device '{name}' needs each node to unfence itself, which happens only for devices of the cluster. "
+                + "Add it with 'clusterctl device add', and remove it from the configuration file.")
+            : about;
+    }
+
+    /// <summary>Whether a device's evidence is a state that it reads. Self-fencing rests on time instead.</summary>
+    public static bool ReadsState(FenceAgentDescription about) => about.Kind is FenceAgentKind.Power or FenceAgentKind.Fabric;
+
+    /// <summary>Covers what selects the machine, so that daemons with the same device in their files agree on it.</summary>
+    private static ulong Hash(FenceDevice device, string target)
+    {
+        IEnumerable<string> parts =
+        [
+            device.Agent,
+            .. device.Parameters.OrderBy(pair => pair.Key, StringComparer.Ordinal).Select(pair => $"{pair.Key}={pair.Value}"),
+            .. device.PlugsOf(target),
+        ];
+        return BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\0', parts))));
+    }
+}

@@ -1,0 +1,99 @@
+using Cluster.Membership;
+using Cluster.Runtime;
+
+namespace Cluster.Fencing.Driver;
+
+/// <summary>
+/// Before an attempt switches anything off: whether each device's "off" would be evidence (S9). A device that has not yet been
+/// seen to report the target as on is asked now, because afterwards it can't be. The core judges the outcome again.
+/// </summary>
+internal sealed class TrustCheck(NodeRuntime runtime, FenceOrder order)
+{
+    private readonly List<DeviceUse> _uses = [];
+
+    /// <returns>Why the attempt must not begin; null if it may.</returns>
+    public async Task<FenceLevelResult?> RunAsync(
+        DeviceSource source, FenceAttempt attempt, IReadOnlyList<string> devices, CancellationToken cancellation)
+    {
+        (DeviceUse? Use, FenceResult? Refusal)[] checks =
+            await Task.WhenAll(devices.Select(device => CheckAsync(source, attempt, device, cancellation))).ConfigureAwait(false);
+        _uses.AddRange(checks.Select(check => check.Use).OfType<DeviceUse>());
+        Dictionary<string, FenceResult> refusals = devices.Zip(checks)
+            .Where(pair => pair.Second.Refusal is not null)
+            .ToDictionary(pair => pair.First, pair => pair.Second.Refusal!, StringComparer.Ordinal);
+        if (refusals.Count == 0)
+        {
+            return null;
+        }
+
+        string detail = string.Join(' ', refusals.Select(pair => $"{pair.Key}: {pair.Value.Detail}"));
+        return new FenceLevelResult(FenceResult.Failed(refusals.First().Value.Failure, detail), refusals);
+    }
+
+    /// <summary>The devices that read a state, with what became of their orders.</summary>
+    public IReadOnlyList<DeviceUse> UsesAfter(DeviceSource source, FenceLevelResult? level) => [.. _uses.Select(use =>
+    {
+        FenceResult? result = level?.ByDevice.GetValueOrDefault(use.Key.Name);
+        bool isCutShort = use.OffMustFinish && result is not null && AttemptOutcome.IsInDoubt(result.Failure);
+
+        // If the device was changed meanwhile, the reading and the order may have gone to different machines.
+        DeviceKey now = source.KeyOf(use.Key.Name, order.Target) ?? use.Key;
+        return use with
+        {
+            Key = now,
+            WasSeenOn = use.WasSeenOn && now == use.Key,
+            IsOffUnfinished = result?.IsOffUnfinished == true || isCutShort,
+        };
+    })];
+
+    private async Task<(DeviceUse? Use, FenceResult? Refusal)> CheckAsync(
+        DeviceSource source, FenceAttempt attempt, string device, CancellationToken cancellation)
+    {
+        if (source.KeyOf(device, attempt.Target) is not { } key)
+        {
+            return (null, FenceResult.Failed(FenceFailure.Configuration, "It is not known to this daemon. Add it."));
+        }
+
+        FenceAgentDescription about;
+        try
+        {
+            about = await source.DescribeAsync(device, cancellation).ConfigureAwait(false);
+        }
+        catch (FenceConfigurationException error)
+        {
+            return (null, FenceResult.Failed(FenceFailure.Configuration, error.Message));
+        }
+
+        var use = new DeviceUse(key) { OffMustFinish = about.OffMustFinish };
+        if (!DeviceSource.ReadsState(about))
+        {
+            // Should it claim to have read a state all the same, the core will find that unearned.
+            return (about.Kind == FenceAgentKind.Veto ? null : use, null);
+        }
+
+        (Distrust? distrust, ReadingStart? start) = await runtime.ReadAsync(
+            (node, _) => (node.DistrustOf(order, use), node.BeginReading(key, attempt.Target)), cancellation).ConfigureAwait(false);
+        if (distrust is null)
+        {
+            return (use, null);
+        }
+
+        FenceResult refusal = FenceResult.Failed(FenceDriver.FailureOf(distrust), distrust.Detail);
+        if (!distrust.EndsWhenSeenOn || start is null)
+        {
+            return (use, refusal);
+        }
+
+        FenceAttempt reading = attempt with { Action = FenceAction.Status, Devices = [device], Deadline = attempt.Deadline / 2 };
+        FenceLevelResult level = await source.Executor.ExecuteLevelAsync(reading, cancellation).ConfigureAwait(false);
+        FenceResult status = level.ByDevice.GetValueOrDefault(device) ?? level.Result;
+        if (status is { Succeeded: true, Power: PowerState.On, HasSupplyOff: false })
+        {
+            runtime.DeviceSeenOn(start);
+            return (use with { WasSeenOn = true }, null);
+        }
+
+        // An agent that can't tell the power still gets its order; it may prove the stop by other means.
+        return (use, !status.Succeeded ? status : status.Power == PowerState.Unknown ? null : refusal);
+    }
+}
