@@ -21,13 +21,16 @@ public sealed class CutNodeTests : IDisposable
         await using var nodes = new ProcessNodes(3) { Extra = "timing: wan" };
         await FencingNodes.StartAsync(nodes);
         await FencingNodes.PutAsync(nodes, "san", agent.Path);
+        await Eventually.Holds(
+            async () => (await nodes.GetAsync(0, "/v1/fencing/operations")).Contains("\"unfenced\"", StringComparison.Ordinal), "n3 to be unfenced");
         nodes[2].Crash();
         string url = "";
         await Eventually.Holds(
             async () =>
             {
                 JsonElement operations = JsonDocument.Parse(await nodes.GetAsync(0, "/v1/fencing/operations")).RootElement.GetProperty("operations");
-                url = operations.EnumerateArray().Select(each => each.GetProperty("url").GetString()!).FirstOrDefault("");
+                url = operations.EnumerateArray().Where(each => each.GetProperty("kind").GetString() == "reboot")
+                    .Select(each => each.GetProperty("url").GetString()!).FirstOrDefault("");
                 return url.Length > 0;
             },
             "an operation for n3, which went down");
@@ -38,7 +41,7 @@ public sealed class CutNodeTests : IDisposable
         JsonElement on = operation.GetProperty("attempts").EnumerateArray().Last();
         Assert.Equal(("on", "succeeded"), (on.GetProperty("action").GetString(), on.GetProperty("state").GetString()));
         Assert.Contains("not seen off", on.GetProperty("detail").GetString(), StringComparison.Ordinal);
-        Assert.Equal(("off", 1), (agent.Power, agent.Orders.Length));
+        Assert.Equal(["on", "off"], agent.Orders);
     }
 
     [Theory]

@@ -64,13 +64,12 @@ public sealed class PathProberTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task One_answer_that_did_not_come_is_not_believed_and_what_a_device_says_is()
+    public async Task A_failed_probe_counts_at_once()
     {
         var agent = Add("bmc-1", "n1");
         Know();
         Assert.True((await ProbeAsync()).IsSound);
         agent.Probe = (_, _) => Task.FromResult(Failed(FenceFailure.Unreachable));
-        Assert.True((await ProbeAsync()).IsSound);
         Assert.False((await ProbeAsync()).IsSound);
         agent.Probe = (_, _) => Task.FromResult(Good());
         Assert.True((await ProbeAsync()).IsSound);

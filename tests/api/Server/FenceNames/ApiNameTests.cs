@@ -58,6 +58,7 @@ public sealed class ApiNameTests : IDisposable
         var agent = new FileAgent(_folder, "off on reboot status monitor list");
         await using var nodes = new ProcessNodes(3) { Extra = "timing: wan" };
         await FencingNodes.StartAsync(nodes);
+        agent.Feeds(nodes[2].Id);
         await FencingNodes.PutAsync(nodes, "true1", agent.Path);
         JsonElement device = JsonDocument.Parse(await nodes.GetAsync(1, "/v1/fencing/devices/true1")).RootElement;
         Assert.Equal(("cluster", "ann"), (device.GetProperty("source").GetString(), device.GetProperty("who").GetString()));

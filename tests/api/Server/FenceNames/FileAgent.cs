@@ -17,7 +17,8 @@ internal sealed class FileAgent
             action=$(sed -n 's/^action=//p' | tail -n 1)
             case "$action" in
             metadata) echo '<?xml version="1.0" ?><resource-agent name="fence_file"><parameters><parameter name="plug"/></parameters><actions>{tags}</actions></resource-agent>'; exit 0 ;;
-            off|on) echo "$action" >> {folder["calls"]}; printf $action > {folder["power"]} ;;
+            off|on) echo "$action" >> {folder["calls"]}; printf $action > {folder["power"]}
+                [ $action = off ] && [ -f {folder["pid"]} ] && kill -9 $(cat {folder["pid"]}) ;;
             status) [ "$(cat {folder["power"]})" = on ] || exit 2 ;;
             esac
             exit 0
@@ -25,6 +26,9 @@ internal sealed class FileAgent
     }
 
     public string Path { get; }
+
+    /// <summary>From now on switching off kills this process.</summary>
+    public void Feeds(int processId) => File.WriteAllText(_folder["pid"], $"{processId}");
 
     public string Power => File.ReadAllText(_folder["power"]);
 

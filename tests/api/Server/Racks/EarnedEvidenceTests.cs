@@ -1,0 +1,118 @@
+using Cluster.Fencing;
+using Cluster.Fencing.Driver;
+using Cluster.Membership;
+using Cluster.Membership.Protocol;
+using Cluster.Tests.BmcSimulator;
+
+namespace Cluster.Api.Server.Tests.Racks;
+
+/// <summary>S9 over time: what probes and attempts of real nodes make of a device.</summary>
+public sealed class EarnedEvidenceTests : IAsyncLifetime
+{
+    private readonly Rack _rack = new();
+
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
+
+    public ValueTask DisposeAsync() => _rack.DisposeAsync();
+
+    [Tier(Tier.Default)]
+    [Fact]
+    public async Task A_device_that_begins_to_report_a_running_node_as_off_loses_what_it_had_earned()
+    {
+        var outlet = new MemoryPowerSwitch(on: true);
+        await _rack.StartAsync();
+        await _rack.AddAsync(await RackDevices.WebhookAsync(_rack, _ => outlet));
+        await _rack.UntilAsync(Readiness.Ready);
+
+        outlet.Set(false);
+        await _rack.UntilAsync(Readiness.NotReady);
+        _rack.Target.Hang();
+
+        await AssertRefusedAsync(AttemptFailures.OffWhileRunning);
+    }
+
+    [Tier(Tier.Full)]
+    [Fact]
+    public async Task A_node_that_loses_its_power_is_proven_off_by_a_device_that_had_seen_it_on()
+    {
+        await _rack.StartAsync();
+        await _rack.AddAsync(RackDevices.Ipmi(_rack, _rack.Target, _rack.Target.Uuid));
+        await _rack.UntilAsync(Readiness.Ready);
+
+        _rack.Target.Set(false);
+        await _rack.Observer.Engine.ClusterPaths.ProbeAsync("device", "n3", TestContext.Current.CancellationToken);
+
+        Assert.Equal(Evidence.ObservedOff, (await _rack.AttemptsAsync()).Evidence);
+    }
+
+    [Tier(Tier.Full)]
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_device_that_is_added_after_the_failure_must_still_see_the_node_on(bool isOn)
+    {
+        await _rack.StartAsync();
+        _rack.Target.Set(isOn);
+        _rack.Target.Hang();
+        await _rack.UntilAsync(state => state.FindNode("n3")!.State == NodeLifeState.Down, "n3 to be down");
+
+        await _rack.AddAsync(RackDevices.Ipmi(_rack, _rack.Target, _rack.Target.Uuid));
+
+        (Membership.FenceAttempt last, Evidence evidence) = await _rack.AttemptsAsync();
+        Assert.Equal(isOn ? (Evidence.ObservedOff, "") : (Evidence.None, AttemptFailures.Unproven), (evidence, last.Failure));
+        Assert.Equal(!isOn, last.Detail.Contains("clusterctl confirm n3", StringComparison.Ordinal));
+    }
+
+    [Tier(Tier.Full)]
+    [Fact]
+    public async Task One_unused_outlet_among_two_supplies_is_enough_to_give_no_evidence()
+    {
+        var unused = new MemoryPowerSwitch(on: false);
+        var used = new MemoryPowerSwitch(on: true);
+        await _rack.StartAsync();
+        FenceDeviceConfig pdu = await RackDevices.WebhookAsync(_rack, plug => plug == "7" ? used : unused);
+        pdu.Plugs.Add(new PlugMap { Target = "n3", Plugs = { "7", "8" } });
+        await _rack.AddAsync(pdu);
+        await _rack.UntilAsync(Readiness.NotReady);
+
+        _rack.Target.Hang();
+
+        await AssertRefusedAsync(AttemptFailures.OffWhileRunning);
+        Assert.True(used.IsOn());
+    }
+
+    [Tier(Tier.Full)]
+    [Fact]
+    public async Task A_device_of_the_daemons_own_files_is_held_to_the_same_rule()
+    {
+        var unused = new MemoryPowerSwitch(on: false);
+        FenceDeviceConfig config = await RackDevices.WebhookAsync(_rack, _ => unused);
+        await _rack.StartAsync(new FenceDevice("pdu", config.Agent, ["n3"], config.Parameters.ToDictionary(p => p.Name, p => p.Value)));
+        await Eventually.Holds(
+            () => FileReadiness.Of(_rack.Observer.Engine, "n3", "n1") == new TargetReadiness(Readiness.NotReady, "pdu from n1: off-while-running"),
+            "n3 to be not ready");
+
+        _rack.Target.Hang();
+
+        await AssertRefusedAsync(AttemptFailures.OffWhileRunning);
+    }
+
+    [Tier(Tier.Full)]
+    [Fact]
+    public async Task An_off_that_failed_its_verification_is_not_overruled_by_a_later_attempt()
+    {
+        await _rack.StartAsync();
+        await _rack.AddAsync(await RackDevices.ExecAsync(_rack, new MemoryPowerSwitch(on: true), afterOff: "exit 1"));
+        await _rack.UntilAsync(Readiness.Ready);
+
+        _rack.Target.Hang();
+
+        await AssertRefusedAsync(AttemptFailures.Unproven, attempts: 2);
+    }
+
+    private async Task AssertRefusedAsync(string failure, int attempts = 1)
+    {
+        (Membership.FenceAttempt last, Evidence evidence) = await _rack.AttemptsAsync(attempts);
+        Assert.Equal((Evidence.None, failure), (evidence, last.Failure));
+    }
+}
