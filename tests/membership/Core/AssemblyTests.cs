@@ -303,7 +303,10 @@ public sealed partial class AssemblyTests
         driver.Restore(elsewhere);
         driver.Events.Clear();
         driver.Log.Lead(driver.Now);
-        driver.Run(TimeSpan.FromSeconds(0.1));
+
+        // Its new boot joins when the lease of its former incarnation has ended.
+        driver.Run(driver.Timing.LeaseBound + TimeSpan.FromSeconds(0.1));
+        driver.Proposed.RemoveAll(command => command.NodeDown is { Node: 1 });
         if (follows)
         {
             driver.Log.Follow(new NodeId(2), 2);

@@ -25,17 +25,26 @@ internal sealed class Elsewhere
     public CommandOutcome Apply(ReadOnlyMemory<byte> payload) =>
         State.Apply(new LogEntry(State.AppliedIndex.Next, new Term(1), EntryKind.Command, payload), _events)!.Value.Outcome;
 
-    public Incarnation Join(uint node) => new(Apply(new Command
+    /// <summary>The node boots and joins. If its former incarnation is still up, that one's lease ends first.</summary>
+    public Incarnation Join(uint node)
     {
-        NodeJoin = new NodeJoin
+        NodeJoin join = new()
         {
             Node = node,
             Name = $"n{node}",
             Nonce = State.AppliedIndex.Value + 1000,
             BootId = $"boot {State.AppliedIndex.Value}",
             FeatureLevel = FeatureLevels.Understood,
-        },
-    }).Id);
+        };
+        CommandOutcome outcome = Apply(new Command { NodeJoin = join });
+        if (State.FindNode(new NodeId(node))?.Successor is null)
+        {
+            return new(outcome.Id);
+        }
+
+        Down(node);
+        return new(Life(node));
+    }
 
     public void Down(uint node) => Apply(new Command
     {

@@ -183,10 +183,10 @@ public class FenceSupervisorTests
         driver.Node.AttemptFinished(first.Operation, 1, s_refused with { Failure = "timed-out" }, driver.Now);
         driver.Run(TimeSpan.FromSeconds(1.1));
         driver.Node.AttemptFinished(first.Operation, 2, s_off, driver.Now);
-        driver.Settle();
+        driver.Run(driver.Timing.Lease);
         Assert.Equal((NodeLifeState.Fenced, FencePhase.Closed), (driver.StateOf(2), driver.Node.State.FindOperation(first.Operation)!.Phase));
 
-        driver.Run(TimeSpan.FromSeconds(18));
+        driver.Run(TimeSpan.FromSeconds(18) - driver.Timing.Lease);
         Assert.DoesNotContain(driver.Orders, order => order.Target == "n3");
         driver.Run(TimeSpan.FromSeconds(1.5));
 
@@ -201,10 +201,10 @@ public class FenceSupervisorTests
         driver.Run(TimeSpan.FromSeconds(22.5));
         Assert.Equal("unknown", driver.Node.State.FindOperation(first.Operation)!.Attempts[0].Failure);
         driver.Node.AttemptFinished(first.Operation, 2, s_off, driver.Now);
-        driver.Settle();
+        driver.Run(driver.Timing.Lease);
         Assert.Equal(FencePhase.Closed, driver.Node.State.FindOperation(first.Operation)!.Phase);
 
-        driver.Run(TimeSpan.FromSeconds(18));
+        driver.Run(TimeSpan.FromSeconds(18) - driver.Timing.Lease);
         Assert.DoesNotContain(driver.Orders, order => order.Target == "n3");
         driver.Run(TimeSpan.FromSeconds(3));
 
@@ -275,6 +275,7 @@ public class FenceSupervisorTests
     private static NodeDriver DownThree()
     {
         NodeDriver driver = DetectorTests.ThreeUp(out _, out _);
+        driver.Log.Silent.Add(new NodeId(3));
         driver.Run(driver.Timing.LeaseBound + TimeSpan.FromMilliseconds(50), () => DetectorTests.KeepAlive(driver, 2));
         Assert.Equal(NodeLifeState.Down, driver.StateOf(3));
         return driver;

@@ -193,7 +193,6 @@ public class FenceTopologyTests
         FenceDeviceConfig san = StateDriver.Device("san", "n3");
         san.UnfencesAtJoin = true;
         fencing.Put(san);
-        fencing.Rejoin(3, 31);
         fencing.Run(0.1);
         FenceOperation unfencing = fencing.Operation;
         Assert.NotNull(unfencing.Running);

@@ -12,9 +12,9 @@ public sealed class LateUnfencingTests
     {
         FenceDeviceConfig san = StateDriver.Device("san", "n3");
         san.UnfencesAtJoin = true;
-        _fencing.Put(san);
         _fencing.Down(3);
         Confirm();
+        _fencing.Put(san);
     }
 
     [Theory]

@@ -68,13 +68,18 @@ internal sealed class ReplicatedFencing
         Driver.Commit(new Command { NodeDown = new NodeDown { Node = node, Incarnation = _lives[node].Value, Reason = "silent", FenceKind = kind } });
     }
 
-    /// <summary>The node that is down comes back in a new life, when it may.</summary>
+    /// <summary>The node boots and joins, if it may. If its former incarnation is still up, that one's lease ends first.</summary>
     public void Rejoin(uint node, ulong nonce)
     {
         Driver.Commit(new Command
         {
             NodeJoin = new NodeJoin { Node = node, Name = $"n{node}", Nonce = nonce, BootId = $"boot {nonce}", FeatureLevel = FeatureLevels.Understood },
         });
+        if (State.FindNode(new NodeId(node))!.Successor is not null)
+        {
+            Down(node);
+        }
+
         _lives[node] = State.FindNode(new NodeId(node))!.Incarnation;
         Driver.Log.Silent.Remove(new NodeId(node));
     }

@@ -31,6 +31,7 @@ internal sealed partial class StateDriver
         return State.Apply(entry, _events)!.Value.Outcome;
     }
 
+    /// <summary>A join from a new boot that waits for the former lease is completed, as the leader does when that has ended.</summary>
     public CommandOutcome Join(uint node, ulong nonce = 0, string boot = "b1", params ulong[] exited)
     {
         NodeJoin join = new()
@@ -43,7 +44,8 @@ internal sealed partial class StateDriver
             KnowsOfFence = State.FindNode(new NodeId(node))?.State == NodeLifeState.Fenced,
         };
         join.ExitedMembers.AddRange(exited);
-        return Apply(new Command { NodeJoin = join });
+        CommandOutcome outcome = Apply(new Command { NodeJoin = join });
+        return State.FindNode(new NodeId(node))?.Successor is null ? outcome : Down(node);
     }
 
     public CommandOutcome Down(uint node) => Apply(new Command
@@ -68,6 +70,7 @@ internal sealed partial class StateDriver
                 ExecutorIncarnation = Life(executor),
                 Level = 1,
                 Action = action,
+                Devices = { UnfencingOf(operation) },
             },
         });
 
@@ -217,6 +220,9 @@ internal sealed partial class StateDriver
         Apply(new Command { FeatureRaise = new FeatureRaise { Level = FeatureLevels.Understood } });
         _events.Clear();
     }
+
+    private IReadOnlyList<string> UnfencingOf(ulong operation) =>
+        State.FindOperation(new(operation)) is { Kind: FenceKind.On } found ? State.Topology.UnfencingOf(Node(found.Node.Value)) : [];
 
     private static string Describe(ClusterEvent e) => e.KindCase switch
     {

@@ -90,8 +90,8 @@ public sealed class TwoNodeStateTests
         Assert.Equal(OutcomeCode.WrongState, outcome.Code);
         Assert.Contains("n3 can't join: its watchdog", outcome.Detail, StringComparison.Ordinal);
         Assert.Equal(3UL, driver.Life(3));
-        join.SelfFencingMs = 0;
-        Assert.True(driver.Apply(new Command { NodeJoin = join }).Accepted);
+        Assert.Null(driver.Node(3).Successor);
+        Assert.True(driver.Join(3, nonce: 33, boot: "b2").Accepted);
     }
 
     [Fact]

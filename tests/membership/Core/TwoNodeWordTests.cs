@@ -83,7 +83,7 @@ public sealed class TwoNodeWordTests
         FenceOrder order = driver.Orders[^1];
         Assert.NotEqual(default, order.Operation);
         driver.Node.AttemptFinished(order.Operation, order.Attempt, TwoNodeTests.Off, driver.Now);
-        driver.Run(TimeSpan.FromSeconds(0.3));
+        driver.Run(driver.Timing.Lease + TimeSpan.FromSeconds(0.3));
         Assert.Equal(GroupPhase.Empty, driver.Node.State.FindGroup("g")!.Phase);
     }
 

@@ -18,7 +18,7 @@ public class UnfencingTests
     private FenceOperation Operation => _driver.State.Operations.Last();
 
     [Fact]
-    public void A_life_that_was_there_before_the_device_needs_not_be_let_in() => Assert.False(_driver.Node(3).AwaitsUnfencing);
+    public void An_incarnation_that_was_there_before_the_device_is_unfenced_too() => Assert.True(_driver.Node(3).AwaitsUnfencing);
 
     [Fact]
     public void A_new_life_holds_nothing_before_it_is_let_in()
@@ -137,7 +137,7 @@ public class UnfencingTests
 
     private void Rejoin()
     {
-        _driver.Join(3, nonce: 30, boot: "b2");
-        Assert.Equal(NodeLifeState.Up, _driver.Node(3).State);
+        Assert.True(_driver.Join(3, nonce: 30, boot: "b2").Accepted);
+        Assert.Equal((NodeLifeState.Up, "b2"), (_driver.Node(3).State, _driver.Node(3).BootId));
     }
 }

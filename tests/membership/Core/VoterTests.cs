@@ -284,7 +284,7 @@ public sealed class VoterTests
 
         // It is back once it answers after that was done.
         driver.Node.AttemptFinished(order.Operation, order.Attempt, TwoNodeTests.Off, driver.Now);
-        driver.Run(TimeSpan.FromSeconds(0.5), () => driver.Hear(2));
+        driver.Run(driver.Timing.Lease + TimeSpan.FromSeconds(0.5), () => driver.Hear(2));
 
         Assert.Equal("Reweigh #1 to 1", Assert.Single(driver.Log.Changes).ToString());
     }
