@@ -51,6 +51,11 @@ internal sealed partial class CommandHistory(ulong seed, uint level = FeatureLev
             return new Command { ArchiveMark = Mark(state) };
         }
 
+        if (level >= FeatureLevels.EarnedEvidence && _random.Chance(state.FeatureLevel >= FeatureLevels.EarnedEvidence ? 0.15 : 0.02))
+        {
+            return OfTrust(node, life, state);
+        }
+
         switch (Below(14))
         {
             case 0 or 1:
@@ -67,7 +72,7 @@ internal sealed partial class CommandHistory(ulong seed, uint level = FeatureLev
             case 5 when operation is { Running: null }:
                 return new Command { FenceAttemptStart = Start(operation, state) };
             case 6 or 7 when operation is { Running: not null }:
-                return new Command { FenceAttemptEnd = End(operation) };
+                return new Command { FenceAttemptEnd = End(operation, state) };
             case 8 when node.State == NodeLifeState.Down:
                 return new Command { FenceConfirm = new FenceConfirm { Node = node.Id.Value, Who = "ann" } };
             case 9 when level >= FeatureLevels.Snapshots:
@@ -189,6 +194,11 @@ internal sealed partial class CommandHistory(ulong seed, uint level = FeatureLev
             }
         }
 
+        if (level >= FeatureLevels.EarnedEvidence)
+        {
+            join.Identities.Add(_random.Chance(0.9) ? $"uuid of {node.Name}" : "uuid of a copy");
+        }
+
         if (_random.Chance(0.5))
         {
             join.Replaces = node.Incarnation.Value;
@@ -218,10 +228,11 @@ internal sealed partial class CommandHistory(ulong seed, uint level = FeatureLev
             ExecutorNonce = 42,
             Level = 1 + Below(2),
             Action = operation.Phase == FencePhase.SwitchingOn ? AttemptAction.SwitchOn : AttemptAction.SwitchOff,
+            Devices = { operation.Kind == FenceKind.On ? state.Topology.UnfencingOf(state.FindNode(operation.Node)!) : [] },
         };
     }
 
-    private FenceAttemptEnd End(FenceOperation operation)
+    private FenceAttemptEnd End(FenceOperation operation, ClusterState state)
     {
         bool succeeded = _random.Chance(0.6);
         return new FenceAttemptEnd
@@ -234,6 +245,7 @@ internal sealed partial class CommandHistory(ulong seed, uint level = FeatureLev
             Device = "bmc",
             TookMs = 31,
             Failure = succeeded ? "" : "unreachable",
+            Notes = { Notes(state.FindNode(operation.Node)!, state, succeeded || level < FeatureLevels.EarnedEvidence ? 0 : Below(2)) },
         };
     }
 

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Cluster.Runtime.Fencing;
@@ -40,6 +41,21 @@ public sealed class FenceRunnerTests
         });
 
         Assert.Equal("timed-out", outcome.Failure);
+    }
+
+    [Fact]
+    public async Task A_driver_may_name_its_cause_just_after_the_deadline()
+    {
+        long start = Stopwatch.GetTimestamp();
+        AttemptOutcome outcome = await RunAsync(async (order, cancellation) =>
+        {
+            await Task.Delay(order.Deadline + TimeSpan.FromMilliseconds(50), cancellation);
+            return new AttemptOutcome(false, Evidence.None, "unreachable", "the BMC is silent", "bmc", order.Deadline);
+        });
+
+        // Only a stall of this process that uses up the time to explain excuses another outcome.
+        bool wasStalled = Stopwatch.GetElapsedTime(start) > s_order.Deadline + TimeSpan.FromMilliseconds(500);
+        Assert.True(outcome.Detail == "the BMC is silent" || wasStalled, outcome.Detail);
     }
 
     [Fact]

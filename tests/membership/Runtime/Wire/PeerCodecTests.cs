@@ -48,6 +48,18 @@ public sealed class PeerCodecTests
         }
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData("0b5e7c1e-51f6-4c0e-9a55-3f1d2c7a8b90")]
+    public void A_pong_carries_its_boot_id(string boot)
+    {
+        var sent = new Pong(new NodeId(2), new NodeId(1), new NodeId(1), 7, new Incarnation(5)) { BootId = boot };
+
+        Assert.True(PeerCodec.TryDecode(PeerCodec.Encode(sent), out _, out PeerMessage? received));
+
+        Assert.Equal(sent, received);
+    }
+
     /// <summary>Kinds of which no core knows: keys of pulses, operators' questions and their answers.</summary>
     private const int LinksOwn = 3;
 
