@@ -14,18 +14,20 @@ public sealed class IpmiAgentFactory : IFenceAgentFactory
 
     /// <inheritdoc />
     public Task<FenceAgentDescription> DescribeAsync(FenceDevice? device, CancellationToken cancellation) =>
-        Task.FromResult(new FenceAgentDescription(
-            AgentType,
-            "Switches power by a BMC over IPMI 2.0 (RMCP+), with cipher suite 17 or 3.",
-            FenceAgentKind.Power,
-            [FenceAction.Off, FenceAction.On, FenceAction.Status, FenceAction.Monitor],
-            Parameters));
+        device is not null && IpmiOptions.TroubleOf(device) is { } trouble
+            ? Task.FromException<FenceAgentDescription>(new FenceConfigurationException(trouble))
+            : Task.FromResult(new FenceAgentDescription(
+                AgentType,
+                "Switches power by a BMC over IPMI 2.0 (RMCP+), with cipher suite 17 or 3.",
+                FenceAgentKind.Power,
+                [FenceAction.Off, FenceAction.On, FenceAction.Status, FenceAction.Monitor],
+                Parameters));
 
     /// <inheritdoc />
     public IFenceAgent Create(FenceDevice device, ISecretSource secrets)
     {
         var options = IpmiOptions.From(device);
-        options.Password(secrets);
+        IpmiCredentials.Read(options, secrets);
         return new IpmiAgent(options, secrets);
     }
 }

@@ -8,18 +8,19 @@ namespace Cluster.Fencing.Ipmi;
 /// The commands that an action needs, carried out within its deadline over as many sessions as that takes: BMCs drop sessions, have
 /// no room for one, or are busy for a moment, and a node must be fenced all the same.
 /// </summary>
-internal sealed class IpmiConnection(IpmiOptions options, byte[] password, Deadline deadline, CancellationToken cancellation)
-    : IDisposable
+internal sealed class IpmiConnection(
+    IpmiOptions options, IpmiCredentials credentials, Deadline deadline, CancellationToken cancellation) : IDisposable
 {
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
 
+    private readonly SessionDialer _dialer = new(options, credentials, deadline, cancellation);
     private IpmiSession? _session;
-    private CipherSuite? _agreed;
-    private byte[]? _guid;
+    private byte[]? _setupGuid;
+    private byte[] _systemGuid = [];
 
-    /// <summary>The cipher suite of the session; null before there was one.</summary>
-    public int? CipherSuite => _agreed?.Id;
+    /// <summary>How the BMC is called in messages once there is a session.</summary>
+    public string Name => $"{options.Bmc} (cipher suite {_dialer.Suite?.Id})";
 
     public Task<PowerState> ReadPowerAsync() =>
         WithSessionAsync(session => ChassisStatus.RunAsync(session, options, cancellation));
@@ -42,36 +43,27 @@ internal sealed class IpmiConnection(IpmiOptions options, byte[] password, Deadl
             return wanted;
         });
 
-    /// <summary>
-    /// What the BMC says of its machine. The inventory, which takes many packets, is read only where the GUID alone does not settle
-    /// whether it is the machine that is known by <paramref name="known"/>.
-    /// </summary>
-    public Task<BmcIdentity> ReadIdentityAsync(IReadOnlyList<string> known) => ReadIdentityAsync(known, cancellation);
-
-    /// <summary>
-    /// The same before an action, which it must neither hold up nor prevent: nearly always the GUID that came with the session settles it without a packet more. What a BMC
-    /// doesn't tell within a quarter of what is left, it has not told.
-    /// </summary>
-    public async Task<BmcIdentity> LookAtIdentityAsync(IReadOnlyList<string> known)
+    /// <summary>The system's GUID. It is asked for, within a share of the remaining time, only if the set-up had none.</summary>
+    public async Task<BmcIdentity> ReadGuidAsync(double share)
     {
-        var told = BmcIdentity.From(await WithSessionAsync(session => Task.FromResult(session.SystemGuid)).ConfigureAwait(false));
-        if (told.Compare(known) == ProbeVerdict.Good)
+        _systemGuid = await WithSessionAsync(session => Task.FromResult(session.SystemGuid)).ConfigureAwait(false);
+        if (!BmcIdentity.IsGuid(_systemGuid))
         {
-            return told;
+            _systemGuid = await WithinAsync(share, SystemGuid.RunAsync).ConfigureAwait(false) ?? [];
         }
 
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(deadline.Remaining / 4);
-        try
-        {
-            return await ReadIdentityAsync(known, limit.Token).ConfigureAwait(false);
-        }
-        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
-        {
-            return told;
-        }
+        return BmcIdentity.From(_systemGuid);
     }
 
+    /// <summary>The GUID that was read, with the inventory's serial numbers if they come within a share of the remaining time.</summary>
+    public async Task<BmcIdentity> ReadInventoryAsync(double share) =>
+        await WithinAsync(share, async (session, stop) =>
+        {
+            var (serials, board) = await FruSerials.RunAsync(session, stop).ConfigureAwait(false);
+            return BmcIdentity.From(_systemGuid, serials, board);
+        }).ConfigureAwait(false) ?? BmcIdentity.From(_systemGuid);
+
+    /// <summary>Ends the session. One that stopped answering is closed too: the BMC may only be slow, and has few slots.</summary>
     public void Dispose()
     {
         if (_session is { } session)
@@ -82,30 +74,39 @@ internal sealed class IpmiConnection(IpmiOptions options, byte[] password, Deadl
         }
     }
 
-    private async Task<BmcIdentity> ReadIdentityAsync(IReadOnlyList<string> known, CancellationToken stop)
+    private async Task<T?> WithinAsync<T>(double share, Func<IpmiSession, CancellationToken, Task<T>> read)
+        where T : class
     {
-        var guid = await WithSessionAsync(
-            session => BmcIdentity.IsGuid(session.SystemGuid) ? Task.FromResult(session.SystemGuid) : SystemGuid.RunAsync(session, stop), stop).ConfigureAwait(false);
-        var identity = BmcIdentity.From(guid);
-        if (identity.IsEmpty || (identity.Compare(known) != ProbeVerdict.Good && known.Any(BmcIdentity.MayBeSerial)))
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(deadline.Remaining * share);
+        try
         {
-            var serials = await WithSessionAsync(session => FruSerials.RunAsync(session, stop), stop).ConfigureAwait(false);
-            identity = BmcIdentity.From(guid, serials);
+            return await WithSessionAsync(session => read(session, limit.Token), limit.Token).ConfigureAwait(false);
         }
-
-        return identity;
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            return null;
+        }
     }
 
     private Task<T> WithSessionAsync<T>(Func<IpmiSession, Task<T>> command) => WithSessionAsync(command, cancellation);
 
     private async Task<T> WithSessionAsync<T>(Func<IpmiSession, Task<T>> command, CancellationToken stop)
     {
+        IpmiException? former = null;
         for (var pause = FirstPause; ; pause = TimeSpan.FromTicks(Math.Min(pause.Ticks * 2, LongestPause.Ticks)))
         {
+            var isLastMoment = deadline.Remaining < options.SetupTimeout;
             try
             {
                 _session ??= await ConnectAsync().ConfigureAwait(false);
                 return await command(_session).ConfigureAwait(false);
+            }
+            catch (IpmiException error) when (
+                former is not null && isLastMoment && error.Failure is FenceFailure.TimedOut or FenceFailure.Unreachable)
+            {
+                // The deadline cut a retry short, which says nothing new about the BMC.
+                throw former;
             }
             catch (IpmiException error) when (error.Recovery == Recovery.Raise && _session is { IsRaised: false } session)
             {
@@ -114,10 +115,10 @@ internal sealed class IpmiConnection(IpmiOptions options, byte[] password, Deadl
             }
             catch (IpmiException error) when (error.Recovery is Recovery.Repeat or Recovery.Reconnect)
             {
+                former = error;
                 if (error.Recovery == Recovery.Reconnect)
                 {
-                    _session?.Dispose();
-                    _session = null;
+                    Dispose();
                 }
 
                 if (deadline.Remaining <= pause)
@@ -132,47 +133,18 @@ internal sealed class IpmiConnection(IpmiOptions options, byte[] password, Deadl
 
     private async Task<IpmiSession> ConnectAsync()
     {
-        // Once a suite was agreed on, a later session of the same action uses no other one.
-        IReadOnlyList<CipherSuite> suites = _agreed is null ? options.Suites : [_agreed];
-        for (var at = 0; ; at++)
-        {
-            try
-            {
-                var session = await ConnectAsync(suites[at]).ConfigureAwait(false);
-                RequireSameSystem(session);
-                _agreed = suites[at];
-                return session;
-            }
-            catch (IpmiException error) when (error.Recovery == Recovery.NextSuite && at + 1 < suites.Count)
-            {
-                // The next suite is tried.
-            }
-        }
-    }
+        var session = await _dialer.OpenAsync().ConfigureAwait(false);
 
-    // What was read in one session must not be taken together with an order given in another one to another machine.
-    private void RequireSameSystem(IpmiSession session)
-    {
-        _guid ??= session.SystemGuid;
-        if (!_guid.AsSpan().SequenceEqual(session.SystemGuid))
+        // What was read in one session must not be taken together with an order given in another one to another machine.
+        _setupGuid ??= session.SystemGuid;
+        if (!_setupGuid.AsSpan().SequenceEqual(session.SystemGuid))
         {
+            session.Close();
             session.Dispose();
             throw new IpmiException(FenceFailure.WrongTarget, Recovery.None,
                 $"{options.Bmc} changed its system GUID between two sessions of one action: another BMC answers at its address now. Check the address.");
         }
-    }
 
-    private async Task<IpmiSession> ConnectAsync(CipherSuite suite)
-    {
-        var channel = await UdpChannel.OpenAsync(options, deadline, cancellation).ConfigureAwait(false);
-        try
-        {
-            return await new SessionOpener(channel, options, suite, cancellation).OpenAsync(password).ConfigureAwait(false);
-        }
-        catch
-        {
-            channel.Dispose();
-            throw;
-        }
+        return session;
     }
 }

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text;
 using Cluster.Fencing.Ipmi.Session;
 
@@ -17,21 +18,37 @@ internal sealed record IpmiOptions(
     public const byte Operator = 3;
     public const byte Administrator = 4;
 
-    private const int LongestUser = 16;
-    private const int LongestPassword = 20;
+    public const int LongestUser = 16;
+
+    /// <summary>The reference to the BMC key (K_g); empty when there is none.</summary>
+    public string BmcKeyReference { get; init; } = "";
+
+    /// <summary>Why the device cannot work although it loads; null when it can. See <see cref="TroubleOf"/>.</summary>
+    public string? Trouble { get; init; }
+
+    /// <summary>Finds the addresses of a host name.</summary>
+    public Func<string, CancellationToken, Task<IPAddress[]>> Resolve { get; init; } = Dns.GetHostAddressesAsync;
+
+    /// <summary>How long a message of the session set-up waits at first: one second by default.</summary>
+    public TimeSpan SetupTimeout => Retransmit * 4;
 
     /// <summary>How the device is called in messages to the operator.</summary>
-    public string Bmc => $"BMC {Address}:{Port}";
+    public string Bmc =>
+        Trouble is not null ? "the BMC"
+        : Address.Contains(':', StringComparison.Ordinal) && !Address.StartsWith('[') ? $"BMC [{Address}]:{Port}"
+        : $"BMC {Address}:{Port}";
 
     private static readonly string[] SuiteWords = ["auto", "17", "3"];
     private static readonly string[] PrivilegeWords = ["operator", "administrator"];
 
     public static readonly IReadOnlyList<FenceParameter> Parameters =
     [
-        new("address", Required: true, Secret: false, null, "Host name or IP address of the BMC."),
+        new("address", Required: true, Secret: false, null, "Host name or IP address of the BMC, without scheme or port."),
         new("port", Required: false, Secret: false, "623", "UDP port of the BMC.") { Type = FenceParameterType.Integer },
         new("user", Required: true, Secret: false, null, "Name of a BMC user, at most 16 bytes."),
         new("password", Required: true, Secret: true, null, "Reference to the user's password, at most 20 bytes."),
+        new("bmcKey", Required: false, Secret: true, null,
+            "Reference to the BMC key (K_g), if the BMC has one: text of at most 20 bytes, or 0x and hexadecimal digits."),
         new("cipherSuite", Required: false, Secret: false, "auto",
             "Cipher suite: 17, 3, or auto, which asks for 17 and then for 3. Weaker suites are never used.")
         { Type = FenceParameterType.Choice, Choices = SuiteWords },
@@ -39,7 +56,8 @@ internal sealed record IpmiOptions(
             "Privilege level of the session: operator, which suffices to switch power, or administrator.")
         { Type = FenceParameterType.Choice, Choices = PrivilegeWords },
         new("retransmitMs", Required: false, Secret: false, "250",
-            "Milliseconds without an answer after which a packet is sent again; doubles with each repeat, up to 2000.")
+            "Milliseconds without an answer after which a command is sent again; doubles with each repeat, up to 2000. "
+            + "The session set-up waits four times as long.")
         { Type = FenceParameterType.Integer },
         new("identity", Required: false, Secret: false, null,
             "GUID or serial number of the machine, as its BMC tells it. Nothing is read or switched where the BMC tells another one."),
@@ -61,7 +79,7 @@ internal sealed record IpmiOptions(
         }
 
         return new IpmiOptions(
-            read.Required("address"),
+            read.Required("address").Trim(),
             read.Integer("port", 623, least: 1, greatest: 65535),
             user,
             read.Required("password"),
@@ -73,17 +91,31 @@ internal sealed record IpmiOptions(
             },
             read.OneOf("privilege", PrivilegeWords) == "operator" ? Operator : Administrator,
             TimeSpan.FromMilliseconds(read.Integer("retransmitMs", 250, least: 10, greatest: 5000)),
-            read.Optional("identity", "") is { Length: > 0 } identity ? [identity] : []);
+            read.Optional("identity", "") is { Length: > 0 } identity ? [identity] : [])
+        {
+            BmcKeyReference = read.Optional("bmcKey", ""),
+            Trouble = TroubleOf(device),
+        };
     }
 
-    /// <summary>The password's bytes.</summary>
-    /// <exception cref="FenceConfigurationException">There is none, or IPMI would cut it.</exception>
-    public byte[] Password(ISecretSource secrets)
+    /// <summary>
+    /// What makes a device useless without keeping it from loading: a new one is refused with this message, and a stored one
+    /// fails its probes and actions with it. Null when there is nothing.
+    /// </summary>
+    public static string? TroubleOf(FenceDevice device)
     {
-        var password = Encoding.UTF8.GetBytes(secrets.Resolve(PasswordReference));
-        return password.Length > LongestPassword
-            ? throw new FenceConfigurationException(
-                $"The password for {Bmc} behind 'password' is longer than the {LongestPassword} bytes of IPMI 2.0. Choose a shorter one.")
-            : password;
+        var read = new FenceParameterReader(device);
+        if (read.Optional("address", "").Trim() is { Length: > 0 } address
+            && BmcAddress.Complaint(address, read.Optional("port", "623")) is { } complaint)
+        {
+            return read.Wrong("address", complaint).Message;
+        }
+
+        return read.Optional("identity", "") is { Length: > 0 } identity && MachineIdentity.Meaningful(identity).Length == 0
+            ? read.Wrong(
+                "identity",
+                $"is '{identity}', a placeholder or too short to identify a machine. Write the GUID or the board's serial number, "
+                + "or remove it.").Message
+            : null;
     }
 }

@@ -14,7 +14,4 @@ internal enum Recovery
 
     /// <summary>A new session.</summary>
     Reconnect,
-
-    /// <summary>A new session with the next cipher suite.</summary>
-    NextSuite,
 }

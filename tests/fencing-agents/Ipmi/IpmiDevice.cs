@@ -11,6 +11,7 @@ internal sealed class IpmiDevice : IAsyncDisposable
     public IpmiDevice(int port, string password = "s3cret", string user = "admin", params (string Name, string Value)[] more)
     {
         PasswordFile = _folder.Secret("password", password);
+        BmcKeyFile = _folder.Secret("key", "0x00");
         var parameters = new Dictionary<string, string>
         {
             ["address"] = "127.0.0.1",
@@ -28,6 +29,9 @@ internal sealed class IpmiDevice : IAsyncDisposable
     }
 
     public string PasswordFile { get; }
+
+    /// <summary>The file behind the reference <c>file:key</c>.</summary>
+    public string BmcKeyFile { get; }
 
     public Task<FenceResult> RunAsync(FenceAction action, TimeSpan? deadline = null, string target = "n1", CancellationToken cancellation = default) =>
         _agent.ExecuteAsync(new FenceRequest(target, action, deadline ?? Plenty), cancellation);

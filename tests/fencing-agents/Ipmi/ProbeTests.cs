@@ -19,7 +19,7 @@ public sealed class ProbeTests
             (probe.Reach, probe.Credentials, probe.Privilege, probe.Identity, probe.Power, probe.SeenIdentity));
         Assert.Empty(bmc.Controls);
         await Eventually.Holds(() => bmc.SessionsHeld == 0, "the session to be closed");
-        Assert.Equal(6, bmc.Requests); // a session of three, privilege, power and the farewell: the GUID comes with the session
+        Assert.Equal(7, bmc.Requests); // set-up (3), privilege, power, inventory and close: the GUID comes with the session
     }
 
     [Fact]
@@ -166,7 +166,7 @@ public sealed class ProbeTests
         Assert.Equal((FenceAgentKind.Power, false), (described.Kind, described.AcceptsOtherParameters));
         Assert.Equal(
             ["address", "user", "password"], described.Parameters.Where(parameter => parameter.Required).Select(parameter => parameter.Name));
-        Assert.Equal(["password"], described.Parameters.Where(parameter => parameter.Secret).Select(parameter => parameter.Name));
+        Assert.Equal(["password", "bmcKey"], described.Parameters.Where(parameter => parameter.Secret).Select(parameter => parameter.Name));
         Assert.Equal(["auto", "17", "3"], described.Parameters.Single(parameter => parameter.Name == "cipherSuite").Choices);
         Assert.Equal(FenceParameterType.Integer, described.Parameters.Single(parameter => parameter.Name == "port").Type);
     }

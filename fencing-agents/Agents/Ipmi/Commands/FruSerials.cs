@@ -17,18 +17,19 @@ internal static class FruSerials
 
     private static readonly IpmiRequest AreaInfo = new("Get FRU Inventory Area Info", NetFunction.Storage, 0x10, [0]);
 
-    /// <summary>What was found; empty when the BMC has no inventory, or one that cannot be read.</summary>
-    public static async Task<IReadOnlyList<string>> RunAsync(IpmiSession session, CancellationToken cancellation)
+    /// <summary>All that were found, and the board's; empty when the BMC has no inventory, or one that cannot be read.</summary>
+    public static async Task<(IReadOnlyList<string> All, string Board)> RunAsync(IpmiSession session, CancellationToken cancellation)
     {
         var info = await session.SendAsync(AreaInfo, cancellation).ConfigureAwait(false);
         if (info.CompletionCode != CompletionCode.Ok || info.Data.Length < 3)
         {
-            return [];
+            return ([], "");
         }
 
         var size = info.Data[0] | (info.Data[1] << 8);
         var unit = (info.Data[2] & InWords) != 0 ? 2 : 1;
         var serials = new List<string>();
+        var board = "";
         var header = await ReadAsync(session, 0, FruInventory.HeaderLength, unit, cancellation).ConfigureAwait(false);
         foreach (var offset in FruInventory.AreaOffsets(header))
         {
@@ -43,10 +44,11 @@ internal static class FruSerials
             if (FruInventory.Serial(header, offset, area) is { Length: > 0 } serial)
             {
                 serials.Add(serial);
+                board = FruInventory.IsBoard(header, offset) ? serial : board;
             }
         }
 
-        return serials;
+        return (serials, board);
     }
 
     /// <summary>So many bytes; fewer when the BMC gives no more.</summary>

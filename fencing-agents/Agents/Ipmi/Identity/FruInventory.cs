@@ -43,6 +43,9 @@ internal static class FruInventory
         return offsets;
     }
 
+    /// <summary>Whether the area that begins there is the board's.</summary>
+    public static bool IsBoard(ReadOnlySpan<byte> header, int offset) => header[Areas[1].Offset] * Unit == offset;
+
     /// <summary>The length of an area that begins with these bytes; 0 when it is none.</summary>
     public static int AreaLength(ReadOnlySpan<byte> area) => area.Length >= 2 && area[0] == Version ? area[1] * Unit : 0;
 

@@ -25,13 +25,12 @@ internal static class IpmiMessage
         return message;
     }
 
-    /// <summary>Reads a response; null when it is none, is cut short or has a wrong checksum.</summary>
-    public static IpmiResponse? Decode(ReadOnlySpan<byte> message)
+    /// <summary>Reads a response; null when it is none, is cut short, or has a wrong checksum while those count.</summary>
+    public static IpmiResponse? Decode(ReadOnlySpan<byte> message, bool checksums = true)
     {
         if (message.Length < ResponseOverhead
             || message[0] != ConsoleAddress
-            || Checksum(message[..2]) != message[2]
-            || Checksum(message[3..^1]) != message[^1])
+            || (checksums && (Checksum(message[..2]) != message[2] || Checksum(message[3..^1]) != message[^1])))
         {
             return null;
         }

@@ -30,7 +30,13 @@ internal static class SetupPacket
             return false;
         }
 
-        var length = BinaryPrimitives.ReadUInt16LittleEndian(packet[14..]);
+        int length = BinaryPrimitives.ReadUInt16LittleEndian(packet[14..]);
+        if (type == PayloadType.Rakp2 && packet.Length == HeaderLength + length - 1)
+        {
+            // Supermicro's Peppercon firmware counts one byte too many. The proof must still be whole.
+            length--;
+        }
+
         if (packet.Length < HeaderLength + length)
         {
             return false;

@@ -6,7 +6,13 @@ namespace Cluster.Fencing.Ipmi.Session;
 
 /// <summary>An open session: one command at a time, each matched with its own answer.</summary>
 internal sealed class IpmiSession(
-    UdpChannel channel, SessionCipher cipher, IpmiOptions options, uint consoleSession, uint bmcSession, byte[] systemGuid) : IDisposable
+    UdpChannel channel,
+    SessionCipher cipher,
+    IpmiOptions options,
+    uint consoleSession,
+    uint bmcSession,
+    byte[] systemGuid,
+    CipherSuite suite) : IDisposable
 {
     private const int Tries = 4;
     private const int VectorLength = 16;
@@ -17,6 +23,8 @@ internal sealed class IpmiSession(
 
     /// <summary>The system's GUID as the BMC told it in the session set-up, covered by its proof there; zeros when it told none.</summary>
     public byte[] SystemGuid => systemGuid;
+
+    public CipherSuite Suite => suite;
 
     /// <summary>Whether the session has been raised to the configured privilege level; it begins as "user".</summary>
     public bool IsRaised { get; set; }
@@ -64,6 +72,7 @@ internal sealed class IpmiSession(
             return null;
         }
 
-        return IpmiMessage.Decode(message) is { } response && response.Answers(request, _request) ? response : null;
+        // The packet's HMAC has vouched for every byte, and some Supermicro BMCs get the message's checksums wrong.
+        return IpmiMessage.Decode(message, checksums: false) is { } response && response.Answers(request, _request) ? response : null;
     }
 }

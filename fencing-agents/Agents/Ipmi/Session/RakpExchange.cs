@@ -5,7 +5,7 @@ namespace Cluster.Fencing.Ipmi.Session;
 
 /// <summary>
 /// The key maths of one RAKP exchange (IPMI 2.0, sections 13.20 to 13.32): what console and BMC prove to each other, and the keys
-/// that follow from it. There is no separate BMC key (K_g): the user's password takes its place, as the specification says.
+/// that follow from it. The session key derives from the BMC key (K_g), or from the password where there is none.
 /// </summary>
 internal sealed class RakpExchange(CipherSuite suite, RakpNonces nonces, byte role, byte[] user)
 {
@@ -13,6 +13,9 @@ internal sealed class RakpExchange(CipherSuite suite, RakpNonces nonces, byte ro
 
     /// <summary>The system's GUID that the BMC's proof covers.</summary>
     public byte[] SystemGuid => nonces.BmcGuid;
+
+    /// <summary>The same exchange with role and name written differently.</summary>
+    public RakpExchange For(byte otherRole, byte[] otherUser) => new(suite, nonces, otherRole, otherUser);
 
     /// <summary>What the BMC must put into RAKP message 2 to show that it knows the password.</summary>
     public byte[] BmcProof(ReadOnlySpan<byte> password) =>
@@ -23,8 +26,8 @@ internal sealed class RakpExchange(CipherSuite suite, RakpNonces nonces, byte ro
         suite.Hmac(password, [.. nonces.BmcRandom, .. LittleEndian(nonces.ConsoleSession), .. RoleAndUser()]);
 
     /// <summary>The session integrity key.</summary>
-    public byte[] SessionKey(ReadOnlySpan<byte> password) =>
-        suite.Hmac(password, [.. nonces.ConsoleRandom, .. nonces.BmcRandom, .. RoleAndUser()]);
+    public byte[] SessionKey(ReadOnlySpan<byte> bmcKey) =>
+        suite.Hmac(bmcKey, [.. nonces.ConsoleRandom, .. nonces.BmcRandom, .. RoleAndUser()]);
 
     /// <summary>What the BMC must put into RAKP message 4 to show that it came to the same session key.</summary>
     public byte[] SessionProof(ReadOnlySpan<byte> sessionKey) =>

@@ -4,6 +4,9 @@ namespace Cluster.Fencing.Ipmi.Session;
 internal static class RmcpStatus
 {
     public const byte Ok = 0x00;
+    public const byte NoResources = 0x01;
+    public const byte UnknownUser = 0x0D;
+    public const byte WrongProof = 0x0F;
 
     public static string Text(byte status) => status switch
     {
@@ -28,11 +31,20 @@ internal static class RmcpStatus
         _ => "unknown",
     };
 
-    /// <summary>Whether the BMC does not do the proposed cipher suite, so that another one may be tried.</summary>
+    /// <summary>Whether the status says plainly that the BMC lacks the proposed cipher suite.</summary>
     public static bool RefusesSuite(byte status) => status is 0x04 or 0x05 or 0x06 or 0x07 or 0x10 or 0x11;
 
     /// <summary>Whether the BMC has no room for a session now, which passes.</summary>
     public static bool IsBusy(byte status) => status is 0x01 or 0x0B;
+
+    /// <summary>Whether a new set-up may succeed: the BMC had no room, or has dropped the half-open session.</summary>
+    public static bool IsPassing(byte status) => IsBusy(status) || status is 0x02 or 0x08;
+
+    /// <summary>Whether the BMC refuses the privilege level.</summary>
+    public static bool RefusesRole(byte status) => status is 0x09 or 0x0A;
+
+    /// <summary>Whether the BMC refuses the user's name.</summary>
+    public static bool RefusesName(byte status) => status is 0x0C or UnknownUser;
 
     /// <summary>
     /// What a refusal of RAKP message 1 means. A BMC that does not know the user says 0x0D; some say 0x12 or 0x0C.

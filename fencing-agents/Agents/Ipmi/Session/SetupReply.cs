@@ -32,6 +32,17 @@ internal sealed record SetupReply(byte Tag, byte Status, uint ConsoleSession, by
             whole ? payload[CommonLength..].ToArray() : []);
     }
 
+    /// <summary>The BMC's session number in an Open Session Response, whatever algorithms it names; null when it grants none.</summary>
+    public uint? BmcSession =>
+        Status == RmcpStatus.Ok && Rest.Length >= 4 && BinaryPrimitives.ReadUInt32LittleEndian(Rest) is > 0 and var session
+            ? session
+            : null;
+
+    /// <summary>Whether this answers a request. A refusal may lack our session's number, and OpenBMC leaves its tag 0 as well.</summary>
+    public bool Answers(byte tag, uint consoleSession) => Status == RmcpStatus.Ok
+        ? ConsoleSession == consoleSession
+        : Tag == tag || (Tag == 0 && (ConsoleSession == consoleSession || ConsoleSession == 0));
+
     /// <summary>The BMC's session number from an Open Session Response that agreed to exactly the suite that was proposed.</summary>
     public uint? OpenedWith(CipherSuite suite)
     {
@@ -43,8 +54,7 @@ internal sealed record SetupReply(byte Tag, byte Status, uint ConsoleSession, by
             return null;
         }
 
-        var session = BinaryPrimitives.ReadUInt32LittleEndian(Rest);
-        return session == 0 ? null : session;
+        return BmcSession;
     }
 
     /// <summary>The BMC's random bytes, identity and proof from RAKP message 2; null when it is cut short.</summary>

@@ -6,9 +6,6 @@ namespace Cluster.Fencing.Redfish.Model;
 /// <param name="HostName">The name that its operating system goes by.</param>
 internal sealed record SystemIdentity(string Uuid, string SerialNumber, string HostName)
 {
-    private static readonly string[] s_noSerials =
-        ["none", "n/a", "na", "unknown", "default string", "not specified", "not available", "to be filled by o.e.m.", "system serial number", "empty"];
-
     /// <summary>Another number that the vendor stamps on the machine (Dell's service tag, which the machine itself calls its serial number).</summary>
     public string ServiceTag { get; init; } = "";
 
@@ -23,20 +20,25 @@ internal sealed record SystemIdentity(string Uuid, string SerialNumber, string H
         HostName.Length > 0 ? $"host name {HostName}" : "",
     }.Where(each => each.Length > 0));
 
-    private bool HasUuid => UuidBytes(Uuid) is not null;
+    private bool HasUuid => Guid.TryParse(Uuid, out _) && !MachineIdentity.IsPlaceholder(Uuid);
 
     /// <summary>Whether the machine says enough of itself to be told from another one.</summary>
     public bool CanBeTold => HasUuid || IsSerial(SerialNumber) || IsSerial(ServiceTag);
 
     /// <summary>Whether a machine that says this of itself can be the expected one: everything that is expected is there and equal.</summary>
     public bool Fits(SystemIdentity expected) =>
-        (expected.Uuid.Length == 0 || SameUuid(Uuid, expected.Uuid))
+        (expected.Uuid.Length == 0 || MachineIdentity.AreSame(Uuid, expected.Uuid))
         && (expected.SerialNumber.Length == 0 || SameSerial(SerialNumber, expected.SerialNumber) || SameSerial(ServiceTag, expected.SerialNumber))
         && (expected.HostName.Length == 0 || SameHost(HostName, expected.HostName));
 
-    /// <summary>Whether one of the things that a node says of itself is said here too.</summary>
-    public bool IsOneOf(IEnumerable<string> known) =>
-        known.Any(each => SameUuid(Uuid, each) || SameSerial(SerialNumber, each) || SameSerial(ServiceTag, each));
+    /// <summary>The UUID or serial number that identifies no machine, if there is one: such a value fits no system.</summary>
+    public string? Placeholder => Array.Find([Uuid, SerialNumber], value => value.Length > 0 && MachineIdentity.IsPlaceholder(value));
+
+    /// <summary>Whose machine this is, by the rule of all agents.</summary>
+    public IdentityVerdict Judge(KnownMachine machine) => MachineIdentity.Judge((this with { HostName = "" }).Words, machine);
+
+    /// <summary>Whether this is the machine of a node that reports these values, other nodes aside.</summary>
+    public bool IsOneOf(IEnumerable<string> known) => Judge(new KnownMachine([.. known], "", [])).Verdict == ProbeVerdict.Good;
 
     /// <summary>Whether a name, with its domain or without, is this host's.</summary>
     public static bool SameHost(string one, string other)
@@ -48,21 +50,8 @@ internal sealed record SystemIdentity(string Uuid, string SerialNumber, string H
                     && Short(one).Equals(Short(other), StringComparison.OrdinalIgnoreCase)));
     }
 
-    // SMBIOS 2.6 wrote the first three fields of a UUID the other way round; firmware and BMC of one machine need not agree on it.
-    private static bool SameUuid(string one, string other) =>
-        UuidBytes(one) is { } first && UuidBytes(other) is { } second
-        && (first.SequenceEqual(second) || new Guid(first, bigEndian: true).ToByteArray().SequenceEqual(second));
-
-    private static byte[]? UuidBytes(string text) =>
-        Guid.TryParse(text, out var uuid) && uuid != Guid.Empty && uuid != Guid.AllBitsSet ? uuid.ToByteArray(bigEndian: true) : null;
-
     private static bool SameSerial(string one, string other) =>
         IsSerial(one) && one.Trim().Equals(other.Trim(), StringComparison.OrdinalIgnoreCase);
 
-    private static bool IsSerial(string text)
-    {
-        var serial = text.Trim();
-        return serial.Length > 0 && serial.Any(each => each is not ('0' or ' ' or '.' or '-'))
-            && !s_noSerials.Contains(serial, StringComparer.OrdinalIgnoreCase);
-    }
+    private static bool IsSerial(string text) => !MachineIdentity.IsPlaceholder(text);
 }

@@ -52,7 +52,7 @@ internal sealed class BmcCommands(BmcOptions options, BmcFaults faults, Dictiona
         byte[] head = [message[3], (byte)((function + 1) << 2), 0];
         head[2] = (byte)-Sum(head);
         byte[] tail = [message[0], message[4], message[5], code, .. data, 0];
-        tail[^1] = (byte)-Sum(tail);
+        tail[^1] = (byte)(-Sum(tail) + (faults.WrongChecksums ? 1 : 0));
         return [.. head, .. tail];
     }
 
@@ -72,6 +72,7 @@ internal sealed class BmcCommands(BmcOptions options, BmcFaults faults, Dictiona
     private (byte Code, byte[] Data) Run((int Function, byte Command) command, byte[] data, BmcSession? session) => command switch
     {
         (0x06, 0x38) => (0, faults.OnlyOldSessions ? [0x01, 0x04, 0x04, 0, 0, 0, 0, 0] : [0x01, 0x80, 0x04, 0x02, 0, 0, 0, 0]),
+        (0x06, 0x54) when data.Length == 3 && !faults.ListsNoSuites => (0, [0x01, .. SuiteRecords(data[2] & 0x3F)]),
         _ when session is null => (NoPrivilege, []),
         (0x06, 0x01) => (0, [0x20, 0x01, 0x09, 0x08, 0x02, 0x9F, 0x91, 0x12, 0x00, 0x02, 0x0F]),
         (0x06, 0x37) => (0, [.. options.Guid]),
@@ -86,6 +87,15 @@ internal sealed class BmcCommands(BmcOptions options, BmcFaults faults, Dictiona
         (0x00, 0x02) when data.Length == 1 => Control(data[0], session),
         _ => (NoSuchCommand, []),
     };
+
+    // Suites 0, 1 and 2 are listed as most BMCs list them, and never granted.
+    private IEnumerable<byte> SuiteRecords(int page)
+    {
+        byte[] weak = [0xC0, 0, 0x00, 0x40, 0x80, 0xC0, 1, 0x01, 0x40, 0x80, 0xC0, 2, 0x01, 0x41, 0x80];
+        var strong = options.Suites.Select(id => new BmcCrypto(id))
+            .SelectMany(suite => new byte[] { 0xC0, (byte)suite.Suite, suite.Authentication, (byte)(0x40 | suite.Integrity), 0x81 });
+        return weak.Concat(strong).Skip(page * 16).Take(16);
+    }
 
     private (byte, byte[]) ReadInventory(int offset, int count)
     {

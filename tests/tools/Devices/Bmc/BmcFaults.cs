@@ -56,4 +56,37 @@ public sealed class BmcFaults
 
     /// <summary>Answers Get Chassis Status with a single byte that reads as "off".</summary>
     public bool CutStatusShort { get; set; }
+
+    /// <summary>Runs before each message of the set-up, with its payload type. No other packet is handled meanwhile.</summary>
+    public Func<byte, Task>? BeforeSetup { get; set; }
+
+    /// <summary>The status with which it refuses a cipher suite that it lacks; null for silence.</summary>
+    public byte? SuiteRefusal { get; set; } = 0x11;
+
+    /// <summary>Grants a session with suite 17 and then refuses RAKP message 1 with this status; 0 does not.</summary>
+    public byte Suite17LoginRefusal { get; set; }
+
+    /// <summary>Does not know Get Channel Cipher Suites.</summary>
+    public bool ListsNoSuites { get; set; }
+
+    /// <summary>Leaves tag and session number 0 in a RAKP message 2 that refuses, as OpenBMC does.</summary>
+    public bool RefusesWithoutTag { get; set; }
+
+    /// <summary>Refuses Open Session unless the privilege level is left to it.</summary>
+    public bool NeedsHighestRole { get; set; }
+
+    /// <summary>Knows a user only by a name that is padded to 16 bytes.</summary>
+    public bool NeedsPaddedName { get; set; }
+
+    /// <summary>Expects the proof in RAKP message 3 without the name-only bit of the role.</summary>
+    public bool NeedsPlainRole { get; set; }
+
+    /// <summary>States a payload length for RAKP message 2 that is one too large.</summary>
+    public bool OverstatesRakp2 { get; set; }
+
+    /// <summary>Appends a byte to the proof in RAKP message 2.</summary>
+    public bool PadsRakp2 { get; set; }
+
+    /// <summary>Gets the last checksum of each IPMI message wrong.</summary>
+    public bool WrongChecksums { get; set; }
 }

@@ -28,4 +28,10 @@ public sealed record BmcOptions
 
     /// <summary>The cipher suites it agrees to, of 3 and 17.</summary>
     public IReadOnlyList<int> Suites { get; init; } = [3, 17];
+
+    /// <summary>How many sessions it can hold, half-open ones included.</summary>
+    public int Slots { get; init; } = int.MaxValue;
+
+    /// <summary>The BMC key K_g; empty when it has none.</summary>
+    public IReadOnlyList<byte> BmcKey { get; init; } = [];
 }

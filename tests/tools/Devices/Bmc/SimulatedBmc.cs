@@ -99,6 +99,11 @@ public sealed class SimulatedBmc : IAsyncDisposable
                 continue;
             }
 
+            if (Faults.BeforeSetup is { } before && received.Buffer is [_, _, _, _, 0x06, >= 0x10 and < 0x40 and var type, ..])
+            {
+                await before(type).WaitAsync(_stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+
             byte[]? answer;
             lock (_sessions)
             {
@@ -131,6 +136,11 @@ public sealed class SimulatedBmc : IAsyncDisposable
         if (packet[4] != 0x06 || packet.Length < 16)
         {
             return null;
+        }
+
+        if (packet[5] == 0x00)
+        {
+            return _commands.Answer(packet[16..], session: null) is { } message ? BmcHandshake.Setup(0x00, message) : null;
         }
 
         return packet[5] < 0x40 ? Handshake(packet) : InSession(packet);
