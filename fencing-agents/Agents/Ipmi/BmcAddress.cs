@@ -6,7 +6,7 @@ namespace Cluster.Fencing.Ipmi;
 /// <summary>The parameter <c>address</c>: a host name or an IP address, and nothing else.</summary>
 internal static class BmcAddress
 {
-    /// <summary>What is wrong with the text and what to write; null when it is a host. A URL may hold a password: none is quoted.</summary>
+    /// <summary>What is wrong and what to write; null for a host. The text is not quoted: a URL may hold a password.</summary>
     public static string? Complaint(string address, string port)
     {
         if (address.Contains("://", StringComparison.Ordinal))

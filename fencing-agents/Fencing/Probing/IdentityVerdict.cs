@@ -12,6 +12,6 @@ public sealed class IdentityVerdict
     /// <summary>The node, other than the target, whose own identity the device reports; null when there is none.</summary>
     public string? OtherNode { get; }
 
-    /// <summary>Whether it is another machine that has a serial number in common with the target, as blades and twins do.</summary>
+    /// <summary>Whether it is another machine that shares a serial number with the target, as blades and twins do.</summary>
     public bool SharesSerial { get; }
 }

@@ -28,7 +28,9 @@ public sealed class MachineIdentityTests
     {
         var nodes = MachineIdentity.WithoutShared(
             [Node("n1", One, "ch-77", "BOARD-1", "board-1"), Node("n2", OneReversed, " CH-77", Two), Node("n3", Template)]);
-        Assert.Equal(["n1: BOARD-1 board-1", $"n2: {Two}", "n3: "], nodes.Select(node => $"{node.Name}: {string.Join(' ', node.Identities)}"));
+        Assert.Equal(
+            ["n1: BOARD-1 board-1", $"n2: {Two}", "n3: "],
+            nodes.Select(node => $"{node.Name}: {string.Join(' ', node.Identities)}"));
     }
 
     [Theory]
@@ -44,7 +46,8 @@ public sealed class MachineIdentityTests
     [InlineData(One, "CH-77", false)]
     [InlineData("", "", false)]
     public void Two_reports_are_one_machine_only_if_they_agree_in_all_that_both_state(string one, string other, bool expected) =>
-        Assert.Equal((expected, expected), (MachineIdentity.IsSameMachine(one, other), MachineIdentity.IsSameMachine(other, one)));
+        Assert.Equal(
+            (expected, expected), (MachineIdentity.IsSameMachine(one, other), MachineIdentity.IsSameMachine(other, one)));
 
     [Theory]
     [InlineData($"{One}, CH-77", $"{One} CH-77", $"{Two} CH-77", ProbeVerdict.Good, "")]

@@ -57,7 +57,7 @@ public sealed class NeighbourTests
     {
         Users = [new BmcUser("admin", "s3cret")],
         Power = new MemoryPowerSwitch(on: true),
-        Guid = Guid.Parse(guid).ToByteArray(),
+        Guid = Guid.Parse(guid).ToByteArray(bigEndian: true),
         Inventory = FruImage.Of("CH-77", board, "PR-77"),
     });
 }

@@ -14,8 +14,10 @@ public sealed class SessionSetupTests
     private static readonly (string, string) s_quick = ("retransmitMs", "50");
     private static readonly (string, string) s_noRepeats = ("retransmitMs", "5000");
 
-    private readonly BmcOptions _options = new() { Users = [new BmcUser("admin", "s3cret")], Power = new MemoryPowerSwitch(on: true) };
+    private readonly BmcOptions _options =
+        new() { Users = [new BmcUser("admin", "s3cret")], Power = new MemoryPowerSwitch(on: true) };
 
+    [Tier(Tier.Full)]
     [Theory]
     [InlineData(40)]
     [InlineData(200)]
@@ -39,7 +41,8 @@ public sealed class SessionSetupTests
         bmc.Faults.BeforeSetup = type => type == step && reached.TrySetResult() ? resume.Task : Task.CompletedTask;
         await using var device = new IpmiDevice(bmc.Port, more: s_noRepeats);
         using var cancel = new CancellationTokenSource();
-        var running = device.RunAsync(FenceAction.Off, byCancellation ? null : TimeSpan.FromSeconds(2), cancellation: cancel.Token);
+        TimeSpan? deadline = byCancellation ? null : TimeSpan.FromSeconds(2);
+        var running = device.RunAsync(FenceAction.Off, deadline, cancellation: cancel.Token);
         await reached.Task.WaitAsync(TimeSpan.FromSeconds(20), TestContext.Current.CancellationToken);
         if (byCancellation)
         {
@@ -91,7 +94,8 @@ public sealed class SessionSetupTests
         await using var bmc = new SimulatedBmc(_options with { Suites = [] });
         bmc.Faults.SuiteRefusal = (byte?)status;
         await using var device = new IpmiDevice(bmc.Port, more: ("retransmitMs", "100"));
-        HasFailed(await device.RunAsync(FenceAction.Off), bmc, FenceFailure.Configuration, "no common cipher suite", "lists 0, 1, 2");
+        var result = await device.RunAsync(FenceAction.Off);
+        HasFailed(result, bmc, FenceFailure.Configuration, "no common cipher suite", "lists 0, 1, 2");
     }
 
     [Fact]

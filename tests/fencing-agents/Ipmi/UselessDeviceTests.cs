@@ -33,8 +33,10 @@ public sealed class UselessDeviceTests
     [InlineData("2001:db8::623")]
     [InlineData("[2001:db8::7]")]
     [InlineData("[2001:db8::7]:623")]
-    public async Task A_host_is_accepted(string address) => Assert.Equal(FenceAgentKind.Power, (await DescribeAsync("address", address)).Kind);
+    public async Task A_host_is_accepted(string address) =>
+        Assert.Equal(FenceAgentKind.Power, (await DescribeAsync("address", address)).Kind);
 
     private static Task<FenceAgentDescription> DescribeAsync(string name, string value) => new IpmiAgentFactory().DescribeAsync(
-        new FenceDevice("bmc", "ipmi", ["n1"], new Dictionary<string, string> { [name] = value }), TestContext.Current.CancellationToken);
+        new FenceDevice("bmc", "ipmi", ["n1"], new Dictionary<string, string> { [name] = value }),
+        TestContext.Current.CancellationToken);
 }

@@ -14,8 +14,11 @@ internal static class ChannelCipherSuites
     private const byte VendorRecord = 0xC1;
     private const int VendorIdLength = 4;
 
-    public static IpmiRequest Request(int page) =>
-        new("Get Channel Cipher Suites", NetFunction.Application, 0x54, [ThisChannel, (byte)PayloadType.Ipmi, (byte)(BySuite | page)]);
+    public static IpmiRequest Request(int page) => new(
+        "Get Channel Cipher Suites",
+        NetFunction.Application,
+        0x54,
+        [ThisChannel, (byte)PayloadType.Ipmi, (byte)(BySuite | page)]);
 
     /// <summary>The bytes of records in an answer; none in a refusal.</summary>
     public static byte[] Page(IpmiResponse response) =>

@@ -11,7 +11,7 @@ internal sealed class MachineCheck(IpmiConnection bmc, IpmiOptions options, stri
 
     private IReadOnlyList<string> Expected => IsConfigured
         ? options.Identity
-        : [.. machine.Identities.Union(machine.FoundAs.Split(", ", StringSplitOptions.RemoveEmptyEntries), StringComparer.Ordinal)];
+        : [.. machine.Identities.Union(machine.FoundAs.Split(", ", StringSplitOptions.RemoveEmptyEntries))];
 
     /// <summary>Before an action. As a rule the GUID that came with the session settles it, without another packet.</summary>
     /// <returns>Why the BMC must be neither read nor switched; null when it may be.</returns>
@@ -32,7 +32,7 @@ internal sealed class MachineCheck(IpmiConnection bmc, IpmiOptions options, stri
         return Refusal(seen);
     }
 
-    /// <summary>For a probe: everything that the BMC reports, because the prober compares it with other nodes and devices.</summary>
+    /// <summary>For a probe: all that the BMC reports, because the prober compares it with other nodes and devices.</summary>
     public async Task<(BmcIdentity Seen, ProbeVerdict Verdict, FenceResult? Refusal)> ProbeAsync()
     {
         var seen = await bmc.ReadGuidAsync(SmallShare).ConfigureAwait(false);
@@ -76,8 +76,9 @@ internal sealed class MachineCheck(IpmiConnection bmc, IpmiOptions options, stri
             // Many BMCs report another GUID than their system, and only the serial number settles it.
             return FenceResult.Failed(
                 FenceFailure.TimedOut,
-                $"{bmc.Name} reports no GUID of {target}{(seen.IsEmpty ? "" : $" but {seen}")}, and was too slow with the inventory "
-                + "that holds its serial numbers, so nothing was asked of it. If that goes on, set 'identity' to its GUID.");
+                $"{bmc.Name} reports no GUID of {target}{(seen.IsEmpty ? "" : $" but {seen}")}, and was too slow with the "
+                + "inventory that holds its serial numbers, so nothing was asked of it. "
+                + "If that goes on, set 'identity' to its GUID.");
         }
 
         return verdict == ProbeVerdict.Bad

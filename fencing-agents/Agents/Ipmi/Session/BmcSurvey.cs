@@ -5,7 +5,8 @@ namespace Cluster.Fencing.Ipmi.Session;
 
 /// <summary>
 /// What a BMC reports outside a session: whether it speaks IPMI 2.0, and its cipher suites. These questions take no session slot,
-/// so they are what is repeated while Open Session has no answer. The answers are not authenticated and never lead to a weaker suite.
+/// so they are what is repeated while Open Session has no answer. The answers are not authenticated, and never lead to
+/// a suite that the device does not allow.
 /// </summary>
 internal sealed class BmcSurvey(IpmiOptions options)
 {
@@ -27,7 +28,9 @@ internal sealed class BmcSurvey(IpmiOptions options)
     public byte[]? Question()
     {
         var message = IpmiMessage.Encode(Request, _step);
-        return IsDone ? null : _hasCapabilities ? SetupPacket.Encode(PayloadType.Ipmi, message) : SessionlessPacket.Encode(message);
+        return IsDone ? null
+            : _hasCapabilities ? SetupPacket.Encode(PayloadType.Ipmi, message)
+            : SessionlessPacket.Encode(message);
     }
 
     /// <summary>Notes the answer to the question; false for any other packet.</summary>
@@ -35,7 +38,8 @@ internal sealed class BmcSurvey(IpmiOptions options)
     public bool Take(byte[] packet)
     {
         if (IsDone
-            || !(SessionlessPacket.TryDecode(packet, out var message) || SetupPacket.TryDecode(packet, PayloadType.Ipmi, out message))
+            || !(SessionlessPacket.TryDecode(packet, out var message)
+                || SetupPacket.TryDecode(packet, PayloadType.Ipmi, out message))
             || IpmiMessage.Decode(message, checksums: false) is not { } answer
             || !answer.Answers(Request, _step))
         {

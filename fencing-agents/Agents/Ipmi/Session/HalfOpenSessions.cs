@@ -5,8 +5,8 @@ using Cluster.Fencing.Ipmi.Rmcp;
 namespace Cluster.Fencing.Ipmi.Session;
 
 /// <summary>
-/// The Open Session requests of one socket that have no answer yet. Each may take one of the BMC's few session slots for a minute,
-/// so a session that is granted late, or not used, is given back.
+/// The Open Session requests of one socket that have no answer yet. Each may take one of the BMC's few session slots for a
+/// minute, so a session that is granted late, or not used, is given back.
 /// </summary>
 internal sealed class HalfOpenSessions(UdpChannel channel, IpmiOptions options)
 {
@@ -29,7 +29,8 @@ internal sealed class HalfOpenSessions(UdpChannel channel, IpmiOptions options)
     /// <summary>The packet that makes an offer. It must be sent once, at once.</summary>
     public byte[] Ask(Offer offer)
     {
-        var request = new Request(offer, NextTag(), (uint)RandomNumberGenerator.GetInt32(1, int.MaxValue), Stopwatch.GetTimestamp());
+        var consoleSession = (uint)RandomNumberGenerator.GetInt32(1, int.MaxValue);
+        var request = new Request(offer, NextTag(), consoleSession, Stopwatch.GetTimestamp());
         _pending.Add(request);
         var role = offer.AsksHighestRole ? HighestRole : options.Privilege;
         return SetupPacket.Encode(

@@ -77,9 +77,7 @@ internal sealed class OfferPlan(IReadOnlyList<CipherSuite> suites, IpmiOptions o
                 ?? _failures[0];
         }
 
-        var answers = string.Join("; ", suites.Select(suite => $"suite {suite.Id}: " + (_refusals.TryGetValue(suite, out var status)
-            ? $"{RmcpStatus.Text(status)} (0x{status:X2})"
-            : "no answer")));
+        var answers = string.Join("; ", suites.Select(suite => $"cipher suite {suite.Id}: {AnswerTo(suite)}"));
         var listsNone = listed.Count > 0 && !suites.Any(suite => listed.Contains(suite.Id));
         if (listsNone || AreAllRefused(status => !RmcpStatus.IsBusy(status) && !RmcpStatus.RefusesRole(status)))
         {
@@ -95,13 +93,16 @@ internal sealed class OfferPlan(IReadOnlyList<CipherSuite> suites, IpmiOptions o
                 $"{options.Bmc} has no free session ({answers}). Close its other sessions, and check its cipher suites.");
         }
 
-        return _refusals.Values.Any(RmcpStatus.RefusesRole)
+        return _refusals.Count == suites.Count
             ? new IpmiException(FenceFailure.Privilege, Recovery.None,
                 $"{options.Bmc} refused Open Session ({answers}). Allow suite 17 or 3 for this privilege level on the BMC's "
                 + "LAN channel, or change 'privilege'.")
             : new IpmiException(FenceFailure.TimedOut, Recovery.Reconnect,
-                $"{options.Bmc} answers, but opens no session ({answers}). Check its cipher suites, its open sessions and its load.");
+                $"{options.Bmc} answers, but opens no session ({answers}). Check its cipher suites, sessions and load.");
     }
+
+    private string AnswerTo(CipherSuite suite) =>
+        _refusals.TryGetValue(suite, out var status) ? $"{RmcpStatus.Text(status)} (0x{status:X2})" : "no answer";
 
     private bool AreAllRefused(Func<byte, bool> how) => _refusals.Count == suites.Count && _refusals.Values.All(how);
 

@@ -9,7 +9,12 @@ namespace Cluster.Fencing.Ipmi.Session;
 /// However the login fails, the session is given back.
 /// </summary>
 internal sealed class RakpLogin(
-    UdpChannel channel, HalfOpenSessions halfOpen, IpmiOptions options, OfferAnswer granted, TimeSpan timeout, CancellationToken cancellation)
+    UdpChannel channel,
+    HalfOpenSessions halfOpen,
+    IpmiOptions options,
+    OfferAnswer granted,
+    TimeSpan timeout,
+    CancellationToken cancellation)
 {
     private const int Tries = 2;
     private const string CheckLogin = "Check 'user' and the secret behind 'password'.";
@@ -32,7 +37,8 @@ internal sealed class RakpLogin(
         {
             if (granted.Reply.OpenedWith(_suite) is null)
             {
-                throw Broken(Recovery.None, $"answered Open Session with other algorithms than cipher suite {_suite.Id}, or cut short");
+                throw Broken(
+                    Recovery.None, $"answered Open Session with other algorithms than cipher suite {_suite.Id}, or cut short");
             }
 
             var exchange = await IdentifyAsync(credentials.Password).ConfigureAwait(false);
@@ -58,7 +64,8 @@ internal sealed class RakpLogin(
             throw Refused(reply.Status);
         }
 
-        var (random, guid, proof) = reply.Rakp2(_suite) ?? throw Broken(Recovery.Reconnect, "sent a RAKP 2 message that is cut short");
+        var (random, guid, proof) = reply.Rakp2(_suite)
+            ?? throw Broken(Recovery.Reconnect, "sent a RAKP 2 message that is cut short");
         var nonces = new RakpNonces(granted.ConsoleSession, _bmcSession, consoleRandom, random, guid);
         foreach (var (name, form) in new[] { (user, _form), (_paddedUser, LoginForm.PaddedName) })
         {
@@ -89,7 +96,9 @@ internal sealed class RakpLogin(
         if (reply.Status != RmcpStatus.Ok)
         {
             _mayBeActive = null;
-            throw RmcpStatus.RefusesRole(reply.Status) || reply.Status == RmcpStatus.UnknownUser ? Refused(reply.Status) : BrokenOff(reply);
+            throw RmcpStatus.RefusesRole(reply.Status) || reply.Status == RmcpStatus.UnknownUser
+                ? Refused(reply.Status)
+                : BrokenOff(reply);
         }
 
         var proof = reply.Rakp4(_suite) ?? throw Broken(Recovery.Reconnect, "sent a RAKP 4 message that is cut short");
@@ -146,7 +155,8 @@ internal sealed class RakpLogin(
 
         var step = asked == PayloadType.Rakp1 ? "RAKP 1" : "RAKP 3";
         throw new IpmiException(FenceFailure.TimedOut, Recovery.Reconnect,
-            $"{options.Bmc} did not answer {step} of the login with cipher suite {_suite.Id} in time. Check its load and the network.")
+            $"{options.Bmc} did not answer {step} of the login with cipher suite {_suite.Id} in time. "
+            + "Check its load and the network.")
         {
             MayBeSuite = true,
             RetryAs = asked == PayloadType.Rakp3 ? LoginForm.PlainRole : null,
@@ -183,7 +193,8 @@ internal sealed class RakpLogin(
 
     // The BMC proved in RAKP 2 that it has our password, so it computes our proof differently or has dropped the session.
     private IpmiException BrokenOff(SetupReply reply) => new(FenceFailure.Device, Recovery.Reconnect,
-        $"{options.Bmc} broke the session set-up off at RAKP 3: {RmcpStatus.Text(reply.Status)} (0x{reply.Status:X2}). Check its log.")
+        $"{options.Bmc} broke the session set-up off at RAKP 3: {RmcpStatus.Text(reply.Status)} (0x{reply.Status:X2}). "
+        + "Check its log.")
     {
         MayBeSuite = true,
         RetryAs = LoginForm.PlainRole,

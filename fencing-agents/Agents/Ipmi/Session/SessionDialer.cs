@@ -6,7 +6,8 @@ namespace Cluster.Fencing.Ipmi.Session;
 /// Opens the sessions of one action. It tries every address of the BMC's name until one answers. Once there was a session, later
 /// ones use the same address and cipher suite.
 /// </summary>
-internal sealed class SessionDialer(IpmiOptions options, IpmiCredentials credentials, Deadline deadline, CancellationToken cancellation)
+internal sealed class SessionDialer(
+    IpmiOptions options, IpmiCredentials credentials, Deadline deadline, CancellationToken cancellation)
 {
     private IPAddress[]? _addresses;
     private int _rounds;
@@ -37,7 +38,8 @@ internal sealed class SessionDialer(IpmiOptions options, IpmiCredentials credent
         }
 
         var cause = failures.Find(error => error.Recovery == Recovery.Reconnect) ?? failures[^1];
-        throw new IpmiException(cause.Failure, cause.Recovery, $"{cause.Message} Tried: {string.Join(", ", addresses.AsEnumerable())}.");
+        throw new IpmiException(
+            cause.Failure, cause.Recovery, $"{cause.Message} Tried: {string.Join(", ", addresses.AsEnumerable())}.");
     }
 
     private async Task<IpmiSession> OpenAsync(IPAddress address, TimeSpan? firstAnswerWithin)

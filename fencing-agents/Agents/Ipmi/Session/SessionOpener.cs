@@ -4,7 +4,8 @@ namespace Cluster.Fencing.Ipmi.Session;
 /// Sets up a session at one address: makes offers until the BMC grants one, then logs in. An answer to any offer counts, however
 /// late. A BMC that answers at once sees only Open Session, RAKP 1 and RAKP 3.
 /// </summary>
-internal sealed class SessionOpener(UdpChannel channel, IpmiOptions options, IpmiCredentials credentials, CancellationToken cancellation)
+internal sealed class SessionOpener(
+    UdpChannel channel, IpmiOptions options, IpmiCredentials credentials, CancellationToken cancellation)
 {
     private const int MaxDoublings = 2;
 
@@ -12,11 +13,11 @@ internal sealed class SessionOpener(UdpChannel channel, IpmiOptions options, Ipm
     private readonly BmcSurvey _survey = new(options);
     private int _silences;
 
-    /// <summary>How long a set-up message waits for its answer. Repeating one is costly, so this is longer than for a command.</summary>
+    /// <summary>How long a set-up message waits for its answer; longer than a command, because repeating it is costly.</summary>
     private TimeSpan Timeout => options.SetupTimeout * (1 << Math.Min(_silences, MaxDoublings));
 
     /// <param name="suites">The suites to offer, the best first.</param>
-    /// <param name="firstAnswerWithin">When to give up an address from which nothing was heard; null when there is no other one.</param>
+    /// <param name="firstAnswerWithin">When to give up an address that is silent; null when there is no other one.</param>
     /// <exception cref="IpmiException">There is no session, and why.</exception>
     public async Task<IpmiSession> OpenAsync(IReadOnlyList<CipherSuite> suites, TimeSpan? firstAnswerWithin)
     {
@@ -107,7 +108,7 @@ internal sealed class SessionOpener(UdpChannel channel, IpmiOptions options, Ipm
                 return answer;
             }
 
-            interval *= heard is null ? 2 : 1;
+            interval *= heard is null && interval < Timeout ? 2 : 1;
         }
     }
 
