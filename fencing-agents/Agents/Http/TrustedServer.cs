@@ -12,8 +12,8 @@ namespace Cluster.Fencing.Http;
 internal sealed class TrustedServer : IDisposable
 {
     private const int LongestHeadersKb = 32;
-    private static readonly TimeSpan LongestConnect = TimeSpan.FromSeconds(5);
 
+    private readonly ConnectionProgress _progress = new();
     private readonly HttpClient _client;
     private readonly string _name;
     private readonly int _longestBody;
@@ -31,15 +31,14 @@ internal sealed class TrustedServer : IDisposable
         _name = name;
         _longestBody = longestBody;
         _deadline = new Deadline(deadline);
-        _client = new HttpClient(new SocketsHttpHandler
+        _client = new HttpClient(_progress.Watch(new SocketsHttpHandler
         {
             AllowAutoRedirect = false,
             UseProxy = false,
             UseCookies = false,
-            ConnectTimeout = LongestConnect,
             MaxResponseHeadersLength = LongestHeadersKb,
             SslOptions = Handshake(address, trust),
-        })
+        }))
         {
             BaseAddress = address,
             Timeout = Timeout.InfiniteTimeSpan,
@@ -75,10 +74,7 @@ internal sealed class TrustedServer : IDisposable
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            // The handler reports its own limit for connecting in the same way. The clock is not asked: timers may fire a moment before it is time.
-            throw limit.IsCancellationRequested
-                ? OutOfTime()
-                : new HttpFailure(FenceFailure.Unreachable, mayPass: true, $"{_name} cannot be reached within {LongestConnect.TotalSeconds:0} s. Check address and network.");
+            throw OutOfTime();
         }
         catch (HttpRequestException error)
         {
@@ -139,5 +135,7 @@ internal sealed class TrustedServer : IDisposable
         _ => new HttpFailure(FenceFailure.Unreachable, mayPass: true, $"{_name} gave no answer: {error.Message} Check its log and the network."),
     };
 
-    private HttpFailure OutOfTime() => new(FenceFailure.TimedOut, mayPass: false, $"{_name} did not answer before the deadline. Check its load and the network.");
+    private HttpFailure OutOfTime() => new(
+        FenceFailure.TimedOut, mayPass: false,
+        $"{_name} did not {(_progress.IsInHandshake ? "finish the TLS handshake" : "answer")} before the deadline. Check its load and the network.");
 }

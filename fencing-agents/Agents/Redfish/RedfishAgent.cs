@@ -95,11 +95,16 @@ internal sealed class RedfishAgent(RedfishOptions options, ISecretSource secrets
 
     private async Task<FenceResult> EachAsync(RedfishBmc bmc, FenceRequest request, PowerState? wanted, CancellationToken cancellation)
     {
-        List<FenceResult> results = [];
-        foreach (var plug in request.Plugs.Count > 0 ? request.Plugs : [""])
+        // All are found and checked before the first is switched.
+        var systems = await bmc.Finder.FindAsync(request.Target, request.Plugs).ConfigureAwait(false);
+        foreach (var system in systems)
         {
-            var system = await bmc.Finder.FindAsync(plug, request.Target).ConfigureAwait(false);
             RequireTargets(bmc, system, request);
+        }
+
+        List<FenceResult> results = [];
+        foreach (var system in systems)
+        {
             var result = wanted is { } aim ? await SwitchAsync(bmc, system, aim, cancellation).ConfigureAwait(false) : Read(bmc, system);
             if (!result.Succeeded)
             {
@@ -113,7 +118,12 @@ internal sealed class RedfishAgent(RedfishOptions options, ISecretSource secrets
         var power = results.Exists(each => each.Power == PowerState.On) ? PowerState.On
             : results.TrueForAll(each => each.Power == PowerState.Off) ? PowerState.Off
             : PowerState.Unknown;
-        return results[^1] with { Power = power, Detail = Told(bmc, string.Join(' ', results.Select(each => each.Detail))) };
+        return results[^1] with
+        {
+            Power = power,
+            HasSupplyOff = power == PowerState.On && results.Exists(each => each.Power != PowerState.On),
+            Detail = Told(bmc, string.Join(' ', results.Select(each => each.Detail))),
+        };
     }
 
     // What it says came with its power state, in the session that switches it. A system that says nothing is taken for the target's: a node must be fenced.

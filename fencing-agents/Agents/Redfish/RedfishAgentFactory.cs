@@ -12,8 +12,14 @@ public sealed class RedfishAgentFactory : IFenceAgentFactory
     public IReadOnlyList<FenceParameter> Parameters => RedfishOptions.Parameters;
 
     /// <inheritdoc />
-    public Task<FenceAgentDescription> DescribeAsync(FenceDevice? device, CancellationToken cancellation) =>
-        Task.FromResult(new FenceAgentDescription(
+    public Task<FenceAgentDescription> DescribeAsync(FenceDevice? device, CancellationToken cancellation)
+    {
+        if (device is not null)
+        {
+            RedfishOptions.TargetsOf(device).Check();
+        }
+
+        return Task.FromResult(new FenceAgentDescription(
             AgentType,
             "Switches the power of a machine by its BMC, or by whatever else serves Redfish, and reads the power state back.",
             FenceAgentKind.Power,
@@ -22,6 +28,7 @@ public sealed class RedfishAgentFactory : IFenceAgentFactory
         {
             CanList = true,
         });
+    }
 
     /// <inheritdoc />
     public IFenceAgent Create(FenceDevice device, ISecretSource secrets)

@@ -13,6 +13,12 @@ internal sealed class RedfishException(FenceFailure failure, Recovery recovery, 
     /// <summary>Whether the service was there: it answered, or began to.</summary>
     public bool Reached { get; init; } = true;
 
+    /// <summary>Whether the time for an answer ran out.</summary>
+    public bool IsSilence { get; init; }
+
+    /// <summary>The HTTP status of the refusal; 0 when there was none.</summary>
+    public int Status { get; init; }
+
     /// <summary>The same, with the name of the device.</summary>
     public RedfishException At(string bmc) => new(Failure, Recovery, $"{bmc}: {Message}") { Wait = Wait, Reached = Reached };
 }

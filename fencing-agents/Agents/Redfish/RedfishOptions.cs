@@ -13,12 +13,15 @@ internal sealed record RedfishOptions(
     AuthenticationKind Authentication,
     string System,
     SystemIdentity Expected,
-    TimeSpan AnswerLimit)
+    TimeSpan AnswerLimit,
+    bool HasLegacyCiphers,
+    TargetMap Targets)
 {
     private const string Verified = "verify";
     private const string Plain = "plain";
 
     private static readonly string[] s_authentication = ["auto", "session", "basic"];
+    private static readonly string[] s_ciphers = ["default", "legacy"];
     private static readonly string[] s_tls = [Verified, Plain];
 
     public static readonly IReadOnlyList<FenceParameter> Parameters =
@@ -44,12 +47,18 @@ internal sealed record RedfishOptions(
             Type = FenceParameterType.Choice,
             Choices = s_tls,
         },
+        new("ciphers", Required: false, Secret: false, "default",
+            "default: the system's TLS cipher suites. legacy: also RSA key exchange and CBC, for old firmware.")
+        {
+            Type = FenceParameterType.Choice,
+            Choices = s_ciphers,
+        },
         new("caFile", Required: false, Secret: false, null, "Absolute path of a PEM file with the CAs that count for this BMC instead of the system's."),
         new("fingerprint", Required: false, Secret: false, null,
             "SHA-256 of the BMC's certificate (64 hexadecimal digits, colons allowed); several with commas. Then no CA, name or date counts."),
         new("certificateName", Required: false, Secret: false, null, "The name that the BMC's certificate carries, where it is not the address."),
         new("answerSeconds", Required: false, Secret: false, "10",
-            "Seconds after which a request without an answer is given up and repeated, 1 to 120.") { Type = FenceParameterType.Integer },
+            "Seconds after which a request, with its TLS handshake, is given up and repeated, 1 to 120.") { Type = FenceParameterType.Integer },
     ];
 
     /// <summary>How the device is called in messages to the operator.</summary>
@@ -80,8 +89,12 @@ internal sealed record RedfishOptions(
             authentication,
             read.Optional("system", ""),
             new SystemIdentity(Uuid(read), read.Optional("serialNumber", ""), read.Optional("hostName", "")),
-            TimeSpan.FromSeconds(read.Integer("answerSeconds", 10, least: 1, greatest: 120)));
+            TimeSpan.FromSeconds(read.Integer("answerSeconds", 10, least: 1, greatest: 120)),
+            read.OneOf("ciphers", s_ciphers) == "legacy",
+            TargetsOf(device));
     }
+
+    public static TargetMap TargetsOf(FenceDevice device) => new(device, "system", "system", "uuid", "serialNumber", "hostName");
 
     /// <summary>The password.</summary>
     /// <exception cref="FenceConfigurationException">There is none, or the protocol cannot carry it.</exception>

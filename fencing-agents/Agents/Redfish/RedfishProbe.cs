@@ -8,19 +8,17 @@ internal static class RedfishProbe
 {
     public static async Task<FenceProbe> RunAsync(RedfishBmc bmc, RedfishOptions options, ProbeRequest request, KnownPrivilege known)
     {
-        List<ComputerSystem> systems = [];
-        foreach (var plug in request.Plugs.Count > 0 ? request.Plugs : [""])
+        var systems = await bmc.Finder.FindAsync(request.Target, request.Plugs).ConfigureAwait(false);
+        foreach (var system in systems)
         {
-            var system = await bmc.Finder.FindAsync(plug, request.Target).ConfigureAwait(false);
             var action = await ResetOf.ReadAsync(system, options, bmc.Connection).ConfigureAwait(false);
             ResetOf.Value(action, system, PowerState.Off, options, bmc.Shield);
-            systems.Add(system);
         }
 
         var (privilege, role) = await known.LookAsync(new PrivilegeCheck(options, bmc.Connection).RunAsync).ConfigureAwait(false);
         var identities = systems.ConvertAll(each => Identify(each, options, request));
         var identity = identities.Contains(ProbeVerdict.Bad) ? ProbeVerdict.Bad : identities.Contains(ProbeVerdict.Unknown) ? ProbeVerdict.Unknown : ProbeVerdict.Good;
-        var seen = bmc.Shield.Clean(string.Join("; ", systems.Select(each => each.Identity.Words).Where(words => words.Length > 0)));
+        var seen = bmc.Shield.Clean(string.Join("; ", systems.Select(each => SeenIdentity(each, options))));
         var power = systems.Exists(each => ComputerSystem.Seen(each.Power) == PowerState.On) ? PowerState.On
             : systems.TrueForAll(each => each.Power == SystemPower.Off) ? PowerState.Off
             : PowerState.Unknown;
@@ -33,7 +31,10 @@ internal static class RedfishProbe
                 $"{where} can be read, but user '{options.User}' may not switch it: the role {bmc.Shield.Clean(role)} has no privilege ConfigureComponents. Give the account the role Operator.",
             _ => $"{where} reports power state {systems[0].Power} and can be powered off{(role.Length > 0 ? $" by the role {bmc.Shield.Clean(role)}" : "")}.",
         };
-        return new FenceProbe(ProbeVerdict.Good, ProbeVerdict.Good, privilege, identity, power, seen, failure, detail);
+        return new FenceProbe(ProbeVerdict.Good, ProbeVerdict.Good, privilege, identity, power, seen, failure, detail)
+        {
+            HasSupplyOff = power == PowerState.On && systems.Exists(each => ComputerSystem.Seen(each.Power) != PowerState.On),
+        };
     }
 
     /// <summary>What a failure tells of the path, given how far the probe came.</summary>
@@ -42,7 +43,7 @@ internal static class RedfishProbe
         var reached = login is { WasReached: true } || (login is not null && error.Reached && error.Failure is not (FenceFailure.Unreachable or FenceFailure.TimedOut));
         var accepted = login is { WasAccepted: true };
         return new FenceProbe(
-            reached ? ProbeVerdict.Good : login is null ? ProbeVerdict.Unknown : ProbeVerdict.Bad,
+            reached ? ProbeVerdict.Good : login is null || error.Failure == FenceFailure.Configuration ? ProbeVerdict.Unknown : ProbeVerdict.Bad,
             accepted ? ProbeVerdict.Good : error.Failure == FenceFailure.Authentication ? ProbeVerdict.Bad : ProbeVerdict.Unknown,
             error.Failure == FenceFailure.Privilege ? ProbeVerdict.Bad : ProbeVerdict.Unknown,
             error.Failure == FenceFailure.WrongTarget ? ProbeVerdict.Bad : ProbeVerdict.Unknown,
@@ -51,6 +52,12 @@ internal static class RedfishProbe
             error.Failure,
             detail);
     }
+
+    // A system without any identity is still known by its address, so that two devices for one system can be noticed.
+    private static string SeenIdentity(ComputerSystem system, RedfishOptions options) =>
+        system.Identity.Words is { Length: > 0 } words
+            ? words
+            : options.Origin.GetLeftPart(UriPartial.Authority) + system.Path.TrimEnd('/');
 
     // What the configuration says of the machine was compared when the system was found; what the node says of itself is compared here.
     private static ProbeVerdict Identify(ComputerSystem system, RedfishOptions options, ProbeRequest request)

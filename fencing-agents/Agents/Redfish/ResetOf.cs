@@ -14,9 +14,21 @@ internal static class ResetOf
         var action = system.Reset ?? throw new RedfishException(
             FenceFailure.Configuration, Recovery.None,
             $"{options.Bmc} offers no way to reset system {system.Id}: it cannot be switched there, or not by this account. Check the account's role, or use another device.");
-        return action.Allowed is null && action.Info.Length > 0
-            ? action with { Allowed = ResetAction.AllowedBy(await bmc.ReadAsync(action.Info).ConfigureAwait(false)) }
-            : action;
+        if (action.Allowed is not null || action.Info.Length == 0)
+        {
+            return action;
+        }
+
+        try
+        {
+            var answer = await bmc.LookAsync(action.Info).ConfigureAwait(false);
+            return answer.Succeeded && answer.TryObject() is { } info ? action with { Allowed = ResetAction.AllowedBy(info) } : action;
+        }
+        catch (RedfishException)
+        {
+            // ActionInfo is optional: without it the standard value is posted, and the power state shows whether it worked.
+            return action;
+        }
     }
 
     /// <summary>The value that brings about what is wanted.</summary>

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Cluster.Fencing.Redfish.Model;
 using Cluster.Fencing.Redfish.Session;
 
@@ -7,35 +6,50 @@ namespace Cluster.Fencing.Redfish;
 /// <summary>Finds the system that is meant among those of a service, and never takes another one for it.</summary>
 internal sealed class SystemFinder(RedfishOptions options, RedfishConnection bmc)
 {
-    private const int MostSystems = 64;
     private const int MostNamed = 8;
 
-    /// <summary>All systems.</summary>
-    public async Task<IReadOnlyList<ComputerSystem>> AllAsync()
-    {
-        List<ComputerSystem> systems = [];
-        foreach (var path in await PathsAsync().ConfigureAwait(false))
-        {
-            systems.Add(await ReadAsync(path).ConfigureAwait(false));
-        }
+    private readonly SystemCollection _collection = new(options, bmc);
 
-        return systems;
-    }
+    /// <summary>All systems.</summary>
+    public async Task<IReadOnlyList<ComputerSystem>> AllAsync() =>
+        await ReadEachAsync(await _collection.PathsAsync().ToListAsync().ConfigureAwait(false)).ConfigureAwait(false);
 
     /// <summary>Reads one again.</summary>
     public async Task<ComputerSystem> ReadAsync(string path) =>
         ComputerSystem.From(path, await bmc.ReadAsync(path).ConfigureAwait(false));
 
+    /// <summary>The systems of a target: one for each plug, or the one that the device or the target's name selects.</summary>
+    /// <exception cref="RedfishException">One cannot be found, or is not this target's alone.</exception>
+    public async Task<List<ComputerSystem>> FindAsync(string target, IReadOnlyList<string> plugs)
+    {
+        try
+        {
+            options.Targets.Check(target, plugs);
+            List<ComputerSystem> systems = [];
+            foreach (var plug in plugs.Count > 0 ? plugs : [""])
+            {
+                systems.Add(await FindOneAsync(plug, target).ConfigureAwait(false));
+            }
+
+            return systems;
+        }
+        catch (FenceConfigurationException error)
+        {
+            throw new RedfishException(FenceFailure.Configuration, Recovery.None, error.Message) { Reached = false };
+        }
+    }
+
     /// <param name="plug">What it is called at the service; empty: as the device says, else by the target's name, else the only one.</param>
     /// <param name="target">The node's name.</param>
     /// <exception cref="RedfishException">There is none, or more than one, or it is another machine than expected.</exception>
-    public async Task<ComputerSystem> FindAsync(string plug, string target)
+    private async Task<ComputerSystem> FindOneAsync(string plug, string target)
     {
         await bmc.LoginAsync().ConfigureAwait(false);
         var wanted = plug.Length > 0 ? plug : options.System;
         var found = wanted.StartsWith('/') ? await ReadAsync(wanted).ConfigureAwait(false)
             : wanted.Length > 0 ? await ByIdAsync(wanted).ConfigureAwait(false)
             : await ByWhatItIsAsync(target).ConfigureAwait(false);
+        RequireOwn(found, target);
         return found.Identity.Fits(options.Expected)
             ? found
             : throw new RedfishException(
@@ -43,18 +57,42 @@ internal sealed class SystemFinder(RedfishOptions options, RedfishConnection bmc
                 $"{options.Bmc} holds another machine: its system {found.Id} says {Said(found)}, expected is {options.Expected.Words}. Check which BMC has this address.");
     }
 
+    // Only the service knows that an id, a path and a host name mean the same system.
+    private void RequireOwn(ComputerSystem system, string target)
+    {
+        options.Targets.RequireOwn(target, system.Id);
+        options.Targets.RequireOwn(target, ComputerSystem.LastSegment(system.Path));
+        if (options.System.Length == 0
+            && options.Targets.Unmapped.FirstOrDefault(other => other != target && IsFor(system, other)) is { } found)
+        {
+            throw options.Targets.Shared(system.Id, target, found);
+        }
+    }
+
+    private bool IsFor(ComputerSystem system, string target) => options.Expected.IsEmpty
+        ? system.Id == target || SystemIdentity.SameHost(system.Identity.HostName, target)
+        : system.Identity.Fits(options.Expected);
+
     private async Task<ComputerSystem> ByIdAsync(string id)
     {
-        var paths = await PathsAsync().ConfigureAwait(false);
-        var path = paths.FirstOrDefault(each => ComputerSystem.LastSegment(each) == id)
-            ?? paths.FirstOrDefault(each => ComputerSystem.LastSegment(each).Equals(id, StringComparison.OrdinalIgnoreCase));
-        if (path is not null)
+        List<string> paths = [];
+        await foreach (var path in _collection.PathsAsync().ConfigureAwait(false))
         {
-            return await ReadAsync(path).ConfigureAwait(false);
+            if (ComputerSystem.LastSegment(path) == id)
+            {
+                return await ReadAsync(path).ConfigureAwait(false);
+            }
+
+            paths.Add(path);
+        }
+
+        if (paths.FindAll(each => ComputerSystem.LastSegment(each).Equals(id, StringComparison.OrdinalIgnoreCase)) is [var only])
+        {
+            return await ReadAsync(only).ConfigureAwait(false);
         }
 
         // The last part of a path is the id by the specification, and is not always.
-        var systems = await AllAsync().ConfigureAwait(false);
+        var systems = await ReadEachAsync(paths).ConfigureAwait(false);
         return systems.FirstOrDefault(each => each.Id == id)
             ?? throw new RedfishException(
                 FenceFailure.Configuration, Recovery.None, $"{options.Bmc} knows no system '{id}'. It knows: {Named(systems)}. Correct the parameter system, or the plug.");
@@ -62,48 +100,55 @@ internal sealed class SystemFinder(RedfishOptions options, RedfishConnection bmc
 
     private async Task<ComputerSystem> ByWhatItIsAsync(string target)
     {
-        var systems = await AllAsync().ConfigureAwait(false);
-        if (systems.Count == 1)
-        {
-            return systems[0];
-        }
-
-        if (systems.Count == 0)
+        var paths = await _collection.PathsAsync().ToListAsync().ConfigureAwait(false);
+        if (paths.Count == 0)
         {
             throw new RedfishException(FenceFailure.Configuration, Recovery.None, $"{options.Bmc} knows no system. Check that it is the BMC of a machine.");
         }
 
-        List<ComputerSystem> fitting = options.Expected.IsEmpty
-            ? [.. systems.Where(each => each.Id == target || SystemIdentity.SameHost(each.Identity.HostName, target))]
-            : [.. systems.Where(each => each.Identity.Fits(options.Expected))];
+        // The only system is the target's only if the device has no other target that it could belong to.
+        if (paths is [var only] && !options.Targets.IsShared)
+        {
+            return await ReadAsync(only).ConfigureAwait(false);
+        }
+
+        var systems = await ReadEachAsync(paths).ConfigureAwait(false);
+        List<ComputerSystem> fitting = [.. systems.Where(each => IsFor(each, target))];
+        var remedy = options.Targets.IsShared
+            ? "The device can have several targets: give each a plug, or add one device for each target and name that target."
+            : "Set the parameter system, or uuid.";
         return fitting.Count == 1
             ? fitting[0]
             : throw new RedfishException(
                 fitting.Count == 0 && !options.Expected.IsEmpty ? FenceFailure.WrongTarget : FenceFailure.Configuration, Recovery.None,
-                $"{options.Bmc} knows {systems.Count} systems, {(fitting.Count == 0 ? "none" : "more than one")} of which is "
-                    + $"{(options.Expected.IsEmpty ? $"called {target}" : options.Expected.Words)}: {Named(systems)}. Set the parameter system, or uuid.");
+                $"{options.Bmc} knows {systems.Count} system{(systems.Count == 1 ? "" : "s")}, "
+                    + $"{(fitting.Count == 0 ? "none" : "more than one")} of which is "
+                    + $"{(options.Expected.IsEmpty ? $"called {target}" : options.Expected.Words)}: {Named(systems)}. {remedy}");
     }
 
-    private async Task<IReadOnlyList<string>> PathsAsync()
+    private async Task<IReadOnlyList<ComputerSystem>> ReadEachAsync(List<string> paths)
     {
-        await bmc.LoginAsync().ConfigureAwait(false);
-        List<string> paths = [];
-        var next = bmc.Root.Systems;
-        while (next.Length > 0 && paths.Count < MostSystems)
+        List<ComputerSystem> systems = [];
+        foreach (var path in paths)
         {
-            var page = await bmc.ReadAsync(next).ConfigureAwait(false);
-            if (Fields.Of(page, "Members") is not { ValueKind: JsonValueKind.Array } members)
+            try
+            {
+                systems.Add(await ReadAsync(path).ConfigureAwait(false));
+            }
+            catch (RedfishException error) when (error.Status is 404 or 410)
+            {
+                // Removed since it was listed. After any other failure it might be the target, so that ends the search.
+            }
+            catch (RedfishException error) when (error.Failure == FenceFailure.TimedOut && systems.Count > 0)
             {
                 throw new RedfishException(
-                    FenceFailure.Device, Recovery.None, $"{options.Bmc} answered GET {bmc.PathOf(next)} with no Members. Check that the address is a Redfish service.");
+                    error.Failure, Recovery.None,
+                    $"{error.Message} It has {paths.Count} systems, of which {systems.Count} were read. "
+                        + "Give the target's id as its plug or as the parameter system, so that only that one is read.");
             }
-
-            var before = paths.Count;
-            paths.AddRange(members.EnumerateArray().Select(member => Fields.Text(member, "@odata.id")).Where(link => link.Length > 0).Select(bmc.PathOf));
-            next = paths.Count > before ? Fields.Text(page, "Members@odata.nextLink") : "";
         }
 
-        return [.. paths.Distinct(StringComparer.Ordinal).Take(MostSystems)];
+        return systems;
     }
 
     private static string Said(ComputerSystem system) => system.Identity.Words is { Length: > 0 } words ? words : "nothing of what it is";

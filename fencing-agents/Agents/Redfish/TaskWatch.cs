@@ -44,7 +44,6 @@ internal sealed class TaskWatch(RedfishConnection bmc, SecretShield shield, stri
     }
 
     /// <summary>Asks how it goes, if the service wants to be asked by now.</summary>
-    /// <exception cref="RedfishException">The account may not know, or the service cannot be asked any more.</exception>
     public async Task LookAsync()
     {
         if (_over || _rest.Remaining > TimeSpan.Zero)
@@ -55,11 +54,13 @@ internal sealed class TaskWatch(RedfishConnection bmc, SecretShield shield, stri
         RedfishAnswer answer;
         try
         {
-            answer = await bmc.AskOnceAsync(HttpMethod.Get, monitor, body: null, any: true).ConfigureAwait(false);
+            answer = await bmc.LookAsync(monitor).ConfigureAwait(false);
         }
-        catch (RedfishException error) when (error.Recovery == Recovery.Repeat)
+        catch (RedfishException)
         {
-            return; // The power state is asked for as well, and by that an unreachable service is found.
+            // The monitor is optional. The power state is asked for as well, and by that an unreachable service is found.
+            _over = true;
+            return;
         }
 
         _rest = new Deadline(answer.RetryAfter ?? TimeSpan.Zero);
@@ -69,7 +70,8 @@ internal sealed class TaskWatch(RedfishConnection bmc, SecretShield shield, stri
             return;
         }
 
-        if (answer.Status is 403 or 404 or 410)
+        // A failure without a Redfish message is the monitor's own, not the order's.
+        if (answer.Status is 401 or 403 or 404 or 405 or 410 or 501 || (!answer.Succeeded && answer.TryObject() is null))
         {
             // The monitor of a task that has ended may be gone; it may also be shown to others only.
             _over = true;

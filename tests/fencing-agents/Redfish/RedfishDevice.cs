@@ -9,6 +9,11 @@ internal sealed class RedfishDevice : IAsyncDisposable
     private readonly IFenceAgent _agent;
 
     public RedfishDevice(int port, string password, params (string Name, string Value)[] more)
+        : this(port, password, device => device, more)
+    {
+    }
+
+    public RedfishDevice(int port, string password, Func<FenceDevice, FenceDevice> change, (string Name, string Value)[] more)
     {
         PasswordFile = _folder.Secret("password", password);
         var parameters = new Dictionary<string, string>
@@ -25,7 +30,7 @@ internal sealed class RedfishDevice : IAsyncDisposable
         }
 
         _agent = new RedfishAgentFactory().Create(
-            new FenceDevice("bmc", "redfish", ["n1"], parameters), new SecretSource(_folder.Path));
+            change(new FenceDevice("bmc", "redfish", ["n1"], parameters)), new SecretSource(_folder.Path));
     }
 
     public string PasswordFile { get; }
@@ -40,6 +45,9 @@ internal sealed class RedfishDevice : IAsyncDisposable
 
     public Task<FenceProbe> ProbeAsync(TimeSpan? deadline = null, params string[] known) =>
         _agent.ProbeAsync(new ProbeRequest("n1", deadline ?? s_plenty) { KnownIdentities = known }, CancellationToken.None);
+
+    public Task<FenceProbe> ProbePlugsAsync(params string[] plugs) =>
+        _agent.ProbeAsync(new ProbeRequest("n1", s_plenty) { Plugs = plugs }, CancellationToken.None);
 
     public Task<FenceTargetList> ListAsync() => _agent.ListAsync(s_plenty, CancellationToken.None);
 

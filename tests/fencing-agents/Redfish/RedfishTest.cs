@@ -57,6 +57,13 @@ public abstract class RedfishTest : IAsyncDisposable
         return device;
     }
 
+    private protected RedfishDevice Device(Func<FenceDevice, FenceDevice> change, params (string Name, string Value)[] more)
+    {
+        var device = new RedfishDevice(Service.Port, Password, change, more);
+        _devices.Add(device);
+        return device;
+    }
+
     private protected static void IsObservedOff(FenceResult result)
     {
         Assert.True(result is { Succeeded: true, Evidence: FenceEvidence.ObservedOff, Power: PowerState.Off }, result.ToString());

@@ -2,6 +2,7 @@ using System.IO.Compression;
 using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
+using Cluster.Fencing.Http;
 
 namespace Cluster.Fencing.Redfish.Http;
 
@@ -16,11 +17,11 @@ internal sealed class RedfishHttp : IDisposable
     private const int MostRedirections = 3;
     private const int LongestLink = 2048;
 
-    private static readonly TimeSpan s_connectLimit = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_longestRetryAfter = TimeSpan.FromMinutes(10);
 
     private readonly RedfishOptions _options;
     private readonly HttpClient _client;
+    private readonly ConnectionProgress _progress = new();
     private string? _complaint;
     private bool _answered;
 
@@ -35,14 +36,15 @@ internal sealed class RedfishHttp : IDisposable
             UseProxy = false,
             ActivityHeadersPropagator = null,
             MaxResponseHeadersLength = LargestHeadKilobytes,
-            ConnectTimeout = options.AnswerLimit < s_connectLimit ? options.AnswerLimit : s_connectLimit,
+            ConnectTimeout = options.AnswerLimit,
         };
         if (options.Trust is { } trust)
         {
             handler.SslOptions = trust.Handshake(options.CertificateName, complaint => _complaint = complaint);
+            handler.SslOptions.CipherSuitesPolicy = options.HasLegacyCiphers ? CipherSuites.Legacy() : null;
         }
 
-        _client = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
+        _client = new HttpClient(_progress.Watch(handler)) { Timeout = Timeout.InfiniteTimeSpan };
     }
 
     /// <summary>The path within this service of what a service gave as a link: absolute or not, whatever host it names.</summary>
@@ -81,9 +83,10 @@ internal sealed class RedfishHttp : IDisposable
             throw new RedfishException(
                 _answered ? FenceFailure.TimedOut : FenceFailure.Unreachable,
                 Recovery.Repeat,
-                $"{_options.Bmc} did not answer {request.Method} {request.Path} in time. Check the network to the BMC, and the BMC.")
+                Silence(request))
             {
                 Reached = _answered,
+                IsSilence = true,
             };
         }
         catch (HttpRequestException error)
@@ -180,17 +183,25 @@ internal sealed class RedfishHttp : IDisposable
             HttpRequestError.SecureConnectionError when _complaint is { } complaint => new RedfishException(
                 FenceFailure.Configuration, Recovery.None,
                 $"{_options.Bmc} is not trusted and was not told the password: {complaint}. If it is the right BMC, set caFile or fingerprint, or give it a good certificate."),
-            HttpRequestError.SecureConnectionError => new RedfishException(
-                FenceFailure.Device, Recovery.Repeat, $"{_options.Bmc} did not complete the TLS handshake. Check that it serves HTTPS (TLS 1.2 or newer) at this port."),
+            HttpRequestError.SecureConnectionError => CipherSuites.Explain(error, _options),
             HttpRequestError.NameResolutionError => Unreachable("its name cannot be resolved. Configure an IP address, or check the name service."),
             HttpRequestError.ConnectionError when refused => Unreachable("it refuses connections. Check the port, and that Redfish is enabled there."),
-            HttpRequestError.ConnectionError => Unreachable("no connection could be made. Check address and network."),
+            HttpRequestError.ConnectionError => Unreachable(
+                $"no connection could be made ({error.GetBaseException().Message}). Check address and network."),
             HttpRequestError.ConfigurationLimitExceeded => new RedfishException(
                 FenceFailure.Device, Recovery.None, $"{_options.Bmc} sent a head of more than {LargestHeadKilobytes} KiB. Check the address, and the BMC."),
             HttpRequestError.ResponseEnded or HttpRequestError.Unknown => Broken(),
             _ => new RedfishException(FenceFailure.Device, Recovery.Repeat, $"{_options.Bmc} answers with what is not HTTP ({error.HttpRequestError}). Check address and port."),
         };
     }
+
+    private string Silence(RedfishRequest request) =>
+        _progress.IsInHandshake
+            ? $"{_options.Bmc} accepted the connection but did not answer the TLS handshake in time. If it is only slow, raise "
+                + $"answerSeconds (now {_options.AnswerLimit.TotalSeconds:0}) and the device's timeouts; otherwise check the BMC."
+            : $"{_options.Bmc} is silent: it did not answer "
+                + $"{(_progress.IsConnecting ? "the request for a connection" : $"{request.Method} {request.Path}")} in time. "
+                + "Check the network to the BMC, and the BMC.";
 
     private RedfishException Unreachable(string why) =>
         new(FenceFailure.Unreachable, Recovery.Repeat, $"{_options.Bmc} cannot be reached: {why}") { Reached = _answered };

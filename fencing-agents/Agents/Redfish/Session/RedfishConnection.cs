@@ -12,6 +12,7 @@ internal sealed class RedfishConnection(
 {
     private static readonly TimeSpan s_firstPause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan s_longestPause = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_shortTry = TimeSpan.FromSeconds(1);
 
     /// <summary>Where things are; known once something was asked.</summary>
     public ServiceRoot Root => login.Root;
@@ -46,19 +47,22 @@ internal sealed class RedfishConnection(
     /// <param name="method">HTTP's method.</param>
     /// <param name="link">What it is asked of.</param>
     /// <param name="body">JSON; null for none.</param>
-    /// <param name="any">Whether any answer is taken but one that says that the session is over.</param>
-    public async Task<RedfishAnswer> AskOnceAsync(HttpMethod method, string link, byte[]? body, bool any = false)
+    public async Task<RedfishAnswer> AskOnceAsync(HttpMethod method, string link, byte[]? body)
     {
         RedfishAnswer? answer = null;
-        await AgainAsync(async () => answer = await AskAsync(method, link, body, any).ConfigureAwait(false), lasting: false).ConfigureAwait(false);
+        await AgainAsync(async () => answer = await AskAsync(method, link, body).ConfigureAwait(false), lasting: false).ConfigureAwait(false);
         return answer!;
     }
 
-    /// <summary>Asks once and takes any answer, also one that says that the session is over.</summary>
+    /// <summary>
+    /// Asks once for an optional resource and takes any answer, also one that says that the session is over. It gets a quarter
+    /// of the time that is left, so that a resource that hangs does not keep the node from being fenced.
+    /// </summary>
     public async Task<RedfishAnswer> LookAsync(string link)
     {
         await login.EnsureAsync(deadline, cancellation).ConfigureAwait(false);
-        return await http.SendAsync(new RedfishRequest(HttpMethod.Get, PathOf(link), null, login.Header), deadline, cancellation).ConfigureAwait(false);
+        var request = new RedfishRequest(HttpMethod.Get, PathOf(link), null, login.Header);
+        return await http.SendAsync(request, new Deadline(deadline.Remaining / 4), cancellation).ConfigureAwait(false);
     }
 
     /// <summary>How long to wait before something is asked again, given what the service said and what time is left; null when there is none left.</summary>
@@ -75,8 +79,10 @@ internal sealed class RedfishConnection(
     private async Task AgainAsync(Func<Task> step, bool lasting)
     {
         var renewed = false;
+        RedfishException? cause = null;
         for (var pause = s_firstPause; ; pause = TimeSpan.FromTicks(Math.Min(pause.Ticks * 2, s_longestPause.Ticks)))
         {
+            var isShort = deadline.Remaining < s_shortTry;
             try
             {
                 await step().ConfigureAwait(false);
@@ -94,9 +100,11 @@ internal sealed class RedfishConnection(
             }
             catch (RedfishException error) when (lasting && error.Recovery == Recovery.Repeat)
             {
+                // A last try that the deadline cut short says less than the one before.
+                cause = error.IsSilence && isShort ? cause ?? error : error;
                 if (PauseFor(error, pause) is not { } wait)
                 {
-                    throw;
+                    throw cause;
                 }
 
                 renewed = false;
@@ -105,24 +113,19 @@ internal sealed class RedfishConnection(
         }
     }
 
-    private async Task<RedfishAnswer> AskAsync(HttpMethod method, string link, byte[]? body, bool any = false)
+    private async Task<RedfishAnswer> AskAsync(HttpMethod method, string link, byte[]? body)
     {
         await login.EnsureAsync(deadline, cancellation).ConfigureAwait(false);
         var request = new RedfishRequest(method, PathOf(link), body, login.Header);
         var answer = await http.SendAsync(request, deadline, cancellation).ConfigureAwait(false);
-        if (answer.Succeeded || (any && answer.Status != 401))
+        if (answer.Succeeded)
         {
             login.Worked();
             return answer;
         }
 
         var refusal = Refusal.From(options.Bmc, request, answer, login.IsBasic, canSpareSession: false, shield);
-        if (login.IsBasic && refusal.Failure == FenceFailure.Authentication)
-        {
-            login.Refused(refusal);
-        }
-
-        throw refusal;
+        throw login.IsBasic && refusal.Failure == FenceFailure.Authentication ? login.BasicRefused(refusal) : refusal;
     }
 
     private RedfishException NoJson(string link) => new(

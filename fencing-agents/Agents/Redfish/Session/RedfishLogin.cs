@@ -13,6 +13,8 @@ internal sealed class RedfishLogin(
 
     private readonly List<RedfishRequest> _opened = [];
     private bool _rootSeen;
+    private bool _needsSession;
+    private RedfishException? _noSession;
     private KeyValuePair<string, string>? _header;
 
     public ServiceRoot Root { get; private set; } = ServiceRoot.From(null);
@@ -32,6 +34,8 @@ internal sealed class RedfishLogin(
     /// <summary>What shows who asks.</summary>
     public KeyValuePair<string, string>? Header => _header;
 
+    private bool CanSpareSession => options.Authentication == AuthenticationKind.Auto && !_needsSession;
+
     /// <summary>Logs in, if that has not been done.</summary>
     /// <exception cref="RedfishException">That did not succeed.</exception>
     public async Task EnsureAsync(Deadline deadline, CancellationToken cancellation)
@@ -42,7 +46,7 @@ internal sealed class RedfishLogin(
         }
 
         await FindRootAsync(deadline, cancellation).ConfigureAwait(false);
-        if (guard.Hold(password, purpose) is var hold && hold > TimeSpan.Zero)
+        if (!_needsSession && guard.Hold(password, purpose) is var hold && hold > TimeSpan.Zero)
         {
             throw new RedfishException(
                 FenceFailure.Authentication, Recovery.None,
@@ -56,9 +60,19 @@ internal sealed class RedfishLogin(
                 await OpenSessionAsync(deadline, cancellation).ConfigureAwait(false);
                 return;
             }
-            catch (RedfishException error) when (error.Recovery == Recovery.WithoutSession)
+            catch (RedfishException error) when (_needsSession && error.Recovery == Recovery.Repeat)
             {
-                // Basic authentication is tried.
+                throw new RedfishException(
+                    error.Failure, Recovery.Repeat, $"{error.Message} It refuses basic authentication too: it is disabled, or the password is wrong.")
+                {
+                    Wait = error.Wait,
+                    IsSilence = error.IsSilence,
+                };
+            }
+            catch (RedfishException error) when (CanSpareSession && error.Recovery is Recovery.WithoutSession or Recovery.Repeat)
+            {
+                // Basic authentication is tried, also after a lost answer: another POST could fill the session table.
+                _noSession = error;
             }
         }
 
@@ -73,8 +87,22 @@ internal sealed class RedfishLogin(
         guard.Accepted();
     }
 
-    /// <summary>User and password were refused.</summary>
-    public void Refused(RedfishException error) => guard.Refused(password, error.Wait);
+    /// <summary>
+    /// Basic authentication was refused. Where it only stood in for a session that may be available later, the BMC may just have
+    /// it disabled: the rest of the action waits for a session.
+    /// </summary>
+    /// <returns>What to throw.</returns>
+    public RedfishException BasicRefused(RedfishException error)
+    {
+        guard.Refused(password, error.Wait);
+        if (_noSession is not { } noSession || !(noSession.Recovery == Recovery.Repeat || noSession is { Failure: FenceFailure.Device, Status: > 0 }))
+        {
+            return error;
+        }
+
+        (_needsSession, IsBasic, _header) = (true, false, null);
+        return new RedfishException(FenceFailure.Device, Recovery.Repeat, $"{noSession.Message} {error.Message}");
+    }
 
     /// <summary>The session is over, as the service says. It is closed at the end all the same: services say so too where they mean something else.</summary>
     public void Forget()
@@ -152,10 +180,10 @@ internal sealed class RedfishLogin(
         var answer = await http.SendAsync(request, deadline, cancellation).ConfigureAwait(false);
         if (!answer.Succeeded)
         {
-            var refusal = Refusal.From(options.Bmc, request, answer, login: true, options.Authentication == AuthenticationKind.Auto, shield);
-            if (refusal.Failure == FenceFailure.Authentication)
+            var refusal = Refusal.From(options.Bmc, request, answer, login: true, CanSpareSession, shield);
+            if (refusal is { Failure: FenceFailure.Authentication, Recovery: Recovery.None })
             {
-                Refused(refusal);
+                guard.Refused(password, refusal.Wait);
             }
 
             throw refusal;
@@ -164,7 +192,7 @@ internal sealed class RedfishLogin(
         if (string.IsNullOrEmpty(answer.Token) || answer.Token.Any(char.IsControl))
         {
             throw new RedfishException(
-                FenceFailure.Device, options.Authentication == AuthenticationKind.Auto ? Recovery.WithoutSession : Recovery.None, $"{options.Bmc} opened a session and gave no X-Auth-Token for it. Set authentication: basic.");
+                FenceFailure.Device, CanSpareSession ? Recovery.WithoutSession : Recovery.None, $"{options.Bmc} opened a session and gave no X-Auth-Token for it. Set authentication: basic.");
         }
 
         shield.Hide(answer.Token);

@@ -14,8 +14,10 @@ internal static class Refusal
 
     private static readonly string[] s_noPrivilege = ["InsufficientPrivilege", "InsufficientPrivileges", "AccessDenied", "AccountNotAllowed"];
 
-    // RAC0218 is Dell's for the first.
-    private static readonly string[] s_noRoom = ["SessionLimitExceeded", "RAC0218", "SessionServiceDisabled"];
+    // RAC0218 is Dell's for the first; iLO answers with the last.
+    private static readonly string[] s_noRoom = ["SessionLimitExceeded", "RAC0218", "SessionServiceDisabled", "CreateLimitReachedForResource"];
+
+    private static readonly string[] s_limit = ["limit", "maximum", "too many", "exceed"];
 
     private static readonly string[] s_busy =
         ["ResourceInUse", "ServiceTemporarilyUnavailable", "ServiceShuttingDown", "ServiceInUnknownState", "ResourceInStandby", "ResourceExhaustion", "ConditionInRelatedResource"];
@@ -37,11 +39,11 @@ internal static class Refusal
         var words = ErrorWords.From(answer.TryObject());
         var said = shield.Clean(words.Text);
         var asked = $"{bmc} answered {request.Method} {request.Path} with {answer.Status}{(said.Length > 0 ? $" ({said})" : "")}";
-        RedfishException Because(FenceFailure failure, Recovery recovery, string advice) => new(failure, recovery, $"{asked}. {advice}") { Wait = answer.RetryAfter };
+        RedfishException Because(FenceFailure failure, Recovery recovery, string advice) => new(failure, recovery, $"{asked}. {advice}") { Wait = answer.RetryAfter, Status = answer.Status };
 
-        if (words.Has(s_noRoom))
+        if (words.Has(s_noRoom) || (words.Says("session") && s_limit.Any(words.Says) && !words.Has(s_badLogin) && !words.Has(s_notLoggedIn)))
         {
-            return Because(FenceFailure.Device, canSpareSession ? Recovery.WithoutSession : Recovery.Repeat, "Close sessions at the BMC, or set authentication: basic.");
+            return Because(FenceFailure.Device, canSpareSession ? Recovery.WithoutSession : Recovery.Repeat, "It has no room for a session. Close sessions at the BMC, or set authentication: basic.");
         }
 
         if (words.Has(s_noPrivilege) || (answer.Status == 403 && !login && !words.Has(s_notLoggedIn)))
@@ -51,10 +53,12 @@ internal static class Refusal
 
         if (login && (answer.Status is 401 or 403 || words.Has(s_badLogin) || words.Has("PasswordChangeRequired")))
         {
-            return Because(FenceFailure.Authentication, Recovery.None,
+            // A 403 that gives no reason can be a full session table.
+            var isUnexplained = answer.Status == 403 && words.Text.Length == 0 && words.Keys.Count == 0;
+            return Because(FenceFailure.Authentication, canSpareSession && isUnexplained ? Recovery.WithoutSession : Recovery.None,
                 words.Has("PasswordChangeRequired") ? "The BMC wants the account's password changed first: log in to it by hand."
                 : words.Says("locked") || words.Says("delayed") ? "The account is locked for a while: find out who tries wrong passwords, or unlock it at the BMC."
-                : "Check user and password; the BMC may also have locked the account after wrong ones.");
+                : "The login was refused. Check user and password; the BMC may also have locked the account after wrong ones.");
         }
 
         if (answer.Status == 401 || words.Has(s_notLoggedIn))
@@ -74,9 +78,10 @@ internal static class Refusal
 
         if (words.Has(s_busy) || answer.Status is 408 or 409 or 412 or 423 or 425 or 428 or 429 || answer.Status >= 500)
         {
-            return Because(FenceFailure.Device, canSpareSession && answer.Status >= 500 ? Recovery.WithoutSession : Recovery.Repeat, "It was asked again until the time was over; check the BMC.");
+            return Because(FenceFailure.Device, canSpareSession ? Recovery.WithoutSession : Recovery.Repeat, "It was asked again until the time was over; check the BMC.");
         }
 
-        return Because(FenceFailure.Device, Recovery.None, "Check the BMC.");
+        // Vendors have many ways to say that no session is left. Whatever is not about the login is worth a try without one.
+        return Because(FenceFailure.Device, canSpareSession ? Recovery.WithoutSession : Recovery.None, "Check the BMC.");
     }
 }

@@ -69,7 +69,8 @@ internal sealed class Gatekeeper(SimulatorOptions options, RedfishFaults faults)
 
         if (_sessions.Count >= options.MostSessions)
         {
-            return ErrorBodies.Error(503, "SessionLimitExceeded");
+            var (status, key) = faults.NoRoom;
+            return key.Length == 0 ? new Reply(status) : ErrorBodies.Error(status, key);
         }
 
         if (faults.WantsNewPassword)

@@ -52,7 +52,7 @@ internal sealed class MachineResources(IReadOnlyList<Machine> machines, RedfishF
                 return Powered(machine, DescribeChassis(machine));
             }
 
-            if (path == $"{machine.Path}/ResetActionInfo" && faults.UsesActionInfo)
+            if (path == $"{machine.Path}/ResetActionInfo" && faults is { UsesActionInfo: true, LacksActionInfo: false })
             {
                 return Reply.Of(ActionInfo(path));
             }

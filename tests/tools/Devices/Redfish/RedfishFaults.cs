@@ -54,6 +54,9 @@ public sealed class RedfishFaults
     /// <summary>Has no SessionService.</summary>
     public bool HasNoSessions { get; set; }
 
+    /// <summary>Status and message key with which it says that its session table is full; an empty key for no body.</summary>
+    public (int Status, string Key) NoRoom { get; set; } = (503, "SessionLimitExceeded");
+
     /// <summary>Knows no basic authentication.</summary>
     public bool RefusesBasic { get; set; }
 
@@ -68,6 +71,9 @@ public sealed class RedfishFaults
 
     /// <summary>Says them in an ActionInfo only.</summary>
     public bool UsesActionInfo { get; set; }
+
+    /// <summary>Links to an ActionInfo that does not exist.</summary>
+    public bool LacksActionInfo { get; set; }
 
     /// <summary>Does not say them.</summary>
     public bool HidesAllowedResets { get; set; }

@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using System.IO.Compression;
+using System.Net.Security;
+using System.Security.Authentication;
 using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -32,9 +34,18 @@ public sealed class SimulatedRedfish : IAsyncDisposable
             kestrel.Listen(options.Address, options.Port, listen =>
             {
                 listen.Protocols = HttpProtocols.Http1;
+                if (options.BeforeHandshake is { } wait)
+                {
+                    listen.Use(next => async connection =>
+                    {
+                        await wait(connection.ConnectionClosed);
+                        await next(connection);
+                    });
+                }
+
                 if (options.Certificate is { } certificate)
                 {
-                    listen.UseHttps(certificate);
+                    listen.UseHttps(certificate, https => https.OnAuthenticate = (_, tls) => Restrict(tls, options.CipherSuite));
                 }
             });
         });
@@ -88,6 +99,17 @@ public sealed class SimulatedRedfish : IAsyncDisposable
         using var now = new CancellationTokenSource(0);
         await _app.StopAsync(now.Token);
         await _app.DisposeAsync();
+    }
+
+    private static void Restrict(SslServerAuthenticationOptions tls, TlsCipherSuite? only)
+    {
+        if (only is { } suite && OperatingSystem.IsLinux())
+        {
+#pragma warning disable CA5398 // Old firmware is what is simulated.
+            tls.EnabledSslProtocols = SslProtocols.Tls12;
+#pragma warning restore CA5398
+            tls.CipherSuitesPolicy = new CipherSuitesPolicy([suite]);
+        }
     }
 
     private async Task HandleAsync(HttpContext context)

@@ -12,6 +12,15 @@ public static class SimulatorCertificate
     /// <param name="ended">How long ago it ended; null for one that is valid.</param>
     public static X509Certificate2 SelfSigned(string name, TimeSpan? ended = null) => Make(name, ended, issuer: null);
 
+    /// <summary>A self-signed certificate with an RSA key, as old firmware has.</summary>
+    public static X509Certificate2 SelfSignedRsa(string name)
+    {
+        using var key = RSA.Create(2048);
+        var request = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
+        using var own = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-20), DateTimeOffset.UtcNow.AddDays(20));
+        return Usable(own);
+    }
+
     /// <summary>A CA.</summary>
     public static X509Certificate2 Authority(string name)
     {

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 
 namespace Cluster.Tests.RedfishSimulator;
@@ -14,6 +15,12 @@ public sealed record SimulatorOptions
 
     /// <summary>Its certificate with key; null for HTTP without TLS.</summary>
     public X509Certificate2? Certificate { get; init; }
+
+    /// <summary>The only cipher suite that it knows, with TLS 1.2; null for the system's.</summary>
+    public TlsCipherSuite? CipherSuite { get; init; }
+
+    /// <summary>Awaited before it answers the first message of a connection.</summary>
+    public Func<CancellationToken, Task>? BeforeHandshake { get; init; }
 
     /// <summary>Its accounts.</summary>
     public required IReadOnlyList<RedfishUser> Users { get; init; }
