@@ -30,10 +30,25 @@ internal sealed class HookCall(WebhookOptions options, byte[] secret, TrustedSer
 
     /// <summary>Asks; the same <paramref name="id"/> makes it a repeat.</summary>
     /// <exception cref="HttpFailure">There is no answer that can be used.</exception>
-    public async Task<HookAnswer> AskAsync(Uri address, string action, string id)
+    public Task<HookAnswer> AskAsync(Uri address, string action, string id) => AskAsync(address, action, id, request.Plugs);
+
+    /// <summary>Asks for the target's power, once for each plug: one answer for all would hide a plug that is off.</summary>
+    /// <exception cref="HttpFailure">There is no answer that can be used.</exception>
+    public async Task<HookStatus> StatusAsync()
+    {
+        List<HookAnswer> answers = [];
+        foreach (var plugs in request.Plugs.Chunk(1).DefaultIfEmpty([]))
+        {
+            answers.Add(await AskAsync(options.StatusUrl, "status", NewId(), plugs).ConfigureAwait(false));
+        }
+
+        return HookStatus.Of(answers);
+    }
+
+    private async Task<HookAnswer> AskAsync(Uri address, string action, string id, IReadOnlyList<string> plugs)
     {
         var body = JsonSerializer.SerializeToUtf8Bytes(
-            new HookRequest(1, id, options.Device, request.Target, request.Plugs, action, (long)Remaining.TotalMilliseconds), HookJson.Default.HookRequest);
+            new HookRequest(1, id, options.Device, request.Target, plugs, action, (long)Remaining.TotalMilliseconds), HookJson.Default.HookRequest);
         using var message = new HttpRequestMessage(HttpMethod.Post, address) { Content = new ByteArrayContent(body) };
         message.Content.Headers.ContentType = new MediaTypeHeaderValue("application/json");
         message.Headers.CacheControl = new CacheControlHeaderValue { NoStore = true };

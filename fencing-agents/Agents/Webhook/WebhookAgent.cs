@@ -15,6 +15,7 @@ internal sealed class WebhookAgent(WebhookOptions options, ISecretSource secrets
     {
         try
         {
+            options.Targets.Check(request.Target, request.Plugs);
             var secret = options.Secret(secrets);
             using var server = new TrustedServer(options.Url, HookCall.Called(options), options.Trust, LongestAnswer, request.Deadline);
             var call = new HookCall(options, secret, server, request, cancellation);
@@ -41,17 +42,17 @@ internal sealed class WebhookAgent(WebhookOptions options, ISecretSource secrets
 
     private async Task<FenceResult> MonitorAsync(HookCall call)
     {
-        var answer = await call.AskAsync(options.StatusUrl, "monitor").ConfigureAwait(false);
-        return FenceResult.Done(Power(answer), Said($"{call.Name} answers.", answer));
+        var answer = HookStatus.Of([await call.AskAsync(options.StatusUrl, "monitor").ConfigureAwait(false)]);
+        return FenceResult.Done(answer.Power, Said($"{call.Name} answers.", answer));
     }
 
-    private async Task<FenceResult> StatusAsync(HookCall call, FenceRequest request)
+    private static async Task<FenceResult> StatusAsync(HookCall call, FenceRequest request)
     {
-        var answer = await call.AskAsync(options.StatusUrl, "status").ConfigureAwait(false);
-        var power = Power(answer);
+        var answer = await call.StatusAsync().ConfigureAwait(false);
+        var power = answer.Power;
         return power == PowerState.Unknown
             ? FenceResult.Failed(FenceFailure.Device, Said($"{call.Name} does not know the power of {request.Target}.", answer))
-            : FenceResult.Done(power, Said($"{call.Name} reports {request.Target} {Word(power)}.", answer));
+            : FenceResult.Done(power, Said($"{call.Name} reports {request.Target} {Word(power)}.", answer)) with { HasSupplyOff = answer.HasSupplyOff };
     }
 
     private async Task<FenceResult> SwitchAsync(HookCall call, FenceRequest request, PowerState wanted)
@@ -76,14 +77,15 @@ internal sealed class WebhookAgent(WebhookOptions options, ISecretSource secrets
                 }
 
                 ordered |= trouble is null;
-                var answer = await call.AskAsync(options.StatusUrl, "status").ConfigureAwait(false);
-                last = Power(answer);
+                var answer = await call.StatusAsync().ConfigureAwait(false);
+                last = answer.Power;
                 if (ordered)
                 {
                     look.Answered();
                 }
 
-                if (last == wanted)
+                // A cut has many steps, so its "off" does not overrule an order that failed. Power is one fact, however it went off.
+                if (last == wanted && (wanted == PowerState.Off ? ordered || !options.IsFabric : !answer.HasSupplyOff))
                 {
                     return Reached(wanted, Said($"{call.Name} was asked to switch {request.Target} {word} and then reported it {word}.", answer));
                 }
@@ -95,7 +97,7 @@ internal sealed class WebhookAgent(WebhookOptions options, ISecretSource secrets
             catch (HttpFailure error) when (!ordered && before is not null && error.Failure == FenceFailure.TimedOut)
             {
                 // The last try was cut short by the deadline; the ones before tell why there had to be so many.
-                return FenceResult.Failed(before.Failure, before.Message, last);
+                return Failed(before, wanted, last, ordered);
             }
             catch (HttpFailure error) when (look.WasCutOff(error.Failure))
             {
@@ -106,10 +108,14 @@ internal sealed class WebhookAgent(WebhookOptions options, ISecretSource secrets
                 return FenceResult.Failed(
                     error.Failure, $"{error.Message} Before that it accepted the order to switch {request.Target} {word}; it was last reported {Word(last)}.", last);
             }
+            catch (HttpFailure error)
+            {
+                return Failed(error, wanted, last, ordered);
+            }
 
             if (call.Remaining <= options.Poll)
             {
-                return trouble is { } failed ? FenceResult.Failed(failed.Failure, failed.Message, last) : Unchanged(call, request, wanted, last);
+                return trouble is { } failed ? Failed(failed, wanted, last, ordered) : Unchanged(call, request, wanted, last);
             }
 
             await call.PauseAsync(options.Poll).ConfigureAwait(false);
@@ -140,14 +146,18 @@ internal sealed class WebhookAgent(WebhookOptions options, ISecretSource secrets
         + $"Switch it {Word(wanted)} by hand and check the service.",
         last);
 
-    private static PowerState Power(HookAnswer answer) => answer.Power switch
+    private static FenceResult Failed(HttpFailure error, PowerState wanted, PowerState last, bool ordered)
     {
-        "on" => PowerState.On,
-        "off" => PowerState.Off,
-        _ => PowerState.Unknown,
-    };
+        if (wanted != PowerState.Off || last != PowerState.Off || ordered)
+        {
+            return FenceResult.Failed(error.Failure, error.Message, last);
+        }
+
+        var detail = $"{error.Message} It reports the target off, which proves nothing after a failed order.";
+        return FenceResult.Failed(error.Failure, detail) with { IsOffUnfinished = true };
+    }
 
     private static string Word(PowerState power) => power.ToString().ToLowerInvariant();
 
-    private static string Said(string detail, HookAnswer answer) => string.IsNullOrEmpty(answer.Detail) ? detail : $"{detail} It said: {answer.Detail}";
+    private static string Said(string detail, HookStatus answer) => string.IsNullOrEmpty(answer.Detail) ? detail : $"{detail} It said: {answer.Detail}";
 }

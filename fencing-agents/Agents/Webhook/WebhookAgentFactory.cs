@@ -13,13 +13,25 @@ public sealed class WebhookAgentFactory : IFenceAgentFactory
     public IReadOnlyList<FenceParameter> Parameters => WebhookOptions.Parameters;
 
     /// <inheritdoc />
-    public Task<FenceAgentDescription> DescribeAsync(FenceDevice? device, CancellationToken cancellation) =>
-        Task.FromResult(new FenceAgentDescription(
+    public Task<FenceAgentDescription> DescribeAsync(FenceDevice? device, CancellationToken cancellation)
+    {
+        if (device is not null)
+        {
+            WebhookOptions.TargetsOf(device).Check();
+        }
+
+        var isFabric = device?.Parameters.GetValueOrDefault("effect") == "fabric";
+        return Task.FromResult(new FenceAgentDescription(
             AgentType,
             "Has a web service stop the target, by signed requests.",
-            device?.Parameters.GetValueOrDefault("effect") == "fabric" ? FenceAgentKind.Fabric : FenceAgentKind.Power,
+            isFabric ? FenceAgentKind.Fabric : FenceAgentKind.Power,
             [FenceAction.Off, FenceAction.On, FenceAction.Status, FenceAction.Monitor],
-            Parameters));
+            Parameters)
+        {
+            UnfencesAtJoin = isFabric,
+            OffMustFinish = isFabric,
+        });
+    }
 
     /// <inheritdoc />
     public IFenceAgent Create(FenceDevice device, ISecretSource secrets)

@@ -6,7 +6,7 @@ namespace Cluster.Fencing.Webhook;
 
 /// <summary>A device's parameters, checked.</summary>
 internal sealed record WebhookOptions(
-    string Device, Uri Url, Uri StatusUrl, string SecretReference, ServerTrust Trust, bool IsFabric, TimeSpan Poll)
+    string Device, Uri Url, Uri StatusUrl, string SecretReference, ServerTrust Trust, bool IsFabric, TimeSpan Poll, TargetMap Targets)
 {
     private const int ShortestSecret = 16;
 
@@ -37,8 +37,11 @@ internal sealed record WebhookOptions(
             read.Required("secret"),
             ServerTrust.From(read),
             read.OneOf("effect", Effects) == "fabric",
-            TimeSpan.FromMilliseconds(read.Integer("pollMs", 500, least: 50, greatest: 60_000)));
+            TimeSpan.FromMilliseconds(read.Integer("pollMs", 500, least: 50, greatest: 60_000)),
+            TargetsOf(device));
     }
+
+    public static TargetMap TargetsOf(FenceDevice device) => new(device, "plug");
 
     /// <summary>The secret's bytes.</summary>
     /// <exception cref="FenceConfigurationException">There is none, or it is short enough to be guessed.</exception>

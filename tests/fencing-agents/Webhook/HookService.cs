@@ -83,8 +83,8 @@ internal sealed class HookService : IAsyncDisposable
     public Task<FenceResult> RunAsync(FenceAction action, double seconds = 20) => _agent!.ExecuteAsync(
         new FenceRequest("n1", action, TimeSpan.FromSeconds(seconds)) { Plugs = ["outlet-7"] }, TestContext.Current.CancellationToken);
 
-    public Task<FenceProbe> ProbeAsync() =>
-        _agent!.ProbeAsync(new ProbeRequest("n1", TimeSpan.FromSeconds(20)), TestContext.Current.CancellationToken);
+    public Task<FenceProbe> ProbeAsync(params string[] plugs) =>
+        _agent!.ProbeAsync(new ProbeRequest("n1", TimeSpan.FromSeconds(20)) { Plugs = plugs }, TestContext.Current.CancellationToken);
 
     public void Write(string name, string content) => File.WriteAllText(_folder[name], content);
 
