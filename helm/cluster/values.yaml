@@ -52,6 +52,7 @@ fencing:
     enabled: false
     nodes: []                 # one Kubernetes node for each pod, in order; each pod stays on its own
     evidence: human           # or volumes-detached: read docs/decisions/0008 first
+    cuttingDrivers: []        # for volumes-detached: the CSI drivers whose detach ends access at the storage; without any, no node is ready
 
 # The history in a PostgreSQL of yours (docs/archive.md). Without a connection there is none.
 archive:

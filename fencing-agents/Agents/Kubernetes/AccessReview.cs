@@ -8,7 +8,7 @@ internal static class AccessReview
     private static readonly (string Group, string Resource, string Verb)[] ToCordon = [("", "nodes", "get"), ("", "nodes", "patch")];
 
     private static readonly (string Group, string Resource, string Verb)[] ToCut =
-        [.. ToCordon, ("", "pods", "list"), ("", "pods", "delete"), ("storage.k8s.io", "volumeattachments", "list")];
+        [.. ToCordon, ("", "pods", "list"), ("", "pods", "delete"), ("", "persistentvolumes", "list"), ("storage.k8s.io", "volumeattachments", "list")];
 
     /// <summary>What it may not do of what an "off" of the node takes, as "patch nodes"; empty when it may do everything.</summary>
     public static async Task<List<string>> MissingAsync(KubeApi api, string node, bool cuts)

@@ -5,8 +5,9 @@ namespace Cluster.Fencing.Kubernetes;
 /// <summary>
 /// Cuts a node off from its volumes: cordon and out-of-service taint in one change, its pods deleted, then waiting until the storage
 /// has confirmed each detachment. Every step is repeated until that is so, and a cut that another executor began is carried on.
+/// Nothing is given away unless all the storage that the node shares can be cut (<see cref="NodeStorage"/>).
 /// </summary>
-internal sealed class CutAction(KubeApi api, string node, string target, TimeSpan poll)
+internal sealed class CutAction(KubeApi api, string node, string target, KubernetesOptions options)
 {
     private string _left = "nothing is known of its pods and volumes";
 
@@ -28,14 +29,14 @@ internal sealed class CutAction(KubeApi api, string node, string target, TimeSpa
                 trouble = error;
             }
 
-            if (api.Remaining <= poll)
+            if (api.Remaining <= options.Poll)
             {
                 return FenceResult.Failed(
                     trouble?.Failure ?? FenceFailure.TimedOut,
                     $"{trouble?.Message} Kubernetes node {node} ({target}) was not cut off when time ran out: {_left}. Power it off by another device, or by hand and confirm it.".TrimStart());
             }
 
-            await api.PauseAsync(poll).ConfigureAwait(false);
+            await api.PauseAsync(options.Poll).ConfigureAwait(false);
         }
     }
 
@@ -47,50 +48,51 @@ internal sealed class CutAction(KubeApi api, string node, string target, TimeSpa
             return Missing(node, target);
         }
 
-        // Without the taint the record is of a cut that somebody took back since, and proves nothing about the volumes of now.
-        var before = seen.IsTainted ? seen.Recorded ?? [] : [];
-        var carriesOn = before.Length > 0;
-        if (!carriesOn)
+        var storage = await NodeStorage.ReadAsync(api, seen, options.CuttingDrivers).ConfigureAwait(false);
+        if (storage.Objection is { } objection)
         {
-            var attached = await NodeWork.VolumesAsync(api, node).ConfigureAwait(false);
-            if (attached.Count == 0)
-            {
-                return FenceResult.Failed(
-                    FenceFailure.Device,
-                    $"Kubernetes node {node} ({target}) has no attached volumes, so there is nothing whose detachment could show that it is cut off. "
-                    + "Nothing was changed. Power it off by another device.");
-            }
-
-            before = [.. attached];
+            return await RefuseAsync(seen, storage, objection).ConfigureAwait(false);
         }
 
-        if ((!carriesOn || !seen.IsCordoned)
-            && !await api.MergeAsync(NodeWork.PathOf(node), seen.Cut(before)).ConfigureAwait(false))
+        if (!storage.IsRecorded || !seen.IsCordoned || seen.Uncut.Length > 0)
         {
-            return null; // Somebody else changed the node meanwhile: read it again.
+            // Whether this succeeds or meets a change by others, the next step checks what the node has now.
+            var record = (seen.Record ?? CutRecord.Begin()) with { Attachments = storage.Cuttable };
+            await api.MergeAsync(NodeWork.PathOf(node), seen.Cut(record)).ConfigureAwait(false);
+            return null;
         }
 
-        var pods = await NodeWork.PodsAsync(api, node).ConfigureAwait(false);
-        foreach (var (path, uid) in pods)
+        _left = $"{storage.Pods.Count} pods and {storage.Attached.Count} attached volumes are left"
+            + (storage.Attached.Count > 0 ? $" ({string.Join(", ", storage.Attached.Take(5))})" : "");
+        foreach (var (path, uid) in storage.Pods)
         {
             await api.DeleteAsync(path, uid).ConfigureAwait(false);
         }
 
-        // Once more after the deletions: what is counted is what is there now.
-        pods = pods.Count == 0 ? pods : await NodeWork.PodsAsync(api, node).ConfigureAwait(false);
-        var volumes = await NodeWork.VolumesAsync(api, node).ConfigureAwait(false);
-        _left = $"{pods.Count} pods and {volumes.Count} attached volumes are left{(volumes.Count > 0 ? $" ({string.Join(", ", volumes.Take(5))})" : "")}";
-        if (pods.Count > 0 || volumes.Count > 0)
+        // The same taint must still be there: without it volumes may have been attached again since.
+        return storage.IsCut
+            && await ReadAsync().ConfigureAwait(false) is { IsCordoned: true, Uncut: [], Record: { } now }
+            && now.Text == seen.Record!.Text
+            ? FenceResult.FabricCut(
+                $"Kubernetes node {node} ({target}) is tainted out of service, its pods are deleted, and the storage has confirmed the detachment of all "
+                + $"{now.Attachments.Count} volumes that were attached. Whether it still runs is not known.")
+            : null;
+    }
+
+    // What cannot be cut is noted on the node: a later attempt must not succeed only because its pod was deleted meanwhile.
+    private async Task<FenceResult?> RefuseAsync(NodeObject seen, NodeStorage storage, string objection)
+    {
+        _left = $"it {objection}";
+        string[] uncut = [.. storage.Uncut.Select(use => use.Name)];
+        if (uncut.Except(seen.Uncut, StringComparer.Ordinal).Any()
+            && !await api.MergeAsync(NodeWork.PathOf(node), seen.NoteUncut(uncut)).ConfigureAwait(false))
         {
             return null;
         }
 
-        // The taint must still be there: without it volumes may have been attached again since.
-        return await ReadAsync().ConfigureAwait(false) is { IsTainted: true, IsCordoned: true, Recorded.Length: > 0 }
-            ? FenceResult.FabricCut(
-                $"Kubernetes node {node} ({target}) is tainted out of service, its pods are deleted, and the storage has confirmed the detachment of all "
-                + $"{before.Length} volumes that were attached. Whether it still runs is not known.")
-            : null;
+        return FenceResult.Failed(
+            FenceFailure.Device,
+            $"Kubernetes node {node} ({target}) {objection}. Power it off by another device, or by hand and confirm it.");
     }
 
     public static FenceResult Missing(string node, string target) => FenceResult.Failed(

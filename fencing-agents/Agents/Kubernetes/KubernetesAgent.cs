@@ -14,21 +14,27 @@ internal sealed class KubernetesAgent(KubernetesOptions options, ISecretSource s
     private const int LongestAnswer = 8 * 1024 * 1024;
 
     /// <inheritdoc />
-    public Task<FenceResult> ExecuteAsync(FenceRequest request, CancellationToken cancellation)
-    {
-        var node = options.NodeOf(request.Target, request.Plugs);
-        return ConnectedAsync(
-            request.Deadline,
-            api => request.Action switch
+    public Task<FenceResult> ExecuteAsync(FenceRequest request, CancellationToken cancellation) => ConnectedAsync(
+        request.Deadline,
+        api =>
+        {
+            var node = options.NodeOf(request.Target, request.Plugs);
+            if (request.Action == FenceAction.On)
             {
-                FenceAction.Off when options.ProvesByVolumes => new CutAction(api, node, request.Target, options.Poll).RunAsync(),
+                // Needs no drivers: a node that an earlier release cut off must be able to join again.
+                return ReleaseAsync(api, node, request.Target);
+            }
+
+            options.RequireDrivers();
+            return request.Action switch
+            {
+                FenceAction.Off when options.ProvesByVolumes => new CutAction(api, node, request.Target, options).RunAsync(),
                 FenceAction.Off => CordonAsync(api, node, request.Target),
-                FenceAction.On => ReleaseAsync(api, node, request.Target),
                 _ => StatusAsync(api, node, request.Target),
-            },
-            failed => failed,
-            cancellation);
-    }
+            };
+        },
+        failed => failed,
+        cancellation);
 
     /// <inheritdoc />
     public Task<FenceProbe> ProbeAsync(ProbeRequest request, CancellationToken cancellation) => ConnectedAsync(
@@ -90,7 +96,7 @@ internal sealed class KubernetesAgent(KubernetesOptions options, ISecretSource s
             ? CutAction.Missing(node, target)
             : FenceResult.Done(PowerState.Unknown, $"Kubernetes node {node} ({target}) may be used again: its out-of-service taint and our cordon are taken off.");
 
-    private static async Task<FenceResult> StatusAsync(KubeApi api, string node, string target)
+    private async Task<FenceResult> StatusAsync(KubeApi api, string node, string target)
     {
         if (await api.GetAsync(NodeWork.PathOf(node)).ConfigureAwait(false) is not { } json)
         {
@@ -98,14 +104,16 @@ internal sealed class KubernetesAgent(KubernetesOptions options, ISecretSource s
         }
 
         var seen = new NodeObject(json);
+        var storage = options.ProvesByVolumes ? await NodeStorage.ReadAsync(api, seen, options.CuttingDrivers).ConfigureAwait(false) : null;
         return FenceResult.Done(
-            PowerState.Unknown,
+            storage?.Power ?? PowerState.Unknown,
             $"Kubernetes node {node} ({target}) is {(seen.IsReady ? "ready" : "not ready")}{(seen.IsCordoned ? ", cordoned" : "")}"
-            + $"{(seen.IsTainted ? ", tainted out of service" : "")}; its power is not known.");
+            + $"{(seen.IsTainted ? ", tainted out of service" : "")}{(storage is { IsCut: true } ? ", cut off from its volumes" : "")}; its power is not known.");
     }
 
     private async Task<FenceProbe> ProbeAsync(KubeApi api, string node, ProbeRequest request)
     {
+        options.RequireDrivers();
         if (await api.GetAsync(NodeWork.PathOf(node)).ConfigureAwait(false) is not { } json)
         {
             return FenceProbe.From(CutAction.Missing(node, request.Target)) with { Reach = ProbeVerdict.Good, Credentials = ProbeVerdict.Good };
@@ -114,24 +122,32 @@ internal sealed class KubernetesAgent(KubernetesOptions options, ISecretSource s
         var seen = new NodeObject(json);
         var missing = await AccessReview.MissingAsync(api, node, options.ProvesByVolumes).ConfigureAwait(false);
         var identity = Identity(seen.SystemUuid, request.KnownIdentities);
-        var failure = missing.Count > 0 ? FenceFailure.Privilege : identity == ProbeVerdict.Bad ? FenceFailure.WrongTarget : FenceFailure.None;
+        var storage = options.ProvesByVolumes && missing.Count == 0
+            ? await NodeStorage.ReadAsync(api, seen, options.CuttingDrivers).ConfigureAwait(false)
+            : null;
+        var failure = missing.Count > 0 ? FenceFailure.Privilege
+            : identity == ProbeVerdict.Bad ? FenceFailure.WrongTarget
+            : storage?.Objection is not null ? FenceFailure.Configuration
+            : FenceFailure.None;
         var detail = failure switch
         {
             FenceFailure.Privilege => $"The service account may not {string.Join(", ", missing)}. Give it the rights that the documentation lists.",
             FenceFailure.WrongTarget => $"Kubernetes node {node} has the system UUID {seen.SystemUuid}, and {request.Target} is known as "
                 + $"{string.Join(", ", request.KnownIdentities)}. Check 'node'.",
+            FenceFailure.Configuration => $"Kubernetes node {node} {storage!.Objection}. Keep what it shares on volumes of the drivers "
+                + "in 'cuttingDrivers', or fence it by a power device.",
             _ => $"Kubernetes node {node} is known and may be cut off{(options.ProvesByVolumes ? "" : "; a person will have to see that it is stopped")}.",
         };
         return new FenceProbe(
             ProbeVerdict.Good, ProbeVerdict.Good, missing.Count > 0 ? ProbeVerdict.Bad : ProbeVerdict.Good, identity,
-            PowerState.Unknown, seen.SystemUuid, failure, detail);
+            storage?.Power ?? PowerState.Unknown, seen.SystemUuid, failure, detail);
     }
 
     private static ProbeVerdict Identity(string systemUuid, IReadOnlyList<string> known)
     {
-        Guid[] candidates = [.. known.Select(text => Guid.TryParse(text.Trim(), out var guid) ? guid : Guid.Empty).Where(guid => guid != Guid.Empty)];
-        return !Guid.TryParse(systemUuid, out var seen) || candidates.Length == 0 ? ProbeVerdict.Unknown
-            : candidates.Contains(seen) ? ProbeVerdict.Good
+        static bool IsUuid(string text) => Guid.TryParse(MachineIdentity.Meaningful(text), out _);
+        return !IsUuid(systemUuid) || !known.Any(IsUuid) ? ProbeVerdict.Unknown
+            : known.Any(each => MachineIdentity.AreSame(systemUuid, each)) ? ProbeVerdict.Good
             : ProbeVerdict.Bad;
     }
 

@@ -18,6 +18,11 @@ public sealed class KubernetesAgentFactory : IFenceAgentFactory
     /// <inheritdoc />
     public Task<FenceAgentDescription> DescribeAsync(FenceDevice? device, CancellationToken cancellation)
     {
+        if (device is not null)
+        {
+            KubernetesOptions.Check(device);
+        }
+
         var cuts = device is null || device.Parameters.GetValueOrDefault("evidence") == "volumes-detached";
         return Task.FromResult(new FenceAgentDescription(
             AgentType,

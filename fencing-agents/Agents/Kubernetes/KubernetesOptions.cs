@@ -4,7 +4,8 @@ namespace Cluster.Fencing.Kubernetes;
 
 /// <summary>A device's parameters, checked.</summary>
 internal sealed record KubernetesOptions(
-    string Device, Uri Server, ServerTrust Trust, string TokenFile, string? TokenReference, string? Node, bool ProvesByVolumes, TimeSpan Poll)
+    string Device, Uri Server, ServerTrust Trust, string TokenFile, string? TokenReference, string? Node, bool ProvesByVolumes, TimeSpan Poll,
+    IReadOnlyList<string> CuttingDrivers, TargetMap Targets)
 {
     private const string AccountFolder = "/var/run/secrets/kubernetes.io/serviceaccount";
     private const int LongestToken = 64 * 1024;
@@ -22,8 +23,10 @@ internal sealed record KubernetesOptions(
         new("node", Required: false, Secret: false, "the target's name", "What Kubernetes calls the target."),
         new("evidence", Required: false, Secret: false, "human",
             "human: cordon the node, then a person sees that it is stopped. volumes-detached: taint it out of service, delete its pods, and take it for cut off "
-            + "once every volume that was attached is detached; only where all that its pods share is on volumes that Kubernetes attaches.")
+            + "once every volume that was attached is detached; it needs cuttingDrivers.")
         { Type = FenceParameterType.Choice, Choices = EvidenceWords },
+        new("cuttingDrivers", Required: false, Secret: false, null,
+            "For volumes-detached: the CSI drivers, separated by commas, whose detach ends a running node's access at the storage."),
         new("pollMs", Required: false, Secret: false, "500", "Milliseconds between two looks.") { Type = FenceParameterType.Integer },
     ];
 
@@ -57,7 +60,41 @@ internal sealed record KubernetesOptions(
             token.Length > 0 ? token : null,
             node.Length > 0 ? node : null,
             read.OneOf("evidence", EvidenceWords) == "volumes-detached",
-            TimeSpan.FromMilliseconds(read.Integer("pollMs", 500, least: 50, greatest: 60_000)));
+            TimeSpan.FromMilliseconds(read.Integer("pollMs", 500, least: 50, greatest: 60_000)),
+            DriversOf(device),
+            TargetsOf(device));
+    }
+
+    /// <summary>Checks a device that is added or changed. A stored one that fails this still loads, and its probes fail.</summary>
+    /// <exception cref="FenceConfigurationException">It could give false evidence, or none.</exception>
+    public static void Check(FenceDevice device)
+    {
+        TargetsOf(device).Check();
+        foreach (var (target, plugs) in device.Plugs)
+        {
+            RequireOneNode(device.Name, target, plugs);
+        }
+
+        var drivers = DriversOf(device);
+        if (drivers.Length == 0 && device.Parameters.GetValueOrDefault("evidence") == "volumes-detached")
+        {
+            throw NoDrivers(device.Name);
+        }
+
+        if (Array.Find(drivers, name => !name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '-' or '_')) is { } wrong)
+        {
+            throw new FenceParameterReader(device).Wrong(
+                "cuttingDrivers", $"has '{wrong}'. Write names as 'kubectl get csidrivers' shows them, separated by commas.");
+        }
+    }
+
+    /// <exception cref="FenceConfigurationException">It is to prove a cut, and no driver is named.</exception>
+    public void RequireDrivers()
+    {
+        if (ProvesByVolumes && CuttingDrivers.Count == 0)
+        {
+            throw NoDrivers(Device);
+        }
     }
 
     /// <summary>The token.</summary>
@@ -83,7 +120,33 @@ internal sealed record KubernetesOptions(
     }
 
     /// <summary>What Kubernetes calls the target.</summary>
-    public string NodeOf(string target, IReadOnlyList<string> plugs) => plugs.Count > 0 ? plugs[0] : Node ?? target;
+    /// <exception cref="FenceConfigurationException">That is not one node, or is another target's too.</exception>
+    public string NodeOf(string target, IReadOnlyList<string> plugs)
+    {
+        Targets.Check(target, plugs);
+        RequireOneNode(Device, target, plugs);
+        return plugs.Count > 0 ? plugs[0] : Node ?? target;
+    }
+
+    private static TargetMap TargetsOf(FenceDevice device) => new(device, "node", "node");
+
+    private static string[] DriversOf(FenceDevice device) => new FenceParameterReader(device).Optional("cuttingDrivers", "")
+        .Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+
+    private static void RequireOneNode(string device, string target, IReadOnlyList<string> plugs)
+    {
+        if (plugs.Count > 1)
+        {
+            throw new FenceConfigurationException(
+                $"Fence device '{device}': target {target} has the plugs {string.Join(", ", plugs)}, but runs on one Kubernetes node. "
+                + "Give it that node's name as its only plug.");
+        }
+    }
+
+    private static FenceConfigurationException NoDrivers(string device) => new(
+        $"Fence device '{device}': parameter 'cuttingDrivers' is missing. Many CSI drivers (Ceph RBD, NFS) cut nothing when they "
+        + "detach, so evidence volumes-detached counts only drivers that you name. Name those whose detach ends a running node's "
+        + "access at the storage, or set evidence to human.");
 
     private string Clean(string token) => token.Trim() is { Length: > 0 } clean && !clean.Any(char.IsControl) && !clean.Contains(' ', StringComparison.Ordinal)
         ? clean

@@ -8,8 +8,14 @@ internal sealed class NodeObject(JsonObject json)
     /// <summary>The taint by which Kubernetes lets go of a node that somebody vouches to be shut down.</summary>
     public const string OutOfService = "node.kubernetes.io/out-of-service";
 
-    /// <summary>Where it is kept which volumes were attached when the cut began, so that a cut that was interrupted is carried on.</summary>
-    public const string Record = "fencing.cluster/attached-volumes";
+    /// <summary>The names of the attachments of a cut. Earlier releases write and read only this, and check no driver.</summary>
+    public const string NamesKey = "fencing.cluster/attached-volumes";
+
+    /// <summary>Where the <see cref="CutRecord"/> is kept.</summary>
+    public const string RecordKey = "fencing.cluster/cut-volumes";
+
+    /// <summary>Where an attempt notes the storage that it could not cut, until the node is unfenced.</summary>
+    public const string UncutKey = "fencing.cluster/uncut-volumes";
 
     /// <summary>Where it is kept that the cordon is ours.</summary>
     public const string Cordoned = "fencing.cluster/cordoned";
@@ -24,10 +30,18 @@ internal sealed class NodeObject(JsonObject json)
 
     public bool IsTainted => Taints().Any(IsOurs);
 
-    /// <summary>The volumes that were attached when the cut began; null when none has begun.</summary>
-    public string[]? Recorded => json["metadata"]?["annotations"]?[Record] is null
-        ? null
-        : KubeApi.Text(json, "metadata", "annotations", Record).Split(',', StringSplitOptions.RemoveEmptyEntries);
+    /// <summary>The cut that is under way or done; null when there is none, or its taint was removed since.</summary>
+    public CutRecord? Record =>
+        CutRecord.Parse(KubeApi.Text(json, "metadata", "annotations", RecordKey)) is { } record
+        && Taints().Any(taint => IsOurs(taint) && KubeApi.Text(taint, "timeAdded") == record.Since)
+            ? record
+            : null;
+
+    /// <summary>What earlier attempts could not cut.</summary>
+    public string[] Uncut => KubeApi.Text(json, "metadata", "annotations", UncutKey).Split(',', StringSplitOptions.RemoveEmptyEntries);
+
+    /// <summary>The attachable volumes that the kubelet last reported as mounted, or about to be.</summary>
+    public IEnumerable<string> VolumesInUse => (json["status"]?["volumesInUse"] as JsonArray ?? []).Select(name => KubeApi.Text(name));
 
     /// <summary>Whether the kubelet is heard; that it is not tells of the network as much as of the node.</summary>
     public bool IsReady => (json["status"]?["conditions"] as JsonArray ?? []).Any(condition =>
@@ -37,18 +51,26 @@ internal sealed class NodeObject(JsonObject json)
     public JsonObject Cordon() => Patch(IsCordoned ? [] : new JsonObject { [Cordoned] = "true" }, new JsonObject { ["unschedulable"] = true });
 
     /// <summary>The patch that cordons it, taints it and keeps which volumes were attached.</summary>
-    public JsonObject Cut(IEnumerable<string> volumes)
+    public JsonObject Cut(CutRecord record)
     {
-        var annotations = new JsonObject { [Record] = string.Join(',', volumes) };
+        var annotations = new JsonObject
+        {
+            [NamesKey] = string.Join(',', record.Attachments.Select(attachment => attachment.Name)),
+            [RecordKey] = record.Text,
+            [UncutKey] = null,
+        };
         if (!IsCordoned)
         {
             annotations[Cordoned] = "true";
         }
 
         var taints = new JsonArray([.. Taints().Where(taint => !IsOurs(taint)).Select(taint => taint!.DeepClone())]);
-        taints.Add((JsonNode)new JsonObject { ["key"] = OutOfService, ["value"] = "nodeshutdown", ["effect"] = "NoExecute" });
+        taints.Add((JsonNode)new JsonObject { ["key"] = OutOfService, ["value"] = "nodeshutdown", ["effect"] = "NoExecute", ["timeAdded"] = record.Since });
         return Patch(annotations, new JsonObject { ["unschedulable"] = true, ["taints"] = taints });
     }
+
+    /// <summary>The patch that notes what could not be cut.</summary>
+    public JsonObject NoteUncut(IEnumerable<string> names) => Patch(new JsonObject { [UncutKey] = string.Join(',', names) }, []);
 
     /// <summary>The patch that takes back what <see cref="Cut"/> and <see cref="Cordon"/> did.</summary>
     public JsonObject Release()
@@ -59,7 +81,7 @@ internal sealed class NodeObject(JsonObject json)
             spec["unschedulable"] = null;
         }
 
-        return Patch(new JsonObject { [Record] = null, [Cordoned] = null }, spec);
+        return Patch(new JsonObject { [NamesKey] = null, [RecordKey] = null, [UncutKey] = null, [Cordoned] = null }, spec);
     }
 
     // Taints are one list to the API server: a patch replaces all of them, so it must not apply to another state than was read.

@@ -47,6 +47,9 @@ fencing:
   {{- if $values.fencing.kubernetes.enabled }}
     {{- range $number, $node := $values.fencing.kubernetes.nodes }}
       {{- $parameters := dict "node" $node "evidence" $values.fencing.kubernetes.evidence }}
+      {{- with $values.fencing.kubernetes.cuttingDrivers }}
+        {{- $_ := set $parameters "cuttingDrivers" (join "," .) }}
+      {{- end }}
       {{- $target := include "cluster.pod" (dict "root" $root "number" $number) }}
       {{- /* Behind the devices above, which may switch power and so prove more. */}}
       {{- $device := dict "name" (printf "kubernetes-%d" $number) "agent" "kubernetes" "targets" (list $target) "level" 9 "parameters" $parameters }}

@@ -12,6 +12,7 @@ rules:
   - { apiGroups: [""], resources: [nodes], verbs: [patch], resourceNames: {{ toJson .Values.fencing.kubernetes.nodes }} }
   {{- if eq .Values.fencing.kubernetes.evidence "volumes-detached" }}
   - { apiGroups: [""], resources: [pods], verbs: [list, delete] }
+  - { apiGroups: [""], resources: [persistentvolumes], verbs: [list] }
   - { apiGroups: [storage.k8s.io], resources: [volumeattachments], verbs: [list] }
   {{- end }}
 ---

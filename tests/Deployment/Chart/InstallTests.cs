@@ -92,7 +92,9 @@ public sealed class InstallTests(ControlPlane kubernetes) : IClassFixture<Contro
         Assert.Contains("out-of-service", await ReadAsync("node/worker-b", ".spec.taints"), StringComparison.Ordinal);
         Assert.False(cut.IsCompleted, "the volume is still attached");
 
-        await kubernetes.RunAsync("kubectl", "delete", "volumeattachment", "shared");
+        // What the attach/detach controller and then the attacher would do.
+        await kubernetes.RunAsync("kubectl", "delete", "volumeattachment", "shared", "--wait=false");
+        await kubernetes.RunAsync("kubectl", "patch", "volumeattachment", "shared", "--type=merge", "--patch", """{"metadata":{"finalizers":null}}""");
         Assert.Equal(FenceFailure.None, (await cut).Failure);
 
         Assert.Equal(FenceFailure.None, (await OrderAsync(agent, "worker-b", FenceAction.On)).Failure);
@@ -149,6 +151,7 @@ public sealed class InstallTests(ControlPlane kubernetes) : IClassFixture<Contro
             ["caFile"] = kubernetes.CaFile,
             ["tokenFile"] = folder.Secret("token", await kubernetes.RunAsync("kubectl", "create", "token", account, "-n", _namespace)),
             ["evidence"] = evidence,
+            ["cuttingDrivers"] = "example.com",
             ["pollMs"] = "50",
         };
         return new KubernetesAgentFactory().Create(new FenceDevice("kubernetes", "kubernetes", nodes, parameters), new SecretSource(folder.Path));

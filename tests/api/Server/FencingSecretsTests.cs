@@ -64,7 +64,8 @@ public sealed class FencingSecretsTests : IDisposable
         await PutAsync(nodes, "hook", "webhook", ("url", $"{hook.Address}fence"), ("secret", "file:hook.secret"), ("pollMs", "50"));
         await PutAsync(nodes, "redfish", "redfish", ("address", "127.0.0.1"), ("port", $"{redfish.Port}"), ("user", "fencer"), ("password", "file:redfish.secret"), ("tls", "plain"));
         await PutAsync(
-            nodes, "api", "kubernetes", ("server", $"{kubernetes.Address}"), ("fingerprint", kubernetes.Fingerprint), ("token", "file:token.secret"), ("evidence", "volumes-detached"), ("pollMs", "50"));
+            nodes, "api", "kubernetes", ("server", $"{kubernetes.Address}"), ("fingerprint", kubernetes.Fingerprint), ("token", "file:token.secret"), ("evidence", "volumes-detached"),
+            ("cuttingDrivers", "csi.example"), ("pollMs", "50"));
         await PutAsync(
             nodes, "plug-in", "stonith", ("plugin", WritePlugIn()), ("hostlist", "n3"), ("community", "file:plug-in.secret"), ("verify.agent", WriteVerifier()));
 

@@ -124,14 +124,27 @@ public sealed class KubernetesAgentTests
     }
 
     [Fact]
-    public async Task Status_never_tells_a_power_state()
+    public async Task Status_and_probe_report_off_only_while_the_cut_is_complete()
     {
         await using var device = await KubernetesDevice.StartAsync();
+        async Task<(PowerState, PowerState)> ReadAsync() =>
+            ((await device.RunAsync(FenceAction.Status)).Power, (await device.ProbeAsync()).Power);
         device.Work();
+        Assert.Equal((PowerState.On, PowerState.On), await ReadAsync());
+
+        device.Server.Faults.NeverDetaches = true;
+        await device.RunAsync(FenceAction.Off, seconds: 0.5);
+        Assert.Equal((PowerState.On, PowerState.On), await ReadAsync());
+
+        device.Server.Faults.NeverDetaches = false;
         await device.RunAsync(FenceAction.Off);
+        Assert.Equal((PowerState.Off, PowerState.Off), await ReadAsync());
         var status = await device.RunAsync(FenceAction.Status);
-        Assert.Equal((true, PowerState.Unknown, FenceEvidence.None), (status.Succeeded, status.Power, status.Evidence));
+        Assert.Equal(FenceEvidence.None, status.Evidence);
         Assert.Contains("not ready, cordoned, tainted out of service", status.Detail, StringComparison.Ordinal);
+
+        await device.RunAsync(FenceAction.On);
+        Assert.Equal((PowerState.On, PowerState.On), await ReadAsync());
     }
 
     [Fact]
@@ -184,6 +197,7 @@ public sealed class KubernetesAgentTests
     public async Task A_probe_asks_for_every_right_that_an_off_takes_and_for_the_identity_and_changes_nothing()
     {
         await using var device = await KubernetesDevice.StartAsync();
+        device.Work();
         var probe = await device.ProbeAsync(Uuid.ToUpperInvariant());
         Assert.True(probe.IsSound, probe.Detail);
         Assert.Equal((ProbeVerdict.Good, ProbeVerdict.Good, Uuid), (probe.Privilege, probe.Identity, probe.SeenIdentity));

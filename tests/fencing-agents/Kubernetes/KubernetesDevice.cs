@@ -23,6 +23,7 @@ internal sealed class KubernetesDevice : IAsyncDisposable
             ["caFile"] = device._folder["ca.crt"],
             ["tokenFile"] = device._folder["token"],
             ["pollMs"] = "50",
+            ["cuttingDrivers"] = "csi.example",
             ["evidence"] = cuts ? "volumes-detached" : "human",
         };
         foreach (var (name, value) in parameters)

@@ -16,5 +16,5 @@ spec:
 ---
 apiVersion: storage.k8s.io/v1
 kind: VolumeAttachment
-metadata: { name: shared }
+metadata: { name: shared, finalizers: [external-attacher/example-com] }
 spec: { attacher: example.com, nodeName: worker-b, source: { persistentVolumeName: shared } }

@@ -11,6 +11,7 @@ internal sealed class ClusterObjects(ApiFaults faults)
     private readonly Dictionary<string, JsonObject> _nodes = [];
     private readonly List<JsonObject> _pods = [];
     private readonly List<JsonObject> _attachments = [];
+    private readonly List<JsonObject> _volumes = [];
     private long _version = 1000;
     private int _made;
     private int _looks;
@@ -18,6 +19,8 @@ internal sealed class ClusterObjects(ApiFaults faults)
     public IReadOnlyCollection<JsonObject> Nodes => _nodes.Values;
 
     public IReadOnlyList<JsonObject> Pods => _pods;
+
+    public IReadOnlyList<JsonObject> Volumes => _volumes;
 
     /// <summary>The attachments, after the controllers have had their turn.</summary>
     public IReadOnlyList<JsonObject> LookAtAttachments()
@@ -61,7 +64,7 @@ internal sealed class ClusterObjects(ApiFaults faults)
         Touch(_nodes[name]);
     }
 
-    public void AddPod(string node, string name, string? owner = null, bool mirror = false)
+    public void AddPod(string node, string name, string? owner = null, bool mirror = false, JsonObject? volume = null)
     {
         var pod = new JsonObject
         {
@@ -73,17 +76,38 @@ internal sealed class ClusterObjects(ApiFaults faults)
                 ["annotations"] = mirror ? new JsonObject { ["kubernetes.io/config.mirror"] = "x" } : [],
                 ["ownerReferences"] = owner is null ? [] : new JsonArray(new JsonObject { ["kind"] = owner, ["name"] = "x" }),
             },
-            ["spec"] = new JsonObject { ["nodeName"] = node },
+            ["spec"] = new JsonObject { ["nodeName"] = node, ["volumes"] = volume is null ? [] : new JsonArray(volume) },
         };
         _pods.Add(pod);
     }
 
-    public void AddAttachment(string node, string name) => _attachments.Add(new JsonObject
+    public void AddAttachment(string node, string name, string driver, bool hasFinalizer) => _attachments.Add(new JsonObject
     {
-        ["metadata"] = new JsonObject { ["name"] = name },
-        ["spec"] = new JsonObject { ["nodeName"] = node, ["attacher"] = "csi.example" },
+        ["metadata"] = new JsonObject
+        {
+            ["name"] = name,
+            ["finalizers"] = hasFinalizer ? new JsonArray($"external-attacher/{driver.Replace('.', '-')}") : null,
+        },
+        ["spec"] = new JsonObject
+        {
+            ["nodeName"] = node,
+            ["attacher"] = driver,
+            ["source"] = new JsonObject { ["persistentVolumeName"] = $"pv-{name}" },
+        },
         ["status"] = new JsonObject { ["attached"] = true },
     });
+
+    public void AddVolume(string name, string claim, JsonObject spec)
+    {
+        spec["claimRef"] = new JsonObject { ["namespace"] = "apps", ["name"] = claim };
+        _volumes.Add(new JsonObject { ["metadata"] = new JsonObject { ["name"] = name }, ["spec"] = spec });
+    }
+
+    public void Remove(string name)
+    {
+        _pods.RemoveAll(pod => (string)pod["metadata"]!["name"]! == name);
+        _attachments.RemoveAll(attachment => (string)attachment["metadata"]!["name"]! == name);
+    }
 
     /// <summary>Changes a node; false when the patch is for another version of it.</summary>
     public bool Patch(string name, JsonObject patch)

@@ -82,11 +82,18 @@ public sealed class SimulatedApiServer : IAsyncDisposable
         With(objects => objects.AddNode(name, systemUuid, taints));
 
     /// <summary>Adds a pod to a node.</summary>
-    public void AddPod(string node, string name, string? owner = null, bool mirror = false) =>
-        With(objects => objects.AddPod(node, name, owner, mirror));
+    public void AddPod(string node, string name, string? owner = null, bool mirror = false, JsonObject? volume = null) =>
+        With(objects => objects.AddPod(node, name, owner, mirror, volume));
 
-    /// <summary>Adds an attached volume to a node.</summary>
-    public void AddAttachment(string node, string name) => With(objects => objects.AddAttachment(node, name));
+    /// <summary>Adds an attached volume to a node: the attachment of the PersistentVolume <c>pv-NAME</c>.</summary>
+    public void AddAttachment(string node, string name, string driver = "csi.example", bool hasFinalizer = true) =>
+        With(objects => objects.AddAttachment(node, name, driver, hasFinalizer));
+
+    /// <summary>Adds a PersistentVolume that is bound to a claim.</summary>
+    public void AddVolume(string name, string claim, JsonObject spec) => With(objects => objects.AddVolume(name, claim, spec));
+
+    /// <summary>Deletes a pod or an attachment by force.</summary>
+    public void Remove(string name) => With(objects => objects.Remove(name));
 
     /// <summary>A node as it is now.</summary>
     public JsonObject Node(string name)
@@ -165,6 +172,7 @@ public sealed class SimulatedApiServer : IAsyncDisposable
             ("GET", ["api", "v1", "nodes", var name]) => Allowed("get nodes", () => _objects.Node(name) is { } node ? (200, node.DeepClone()) : Refuse(404, $"nodes \"{name}\" not found")),
             ("PATCH", ["api", "v1", "nodes", var name]) => Allowed("patch nodes", () => Patch(request, name, text)),
             ("GET", ["api", "v1", "pods"]) => Allowed("list pods", () => Pods(request)),
+            ("GET", ["api", "v1", "persistentvolumes"]) => Allowed("list persistentvolumes", () => List(request, _objects.Volumes)),
             ("DELETE", ["api", "v1", "namespaces", "apps", "pods", var name]) => Allowed("delete pods", () => Delete(name, text)),
             ("GET", ["apis", "storage.k8s.io", "v1", "volumeattachments"]) =>
                 Allowed("list volumeattachments", () => List(request, _objects.LookAtAttachments())),
