@@ -61,7 +61,7 @@ internal sealed partial class NodeGuard : IDisposable
                     Cluster = configuration.Cluster,
                     Slot = (int)configuration.Self.Id,
                     Node = configuration.Self.Name,
-                    Guard = SelfFencingTime.Guard(watchdog.Timeout),
+                    Guard = PillTime.Guard(watchdog.Timeout),
                 };
                 pills = PillWatcher.Open(options, means.Stopper, Clock, loggers.CreateLogger<PillWatcher>());
             }

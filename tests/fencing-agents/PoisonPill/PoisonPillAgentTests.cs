@@ -2,8 +2,8 @@ namespace Cluster.Fencing.PoisonPill.Tests;
 
 public sealed class PoisonPillAgentTests
 {
-    // max(lease 0.77 s, 1.1 × 3 s) + 1.1 × 10 s + 1 s
-    private static readonly TimeSpan s_wait = TimeSpan.FromSeconds(15.3);
+    // max(lease 0.77 s, 1.1 × 3 s) + 1.1 × (3 × 5 s - 1 s) + 1 s; the target writes 10 s, as the first release does
+    private static readonly TimeSpan s_wait = TimeSpan.FromSeconds(19.7);
 
     [Theory]
     [InlineData(1)]
@@ -135,6 +135,27 @@ public sealed class PoisonPillAgentTests
 
         Assert.Equal((false, FenceFailure.Configuration), (result.Succeeded, result.Failure));
         Assert.Contains("no watchdog guards it", result.Detail, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(16, 10, "set fencing.attemptDeadline to at least 22 s")]
+    [InlineData(20, 0, "no watchdog guards it")]
+    [InlineData(20, 10, "looks for pills on 1 of 1")]
+    public async Task A_probe_finds_what_would_keep_an_attempt_from_waiting_the_pill_out(int deadline, int guard, string words)
+    {
+        var world = new PillWorld(1);
+        using PillWatcher watcher = world.Watch(guard: TimeSpan.FromSeconds(guard));
+        PillWorld.Look(watcher);
+        var request = new ProbeRequest("n2", TimeSpan.FromSeconds(5))
+        {
+            SelfFencing = PillWorld.Known,
+            OffWithin = TimeSpan.FromSeconds(deadline),
+        };
+
+        FenceProbe probe = await world.Agent().ProbeAsync(request, CancellationToken.None);
+
+        Assert.Equal((deadline == 20 && guard > 0, PowerState.Unknown), (probe.IsSound, probe.Power));
+        Assert.Contains(words, probe.Detail, StringComparison.Ordinal);
     }
 
     [Fact]

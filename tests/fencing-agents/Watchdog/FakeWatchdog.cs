@@ -47,5 +47,14 @@ internal sealed class FakeWatchdog(TimeSpan timeout, Func<TimeSpan> clock) : IWa
 
     public void Disarm() => Disarmed = true;
 
-    public void Dispose() => Disposed = true;
+    /// <summary>As in the kernel, the close of an armed device pets it.</summary>
+    public void Dispose()
+    {
+        if (!Disposed && !Disarmed && !HasReset)
+        {
+            _pettedAt = clock();
+        }
+
+        Disposed = true;
+    }
 }

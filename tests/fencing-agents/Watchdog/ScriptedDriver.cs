@@ -48,5 +48,9 @@ internal sealed class ScriptedDriver : IWatchdogDriver
 
     public bool? NoWayOut() => IsNoWayOut;
 
+    public void Disable() => throw new IOException("operation not supported");
+
+    public string? IpmiParameter(string name) => null;
+
     public void Dispose() => IsClosed = true;
 }

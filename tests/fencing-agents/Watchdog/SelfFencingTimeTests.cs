@@ -1,3 +1,5 @@
+using Cluster.Fencing.PoisonPill;
+
 namespace Cluster.Fencing.Watchdog.Tests;
 
 /// <summary>The arithmetic of <see cref="SelfFencingTime"/> against machines that do their worst within the stated bounds.</summary>
@@ -11,7 +13,35 @@ public sealed class SelfFencingTimeTests
     public void The_default_wait_is_lease_guard_and_margin_by_the_slowest_clock()
     {
         var known = new SelfFencing(1, SelfFencingTime.Guard(s_timeout), TimeSpan.FromMilliseconds(770), Bound);
-        Assert.InRange(SelfFencingTime.Wait(known, TimeSpan.FromSeconds(1)), TimeSpan.FromMilliseconds(12_770), TimeSpan.FromMilliseconds(12_771));
+        Assert.InRange(SelfFencingTime.Wait(known, TimeSpan.FromSeconds(1)), TimeSpan.FromMilliseconds(18_271), TimeSpan.FromMilliseconds(18_272));
+    }
+
+    [Fact]
+    public void A_node_that_announced_two_timeouts_is_waited_for_as_long_as_one_that_announces_three()
+    {
+        for (var timeout = TimeSpan.FromSeconds(1); timeout <= TimeSpan.FromMinutes(10); timeout += TimeSpan.FromSeconds(1))
+        {
+            var known = new SelfFencing(1, SelfFencingTime.Guard(timeout), TimeSpan.Zero, 1);
+            var expected = (3 * timeout) + TimeSpan.FromMilliseconds(1);
+            Assert.Equal(expected, SelfFencingTime.Wait(known, TimeSpan.Zero));
+            Assert.Equal(expected, SelfFencingTime.Wait(known with { Guard = 2 * timeout }, TimeSpan.Zero));
+
+            var onDisk = PillTime.Guard(timeout);
+            Assert.Equal(onDisk, PillTime.Wait(known, TimeSpan.Zero, onDisk, TimeSpan.Zero));
+            Assert.Equal(onDisk, PillTime.Wait(known, TimeSpan.Zero, 2 * timeout, TimeSpan.Zero));
+        }
+    }
+
+    [Fact]
+    public void The_default_waits_fit_the_default_attempt_deadline()
+    {
+        var known = new SelfFencing(1, SelfFencingTime.Guard(s_timeout), s_lease * 1.11, 1.11);
+        var device = new FenceDevice("d", "", ["n1"], new Dictionary<string, string> { ["devices"] = "/dev/a" });
+        var pill = PillTime.Wait(known, TimeSpan.FromSeconds(3), PillTime.Guard(s_timeout), PillOptions.From(device).Margin);
+
+        // Half a second is left for writing the pill.
+        Assert.InRange(pill.TotalSeconds, 19, 19.5);
+        Assert.InRange(SelfFencingTime.Wait(known, WatchdogOptions.From(device).Margin).TotalSeconds, 18, 19.5);
     }
 
     [Fact]
@@ -38,7 +68,7 @@ public sealed class SelfFencingTimeTests
 
     private static double Rate(Random random) => 1 + ((random.NextDouble() - 0.5) * 0.1);
 
-    /// <summary>When a machine is reset whose lease was granted at 0, and whose petting thread is stopped wherever it hurts.</summary>
+    /// <summary>When a machine is reset whose lease was granted at 0, and whose petting thread is stopped, and whose process dies, wherever it hurts.</summary>
     private static double ResetOf(Random random, double rate)
     {
         double leaseEnd = s_lease.TotalSeconds / rate;
@@ -54,7 +84,8 @@ public sealed class SelfFencingTimeTests
 
             if (now >= leaseEnd)
             {
-                continue;
+                // No more pets, but the process may die before the reset, and closing the device pets it.
+                return petted + (timeout * Math.Min(1, 2 * random.NextDouble())) + timeout;
             }
 
             // It has decided. Perhaps it is stopped before it pets, and for as long as it can be without being reset.

@@ -2,8 +2,8 @@ namespace Cluster.Fencing.Watchdog.Tests;
 
 public sealed class WatchdogAgentTests
 {
-    private static readonly SelfFencing s_known = new(17, TimeSpan.FromSeconds(10), TimeSpan.FromMilliseconds(770), 1.1);
-    private static readonly TimeSpan s_wait = TimeSpan.FromMilliseconds(770 + 11_000 + 1_000);
+    private static readonly SelfFencing s_known = new(17, TimeSpan.FromSeconds(11), TimeSpan.FromMilliseconds(770), 1.1);
+    private static readonly TimeSpan s_wait = TimeSpan.FromMilliseconds(770 + 12_100 + 1_000);
     private readonly ManualTime _time = new();
 
     [Fact]
@@ -17,7 +17,7 @@ public sealed class WatchdogAgentTests
         FenceResult result = await off;
 
         Assert.Equal((true, FenceEvidence.SelfFenced, PowerState.Unknown, FenceFailure.None), (result.Succeeded, result.Evidence, result.Power, result.Failure));
-        Assert.Contains("12.77 s", result.Detail, StringComparison.Ordinal);
+        Assert.Contains("13.87 s", result.Detail, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -67,7 +67,7 @@ public sealed class WatchdogAgentTests
         FenceResult result = await Agent().ExecuteAsync(Off(s_known) with { Deadline = TimeSpan.FromSeconds(12) }, CancellationToken.None);
 
         Assert.Equal((false, FenceFailure.Configuration), (result.Succeeded, result.Failure));
-        Assert.Contains("Set fencing.attemptDeadline to at least 14 s", result.Detail, StringComparison.Ordinal);
+        Assert.Contains("Set fencing.attemptDeadline to at least 15 s", result.Detail, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -52,6 +52,22 @@ public sealed class WatchdogKeeperTests : IDisposable
     }
 
     [Fact]
+    public void A_late_pet_and_then_a_late_close_stay_within_the_promise()
+    {
+        var end = _now + TimeSpan.FromSeconds(3);
+        _vitals = new WatchdogVitals(true, end, false, 0);
+        Live(TimeSpan.FromMilliseconds(2_900));
+        _device.BeforePet = () => _now += TimeSpan.FromMilliseconds(4_800);
+        Beat();
+        _device.BeforePet = null;
+
+        _now += TimeSpan.FromMilliseconds(4_800);
+        _keeper.Stop(inOrder: false);
+
+        Assert.InRange(_device.ResetsAt!.Value, end + (2.5 * s_timeout), end + _keeper.Guard);
+    }
+
+    [Fact]
     public void Status_tells_the_age_the_margin_and_the_longest_gap()
     {
         _vitals = new WatchdogVitals(true, TimeSpan.MaxValue, false, 0);

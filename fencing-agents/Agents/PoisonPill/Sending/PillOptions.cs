@@ -18,7 +18,7 @@ internal sealed record PillOptions(IReadOnlyList<string> Devices, PillAction Act
             Type = FenceParameterType.Choice,
             Choices = ["reset", "off"],
         },
-        new FenceParameter("margin", Required: false, Secret: false, "1000", "How many milliseconds to wait beyond the time by which the target must have been stopped.")
+        new FenceParameter("margin", Required: false, Secret: false, "500", "How many milliseconds to wait beyond the time by which the target must have been stopped.")
         {
             Type = FenceParameterType.Integer,
         },
@@ -35,6 +35,6 @@ internal sealed record PillOptions(IReadOnlyList<string> Devices, PillAction Act
         }
 
         var action = reader.OneOf("action", "reset", "off") == "off" ? PillAction.Off : PillAction.Reset;
-        return new PillOptions(paths, action, TimeSpan.FromMilliseconds(reader.Integer("margin", 1000, 0, 600_000)));
+        return new PillOptions(paths, action, TimeSpan.FromMilliseconds(reader.Integer("margin", 500, 0, 600_000)));
     }
 }

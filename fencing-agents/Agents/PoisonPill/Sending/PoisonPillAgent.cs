@@ -77,9 +77,11 @@ internal sealed class PoisonPillAgent(PillOptions options, string cluster, strin
         try
         {
             using var device = PillDevice.Open(open(path), cluster);
-            return device.ReadOwners().Exists(owner => owner.Name == request.Target && owner.Life != 0 && (request.SelfFencing is not { } known || known.Life == owner.Life))
-                ? (FenceFailure.None, "")
-                : (FenceFailure.Configuration, $"on {path} {request.Target} does not say that its present life looks for pills");
+            var owner = device.ReadOwners().Find(each => each.Name == request.Target && each.Life != 0 && (request.SelfFencing is not { } known || known.Life == each.Life));
+            var trouble = owner is null ? $"on {path} {request.Target} does not say that its present life looks for pills"
+                : request.SelfFencing is { } target ? Objection(request.Target, request.OffWithin ?? TimeSpan.MaxValue, target, device.Superblock, owner)
+                : null;
+            return trouble is null ? (FenceFailure.None, "") : (FenceFailure.Configuration, trouble);
         }
         catch (Exception error) when (error is IOException or PoisonPillException)
         {
@@ -96,7 +98,7 @@ internal sealed class PoisonPillAgent(PillOptions options, string cluster, strin
         }
 
         var leaving = options.Devices.Select(path => _sender.LeaveAsync(
-            path, options.Devices.Count, request.Target, target.Life, options.Action, (set, owner) => Objection(request, target, set, owner))).ToList();
+            path, options.Devices.Count, request.Target, target.Life, options.Action, (set, owner) => Objection(request.Target, request.Deadline, target, set, owner))).ToList();
         try
         {
             var stood = await MajorityAsync(leaving, request.Deadline, cancellation).ConfigureAwait(false);
@@ -139,18 +141,18 @@ internal sealed class PoisonPillAgent(PillOptions options, string cluster, strin
 
     private TimeSpan WaitFor(SelfFencing target, Superblock set, OwnerBlock owner) => PillTime.Wait(target, set.ReadTimeout, owner.Guard, options.Margin);
 
-    private string? Objection(FenceRequest request, SelfFencing target, Superblock set, OwnerBlock owner)
+    private string? Objection(string name, TimeSpan deadline, SelfFencing target, Superblock set, OwnerBlock owner)
     {
         if (owner.Guard <= TimeSpan.Zero)
         {
-            return $"{request.Target} says that no watchdog guards it, so a pill that it can't obey would prove nothing; configure 'watchdog' on it";
+            return $"{name} says that no watchdog guards it, so a pill that it can't obey would prove nothing; configure 'watchdog' on it";
         }
 
         var wait = WaitFor(target, set, owner);
-        return wait <= request.Deadline ? null : string.Create(
+        return wait <= deadline ? null : string.Create(
             CultureInfo.InvariantCulture,
-            $"a pill for {request.Target} must be waited out for {wait.TotalSeconds:0.###} s, but the attempt may take {request.Deadline.TotalSeconds:0.###} s; set fencing.attemptDeadline to at least "
-            + $"{Math.Ceiling(wait.TotalSeconds) + 2:0} s");
+            $"a pill for {name} must be waited out for {wait.TotalSeconds:0.###} s, but the attempt may take {deadline.TotalSeconds:0.###} s; set fencing.attemptDeadline to at least "
+            + $"{Math.Ceiling(wait.TotalSeconds) + 2:0} s (and the device's off timeout, if it has one), or give {name} a shorter watchdog.timeout");
     }
 
     private async Task<List<LeftMessage>> MajorityAsync(List<Task<LeftMessage>> leaving, TimeSpan patience, CancellationToken cancellation)

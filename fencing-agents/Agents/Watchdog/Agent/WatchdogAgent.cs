@@ -38,8 +38,10 @@ internal sealed class WatchdogAgent(WatchdogOptions options, TimeProvider time, 
     /// <inheritdoc />
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
+    private static TimeSpan GuardOf(SelfFencing known) => SelfFencingTime.Covering(known.Guard, SelfFencingTime.Guard);
+
     private static string Words(ProbeRequest request) => request.SelfFencing is { } guard
-        ? string.Create(CultureInfo.InvariantCulture, $"{request.Target} said that its watchdog stops it within {guard.Guard.TotalSeconds:0.###} s of the end of its lease.")
+        ? string.Create(CultureInfo.InvariantCulture, $"The watchdog of {request.Target} stops it within {GuardOf(guard).TotalSeconds:0.###} s of the end of its lease.")
         : $"There is no device to be reached; whether a watchdog guards {request.Target} is what it said when it joined.";
 
     /// <summary>Why a target can't be fenced so; null when it can.</summary>
@@ -59,11 +61,27 @@ internal sealed class WatchdogAgent(WatchdogOptions options, TimeProvider time, 
             string.Create(
                 CultureInfo.InvariantCulture,
                 $"The watchdog of {target} must be waited out for {wait.TotalSeconds:0.###} s, but the attempt may take {deadline.TotalSeconds:0.###} s. Set fencing.attemptDeadline to at least "
-                + $"{Math.Ceiling(wait.TotalSeconds) + 1:0} s, or give {target} a shorter watchdog.timeout."));
+                + $"{Math.Ceiling(wait.TotalSeconds) + 1:0} s (and the device's off timeout, if it has one), or give {target} a shorter watchdog.timeout."));
     }
 
-    private TimeSpan WaitFor(SelfFencing known) =>
-        mutations.HasFlag(PettingMutations.WaitsTooShort) ? known.Guard / 4 : SelfFencingTime.Wait(known, options.Margin);
+    /// <summary>How long to wait for a target; the simulator waits by this too.</summary>
+    internal static TimeSpan WaitFor(SelfFencing known, TimeSpan margin, PettingMutations mutations)
+    {
+        var wait = SelfFencingTime.Wait(known, margin);
+        if (mutations.HasFlag(PettingMutations.WaitsTooShort))
+        {
+            wait = known.Guard / 4;
+        }
+
+        if (mutations.HasFlag(PettingMutations.IgnoresPetOnClose))
+        {
+            wait = known.LeaseBound + (known.Guard * 2 / 3 * known.ClockRateBound) + margin;
+        }
+
+        return wait;
+    }
+
+    private TimeSpan WaitFor(SelfFencing known) => WaitFor(known, options.Margin, mutations);
 
     private async Task<FenceResult> WaitAsync(FenceRequest request, CancellationToken cancellation)
     {
@@ -82,6 +100,6 @@ internal sealed class WatchdogAgent(WatchdogOptions options, TimeProvider time, 
 
         return FenceResult.SelfFenced(string.Create(
             CultureInfo.InvariantCulture,
-            $"Waited {wait.TotalSeconds:0.###} s: by then the watchdog of {request.Target} has reset it, which it said it does within {request.SelfFencing!.Guard.TotalSeconds:0.###} s of the end of its lease."));
+            $"Waited {wait.TotalSeconds:0.###} s: by then the watchdog of {request.Target} has reset it, which it does within {GuardOf(request.SelfFencing!).TotalSeconds:0.###} s of the end of its lease."));
     }
 }

@@ -12,5 +12,11 @@ internal readonly record struct DriverInfo(uint Options, uint FirmwareVersion, s
     public const uint MagicClose = 0x0100;
     public const uint KeepAlivePing = 0x8000;
 
-    public bool Has(uint option) => (Options & option) != 0;
+    /// <summary>
+    /// Whether this is <c>ipmi_watchdog</c>, which predates the kernel's watchdog core: it reports no options although it has
+    /// them, has no entry in /sys/class/watchdog, and starts its timer with the first pet or write.
+    /// </summary>
+    public bool IsIpmi => Identity == "IPMI" && Options == 0;
+
+    public bool Has(uint option) => ((IsIpmi ? SetTimeout | MagicClose | KeepAlivePing : Options) & option) != 0;
 }

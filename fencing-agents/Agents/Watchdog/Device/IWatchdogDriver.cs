@@ -29,4 +29,11 @@ internal interface IWatchdogDriver : IDisposable
 
     /// <summary>Whether the driver goes on ticking whatever is done; null when the system does not tell.</summary>
     bool? NoWayOut();
+
+    /// <summary>WDIOC_SETOPTIONS with WDIOS_DISABLECARD.</summary>
+    /// <exception cref="IOException">The driver refused.</exception>
+    void Disable();
+
+    /// <summary>A parameter of the module <c>ipmi_watchdog</c>; null when the system does not tell.</summary>
+    string? IpmiParameter(string name);
 }

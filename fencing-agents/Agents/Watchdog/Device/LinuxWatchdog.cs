@@ -61,13 +61,15 @@ public sealed class LinuxWatchdog : IWatchdogDevice
                 error);
         }
 
+        DriverInfo info = default;
         try
         {
-            return Prepare(driver, path, seconds);
+            info = driver.Support();
+            return Prepare(driver, info, path, seconds);
         }
         catch (Exception error) when (error is WatchdogException or IOException)
         {
-            GiveBack(driver);
+            GiveBack(driver, info);
             throw error as WatchdogException ?? new WatchdogException($"the watchdog {path} does not do what it must: {error.Message}; use another driver", error);
         }
     }
@@ -95,16 +97,22 @@ public sealed class LinuxWatchdog : IWatchdogDevice
     /// <summary>Closes the device; without <see cref="Disarm"/> before, its timer goes on and resets the machine.</summary>
     public void Dispose() => _driver.Dispose();
 
-    private static LinuxWatchdog Prepare(IWatchdogDriver driver, string path, int seconds)
+    private static LinuxWatchdog Prepare(IWatchdogDriver driver, DriverInfo info, string path, int seconds)
     {
-        var info = driver.Support();
         if (!info.Has(DriverInfo.SetTimeout) || !info.Has(DriverInfo.KeepAlivePing))
         {
             throw new WatchdogException(
                 $"the watchdog {path} ({info.Identity}) can't be {(info.Has(DriverInfo.KeepAlivePing) ? "given a timeout" : "petted")}; use another driver");
         }
 
-        var noWayOut = driver.NoWayOut();
+        if (info.IsIpmi && driver.IpmiParameter("action") == "none")
+        {
+            throw new WatchdogException(
+                $"the watchdog {path} ({info.Identity}) does nothing when its time is over; load ipmi_watchdog with action=reset");
+        }
+
+        // For ipmi_watchdog, /sys/class/watchdog/watchdog0 would be another driver's.
+        var noWayOut = info.IsIpmi ? driver.IpmiParameter("nowayout") is "Y" or "1" : driver.NoWayOut();
         if (!info.Has(DriverInfo.MagicClose) && noWayOut != true)
         {
             // Its timer stops when the daemon dies, and a node that is taken for stopped would run on.
@@ -122,14 +130,26 @@ public sealed class LinuxWatchdog : IWatchdogDevice
                 $"the watchdog {path} ({info.Identity}) was asked for a timeout of {seconds} s and granted {granted} s; set watchdog.timeout to what it grants, or use another driver"));
         }
 
+        if (info.IsIpmi)
+        {
+            // Its timer starts only now, and a BMC that does not answer shows here, before the node promises anything.
+            driver.KeepAlive();
+        }
+
         return new LinuxWatchdog(driver, info, seconds, canDisarm: info.Has(DriverInfo.MagicClose) && noWayOut != true);
     }
 
     /// <summary>Nobody counts on it yet: its timer is stopped where that is possible, or the machine would be reset for a mistake in a file.</summary>
-    private static void GiveBack(IWatchdogDriver driver)
+    private static void GiveBack(IWatchdogDriver driver, DriverInfo info)
     {
         try
         {
+            if (info.IsIpmi)
+            {
+                // With nowayout, the write below and the close would each start a timer that has not run yet.
+                driver.Disable();
+            }
+
             driver.AnnounceClose();
         }
         catch (IOException)

@@ -10,10 +10,12 @@ internal sealed partial class LinuxWatchdogDriver : IWatchdogDriver
     private const int WriteOnly = 1;
     private const int CloseOnExec = 0x80000;
     private const int IdentityBytes = 32;
+    private const int DisableCard = 1;
 
-    // _IOR('W', 0, struct watchdog_info), _IOR('W', 2, int), _IOR('W', 5, int), _IOWR('W', 6, int), _IOR('W', 7, int) of linux/watchdog.h, as most architectures encode them.
+    // _IOR('W', 0, struct watchdog_info), _IOR('W', 2, int), _IOR('W', 4, int), _IOR('W', 5, int), _IOWR('W', 6, int), _IOR('W', 7, int) of linux/watchdog.h, as most architectures encode them.
     private const ulong GetSupport = 0x80285700;
     private const ulong GetBootStatus = 0x80045702;
+    private const ulong SetOptions = 0x80045704;
     private const ulong Ping = 0x80045705;
     private const ulong SetTime = 0xC0045706;
     private const ulong GetTime = 0x80045707;
@@ -94,22 +96,38 @@ internal sealed partial class LinuxWatchdogDriver : IWatchdogDriver
         // The old name is an alias of the first device.
         var name = Path.GetFileName(_path);
         var entry = name == "watchdog" ? "watchdog0" : name;
+        return ReadText($"/sys/class/watchdog/{entry}/nowayout") switch
+        {
+            "1" => true,
+            "0" => false,
+            _ => null,
+        };
+    }
+
+    public unsafe void Disable()
+    {
+        var option = DisableCard;
+        if (Control(_device, SetOptions, &option) != 0)
+        {
+            throw Failure("WDIOC_SETOPTIONS");
+        }
+    }
+
+    public string? IpmiParameter(string name) => ReadText($"/sys/module/ipmi_watchdog/parameters/{name}");
+
+    public void Dispose() => _device.Dispose();
+
+    private static string? ReadText(string path)
+    {
         try
         {
-            return File.ReadAllText($"/sys/class/watchdog/{entry}/nowayout").Trim() switch
-            {
-                "1" => true,
-                "0" => false,
-                _ => null,
-            };
+            return File.ReadAllText(path).Trim();
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             return null;
         }
     }
-
-    public void Dispose() => _device.Dispose();
 
     private static IOException Failure(string call) => new($"{call}: {Marshal.GetLastPInvokeErrorMessage()}");
 

@@ -15,4 +15,7 @@ internal enum PettingMutations
 
     /// <summary>The others do not wait for the end of the watchdog's time.</summary>
     WaitsTooShort = 4,
+
+    /// <summary>The others wait for two timeouts, and so not for the pet that closing the device causes.</summary>
+    IgnoresPetOnClose = 8,
 }

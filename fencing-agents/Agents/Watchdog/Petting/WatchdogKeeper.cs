@@ -58,6 +58,9 @@ public sealed partial class WatchdogKeeper : IDisposable
     /// <summary>For how long the core may stand still before the watchdog is not petted any more.</summary>
     public static TimeSpan PatienceOf(TimeSpan timeout) => timeout / 2 > s_leastPatience ? timeout / 2 : s_leastPatience;
 
+    /// <summary>How long the keeper sleeps between a pet and its next decision.</summary>
+    internal static TimeSpan PauseOf(TimeSpan timeout) => timeout / PetsPerTimeout < s_longestPause ? timeout / PetsPerTimeout : s_longestPause;
+
     /// <summary>Begins to pet.</summary>
     public void Start()
     {
@@ -140,13 +143,12 @@ public sealed partial class WatchdogKeeper : IDisposable
 
     private void Run()
     {
-        var pause = _device.Timeout / PetsPerTimeout;
-        pause = pause < s_longestPause ? pause : s_longestPause;
-        do
+        // Opening the device was the first pet. PillTime.Guard relies on a pause between every pet and the next decision.
+        var pause = PauseOf(_device.Timeout);
+        while (!_stop.Wait(pause))
         {
             Round();
         }
-        while (!_stop.Wait(pause));
     }
 
     private bool TryPet()
