@@ -7,7 +7,7 @@ namespace Cluster.Simulation.Machines;
 
 /// <summary>
 /// A timer on a machine that resets it, by the machine's clock and whatever runs or stands still there, and the thread of clusterd that pets it by the product's own rule. That thread
-/// may be stopped anywhere, also between looking at the clock and petting.
+/// may be stopped anywhere, also between looking at the clock and petting. When the process ends without disarming, the kernel closes the device, which pets it once more.
 /// </summary>
 internal sealed class SimulatedWatchdog(World world, Machine machine, WatchdogPlan plan)
 {
@@ -15,6 +15,7 @@ internal sealed class SimulatedWatchdog(World world, Machine machine, WatchdogPl
     private PettingRule _rule = NewRule(world, plan);
     private MonotonicTime _pettedAt;
     private int _arming;
+    private bool _isOpen;
 
     /// <summary>Whether it ticks.</summary>
     public bool IsArmed { get; private set; }
@@ -29,6 +30,7 @@ internal sealed class SimulatedWatchdog(World world, Machine machine, WatchdogPl
     public void Arm(Daemon daemon)
     {
         IsArmed = true;
+        _isOpen = true;
         CoreIsStuck = false;
         _arming++;
         _rule = NewRule(world, plan);
@@ -67,7 +69,7 @@ internal sealed class SimulatedWatchdog(World world, Machine machine, WatchdogPl
 
     private void Round(Daemon daemon, int arming)
     {
-        if (arming != _arming || !daemon.Alive)
+        if (HasEnded(daemon, arming))
         {
             return;
         }
@@ -82,12 +84,71 @@ internal sealed class SimulatedWatchdog(World world, Machine machine, WatchdogPl
         PetVerdict verdict = _rule.Judge(VitalsOf(daemon), SpanOf(machine.Clock.Now));
         // A thread that is stopped for longer than the timer lets has its healthy machine reset: a fault like others, and over with them.
         long late = !world.Healing && _random.Chance(0.03) ? _random.LogMs(10, 1_500) : _random.LogMs(0.01, 1);
+        if (verdict == PetVerdict.HasLease && plan.HasWorstTiming && !world.Healing)
+        {
+            world.After(pause, () => PetLateIfLast(daemon, arming, pause));
+            return;
+        }
+
         world.After(late, () => Finish(daemon, arming, PettingRule.Allows(verdict), pause));
+    }
+
+    /// <summary>If the lease has ended since the decision, the pet comes as late as it can, and so does the end of the process.</summary>
+    private void PetLateIfLast(Daemon daemon, int arming, long pause)
+    {
+        if (arming != _arming || machine.Clock.Now < daemon.Core.LeaseDeadline)
+        {
+            Finish(daemon, arming, allowed: true, pause);
+            return;
+        }
+
+        world.After(UntilJustBeforeReset(), () =>
+        {
+            Finish(daemon, arming, allowed: true, pause);
+            DieJustBeforeReset(daemon, arming);
+        });
+    }
+
+    private void DieJustBeforeReset(Daemon daemon, int arming)
+    {
+        MonotonicTime lastPet = _pettedAt;
+        world.After(UntilJustBeforeReset(), () =>
+        {
+            if (arming == _arming && daemon.Alive && _pettedAt == lastPet && !machine.Paused)
+            {
+                machine.CrashProcess(SimTime.Ms(100));
+                Close();
+            }
+        });
+    }
+
+    private long UntilJustBeforeReset() =>
+        Math.Max(1, machine.Clock.ToTrue(Math.Max(0, (_pettedAt + (plan.Timeout * 0.98) - machine.Clock.Now).Ticks * 100)));
+
+    /// <summary>Whether the petting thread is gone. A process takes a moment to exit, so its device is closed when this notices.</summary>
+    private bool HasEnded(Daemon daemon, int arming)
+    {
+        if (arming == _arming && !daemon.Alive)
+        {
+            Close();
+        }
+
+        return arming != _arming || !daemon.Alive;
+    }
+
+    private void Close()
+    {
+        if (_isOpen)
+        {
+            _isOpen = false;
+            world.Trace.Line(machine.Number, $"the watchdog is closed, which pets it");
+            Pet();
+        }
     }
 
     private void Finish(Daemon daemon, int arming, bool allowed, long pause)
     {
-        if (arming != _arming || !daemon.Alive)
+        if (HasEnded(daemon, arming))
         {
             return;
         }

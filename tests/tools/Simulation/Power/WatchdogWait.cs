@@ -49,9 +49,8 @@ internal sealed class WatchdogWait(World world, FenceOrder order, Daemon executo
         }
     }
 
-    private TimeSpan WaitFor(TargetGuard guard) => world.Mutant.Petting.HasFlag(PettingMutations.WaitsTooShort)
-        ? guard.SelfFencing / 4
-        : SelfFencingTime.Wait(new SelfFencing(guard.Life.Value, guard.SelfFencing, guard.LeaseBound, guard.ClockRateBound), WatchdogPlan.Margin);
+    private TimeSpan WaitFor(TargetGuard guard) => WatchdogAgent.WaitFor(
+        new SelfFencing(guard.Life.Value, guard.SelfFencing, guard.LeaseBound, guard.ClockRateBound), WatchdogPlan.Margin, world.Mutant.Petting);
 
     private void Wait(MonotonicTime until)
     {

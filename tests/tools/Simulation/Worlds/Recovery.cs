@@ -19,7 +19,9 @@ internal sealed class Recovery(World world)
     private readonly SortedSet<uint> _paced = [];
     private long _overrideAt;
     private long _confirmAt;
-    private long _bound = s_bound;
+
+    // Watchdogs may have to be waited out one after the other.
+    private long _bound = s_bound + SimTime.Of(world.Plan.NodeCount * (world.Plan.Watchdog?.Guard ?? TimeSpan.Zero));
 
     public void Run()
     {

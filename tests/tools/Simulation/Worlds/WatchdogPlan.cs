@@ -15,6 +15,12 @@ internal sealed record WatchdogPlan(TimeSpan Timeout, int Level)
     // Leases of up to 1,950 ms × 1.11 or 1,750 ms × 1.25 by SettingsTurn.
     private static readonly TimeSpan s_longestLease = TimeSpan.FromMilliseconds(2_200);
 
+    /// <summary>Whether the last pet and the end of the process come as late as they can, so that the reset does too.</summary>
+    public bool HasWorstTiming { get; init; }
+
+    /// <summary>What its nodes promise.</summary>
+    public TimeSpan Guard => SelfFencingTime.Guard(Timeout);
+
     /// <summary>Whether nothing else can stop a node.</summary>
     public bool IsAlone => Level == 1;
 
@@ -28,15 +34,17 @@ internal sealed record WatchdogPlan(TimeSpan Timeout, int Level)
             return null;
         }
 
-        return new WatchdogPlan(TimeSpan.FromMilliseconds(random.Between(600, 2_000)), random.Chance(guarded == true ? 0.8 : 0.5) ? 1 : switches + 1);
+        WatchdogPlan plan = new(TimeSpan.FromMilliseconds(random.Between(600, 2_000)), random.Chance(guarded == true ? 0.8 : 0.5) ? 1 : switches + 1);
+        return plan with { HasWorstTiming = random.Chance(0.25) };
     }
 
     /// <summary>The levels and the time that an attempt needs.</summary>
     public FencePolicy Apply(FencePolicy policy) => policy with
     {
         Levels = policy.Levels.ToDictionary(level => level.Key, IReadOnlyList<int> (level) => [.. Enumerable.Range(1, Level)]),
-        AttemptDeadline = s_longestLease + (SettingsTurn.GreatestRateBound * SelfFencingTime.Guard(Timeout)) + TimeSpan.FromSeconds(1),
+        AttemptDeadline = SelfFencingTime.Wait(
+            new(0, Guard, s_longestLease, SettingsTurn.GreatestRateBound), TimeSpan.FromSeconds(1)),
     };
 
-    public override string ToString() => $", watchdogs of {Timeout.TotalMilliseconds:F0} ms at level {Level}";
+    public override string ToString() => $", watchdogs of {Timeout.TotalMilliseconds:F0} ms at level {Level}{(HasWorstTiming ? " with the worst timing" : "")}";
 }
