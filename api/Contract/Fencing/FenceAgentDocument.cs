@@ -102,6 +102,9 @@ public enum FenceAgentMeans
 
     /// <summary>A person does it.</summary>
     Human,
+
+    /// <summary>It stops nothing. It runs before the other devices of its level, and can fail the level.</summary>
+    Veto,
 }
 
 /// <summary>The fencing plug-ins of the answering node's daemon.</summary>

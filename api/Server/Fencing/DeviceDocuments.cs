@@ -45,6 +45,7 @@ internal static class DeviceDocuments
             FenceAgentKind.Fabric => FenceAgentMeans.Fabric,
             FenceAgentKind.SelfFencing => FenceAgentMeans.SelfFencing,
             FenceAgentKind.Human => FenceAgentMeans.Human,
+            FenceAgentKind.Veto => FenceAgentMeans.Veto,
             _ => FenceAgentMeans.Power,
         },
         Actions = [.. about.Actions.Select(action => action.ToString().ToLowerInvariant())],

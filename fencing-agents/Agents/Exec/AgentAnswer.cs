@@ -24,4 +24,11 @@ internal sealed record AgentAnswer(int? ExitCode, string Output, string Error)
 
     /// <summary>The signal that ended it, or ended what it ran and passed on; null when none did.</summary>
     public int? Signal => ExitCode > SignalBase && ExitCode <= SignalBase + LastSignal ? ExitCode - SignalBase : null;
+
+    /// <summary>Whether it was started and did not come to its own end.</summary>
+    public bool WasKilled => TimedOut || Flooded || Signal is not null;
+
+    /// <summary>Of the answers to one order for several supplies, the one that speaks for all.</summary>
+    public static AgentAnswer Worst(IEnumerable<AgentAnswer> answers) => answers.MaxBy(answer =>
+        answer.WasKilled ? 4 : AnswerReader.IsUnfinished(answer) ? 3 : answer.ExitCode != 0 ? 2 : AnswerReader.SaysAlreadyOff(answer) ? 1 : 0)!;
 }

@@ -1,4 +1,5 @@
 using System.Xml;
+using Cluster.Fencing.Exec.Catalog;
 using Cluster.Fencing.Exec.Metadata;
 
 namespace Cluster.Fencing.Exec;
@@ -11,6 +12,11 @@ internal static class AgentDescriber
         string executable, TimeSpan deadline, CancellationToken cancellation)
     {
         var agent = Path.GetFileName(executable);
+        if (AgentCatalog.Find(executable) is { IsOtherProgram: true, Refusal: { } why })
+        {
+            return (null, FenceResult.Failed(FenceFailure.Configuration, ExecRefusals.ProvesNothing(agent, why)));
+        }
+
         var input = AgentInput.ForMetadata();
         var answer = await AgentProcess.RunAsync(new AgentCommand(executable, input.Text), deadline, cancellation).ConfigureAwait(false);
         if (answer.ExitCode != 0)

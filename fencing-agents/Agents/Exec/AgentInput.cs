@@ -17,35 +17,21 @@ internal sealed class AgentInput
     public SecretCleaner Cleaner { get; }
 
     /// <summary>Resolves every secret once, to find a bad reference when the configuration is read.</summary>
-    public static void Check(ExecOptions options, ISecretSource secrets) => Resolve(options, secrets);
+    public static void Check(ExecOptions options, ISecretSource secrets) => Resolve(options.Device, options.Settings, secrets);
 
-    /// <summary>The input for one action.</summary>
-    /// <param name="options">The device.</param>
-    /// <param name="action">The agent's word for the action.</param>
-    /// <param name="plug">The agent's word for the target at the device, and what it is called there; null where neither is needed.</param>
-    /// <param name="target">The node's name; null for an action on the device itself.</param>
+    /// <summary>The input for one call.</summary>
+    /// <param name="device">The device's name, for messages.</param>
+    /// <param name="parameters">All that the agent is given, in order; secret ones are references.</param>
     /// <param name="secrets">Where references lead.</param>
-    public static AgentInput For(
-        ExecOptions options, string action, (string Parameter, string Name)? plug, string? target, ISecretSource secrets)
+    public static AgentInput For(string device, IEnumerable<KeyValuePair<string, string>> parameters, ISecretSource secrets)
     {
         var text = new StringBuilder();
-        var values = Resolve(options, secrets);
+        var values = Resolve(device, parameters, secrets);
         foreach (var (name, value, _) in values)
         {
             Add(text, name, value);
         }
 
-        if (plug is { } named)
-        {
-            Add(text, named.Parameter, named.Name);
-        }
-
-        if (target is not null)
-        {
-            Add(text, "nodename", target);
-        }
-
-        Add(text, "action", action);
         return new AgentInput(
             text.ToString(), new SecretCleaner(values.Where(value => value.Secret).Select(value => value.Value)));
     }
@@ -61,17 +47,18 @@ internal sealed class AgentInput
         text.Append(name).Append('=').Append(quoted ? $"\"{value}\"" : value).Append('\n');
     }
 
-    private static List<(string Name, string Value, bool Secret)> Resolve(ExecOptions options, ISecretSource secrets)
+    private static List<(string Name, string Value, bool Secret)> Resolve(
+        string device, IEnumerable<KeyValuePair<string, string>> parameters, ISecretSource secrets)
     {
         var values = new List<(string, string, bool)>();
-        foreach (var (name, configured) in options.Settings)
+        foreach (var (name, configured) in parameters)
         {
             var secret = ExecOptions.IsSecret(name);
             var value = secret ? secrets.Resolve(configured) : configured;
             if (value.AsSpan().IndexOfAny('\n', '\r', '\0') >= 0)
             {
                 throw new FenceConfigurationException(
-                    $"Fence device '{options.Device}': the secret behind '{name}' has more than one line. Agents take one line only.");
+                    $"Fence device '{device}': the secret behind '{name}' has more than one line. Agents take one line only.");
             }
 
             values.Add((name, value, secret));

@@ -5,8 +5,7 @@ namespace Cluster.Fencing.Exec;
 
 /// <summary>The calls of an agent that one action makes, within the action's deadline.</summary>
 internal sealed class AgentRun(
-    ExecOptions options,
-    AgentMetadata metadata,
+    AgentProfile profile,
     ISecretSource secrets,
     FenceRequest request,
     long started,
@@ -15,31 +14,56 @@ internal sealed class AgentRun(
     private static readonly string?[] Device = [null];
 
     private SecretCleaner _cleaner = new([]);
+    private bool _delayed;
 
-    public AgentMetadata Metadata => metadata;
+    public AgentProfile Profile => profile;
 
-    public string Agent => options.AgentName;
+    public AgentMetadata Metadata => profile.Metadata;
+
+    public string Agent => profile.Options.AgentName;
 
     public string Target => request.Target;
 
-    public int Retries => options.Retries;
+    public int Retries => profile.Options.Retries;
 
     /// <summary>What the target is called at the device, a name for each of its supplies; empty where the device has one target only.</summary>
-    public IReadOnlyList<string> Plugs { get; } = metadata.PlugParameter is null ? [] : Lines(options, options.PlugsOf(request));
+    public IReadOnlyList<string> Plugs { get; } =
+        profile.TakesPlugs ? Lines(profile.Options, profile.PlugsOf(request.Target, request.Plugs)) : [];
 
     /// <summary>What is left of the deadline, never less than zero.</summary>
     public TimeSpan Remaining =>
         TimeSpan.FromTicks(Math.Max(0, (request.Deadline - Stopwatch.GetElapsedTime(started)).Ticks));
 
     /// <summary>Calls the agent once for one plug (null: the device as a whole); it is killed after <paramref name="limit"/>.</summary>
-    public async Task<AgentAnswer> CallAsync(string action, string? plug, TimeSpan limit)
+    public async Task<AgentAnswer> CallAsync(
+        string action, string? plug, TimeSpan limit, IReadOnlyList<KeyValuePair<string, string>>? overrides = null)
     {
-        (string, string)? named = plug is not null && metadata.PlugParameter is { } parameter ? (parameter, plug) : null;
-        var input = AgentInput.For(options, action, named, request.Target.Length > 0 ? request.Target : null, secrets);
+        var input = AgentInput.For(profile.Options.Device, Parameters(action, plug, overrides ?? []), secrets);
         _cleaner = input.Cleaner;
         return limit <= TimeSpan.Zero
             ? new AgentAnswer(null, "", "")
-            : await AgentProcess.RunAsync(new AgentCommand(options.Executable, input.Text), limit, cancellation).ConfigureAwait(false);
+            : await AgentProcess.RunAsync(new AgentCommand(profile.Options.Executable, input.Text), limit, cancellation)
+                .ConfigureAwait(false);
+    }
+
+    /// <summary>Gives an order for every supply, also after one failed. The agent's <c>delay</c> is served once in an action.</summary>
+    public async Task<List<AgentAnswer>> OrderAsync(string action)
+    {
+        var reserve = AgentTiming.Reserve(Remaining);
+        var answers = new List<AgentAnswer>();
+        var plugs = PlugsOrDevice();
+        foreach (var plug in plugs)
+        {
+            var delay = action == "off" ? AgentTiming.Delay(profile) : TimeSpan.Zero;
+            var skipsDelay = _delayed && delay > TimeSpan.Zero;
+            var available = Remaining - reserve;
+            var sleep = skipsDelay || delay > available ? TimeSpan.Zero : delay;
+            var share = sleep + ((available - sleep) / (plugs.Count - answers.Count));
+            answers.Add(await CallAsync(action, plug, share, skipsDelay ? [new("delay", "0")] : null).ConfigureAwait(false));
+            _delayed = true;
+        }
+
+        return answers;
     }
 
     /// <summary>
@@ -55,7 +79,7 @@ internal sealed class AgentRun(
             return (power, Failed("status", answer));
         }
 
-        if (power == PowerState.Off && metadata.TakesMissingForOff(options.Settings)
+        if (power == PowerState.Off && profile.TakesMissingForOff
             && await NotListedAsync(plug).ConfigureAwait(false) is { } missing)
         {
             return (PowerState.Unknown, missing);
@@ -65,21 +89,26 @@ internal sealed class AgentRun(
     }
 
     /// <summary>The power of the target: on while one of its supplies is, off when all are.</summary>
-    public async Task<(PowerState Power, FenceResult? Failed)> PowerAsync()
+    public async Task<FenceResult> StatusAsync()
     {
-        var together = PowerState.Off;
+        var (anyOn, anyOff) = (false, false);
         foreach (var plug in PlugsOrDevice())
         {
             var (power, failed) = await PowerAsync(plug).ConfigureAwait(false);
             if (failed is not null)
             {
-                return (PowerState.Unknown, failed);
+                return failed;
             }
 
-            together = power == PowerState.On ? PowerState.On : together;
+            anyOn |= power == PowerState.On;
+            anyOff |= power == PowerState.Off;
         }
 
-        return (together, null);
+        var state = !anyOn ? "off" : anyOff ? "on, with a supply off" : "on";
+        return FenceResult.Done(anyOn ? PowerState.On : PowerState.Off, $"{Agent} reports {Target} {state}.") with
+        {
+            HasSupplyOff = anyOn && anyOff,
+        };
     }
 
     /// <summary>The plugs, or null once where the device has one target only.</summary>
@@ -88,22 +117,16 @@ internal sealed class AgentRun(
     /// <summary>The targets that the device says it has.</summary>
     public async Task<FenceTargetList> ListAsync()
     {
-        if (metadata.ListAction is not { } action)
+        if (Metadata.ListAction is not { } action)
         {
             return FenceTargetList.Unsupported;
         }
 
         var answer = await CallAsync(action, null, Remaining).ConfigureAwait(false);
         return answer.ExitCode == 0
-            ? TargetListReader.Read(answer, action == "list-status", Separator())
+            ? TargetListReader.Read(answer, action == "list-status", Separator(), profile.Settings.IsYes("use_uuid"))
             : new FenceTargetList([], AnswerReader.Failure(answer), Explain(action, answer));
     }
-
-    /// <summary>Why this agent's "off" would show nothing as the device is configured; null when it would.</summary>
-    public FenceResult? RefusedForMissingAsOff() => options.AllowMissingAsOff || !metadata.TakesMissingForOff(options.Settings) ? null : FenceResult.Failed(
-        FenceFailure.Configuration,
-        $"{Agent} takes a target that its device does not know for one that is off, so its 'off' shows nothing. "
-        + "Set 'allowMissingAsOff' to have it checked against the device's list, or use another agent.");
 
     /// <summary>Waits, but not past the deadline.</summary>
     public Task PauseAsync(TimeSpan wanted) => Task.Delay(wanted < Remaining ? wanted : Remaining, cancellation);
@@ -124,11 +147,6 @@ internal sealed class AgentRun(
 
     private async Task<FenceResult?> NotListedAsync(string? plug)
     {
-        if (RefusedForMissingAsOff() is { } refused)
-        {
-            return refused;
-        }
-
         var list = await ListAsync().ConfigureAwait(false);
         if (list.Failure != FenceFailure.None)
         {
@@ -142,8 +160,26 @@ internal sealed class AgentRun(
             + "have been renamed or moved. Find it, or confirm by hand that it is stopped.");
     }
 
-    private string Separator() =>
-        options.Settings.FirstOrDefault(setting => setting.Key == "separator").Value
-        ?? metadata.Find("separator")?.Default
-        ?? ",";
+    private IEnumerable<KeyValuePair<string, string>> Parameters(
+        string action, string? plug, IReadOnlyList<KeyValuePair<string, string>> overrides)
+    {
+        List<KeyValuePair<string, string>> parameters =
+        [
+            .. profile.Settings.Values.Where(pair => !overrides.Any(other => other.Key == AgentMetadata.Canonical(pair.Key))),
+            .. overrides,
+        ];
+        if (plug is not null && Metadata.PlugParameter is { } parameter)
+        {
+            parameters.Add(new(parameter, plug));
+        }
+
+        if (Target.Length > 0 && profile.Traits.HostParameters.Length == 0)
+        {
+            parameters.Add(new("nodename", profile.Traits.NodeNameIsPlug ? plug ?? Target : Target));
+        }
+
+        return parameters.Append(new("action", action));
+    }
+
+    private string Separator() => profile.Settings["separator"] ?? Metadata.Find("separator")?.Default ?? ",";
 }

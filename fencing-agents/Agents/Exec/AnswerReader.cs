@@ -23,6 +23,31 @@ internal static class AnswerReader
         (FenceFailure.Configuration, ["not found"]),
     ];
 
+    // What an agent prints when it stopped before it could give an order. A timeout or a lost connection may come after one.
+    private static readonly string[] BeforeActing =
+    [
+        "unable to connect", "could not connect", "unable to establish", "connection refused", "no route", "network is unreachable",
+        "not resolve", "unknown host", "name or service not known", "login failed", "login incorrect", "authentication", "unauthori",
+        "access denied", "privilege", "you have to", "unable to find executable", "no module named",
+    ];
+
+    private static readonly string[] AfterActing = ["waiting to power", "verif"];
+
+    /// <summary>Whether an order failed and may have acted first: all failures but those that clearly came before.</summary>
+    public static bool IsUnfinished(AgentAnswer order)
+    {
+        bool Mentions(string[] words) => Array.Exists(words, word => order.Error.Contains(word, StringComparison.OrdinalIgnoreCase));
+        var neverActed = order.ExitCode is 3 or 10 or 11 or 126 or 127 || Mentions(BeforeActing);
+        return order is { ExitCode: not 0, NotStarted: false } && (order.WasKilled || Mentions(AfterActing) || !neverActed);
+    }
+
+    /// <summary>Whether an <c>off</c> did nothing because the target read off before it.</summary>
+    public static bool SaysAlreadyOff(AgentAnswer order) => order.Output.Contains("already off", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Whether a failure may pass. Wrong credentials that are tried again lock accounts, and a wrong setting stays wrong.</summary>
+    public static bool MayPass(AgentAnswer answer) =>
+        Failure(answer) is not (FenceFailure.Authentication or FenceFailure.Privilege or FenceFailure.Configuration);
+
     /// <summary>
     /// The power state that an answer to <c>status</c> proves. Exit code 2 means "off", but it is also what shells and interpreters
     /// end with when the agent itself is broken; so it counts only when the agent did not say "on", and either said "off" or had

@@ -1,28 +1,33 @@
 using System.Diagnostics;
-using Cluster.Fencing.Exec.Metadata;
 
 namespace Cluster.Fencing.Exec;
 
 /// <summary>
-/// Fences with an agent of the fence-agents kind. Success of <see cref="FenceAction.Off"/> means that the agent's own <c>status</c>
-/// said "off" afterwards; what <c>off</c> ended with is not taken for proof.
+/// Fences with an agent of the fence-agents kind. Success of <see cref="FenceAction.Off"/> means that the agent's <c>off</c>
+/// succeeded and its own <c>status</c> said "off" afterwards. For agents that only observe, see <see cref="ObserverActions"/>.
 /// </summary>
 internal sealed class ExecAgent(ExecOptions options, ISecretSource secrets) : IFenceAgent
 {
-    private AgentMetadata? _metadata;
+    // Killing a program takes time, and the result that names the cause must be there by the deadline.
+    private static readonly TimeSpan LongestWindDown = TimeSpan.FromMilliseconds(200);
+
+    private AgentProfile? _profile;
+    private string? _refusal;
     private bool _checked;
-    private string? _onlyTarget;
-    private string? _targetOnPlug;
+    private string? _onlyTarget = options.Source.Targets is [var only] ? only : null;
+    private string? _targetOnPlug = options.Source.Targets
+        .FirstOrDefault(target => !options.Plugs.ContainsKey(target) && !options.Source.Plugs.ContainsKey(target));
 
     /// <inheritdoc />
     public Task<FenceResult> ExecuteAsync(FenceRequest request, CancellationToken cancellation) => GuardedAsync(
         request,
         run => request.Action switch
         {
-            FenceAction.Off => new SwitchAction(run, PowerState.Off).RunAsync(),
-            FenceAction.On => new SwitchAction(run, PowerState.On).RunAsync(),
+            _ when !run.Profile.Switches => ObserverActions.RunAsync(run, request.Action),
+            FenceAction.Off => new OffAction(run).RunAsync(),
+            FenceAction.On => new OnAction(run).RunAsync(),
             FenceAction.Monitor => MonitorAsync(run),
-            _ => StatusAsync(run),
+            _ => run.StatusAsync(),
         },
         failed => failed,
         cancellation);
@@ -33,7 +38,7 @@ internal sealed class ExecAgent(ExecOptions options, ISecretSource secrets) : IF
     /// </summary>
     public Task<FenceProbe> ProbeAsync(ProbeRequest request, CancellationToken cancellation) => GuardedAsync(
         new FenceRequest(request.Target, FenceAction.Status, request.Deadline) { Plugs = request.Plugs },
-        async run => FenceProbe.From(await CheckAsync(run).ConfigureAwait(false)),
+        async run => FenceProbe.From(await CheckAsync(run, request.OffWithin).ConfigureAwait(false)),
         FenceProbe.From,
         cancellation);
 
@@ -53,28 +58,27 @@ internal sealed class ExecAgent(ExecOptions options, ISecretSource secrets) : IF
         var started = Stopwatch.GetTimestamp();
         try
         {
-            if (_metadata is null)
+            if (_profile is null)
             {
-                (_metadata, var failure) = await AgentDescriber.AskAsync(options.Executable, request.Deadline, cancellation).ConfigureAwait(false);
+                var (metadata, failure) = await AgentDescriber.AskAsync(options.Executable, request.Deadline, cancellation).ConfigureAwait(false);
                 if (failure is not null)
                 {
                     return fail(failure);
                 }
+
+                var profile = new AgentProfile(options, metadata!);
+                (_refusal, _profile) = (ExecRefusals.Of(profile), profile);
             }
 
-            if (!_metadata!.CanObserve)
+            // A list names no target and is evidence of nothing. It helps to correct a refused device.
+            if (request.Target.Length > 0 && (_refusal ?? OtherMachine(_profile, request)) is { } refusal)
             {
-                return fail(FenceResult.Failed(
-                    FenceFailure.Configuration,
-                    $"{options.AgentName} has no action 'status', so nothing could show that {request.Target} is stopped. Use another agent."));
+                return fail(FenceResult.Failed(FenceFailure.Configuration, refusal));
             }
 
-            if (OtherMachine(request) is { } other)
-            {
-                return fail(other);
-            }
-
-            return await act(new AgentRun(options, _metadata, secrets, request, started, cancellation)).ConfigureAwait(false);
+            var windDown = request.Deadline / 20 < LongestWindDown ? request.Deadline / 20 : LongestWindDown;
+            var timely = request with { Deadline = request.Deadline - windDown };
+            return await act(new AgentRun(_profile, secrets, timely, started, cancellation)).ConfigureAwait(false);
         }
         catch (FenceConfigurationException error)
         {
@@ -84,41 +88,39 @@ internal sealed class ExecAgent(ExecOptions options, ISecretSource secrets) : IF
 
     /// <summary>
     /// A device that is one machine must not stand for two targets: the one that is off would be evidence for the other one, and the
-    /// wrong one would be switched off.
+    /// wrong one would be switched off. The topology may use a device for targets that it does not name.
     /// </summary>
-    private FenceResult? OtherMachine(FenceRequest request)
+    private string? OtherMachine(AgentProfile profile, FenceRequest request)
     {
         var target = request.Target;
-        if (target.Length > 0 && options.IsByFixedPlug(request) && (_targetOnPlug ??= target) != target)
+        if (options.IsByFixedPlug(request) && (_targetOnPlug ??= target) != target)
         {
-            return FenceResult.Failed(
-                FenceFailure.Configuration,
-                $"Fence device '{options.Device}' has one 'plug' and is asked for {_targetOnPlug} and for {target}, so nothing was asked of it. Write hostMap, or make a device of each.");
+            return $"Fence device '{options.Device}' has one 'plug' and is asked for {_targetOnPlug} and for {target}, "
+                + "so nothing was asked of it. Write hostMap, or make a device of each.";
         }
 
-        if (!_metadata!.IsSingleTarget(options.Settings) || target.Length == 0)
+        if (profile.IsOneMachine)
         {
-            return null;
+            return (_onlyTarget ??= target) == target
+                ? null
+                : $"{options.AgentName} drives one machine, and fence device '{options.Device}' is asked for more than one target "
+                    + $"({_onlyTarget}, {target}), so nothing was asked of it. Configure a device for each.";
         }
 
-        _onlyTarget ??= target;
-        return options.Targets.Count <= 1 && _onlyTarget == target ? null : FenceResult.Failed(
-            FenceFailure.Configuration,
-            $"{options.AgentName} drives one machine, and fence device '{options.Device}' is asked for more than one target "
-            + $"({string.Join(", ", options.Targets.Append(_onlyTarget).Append(target).Distinct(StringComparer.Ordinal))}), so nothing was asked of it. Configure a device for each.");
-    }
-
-    private static async Task<FenceResult> StatusAsync(AgentRun run)
-    {
-        var (power, failed) = await run.PowerAsync().ConfigureAwait(false);
-        return failed ?? FenceResult.Done(power, $"{run.Agent} reports {run.Target} {power.ToString().ToLowerInvariant()}.");
+        var plugs = profile.PlugsOf(target, request.Plugs).Select(FencePlugRules.Canonical).ToHashSet(StringComparer.Ordinal);
+        var owner = profile.PlugsByTarget()
+            .FirstOrDefault(entry => entry.Key != target && plugs.Overlaps(entry.Value.Select(FencePlugRules.Canonical))).Key;
+        return owner is null
+            ? null
+            : $"Fence device '{options.Device}' would use a plug of {owner} for {target}, so nothing was asked of it. "
+                + $"Name the plugs of {target} with --plug.";
     }
 
     private static async Task<FenceResult> MonitorAsync(AgentRun run)
     {
         if (!run.Metadata.Offers("monitor"))
         {
-            return await StatusAsync(run).ConfigureAwait(false);
+            return await run.StatusAsync().ConfigureAwait(false);
         }
 
         var answer = await run.CallAsync("monitor", run.PlugsOrDevice()[0], run.Remaining).ConfigureAwait(false);
@@ -127,8 +129,13 @@ internal sealed class ExecAgent(ExecOptions options, ISecretSource secrets) : IF
             : run.Failed("monitor", answer);
     }
 
-    private async Task<FenceResult> CheckAsync(AgentRun run)
+    private async Task<FenceResult> CheckAsync(AgentRun run, TimeSpan? offWithin)
     {
+        if (offWithin is { } deadline && AgentTiming.Complaint(run.Profile, run.PlugsOrDevice().Count, deadline) is { } complaint)
+        {
+            return FenceResult.Failed(FenceFailure.Configuration, complaint);
+        }
+
         if (!_checked && run.Metadata.Offers("validate-all"))
         {
             var answer = await run.CallAsync("validate-all", run.PlugsOrDevice()[0], run.Remaining).ConfigureAwait(false);
@@ -139,12 +146,17 @@ internal sealed class ExecAgent(ExecOptions options, ISecretSource secrets) : IF
             }
         }
 
+        if (!run.Profile.Switches)
+        {
+            return await ObserverActions.ProbeAsync(run).ConfigureAwait(false);
+        }
+
         if (!_checked && await MonitorAsync(run).ConfigureAwait(false) is { Succeeded: false } failed)
         {
             return failed;
         }
 
-        var status = await StatusAsync(run).ConfigureAwait(false);
+        var status = await run.StatusAsync().ConfigureAwait(false);
         _checked = status.Succeeded;
         return status;
     }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Cluster.Fencing.Exec.Metadata;
 
 namespace Cluster.Fencing.Exec;
@@ -10,6 +11,9 @@ public sealed class ExecAgentFactory : IFenceAgentFactory
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
+    // Many devices share one program, and each is described when another one is added.
+    private readonly ConcurrentDictionary<string, (DateTime Written, AgentMetadata Metadata)> _metadata = new(StringComparer.Ordinal);
+
     /// <inheritdoc />
     public string AgentType => "exec";
 
@@ -21,10 +25,12 @@ public sealed class ExecAgentFactory : IFenceAgentFactory
 
     /// <summary>
     /// Describes the agent that the device names, from its metadata: its parameters with types, choices, defaults and older names, its
-    /// actions, and whether it switches power or cuts off (an agent without <c>reboot</c>). Only <c>agent</c> need be set. Takes at
+    /// actions, and what it does to its targets, from a catalog of the known agents. Only <c>agent</c> need be set. Takes at
     /// most 20 s. Without a device the plug-in describes itself.
     /// </summary>
-    /// <exception cref="FenceConfigurationException">The agent is not there, or does not describe itself.</exception>
+    /// <exception cref="FenceConfigurationException">
+    /// The agent is not there or does not describe itself; or the device has targets, and could not prove that they are stopped.
+    /// </exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellation"/> was signalled.</exception>
     public async Task<FenceAgentDescription> DescribeAsync(FenceDevice? device, CancellationToken cancellation)
     {
@@ -42,18 +48,58 @@ public sealed class ExecAgentFactory : IFenceAgentFactory
             };
         }
 
-        var executable = ExecOptions.FindExecutable(new FenceParameterReader(device));
-        var (metadata, failure) = await AgentDescriber.AskAsync(executable, Patience, cancellation).ConfigureAwait(false);
-        return failure is null
-            ? MetadataTranslation.Describe(metadata!, Parameters)
-            : throw new FenceConfigurationException($"Fence device '{device.Name}': {failure.Detail}");
+        return ExecDescription.Of(await ProfileAsync(device, isObserver: false, cancellation).ConfigureAwait(false));
     }
 
     /// <inheritdoc />
-    public IFenceAgent Create(FenceDevice device, ISecretSource secrets)
+    public IFenceAgent Create(FenceDevice device, ISecretSource secrets) => Create(device, isObserver: false, secrets);
+
+    /// <summary>Whether a device has targets. One without them only asks what its agent takes.</summary>
+    internal static bool HasTargets(FenceDevice device) =>
+        device.Targets.Count > 0 || device.TargetPattern.Length > 0 || device.TargetLabels.Count > 0 || device.TargetsListedByDevice;
+
+    internal static IFenceAgent Create(FenceDevice device, bool isObserver, ISecretSource secrets)
     {
-        var options = ExecOptions.From(device);
+        var options = ExecOptions.From(device) with { IsObserver = isObserver };
         AgentInput.Check(options, secrets);
         return new ExecAgent(options, secrets);
+    }
+
+    /// <exception cref="FenceConfigurationException">The agent can't be asked, or the device is refused.</exception>
+    internal async Task<AgentProfile> ProfileAsync(FenceDevice device, bool isObserver, CancellationToken cancellation)
+    {
+        var executable = ExecOptions.FindExecutable(new FenceParameterReader(device));
+        var metadata = await MetadataAsync(device, executable, cancellation).ConfigureAwait(false);
+        ExecOptions options;
+        try
+        {
+            options = ExecOptions.From(device) with { IsObserver = isObserver };
+        }
+        catch (FenceConfigurationException)
+        {
+            // Create reports it, after the parameters have been checked against the description.
+            return new AgentProfile(ExecOptions.Bare(device.Name, executable), metadata);
+        }
+
+        var profile = new AgentProfile(options, metadata);
+        return HasTargets(device) && ExecRefusals.Of(profile) is { } refusal ? throw new FenceConfigurationException(refusal) : profile;
+    }
+
+    private async Task<AgentMetadata> MetadataAsync(FenceDevice device, string executable, CancellationToken cancellation)
+    {
+        var written = (File.ResolveLinkTarget(executable, returnFinalTarget: true) ?? new FileInfo(executable)).LastWriteTimeUtc;
+        if (_metadata.TryGetValue(executable, out var known) && known.Written == written)
+        {
+            return known.Metadata;
+        }
+
+        var (metadata, failure) = await AgentDescriber.AskAsync(executable, Patience, cancellation).ConfigureAwait(false);
+        if (failure is not null)
+        {
+            throw new FenceConfigurationException($"Fence device '{device.Name}': {failure.Detail}");
+        }
+
+        _metadata[executable] = (written, metadata!);
+        return metadata!;
     }
 }

@@ -3,8 +3,7 @@ using Cluster.Fencing.Exec.Metadata;
 namespace Cluster.Fencing.Exec;
 
 /// <summary>A device's parameters, checked.</summary>
-/// <param name="Device">The device's name.</param>
-/// <param name="Targets">The nodes that it can fence.</param>
+/// <param name="Source">The device as it is configured.</param>
 /// <param name="Executable">The agent's path.</param>
 /// <param name="Plugs">What the targets are called at the device, where that differs from their names.</param>
 /// <param name="Plug">What every target is called at the device; null when it depends on the target.</param>
@@ -12,8 +11,7 @@ namespace Cluster.Fencing.Exec;
 /// <param name="AllowMissingAsOff">Whether the agent may be told to take a target that the device does not know for one that is off.</param>
 /// <param name="Settings">The agent's own parameters; the values of secret ones are references.</param>
 internal sealed record ExecOptions(
-    string Device,
-    IReadOnlyList<string> Targets,
+    FenceDevice Source,
     string Executable,
     IReadOnlyDictionary<string, IReadOnlyList<string>> Plugs,
     string? Plug,
@@ -26,7 +24,9 @@ internal sealed record ExecOptions(
     private const string FamilyPrefix = "fence_";
 
     // Not handed on to the agent. Agents write their names in lower case, so that none of theirs is meant.
-    private static readonly string[] Own = ["agent", "plug", "hostMap", "orderRetries", "allowMissingAsOff"];
+    private static readonly string[] Own = ["agent", "plug", "hostMap", "orderRetries", "allowMissingAsOff", "agentKind"];
+
+    private static readonly string[] Kinds = ["power", "fabric", "veto"];
 
     private static readonly string[] SecretWords =
         ["passw", "secret", "token", "community", "passphrase", "api_key", "apikey", "hexadecimal_kg"];
@@ -49,12 +49,34 @@ internal sealed record ExecOptions(
         new("allowMissingAsOff", Required: false, Secret: false, "no",
             "Allow the agent's missing_as_off. A target that the device then does not list is still not taken for stopped.")
         { Type = FenceParameterType.Boolean },
+        new("agentKind", Required: false, Secret: false, "from the list of known agents, else from the agent's actions",
+            "What the agent's off does: power switches the node off, fabric cuts it off, veto only decides whether its level goes on.")
+        { Type = FenceParameterType.Choice, Choices = Kinds },
         new("password", Required: false, Secret: true, null, "Reference to the password, for agents that take one."),
         new("passwd", Required: false, Secret: true, null, "The older name of password."),
     ];
 
     /// <summary>The agent's name, for messages.</summary>
     public string AgentName => Path.GetFileName(Executable);
+
+    /// <summary>The device's name.</summary>
+    public string Device => Source.Name;
+
+    /// <summary>What the device says that its agent does; null if it does not say.</summary>
+    public FenceAgentKind? DeclaredKind { get; init; }
+
+    /// <summary>Whether only the agent's <c>status</c> is used, to observe what another program has switched.</summary>
+    public bool IsObserver { get; init; }
+
+    /// <summary>The options of an agent without a device's targets and parameters.</summary>
+    public static ExecOptions Bare(string name, string executable) => new(
+        new FenceDevice(name, "exec", [], new Dictionary<string, string>()),
+        executable,
+        new Dictionary<string, IReadOnlyList<string>>(),
+        Plug: null,
+        Retries: 0,
+        AllowMissingAsOff: false,
+        []);
 
     public static ExecOptions From(FenceDevice device)
     {
@@ -98,20 +120,19 @@ internal sealed record ExecOptions(
         }
 
         return new ExecOptions(
-            device.Name,
-            device.Targets,
+            device,
             FindExecutable(read),
             plugs,
             plug.Length == 0 ? null : plug,
             read.Integer("orderRetries", 1, least: 0, greatest: 10),
             allowed,
-            settings);
+            settings)
+        {
+            DeclaredKind = read.Optional("agentKind", "").Length == 0
+                ? null
+                : Enum.Parse<FenceAgentKind>(read.OneOf("agentKind", Kinds), ignoreCase: true),
+        };
     }
-
-    /// <summary>What the target is called at the device: one name for each of its supplies.</summary>
-    public IReadOnlyList<string> PlugsOf(FenceRequest request) => request.Plugs.Count > 0 ? request.Plugs
-        : Plugs.TryGetValue(request.Target, out var mapped) ? mapped
-        : [Plug ?? request.Target];
 
     /// <summary>
     /// Whether a parameter of the name holds a secret. Agents do not say so in their metadata; these words cover what they use.

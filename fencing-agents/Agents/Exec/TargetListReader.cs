@@ -9,7 +9,7 @@ internal static class TargetListReader
     // What the agents' library prints for an agent that has not got round to it.
     private const string NotYet = "NOTICE:";
 
-    public static FenceTargetList Read(AgentAnswer answer, bool withPower, string separator)
+    public static FenceTargetList Read(AgentAnswer answer, bool withPower, string separator, bool plugIsUuid)
     {
         if (answer.OutputCut)
         {
@@ -27,9 +27,24 @@ internal static class TargetListReader
             return FenceTargetList.Unsupported;
         }
 
-        var targets = lines.Take(MostTargets).Select(line => Target(line, withPower, separator)).ToArray();
+        var targets = lines.Take(MostTargets)
+            .Select(line => InColumns(line, plugIsUuid) ?? Target(line, withPower, separator))
+            .ToArray();
         return new FenceTargetList(
             targets, FenceFailure.None, $"The device lists {targets.Length} target{(targets.Length == 1 ? "" : "s")}.");
+    }
+
+    // fence_virt and fence_xvm print name, UUID and power, with blanks between them. The name may hold blanks too.
+    private static FenceTarget? InColumns(string line, bool plugIsUuid)
+    {
+        if (line.Split(' ') is not [_, .., var uuid, ("on" or "off") and var state] || !Guid.TryParse(uuid, out _))
+        {
+            return null;
+        }
+
+        var name = line[..^(uuid.Length + state.Length + 1)].Trim();
+        var power = state == "on" ? PowerState.On : PowerState.Off;
+        return plugIsUuid ? new FenceTarget(uuid, name, power) : new FenceTarget(name, uuid, power);
     }
 
     // An alias may hold the separator itself; a plug and a power state don't.

@@ -3,6 +3,8 @@ namespace Cluster.Fencing;
 /// <summary>The rules for any map from targets to what they are called at a device: plugs, keys, systems, machine names.</summary>
 public static class FencePlugRules
 {
+    private static readonly char[] s_entryMarks = [':', '='];
+
     /// <summary>
     /// Checks that each entry names a target of the device, and that no plug stands for two targets or twice for one. A target
     /// without an entry goes by its own name. Plugs are compared without case, and numbers without leading zeros.
@@ -24,6 +26,18 @@ public static class FencePlugRules
         {
             return $"{where} has an entry for '{stray}', which is not among the device's targets. "
                 + "Correct the name, add it to the targets, or remove the entry.";
+        }
+
+        foreach (var (target, list) in entries)
+        {
+            // In n1:1,n2:2 the comma separates plugs, not entries. A plug such as 2:7 has a colon of its own.
+            var entry = list.Skip(1).FirstOrDefault(plug => plug.IndexOfAny(s_entryMarks) is > 0 and var mark
+                && (device.Targets.Contains(plug[..mark]) || (list[0].IndexOfAny(s_entryMarks) < 0 && !char.IsAsciiDigit(plug[0]))));
+            if (entry is not null)
+            {
+                return $"{where} has '{entry}' among the plugs of {target}: a comma separates the supplies of one target. "
+                    + "Write each target by itself, as in hostMap=n1:1;n2:2 or --plug n1=1 --plug n2=2.";
+            }
         }
 
         var owners = new Dictionary<string, string>(StringComparer.Ordinal);

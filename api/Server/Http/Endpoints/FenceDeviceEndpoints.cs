@@ -158,6 +158,24 @@ internal static class FenceDeviceEndpoints
         }
 
         FenceAgentDescription about = await engine.Registry.Find(device)!.DescribeAsync(engine.Registry.WrittenOut(device), cancellation).ConfigureAwait(false);
+        var timeouts = new DeviceTimeouts(config, view.AttemptDeadline);
+        if (view.FindDevice(config.Name) is { } present && await DeviceOverlap.DescribeAsync(present.Config, engine, cancellation).ConfigureAwait(false) is { } former)
+        {
+            timeouts.ForgetDerived(present.Config, former);
+        }
+
+        timeouts.Fit(about);
+        string[] errors =
+        [
+            .. timeouts.Errors,
+            .. DeviceEntries.Strays(config, device, about, view),
+            .. await DeviceOverlap.FindAsync(device, about, view, engine, cancellation).ConfigureAwait(false),
+        ];
+        if (errors.Length > 0)
+        {
+            throw Problems.InvalidDevice(config.Name, errors);
+        }
+
         config.UnfencesAtJoin = about.UnfencesAtJoin;
         config.OnRunsOnTarget = about.OnRunsOnTarget;
         string[] strangers =
@@ -169,7 +187,7 @@ internal static class FenceDeviceEndpoints
         // Of a level of two supplies, the one whose device names nobody is left out, and the other one passes for the whole.
         bool areLabelsBorne = device.TargetLabels.Count == 0 || view.Targets.Any(target => !device.TargetLabels.Except(target.Node.Labels).Any());
         string[] unborne = areLabelsBorne ? [] : [$"Fence device '{config.Name}': no node bears all of its labels now. Correct them if it is a typing error."];
-        return [.. findings.Warnings, .. strangers, .. unborne];
+        return [.. findings.Warnings, .. timeouts.Warnings, .. strangers, .. unborne];
     }
 
     private static void CheckVersion(string name, KnownDevice? present, ulong? basedOn)

@@ -75,6 +75,11 @@ internal sealed class StonithAgent(StonithOptions options, ISecretSource secrets
     /// </summary>
     private async Task<FenceResult?> NotListedAsync(StonithRun run, FenceRequest request)
     {
+        if (options.Refusal is { } refusal)
+        {
+            return FenceResult.Failed(FenceFailure.Configuration, refusal);
+        }
+
         var (listed, failed) = await run.HostsAsync().ConfigureAwait(false);
         return failed ?? options.HostsOf(request)
             .Where(host => !listed.Contains(host, StringComparer.OrdinalIgnoreCase))
@@ -119,16 +124,23 @@ internal sealed class StonithAgent(StonithOptions options, ISecretSource secrets
         var quarter = run.Remaining / 4;
         var reserve = quarter < LongestReserve ? quarter : LongestReserve;
         var hosts = options.HostsOf(request);
-        AgentAnswer? ordered = null;
+        var answers = new List<AgentAnswer>();
         for (var at = 0; at < hosts.Count; at++)
         {
-            var answer = await run.CallAsync(verb, hosts[at], (run.Remaining - reserve) / (hosts.Count - at)).ConfigureAwait(false);
-            ordered = ordered is null or { ExitCode: 0 } ? answer : ordered;
+            answers.Add(await run.CallAsync(verb, hosts[at], (run.Remaining - reserve) / (hosts.Count - at)).ConfigureAwait(false));
+        }
+
+        var ordered = AgentAnswer.Worst(answers);
+        if (wanted == PowerState.Off && ordered.ExitCode != 0)
+        {
+            // The verifying agent does not overrule a failed order. Some plug-ins complain on standard output.
+            var told = ordered with { Error = ordered.Error + ordered.Output };
+            return run.Failed(verb, ordered) with { IsOffUnfinished = AnswerReader.IsUnfinished(told) };
         }
 
         return verifier is null
-            ? Unverified(run, request, wanted, ordered!)
-            : await VerifyAsync(run, request, wanted, ordered!, cancellation).ConfigureAwait(false);
+            ? Unverified(run, request, wanted, ordered)
+            : await VerifyAsync(run, request, wanted, ordered, cancellation).ConfigureAwait(false);
     }
 
     private static FenceResult Unverified(StonithRun run, FenceRequest request, PowerState wanted, AgentAnswer ordered)

@@ -11,6 +11,8 @@ public sealed class StonithAgentFactory : IFenceAgentFactory
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
+    private readonly ExecAgentFactory _verifiers = new();
+
     /// <inheritdoc />
     public string AgentType => "stonith";
 
@@ -25,7 +27,7 @@ public sealed class StonithAgentFactory : IFenceAgentFactory
     /// <c>getinfo-devname</c> print. Takes at most 20 s for each. Parameters beyond those listed are accepted because the verifying
     /// agent brings its own. Without a device this plug-in describes itself.
     /// </summary>
-    /// <exception cref="FenceConfigurationException">The plug-in is not there, or does not describe itself.</exception>
+    /// <exception cref="FenceConfigurationException">The plug-in is not there or does not describe itself, or the device is refused.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellation"/> was signalled.</exception>
     public async Task<FenceAgentDescription> DescribeAsync(FenceDevice? device, CancellationToken cancellation)
     {
@@ -35,6 +37,7 @@ public sealed class StonithAgentFactory : IFenceAgentFactory
         }
 
         var executable = StonithOptions.FindExecutable(new FenceParameterReader(device));
+        await RefuseAsync(device, cancellation).ConfigureAwait(false);
         var options = new StonithOptions(device.Name, executable, new Dictionary<string, string>(), [], null);
         var own = await OwnParametersAsync(options, cancellation).ConfigureAwait(false);
         var name = await AskAsync(options, "getinfo-devname", cancellation).ConfigureAwait(false);
@@ -56,12 +59,51 @@ public sealed class StonithAgentFactory : IFenceAgentFactory
     {
         try
         {
-            return new ExecAgentFactory().Create(device, secrets);
+            return ExecAgentFactory.Create(device, isObserver: true, secrets);
         }
         catch (FenceConfigurationException error)
         {
-            // It knows its parameters by their names without the prefix.
-            throw new FenceConfigurationException(error.Message.Replace(": parameter '", ": parameter 'verify.", StringComparison.Ordinal));
+            throw OfVerifier(error);
+        }
+    }
+
+    // The verifying agent knows its parameters by their names without the prefix.
+    private static FenceConfigurationException OfVerifier(FenceConfigurationException error) =>
+        new(error.Message.Replace(": parameter '", ": parameter 'verify.", StringComparison.Ordinal));
+
+    private async Task RefuseAsync(FenceDevice device, CancellationToken cancellation)
+    {
+        if (!ExecAgentFactory.HasTargets(device))
+        {
+            return;
+        }
+
+        StonithOptions options;
+        try
+        {
+            options = StonithOptions.From(device);
+        }
+        catch (FenceConfigurationException)
+        {
+            // Create reports it.
+            return;
+        }
+
+        if (options.Refusal is { } refusal)
+        {
+            throw new FenceConfigurationException(refusal);
+        }
+
+        try
+        {
+            if (options.Verifier is { } verifier)
+            {
+                await _verifiers.ProfileAsync(verifier, isObserver: true, cancellation).ConfigureAwait(false);
+            }
+        }
+        catch (FenceConfigurationException error)
+        {
+            throw OfVerifier(error);
         }
     }
 
@@ -70,6 +112,7 @@ public sealed class StonithAgentFactory : IFenceAgentFactory
     {
         AcceptsOtherParameters = true,
         CanList = true,
+        OffMustFinish = true,
     };
 
     private static async Task<IReadOnlyList<AgentParameter>> OwnParametersAsync(StonithOptions options, CancellationToken cancellation)

@@ -39,6 +39,9 @@ internal sealed record StonithOptions(
     /// <summary>The plug-in's name, for messages.</summary>
     public string PluginName => FamilyPrefix + Path.GetFileName(Executable);
 
+    /// <summary>Why the device is refused when it is added, and gives no evidence if it exists; null if it is not.</summary>
+    public string? Refusal { get; init; }
+
     public static StonithOptions From(FenceDevice device)
     {
         var read = new FenceParameterReader(device);
@@ -55,10 +58,15 @@ internal sealed record StonithOptions(
             ? new FenceDevice(device.Name, "exec", device.Targets, device.Parameters
                 .Where(pair => pair.Key.StartsWith(VerifyPrefix, StringComparison.Ordinal))
                 .ToDictionary(pair => pair.Key[VerifyPrefix.Length..], pair => pair.Value, StringComparer.Ordinal))
+            {
+                TargetPattern = device.TargetPattern,
+                TargetLabels = device.TargetLabels,
+            }
             : null;
         CheckEvidence(read, verifier is not null);
         ListedPlugs.Exclude(device, read, "hostMap");
-        return new StonithOptions(device.Name, FindExecutable(read), HostMap(read, read.Optional("hostMap", "")), settings, verifier);
+        var options = new StonithOptions(device.Name, FindExecutable(read), HostMap(read, read.Optional("hostMap", "")), settings, verifier);
+        return options with { Refusal = StonithRefusals.Of(device, options) };
     }
 
     /// <summary>The path of the plug-in that a device names.</summary>

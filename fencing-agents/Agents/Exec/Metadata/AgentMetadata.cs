@@ -10,25 +10,14 @@ namespace Cluster.Fencing.Exec.Metadata;
 internal sealed record AgentMetadata(
     string Name, string Summary, IReadOnlyList<AgentAction> Actions, IReadOnlyList<AgentParameter> Parameters)
 {
-    private const string MissingAsOff = "missing_as_off";
-    private const string PortAsIp = "port_as_ip";
-
-    /// <summary>Whether it cuts the target off from storage or network instead of its power: such agents know no reboot.</summary>
-    public bool IsFabric => !Offers("reboot");
+    /// <summary>Its action <c>on</c>; null when it has none.</summary>
+    public AgentAction? On => Actions.FirstOrDefault(action => action.Name == "on");
 
     /// <summary>Whether it can tell that the target is stopped.</summary>
     public bool CanObserve => Offers("status");
 
     /// <summary>Its word for the target at the device: <c>plug</c>, in older agents <c>port</c>; null when it has only one target.</summary>
     public string? PlugParameter => Find("plug") is not null ? "plug" : Find("port") is not null ? "port" : null;
-
-    /// <summary>
-    /// Whether one device is one machine, whatever target is named: the agent takes no plug, or takes it only in place of the device's
-    /// address (<c>port_as_ip</c>), which the settings do not ask for.
-    /// </summary>
-    public bool IsSingleTarget(IReadOnlyList<KeyValuePair<string, string>> settings) =>
-        PlugParameter is null
-        || (Find(PortAsIp) is not null && !IsYes(settings.LastOrDefault(setting => Canonical(setting.Key) == PortAsIp).Value));
 
     /// <summary>Its action that names the targets: with their power where it has that; null when it has none.</summary>
     public string? ListAction => Offers("list-status") ? "list-status" : Offers("list") ? "list" : null;
@@ -39,10 +28,6 @@ internal sealed record AgentMetadata(
     /// <summary>Its parameter of a name; <c>-</c> and <c>_</c> are the same in names.</summary>
     public AgentParameter? Find(string name) =>
         Parameters.FirstOrDefault(parameter => Canonical(parameter.Name) == Canonical(name));
-
-    /// <summary>Whether it takes a target that the device does not know for one that is off, given a device's settings.</summary>
-    public bool TakesMissingForOff(IReadOnlyList<KeyValuePair<string, string>> settings) =>
-        IsYes(settings.LastOrDefault(setting => Canonical(setting.Key) == MissingAsOff).Value ?? Find(MissingAsOff)?.Default);
 
     /// <summary>A name in the one spelling by which names are compared.</summary>
     public static string Canonical(string name) => name.Replace('-', '_');
