@@ -61,7 +61,7 @@ public sealed class PlugTests
     {
         var error = Assert.Throws<FenceConfigurationException>(() => new ScriptedDevice("exit 2", settings: [("plug", "7")]));
         Assert.Contains("hostMap", error.Message, StringComparison.Ordinal);
-        await using var device = new ScriptedDevice("exit 2", settings: [("plug", "7"), ("hostMap", "n1:1")]);
+        await using var device = new ScriptedDevice(Bar, settings: [("plug", "7"), ("hostMap", "n1:1")]);
         Assert.True((await device.RunAsync(FenceAction.Off, target: "n1")).Succeeded);
         Assert.True((await device.RunAsync(FenceAction.Off, target: "n2")).Succeeded);
 

@@ -74,15 +74,15 @@ public sealed class RealMetadataTests
     }
 
     [Theory]
-    [InlineData("fence_kdump")]
-    [InlineData("fence_heuristics_ping")]
-    public async Task An_agent_that_cannot_tell_the_power_offers_no_off(string name)
+    [InlineData("fence_ovh")]
+    [InlineData("fence_sbd")]
+    public async Task An_agent_that_can_prove_nothing_offers_no_off(string name)
     {
         Assert.SkipUnless(Programs.Installed(name), Programs.Missing(name));
         Assert.DoesNotContain(FenceAction.Off, (await DescribeAsync(name)).Actions);
     }
 
     private static Task<FenceAgentDescription> DescribeAsync(string name) => new ExecAgentFactory().DescribeAsync(
-        new FenceDevice("dev1", "exec", ["n1"], new Dictionary<string, string> { ["agent"] = $"{Folder}/{name}" }),
+        new FenceDevice("dev1", "exec", [], new Dictionary<string, string> { ["agent"] = $"{Folder}/{name}" }),
         TestContext.Current.CancellationToken);
 }

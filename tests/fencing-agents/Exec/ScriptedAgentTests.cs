@@ -58,15 +58,6 @@ public sealed class ScriptedAgentTests
     }
 
     [Fact]
-    public async Task A_target_that_is_off_after_a_failed_order_is_off()
-    {
-        await using var device = new ScriptedDevice("""[ $action = off ] && exit 1; exit 2""");
-        var off = await device.RunAsync(FenceAction.Off);
-        Assert.Equal((true, FenceEvidence.ObservedOff), (off.Succeeded, off.Evidence));
-        Assert.Contains("exit code 1", off.Detail, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task A_broken_agent_that_ends_with_2_proves_nothing()
     {
         // What a shell does with a syntax error: exit code 2 and a complaint, which must not read as "off".
@@ -181,7 +172,7 @@ public sealed class ScriptedAgentTests
     public async Task The_target_is_called_what_the_device_calls_it(string parameter, string target, string expected)
     {
         await using var device = new ScriptedDevice(
-            """printf '%s\n' "$input" > $HERE/input; exit 0""", plugParameter: parameter, settings: [("hostMap", "n1:1;n2:outlet-7")]);
+            """printf '%s\n' "$input" > $HERE/input; exit 0""", plugParameter: parameter, settings: [("hostMap", parameter == "ip" ? "n1:1" : "n1:1;n2:outlet-7")]);
         await device.RunAsync(FenceAction.Status, target: target);
         Assert.Contains(expected, device.Read("input").Split('\n'));
         Assert.Equal(parameter == "ip" ? 2 : 3, device.Read("input").Split('\n', StringSplitOptions.RemoveEmptyEntries).Length);

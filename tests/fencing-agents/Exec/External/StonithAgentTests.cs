@@ -51,11 +51,11 @@ public sealed class StonithAgentTests
     }
 
     [Fact]
-    public async Task A_target_that_is_off_after_a_failed_order_is_off_when_it_was_observed()
+    public async Task The_verifying_agent_does_not_overrule_a_failed_order()
     {
         await using var device = new StonithDevice("[ $1 = off ] && { echo off > $HERE/power; echo busy >&2; exit 1; }; exit 0", verified: true);
         var off = await device.RunAsync(FenceAction.Off);
-        Assert.True(off is { Succeeded: true, Evidence: FenceEvidence.ObservedOff }, off.Detail);
+        Assert.True(off is { Succeeded: false, Evidence: FenceEvidence.None, IsOffUnfinished: true }, off.Detail);
         Assert.Contains("exit code 1: busy", off.Detail, StringComparison.Ordinal);
     }
 
