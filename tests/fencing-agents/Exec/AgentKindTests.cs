@@ -37,7 +37,7 @@ public sealed class AgentKindTests
     [InlineData("fence_openstack", "n1,n2", "uuid=6b1c1f0e-1111-4222-8333-444455556666", "'uuid' selects one machine")]
     [InlineData("fence_mpath", "n1,n2", "key=a1", "'key' selects one machine")]
     [InlineData("fence_mine", "n1,n2", "hostMap=n1:3;n2:03", "both n1 and n2")]
-    [InlineData("fence_mine", "n1,n2", "hostMap=n1:n2", "both n2 and n1")]
+    [InlineData("fence_mine", "n1,n2", "hostMap=n1:n2", "both n1 and n2")]
     [InlineData("fence_mine", "n1", "plug=3,3", "twice")]
     [InlineData("fence_mine", "n1", "hostMap=n11:3", "'n11', which is not among")]
     [InlineData("fence_mine", "n1,n2", "hostMap=n1:1,n2:2", "'hostMap' has 'n2:2' among the plugs of n1")]

@@ -48,9 +48,8 @@ public sealed class RealObserverTests
         Assert.SkipUnless(Programs.Installed("fence_heuristics_ping", "ping"), Programs.Missing("fence_heuristics_ping", "ping"));
         using var agent = new StandIn("fence_mine");
         var veto = Device(
-            "uplink", "fence_heuristics_ping", ("ping_targets", "127.0.0.1"), ("ping_count", "1"), ("ping_good_count", goodCount))
-            with
-        { Targets = ["n1", "n2"] };
+            "uplink", "fence_heuristics_ping", ("ping_targets", "127.0.0.1"), ("ping_count", "1"), ("ping_good_count", goodCount));
+        veto = veto with { Targets = ["n1", "n2"] };
         Assert.Empty((await agent.CheckAsync(veto)).Errors);
         await using var made = agent.Create(veto);
         var probe = await made.ProbeAsync(new ProbeRequest("n1", Plenty), TestContext.Current.CancellationToken);

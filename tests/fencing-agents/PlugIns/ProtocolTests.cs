@@ -13,7 +13,7 @@ public sealed class ProtocolTests
     private static readonly SelfFencing s_guard = new(ulong.MaxValue, TimeSpan.FromTicks(10_000_001), TimeSpan.FromSeconds(2), 1.05);
     private static readonly FenceNode s_node = new("n2") { Labels = s_words, Identities = ["4c4c4544", "SERIAL"], SelfFencing = s_guard };
     private static readonly FenceParameter s_parameter =
-        new("port", true, true, "80", "A port.") { Type = FenceParameterType.Choice, Choices = ["80", "81"], ReplacedBy = "socket", Deprecated = true };
+        new("port", true, true, "80", "A port.") { Type = FenceParameterType.Choice, Choices = ["80", "81"], ReplacedBy = "socket", Deprecated = true, IgnoresCase = true };
 
     private static readonly FenceDevice s_device = new("pdu", "acme", ["n1", "n2"], s_words, 3)
     {
@@ -60,10 +60,21 @@ public sealed class ProtocolTests
             UnfencesAtJoin = true,
             OnRunsOnTarget = true,
             AcceptsOtherParameters = true,
+            OffMustFinish = true,
+            OffTime = new FenceActionTime(TimeSpan.FromSeconds(22), TimeSpan.FromSeconds(31), "a delay"),
+            OnTime = new FenceActionTime(TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(3), "a wait"),
+            SwitchedByTarget = new Dictionary<string, IReadOnlyList<string>> { ["n1"] = ["A1"] },
         }),
         new DoneReply(3),
-        new ExecutedReply(4, new FenceResult(true, FenceEvidence.SelfFenced, PowerState.Off, FenceFailure.WrongTarget, "done")),
-        new ProbedReply(5, new FenceProbe(ProbeVerdict.Good, ProbeVerdict.Bad, ProbeVerdict.Good, ProbeVerdict.Bad, PowerState.On, "seen", FenceFailure.Privilege, "why")),
+        new ExecutedReply(4, new FenceResult(true, FenceEvidence.SelfFenced, PowerState.Off, FenceFailure.WrongTarget, "done")
+        {
+            HasSupplyOff = true,
+            IsOffUnfinished = true,
+        }),
+        new ProbedReply(5, new FenceProbe(ProbeVerdict.Good, ProbeVerdict.Bad, ProbeVerdict.Good, ProbeVerdict.Bad, PowerState.On, "seen", FenceFailure.Privilege, "why")
+        {
+            HasSupplyOff = true,
+        }),
         new ListedReply(6, new FenceTargetList([new FenceTarget("A1", "n1", PowerState.Off)], FenceFailure.Unreachable, "why")),
         new MisconfiguredReply(7, "why"),
         new CancelledReply(8),

@@ -27,7 +27,7 @@ public sealed class RealPluginTests : IDisposable
     public async Task Its_description_is_understood(string name)
     {
         Assert.SkipUnless(name != "none", "not installed: cluster-glue");
-        var device = new FenceDevice("dev1", "stonith", ["n1"], new Dictionary<string, string> { ["plugin"] = $"external/{name}" });
+        var device = new FenceDevice("dev1", "stonith", [], new Dictionary<string, string> { ["plugin"] = $"external/{name}" });
         var described = await new StonithAgentFactory().DescribeAsync(device, TestContext.Current.CancellationToken);
         Assert.Equal($"stonith:external/{name}", described.Agent);
         Assert.Contains(described.Parameters, parameter => parameter.Name.StartsWith("host", StringComparison.OrdinalIgnoreCase)

@@ -39,7 +39,7 @@ public sealed class StonithAgentTests
         await using var device = new StonithDevice(Obedient, true, "ip", []);
         var off = await device.RunAsync(FenceAction.Off, seconds: 2);
         Assert.Equal((false, FenceEvidence.None, FenceFailure.Configuration), (off.Succeeded, off.Evidence, off.Failure));
-        Assert.Contains("n1, n2", off.Detail, StringComparison.Ordinal);
+        Assert.Contains("more than one target", off.Detail, StringComparison.Ordinal);
     }
 
     [Fact]
