@@ -9,10 +9,12 @@ namespace Cluster.Api.Server.Fencing;
 internal static class DeviceEntries
 {
     /// <summary>An error for each map of the device that has an entry for a node that is not its target.</summary>
-    public static IEnumerable<string> Strays(FenceDeviceConfig config, FenceDevice device, FenceAgentDescription about, FencingView view)
+    public static IEnumerable<string> Strays(
+        FenceDeviceConfig config, FenceDevice device, FenceAgentDescription about, FencingView view)
     {
         IEnumerable<string> selected = view.Targets.Select(target => target.Node)
-            .Where(node => device.TargetsListedByDevice || (device.TargetLabels.Count > 0 && !device.TargetLabels.Except(node.Labels).Any()))
+            .Where(node =>
+                device.TargetsListedByDevice || (device.TargetLabels.Count > 0 && !device.TargetLabels.Except(node.Labels).Any()))
             .Select(node => node.Name);
         FenceDevice named = device with
         {

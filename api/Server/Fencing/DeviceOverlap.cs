@@ -12,7 +12,8 @@ internal static class DeviceOverlap
         FenceDevice device, FenceAgentDescription about, FencingView view, FenceEngine engine, CancellationToken cancellation)
     {
         device = engine.Registry.WrittenOut(device);
-        ILookup<string, string> own = Switched(device, about).ToLookup(item => item.Key, item => item.Target, StringComparer.Ordinal);
+        ILookup<string, string> own =
+            Switched(device, about).ToLookup(item => item.Key, item => item.Target, StringComparer.Ordinal);
         var errors = new List<string>();
         foreach (KnownDevice known in device.Disabled || own.Count == 0 ? [] : view.Devices)
         {
@@ -27,8 +28,9 @@ internal static class DeviceOverlap
                 : await DescribeAsync(known.Config, engine, cancellation).ConfigureAwait(false);
             errors.AddRange(Switched(other, described)
                 .SelectMany(item => own[item.Key].Where(target => target != item.Target).Select(target =>
-                    $"Fence device '{device.Name}': it would switch the same machine or plug for {target} as device '{other.Name}' "
-                    + $"does for {item.Target}. Correct its address or plug, or first change or disable '{other.Name}'."))
+                    $"Fence device '{device.Name}': it would switch the same machine or plug for {target} as "
+                    + $"device '{other.Name}' does for {item.Target}. "
+                    + $"Correct its address or plug, or first change or disable '{other.Name}'."))
                 .Take(1));
         }
 
@@ -63,7 +65,9 @@ internal static class DeviceOverlap
             return switched.SelectMany(entry => entry.Value.Select(key => (entry.Key, key)));
         }
 
-        string parameters = string.Join('\n', device.Parameters.Select(pair => $"{pair.Key}={pair.Value}").Order(StringComparer.Ordinal));
-        return device.Plugs.SelectMany(entry => entry.Value.Select(plug => (entry.Key, $"{parameters}\n{FencePlugRules.Canonical(plug)}")));
+        string parameters =
+            string.Join('\n', device.Parameters.Select(pair => $"{pair.Key}={pair.Value}").Order(StringComparer.Ordinal));
+        return device.Plugs.SelectMany(
+            entry => entry.Value.Select(plug => (entry.Key, $"{parameters}\n{FencePlugRules.Canonical(plug)}")));
     }
 }

@@ -32,7 +32,9 @@ internal sealed class DeviceTimeouts(FenceDeviceConfig config, TimeSpan attemptD
         }
     }
 
-    /// <summary>Sets the timeouts that are not given and must be longer than usual, and reports those that are too short.</summary>
+    /// <summary>
+    /// Sets the timeouts that are not given and must be longer than usual, and reports those that are too short.
+    /// </summary>
     public void Fit(FenceAgentDescription about)
     {
         if (Derive("off", about.OffTime, config.HasOffTimeoutMs ? config.OffTimeoutMs : null) is { } off)
@@ -65,7 +67,8 @@ internal sealed class DeviceTimeouts(FenceDeviceConfig config, TimeSpan attemptD
         if (time.Minimum > (given is { } limit ? TimeSpan.FromMilliseconds(limit) : s_longest))
         {
             string remedy = time.Minimum > s_longest ? "" : $", or set --{action}-timeout {Seconds(Milliseconds(time))}s";
-            Errors.Add($"Fence device '{config.Name}': its agent needs {Seconds(time.Minimum.TotalMilliseconds)} s for '{action}'{cause}, "
+            Errors.Add($"Fence device '{config.Name}': its agent needs "
+                + $"{Seconds(time.Minimum.TotalMilliseconds)} s for '{action}'{cause}, "
                 + $"which is more than its timeout. Shorten the agent's wait{remedy}.");
             return null;
         }

@@ -19,7 +19,8 @@ internal sealed class AgentProfile
         Traits = AgentCatalog.Configured(known ?? new AgentTraits(options.DeclaredKind ?? Guess(metadata)), Settings);
 
         // A declaration may weaken what the catalog says of a power agent, and nothing else.
-        Kind = options.DeclaredKind == FenceAgentKind.Fabric && Traits.Kind == FenceAgentKind.Power ? FenceAgentKind.Fabric : Traits.Kind;
+        Kind = options.DeclaredKind == FenceAgentKind.Fabric && Traits.Kind == FenceAgentKind.Power
+            ? FenceAgentKind.Fabric : Traits.Kind;
         string[] selectors = [.. Traits.Selectors, .. CommonSelectors, .. Kind == FenceAgentKind.Fabric ? ["key"] : (string[])[]];
         Selector = Array.Find(selectors, name => Settings[name] is not null);
     }
@@ -56,7 +57,8 @@ internal sealed class AgentProfile
 
     /// <summary>Whether it reports a target that its device does not know as off. A default of yes can't be turned off.</summary>
     public bool TakesMissingForOff =>
-        Traits.TakesMissingForOff || Settings.IsYes("missing_as_off") || AgentMetadata.IsYes(Metadata.Find("missing_as_off")?.Default);
+        Traits.TakesMissingForOff || Settings.IsYes("missing_as_off")
+            || AgentMetadata.IsYes(Metadata.Find("missing_as_off")?.Default);
 
     /// <summary>By target, its plugs, for every target that the device names or maps.</summary>
     public Dictionary<string, IReadOnlyList<string>> PlugsByTarget()

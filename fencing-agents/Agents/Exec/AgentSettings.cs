@@ -41,9 +41,12 @@ internal sealed class AgentSettings
     public string? this[string name] =>
         Values.LastOrDefault(pair => AgentMetadata.Canonical(pair.Key) == name && !string.IsNullOrWhiteSpace(pair.Value)).Value;
 
-    /// <summary>Whether a parameter only sets a time or a number of retries, and so says nothing of which device is meant.</summary>
+    /// <summary>
+    /// Whether a parameter only sets a time or a number of retries, and so says nothing of which device is meant.
+    /// </summary>
     public static bool IsTiming(string name) =>
-        AgentMetadata.Canonical(name) is "delay" or "power_wait" or "retry_on" || name.EndsWith("timeout", StringComparison.Ordinal);
+        AgentMetadata.Canonical(name) is "delay" or "power_wait" or "retry_on"
+            || name.EndsWith("timeout", StringComparison.Ordinal);
 
     public bool IsYes(string name) => AgentMetadata.IsYes(this[name]);
 

@@ -19,9 +19,12 @@ internal static class AgentTiming
         [("power_timeout", 20), ("login_timeout", 15), ("shell_timeout", 15)];
 
     /// <summary>The part of the remaining time that is kept for reading the result back.</summary>
-    public static TimeSpan Reserve(TimeSpan remaining) => TimeSpan.FromSeconds(Math.Min(remaining.TotalSeconds / 4, LongestReserve));
+    public static TimeSpan Reserve(TimeSpan remaining) =>
+        TimeSpan.FromSeconds(Math.Min(remaining.TotalSeconds / 4, LongestReserve));
 
-    /// <summary>How long the agent sleeps before it acts on an <c>off</c>. The library sleeps a second more than it is told.</summary>
+    /// <summary>
+    /// How long the agent sleeps before it acts on an <c>off</c>. The library sleeps a second more than it is told.
+    /// </summary>
     public static TimeSpan Delay(AgentProfile profile) =>
         TimeSpan.FromSeconds(profile.Settings.Seconds("delay") is > 0 and var delay ? delay + 1 : 0);
 
@@ -57,9 +60,9 @@ internal static class AgentTiming
         var time = Of(profile, FenceAction.Off, plugs);
         return deadline >= time.Minimum ? null : string.Create(
             CultureInfo.InvariantCulture,
-            $"{profile.Options.AgentName} needs {time.Minimum.TotalSeconds:0} s to fence, because {time.Cause}, but an attempt has "
-            + $"{deadline.TotalSeconds:0.#} s. Shorten the agent's wait, or set --off-timeout {time.Recommended.TotalSeconds:0}s "
-            + $"(for a device in a daemon's file: raise the attempt deadline).");
+            $"{profile.Options.AgentName} needs {time.Minimum.TotalSeconds:0} s to fence, because {time.Cause}, "
+            + $"but an attempt has {deadline.TotalSeconds:0.#} s. Shorten the agent's wait, or set --off-timeout "
+            + $"{time.Recommended.TotalSeconds:0}s (for a device in a daemon's file: raise the attempt deadline).");
     }
 
     // A veto runs before the other devices of its level, which need their ordinary time after it.
@@ -68,8 +71,10 @@ internal static class AgentTiming
         var pings = (Math.Max(settings.Seconds("ping_count") - 1, 0) * settings.Seconds("ping_interval", 1))
             + settings.Seconds("ping_timeout");
         var wait = Math.Max(delay, pings);
-        string[] causes = delay > pings ? ["delay"] : ["ping_interval", "ping_timeout"];
-        return wait == 0 ? Time(0, 0, settings, []) : Time(wait + LeastPerCall, wait + OrdinaryDeadline, settings, causes);
+        var time = wait == 0 ? Time(0, 0, settings, []) : Time(wait + LeastPerCall, wait + OrdinaryDeadline, settings, ["delay"]);
+        return pings > delay
+            ? time with { Cause = string.Create(CultureInfo.InvariantCulture, $"its 'ping_count' pings take {pings:0} s") }
+            : time;
     }
 
     // The default wait is shortened to fit the deadline; one that the operator has chosen is not.

@@ -13,15 +13,17 @@ internal static class ExecDescription
         var summary = profile.Traits.Refusal is { } why
             ? $"{metadata.Summary} (refused: it {why})"
             : metadata.Summary;
+        var own = ExecOptions.Parameters.Where(parameter => Applies(parameter, profile));
         return new FenceAgentDescription(
             $"exec:{metadata.Name}",
             summary,
             profile.Kind,
             Actions(profile),
-            [.. ExecOptions.Parameters.Where(parameter => Applies(parameter, profile)), .. MetadataTranslation.Parameters(metadata)])
+            [.. own, .. MetadataTranslation.Parameters(metadata)])
         {
             CanList = metadata.ListAction is not null && profile.Switches && !profile.IsOneMachine,
-            UnfencesAtJoin = metadata.On is { } on && (profile.Kind == FenceAgentKind.Fabric || (on.Automatic && profile.Switches)),
+            UnfencesAtJoin = metadata.On is { } on
+                && (profile.Kind == FenceAgentKind.Fabric || (on.Automatic && profile.Switches)),
             OnRunsOnTarget = profile.Switches && metadata.On is { OnTarget: true },
             OffMustFinish = profile.Switches && !(profile.Kind == FenceAgentKind.Power && profile.Traits.ReadsPower),
             OffTime = AgentTiming.Of(profile, FenceAction.Off, mostPlugs),

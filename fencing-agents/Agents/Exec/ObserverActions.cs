@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Cluster.Fencing.Exec;
 
 /// <summary>
-/// The actions of agents that switch nothing and only observe. The <c>off</c> of fence_kdump waits for a message from the target's
-/// crash kernel, and that of a veto agent tests whether its level may go on.
+/// The actions of agents that switch nothing and only observe. The <c>off</c> of fence_kdump waits for a message from the
+/// target's crash kernel, and that of a veto agent tests whether its level may go on.
 /// </summary>
 internal static class ObserverActions
 {
@@ -12,7 +12,9 @@ internal static class ObserverActions
     private static readonly KeyValuePair<string, string>[] ShortPing =
         [new("delay", "0"), new("ping_count", "2"), new("ping_good_count", "1"), new("ping_interval", "1")];
 
-    /// <summary>Carries out an action. <c>on</c> does nothing: a crash kernel reboots by itself when the dump is written.</summary>
+    /// <summary>
+    /// Carries out an action. <c>on</c> does nothing: a crash kernel reboots by itself when the dump is written.
+    /// </summary>
     public static Task<FenceResult> RunAsync(AgentRun run, FenceAction action) => action switch
     {
         FenceAction.Off when run.Profile.Kind == FenceAgentKind.Veto => VetoAsync(run, []),
@@ -21,7 +23,8 @@ internal static class ObserverActions
     };
 
     /// <summary>
-    /// Tests what can be tested at once. The <c>monitor</c> of fence_kdump is not used: it looks at this machine's kernel, not the target's.
+    /// Tests what can be tested at once. The <c>monitor</c> of fence_kdump is not used: it looks at this
+    /// machine's kernel, not the target's.
     /// </summary>
     public static Task<FenceResult> ProbeAsync(AgentRun run) =>
         run.Profile is { Kind: FenceAgentKind.Veto, IsKnown: true } && run.Metadata.Find("ping_count") is not null
@@ -54,6 +57,7 @@ internal static class ObserverActions
 
         return FenceResult.Failed(
             FenceFailure.Device,
-            $"{run.Agent} received no message from a crash kernel at {addresses} within {seconds} s. {run.Explain("off", answer)}");
+            $"{run.Agent} received no message from a crash kernel at {addresses} within {seconds} s. "
+            + $"{run.Explain("off", answer)}");
     }
 }

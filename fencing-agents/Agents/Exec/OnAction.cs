@@ -1,8 +1,8 @@
 namespace Cluster.Fencing.Exec;
 
 /// <summary>
-/// Switches on: the agent's <c>on</c> for each supply, then its <c>status</c> until all are on. An order that failed in a way that
-/// may pass is repeated, and so is one that was accepted and has no effect when half of the time is gone.
+/// Switches on: the agent's <c>on</c> for each supply, then its <c>status</c> until all are on. An order that failed in a
+/// way that may pass is repeated, and so is one that was accepted and has no effect when half of the time is gone.
 /// An order to unfence is neither repeated nor excused by the status: see <see cref="FenceAction.On"/>.
 /// </summary>
 internal sealed class OnAction(AgentRun run)
@@ -33,7 +33,8 @@ internal sealed class OnAction(AgentRun run)
             var accepted = ordered.ExitCode == 0;
             if (power == PowerState.On)
             {
-                var order = accepted ? $"{run.Agent} was ordered to switch {run.Target} on" : $"{run.Explain("on", ordered)} Yet it";
+                var order = accepted
+                    ? $"{run.Agent} was ordered to switch {run.Target} on" : $"{run.Explain("on", ordered)} Yet it";
                 return FenceResult.Done(PowerState.On, $"{order} and then reported it on.");
             }
 

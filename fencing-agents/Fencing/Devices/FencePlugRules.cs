@@ -1,6 +1,8 @@
 namespace Cluster.Fencing;
 
-/// <summary>The rules for any map from targets to what they are called at a device: plugs, keys, systems, machine names.</summary>
+/// <summary>
+/// The rules for any map from targets to what they are called at a device: plugs, keys, systems, machine names.
+/// </summary>
 public static class FencePlugRules
 {
     private static readonly char[] s_entryMarks = [':', '='];
@@ -32,7 +34,8 @@ public static class FencePlugRules
         {
             // In n1:1,n2:2 the comma separates plugs, not entries. A plug such as 2:7 has a colon of its own.
             var entry = list.Skip(1).FirstOrDefault(plug => plug.IndexOfAny(s_entryMarks) is > 0 and var mark
-                && (device.Targets.Contains(plug[..mark]) || (list[0].IndexOfAny(s_entryMarks) < 0 && !char.IsAsciiDigit(plug[0]))));
+                && (device.Targets.Contains(plug[..mark])
+                    || (list[0].IndexOfAny(s_entryMarks) < 0 && !char.IsAsciiDigit(plug[0]))));
             if (entry is not null)
             {
                 return $"{where} has '{entry}' among the plugs of {target}: a comma separates the supplies of one target. "

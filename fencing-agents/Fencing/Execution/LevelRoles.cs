@@ -15,7 +15,8 @@ internal sealed record LevelRoles(List<ConfiguredDevice> Vetoes, List<Configured
         var afterCut = attempt is { Action: FenceAction.On, IsAfterCut: true };
 
         // A refused device gives no evidence, so its level switches nothing. Reading and switching on are left to its agent.
-        if ((attempt.Action == FenceAction.Off || afterCut) && Array.Find(kinds, kind => kind.Failed is not null).Failed is { } failed)
+        if ((attempt.Action == FenceAction.Off || afterCut)
+            && Array.Find(kinds, kind => kind.Failed is not null).Failed is { } failed)
         {
             return new([], [], failed);
         }
@@ -27,7 +28,8 @@ internal sealed record LevelRoles(List<ConfiguredDevice> Vetoes, List<Configured
         {
             // The level's evidence was a cut. If no device is known to cut, each may be the one that did.
             var powered = Where(kind => kind is not (FenceAgentKind.Veto or FenceAgentKind.Fabric));
-            return powered.Count > 0 && powered.Count < actors.Count ? new([], powered, null) : new([], [], LeftCut(attempt.Target));
+            return powered.Count > 0 && powered.Count < actors.Count
+                ? new([], powered, null) : new([], [], LeftCut(attempt.Target));
         }
 
         if (attempt.Action == FenceAction.Off)
@@ -56,7 +58,8 @@ internal sealed record LevelRoles(List<ConfiguredDevice> Vetoes, List<Configured
         {
             return device.Trouble is { } trouble
                 ? Unknown(FenceFailure.Configuration, trouble)
-                : ((await set.DescribeAsync(device, cancellation).WaitAsync(limit, cancellation).ConfigureAwait(false)).Kind, null);
+                : ((await set.DescribeAsync(device, cancellation).WaitAsync(limit, cancellation).ConfigureAwait(false)).Kind,
+                    null);
         }
         catch (FenceConfigurationException error)
         {
@@ -64,7 +67,8 @@ internal sealed record LevelRoles(List<ConfiguredDevice> Vetoes, List<Configured
         }
         catch (TimeoutException)
         {
-            return Unknown(FenceFailure.TimedOut, $"The agent '{device.Device.Agent}' did not describe itself in time. Check it.");
+            return Unknown(
+                FenceFailure.TimedOut, $"The agent '{device.Device.Agent}' did not describe itself in time. Check it.");
         }
 
         (FenceAgentKind, FenceResult) Unknown(FenceFailure failure, string detail) =>

@@ -18,8 +18,8 @@ public sealed class ExecDeviceTests : IDisposable
         grep -q action=metadata || exit 0
         echo '<resource-agent name="fence_mine"><parameters>'
         for name in plug ip delay uuid token_file credentials_file; do echo "<parameter name=\"$name\"/>"; done
-        echo '</parameters><actions><action name="on"/><action name="off"/><action name="reboot"/><action name="status"/></actions>'
-        echo '</resource-agent>'
+        echo '</parameters><actions><action name="on"/><action name="off"/>'
+        echo '<action name="reboot"/><action name="status"/></actions></resource-agent>'
         """);
 
     public void Dispose() => _folder.Dispose();
@@ -36,7 +36,8 @@ public sealed class ExecDeviceTests : IDisposable
 
         async Task<long?> OffTimeoutAsync(string delay, long? sent)
         {
-            await PutAsync(api, "pdu", Device("n2", $"\"delay\":\"{delay}\"", sent is null ? "\"level\":1" : $"\"offTimeoutMs\":{sent}"));
+            await PutAsync(
+                api, "pdu", Device("n2", $"\"delay\":\"{delay}\"", sent is null ? "\"level\":1" : $"\"offTimeoutMs\":{sent}"));
             JsonElement device = (await api.GetAsync("/v1/fencing/devices/pdu")).GetProperty("device");
             return device.TryGetProperty("offTimeoutMs", out JsonElement value) && value.ValueKind == JsonValueKind.Number
                 ? value.GetInt64()
@@ -45,7 +46,8 @@ public sealed class ExecDeviceTests : IDisposable
     }
 
     [Theory]
-    [InlineData("\"ip\":\"a\",\"plug\":\"3\"", "\"ip\":\"a\",\"hostMap\":\"n2:4,03\",\"delay\":\"1\"", "\"ip\":\"b\",\"plug\":\"3\"")]
+    [InlineData(
+        "\"ip\":\"a\",\"plug\":\"3\"", "\"ip\":\"a\",\"hostMap\":\"n2:4,03\",\"delay\":\"1\"", "\"ip\":\"b\",\"plug\":\"3\"")]
     [InlineData("\"uuid\":\"abc\"", "\"uuid\":\"ABC\"", "\"uuid\":\"abd\"")]
     public async Task A_second_device_may_not_switch_the_same_thing_for_another_target(string first, string same, string other)
     {
@@ -72,7 +74,8 @@ public sealed class ExecDeviceTests : IDisposable
     {
         await using ApiFixture api = await StartAsync();
         await PutAsync(api, "cloud", Device("n2", "\"token_file\":\"/etc/token\",\"credentials_file\":\"/etc/credentials\""));
-        JsonElement parameters = (await api.GetAsync("/v1/fencing/devices/cloud")).GetProperty("device").GetProperty("parameters");
+        JsonElement parameters =
+            (await api.GetAsync("/v1/fencing/devices/cloud")).GetProperty("device").GetProperty("parameters");
         Assert.Equal("/etc/token", parameters.GetProperty("token_file").GetString());
     }
 
@@ -85,7 +88,8 @@ public sealed class ExecDeviceTests : IDisposable
     private static async Task PutAsync(ApiFixture api, string name, string body)
     {
         using HttpResponseMessage answer = await api.SendAsync(HttpMethod.Put, $"/v1/fencing/devices/{name}", body);
-        Assert.True(answer.StatusCode is HttpStatusCode.OK or HttpStatusCode.Created, (await ApiFixture.JsonAsync(answer)).ToString());
+        Assert.True(
+            answer.StatusCode is HttpStatusCode.OK or HttpStatusCode.Created, (await ApiFixture.JsonAsync(answer)).ToString());
     }
 
     private static async Task AssertRefusedAsync(ApiFixture api, string name, string body, string reason)
@@ -96,5 +100,8 @@ public sealed class ExecDeviceTests : IDisposable
     }
 
     private string Device(string target, string parameters, string more = "\"level\":1") =>
-        $$"""{"who":"ann","device":{"agent":"exec:{{_agent}}","targets":{"names":["{{target}}"]},"parameters":{ {{parameters}} },{{more}} } }""";
+        $$"""
+        {"who":"ann","device":{"agent":"exec:{{_agent}}","targets":{"names":["{{target}}"]},
+          "parameters":{ {{parameters}} },{{more}} } }
+        """;
 }

@@ -221,7 +221,7 @@ public sealed class FenceDeviceTests
 
     [Theory]
     [InlineData("""{"labels":{"rack":"7,room=a"}},"plugs":{}""", "no node bears")]
-    [InlineData("""{"names":["n2"]},"plugs":{"nz":["3","4"]}""", "no node 'nz'")]
+    [InlineData("""{"pattern":"n."},"plugs":{"nz":["3","4"]}""", "no node 'nz'")]
     public async Task What_is_said_of_no_node_is_warned_of(string targets, string warning)
     {
         await using ApiFixture api = await StartAsync(new FenceBench());

@@ -19,7 +19,8 @@ public sealed class AgentKindTests
         using var agent = new StandIn(file, "network_fencing:boolean", calledItself: calledItself);
         var device = agent.Device("n1", parameter.Length > 0 ? [parameter] : []);
         var about = await agent.DescribeAsync(device);
-        Assert.Equal((kind, kind == FenceAgentKind.Fabric, offMustFinish), (about.Kind, about.UnfencesAtJoin, about.OffMustFinish));
+        Assert.Equal(
+            (kind, kind == FenceAgentKind.Fabric, offMustFinish), (about.Kind, about.UnfencesAtJoin, about.OffMustFinish));
         var off = await agent.RunAsync(device, FenceAction.Off);
         Assert.Equal(kind == FenceAgentKind.Fabric ? FenceEvidence.FabricCut : FenceEvidence.ObservedOff, off.Evidence);
     }
@@ -55,7 +56,8 @@ public sealed class AgentKindTests
         var off = await agent.RunAsync(device, FenceAction.Off);
         Assert.Equal((FenceEvidence.None, FenceFailure.Configuration), (off.Evidence, off.Failure));
         await using var made = agent.Create(device);
-        var probe = await made.ProbeAsync(new ProbeRequest("n1", TimeSpan.FromSeconds(60)), TestContext.Current.CancellationToken);
+        var probe =
+            await made.ProbeAsync(new ProbeRequest("n1", TimeSpan.FromSeconds(60)), TestContext.Current.CancellationToken);
         Assert.False(probe.IsSound);
         Assert.Contains(reason, probe.Detail, StringComparison.Ordinal);
         Assert.Empty(agent.Input("off"));

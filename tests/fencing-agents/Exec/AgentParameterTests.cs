@@ -41,7 +41,8 @@ public sealed class AgentParameterTests
         using var agent = new StandIn("fence_apc_snmp", Parameters);
         var off = await agent.RunAsync(agent.Device("n1", "plug=3, 4", "delay=15"), FenceAction.Off);
         Assert.Equal(FenceEvidence.ObservedOff, off.Evidence);
-        Assert.Equal("delay=15 plug=3 nodename=n1 action=off delay=0 plug=4 nodename=n1 action=off", string.Join(' ', agent.Input("off")));
+        Assert.Equal(
+            "delay=15 plug=3 nodename=n1 action=off delay=0 plug=4 nodename=n1 action=off", string.Join(' ', agent.Input("off")));
     }
 
     [Fact]
@@ -74,6 +75,7 @@ public sealed class AgentParameterTests
         using var agent = new StandIn("fence_xvm", body: $"printf '%-32s %s %s\\n' n1 {Uuid} on 'web, old' {Uuid} off");
         await using var made = agent.Create(agent.Device("n1"));
         var list = await made.ListAsync(TimeSpan.FromSeconds(60), TestContext.Current.CancellationToken);
-        Assert.Equal([new FenceTarget("n1", Uuid, PowerState.On), new FenceTarget("web, old", Uuid, PowerState.Off)], list.Targets);
+        Assert.Equal(
+            [new FenceTarget("n1", Uuid, PowerState.On), new FenceTarget("web, old", Uuid, PowerState.Off)], list.Targets);
     }
 }

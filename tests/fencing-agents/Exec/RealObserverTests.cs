@@ -14,7 +14,8 @@ public sealed class RealObserverTests
     [Theory]
     [InlineData("127.0.0.1", "30", FenceEvidence.SelfFenced)]
     [InlineData("127.0.0.2", "2", FenceEvidence.None)]
-    public async Task Only_a_message_from_the_targets_crash_kernel_is_evidence(string address, string timeout, FenceEvidence expected)
+    public async Task Only_a_message_from_the_targets_crash_kernel_is_evidence(
+        string address, string timeout, FenceEvidence expected)
     {
         Assert.SkipUnless(Programs.Installed("fence_kdump") && File.Exists(Sender), Programs.Missing("fence_kdump"));
         var port = FreePort();
@@ -48,7 +49,8 @@ public sealed class RealObserverTests
         Assert.SkipUnless(Programs.Installed("fence_heuristics_ping", "ping"), Programs.Missing("fence_heuristics_ping", "ping"));
         using var agent = new StandIn("fence_mine");
         var veto = Device(
-            "uplink", "fence_heuristics_ping", ("ping_targets", "127.0.0.1"), ("ping_count", "1"), ("ping_good_count", goodCount));
+            "uplink", "fence_heuristics_ping",
+            ("ping_targets", "127.0.0.1"), ("ping_count", "1"), ("ping_good_count", goodCount));
         veto = veto with { Targets = ["n1", "n2"] };
         Assert.Empty((await agent.CheckAsync(veto)).Errors);
         await using var made = agent.Create(veto);
@@ -56,12 +58,14 @@ public sealed class RealObserverTests
         Assert.True(probe is { IsSound: true, Power: PowerState.Unknown }, probe.Detail);
 
         await using var set = FenceDeviceSet.Create([agent.Device("n1"), veto], agent.Registry, agent.Secrets);
-        var off = await new FenceExecutor(set).ExecuteAsync("n1", 1, FenceAction.Off, Plenty, TestContext.Current.CancellationToken);
+        var off =
+            await new FenceExecutor(set).ExecuteAsync("n1", 1, FenceAction.Off, Plenty, TestContext.Current.CancellationToken);
         Assert.Equal((expected, expected != FenceEvidence.None), (off.Evidence, agent.Input("off").Length > 0));
     }
 
     private static FenceDevice Device(string name, string agent, params (string Name, string Value)[] parameters) =>
-        new(name, "exec", ["n1"], parameters.Append((Name: "agent", Value: agent)).ToDictionary(pair => pair.Name, pair => pair.Value));
+        new(name, "exec", ["n1"], parameters.Append((Name: "agent", Value: agent)).ToDictionary(
+            pair => pair.Name, pair => pair.Value));
 
     private static string FreePort()
     {

@@ -67,7 +67,8 @@ internal sealed class StandIn : IDisposable
     }
 
     /// <summary>The lines of all inputs for an action.</summary>
-    public string[] Input(string action) => File.Exists(_folder[$"{action}.input"]) ? File.ReadAllLines(_folder[$"{action}.input"]) : [];
+    public string[] Input(string action) =>
+        File.Exists(_folder[$"{action}.input"]) ? File.ReadAllLines(_folder[$"{action}.input"]) : [];
 
     public void Dispose() => _folder.Dispose();
 

@@ -40,16 +40,20 @@ public sealed class FenceLevelTests
     [Fact]
     public async Task An_unfinished_off_shows_in_the_level_when_another_failure_gives_the_reason()
     {
-        var plugIn = new PlugIn((name, _) => FenceResult.Failed(FenceFailure.Device, name) with { IsOffUnfinished = name == "b" });
+        var plugIn =
+            new PlugIn((name, _) => FenceResult.Failed(FenceFailure.Device, name) with { IsOffUnfinished = name == "b" });
         var level = await RunAsync(plugIn, FenceAction.Off, Device("a"), Device("b"));
-        Assert.Equal((true, false, true), (level.Result.IsOffUnfinished, level.ByDevice["a"].IsOffUnfinished, level.ByDevice["b"].IsOffUnfinished));
+        Assert.Equal(
+            (true, false, true),
+            (level.Result.IsOffUnfinished, level.ByDevice["a"].IsOffUnfinished, level.ByDevice["b"].IsOffUnfinished));
     }
 
     [Theory]
     [InlineData("pdu", "n2", "3", "both n1 and n2")]
     [InlineData("pdu", "n22", "4", "'n22'")]
     [InlineData("refused", "n2", "4", "too old")]
-    public async Task A_refused_device_loads_and_keeps_its_level_from_switching(string name, string target, string plug, string reason)
+    public async Task A_refused_device_loads_and_keeps_its_level_from_switching(
+        string name, string target, string plug, string reason)
     {
         var plugIn = new PlugIn((_, _) => FenceResult.ObservedOff("off"));
         var device = Device(name, ("n1", "3"), (target, plug));
@@ -95,9 +99,11 @@ public sealed class FenceLevelTests
 
         public IReadOnlyList<FenceParameter> Parameters => [];
 
-        public Task<FenceAgentDescription> DescribeAsync(FenceDevice? device, CancellationToken cancellation) => device?.Name == "refused"
+        public Task<FenceAgentDescription> DescribeAsync(FenceDevice? device, CancellationToken cancellation) =>
+            device?.Name == "refused"
             ? throw new FenceConfigurationException("Its firmware is too old.")
-            : Task.FromResult(new FenceAgentDescription("test", "", device?.Name == "veto" ? FenceAgentKind.Veto : FenceAgentKind.Power, [], []));
+            : Task.FromResult(new FenceAgentDescription(
+                "test", "", device?.Name == "veto" ? FenceAgentKind.Veto : FenceAgentKind.Power, [], []));
 
         public IFenceAgent Create(FenceDevice device, ISecretSource secrets) => new ScriptedAgent((request, _) =>
         {

@@ -10,7 +10,8 @@ internal static class AgentCatalog
 
     private static readonly AgentTraits Power = new(FenceAgentKind.Power) { ReadsPower = true };
 
-    // These report "off" for more than a machine without power: any SNMP answer but "on", or a VM that is suspended or changing state.
+    // These report "off" for more than a machine without power: any SNMP answer but "on", or a VM that is
+    // suspended or changing state.
     private static readonly AgentTraits LoosePower = new(FenceAgentKind.Power);
 
     private static readonly AgentTraits Fabric = new(FenceAgentKind.Fabric);
@@ -60,7 +61,8 @@ internal static class AgentCatalog
         return names
             .Select(name => Agents.GetValueOrDefault(Path.GetFileNameWithoutExtension(name) ?? ""))
             .OfType<AgentTraits>()
-            .OrderBy(traits => traits.Refusal is not null ? 0 : traits.Kind != FenceAgentKind.Power ? 1 : traits.ReadsPower ? 3 : 2)
+            .OrderBy(
+                traits => traits.Refusal is not null ? 0 : traits.Kind != FenceAgentKind.Power ? 1 : traits.ReadsPower ? 3 : 2)
             .FirstOrDefault();
     }
 

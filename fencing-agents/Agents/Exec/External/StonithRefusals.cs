@@ -23,7 +23,8 @@ internal static class StonithRefusals
         {
             if (!hosts.TryAdd(target, plugs) && !hosts[target].SequenceEqual(plugs))
             {
-                return $"Fence device '{device.Name}': parameter 'hostMap' and --plug name different hosts for {target}. Use one of them.";
+                return $"Fence device '{device.Name}': parameter 'hostMap' and --plug name different hosts for "
+                    + $"{target}. Use one of them.";
             }
         }
 
