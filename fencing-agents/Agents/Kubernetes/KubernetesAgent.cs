@@ -121,7 +121,7 @@ internal sealed class KubernetesAgent(KubernetesOptions options, ISecretSource s
 
         var seen = new NodeObject(json);
         var missing = await AccessReview.MissingAsync(api, node, options.ProvesByVolumes).ConfigureAwait(false);
-        var identity = Identity(seen.SystemUuid, request.KnownIdentities);
+        var identity = MachineIdentity.Judge(seen.SystemUuid, new KnownMachine(request.KnownIdentities, "", [])).Verdict;
         var storage = options.ProvesByVolumes && missing.Count == 0
             ? await NodeStorage.ReadAsync(api, seen, options.CuttingDrivers).ConfigureAwait(false)
             : null;
@@ -141,14 +141,6 @@ internal sealed class KubernetesAgent(KubernetesOptions options, ISecretSource s
         return new FenceProbe(
             ProbeVerdict.Good, ProbeVerdict.Good, missing.Count > 0 ? ProbeVerdict.Bad : ProbeVerdict.Good, identity,
             storage?.Power ?? PowerState.Unknown, seen.SystemUuid, failure, detail);
-    }
-
-    private static ProbeVerdict Identity(string systemUuid, IReadOnlyList<string> known)
-    {
-        static bool IsUuid(string text) => Guid.TryParse(MachineIdentity.Meaningful(text), out _);
-        return !IsUuid(systemUuid) || !known.Any(IsUuid) ? ProbeVerdict.Unknown
-            : known.Any(each => MachineIdentity.AreSame(systemUuid, each)) ? ProbeVerdict.Good
-            : ProbeVerdict.Bad;
     }
 
     /// <summary>Patches the node as it is now, again when somebody else changed it; null when there is no such node.</summary>

@@ -129,18 +129,12 @@ internal sealed class RedfishAgent(RedfishOptions options, ISecretSource secrets
     // What it says came with its power state, in the session that switches it. A system that says nothing is taken for the target's: a node must be fenced.
     private void RequireTargets(RedfishBmc bmc, ComputerSystem system, FenceRequest request)
     {
-        var (known, seen) = (request.Machine.Identities, system.Identity);
-        if (!seen.CanBeTold || seen.IsOneOf(known))
-        {
-            return;
-        }
-
-        var other = request.Machine.Others.FirstOrDefault(node => seen.IsOneOf(node.Identities));
-        if (known.Count > 0 || other is not null)
+        var seen = system.Identity;
+        if (seen.Judge(request.Machine) is { Verdict: ProbeVerdict.Bad } verdict)
         {
             throw new RedfishException(
                 FenceFailure.WrongTarget, Recovery.None,
-                $"{options.Bmc}, system {system.Id}, is {(other is null ? "another machine" : other.Name)} and not {request.Target}: it says {seen.Words}. "
+                $"{options.Bmc}, system {system.Id}, is {verdict.OtherNode ?? "another machine"} and not {request.Target}: it says {seen.Words}. "
                     + "It was neither read nor switched. Check which BMC has this address.");
         }
     }

@@ -17,6 +17,11 @@ public sealed class RedfishAgentFactory : IFenceAgentFactory
         if (device is not null)
         {
             RedfishOptions.TargetsOf(device).Check();
+            if (device.Parameters.FirstOrDefault(IsPlaceholder) is { Key: { } name } parameter)
+            {
+                throw new FenceParameterReader(device).Wrong(
+                    name, $"is '{parameter.Value}', a placeholder that many machines report. Leave it out, or use another identity.");
+            }
         }
 
         return Task.FromResult(new FenceAgentDescription(
@@ -37,4 +42,7 @@ public sealed class RedfishAgentFactory : IFenceAgentFactory
         options.Password(secrets);
         return new RedfishAgent(options, secrets, TimeProvider.System);
     }
+
+    private static bool IsPlaceholder(KeyValuePair<string, string> parameter) =>
+        parameter is { Key: "uuid" or "serialNumber", Value.Length: > 0 } && MachineIdentity.IsPlaceholder(parameter.Value);
 }

@@ -51,19 +51,6 @@ public static class MachineIdentity
     }
 
     /// <summary>
-    /// Whether two devices report the same machine: they have a UUID or serial number in common and agree in all that both
-    /// state. A shared chassis serial number with different UUIDs or boards is not the same machine.
-    /// </summary>
-    /// <param name="seen">One device's <see cref="FenceProbe.SeenIdentity"/>.</param>
-    /// <param name="otherSeen">The other's.</param>
-    public static bool IsSameMachine(string seen, string otherSeen)
-    {
-        ArgumentNullException.ThrowIfNull(seen);
-        ArgumentNullException.ThrowIfNull(otherSeen);
-        return new MachineReport(seen).AgreesWith(new MachineReport(otherSeen));
-    }
-
-    /// <summary>
     /// Decides whose machine a device reports. A match with another node's own identity always wins. Otherwise it is the
     /// target's if it has the target's UUID, agrees with <see cref="KnownMachine.FoundAs"/>, or has a serial number of the
     /// target that nothing contradicts: a neighbour in the same chassis may have that number too, and need not have reported it.

@@ -77,7 +77,7 @@ public sealed class PathProber
         {
             // Who lives anew, or says something else of its watchdog, is not known by what was found before.
             var renewed = nodes.Where(node => _nodes.Any(former => former.Name == node.Name && former.SelfFencing != node.SelfFencing)).Select(node => node.Name).ToHashSet(StringComparer.Ordinal);
-            (_self, _nodes, _granted) = (self, nodes, granted);
+            (_self, _nodes, _granted) = (self, MachineIdentity.WithoutShared(nodes), granted);
             foreach (var device in _devices.Devices.Where(device => !device.Disabled))
             {
                 var pace = device.ProbeEvery ?? every ?? _options.Every;

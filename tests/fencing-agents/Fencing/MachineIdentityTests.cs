@@ -46,8 +46,9 @@ public sealed class MachineIdentityTests
     [InlineData(One, "CH-77", false)]
     [InlineData("", "", false)]
     public void Two_reports_are_one_machine_only_if_they_agree_in_all_that_both_state(string one, string other, bool expected) =>
-        Assert.Equal(
-            (expected, expected), (MachineIdentity.IsSameMachine(one, other), MachineIdentity.IsSameMachine(other, one)));
+        Assert.All(
+            [(one, other), (other, one)],
+            pair => Assert.Equal(expected, new MachineReport(pair.Item1).AgreesWith(new MachineReport(pair.Item2))));
 
     [Theory]
     [InlineData($"{One}, CH-77", $"{One} CH-77", $"{Two} CH-77", ProbeVerdict.Good, "")]

@@ -31,9 +31,6 @@ internal sealed record SystemIdentity(string Uuid, string SerialNumber, string H
         && (expected.SerialNumber.Length == 0 || SameSerial(SerialNumber, expected.SerialNumber) || SameSerial(ServiceTag, expected.SerialNumber))
         && (expected.HostName.Length == 0 || SameHost(HostName, expected.HostName));
 
-    /// <summary>The UUID or serial number that identifies no machine, if there is one: such a value fits no system.</summary>
-    public string? Placeholder => Array.Find([Uuid, SerialNumber], value => value.Length > 0 && MachineIdentity.IsPlaceholder(value));
-
     /// <summary>Whose machine this is, by the rule of all agents.</summary>
     public IdentityVerdict Judge(KnownMachine machine) => MachineIdentity.Judge((this with { HostName = "" }).Words, machine);
 

@@ -112,6 +112,7 @@ public sealed class AgentMatrixTests
             ("token", RackDevices.Secret(rack, server.Token)),
             ("node", "worker"),
             ("pollMs", 100),
+            ("cuttingDrivers", "csi.example"),
             ("evidence", "volumes-detached"));
     }
 
