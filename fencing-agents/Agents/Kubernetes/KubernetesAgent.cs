@@ -16,22 +16,27 @@ internal sealed class KubernetesAgent(KubernetesOptions options, ISecretSource s
     /// <inheritdoc />
     public Task<FenceResult> ExecuteAsync(FenceRequest request, CancellationToken cancellation) => ConnectedAsync(
         request.Deadline,
-        api =>
+        async api =>
         {
             var node = options.NodeOf(request.Target, request.Plugs);
+            if (await OtherMachineAsync(api, node, request).ConfigureAwait(false) is { } wrong)
+            {
+                return wrong;
+            }
+
             if (request.Action == FenceAction.On)
             {
                 // Needs no drivers: a node that an earlier release cut off must be able to join again.
-                return ReleaseAsync(api, node, request.Target);
+                return await ReleaseAsync(api, node, request.Target).ConfigureAwait(false);
             }
 
             options.RequireDrivers();
-            return request.Action switch
+            return await (request.Action switch
             {
                 FenceAction.Off when options.ProvesByVolumes => new CutAction(api, node, request.Target, options).RunAsync(),
                 FenceAction.Off => CordonAsync(api, node, request.Target),
                 _ => StatusAsync(api, node, request.Target),
-            };
+            }).ConfigureAwait(false);
         },
         failed => failed,
         cancellation);
@@ -76,6 +81,22 @@ internal sealed class KubernetesAgent(KubernetesOptions options, ISecretSource s
         {
             return fail(FenceResult.Failed(FenceFailure.Configuration, error.Message));
         }
+    }
+
+    /// <summary>The Kubernetes node may have been recreated on another machine since the last probe.</summary>
+    private static async Task<FenceResult?> OtherMachineAsync(KubeApi api, string node, FenceRequest request)
+    {
+        if (request.Machine.IsUnknown || await api.GetAsync(NodeWork.PathOf(node)).ConfigureAwait(false) is not { } json)
+        {
+            return null;
+        }
+
+        var uuid = new NodeObject(json).SystemUuid;
+        return MachineIdentity.Judge(uuid, request.Machine) is { Verdict: ProbeVerdict.Bad } verdict
+            ? FenceResult.Failed(
+                FenceFailure.WrongTarget,
+                $"Kubernetes node {node} ({uuid}) is {verdict.OtherNode ?? "another machine"} and not {request.Target}. Check 'node'.")
+            : null;
     }
 
     private async Task<FenceResult> CordonAsync(KubeApi api, string node, string target)

@@ -77,7 +77,18 @@ public sealed class PathProber
         {
             // Who lives anew, or says something else of its watchdog, is not known by what was found before.
             var renewed = nodes.Where(node => _nodes.Any(former => former.Name == node.Name && former.SelfFencing != node.SelfFencing)).Select(node => node.Name).ToHashSet(StringComparer.Ordinal);
-            (_self, _nodes, _granted) = (self, MachineIdentity.WithoutShared(nodes), granted);
+            var told = MachineIdentity.WithoutShared(nodes);
+            var hasNewIdentities = !told.SelectMany(node => node.Identities).SequenceEqual(_nodes.SelectMany(node => node.Identities));
+            (_self, _nodes, _granted) = (self, told, granted);
+
+            // A device that passed while nothing could be compared may now turn out to be another node's.
+            foreach (var (key, finding) in _findings.Where(pair => hasNewIdentities && pair.Value.Probe.SeenIdentity.Length > 0).ToArray())
+            {
+                var judged = IdentityJudge.Identified(finding.Probe, key.Target, told);
+                _findings[key] = finding with { Probe = judged, IsSound = judged.IsSound };
+                renewed.Add(key.Target);
+            }
+
             foreach (var device in _devices.Devices.Where(device => !device.Disabled))
             {
                 var pace = device.ProbeEvery ?? every ?? _options.Every;
@@ -327,7 +338,7 @@ public sealed class PathProber
                 ProbeRun.Failed,
                 cancellation).ConfigureAwait(false);
             took = Stopwatch.GetElapsedTime(started);
-            return answer is null ? null : IdentityJudge.Identified(answer, path.Target, nodes);
+            return answer is null ? null : IdentityJudge.Identified(answer, path.Target, _nodes);
         }
     }
 

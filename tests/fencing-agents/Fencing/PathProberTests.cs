@@ -64,6 +64,19 @@ public sealed class PathProberTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_device_is_judged_again_when_the_nodes_report_their_identities()
+    {
+        const string Uuid = "91b7d40e-26c5-4e83-b1f9-58a3c6d0aa02";
+        Add("bmc-1", "n1").Probe = (_, _) => Task.FromResult(Good() with { SeenIdentity = Uuid });
+        _prober.Know("n3", [new FenceNode("n1"), new FenceNode("n2")], members: 3);
+        Assert.True((await _prober.ProbeAsync("bmc-1", "n1", CancellationToken.None))!.IsSound);
+
+        _prober.Know("n3", [new FenceNode("n1"), new FenceNode("n2") { Identities = [Uuid] }], members: 3);
+
+        Assert.True(_prober.FindingOf("bmc-1", "n1") is { IsSound: false, Probe.Failure: FenceFailure.WrongTarget });
+    }
+
+    [Fact]
     public async Task A_failed_probe_counts_at_once()
     {
         var agent = Add("bmc-1", "n1");
