@@ -66,7 +66,7 @@ public static class FeatureLevels
 
     /// <summary>
     /// The state records what each fence device has shown about each node (S9), running members are unfenced when a fabric device
-    /// changes, and a new boot is no proof while the former incarnation may hold its lease.
+    /// changes, and a new boot is no proof while the former incarnation may hold its lease. Fencing drills came with the same release.
     /// </summary>
     public const uint EarnedEvidence = 11;
 
@@ -84,6 +84,7 @@ public static class FeatureLevels
             or Command.KindOneofCase.FenceWindowPassed => Fencing,
         Command.KindOneofCase.FenceOpen when command.FenceOpen.Kind == FenceKind.On || command.FenceOpen.TolerateSinceIndex != 0 => Fencing,
         Command.KindOneofCase.ArchiveMark => Archive,
+        Command.KindOneofCase.DrillOpen or Command.KindOneofCase.DrillStep => EarnedEvidence,
         Command.KindOneofCase.DeviceReport or Command.KindOneofCase.NodeCopied => EarnedEvidence,
         Command.KindOneofCase.NodeRemove when command.NodeRemove.BasedOn != 0 => Preconditions,
         Command.KindOneofCase.TokenIssue when command.TokenIssue.Role != AccessRole.None => Access,

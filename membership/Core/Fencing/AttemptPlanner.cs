@@ -16,7 +16,8 @@ internal sealed class AttemptPlanner(
             return [new FenceLevel(0, unfencing)];
         }
 
-        return levels.Of(operation.Node);
+        IReadOnlyList<FenceLevel> all = levels.Of(operation.Node);
+        return state.Drills.LevelFor(operation) is { } only ? [.. all.Where(level => level.Number == only)] : all;
     }
 
     /// <summary>How long an attempt may be under way until its executor should have reported, without what the report takes.</summary>

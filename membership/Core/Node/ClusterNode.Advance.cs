@@ -43,6 +43,7 @@ public sealed partial class ClusterNode
         _detector.Tick(now, _wallClockMs, Incarnation, Effects.Messages);
         _supervisor.Tick(now, _wallClockMs, Incarnation);
         _unfencer.Tick(now, _wallClockMs, Incarnation);
+        _drills.Tick(now, _wallClockMs, Incarnation);
         _features.Tick(now, _wallClockMs);
         _assembly.Tick(now, _wallClockMs, _grantor);
         _acks.Tick(now, _wallClockMs);

@@ -36,6 +36,7 @@ public sealed partial class ClusterNode
     private readonly DeviceWitness _witness;
     private readonly EvidenceJudge _evidence;
     private readonly Unfencer _unfencer;
+    private readonly DrillSteward _drills;
     private readonly CopyWatch _copies;
     private MonotonicTime _lastSeen;
     private long _wallClockMs;
@@ -99,6 +100,7 @@ public sealed partial class ClusterNode
         _evidence = new EvidenceJudge(State, _settings, _witness, _listener, options.Mutations, ReportAttempt);
         _unfencer = new Unfencer(options.Self, State, log, _grantor, planner);
         _copies = new CopyWatch(options.Self, _settings, State, log, _contacts, _grantor);
+        _drills = new DrillSteward(options.Self, _settings, State, log, _contacts, _grantor);
         _compactor = new Compactor(options.Compaction, options.Nonce, State, log);
         _stop = new NoQuorumStop(_settings, options.Mutations);
         _timekeeper = new Timekeeper(options.StoredTiming ?? StoredTiming.Configured(options.Timing), State, _settings, log, now);

@@ -56,6 +56,7 @@ public sealed partial class ClusterState
             RenewReadiness(command);
         }
 
+        FollowDrill(command, outcome);
         if (command.Request != 0)
         {
             _requests.Remember(proposer, command.Request, outcome);
@@ -114,6 +115,8 @@ public sealed partial class ClusterState
         Command.KindOneofCase.DeviceReport => ApplyDeviceReport(command.DeviceReport),
         Command.KindOneofCase.NodeCopied => ApplyNodeCopied(command.NodeCopied),
         Command.KindOneofCase.ArchiveMark => ApplyArchiveMark(command.ArchiveMark),
+        Command.KindOneofCase.DrillOpen => ApplyDrillOpen(command.DrillOpen),
+        Command.KindOneofCase.DrillStep => ApplyDrillStep(command.DrillStep),
         _ => Unknown(),
     };
 
@@ -130,6 +133,7 @@ public sealed partial class ClusterState
             or Command.KindOneofCase.PathReport or Command.KindOneofCase.FenceOverride or Command.KindOneofCase.FenceHold
             or Command.KindOneofCase.FenceWindowPassed or Command.KindOneofCase.NodeGuard => FeatureLevels.Fencing,
         Command.KindOneofCase.ArchiveMark => FeatureLevels.Archive,
+        Command.KindOneofCase.DrillOpen or Command.KindOneofCase.DrillStep => FeatureLevels.EarnedEvidence,
         Command.KindOneofCase.DeviceReport or Command.KindOneofCase.NodeCopied => FeatureLevels.EarnedEvidence,
         _ => FeatureLevels.First,
     };

@@ -236,6 +236,7 @@ public sealed partial class ClusterState
         saved.Devices.AddRange(Topology.Devices.Select(SavedFencing.Of));
         saved.Topology = SavedFencing.Of(Topology);
         saved.Paths.AddRange(_paths.All.Select(SavedFencing.Of));
+        Drills.Save(saved.Nodes);
     }
 
     /// <summary>After the nodes: what is derived from both is made here.</summary>
@@ -243,6 +244,7 @@ public sealed partial class ClusterState
     {
         _fencesInWindow.Clear();
         _fencesInWindow.UnionWith(saved.FencesInWindow);
+        Drills.Restore(saved.Nodes);
         Topology.Clear();
         _paths.Clear();
         foreach (SavedDevice device in saved.Devices)

@@ -1,0 +1,95 @@
+using Cluster.Consensus;
+using Cluster.Membership.Protocol;
+using Google.Protobuf;
+
+namespace Cluster.Membership;
+
+/// <summary>
+/// The leader's part in a fencing drill: it hears the other members and times each phase. A new leader starts the clock of the
+/// phase again, so a timeout is never early.
+/// </summary>
+internal sealed class DrillSteward(
+    NodeId self, SettingsInForce settings, ClusterState state, IReplicatedLog log, Contacts contacts, LeaseGrantor grantor)
+{
+    private static readonly TimeSpan s_proposeAgain = TimeSpan.FromSeconds(1);
+
+    /// <summary>Room for an election and for a lost executor's report.</summary>
+    private static readonly TimeSpan s_margin = TimeSpan.FromSeconds(30);
+
+    private (ulong Drill, DrillPhase Phase, Term Term) _watched;
+    private MonotonicTime _since;
+    private MonotonicTime _proposeAgainAt;
+
+    public void Tick(MonotonicTime now, long wallClockMs, Incarnation ownLife)
+    {
+        if (state.Drills.Running is not { } drill || !grantor.MayGrant(now))
+        {
+            return;
+        }
+
+        if (_watched != (drill.Id, drill.Phase, log.Status.Term))
+        {
+            _watched = (drill.Id, drill.Phase, log.Status.Term);
+            _since = _proposeAgainAt = now;
+        }
+
+        if (now >= _proposeAgainAt && StepOf(drill, state.FindNode(new NodeId(drill.Request.Node))!, now, ownLife) is { } step)
+        {
+            _proposeAgainAt = now + s_proposeAgain;
+            Command command = new()
+            {
+                AtUnixMs = wallClockMs,
+                Proposer = self.Value,
+                RequiredLevel = FeatureLevels.EarnedEvidence,
+                DrillStep = step,
+            };
+            log.TryPropose(command.ToByteArray(), now, out _);
+        }
+    }
+
+    private DrillStep? StepOf(FenceDrill drill, NodeRecord node, MonotonicTime now, Incarnation ownLife)
+    {
+        // A message that was sent before the power was cut can arrive late, and a power supply takes a moment to run down.
+        MonotonicTime after = drill.Phase == DrillPhase.DrillChecking ? _since + settings.Timing.Lease : _since;
+        IEnumerable<NodeRecord> unheard = state.Nodes.Where(other =>
+            other != node
+            && other.State == NodeLifeState.Up
+            && !(other.Incarnation == ownLife ? now >= after : contacts.HeardAt(other.Id, other.Incarnation) >= after));
+        bool isDone = drill.Phase switch
+        {
+            DrillPhase.DrillDraining => DrillRules.WhyNotDrained(node, state) is null && !unheard.Any(),
+            DrillPhase.DrillChecking => !unheard.Any(),
+            _ => false,
+        };
+        if (isDone)
+        {
+            return new DrillStep { Drill = drill.Id, Phase = drill.Phase };
+        }
+
+        TimeSpan timeout = TimeoutOf(drill, node);
+        return now - _since <= timeout ? null : new DrillStep
+        {
+            Drill = drill.Id,
+            Phase = drill.Phase,
+            TimedOutMs = (uint)Math.Min(timeout.TotalMilliseconds, uint.MaxValue),
+            Unheard = { unheard.Select(other => other.Name) },
+        };
+    }
+
+    private TimeSpan TimeoutOf(FenceDrill drill, NodeRecord node) => drill.Phase switch
+    {
+        DrillPhase.DrillDraining => TimeSpan.FromMilliseconds(drill.Request.DrainTimeoutMs),
+        DrillPhase.DrillFencing => (2 * (AttemptSpan(drill, node) + (4 * settings.Timing.LeaseBound))) + s_margin,
+        DrillPhase.DrillChecking => settings.Timing.StartupGrace + (4 * settings.Timing.LeaseBound) + s_margin,
+        _ => TimeSpan.FromMilliseconds(drill.Request.BootTimeoutMs),
+    };
+
+    private TimeSpan AttemptSpan(FenceDrill drill, NodeRecord node)
+    {
+        TimeSpan ordinary = settings.Fencing.AttemptDeadline;
+        return state.Topology.LevelsOf(node).FirstOrDefault(each => each.Number == drill.Level.Number) is { } level
+            ? state.Topology.DeadlineOf(level, AttemptAction.SwitchOff, ordinary)
+                + TimeSpan.FromMilliseconds(state.Topology.DelayOf(level, node.Name).MostMs)
+            : ordinary;
+    }
+}
