@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
 using Cluster.Tests.DevCluster;
+using Cluster.Tests.Support;
 
 namespace Cluster.Integration.Tests;
 
@@ -18,6 +19,19 @@ public class DemoTests
     [InlineData("bmc-lies", "observed-off")]
     [InlineData("leader-dies-midway", "observed-off")]
     public Task The_demo_ends_well_when_something_else_breaks(string what, string evidence) => RunAsync("--break", what, evidence);
+
+    [Tier(Tier.Full)]
+    [Fact]
+    public async Task Exchanged_BMC_addresses_are_found_with_nothing_switched_off()
+    {
+        ProcessResult demo = await ProcessRunner.RunAsync(
+            RepositoryLayout.Program("tests/tools/Demo", "cluster-demo"), ["demo", "--break", "bmc-swapped"], TimeSpan.FromMinutes(5));
+
+        Assert.True(demo.ExitCode == 0, demo.Output);
+        Assert.Contains("bmc-n2: wrong-target", demo.Output, StringComparison.Ordinal);
+        Assert.Contains("bmc-n3: wrong-target", demo.Output, StringComparison.Ordinal);
+        Assert.Contains("nothing was switched off", demo.Output, StringComparison.Ordinal);
+    }
 
     private static async Task RunAsync(string option, string value, string evidence)
     {

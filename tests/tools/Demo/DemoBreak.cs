@@ -14,4 +14,7 @@ internal enum DemoBreak
 
     /// <summary>BMCs are slow, and the leader's machine dies while another one is being fenced.</summary>
     LeaderDiesMidway,
+
+    /// <summary>Two BMC addresses are exchanged, and the nodes know their identities.</summary>
+    BmcSwapped,
 }

@@ -11,6 +11,7 @@ internal sealed record ExpectedSteps(IReadOnlyList<string> Steps, IReadOnlyList<
     {
         DemoBreak.BmcPassword => Along(["confirmed"], "confirmed"),
         DemoBreak.BmcLies => Along(["attemptFailed", "secondLevel", "observedOff"], "observedOff"),
+        DemoBreak.BmcSwapped => new(["wrongTarget", "drillRefused", "nothingSwitchedOff"], []),
         DemoBreak.LeaderDiesMidway => Midway(),
         _ => Along(["observedOff"], "observedOff"),
     };

@@ -36,6 +36,12 @@ internal sealed partial class Failover(LocalCluster cluster, DemoSettings settin
             before = await ClusterForming.WaitAsync(cluster, all, s_groups, cancellation).ConfigureAwait(false);
         }
 
+        if (settings.Break == DemoBreak.BmcSwapped)
+        {
+            await new SwappedBmcs(cluster, Timeline).RunAsync(before, cancellation).ConfigureAwait(false);
+            return;
+        }
+
         NodeDefinition victim = Choose(before);
         NodeDefinition leader = cluster.Nodes.First(node => node.Name == before.Nodes.First(each => each.Leader).Name);
         List<NodeDefinition> lost = settings.Break == DemoBreak.LeaderDiesMidway ? [victim, leader] : [victim];

@@ -24,9 +24,10 @@ stop.AcceptOnlyFromAmong("follower", "leader", "n1", "n2", "n3");
 Option<string?> breakage = new("--break")
 {
     Description = "Break something: bmc-password (all BMC passwords are wrong), bmc-lies (BMCs accept off and stay on; level 2 saves it), "
+        + "bmc-swapped (two BMC addresses are exchanged; it is found with nothing switched off), "
         + "leader-dies-midway (of five nodes a follower hangs, and the leader dies while it is fenced).",
 };
-breakage.AcceptOnlyFromAmong("bmc-password", "bmc-lies", "leader-dies-midway");
+breakage.AcceptOnlyFromAmong("bmc-password", "bmc-lies", "bmc-swapped", "leader-dies-midway");
 Option<string> timing = new("--timing") { DefaultValueFactory = _ => "lan", Description = "Timing profile: lan or fast." };
 timing.AcceptOnlyFromAmong("lan", "fast");
 
@@ -43,6 +44,7 @@ demo.SetAction((arguments, cancellation) => DemoCommand.RunAsync(
         {
             "bmc-password" => DemoBreak.BmcPassword,
             "bmc-lies" => DemoBreak.BmcLies,
+            "bmc-swapped" => DemoBreak.BmcSwapped,
             "leader-dies-midway" => DemoBreak.LeaderDiesMidway,
             _ => DemoBreak.None,
         },

@@ -11,10 +11,10 @@ internal sealed class Timeline
     public IReadOnlyList<TimelineStep> Steps => _steps;
 
     /// <summary>The moment of the stop; everything is counted from here.</summary>
-    public void Begin(string text)
+    public void Begin(string text, string step = "stopped")
     {
         _zero = DateTime.UtcNow;
-        Add("stopped", _zero, text);
+        Add(step, _zero, text);
     }
 
     /// <summary>Adds a step that happened at <paramref name="at"/>.</summary>

@@ -21,7 +21,7 @@ public sealed class BmcSimulatorProcess : IAsyncDisposable
     /// <summary>Starts it and returns when it listens.</summary>
     /// <exception cref="InvalidOperationException">It did not say that it is ready; the message holds what it said.</exception>
     public static async Task<BmcSimulatorProcess> StartAsync(
-        IPEndPoint at, string user, string password, string powerCommand, string folder, BmcTrouble trouble)
+        IPEndPoint at, string user, string password, string powerCommand, string folder, BmcTrouble trouble, Guid? system = null)
     {
         string passwordFile = Path.Combine(folder, "bmc-simulator.password");
         // Not awaited: the process must start in the namespace that the caller is in.
@@ -37,6 +37,7 @@ public sealed class BmcSimulatorProcess : IAsyncDisposable
                     BmcTrouble.Slow => ["--delay-ms", "150"],
                     _ => Array.Empty<string>(),
                 },
+                .. system is { } known ? ["--guid", known.ToString()] : Array.Empty<string>(),
             ])
         {
             RedirectStandardOutput = true,

@@ -185,6 +185,11 @@ public sealed class LocalCluster : IAsyncDisposable
             }
         }
 
+        if (Options.BmcTrouble == BmcTrouble.Swapped)
+        {
+            (bmcs[Nodes[^2].Name], bmcs[Nodes[^1].Name]) = (bmcs[Nodes[^1].Name], bmcs[Nodes[^2].Name]);
+        }
+
         foreach (NodeDefinition node in Nodes)
         {
             cancellation.ThrowIfCancellationRequested();
@@ -226,6 +231,7 @@ public sealed class LocalCluster : IAsyncDisposable
                 Address = at.Address.ToString(),
                 Port = at.Port,
             };
+            options = Options.WithIdentities ? options with { Guid = node.SystemGuid.ToString("N") } : options;
             IpmiSimProcess bmc = await AmongBmcs(() => IpmiSimProcess.StartAsync(options)).ConfigureAwait(false);
             _bmcs.Add(bmc);
             _bmcProcesses.Add(bmc.ProcessId);
@@ -243,7 +249,7 @@ public sealed class LocalCluster : IAsyncDisposable
     private async Task<BmcPlace> StartOwnBmcAsync(NodeDefinition node, IPEndPoint at, BmcTrouble trouble)
     {
         BmcSimulatorProcess own = await AmongBmcs(() => BmcSimulatorProcess.StartAsync(
-            at, BmcUser, BmcPassword, node.Power.CommandLine, node.Folder, trouble)).ConfigureAwait(false);
+            at, BmcUser, BmcPassword, node.Power.CommandLine, node.Folder, trouble, Options.WithIdentities ? node.SystemGuid : null)).ConfigureAwait(false);
         _bmcs.Add(own);
         _bmcProcesses.Add(own.ProcessId);
         return new BmcPlace(at, "");

@@ -34,6 +34,9 @@ public sealed record LocalClusterOptions
     /// <summary>How BMCs misbehave.</summary>
     public BmcTrouble BmcTrouble { get; init; }
 
+    /// <summary>Each node is configured with the GUID that its IPMI BMC reports.</summary>
+    public bool WithIdentities { get; init; }
+
     /// <summary>A second fence device for each node, at level 2: it works whatever the trouble is.</summary>
     public bool WithSecondLevel { get; init; }
 
@@ -73,4 +76,7 @@ public enum BmcTrouble
 
     /// <summary>They hold each answer back, so that an attempt takes a second or more.</summary>
     Slow,
+
+    /// <summary>The addresses of the last two nodes' BMCs are exchanged in every configuration.</summary>
+    Swapped,
 }

@@ -34,6 +34,9 @@ public sealed record NodeDefinition(
     /// <summary>Exists when the node's workload has ended in good order.</summary>
     public string WorkloadEnded => Path.Combine(Folder, "workload.ended");
 
+    /// <summary>The system GUID of its machine.</summary>
+    public Guid SystemGuid => new($"6f1a2b3c-0d4e-4f5a-8b6c-7d8e9fa0{Id:x4}");
+
     /// <summary>The power switch.</summary>
     public PowerSwitch Power => new(Folder);
 }

@@ -82,6 +82,11 @@ internal static class NodeFiles
         yaml.AppendLine("fencing:");
         yaml.AppendLine($"  onDown: {options.OnDown}");
         yaml.AppendLine($"  attemptDeadline: {options.AttemptDeadline}");
+        if (options.WithIdentities)
+        {
+            yaml.AppendLine($"  identities: [{node.SystemGuid}]");
+        }
+
         yaml.AppendLine(options.WithFenceDevices ? "  devices:" : "  devices: []");
         foreach (NodeDefinition target in options.WithFenceDevices ? cluster.Nodes : [])
         {
