@@ -26,6 +26,8 @@ namespace Cluster.Api.Contract;
 [JsonSerializable(typeof(FenceProbeDocument))]
 [JsonSerializable(typeof(FenceTargetListDocument))]
 [JsonSerializable(typeof(FencePlanDocument))]
+[JsonSerializable(typeof(FenceDrillRequest))]
+[JsonSerializable(typeof(FenceDrillDocument))]
 [JsonSerializable(typeof(FenceOverrideRequest))]
 [JsonSerializable(typeof(UnfenceRequest))]
 [JsonSerializable(typeof(GroupList))]

@@ -39,6 +39,9 @@ internal sealed class FenceEngine : IAsyncDisposable
 
     public PathProber ClusterPaths { get; }
 
+    /// <summary>The version under which the state knows a device of this daemon's file; 0 if there is none of that name.</summary>
+    public ulong FileVersionOf(string device, string target) => _ofFile.KeyOf(device, target)?.Version ?? 0;
+
     /// <summary>An engine without devices and plug-ins, for a server that is asked about something else.</summary>
     public static FenceEngine Empty()
     {

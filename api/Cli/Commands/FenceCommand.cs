@@ -12,7 +12,7 @@ internal sealed class FenceCommand(CommonOptions common, CliConsole console)
 {
     private readonly Argument<string> _node = new("node") { Description = "The node's name.", HelpName = "NODE" };
 
-    private readonly Option<string?> _reason = new("--reason", "-r") { Description = "Why; it stays in the ledger. Required, but for --plan.", HelpName = "TEXT" };
+    private readonly Option<string?> _reason = new("--reason", "-r") { Description = "Why; it stays in the ledger. Required, except with --plan or --drill.", HelpName = "TEXT" };
 
     private readonly Option<bool> _plan = new("--plan") { Description = "Do nothing: show exactly what would be done. Ends with 1 when nothing could be." };
 
@@ -42,6 +42,8 @@ internal sealed class FenceCommand(CommonOptions common, CliConsole console)
 
     private readonly Option<int> _timeout = NodeOptions.Timeout();
 
+    private readonly FenceDrillCommand _drill = new(console);
+
     public Command Build()
     {
         _kind.AcceptOnlyFromAmong("off", "reboot");
@@ -50,6 +52,10 @@ internal sealed class FenceCommand(CommonOptions common, CliConsole console)
             _node,
             _reason,
             _plan,
+            _drill.Drill,
+            _drill.Level,
+            _drill.DrainTimeout,
+            _drill.BootTimeout,
             _kind,
             _key,
             _tolerate,
@@ -68,13 +74,14 @@ internal sealed class FenceCommand(CommonOptions common, CliConsole console)
     private async Task<int> RunAsync(ParseResult result, CancellationToken cancellation)
     {
         string node = result.GetRequiredValue(_node);
+        bool isDrill = _drill.IsAsked(result, _plan, _kind, _tolerate, _timeout);
         using ApiClient api = common.Connect(result, console);
         if (result.GetValue(_plan))
         {
             return await PlanAsync(api, node, result, cancellation).ConfigureAwait(false);
         }
 
-        if (string.IsNullOrWhiteSpace(result.GetValue(_reason)))
+        if (!isDrill && string.IsNullOrWhiteSpace(result.GetValue(_reason)))
         {
             throw new CliException(ExitCode.Usage, "Option '--reason' is required. Say why the node must be fenced: it stays in the ledger.");
         }
@@ -82,8 +89,20 @@ internal sealed class FenceCommand(CommonOptions common, CliConsole console)
         // The life that the person means: should the cluster reboot the node while the question stands, the new one is not switched off.
         string path = $"/v1/nodes/{Uri.EscapeDataString(node)}";
         (NodeDocument seen, _) = await api.GetAsync(path, ApiJson.Default.NodeDocument, cancellation).ConfigureAwait(false);
-        await TypedConfirmation.AskAsync(
-            console, node, $"{node} will be switched off by force.", result.GetValue(_yes), cancellation).ConfigureAwait(false);
+        string warning = isDrill ? $"{node} will be drained, then rebooted by force." : $"{node} will be switched off by force.";
+        await TypedConfirmation.AskAsync(console, node, warning, result.GetValue(_yes), cancellation).ConfigureAwait(false);
+        string key = result.GetValue(_key) ?? Guid.NewGuid().ToString();
+        if (isDrill)
+        {
+            FenceDrillRequest drill = _drill.Request(result) with
+            {
+                Reason = result.GetValue(_reason),
+                Who = CommonOptions.WhoIfNamed(result, _who, console),
+                Incarnation = seen.Incarnation,
+            };
+            return await _drill.RunAsync(api, path, drill, key, result.GetValue(common.Json), cancellation).ConfigureAwait(false);
+        }
+
         var body = new FenceRequest
         {
             Reason = result.GetValue(_reason),
@@ -97,7 +116,7 @@ internal sealed class FenceCommand(CommonOptions common, CliConsole console)
             body,
             ApiJson.Default.FenceRequest,
             ApiJson.Default.FenceOperationDocument,
-            result.GetValue(_key) ?? Guid.NewGuid().ToString(),
+            key,
             cancellation).ConfigureAwait(false);
         bool json = result.GetValue(common.Json);
         if (!result.GetValue(_wait))

@@ -127,12 +127,13 @@ internal static class FencingScreen
 
     public static void Write(IAnsiConsole console, IReadOnlyList<FenceReadinessDocument> nodes, bool ways)
     {
-        Table table = Screen.NewTable("node", "could be fenced", "because");
+        Table table = Screen.NewTable("node", "could be fenced", "last proven", "because");
         foreach (FenceReadinessDocument node in nodes)
         {
             table.AddRow(
                 Screen.Text(node.Node),
                 Screen.Coloured(Words.Of(node.Readiness), node.Readiness == FenceReadiness.Ready, node.Readiness == FenceReadiness.NotReady),
+                string.Join('\n', (node.Levels ?? []).Select(Proven)),
                 Screen.Text(node.Because ?? ""));
         }
 
@@ -141,7 +142,21 @@ internal static class FencingScreen
         {
             console.MarkupLine(Screen.Text($"  {path.Device} from {path.From}: {(path.Sound ? "sound" : $"{path.Failure}: {path.Detail}")}"));
         }
+
+        foreach (FenceDrillDocument drill in nodes.Select(node => node.LastDrill).OfType<FenceDrillDocument>())
+        {
+            if (drill.State != FenceDrillState.Passed)
+            {
+                string how = drill.State == FenceDrillState.Running
+                    ? $"is running: {drill.Steps[^1].Text}"
+                    : $"failed while {Words.Of(drill.Phase)}: {drill.Cause}; {drill.Remedy}";
+                console.MarkupLine(Screen.Text($"{drill.Node}: drill {Number(drill.Id)} of level {Number(drill.Level)} {how}"));
+            }
+        }
     }
+
+    private static string Proven(FenceLevelProofDocument level) =>
+        $"level {Number(level.Level)}: {level.ProvenAt?.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture) ?? "never"}";
 
     private static IEnumerable<string> Lines(FenceDeviceDocument device)
     {

@@ -7,7 +7,14 @@ namespace Cluster.Api.Contract;
 /// <param name="Readiness">In one word.</param>
 /// <param name="Because">In a sentence; absent when it is ready.</param>
 /// <param name="Paths">What each member found when it last probed each way, by device and member; of devices in daemons' own files only what the answering node found.</param>
-public sealed record FenceReadinessDocument(string Node, FenceReadiness Readiness, string? Because, IReadOnlyList<FencePathDocument> Paths);
+public sealed record FenceReadinessDocument(string Node, FenceReadiness Readiness, string? Because, IReadOnlyList<FencePathDocument> Paths)
+{
+    /// <summary>Its fencing levels, and when a drill last proved each; absent from a daemon that knows no drills.</summary>
+    public IReadOnlyList<FenceLevelProofDocument>? Levels { get; init; }
+
+    /// <summary>Its newest drill; absent if it has had none.</summary>
+    public FenceDrillDocument? LastDrill { get; init; }
+}
 
 /// <summary>Whether a node could be fenced now.</summary>
 [JsonConverter(typeof(KebabCaseConverter<FenceReadiness>))]

@@ -1,4 +1,5 @@
 using Cluster.Api.Contract;
+using Cluster.Api.Server.Fencing;
 using Cluster.Api.Server.Settings;
 using Cluster.Fencing.Driver;
 using Cluster.Membership;
@@ -51,6 +52,9 @@ internal interface ICluster : IClusterHistory
 
     /// <summary>What the replicated state says of fencing.</summary>
     Task<FencingView> ReadFencingAsync(CancellationToken cancellation);
+
+    /// <summary>The fencing drills, and the levels that they proved.</summary>
+    Task<DrillsView> ReadDrillsAsync(CancellationToken cancellation);
 
     /// <summary>How far this node has applied the log: what the state says is the same while this is.</summary>
     Task<ulong> ReadAppliedAsync(CancellationToken cancellation);

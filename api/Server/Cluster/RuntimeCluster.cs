@@ -160,6 +160,9 @@ internal sealed partial class RuntimeCluster(
     public Task<FencingView> ReadFencingAsync(CancellationToken cancellation) => OnLoopAsync((node, state, _) => FencingViewReader.Read(node, state, self), cancellation);
 
     /// <inheritdoc/>
+    public Task<DrillsView> ReadDrillsAsync(CancellationToken cancellation) => OnLoopAsync((_, state, _) => DrillsView.Of(state), cancellation);
+
+    /// <inheritdoc/>
     public Task<ulong> ReadAppliedAsync(CancellationToken cancellation) => Task.FromResult((tried?.AppliedIndex ?? runtime.Status.AppliedIndex).Value);
 
     /// <inheritdoc/>

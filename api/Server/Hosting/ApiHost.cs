@@ -133,6 +133,7 @@ internal static class ApiHost
         app.MapFencing();
         app.MapFenceDevices();
         app.MapFencePaths();
+        app.MapFenceDrills();
         app.MapFenceTopology();
         app.MapFenceWishes();
         app.MapEvents();

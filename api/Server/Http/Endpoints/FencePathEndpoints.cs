@@ -29,7 +29,7 @@ internal static class FencePathEndpoints
         routes.MapGet("/v1/fencing/readiness", ReadinessAsync)
             .WithName("getFenceReadiness").WithTags("fencing")
             .WithSummary("Whether each node could be fenced now")
-            .WithDescription("As the members' continuous probes say, with every way from every member.");
+            .WithDescription("As the members' continuous probes say, with every path from every member, and when a drill last proved each level.");
         routes.MapPost("/v1/fencing/devices/{name}/probe", ProbeAsync)
             .WithName("probeFenceDevice").WithTags("fencing")
             .Takes(ApiRole.Operator)
@@ -75,7 +75,9 @@ internal static class FencePathEndpoints
     private static async Task<Ok<FenceReadinessList>> ReadinessAsync(ICluster cluster, FenceEngine engine, CancellationToken cancellation)
     {
         FencingView view = await cluster.ReadFencingAsync(cancellation).ConfigureAwait(false);
-        return TypedResults.Ok(new FenceReadinessList([.. view.Targets.Select(target => Of(target, view, engine))]));
+        DrillsView drills = await cluster.ReadDrillsAsync(cancellation).ConfigureAwait(false);
+        return TypedResults.Ok(new FenceReadinessList(
+            [.. view.Targets.Select(target => DrillReadiness.Add(Of(target, view, engine), target, drills, engine))]));
     }
 
     private static FenceReadinessDocument Of(KnownTarget target, FencingView view, FenceEngine engine)

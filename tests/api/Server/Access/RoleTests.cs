@@ -17,7 +17,7 @@ public sealed class RoleTests
     [
         "POST /v1/nodes/{name}/fence", "POST /v1/nodes/{name}/confirm-fenced", "POST /v1/nodes/{name}/unfence", "POST /v1/nodes/{name}/drain", "POST /v1/nodes/{name}/maintenance",
         "POST /v1/nodes/{name}/leave", "POST /v1/fencing/operations/{id}/override", "POST /v1/fencing/devices/{name}/probe", "POST /v1/quorum/assemble", "DELETE /v1/locks/{space}/orphans", "PUT /v1/log-level",
-        "GET /v1/fencing/devices/{name}/targets",
+        "GET /v1/fencing/devices/{name}/targets", "POST /v1/nodes/{name}/fence-drill",
     ];
 
     private static readonly string[] s_forAdmins =

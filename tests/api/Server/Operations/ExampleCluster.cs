@@ -34,6 +34,11 @@ internal static class ExampleCluster
         cluster.Replace(closed with { Evidence = Evidence.ObservedOff, Reason = "silent for 900 ms", Requester = "cluster", OpenedAt = s_at, ClosedAt = s_at.AddMilliseconds(160) });
         FenceOperationDocument held = cluster.AddOperation("n2", FenceOperationPhase.SeekingEvidence);
         cluster.Replace(held with { OpenedAt = s_at, Held = new FenceHoldDocument(FenceHoldCause.Window, "3 nodes were fenced within 10 minutes") });
+        FenceDrill drill = cluster.AddDrill(new DrillOpen { Node = 2, Who = "ada" });
+        (drill.Result, drill.Phase, drill.Operation) = (DrillResult.DrillPassed, DrillPhase.DrillRejoining, 74);
+        drill.Evidence = Membership.Protocol.Evidence.ObservedOff;
+        drill.Steps.Add(new DrillEntry { Text = "n2 is back on a new boot: level 1 is proven" });
+        cluster.Proofs.Add(("n2", new LevelProof { Level = drill.Level, Drill = drill.Id }));
         SecretToken join = SecretToken.TryParse(JoinToken)!;
         cluster.Tokens.Add(new KnownToken(join.Id, join.SecretHash(), DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeMilliseconds(), 1, 0, "ada", false));
         cluster.EmitDown(1042);

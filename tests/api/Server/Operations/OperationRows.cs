@@ -40,6 +40,7 @@ internal static class OperationRows
         Read("/v1/fencing/agents"),
         Read("/v1/fencing/agents/{agent}", "/v1/fencing/agents/ipmi"),
         Read("/v1/fencing/readiness"),
+        Read("/v1/fencing/drills/{id}", "/v1/fencing/drills/70"),
         Read("/v1/fencing/topology"),
         Read("/v1/fencing/devices", bad: "?limit=1&limit=2"),
         Read("/v1/fencing/devices/{name}", "/v1/fencing/devices/bmc-n2"),
@@ -57,6 +58,7 @@ internal static class OperationRows
         Write("POST /v1/nodes/{name}/maintenance", "/v1/nodes/n2/maintenance", 200, """{"who":"ada","on":true}""", """{"who":" "}"""),
         Write("POST /v1/nodes/{name}/leave", "/v1/nodes/n1/leave", 202, """{"who":"ada"}""", "{}") with { Before = cluster => cluster.Groups.Clear() },
         Write("POST /v1/nodes/{name}/fence", "/v1/nodes/n2/fence", 202, """{"reason":"its disk controller hangs","who":"ada","kind":"reboot"}""", """{"kind":"reboot"}"""),
+        Write("POST /v1/nodes/{name}/fence-drill", "/v1/nodes/n2/fence-drill", 202, """{"level":1,"who":"ada"}""", """{"level":10}"""),
         Write("POST /v1/nodes/{name}/unfence", "/v1/nodes/n2/unfence", 202, """{"reason":"the switch port was replaced"}""", "{}"),
         Write(
             "POST /v1/nodes/{name}/confirm-fenced", "/v1/nodes/n3/confirm-fenced", 200, """{"who":"ada","note":"I pulled its plugs","node":"n3"}""", """{"who":"ada","node":"n2"}""") with

@@ -94,6 +94,8 @@ internal sealed partial class FakeCluster
             case Command.KindOneofCase.TopologyConfigure:
                 Topology = new KnownTopology([.. command.TopologyConfigure.Levels.Select(level => level.Clone())], ++_version, command.TopologyConfigure.Who, 1_700_000_000_000);
                 return Accepted(_version);
+            case Command.KindOneofCase.DrillOpen:
+                return Accepted(AddDrill(command.DrillOpen).Id);
             case Command.KindOneofCase.FenceOverride:
                 int at = _operations.FindIndex(each => each.Id == command.FenceOverride.Operation);
                 if (_operations[at].Held is null)

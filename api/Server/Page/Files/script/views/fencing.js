@@ -7,6 +7,7 @@ import { bounded, nothing } from '../parts/list.js';
 import { status } from '../parts/mark.js';
 import { nodeUrl } from '../parts/nodes.js';
 import { operationCard } from '../parts/operation.js';
+import { proofs } from '../parts/proofs.js';
 import { ways } from '../parts/ways.js';
 
 const readinessPath = '/v1/fencing/readiness';
@@ -33,4 +34,4 @@ export const fencing = {
 
 const readinessRow = each => h('li.operation', { key: each.node }, h('details', {},
   h('summary', {}, status(look(readiness, each.readiness)), h('strong', {}, each.node), h('span.quiet', {}, each.because ? sentence(each.because) : many(each.paths.length, 'way'))),
-  ways(each.node, each.paths), h('a', { href: nodeUrl(each.node) }, `More about ${each.node}`)));
+  ways(each.node, each.paths), proofs(each), h('a', { href: nodeUrl(each.node) }, `More about ${each.node}`)));

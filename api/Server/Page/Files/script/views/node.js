@@ -8,6 +8,7 @@ import { bounded, nothing } from '../parts/list.js';
 import { status } from '../parts/mark.js';
 import { roleOf, standingOf } from '../parts/nodes.js';
 import { operationCard } from '../parts/operation.js';
+import { proofs } from '../parts/proofs.js';
 import { ways } from '../parts/ways.js';
 import { signIn } from '../dialogs/signin.js';
 
@@ -29,7 +30,7 @@ export const node = {
         actions.length > 0 ? h('div.actions', {}, actions) : whyNone(state, () => signIn(state))),
       h('section.card', { key: 'facts' }, h('dl', {}, factsOf(found).filter(([, value]) => value).map(([word, value]) => [h('dt', {}, word), h('dd', {}, value)]))),
       h('section.card', { key: 'ways', 'aria-labelledby': 'ways' }, h('header', {}, h('h2', { id: 'ways' }, 'Could it be fenced now?'), status(look(readiness, found.readiness))),
-        found.readinessBecause && h('p', {}, sentence(found.readinessBecause)), known ? ways(name, known.paths) : nothing('Asking…')),
+        found.readinessBecause && h('p', {}, sentence(found.readinessBecause)), known ? [ways(name, known.paths), ...proofs(known)] : nothing('Asking…')),
       h('section.card', { key: 'operations', 'aria-labelledby': 'done' }, h('header', {}, h('h2', { id: 'done' }, 'What was done to it')),
         operations?.length > 0 ? bounded(`operations:${name}`, operations, operationCard, { size: 10, what: 'ul.operations' }) : nothing(operations ? 'It was never fenced.' : 'Asking…')),
     ];

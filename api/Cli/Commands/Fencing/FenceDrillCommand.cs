@@ -1,0 +1,118 @@
+using System.CommandLine;
+using Cluster.Api.Cli.Http;
+using Cluster.Api.Cli.Output;
+using Cluster.Api.Contract;
+
+namespace Cluster.Api.Cli.Commands.Fencing;
+
+/// <summary><c>clusterctl fence NODE --drill</c>: starts a fencing drill and follows it to its end.</summary>
+internal sealed class FenceDrillCommand(CliConsole console)
+{
+    private const int DefaultBootSeconds = 900;
+
+    private static readonly TimeSpan s_poll = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>How much longer than the boot timeout the daemon may be away: it can be on the node that reboots.</summary>
+    private static readonly TimeSpan s_silenceMargin = TimeSpan.FromMinutes(2);
+
+    public Option<bool> Drill { get; } = new("--drill")
+    {
+        Description = "Prove a fencing level: drain the node, reboot it through that level, and check that only it went down. "
+            + "Exits with 1 if the drill fails.",
+    };
+
+    public Option<int?> Level { get; } = new("--level")
+    {
+        Description = "With --drill: the level to prove. Default: the node's first.",
+        HelpName = "N",
+    };
+
+    public Option<int?> DrainTimeout { get; } = new("--drain-timeout")
+    {
+        Description = "With --drill: how long lock managers may take to leave the node. Default: 120.",
+        HelpName = "SECONDS",
+    };
+
+    public Option<int?> BootTimeout { get; } = new("--boot-timeout")
+    {
+        Description = "With --drill: how long the node may take to rejoin. Default: 900.",
+        HelpName = "SECONDS",
+    };
+
+    /// <summary>Whether a drill is asked for.</summary>
+    /// <param name="result">The command line.</param>
+    /// <param name="others">The options of <c>fence</c> that make no sense in a drill.</param>
+    /// <exception cref="CliException">Options of a drill and of plain fencing are mixed.</exception>
+    public bool IsAsked(ParseResult result, params Option[] others)
+    {
+        bool isDrill = result.GetValue(Drill);
+        Option[] wrong = isDrill ? others : [Level, DrainTimeout, BootTimeout];
+        return Array.Find(wrong, option => result.GetResult(option) is { Implicit: false }) is not { } given ? isDrill
+            : throw new CliException(
+                ExitCode.Usage,
+                isDrill ? $"Option '{given.Name}' does not go with --drill. Leave it out; --dry-run checks a drill without running it."
+                    : $"Option '{given.Name}' needs --drill. Add that, or leave the option out.");
+    }
+
+    public FenceDrillRequest Request(ParseResult result) => new()
+    {
+        Level = result.GetValue(Level),
+        DrainTimeoutSeconds = result.GetValue(DrainTimeout),
+        BootTimeoutSeconds = result.GetValue(BootTimeout),
+    };
+
+    public async Task<int> RunAsync(
+        ApiClient api, string path, FenceDrillRequest request, string key, bool json, CancellationToken cancellation)
+    {
+        (FenceDrillDocument drill, string text) = await api.PostAsync(
+            $"{path}/fence-drill", request, ApiJson.Default.FenceDrillRequest, ApiJson.Default.FenceDrillDocument, key, cancellation)
+            .ConfigureAwait(false);
+        await console.Error.WriteLineAsync($"Drill {drill.Id} of {drill.Node}, level {drill.Level}:").ConfigureAwait(false);
+        TimeSpan maxSilence = TimeSpan.FromSeconds(request.BootTimeoutSeconds ?? DefaultBootSeconds) + s_silenceMargin;
+        for (int shown = 0; ;)
+        {
+            for (; shown < drill.Steps.Count; shown++)
+            {
+                await console.Error.WriteLineAsync($"  {Words.Safe(drill.Steps[shown].Text)}").ConfigureAwait(false);
+            }
+
+            if (drill.State != FenceDrillState.Running)
+            {
+                await console.Out.WriteLineAsync(json ? text : Verdict(drill)).ConfigureAwait(false);
+                return drill.State == FenceDrillState.Passed ? ExitCode.Ok : ExitCode.Refused;
+            }
+
+            (drill, text) = await ReadAsync(api, drill, maxSilence, cancellation).ConfigureAwait(false);
+        }
+    }
+
+    private static string Verdict(FenceDrillDocument drill) => drill.State == FenceDrillState.Passed
+        ? $"{drill.Node}: level {drill.Level} is proven (evidence: {Words.Of(drill.Evidence)})"
+        : $"{drill.Node}: the drill failed while {Words.Of(drill.Phase)}\n"
+            + $"  cause: {Words.Safe(drill.Cause ?? "")}\n  remedy: {Words.Safe(drill.Remedy ?? "")}";
+
+    /// <summary>Rides out a daemon that reboots, and one that has not yet replayed its log up to the drill.</summary>
+    private async Task<(FenceDrillDocument, string)> ReadAsync(
+        ApiClient api, FenceDrillDocument drill, TimeSpan maxSilence, CancellationToken cancellation)
+    {
+        long deadline = Environment.TickCount64 + (long)maxSilence.TotalMilliseconds;
+        string elsewhere = $"The drill goes on; any other node shows it: clusterctl readiness {drill.Node}";
+        for (bool isFirst = true; Environment.TickCount64 < deadline; isFirst = false)
+        {
+            await Task.Delay(s_poll, cancellation).ConfigureAwait(false);
+            try
+            {
+                return await api.GetAsync(drill.Url, ApiJson.Default.FenceDrillDocument, cancellation).ConfigureAwait(false);
+            }
+            catch (CliException error) when (error.Code is ExitCode.Unreachable or ExitCode.Refused)
+            {
+                if (isFirst)
+                {
+                    await console.Error.WriteLineAsync($"  {Words.Safe(error.Message)} Trying again. {elsewhere}").ConfigureAwait(false);
+                }
+            }
+        }
+
+        throw new CliException(ExitCode.Unreachable, $"{api.Endpoint.Text} no longer reports on drill {drill.Id}. {elsewhere}");
+    }
+}

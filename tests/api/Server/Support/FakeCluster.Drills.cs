@@ -1,0 +1,44 @@
+using Cluster.Api.Server.Fencing;
+using Cluster.Membership;
+using Cluster.Membership.Protocol;
+
+namespace Cluster.Api.Server.Tests.Support;
+
+/// <content>Fencing drills: they begin, and go on only as the test says.</content>
+internal sealed partial class FakeCluster
+{
+    public List<FenceDrill> Drills { get; } = [];
+
+    public List<(string Node, LevelProof Proof)> Proofs { get; } = [];
+
+    /// <summary>Changes the running drill before each read.</summary>
+    public Action<FenceDrill>? OnDrillRead { get; set; }
+
+    public Task<DrillsView> ReadDrillsAsync(CancellationToken cancellation)
+    {
+        lock (_gate)
+        {
+            if (Drills is [.., { Result: DrillResult.DrillRunning } running])
+            {
+                OnDrillRead?.Invoke(running);
+            }
+
+            return Task.FromResult(new DrillsView(
+                [.. Drills.Select(drill => DrillsView.Of(drill, $"n{drill.Request.Node}"))],
+                Proofs.ToLookup(each => each.Node, each => each.Proof)));
+        }
+    }
+
+    public FenceDrill AddDrill(DrillOpen open)
+    {
+        FenceDrill drill = new()
+        {
+            Id = 70 + (ulong)Drills.Count,
+            Request = open,
+            Level = new DrillLevel { Number = Math.Max(open.Level, 1), Devices = { new DrillDevice { Name = $"bmc-n{open.Node}" } } },
+            Steps = { new DrillEntry { Text = $"draining n{open.Node}" } },
+        };
+        Drills.Add(drill);
+        return drill;
+    }
+}
