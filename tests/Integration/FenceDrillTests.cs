@@ -21,20 +21,24 @@ public class FenceDrillTests
         Assert.Contains("level 2 is proven (evidence: observed-off)", verdict, StringComparison.Ordinal);
         Assert.All(cluster.Nodes, node => Assert.Equal(node == target ? ["on", "off", "on"] : ["on"], node.Power.Done));
         Assert.All(Assert.Single(await cluster.LedgerAsync(target)).Attempts, attempt => Assert.Equal(2, attempt.Level));
-        Assert.Equal([false, true], (await ReadinessAsync(cluster, target, target)).Levels!.Select(level => level.ProvenAt is not null));
+        FenceReadinessDocument readiness = await ReadinessAsync(cluster, target, target);
+        Assert.Equal([false, true], readiness.Levels!.Select(level => level.ProvenAt is not null));
         Assert.DoesNotContain((await ReadyAsync(cluster, members: 3)).Nodes, node => node.Draining);
     }
 
     [Fact]
     public async Task Exchanged_BMCs_without_identities_fail_the_drill_and_the_cluster_keeps_its_quorum()
     {
-        await using RunningCluster cluster = await RunningCluster.StartAsync(options => options with { BmcTrouble = BmcTrouble.Swapped });
+        await using RunningCluster cluster = await RunningCluster.StartAsync(
+            options => options with { BmcTrouble = BmcTrouble.Swapped });
         await ReadyAsync(cluster, members: 0);
-        (NodeDefinition asked, NodeDefinition other, NodeDefinition target) = (cluster.Nodes[0], cluster.Nodes[1], cluster.Nodes[2]);
+        (NodeDefinition asked, NodeDefinition other, NodeDefinition target) =
+            (cluster.Nodes[0], cluster.Nodes[1], cluster.Nodes[2]);
 
         ProcessResult drill = await RunningCluster.TryCtlAsync(asked, "fence", "n3", "--drill", "--yes");
 
-        Assert.True(drill.ExitCode == 1 && drill.Output.Contains("n2 fell silent", StringComparison.Ordinal), drill.Output + drill.Error);
+        Assert.True(
+            drill.ExitCode == 1 && drill.Output.Contains("n2 fell silent", StringComparison.Ordinal), drill.Output + drill.Error);
         await cluster.UntilAsync("n3 is back", [asked], seen => seen.Nodes[2] is { State: NodeState.Up, Draining: false });
         await Eventually.Holds(
             async () => (await cluster.LedgerAsync(asked)).Any(operation =>
@@ -57,7 +61,9 @@ public class FenceDrillTests
             && seen.Nodes.Any(node => node.Leader)
             && seen.Groups.Where(group => group.State == GroupState.Ready).Sum(group => group.Members.Count) == members);
 
-    private static async Task<FenceReadinessDocument> ReadinessAsync(RunningCluster cluster, NodeDefinition asked, NodeDefinition node) =>
-        JsonSerializer.Deserialize(await cluster.GetTextAsync(asked, "/v1/fencing/readiness"), ApiJson.Default.FenceReadinessList)!
+    private static async Task<FenceReadinessDocument> ReadinessAsync(
+        RunningCluster cluster, NodeDefinition asked, NodeDefinition node) =>
+        JsonSerializer.Deserialize(
+            await cluster.GetTextAsync(asked, "/v1/fencing/readiness"), ApiJson.Default.FenceReadinessList)!
             .Nodes.Single(each => each.Node == node.Name);
 }

@@ -29,7 +29,8 @@ public sealed class FenceDrillTests
         Command sent = Assert.Single(api.Cluster.Commands);
         DrillOpen open = sent.DrillOpen;
         Assert.Equal((2u, 2, "ada", "k"), (open.Node, open.Level, open.Who, open.IdempotencyKey));
-        Assert.Equal((120_000u, 60_000u, api.Cluster.Nodes[1].Incarnation), (open.DrainTimeoutMs, open.BootTimeoutMs, open.Incarnation));
+        Assert.Equal((120_000u, 60_000u), (open.DrainTimeoutMs, open.BootTimeoutMs));
+        Assert.Equal(api.Cluster.Nodes[1].Incarnation, open.Incarnation);
         Assert.Equal(FeatureLevels.EarnedEvidence, sent.RequiredLevel);
     }
 
@@ -38,7 +39,8 @@ public sealed class FenceDrillTests
     {
         await using ApiFixture api = await ApiFixture.StartAsync();
         api.Cluster.OnDrillRead = drill =>
-            (drill.Result, drill.Phase, drill.Cause, drill.Remedy) = (DrillResult.DrillFailed, DrillPhase.DrillChecking, "why", "how");
+            (drill.Result, drill.Phase, drill.Cause, drill.Remedy) =
+                (DrillResult.DrillFailed, DrillPhase.DrillChecking, "why", "how");
         var person = new Terminal(api.Address.ToString());
         var program = new Terminal(api.Address.ToString());
 

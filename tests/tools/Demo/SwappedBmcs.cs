@@ -25,7 +25,7 @@ internal sealed class SwappedBmcs(LocalCluster cluster, Timeline timeline)
         ProcessResult drill = await CtlAsync("fence", swapped[1], "--drill", "--yes").ConfigureAwait(false);
         if (drill.ExitCode != 1 || !drill.Error.Contains("wrong-target", StringComparison.Ordinal))
         {
-            throw new DemoFailedException($"a drill of {swapped[1]} was not refused for the wrong BMC: {drill.Output}{drill.Error}");
+            throw new DemoFailedException($"a drill of {swapped[1]} was not refused: {drill.Output}{drill.Error}");
         }
 
         timeline.Add("drillRefused", DateTime.UtcNow, $"clusterctl fence {swapped[1]} --drill: {drill.Error.Trim()}");
@@ -35,14 +35,15 @@ internal sealed class SwappedBmcs(LocalCluster cluster, Timeline timeline)
         foreach (NodeDefinition node in cluster.Nodes)
         {
             NodeDocument now = after.Nodes.First(each => each.Name == node.Name);
-            bool isSame = now.State == NodeState.Up && now.Incarnation == before.Nodes.First(each => each.Name == node.Name).Incarnation;
+            bool isSame = now.State == NodeState.Up
+                && now.Incarnation == before.Nodes.First(each => each.Name == node.Name).Incarnation;
             if (!isSame || node.Power.Done.Contains("off"))
             {
-                throw new DemoFailedException($"{node.Name} was disturbed; its power switch did: {string.Join(", ", node.Power.Done)}");
+                throw new DemoFailedException($"{node.Name} was disturbed; power: {string.Join(", ", node.Power.Done)}");
             }
         }
 
-        timeline.Add("nothingSwitchedOff", DateTime.UtcNow, "nothing was switched off: every node is still in its first incarnation");
+        timeline.Add("nothingSwitchedOff", DateTime.UtcNow, "nothing was switched off: no node has restarted");
     }
 
     /// <summary>Waits until readiness shows that a node's BMC belongs to another machine.</summary>
@@ -66,9 +67,11 @@ internal sealed class SwappedBmcs(LocalCluster cluster, Timeline timeline)
         }
         while (Environment.TickCount64 < deadline);
 
-        throw new DemoFailedException($"the wrong BMC of {node} was not found within {s_limit.TotalSeconds} s: {seen.Output}{seen.Error}");
+        throw new DemoFailedException($"the wrong BMC of {node} was not found in time: {seen.Output}{seen.Error}");
     }
 
     private Task<ProcessResult> CtlAsync(params string[] arguments) => ProcessRunner.RunAsync(
-        RepositoryLayout.Program("api/Cli", "clusterctl"), ["--endpoint", $"unix:{cluster.Nodes[0].ApiSocket}", .. arguments], s_limit);
+        RepositoryLayout.Program("api/Cli", "clusterctl"),
+        ["--endpoint", $"unix:{cluster.Nodes[0].ApiSocket}", .. arguments],
+        s_limit);
 }

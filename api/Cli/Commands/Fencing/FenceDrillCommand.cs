@@ -50,7 +50,7 @@ internal sealed class FenceDrillCommand(CliConsole console)
         return Array.Find(wrong, option => result.GetResult(option) is { Implicit: false }) is not { } given ? isDrill
             : throw new CliException(
                 ExitCode.Usage,
-                isDrill ? $"Option '{given.Name}' does not go with --drill. Leave it out; --dry-run checks a drill without running it."
+                isDrill ? $"Option '{given.Name}' does not go with --drill. Leave it out; --dry-run tries a drill."
                     : $"Option '{given.Name}' needs --drill. Add that, or leave the option out.");
     }
 
@@ -65,8 +65,12 @@ internal sealed class FenceDrillCommand(CliConsole console)
         ApiClient api, string path, FenceDrillRequest request, string key, bool json, CancellationToken cancellation)
     {
         (FenceDrillDocument drill, string text) = await api.PostAsync(
-            $"{path}/fence-drill", request, ApiJson.Default.FenceDrillRequest, ApiJson.Default.FenceDrillDocument, key, cancellation)
-            .ConfigureAwait(false);
+            $"{path}/fence-drill",
+            request,
+            ApiJson.Default.FenceDrillRequest,
+            ApiJson.Default.FenceDrillDocument,
+            key,
+            cancellation).ConfigureAwait(false);
         await console.Error.WriteLineAsync($"Drill {drill.Id} of {drill.Node}, level {drill.Level}:").ConfigureAwait(false);
         TimeSpan maxSilence = TimeSpan.FromSeconds(request.BootTimeoutSeconds ?? DefaultBootSeconds) + s_silenceMargin;
         for (int shown = 0; ;)
@@ -108,7 +112,8 @@ internal sealed class FenceDrillCommand(CliConsole console)
             {
                 if (isFirst)
                 {
-                    await console.Error.WriteLineAsync($"  {Words.Safe(error.Message)} Trying again. {elsewhere}").ConfigureAwait(false);
+                    string why = error.Code == ExitCode.Unreachable ? $"{api.Endpoint.Text} does not answer." : error.Message;
+                    await console.Error.WriteLineAsync($"  {Words.Safe(why)} Trying again. {elsewhere}").ConfigureAwait(false);
                 }
             }
         }

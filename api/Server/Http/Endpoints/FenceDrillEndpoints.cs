@@ -41,7 +41,7 @@ internal static class FenceDrillEndpoints
         routes.MapGet("/v1/fencing/drills/{id}", GetAsync)
             .WithName("getFenceDrill").WithTags("fencing")
             .WithSummary("One fencing drill")
-            .WithDescription("Its phase and steps, and after a failure the cause and the remedy. Each node's last 8 drills are kept.")
+            .WithDescription("Its phase and steps, and a failure's cause and remedy. Each node's last 8 drills are kept.")
             .AnswersProblems(ProblemKinds.UnknownOperation);
     }
 
@@ -76,7 +76,8 @@ internal static class FenceDrillEndpoints
                 .ConfigureAwait(false);
         }
         catch (ProblemException problem)
-            when (problem.Type == ProblemTypes.Conflict && problem.Message.Contains(ClusterState.KeyReused, StringComparison.Ordinal))
+            when (problem.Type == ProblemTypes.Conflict
+                && problem.Message.Contains(ClusterState.KeyReused, StringComparison.Ordinal))
         {
             throw new ProblemException(ProblemKinds.IdempotencyKeyReused, problem.Message);
         }
@@ -100,7 +101,8 @@ internal static class FenceDrillEndpoints
 
     private static ProblemException Unknown(string id) => new(
         ProblemKinds.UnknownOperation,
-        $"Drill '{Problems.Shown(id)}' was asked for, but none of that id is kept. GET /v1/fencing/readiness has each node's last drill.");
+        $"Drill '{Problems.Shown(id)}' was asked for, but it is not kept. "
+        + "GET /v1/fencing/readiness has each node's last drill.");
 
     private static uint Milliseconds(int? seconds, string name, int otherwise) =>
         (uint)(Within(seconds, name, MaxTimeoutSeconds) ?? otherwise) * 1000;

@@ -59,7 +59,9 @@ public sealed partial class ClusterState : IDrillHost
 
     private CommandOutcome ApplyDrillStep(DrillStep step)
     {
-        if (Drills.Running is not { } drill || drill.Id != step.Drill || drill.Phase != step.Phase || drill.Id < Founding.Start.Value)
+        if (Drills.Running is not { } drill
+            || (drill.Id, drill.Phase) != (step.Drill, step.Phase)
+            || drill.Id < Founding.Start.Value)
         {
             return Refused(OutcomeCode.Stale, $"drill {step.Drill} has left that phase");
         }

@@ -17,7 +17,7 @@ public sealed class DrillBook
     /// <summary>The retained drills, oldest first.</summary>
     public IReadOnlyCollection<FenceDrill> All => _drills.Values;
 
-    /// <summary>The proofs that still hold for a node, by level. Only a daemon can tell whether its file has changed since.</summary>
+    /// <summary>The proofs that still hold for a node, by level. Only a daemon can tell if its file has changed.</summary>
     public IEnumerable<LevelProof> ProofsOf(NodeRecord node, FenceTopology topology) =>
         ProofsOf(node.Id.Value).Where(proof => DrillLevels.StillHolds(proof, node, topology));
 
@@ -101,5 +101,6 @@ public sealed class DrillBook
 
     private IEnumerable<FenceDrill> DrillsOf(uint node) => _drills.Values.Where(drill => drill.Request.Node == node);
 
-    private IEnumerable<LevelProof> ProofsOf(uint node) => _proofs.Where(each => each.Key.Node == node).Select(each => each.Value);
+    private IEnumerable<LevelProof> ProofsOf(uint node) =>
+        _proofs.Where(each => each.Key.Node == node).Select(each => each.Value);
 }

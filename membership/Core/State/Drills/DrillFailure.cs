@@ -14,7 +14,7 @@ internal sealed record DrillFailure(string Cause, string Remedy)
         + $"{node} rejoins if it still runs, or is fenced through any of its levels");
 
     public static DrillFailure OfBystander(FenceDrill drill, string node, string other, bool distrustsOther) => new(
-        $"{other} fell silent when {DrillLevels.Names(drill.Level)} acted on {node}, so that level is no longer trusted for {node}"
+        $"{other} fell silent when {DrillLevels.Names(drill.Level)} acted on {node}, so that level is not trusted for it"
         + (distrustsOther ? $"; the devices of {other} may be exchanged with it, and are not trusted either" : ""),
         $"check the addresses and plugs of both nodes and configure their devices again; if {other} is off and is not fenced, "
         + "switch it on by hand");

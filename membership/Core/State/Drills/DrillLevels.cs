@@ -41,8 +41,9 @@ internal static class DrillLevels
         }
 
         FenceLevel devices = new(level.Number, [.. level.Devices.Select(device => device.Name)]);
-        bool?[] verdicts = [.. state.Nodes.Where(other => other != node).Select(other => state.CanCarryOut(other, devices, node.Id))];
-        return verdicts.Contains(false) && !verdicts.Contains(true) ? "its probes fail, and no member has found it healthy" : null;
+        bool?[] verdicts =
+            [.. state.Nodes.Where(other => other != node).Select(other => state.CanCarryOut(other, devices, node.Id))];
+        return verdicts.Contains(false) && !verdicts.Contains(true) ? "its probes fail" : null;
     }
 
     public static string Names(DrillLevel level) => string.Join(", ", level.Devices.Select(device => device.Name));
@@ -57,7 +58,7 @@ internal static class DrillLevels
         },
     };
 
-    /// <summary>FNV-1a over what <see cref="TrustRules.SelectAlike"/> compares. Proofs store it, so it must never change.</summary>
+    /// <summary>FNV-1a over what <see cref="TrustRules.SelectAlike"/> compares. Proofs store it, so never change it.</summary>
     private static ulong Selection(FenceDeviceRecord device, string node)
     {
         IEnumerable<string> parts =

@@ -35,7 +35,7 @@ internal static class DrillRules
         }
 
         return node.BootId.Length == 0
-            ? (OutcomeCode.WrongState, $"{node.Name} reports no boot id, so a reboot can't be verified; let its daemon read /proc")
+            ? (OutcomeCode.WrongState, $"{node.Name} reports no boot id, which proves a reboot; let its daemon read /proc")
             : null;
     }
 

@@ -54,7 +54,8 @@ internal sealed class DrillRun(FenceDrill drill, NodeRecord node, ClusterState s
         {
             Fail(DrillFailure.Interrupted($"{command.FenceOpen.Requester} asked to fence {node.Name}"), keepsRequest: true);
         }
-        else if (outcome.Accepted && command.NodeDown is { } down && down.Node != node.Id.Value && drill.Phase != DrillPhase.DrillRejoining)
+        else if (outcome.Accepted && command.NodeDown is { } down
+            && down.Node != node.Id.Value && drill.Phase != DrillPhase.DrillRejoining)
         {
             OtherFell(state.FindNode(new NodeId(down.Node))!);
         }
@@ -95,13 +96,14 @@ internal sealed class DrillRun(FenceDrill drill, NodeRecord node, ClusterState s
         string full = drill.Request.Reason.Length > 0 ? $"{purpose}: {drill.Request.Reason}" : purpose;
         drill.Operation = host.OpenReboot(node, full, drill.Request.Who).Id.Value;
         drill.Phase = DrillPhase.DrillFencing;
-        Note($"fencing {node.Name} through level {drill.Level.Number} ({DrillLevels.Names(drill.Level)}): operation {drill.Operation}");
+        Note($"fencing {node.Name} through {DrillLevels.Names(drill.Level)}: operation {drill.Operation}");
     }
 
     private void FollowFencing()
     {
         // A lost executor is no result: the same level is asked again.
-        FenceAttempt? attempt = Operation?.Attempts.FirstOrDefault(each => each.Ended && each.Failure != AttemptFailures.Unreported);
+        FenceAttempt? attempt =
+            Operation?.Attempts.FirstOrDefault(each => each.Ended && each.Failure != AttemptFailures.Unreported);
         if (attempt is null)
         {
             if (Operation is not { Phase: FencePhase.SeekingEvidence })
@@ -181,7 +183,8 @@ internal sealed class DrillRun(FenceDrill drill, NodeRecord node, ClusterState s
         }
         else if (HasRejoined && node is { State: NodeLifeState.Up, AwaitsUnfencing: false })
         {
-            LevelProof proof = new() { Level = drill.Level, Drill = drill.Id, AtUnixMs = host.NowUnixMs, Identities = { node.Identities } };
+            LevelProof proof = new() { Level = drill.Level, Drill = drill.Id, AtUnixMs = host.NowUnixMs };
+            proof.Identities.AddRange(node.Identities);
             state.Drills.Prove(node.Id, proof);
             Note($"{node.Name} is back on a new boot: level {drill.Level.Number} is proven");
             state.Drills.End(DrillResult.DrillPassed);
@@ -210,7 +213,7 @@ internal sealed class DrillRun(FenceDrill drill, NodeRecord node, ClusterState s
         Fail(DrillFailure.OfBystander(drill, node.Name, other.Name, distrustsOther));
     }
 
-    /// <summary>Another node's devices at the drill's level. The state does not know the levels of files, so all of those count.</summary>
+    /// <summary>Another node's devices at the drill's level. Those of files have no level here, so all count.</summary>
     private IEnumerable<DeviceKey> CounterpartsOf(NodeRecord other) => state.Topology.Names(other)
         ? DrillLevels.Of(other, state.Topology, []).Where(level => level.Number == drill.Level.Number)
             .SelectMany(level => DrillLevels.KeysOf(level, state.Topology))

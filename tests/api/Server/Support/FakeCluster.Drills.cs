@@ -31,11 +31,12 @@ internal sealed partial class FakeCluster
 
     public FenceDrill AddDrill(DrillOpen open)
     {
+        DrillDevice bmc = new() { Name = $"bmc-n{open.Node}" };
         FenceDrill drill = new()
         {
             Id = 70 + (ulong)Drills.Count,
             Request = open,
-            Level = new DrillLevel { Number = Math.Max(open.Level, 1), Devices = { new DrillDevice { Name = $"bmc-n{open.Node}" } } },
+            Level = new DrillLevel { Number = Math.Max(open.Level, 1), Devices = { bmc } },
             Steps = { new DrillEntry { Text = $"draining n{open.Node}" } },
         };
         Drills.Add(drill);
