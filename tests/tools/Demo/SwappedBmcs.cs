@@ -53,6 +53,8 @@ internal sealed class SwappedBmcs(LocalCluster cluster, Timeline timeline)
         ProcessResult seen;
         do
         {
+            // The first probes may have run before the identities were known, and the next come only after a minute.
+            await CtlAsync("device", "probe", $"bmc-{node}").ConfigureAwait(false);
             seen = await CtlAsync("readiness", node, "--json").ConfigureAwait(false);
             FenceReadinessList? list = seen.Output.Length == 0
                 ? null
