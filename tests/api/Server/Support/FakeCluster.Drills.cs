@@ -1,5 +1,4 @@
 using Cluster.Api.Server.Fencing;
-using Cluster.Membership;
 using Cluster.Membership.Protocol;
 
 namespace Cluster.Api.Server.Tests.Support;
