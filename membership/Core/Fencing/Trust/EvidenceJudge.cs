@@ -47,7 +47,12 @@ internal sealed class EvidenceJudge(
 
         foreach (Attempt former in _attempts.FindAll(each => each.Target == node.Id && each.Outcome is null))
         {
-            Drop(former);
+            // In two-node mode a committed attempt and this node's own can overlap. One that may still count must still be judged.
+            _interrupted[former.Target] = former.Incarnation;
+            if (former.Order.Operation == default && order.Operation == default)
+            {
+                _attempts.Remove(former);
+            }
         }
 
         _attempts.Add(new Attempt(order, node.Id, node.Incarnation, now));
