@@ -31,6 +31,6 @@ public sealed record Distrust(string Failure, string Detail, bool EndsWhenSeenOn
     internal static Distrust Disproved(string node) => new(
         AttemptFailures.OffWhileRunning,
         $"It reported {node} as switched off, but {node} kept running; another machine may have lost its power. "
-        + "Correct its address or plug, and configure the device again.",
+        + "Correct its address or plug, and configure the device again. In a daemon's file, one of its parameters must change.",
         EndsWhenSeenOn: false);
 }
