@@ -13,7 +13,7 @@ internal sealed class CopyWatch(
 {
     private readonly SortedDictionary<NodeId, (Incarnation Incarnation, MonotonicTime Since)> _claimed = [];
 
-    public void Tick(MonotonicTime now, long wallClockMs)
+    public void Tick(MonotonicTime now, long wallClockMs, Incarnation ownLife)
     {
         if (!grantor.MayGrant(now))
         {
@@ -27,13 +27,16 @@ internal sealed class CopyWatch(
                 continue;
             }
 
-            if (!_claimed.TryGetValue(node.Id, out var claim) || claim.Incarnation != node.Incarnation)
+            bool isNew = !_claimed.TryGetValue(node.Id, out var claim) || claim.Incarnation != node.Incarnation;
+            if (isNew)
             {
-                _claimed[node.Id] = (node.Incarnation, now);
+                _claimed[node.Id] = claim = (node.Incarnation, now);
             }
-            else if (contacts.HeardAt(node.Id, node.Incarnation) > claim.Since + settings.Timing.Lease)
+
+            // A lease's length leaves time for requests that were still under way. The leader sends itself none: it knows that it runs.
+            MonotonicTime late = claim.Since + settings.Timing.Lease;
+            if (node.Incarnation == ownLife ? isNew || now > late : contacts.HeardAt(node.Id, node.Incarnation) > late)
             {
-                // A lease's length leaves time for requests that were still under way.
                 _claimed[node.Id] = (node.Incarnation, now);
                 NodeCopied copied = new() { Node = node.Id.Value, Incarnation = node.Incarnation.Value };
                 Command command = new()

@@ -39,7 +39,7 @@ public sealed partial class ClusterNode
         _holder.Tick(now, _leaderSpokeAt, Incarnation, _grantor, Own, Effects.Messages);
         _stop.Tick(now, _isMember, KnowsOfQuorum(now), Effects);
         TickOrders(now);
-        _copies.Tick(now, _wallClockMs);
+        _copies.Tick(now, _wallClockMs, Incarnation);
         _detector.Tick(now, _wallClockMs, Incarnation, Effects.Messages);
         _supervisor.Tick(now, _wallClockMs, Incarnation);
         _unfencer.Tick(now, _wallClockMs, Incarnation);
