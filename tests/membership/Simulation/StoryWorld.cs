@@ -17,7 +17,7 @@ internal sealed class StoryWorld
         {
             plan = new SeedPlan(seed++);
         }
-        while (plan.Class != SeedClass.Swarm || plan.NodeCount != nodes || (suitable is not null && !suitable(plan)));
+        while (plan.Class != SeedClass.Swarm || plan.Mishap != Mishap.None || plan.NodeCount != nodes || (suitable is not null && !suitable(plan)));
         World = new World(plan, mutant ?? Mutant.None, lines: 4_000);
         foreach (Machine machine in World.Machines)
         {

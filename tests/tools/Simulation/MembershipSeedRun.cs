@@ -25,7 +25,15 @@ internal static class MembershipSeedRun
                 world.After(start.LogMs(1, 600), () => machine.PowerOn("the first time"));
             }
 
-            new FaultSchedule(world).Start(plan.ReplacesDisks ? [.. FaultSchedule.Of(plan), new DiskReplacement()] : FaultSchedule.Of(plan));
+            if (plan.Mishap == Mishap.None)
+            {
+                new FaultSchedule(world).Start(plan.ReplacesDisks ? [.. FaultSchedule.Of(plan), new DiskReplacement()] : FaultSchedule.Of(plan));
+            }
+            else
+            {
+                new MishapStory(world).Start();
+            }
+
             world.Fleet.Start();
             new Chatter(world).Start();
             new StateReader(world).Start();

@@ -252,6 +252,7 @@ internal sealed partial record Mutant
             World = SeedClass.Swarm,
             Suits = static plan => plan.Devices.CutsOff,
         },
+        .. OfEvidence(),
         new("acknowledge-before-persisted", "S7, etcd #14370", "votes and acknowledges before the write is on disk")
         {
             Raft = RaftMutations.AcknowledgeBeforePersisted,

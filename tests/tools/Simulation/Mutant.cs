@@ -17,7 +17,7 @@ internal sealed partial record Mutant(string Name, string Promise, string Mistak
     public static readonly Mutant None = new("none", "", "");
 
     /// <summary>The kind of world that shows it soonest; null for any.</summary>
-    public bool? InConsensus => Membership != MembershipMutations.None || Petting != PettingMutations.None || TrustsAddresses ? false : Raft != RaftMutations.None || FencerLies ? true : null;
+    public bool? InConsensus => Membership != MembershipMutations.None || Petting != PettingMutations.None || TrustsAddresses || TrustsSharedIdentities ? false : Raft != RaftMutations.None || FencerLies ? true : null;
 
     /// <summary>What it may break, one by one: it is caught as it should be when one of these is the rule that catches it.</summary>
     public IReadOnlyList<string> Promises => Promise.Split(", ");
@@ -68,7 +68,7 @@ internal sealed partial record Mutant(string Name, string Promise, string Mistak
         for (int found = -1; found < number;)
         {
             seed++;
-            found += !SeedRun.IsConsensus(seed) && new SeedPlan(seed) is var plan && plan.Class == world && Suits?.Invoke(plan) != false ? 1 : 0;
+            found += !SeedRun.IsConsensus(seed) && new SeedPlan(seed) is var plan && plan.Class == world && plan.Mishap == Mishap && Suits?.Invoke(plan) != false ? 1 : 0;
         }
 
         return seed;

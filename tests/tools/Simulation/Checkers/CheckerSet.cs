@@ -23,8 +23,10 @@ internal sealed class CheckerSet
         _log = new CommittedLogChecker(world);
         _truth = new OneTruthChecker(world);
         Reads = new ReadChecker(world);
+        Evidence = new EvidenceChecker(world, Facts);
         _all =
         [
+            Evidence,
             new LeaderChecker(world),
             new LeaseChecker(world, Facts),
             new FenceBeforeRecoverChecker(world, Facts),
@@ -68,6 +70,9 @@ internal sealed class CheckerSet
 
     /// <summary>What is true of processes and lives, for checkers to compare with what the cluster believes.</summary>
     public Facts Facts { get; }
+
+    /// <summary>What fence devices really reported and did.</summary>
+    public EvidenceChecker Evidence { get; }
 
     /// <summary>What outsiders were told, and reads that must show it.</summary>
     public ReadChecker Reads { get; }

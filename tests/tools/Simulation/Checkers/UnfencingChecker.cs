@@ -23,7 +23,19 @@ internal sealed class UnfencingChecker(World world) : Checker(world)
         {
             case ClusterEvent.KindOneofCase.FenceOpened when clusterEvent.FenceOpened is { Kind: FenceKind.On, Requester: "cluster" } opened:
                 _lifeOfOperation.Add(opened.Operation, opened.Incarnation);
-                _outside.Add(opened.Incarnation);
+                if (opened.Incarnation == opened.Operation)
+                {
+                    // Opened by the join itself. A running member that a changed device unfences stays in its groups.
+                    _outside.Add(opened.Incarnation);
+                }
+
+                break;
+            case ClusterEvent.KindOneofCase.DevicesChanged:
+                foreach (Machine machine in World.Members.Where(machine => !NeedsUnfencing(at, machine)))
+                {
+                    _outside.Remove(at.Core.State.FindNode(machine.Id)?.Incarnation.Value ?? 0);
+                }
+
                 break;
             case ClusterEvent.KindOneofCase.FenceClosed when clusterEvent.FenceClosed.Outcome == "unfenced":
                 _outside.Remove(_lifeOfOperation.GetValueOrDefault(clusterEvent.FenceClosed.Operation));
@@ -42,4 +54,7 @@ internal sealed class UnfencingChecker(World world) : Checker(world)
                 break;
         }
     }
+
+    private static bool NeedsUnfencing(Daemon at, Machine machine) =>
+        machine.Bmcs.Any(bmc => at.Core.State.Topology.FindDevice(bmc.Name) is { Config: { UnfencesAtJoin: true, Disabled: false } });
 }

@@ -78,7 +78,8 @@ internal sealed class OneStandoff : MembershipFault
         && !leader.Core.State.Operations.Any(operation => operation.Phase != FencePhase.Closed)
         && world.Members.All(machine => machine.Daemon is { } daemon && daemon.Core.LeaseDeadline > machine.Clock.Now && daemon.Core.State.IsAssembled(daemon.Core.Incarnation))
         && leader.Core.State.Groups.All(group => group.Phase == GroupPhase.Ready)
-        && HasItsDevices(world, leader);
+        && HasItsDevices(world, leader)
+        && world.Keeper.AreAllTrusted();
 
     /// <summary>
     /// Whether the operator is done with the fence devices, and with saying which machine counts more: who is in the middle of that has nothing to prove the other off with, or may not know

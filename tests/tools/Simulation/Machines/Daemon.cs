@@ -60,6 +60,7 @@ internal sealed class Daemon : HostProcess
                 ApiUrl = "http://" + machine.Name,
                 Nonce = nonce,
                 BootId = machine.BootId,
+                Identities = machine.Identities,
                 SelfFencing = machine.Watchdog?.Guard ?? TimeSpan.Zero,
                 FeatureLevel = world.Plan.Watchdog is null ? FeatureLevels.Understood : FeatureLevels.Fencing,
                 Timing = world.Plan.Timing,

@@ -19,11 +19,13 @@ internal sealed partial class Machine : Host
     private int _processIds = 100;
     private readonly bool[] _cut = new bool[2];
     private bool _stopping;
+    private bool _isInFirmware;
 
     public Machine(World world, uint number)
         : base(world, number, new SimulatedDisk(world, world.Stream($"disk {number}"), $"n{number}", world.Plan.SegmentBytes, world.Mutant))
     {
         _world = world;
+        Identities = MishapPlan.IdentitiesOf(world.Plan, number);
         Disk.Garble = world.Plan.Garble;
         Watchdog = world.Plan.Watchdog is { } plan ? new SimulatedWatchdog(world, this, plan) : null;
         bool two = world.Plan.Devices.HasTwoSupplies;
@@ -36,6 +38,9 @@ internal sealed partial class Machine : Host
 
     /// <summary>What the file beside the log holds; null before the first start.</summary>
     public StoredTiming? Timing { get; set; }
+
+    /// <summary>Its UUID and serial number, as its daemon and its switches report them.</summary>
+    public IReadOnlyList<string> Identities { get; }
 
     /// <summary>The power switches, one a fencing level.</summary>
     public IReadOnlyList<Bmc> Bmcs { get; }
@@ -79,6 +84,7 @@ internal sealed partial class Machine : Host
 
         if (bmc.Supply is null || _cut.All(cut => cut))
         {
+            _isInFirmware = false;
             PowerOff(why, isWanted);
         }
     }
@@ -95,7 +101,18 @@ internal sealed partial class Machine : Host
     }
 
     /// <summary>What a switch reads back: the state of the machine, or of its own outlet.</summary>
-    public bool ReadsOn(Bmc bmc) => bmc.Supply is { } supply ? !_cut[supply] : IsOn;
+    public bool ReadsOn(Bmc bmc) => bmc.Supply is { } supply ? !_cut[supply] : IsOn || _isInFirmware;
+
+    /// <summary>An operator switches its outlets on again.</summary>
+    public void RestoreSupplies() => Array.Clear(_cut);
+
+    /// <summary>An operator gives it power without booting it, so that its switches can be seen to report "on".</summary>
+    public void PowerIntoFirmware()
+    {
+        _world.Trace.Line(Number, $"an operator gives it power");
+        RestoreSupplies();
+        _isInFirmware = !IsOn;
+    }
 
     public string BootId => $"{Name}-boot-{Boot}";
 
@@ -211,6 +228,7 @@ internal sealed partial class Machine : Host
     /// <summary>Whoever switches it on by hand sees to its outlets.</summary>
     protected override void WentOn()
     {
+        _isInFirmware = false;
         if (_cut.All(cut => cut))
         {
             Array.Clear(_cut);

@@ -5,80 +5,153 @@ using Cluster.Simulation.Worlds;
 
 namespace Cluster.Simulation.Machines;
 
-/// <summary>Probes every path from one daemon now and then, and reports what has changed.</summary>
+/// <summary>
+/// Probes every path from one daemon, now and then and soon after members or devices change. Each reading goes to the core, and
+/// verdicts that have changed go to the cluster.
+/// </summary>
 internal sealed class Prober(World world, Daemon daemon, RandomStream random)
 {
+    /// <summary>Among hundreds of members only so many probe: the cost grows with the square.</summary>
+    private const int MaxProbersAmongMany = 3;
+
     private readonly SortedDictionary<string, (ulong Version, string Failure)> _reported = new(StringComparer.Ordinal);
     private Incarnation _life;
+    private bool _hasReportedIdentities;
+    private (Epoch Epoch, uint Level, ulong Versions, int Outside) _probedFor;
+    private long _dueAt;
 
-    public void Start() => world.After(random.Ms(0, world.Plan.Devices.ProbeEveryMs), Probe);
+    private ClusterState State => daemon.Core.State;
 
-    private void Probe()
+    public void Start()
+    {
+        if (world.Plan.Class != SeedClass.Many || daemon.Machine.Number <= MaxProbersAmongMany)
+        {
+            world.After(random.Ms(0, 100), Look);
+        }
+    }
+
+    /// <summary>Why a device gives no reading; empty if it gives one. A probe can't see that a switch will lie about its work.</summary>
+    public static string FailureOf(DeviceView device, Daemon daemon) => device.Bmc.Fault switch
+    {
+        BmcFault.Unreachable or BmcFault.Mute => "unreachable",
+        BmcFault.WrongPassword => "authentication",
+        BmcFault.WrongHost => "wrong-target",
+        _ when device.IsCutFrom(daemon) => "unreachable",
+        _ => IdentityCheck.FindsOtherMachine(device, daemon) ? "wrong-target" : "",
+    };
+
+    private void Look()
     {
         if (!daemon.Alive)
         {
             return;
         }
 
-        if (!daemon.Paused && daemon.Core.Incarnation != Incarnation.None && daemon.Core.State.Topology.Devices.Count > 0)
+        ulong versions = State.Topology.Devices.Aggregate(0UL, (sum, device) => sum + device.Version);
+        var situation = (State.Epoch, State.FeatureLevel, versions, State.Nodes.Count(node => node.AwaitsUnfencing));
+        if (!daemon.Paused && daemon.Core.Incarnation != Incarnation.None && (world.Now >= _dueAt || situation != _probedFor))
         {
-            Report();
+            _probedFor = situation;
+            _dueAt = world.Now + random.Ms(0.5 * world.Plan.Devices.ProbeEveryMs, 1.5 * world.Plan.Devices.ProbeEveryMs);
+            Probe();
         }
 
-        world.After(random.Ms(0.5 * world.Plan.Devices.ProbeEveryMs, 1.5 * world.Plan.Devices.ProbeEveryMs), Probe);
+        world.After(random.Ms(50, 100), Look);
     }
 
-    private void Report()
+    /// <summary>Time passes before the devices answer and again before the core learns of it, so a reading can be outdated.</summary>
+    private void Probe()
     {
-        if (_life != daemon.Core.Incarnation)
+        List<Reading> readings = [.. world.Members
+            .Where(target => target != daemon.Machine)
+            .SelectMany(target => DeviceView.InUse(world, daemon, target))
+            .Select(device => new Reading(device, daemon.Core.BeginReading(device.Key, device.Target.Name)))];
+        world.After(random.LogMs(1, 20), () =>
         {
-            _life = daemon.Core.Incarnation;
-            _reported.Clear();
-        }
-
-        PathReport report = new() { Node = daemon.Machine.Id.Value, Incarnation = _life.Value };
-        foreach (Machine target in world.Members)
-        {
-            foreach (Bmc bmc in target.Bmcs)
+            readings.ForEach(Read);
+            world.After(random.LogMs(1, 20), () =>
             {
-                if (daemon.Core.State.Topology.FindDevice(bmc.Name) is { } device)
-                {
-                    Note(report, device, target, FailureOf(bmc.Fault));
-                }
-            }
-        }
-
-        if (report.Paths.Count > 0)
-        {
-            daemon.Submit(new Command { PathReport = report }, static _ => { });
-        }
+                daemon.Input(now => readings.ForEach(reading => Witness(reading, now)));
+                Report(readings);
+            });
+        });
     }
 
-    private void Note(PathReport report, FenceDeviceRecord device, Machine target, string failure)
+    private void Read(Reading reading)
     {
-        if (_reported.GetValueOrDefault(device.Name) == (device.Version, failure))
+        BmcFault fault = reading.Device.Bmc.Fault;
+        reading.Failure = fault == BmcFault.Flapping && random.Chance(0.5) ? "unreachable" : FailureOf(reading.Device, daemon);
+        reading.IsOn = reading.Failure.Length == 0 && fault != BmcFault.Boasting && daemon.Alive ? reading.Device.ReadsOn() : null;
+    }
+
+    private void Witness(Reading reading, Consensus.MonotonicTime now)
+    {
+        DeviceView device = reading.Device;
+        if (reading is not { Start: { } start, IsOn: { } isOn }
+            || DeviceView.Of(world, daemon, device.Target, device.Bmc, device.Key.IsOfFile).Key != device.Key
+            || (world.Plan.Class == SeedClass.Many && isOn && daemon.Core.DistrustOf(device.Key, device.Target.Name) is null))
         {
             return;
         }
 
-        _reported[device.Name] = (device.Version, failure);
+        daemon.Core.DeviceProbed(start, isOn, now);
+        if (daemon.Core.DistrustOf(device.Key, device.Target.Name) is { } distrust && !(isOn && distrust.EndsWhenSeenOn))
+        {
+            reading.Failure = distrust.Failure;
+        }
+    }
+
+    private void Report(List<Reading> readings)
+    {
+        if (!daemon.Alive || daemon.Paused || daemon.Core.Incarnation == Incarnation.None || State.FeatureLevel < FeatureLevels.Fencing)
+        {
+            return;
+        }
+
+        if (_life != daemon.Core.Incarnation)
+        {
+            _life = daemon.Core.Incarnation;
+            _reported.Clear();
+            _hasReportedIdentities = State.FindNode(daemon.Machine.Id)?.Identities.SequenceEqual(daemon.Machine.Identities) != false;
+        }
+
+        PathReport report = new() { Node = daemon.Machine.Id.Value, Incarnation = _life.Value };
+        foreach (Reading reading in readings.Where(each => each.Device.Config is not null))
+        {
+            Note(report, reading.Device, reading.Failure);
+        }
+
+        if (report.Paths.Count > 0 || !_hasReportedIdentities)
+        {
+            _hasReportedIdentities = true;
+            report.Identities.AddRange(daemon.Machine.Identities);
+            daemon.Submit(new Command { PathReport = report }, static _ => { });
+        }
+    }
+
+    private void Note(PathReport report, DeviceView device, string failure)
+    {
+        if (_reported.GetValueOrDefault(device.Key.Name) == (device.Key.Version, failure))
+        {
+            return;
+        }
+
+        _reported[device.Key.Name] = (device.Key.Version, failure);
         report.Paths.Add(new PathState
         {
-            Device = device.Name,
-            DeviceVersion = device.Version,
-            Target = target.Name,
+            Device = device.Key.Name,
+            DeviceVersion = device.Key.Version,
+            Target = device.Target.Name,
             Verdict = failure.Length == 0 ? PathVerdict.PathSound : PathVerdict.PathBroken,
             Failure = failure,
         });
     }
 
-    /// <summary>What a probe can see: that a switch will lie about its work it can't.</summary>
-    private string FailureOf(BmcFault fault) => fault switch
+    private sealed record Reading(DeviceView Device, ReadingStart? Start)
     {
-        BmcFault.Unreachable or BmcFault.Mute => "unreachable",
-        BmcFault.WrongPassword => "authentication",
-        BmcFault.WrongHost => "wrong-target",
-        BmcFault.Flapping => random.Chance(0.5) ? "" : "unreachable",
-        _ => "",
-    };
+        public string Failure { get; set; } = "";
+
+        /// <summary>Null if the device reported no state.</summary>
+        public bool? IsOn { get; set; }
+    }
 }

@@ -38,6 +38,15 @@ internal enum BmcFault
 
     /// <summary>It accepts "off", and another machine goes off; what it reads back is its own machine's state.</summary>
     Crossed,
+
+    /// <summary>It reports "off" whatever happens, and accepts every order without effect.</summary>
+    AlwaysOff,
+
+    /// <summary>After "off" its status says off and the machine runs on; the agent's own verification fails.</summary>
+    OffUnverified,
+
+    /// <summary>The same, but the agent waits until it is killed.</summary>
+    OffHangs,
 }
 
 /// <summary>One power switch of one machine.</summary>
@@ -56,4 +65,13 @@ internal sealed class Bmc(string name, int level, int? supply)
     public bool CutsOff { get; init; }
 
     public BmcFault Fault { get; set; }
+
+    /// <summary>The machine that its cable really leads to; null for its own.</summary>
+    public Machines.Machine? WiredTo { get; set; }
+
+    /// <summary>An off has changed the status and has not stopped the machine.</summary>
+    public bool IsStatusStuckOff { get; set; }
+
+    /// <summary>Stands for the hash of its entry in the daemons' own files.</summary>
+    public ulong FileVersion { get; set; } = 1;
 }

@@ -1,4 +1,3 @@
-using Cluster.Consensus;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Cluster.Simulation.Machines;
@@ -34,6 +33,9 @@ internal sealed class SimulatedPower(World world)
     /// <summary>How many attempts an agent is at work on.</summary>
     public int Running => _running.Count;
 
+    /// <summary>Whether an agent is at work on a machine.</summary>
+    public bool IsAtWorkOn(Machine target) => _running.Exists(attempt => attempt.Target == target);
+
     /// <summary>A daemon tells agents to stop. What they have asked of a switch by then happens all the same.</summary>
     public void Stop(Daemon executor, Predicate<FenceOrder> which)
     {
@@ -62,9 +64,31 @@ internal sealed class SimulatedPower(World world)
         string how = order.Devices.Count == 0 ? "" : $" by {string.Join(' ', order.Devices)}";
         world.Trace.Line(executor.Machine.Number, $"fence order {order.Operation}.{order.Attempt}: {order.Action} {order.Target} level {order.Level}{how}");
         _running.Add(attempt);
-        foreach (Bmc bmc in switches)
+        attempt.Devices = [.. switches.Select(bmc => DeviceView.Of(world, executor, target, bmc, isOfFile: order.Devices.Count == 0))];
+        attempt.Unfences = executor.Core.State.FindOperation(order.Operation) is { Kind: FenceKind.On } on ? on.Incarnation : null;
+        if (order.Action == AttemptAction.SwitchOff)
         {
-            Begin(attempt, bmc, _random.LogMs(1, 30));
+            attempt.Trust = new TrustCheck(world, order, executor, attempt.Devices);
+            attempt.Trust.Run(_random, refusal => BeginAll(attempt, refusal));
+        }
+        else
+        {
+            BeginAll(attempt, "");
+        }
+    }
+
+    private void BeginAll(Attempt attempt, string refusal)
+    {
+        foreach (DeviceView device in attempt.Devices)
+        {
+            if (refusal.Length > 0)
+            {
+                Answer(attempt, 0, refusal);
+            }
+            else
+            {
+                Begin(attempt, device.Bmc, _random.LogMs(1, 30));
+            }
         }
     }
 
@@ -107,6 +131,22 @@ internal sealed class SimulatedPower(World world)
             case var _ when attempt.IsAfterCut:
                 // It may still run: nothing is switched on that would let it in.
                 Answer(attempt, _random.LogMs(1, 30), "");
+                break;
+            case var _ when IdentityCheck.FindsOtherMachine(attempt.DeviceOf(bmc), attempt.Executor):
+                Answer(attempt, _random.LogMs(1, 30), "wrong-target");
+                break;
+            case var _ when attempt.DeviceOf(bmc).Reached is null || bmc.IsStatusStuckOff:
+                // The status says "off" already, and no order changes that.
+                ReadBack(attempt, bmc, _random.LogMs(1, 30));
+                break;
+            case BmcFault.OffUnverified when attempt.Trust is { } trust:
+                bmc.IsStatusStuckOff = true;
+                trust.OffUnverified(bmc);
+                Answer(attempt, _random.LogMs(10, 500), "device");
+                break;
+            case BmcFault.OffHangs when attempt.Trust is not null:
+                bmc.IsStatusStuckOff = true;
+                Answer(attempt, deadline, "timed-out");
                 break;
             case BmcFault.Unreachable:
                 Answer(attempt, Math.Min(deadline, _random.Ms(200, 1_000)), "unreachable");
@@ -171,11 +211,22 @@ internal sealed class SimulatedPower(World world)
     /// <summary>The switch acts after a while, whatever has become of the agent; the agent reads the state back unless its time is over.</summary>
     private void Act(Attempt attempt, Bmc bmc, long after, long deadline, bool isHeard, Machine? instead = null, string failure = "timed-out")
     {
-        Machine reached = instead ?? attempt.Target;
+        DeviceView device = attempt.DeviceOf(bmc);
+        Machine reached = instead ?? device.Reached!;
         world.After(after, () =>
         {
             _acted.Add((attempt.Target.Name, bmc.Name, attempt.Order.Action));
-            world.Checks.PowerActing(attempt.Order, attempt.Executor, reached);
+            world.Checks.PowerActing(attempt.Order, attempt.Executor, instead ?? attempt.Target);
+            if (reached != attempt.Target)
+            {
+                world.Checks.Evidence.Straying(device, reached);
+            }
+
+            if (attempt.Unfences is { } incarnation)
+            {
+                world.Checks.Evidence.Unfenced(device, incarnation.Value);
+            }
+
             string why = $"{attempt.Order.Action} by {attempt.Executor.Machine.Name}, {attempt.Order.Operation}.{attempt.Order.Attempt}";
             if (attempt.Cuts && bmc.CutsOff)
             {
@@ -204,7 +255,7 @@ internal sealed class SimulatedPower(World world)
 
     private void ReadBack(Attempt attempt, Bmc bmc, long after) => world.After(after, () =>
     {
-        bool on = attempt.Cuts && bmc.CutsOff ? !attempt.Target.IsCutOff : attempt.Target.ReadsOn(bmc);
+        bool on = attempt.DeviceOf(bmc).ReadsOn();
         bool off = attempt.Order.Action == AttemptAction.SwitchOff;
 
         // Equal: somebody switched it back between action and reading.
@@ -245,40 +296,12 @@ internal sealed class SimulatedPower(World world)
             succeeded,
             !observedOff ? Evidence.None : attempt.Cuts ? Evidence.FabricCut : Evidence.ObservedOff,
             failure,
-            failure.Length == 0 ? "done" : $"the simulated switch of {attempt.Target.Name} failed: {failure}",
+            observedOff ? world.Checks.Evidence.Claim(attempt.Devices) : succeeded ? "done" : $"the simulated switch of {attempt.Target.Name} failed: {failure}",
             attempt.Order.Devices.Count == 0 ? $"bmc-{attempt.Target.Name}-{attempt.Order.Level}" : string.Join('+', attempt.Order.Devices),
-            attempt.Executor.Machine.Clock.Now - attempt.StartedAt);
+            attempt.Executor.Machine.Clock.Now - attempt.StartedAt)
+        {
+            Uses = attempt.Trust?.UsesAfter(failure) ?? [],
+        };
         attempt.Executor.Input(now => attempt.Executor.Core.AttemptFinished(attempt.Order.Operation, attempt.Order.Attempt, outcome, now));
-    }
-
-    private sealed class Attempt(FenceOrder order, Daemon executor, Machine target, MonotonicTime startedAt)
-    {
-        public FenceOrder Order { get; } = order;
-
-        public Daemon Executor { get; } = executor;
-
-        public Machine Target { get; } = target;
-
-        public MonotonicTime StartedAt { get; } = startedAt;
-
-        /// <summary>How many switches have not answered.</summary>
-        public int Waiting { get; set; }
-
-        /// <summary>Its daemon has told the agent to stop.</summary>
-        public bool IsStopped { get; set; }
-
-        /// <summary>The target is cut off or let in, and not switched.</summary>
-        public bool Cuts { get; set; }
-
-        /// <summary>The target was cut off, and nobody has seen it stopped.</summary>
-        public bool IsAfterCut { get; set; }
-
-        /// <summary>How far the executor's core was when the agent last found its process held up.</summary>
-        public long BeatsAtPause { get; set; } = -1;
-
-        /// <summary>Some switch claims a success of which nothing was seen.</summary>
-        public bool Unproven { get; set; }
-
-        public string Failure { get; set; } = "";
     }
 }

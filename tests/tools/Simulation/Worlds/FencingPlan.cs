@@ -12,10 +12,11 @@ internal sealed class FencingPlan
     /// <param name="levels">How many levels of switches each machine has.</param>
     /// <param name="mayReplicate">False where each daemon must go by its own configuration.</param>
     /// <param name="kind">What kind of world it is for.</param>
-    public FencingPlan(ulong seed, int levels, bool mayReplicate, SeedClass kind)
+    /// <param name="mishap">Some need devices of the cluster, and one a fabric device.</param>
+    public FencingPlan(ulong seed, int levels, bool mayReplicate, SeedClass kind, Mishap mishap)
     {
         RandomStream random = new((seed * 0xA24BAED4963EE407UL) ^ 0x9FB21C651E98DF25UL);
-        IsReplicated = random.Chance(0.6) && mayReplicate;
+        IsReplicated = (random.Chance(0.6) && mayReplicate) || mishap is Mishap.UnusedPlug or Mishap.FabricChange;
         HasTwoSupplies = IsReplicated && random.Chance(0.5);
         LetsIn = IsReplicated && random.Chance(0.35);
         DelayBaseMs = IsReplicated && random.Chance(0.3) ? (uint)random.Below(400) : 0;
@@ -29,7 +30,11 @@ internal sealed class FencingPlan
         TargetDelayMs = IsReplicated && random.Chance(0.2) ? (uint)random.Below(600) : null;
         HasWeights = IsReplicated && random.Chance(0.4);
         SharesLinks = random.Chance(0.3) && kind != SeedClass.Standoffs;
-        CutsOff = random.Chance(0.5) && LetsIn && !HasTwoSupplies && kind == SeedClass.Swarm;
+        CutsOff = random.Chance(0.5) && LetsIn && !HasTwoSupplies && kind == SeedClass.Swarm && mishap == Mishap.None;
+        if (mishap == Mishap.FabricChange)
+        {
+            (HasTwoSupplies, LetsIn, CutsOff) = (false, true, true);
+        }
     }
 
     /// <summary>The label that says how much a machine counts where two lose each other.</summary>

@@ -2,6 +2,7 @@ using Cluster.Membership;
 using Cluster.Simulation.Fleet;
 using Cluster.Simulation.Holders;
 using Cluster.Simulation.Machines;
+using Cluster.Simulation.Power;
 
 namespace Cluster.Simulation.Worlds;
 
@@ -34,6 +35,7 @@ internal sealed class Recovery(World world)
             SwitchOnForgotten();
             LetGoOn();
             ConfirmOff();
+            world.Keeper.Tend();
             GrantPace();
             string? missing = Missing();
             if (missing is not null)
@@ -204,6 +206,14 @@ internal sealed class Recovery(World world)
             ? $"it is {record.State} as {record.Incarnation}{(record.IsDraining ? ", draining" : "")}, its daemon is {machine.Daemon?.Core.Incarnation}, {machine.Holders.Count} lock holders"
             : "it is not listed";
 
+    /// <summary>Every working device earns its evidence again. Other classes may end with no second member to probe it.</summary>
+    private DeviceView? UnseenDevice(Machine machine, NodeRecord record, Daemon leader) =>
+        world.Plan.Class != SeedClass.Swarm || leader.Core.State.FeatureLevel < FeatureLevels.EarnedEvidence
+            ? null
+            : DeviceView.InUse(world, leader, machine).Find(device => !record.DeviceTrust.Any(trust =>
+                trust.Standing == Membership.Protocol.DeviceStanding.StandingSeenOn
+                && new DeviceKey(trust.Device, trust.IsOfFile, trust.Version) == device.Key));
+
     private string? MissingOn(Machine machine, Daemon leader)
     {
         if (machine.AwaitsNumber)
@@ -219,6 +229,11 @@ internal sealed class Recovery(World world)
         if (leader.Core.State.FindNode(machine.Id) is not { } record || record.State != NodeLifeState.Up || daemon.Core.Incarnation != record.Incarnation)
         {
             return $"{machine.Name}, node {machine.Id}, is no member: {Describe(machine, leader)}";
+        }
+
+        if (UnseenDevice(machine, record, leader) is { } device)
+        {
+            return $"the state does not record that {device.Selection} has reported {machine.Name} as on";
         }
 
         if (record.IsDraining || record.IsMaintained)

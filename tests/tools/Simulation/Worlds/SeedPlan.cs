@@ -46,9 +46,11 @@ internal sealed class SeedPlan
         Nodes = [.. Enumerable.Range(1, NodeCount).Select(number => new ConfiguredNode(new NodeId((uint)number), $"n{number}"))];
         Voters = [.. Nodes.Select(node => node.Id)];
         Watchdog = WatchdogPlan.Draw(seed, Class, FencingLevels, guarded);
+        Mishap = MishapPlan.Draw(seed, Class, isEligible: Watchdog is null && !ReplacesDisks);
+        FaultsEnd = Mishap == Mishap.None ? FaultsEnd : SimTime.Seconds(18);
 
         // Every member reports every path: with hundreds of members that is a cost of its own, which these worlds are not about (see the known gaps).
-        Devices = new FencingPlan(seed, FencingLevels, mayReplicate: Watchdog is null && Class != SeedClass.Many, Class);
+        Devices = new FencingPlan(seed, FencingLevels, mayReplicate: Watchdog is null && Class != SeedClass.Many, Class, Mishap);
         if (Devices.CutsOff && FencingLevels == 1)
         {
             // Nobody could see a machine off.
@@ -83,6 +85,9 @@ internal sealed class SeedPlan
     public ulong Seed { get; }
 
     public SeedClass Class { get; }
+
+    /// <summary>What takes the place of the faults of its class.</summary>
+    public Mishap Mishap { get; }
 
     /// <summary>Disks are replaced by empty ones under the same numbers; nodes with empty logs ask before they take part.</summary>
     public bool ReplacesDisks { get; }
@@ -174,5 +179,6 @@ internal sealed class SeedPlan
 
     public override string ToString() =>
         $"seed {Seed}: {Class}, {NodeCount} founders, {Fleet}, {Quorum}, lease {Timing.Lease.TotalMilliseconds:F0} ms, faults until {SimTime.Text(FaultsEnd)}, "
-        + $"{FencingLevels} fencing level(s), on down {Fencing.OnDown}, user-space demands {_userSpaceEvidence}{Watchdog}";
+        + $"{FencingLevels} fencing level(s), on down {Fencing.OnDown}, user-space demands {_userSpaceEvidence}{Watchdog}"
+        + (Mishap == Mishap.None ? "" : $", mishap {Mishap}");
 }

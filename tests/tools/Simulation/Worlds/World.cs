@@ -20,6 +20,7 @@ internal sealed class World : Site
         Plan = plan;
         Mutant = mutant;
         Power = new SimulatedPower(this);
+        Keeper = new DeviceKeeper(this);
         Machines = [.. Enumerable.Range(1, plan.NodeCount + plan.Fleet.Spares).Select(number => new Machine(this, (uint)number))];
         Fleet = new FleetOperator(this);
         foreach (Machine founder in Machines.Take(plan.NodeCount))
@@ -35,6 +36,8 @@ internal sealed class World : Site
     public Mutant Mutant { get; }
 
     public SimulatedPower Power { get; }
+
+    public DeviceKeeper Keeper { get; }
 
     /// <summary>All machines of the site, in use or not.</summary>
     public IReadOnlyList<Machine> Machines { get; }
@@ -73,6 +76,8 @@ internal sealed class World : Site
             foreach (Bmc bmc in machine.Bmcs)
             {
                 bmc.Fault = BmcFault.None;
+                bmc.WiredTo = null;
+                bmc.IsStatusStuckOff = false;
             }
 
             machine.Disk.Heal();
