@@ -123,7 +123,7 @@ internal sealed class FenceSteps
     // Somebody knows that the newest operation on the target has ended; where it must be let in, that is the one that did so for its next life.
     private bool IsOver() => World.Machines.Any(machine =>
         machine.Daemon?.Core.State.Operations.LastOrDefault(operation => operation.Node == Target.Id) is { Phase: FencePhase.Closed } newest
-        && (!_isLong || newest.Kind == FenceKind.On));
+        && (newest.Kind == FenceKind.On ? newest.Incarnation.Value > _life : !_isLong));
 
     private void Deny()
     {

@@ -50,7 +50,7 @@ public sealed partial class MutantTests
     /// <summary>Few worlds have devices that cut off, so the first seeds don't show this. The hunt begins where it is shortest as the simulator is now.</summary>
     [Theory]
     [InlineData("late-let-in-ignored", 13432)]
-    [InlineData("let-in-wait-shortened", 26168)]
+    [InlineData("let-in-wait-shortened", 42170)]
     public void A_slow_device_undoes_a_cut_only_when_it_is_not_waited_for(string name, ulong from) => AssertCaught(name, from, "S3");
 
     [Fact]

@@ -28,7 +28,7 @@ internal sealed partial record Mutant
         {
             Membership = MembershipMutations.CountExpelledAsClean,
         },
-        new("pets-without-lease", "S3", "a watchdog is petted although its node has no lease")
+        new("pets-without-lease", "S3, L2", "a watchdog is petted although its node has no lease")
         {
             Petting = PettingMutations.PetsWithoutLease,
         },
@@ -52,7 +52,7 @@ internal sealed partial record Mutant
         {
             Membership = MembershipMutations.SkipFirstLevel,
         },
-        new("one-device-of-a-level", "S3, S4", "uses the first device of a level only, and the machine's other supply goes on")
+        new("one-device-of-a-level", "S3, S4, L2", "uses the first device of a level only, and the machine's other supply goes on")
         {
             Membership = MembershipMutations.UseOneDeviceOfALevel,
         },
