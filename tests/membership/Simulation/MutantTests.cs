@@ -49,7 +49,7 @@ public sealed partial class MutantTests
 
     /// <summary>Few worlds have devices that cut off, so the first seeds don't show this. The hunt begins where it is shortest as the simulator is now.</summary>
     [Theory]
-    [InlineData("late-let-in-ignored", 13432)]
+    [InlineData("late-let-in-ignored", 45878)]
     [InlineData("let-in-wait-shortened", 42170)]
     public void A_slow_device_undoes_a_cut_only_when_it_is_not_waited_for(string name, ulong from) => AssertCaught(name, from, "S3");
 
@@ -60,7 +60,7 @@ public sealed partial class MutantTests
 
         Assert.Contains(
             Enumerable.Range(0, 150),
-            number => SeedRun.Run(mutant.Seed(13432, number), mutant) is { Rule: "S3", What: { } what } && what.EndsWith("counts as cut off", StringComparison.Ordinal));
+            number => SeedRun.Run(mutant.Seed(45878, number), mutant) is { Rule: "S3", What: { } what } && what.EndsWith("counts as cut off", StringComparison.Ordinal));
     }
 
     private static void AssertCaught(string name, ulong from, string rule)
