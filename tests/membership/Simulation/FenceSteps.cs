@@ -22,6 +22,7 @@ internal sealed class FenceSteps
     private readonly bool _leaderCannot;
     private readonly bool _isLong;
     private ulong _life;
+    private int _actedBefore;
 
     /// <param name="leaderCannot">Whether the leader has found the way to the target broken, so that another member is the executor.</param>
     /// <param name="isLong">
@@ -44,7 +45,7 @@ internal sealed class FenceSteps
 
     public Machine Leader { get; private set; } = null!;
 
-    public IReadOnlyList<(string Target, string Switch, AttemptAction Action)> Acted => World.Power.Acted;
+    public IReadOnlyList<(string Target, string Switch, AttemptAction Action)> Acted => [.. World.Power.Acted.Skip(_actedBefore)];
 
     private World World => _story.World;
 
@@ -68,6 +69,7 @@ internal sealed class FenceSteps
         }
 
         _life = Target.Daemon!.Core.Incarnation.Value;
+        _actedBefore = World.Power.Acted.Count;
         Target.Pause(s_patience);
         _story.Until("the target is down", () => Victim.Leader(World)?.Daemon?.Core.State.FindNode(Target.Id)!.State == NodeLifeState.Down);
     }
@@ -117,7 +119,8 @@ internal sealed class FenceSteps
     {
         World.RunUntil(World.Now + s_patience);
         new Worlds.Recovery(World).Run();
-        return _story.Leader.Daemon!.Core.State.Operations.First(operation => operation.Node == Target.Id && operation.Incarnation.Value == _life);
+        return _story.Leader.Daemon!.Core.State.Operations.First(operation =>
+            operation.Node == Target.Id && operation.Incarnation.Value == _life && operation.Kind != FenceKind.On);
     }
 
     // Somebody knows that the newest operation on the target has ended; where it must be let in, that is the one that did so for its next life.
