@@ -100,7 +100,7 @@ internal sealed class Assembly(MembershipOptions options, SettingsInForce settin
         && state.FeatureLevel >= FeatureLevels.Membership
         && node.State == NodeLifeState.Up
         && node.Incarnation != ownLife()
-        && (!state.IsAssembled(node.Incarnation) || !IsComplete || (IsToldToGoOn && !IsAssembledLifeHeard))
+        && (!state.IsAssembled(node.Incarnation) || !IsAssembledLifeHeard)
         && contacts.HeardAt(node.Id, node.Incarnation) is null
         && state.OpenOperation(node.Id, node.Incarnation) is null;
 
