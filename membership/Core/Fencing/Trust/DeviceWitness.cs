@@ -15,15 +15,20 @@ internal sealed class DeviceWitness(ClusterState state, Listener listener, Membe
 
     private readonly List<DeviceNote> _notes = [];
     private readonly List<(ReadingStart Start, MonotonicTime At)> _offReadings = [];
+    private readonly Dictionary<(uint Node, string Device), ulong> _doubtedAt = [];
     private List<DeviceNote> _sent = [];
     private ulong _request;
+    private ulong _doubts;
 
     /// <summary>Whether a node is being listened to.</summary>
     public bool IsListening => _offReadings.Count > 0;
 
     public ReadingStart? Begin(DeviceKey device, string target) => state.FindNode(target) is not { } node
         ? null
-        : new(device, node.Id, node.Incarnation, state.AppliedIndex, node.State == NodeLifeState.Up && !state.LacksUnfencing(node, device));
+        : new(device, node.Id, node.Incarnation, state.AppliedIndex, node.State == NodeLifeState.Up && !state.LacksUnfencing(node, device))
+        {
+            Doubts = _doubts,
+        };
 
     /// <summary>A probe read "on" for every supply, or "off" for at least one.</summary>
     public void Probed(ReadingStart start, bool isOn, MonotonicTime now)
@@ -50,6 +55,15 @@ internal sealed class DeviceWitness(ClusterState state, Listener listener, Membe
     public DeviceNote? Note(ReadingStart start, DeviceStanding standing, bool hasLease)
     {
         if (state.FindNode(start.Target) is not { } node)
+        {
+            return null;
+        }
+
+        if (standing != DeviceStanding.StandingSeenOn)
+        {
+            _doubtedAt[(node.Id.Value, start.Device.Name)] = ++_doubts;
+        }
+        else if (start.Doubts < _doubtedAt.GetValueOrDefault((node.Id.Value, start.Device.Name)))
         {
             return null;
         }

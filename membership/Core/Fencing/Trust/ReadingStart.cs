@@ -8,4 +8,8 @@ namespace Cluster.Membership;
 /// <param name="Incarnation">Its newest incarnation.</param>
 /// <param name="AsOf">The log index that was applied.</param>
 /// <param name="MustBeOn">Whether the node was a member, and unfenced by this device if it needs that.</param>
-public sealed record ReadingStart(DeviceKey Device, NodeId Target, Incarnation Incarnation, LogIndex AsOf, bool MustBeOn);
+public sealed record ReadingStart(DeviceKey Device, NodeId Target, Incarnation Incarnation, LogIndex AsOf, bool MustBeOn)
+{
+    /// <summary>How many doubts this process had noted. The log index can't order readings while nothing is committed.</summary>
+    internal ulong Doubts { get; init; }
+}
