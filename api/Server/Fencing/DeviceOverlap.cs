@@ -12,13 +12,11 @@ internal static class DeviceOverlap
         FenceDevice device, FenceAgentDescription about, FencingView view, FenceEngine engine, CancellationToken cancellation)
     {
         device = engine.Registry.WrittenOut(device);
-        ILookup<string, string> own =
-            Switched(device, about).ToLookup(item => item.Key, item => item.Target, StringComparer.Ordinal);
         var errors = new List<string>();
-        foreach (KnownDevice known in device.Disabled || own.Count == 0 ? [] : view.Devices)
+        foreach (KnownDevice known in view.Devices)
         {
             FenceDevice other = Device(known.Config, engine);
-            if (other.Name == device.Name || other.Disabled || other.Agent != device.Agent)
+            if (!SharedTargets.AreComparable(device, other))
             {
                 continue;
             }
@@ -26,12 +24,8 @@ internal static class DeviceOverlap
             FenceAgentDescription? described = about.SwitchedByTarget is null
                 ? null
                 : await DescribeAsync(known.Config, engine, cancellation).ConfigureAwait(false);
-            errors.AddRange(Switched(other, described)
-                .SelectMany(item => own[item.Key].Where(target => target != item.Target).Select(target =>
-                    $"Fence device '{device.Name}': it would switch the same machine or plug for {target} as "
-                    + $"device '{other.Name}' does for {item.Target}. "
-                    + $"Correct its address or plug, or first change or disable '{other.Name}'."))
-                .Take(1));
+            errors.AddRange(SharedTargets.Between(device, about, other, described)
+                .Take(1).Select(targets => SharedTargets.Complaint(device, other, targets)));
         }
 
         return errors;
@@ -56,18 +50,4 @@ internal static class DeviceOverlap
 
     private static FenceDevice Device(FenceDeviceConfig config, FenceEngine engine) =>
         engine.Registry.WrittenOut(ReplicatedDevice.Of(config, 0, 1));
-
-    // If the agent does not say what it switches, equal parameters with an equal plug are the same thing.
-    private static IEnumerable<(string Target, string Key)> Switched(FenceDevice device, FenceAgentDescription? about)
-    {
-        if (about?.SwitchedByTarget is { } switched)
-        {
-            return switched.SelectMany(entry => entry.Value.Select(key => (entry.Key, key)));
-        }
-
-        string parameters =
-            string.Join('\n', device.Parameters.Select(pair => $"{pair.Key}={pair.Value}").Order(StringComparer.Ordinal));
-        return device.Plugs.SelectMany(
-            entry => entry.Value.Select(plug => (entry.Key, $"{parameters}\n{FencePlugRules.Canonical(plug)}")));
-    }
 }

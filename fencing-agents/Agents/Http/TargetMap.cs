@@ -80,6 +80,20 @@ internal sealed class TargetMap(FenceDevice device, string thing, params string[
         }
     }
 
+    /// <summary>For each named target, one key for each thing that the device switches for it.</summary>
+    /// <param name="service">Tells the service from every other.</param>
+    /// <param name="findsOnlyThing">Whether a device for one target takes the service's only thing, whatever it is called.</param>
+    public IReadOnlyDictionary<string, IReadOnlyList<string>> SwitchedByTarget(string service, bool findsOnlyThing) =>
+        device.Targets.Union(device.Plugs.Keys, StringComparer.Ordinal).ToDictionary(
+            target => target,
+            IReadOnlyList<string> (target) =>
+            [
+                .. device.PlugsOf(target)
+                    .DefaultIfEmpty(findsOnlyThing && !IsShared && _selector is null ? "" : DefaultOf(target))
+                    .Select(name => $"{service.Trim().TrimEnd('/').ToUpperInvariant()}\n{Key(name)}"),
+            ],
+            StringComparer.Ordinal);
+
     /// <summary>The error for a thing that two targets select.</summary>
     public FenceConfigurationException Shared(string name, string target, string other) => new(
         $"Fence device '{device.Name}': {thing} '{name}' stands for both {target} and {other}, so fencing one would stop "

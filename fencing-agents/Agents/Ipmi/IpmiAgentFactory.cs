@@ -21,7 +21,11 @@ public sealed class IpmiAgentFactory : IFenceAgentFactory
                 "Switches power by a BMC over IPMI 2.0 (RMCP+), with cipher suite 17 or 3.",
                 FenceAgentKind.Power,
                 [FenceAction.Off, FenceAction.On, FenceAction.Status, FenceAction.Monitor],
-                Parameters));
+                Parameters)
+            {
+                SwitchedByTarget = device?.Targets.Distinct(StringComparer.Ordinal)
+                    .ToDictionary(target => target, IReadOnlyList<string> (_) => [BmcOf(device)], StringComparer.Ordinal),
+            });
 
     /// <inheritdoc />
     public IFenceAgent Create(FenceDevice device, ISecretSource secrets)
@@ -29,5 +33,11 @@ public sealed class IpmiAgentFactory : IFenceAgentFactory
         var options = IpmiOptions.From(device);
         IpmiCredentials.Read(options, secrets);
         return new IpmiAgent(options, secrets);
+    }
+
+    private static string BmcOf(FenceDevice device)
+    {
+        var read = new FenceParameterReader(device);
+        return $"{read.Optional("address", "").Trim().ToUpperInvariant()}:{read.Optional("port", "623")}";
     }
 }

@@ -32,6 +32,8 @@ public sealed class KubernetesAgentFactory : IFenceAgentFactory
             Parameters)
         {
             CanList = true,
+            SwitchedByTarget = device is null ? null : KubernetesOptions.TargetsOf(device).SwitchedByTarget(
+                device.Parameters.GetValueOrDefault("server", ""), findsOnlyThing: false),
             UnfencesAtJoin = true,
         });
     }

@@ -32,6 +32,9 @@ public sealed class RedfishAgentFactory : IFenceAgentFactory
             Parameters)
         {
             CanList = true,
+            SwitchedByTarget = device is null ? null : RedfishOptions.TargetsOf(device).SwitchedByTarget(
+                $"{device.Parameters.GetValueOrDefault("address")}:{device.Parameters.GetValueOrDefault("port", "443")}",
+                findsOnlyThing: true),
         });
     }
 

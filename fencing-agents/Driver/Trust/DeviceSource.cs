@@ -19,10 +19,15 @@ internal sealed class DeviceSource(FenceDeviceSet devices, PathProber paths, boo
         devices.Find(name) is { } device ? new DeviceKey(name, isFile, isFile ? Hash(device, target) : device.Version) : null;
 
     /// <summary>What a device's agent says of it.</summary>
-    /// <exception cref="FenceConfigurationException">The device can give no evidence.</exception>
-    public async Task<FenceAgentDescription> DescribeAsync(string name, CancellationToken cancellation)
+    /// <exception cref="FenceConfigurationException">The device can give no evidence for the target.</exception>
+    public async Task<FenceAgentDescription> DescribeAsync(string name, string target, CancellationToken cancellation)
     {
         FenceAgentDescription about = await devices.DescribeAsync(name, cancellation).ConfigureAwait(false);
+        if (ReadsState(about) && devices.Find(name) is { } device)
+        {
+            await RequireOwnAsync(device, about, target, cancellation).ConfigureAwait(false);
+        }
+
         return isFile && about is { UnfencesAtJoin: true, OnRunsOnTarget: true }
             ? throw new FenceConfigurationException(
                 $"Fence device '{name}' needs each node to unfence itself, which happens only for devices of the cluster. "
@@ -32,6 +37,32 @@ internal sealed class DeviceSource(FenceDeviceSet devices, PathProber paths, boo
 
     /// <summary>Whether a device's evidence is a state that it reads. Self-fencing rests on time instead.</summary>
     public static bool ReadsState(FenceAgentDescription about) => about.Kind is FenceAgentKind.Power or FenceAgentKind.Fabric;
+
+    /// <summary>The API refuses such a pair, but a file or an earlier release may hold one.</summary>
+    private async Task RequireOwnAsync(FenceDevice device, FenceAgentDescription about, string target, CancellationToken cancellation)
+    {
+        foreach (FenceDevice other in devices.Devices.Where(other => SharedTargets.AreComparable(device, other)))
+        {
+            FenceAgentDescription otherAbout;
+            try
+            {
+                otherAbout = await devices.DescribeAsync(other.Name, cancellation).ConfigureAwait(false);
+            }
+            catch (FenceConfigurationException)
+            {
+                // It switches nothing off, and has a complaint of its own.
+                continue;
+            }
+
+            foreach ((string Own, string Other) targets in SharedTargets.Between(device, about, other, otherAbout))
+            {
+                if (targets.Own == target)
+                {
+                    throw new FenceConfigurationException(SharedTargets.Complaint(device, other, targets));
+                }
+            }
+        }
+    }
 
     /// <summary>Covers what selects the machine, so that daemons with the same device in their files agree on it.</summary>
     private static ulong Hash(FenceDevice device, string target)

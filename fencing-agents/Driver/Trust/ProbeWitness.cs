@@ -20,7 +20,7 @@ internal sealed class ProbeWitness(
     {
         try
         {
-            FenceAgentDescription about = await source.DescribeAsync(path.Device, cancellation).ConfigureAwait(false);
+            FenceAgentDescription about = await source.DescribeAsync(path.Device, path.Target, cancellation).ConfigureAwait(false);
             if (about.Kind == FenceAgentKind.Veto)
             {
                 await RequireCompanyAsync(path, cancellation).ConfigureAwait(false);

@@ -57,7 +57,7 @@ internal sealed class TrustCheck(NodeRuntime runtime, FenceOrder order)
         FenceAgentDescription about;
         try
         {
-            about = await source.DescribeAsync(device, cancellation).ConfigureAwait(false);
+            about = await source.DescribeAsync(device, attempt.Target, cancellation).ConfigureAwait(false);
         }
         catch (FenceConfigurationException error)
         {

@@ -99,6 +99,21 @@ public sealed class EarnedEvidenceTests : IAsyncLifetime
 
     [Tier(Tier.Full)]
     [Fact]
+    public async Task A_device_that_was_copied_in_a_file_with_its_address_switches_nothing()
+    {
+        var other = new MemoryPowerSwitch(on: true);
+        FenceDeviceConfig config = RackDevices.Ipmi(_rack, other, Guid.Empty);
+        var original = new FenceDevice("bmc-n2", config.Agent, ["n2"], config.Parameters.ToDictionary(p => p.Name, p => p.Value));
+        await _rack.StartAsync(original, original with { Name = "bmc-n3", Targets = ["n3"] });
+
+        _rack.Target.Hang();
+
+        await AssertRefusedAsync("configuration");
+        Assert.True(other.IsOn());
+    }
+
+    [Tier(Tier.Full)]
+    [Fact]
     public async Task An_off_that_failed_its_verification_is_not_overruled_by_a_later_attempt()
     {
         await _rack.StartAsync();
