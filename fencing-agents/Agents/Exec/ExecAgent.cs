@@ -71,7 +71,9 @@ internal sealed class ExecAgent(ExecOptions options, ISecretSource secrets) : IF
             }
 
             // A list names no target and is evidence of nothing. It helps to correct a refused device.
-            if (request.Target.Length > 0 && (_refusal ?? OtherMachine(_profile, request)) is { } refusal)
+            // Nor is unfencing, without which the nodes of a stored device could join no lock space.
+            var unfences = request.Action == FenceAction.On && _profile.Kind == FenceAgentKind.Fabric;
+            if (request.Target.Length > 0 && !unfences && (_refusal ?? OtherMachine(_profile, request)) is { } refusal)
             {
                 return fail(FenceResult.Failed(FenceFailure.Configuration, refusal));
             }

@@ -40,6 +40,9 @@ public sealed record FenceAgentDescription(
     /// </summary>
     public IReadOnlyDictionary<string, IReadOnlyList<string>>? SwitchedByTarget { get; init; }
 
+    /// <summary>Whether it only waits for a sign from a crashed target, and so can't fence one that hangs or is cut off.</summary>
+    public bool IsPassive { get; init; }
+
     /// <summary>Whether a device may set parameters that are not listed.</summary>
     public bool AcceptsOtherParameters { get; init; }
 }

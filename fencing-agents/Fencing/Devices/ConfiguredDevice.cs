@@ -39,16 +39,16 @@ internal sealed class ConfiguredDevice
     /// <summary>What its agent says of it; null until the agent has been asked and has accepted it.</summary>
     public FenceAgentDescription? Description { get; set; }
 
-    /// <summary>Null when there is <see cref="Trouble"/>.</summary>
+    /// <summary>Null when there is <see cref="Trouble"/> other than a refusal.</summary>
     public IFenceAgent? Agent { get; }
 
     /// <summary>Null when there is <see cref="Trouble"/>; made when it is first asked for.</summary>
     public Lazy<IFenceAgent>? Prober { get; }
 
     /// <summary>Why it can't be used: it is not configured as its agent needs. One sentence, never a secret.</summary>
-    public string? Trouble { get; }
+    public string? Trouble { get; private init; }
 
-    public TargetMatcher Matcher { get; private init; }
+    public TargetMatcher Matcher { get; }
 
     public DeviceGate Gate { get; }
 
@@ -62,9 +62,12 @@ internal sealed class ConfiguredDevice
     /// <summary>What the device said of its targets when it was asked last; null before.</summary>
     public FenceTargetList? Listed { get; set; }
 
-    /// <summary>A device that loads and keeps its targets, but fails every action and probe with the reason.</summary>
-    public static ConfiguredDevice Refused(FenceDevice device, string reason) =>
-        new(device, reason) { IsRefused = true, Matcher = new TargetMatcher(device) };
+    /// <summary>
+    /// Makes it fail every probe and action with the reason, except switching on: nodes that wait to be unfenced by it could
+    /// otherwise join no lock space.
+    /// </summary>
+    public ConfiguredDevice Refused(string reason) =>
+        new(Device, Agent!, () => Agent!, Gate) { Trouble = reason, IsRefused = true };
 
     /// <summary>What a target is called at the device: as the configuration says, else as the device lists it, else empty.</summary>
     public IReadOnlyList<string> PlugsOf(string target, IReadOnlyList<FenceNode> nodes)

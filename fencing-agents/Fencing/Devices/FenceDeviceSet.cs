@@ -85,7 +85,7 @@ public sealed class FenceDeviceSet : IAsyncDisposable
             foreach (var device in devices.Select(_registry.WrittenOut))
             {
                 former.Remove(device.Name, out var known);
-                if (known is { Trouble: null } && FenceDeviceComparer.AreAlike(known.Device, device))
+                if (known is { Trouble: null } or { IsRefused: true } && FenceDeviceComparer.AreAlike(known.Device, device))
                 {
                     next.Add(known);
                     continue;
@@ -206,16 +206,12 @@ public sealed class FenceDeviceSet : IAsyncDisposable
             return new ConfiguredDevice(device, _registry.Unknown(device));
         }
 
-        if (FenceDeviceChecker.Refusal(device) is { } refusal)
-        {
-            return ConfiguredDevice.Refused(device, refusal);
-        }
-
         // What is at work at the former version is at work at the same device: the new one waits for it.
         var gate = former is not null && former.Gate.Concurrency == device.Concurrency ? former.Gate : new DeviceGate(device.Concurrency);
         try
         {
-            return new ConfiguredDevice(device, factory.Create(device, _secrets), () => factory.Create(device, _secrets), gate);
+            var made = new ConfiguredDevice(device, factory.Create(device, _secrets), () => factory.Create(device, _secrets), gate);
+            return FenceDeviceChecker.Refusal(device) is { } refusal ? made.Refused(refusal) : made;
         }
         catch (FenceConfigurationException error)
         {

@@ -125,7 +125,7 @@ public sealed class FenceExecutor(FenceDeviceSet devices)
 
     private static async Task<FenceResult> RunOnceFreeAsync(ConfiguredDevice device, FenceAttempt attempt, CancellationToken cancellation)
     {
-        if (device.Trouble is { } trouble)
+        if (device.Trouble is { } trouble && !(device.IsRefused && attempt.Action == FenceAction.On))
         {
             return FenceResult.Failed(FenceFailure.Configuration, trouble);
         }
