@@ -17,7 +17,12 @@ internal static class FileReadiness
         PathFinding[] found = [.. levels.SelectMany(level => level).OfType<PathFinding>()];
         string because = string.Join(
             "; ", found.Where(path => !path.IsSound).Select(path => $"{path.Path.Device} from {self}: {FenceDriver.Word(path.Probe.Failure)}"));
-        bool works = levels.Exists(level => Array.TrueForAll(level, path => path?.IsSound == true));
+        bool works = levels.Exists(level => Array.TrueForAll(level, path => path is { IsSound: true, Probe.IsPassive: false }));
+        if (!works && because.Length == 0 && levels.Count > 0 && levels.TrueForAll(level => level.Any(path => path?.Probe.IsPassive == true)))
+        {
+            because = "its levels only wait for a crash dump; add one that stops a hung node";
+        }
+
         return (works, because.Length > 0) switch
         {
             (true, false) => new TargetReadiness(Readiness.Ready, ""),

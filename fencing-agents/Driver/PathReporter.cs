@@ -26,6 +26,7 @@ internal static class PathReporter
         foreach (PathFinding finding in findings)
         {
             PathState state = Of(finding);
+            state.IsPassive = finding.Probe.IsPassive && view.HasEarnedEvidence;
             if (report.Paths.Count < MostPaths && view.FindDevice(finding.Path.Device)?.Version == finding.Path.DeviceVersion && !IsKnown(view, state))
             {
                 report.Paths.Add(state);
@@ -48,6 +49,7 @@ internal static class PathReporter
             && known.Reporter == view.Self
             && known.Sound == (state.Verdict == PathVerdict.PathSound)
             && known.Failure == state.Failure
+            && known.IsPassive == state.IsPassive
             && known.SeenIdentity == state.SeenIdentity);
 
     // The detail is told with a change, but is none: how long something took must not make the log grow.

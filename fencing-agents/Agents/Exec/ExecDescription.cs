@@ -26,6 +26,7 @@ internal static class ExecDescription
                 && (profile.Kind == FenceAgentKind.Fabric || (on.Automatic && profile.Switches)),
             OnRunsOnTarget = profile.Switches && metadata.On is { OnTarget: true },
             OffMustFinish = profile.Switches && !(profile.Kind == FenceAgentKind.Power && profile.Traits.ReadsPower),
+            IsPassive = profile.Kind == FenceAgentKind.SelfFencing && !profile.Switches,
             OffTime = AgentTiming.Of(profile, FenceAction.Off, mostPlugs),
             OnTime = AgentTiming.Of(profile, FenceAction.On, mostPlugs),
             SwitchedByTarget = profile.Kind == FenceAgentKind.Veto

@@ -26,9 +26,10 @@ internal sealed class ProbeWitness(
                 await RequireCompanyAsync(path, cancellation).ConfigureAwait(false);
             }
 
-            return DeviceSource.ReadsState(about)
-                ? await ReadAsync(path, probe, cancellation).ConfigureAwait(false)
+            FenceProbe? answer = DeviceSource.ReadsState(about)
+                ? await ReadAsync(path, about, probe, cancellation).ConfigureAwait(false)
                 : await probe(false).ConfigureAwait(false);
+            return answer is null ? null : answer with { IsPassive = about.IsPassive };
         }
         catch (FenceConfigurationException error)
         {
@@ -54,7 +55,8 @@ internal sealed class ProbeWitness(
         }
     }
 
-    private async Task<FenceProbe?> ReadAsync(FencePath path, Func<bool, Task<FenceProbe?>> probe, CancellationToken cancellation)
+    private async Task<FenceProbe?> ReadAsync(
+        FencePath path, FenceAgentDescription about, Func<bool, Task<FenceProbe?>> probe, CancellationToken cancellation)
     {
         if (source.KeyOf(path.Device, path.Target) is not { } key || source.Devices.Find(path.Device)?.Version != path.DeviceVersion)
         {
@@ -71,7 +73,7 @@ internal sealed class ProbeWitness(
         bool isOn = answer is { Power: PowerState.On, HasSupplyOff: false };
         if (answer.Power != PowerState.Unknown)
         {
-            runtime.DeviceProbed(start, isOn);
+            runtime.DeviceProbed(start with { IsFabric = about.Kind == FenceAgentKind.Fabric }, isOn);
             await SettleAsync(start, cancellation).ConfigureAwait(false);
         }
 

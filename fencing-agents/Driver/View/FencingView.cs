@@ -18,6 +18,9 @@ public sealed record FencingView
     /// <summary>Whether the cluster has reached the level at which there are fence devices in its state.</summary>
     public required bool IsReplicated { get; init; }
 
+    /// <summary>Whether the cluster has reached <c>FeatureLevels.EarnedEvidence</c>.</summary>
+    public bool HasEarnedEvidence { get; init; }
+
     /// <summary>By name.</summary>
     public required IReadOnlyList<KnownDevice> Devices { get; init; }
 

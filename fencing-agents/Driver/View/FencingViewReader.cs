@@ -14,6 +14,7 @@ internal static class FencingViewReader
         Incarnation = node.Incarnation.Value,
         Applied = state.AppliedIndex.Value,
         IsReplicated = state.FeatureLevel >= FeatureLevels.Fencing,
+        HasEarnedEvidence = state.FeatureLevel >= FeatureLevels.EarnedEvidence,
         Devices =
         [
             .. state.Topology.Devices.Select(
@@ -64,5 +65,8 @@ internal static class FencingViewReader
         path.State.Failure,
         path.State.Detail,
         path.State.SeenIdentity,
-        path.AtUnixMs);
+        path.AtUnixMs)
+    {
+        IsPassive = path.State.IsPassive,
+    };
 }

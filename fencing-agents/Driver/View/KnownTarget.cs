@@ -34,4 +34,8 @@ public sealed record KnownTarget(
 /// <param name="SeenIdentity">What the device says it belongs to, or empty.</param>
 /// <param name="AtUnixMs">When.</param>
 public sealed record KnownPath(
-    string Device, ulong DeviceVersion, string Reporter, bool Sound, string Failure, string Detail, string SeenIdentity, long AtUnixMs);
+    string Device, ulong DeviceVersion, string Reporter, bool Sound, string Failure, string Detail, string SeenIdentity, long AtUnixMs)
+{
+    /// <summary>Whether the device can't fence a node that hangs.</summary>
+    public bool IsPassive { get; init; }
+}

@@ -22,6 +22,9 @@ public sealed record FenceProbe(
     /// <inheritdoc cref="FenceResult.HasSupplyOff"/>
     public bool HasSupplyOff { get; init; }
 
+    /// <inheritdoc cref="FenceAgentDescription.IsPassive"/>
+    internal bool IsPassive { get; init; }
+
     /// <summary>Whether the path could be used now: nothing that was checked failed.</summary>
     public bool IsSound =>
         Failure == FenceFailure.None

@@ -37,9 +37,16 @@ internal static class ReadinessRules
         }
 
         List<NodeRecord> reporters = Reporters(target, find, paths);
+        List<FenceLevel> active = [.. plan.Levels.Where(level => !IsPassive(level, target, paths))];
+        if (active.Count == 0)
+        {
+            return new TargetReadiness(Readiness.NotReady, "its levels only wait for a crash dump; add one that stops a hung node");
+        }
+
         List<LevelView> views =
-            [.. plan.Levels.Select(level => Distrusted(level, target, topology) ?? View(level, target, others, reporters, paths))];
-        if (views[0].Able >= Math.Min(2, others) && plan.Unusable.Count == 0)
+            [.. active.Select(level => Distrusted(level, target, topology) ?? View(level, target, others, reporters, paths))];
+        bool isTrusted = active.TrueForAll(level => Distrusted(level, target, topology) is null);
+        if (views[0].Able >= Math.Min(2, others) && plan.Unusable.Count == 0 && isTrusted)
         {
             return new TargetReadiness(Readiness.Ready, "");
         }
@@ -89,6 +96,9 @@ internal static class ReadinessRules
 
         return reporters;
     }
+
+    private static bool IsPassive(FenceLevel level, NodeRecord target, FencePaths paths) =>
+        paths.About(target.Id).Any(path => path.State.IsPassive && level.Devices.Contains(path.Device));
 
     /// <summary>What one member has found against a device breaks the level for all, whatever their last probes said.</summary>
     private static LevelView? Distrusted(FenceLevel level, NodeRecord target, FenceTopology topology)
