@@ -75,6 +75,7 @@ internal sealed partial class FenceDriver(FenceEngine engine, FenceMeters meters
             result.Succeeded, Of(result.Evidence), result.Succeeded ? "" : Word(result.Failure), result.Detail, devices, took)
         {
             Uses = uses,
+            IsUnread = action == FenceAction.On && result is { Succeeded: true, Power: not PowerState.On },
         };
     }
 

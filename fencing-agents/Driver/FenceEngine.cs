@@ -78,7 +78,9 @@ internal sealed class FenceEngine : IAsyncDisposable
             }
         }
 
-        return (level.Result, trust?.UsesAfter(source, refused is null ? level : null) ?? []);
+        bool isOn = level.ByDevice.Values.All(result => result is { Power: PowerState.On, HasSupplyOff: false });
+        FenceResult whole = isOn || attempt.Action != FenceAction.On ? level.Result : level.Result with { Power = PowerState.Unknown };
+        return (whole, trust?.UsesAfter(source, refused is null ? level : null) ?? []);
     }
 
     /// <summary>From now on probes are compared with what the cluster knows of their targets. Before the first probe.</summary>
@@ -126,7 +128,8 @@ internal sealed class FenceEngine : IAsyncDisposable
         foreach (DeviceTrust trust in target.Trust.Except(former?.Trust ?? target.Trust))
         {
             PathProber paths = trust.IsOfFile ? FilePaths : ClusterPaths;
-            if (paths.FindingOf(trust.Device, name)?.IsSound == (trust.Standing != DeviceStanding.StandingSeenOn))
+            bool isSound = paths.FindingOf(trust.Device, name)?.IsSound == true;
+            if (!isSound || trust.Standing != DeviceStanding.StandingSeenOn)
             {
                 paths.Hurry(trust.Device, name);
             }

@@ -19,4 +19,7 @@ public sealed record AttemptOutcome(
 {
     /// <summary>The devices that read a state in this attempt. Each must have earned its evidence (S9).</summary>
     public IReadOnlyList<DeviceUse> Uses { get; init; } = [];
+
+    /// <summary>Whether switching on succeeded although a device did not read the target back as on.</summary>
+    public bool IsUnread { get; init; }
 }

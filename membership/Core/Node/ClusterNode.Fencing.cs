@@ -77,6 +77,7 @@ public sealed partial class ClusterNode
                 TookMs = (long)outcome.Took.TotalMilliseconds,
                 Failure = outcome.Failure,
                 Notes = { notes },
+                IsUnread = outcome.IsUnread,
             },
         });
     }

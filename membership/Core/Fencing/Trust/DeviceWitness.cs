@@ -78,6 +78,8 @@ internal sealed class DeviceWitness(ClusterState state, Listener listener, Membe
             Standing = standing,
             HasLease = hasLease,
             AsOf = start.AsOf.Value,
+            IsForIncarnation = start.IsFabric
+                && (start.Device.IsOfFile || state.Topology.FindDevice(start.Device.Name)?.Config.UnfencesAtJoin != true),
         };
         DeviceTrust known = TrustOf(node, start.Device);
         if (ReferenceEquals(TrustRules.After(known, note), known))

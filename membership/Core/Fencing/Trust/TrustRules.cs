@@ -43,7 +43,8 @@ internal static class TrustRules
         }
         else if (trust.Standing <= (note.HasLease ? DeviceStanding.StandingOffWhileRunning : DeviceStanding.StandingOffUnfinished))
         {
-            bool lasts = note.HasLease || trust is { Standing: DeviceStanding.StandingSeenOn, OnlyIncarnation: 0 };
+            bool lasts = !note.IsForIncarnation
+                && (note.HasLease || trust is { Standing: DeviceStanding.StandingSeenOn, OnlyIncarnation: 0 });
             next.Standing = DeviceStanding.StandingSeenOn;
             next.OnlyIncarnation = lasts ? 0 : note.TargetIncarnation;
         }

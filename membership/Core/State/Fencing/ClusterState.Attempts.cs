@@ -107,7 +107,7 @@ public sealed partial class ClusterState
         End(operation, attempt, succeeded, off ? evidence : Evidence.None, failure, end.Detail, end.Device, end.TookMs);
         if (operation.Kind == FenceKind.On)
         {
-            UnfencingEnded(operation, succeeded);
+            UnfencingEnded(operation, succeeded, end.IsUnread);
         }
         else if (off && succeeded)
         {

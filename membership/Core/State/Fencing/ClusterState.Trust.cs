@@ -99,7 +99,7 @@ public sealed partial class ClusterState
     }
 
     /// <summary>A device that was changed after the operation was opened may have acted in its former configuration.</summary>
-    private void NoteUnfenced(NodeRecord node, FenceOperation operation)
+    private void NoteUnfenced(NodeRecord node, FenceOperation operation, bool isUnread)
     {
         foreach (string name in HasTrust && node.State == NodeLifeState.Up ? operation.Attempts[^1].Devices : [])
         {
@@ -107,10 +107,8 @@ public sealed partial class ClusterState
             {
                 DeviceTrust trust = TrustRules.Find(node, DeviceKey.Of(device)).Clone();
                 trust.UnfencedIncarnation = node.Incarnation.Value;
-
-                // Unfencing succeeds only when the device has read the node back as on.
                 DeviceNote seen = new() { Standing = DeviceStanding.StandingSeenOn, HasLease = true };
-                Put(node, TrustRules.After(trust, seen));
+                Put(node, isUnread ? trust : TrustRules.After(trust, seen));
                 RenewReadiness([node]);
             }
         }

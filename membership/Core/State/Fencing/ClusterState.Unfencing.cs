@@ -105,7 +105,7 @@ public sealed partial class ClusterState
         }
     }
 
-    private void UnfencingEnded(FenceOperation operation, bool succeeded)
+    private void UnfencingEnded(FenceOperation operation, bool succeeded, bool isUnread)
     {
         NodeRecord node = _nodes[operation.Node];
         if (IsOvertaken(operation))
@@ -114,7 +114,7 @@ public sealed partial class ClusterState
         }
         else if (succeeded)
         {
-            NoteUnfenced(node, operation);
+            NoteUnfenced(node, operation, isUnread);
             node.AwaitsUnfencing = LacksUnfencing(node);
             Close(operation, node.State == NodeLifeState.Up ? "unfenced" : "powered-on");
         }
