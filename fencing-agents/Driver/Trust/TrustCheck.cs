@@ -93,6 +93,13 @@ internal sealed class TrustCheck(NodeRuntime runtime, FenceOrder order)
             return (use with { WasSeenOn = true }, null);
         }
 
+        // The former order got as far as one supply, and the node runs on the other: it must still be stopped. Where the agent
+        // reads real power, a whole new order that succeeds is evidence.
+        if (distrust.IsUnfinishedOff && status is { Succeeded: true, Power: PowerState.On })
+        {
+            return (use with { WasSeenOn = !use.OffMustFinish }, null);
+        }
+
         // An agent that can't tell the power still gets its order; it may prove the stop by other means.
         return (use, !status.Succeeded ? status : status.Power == PowerState.Unknown ? null : refusal);
     }

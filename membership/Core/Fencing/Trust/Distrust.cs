@@ -6,6 +6,9 @@ namespace Cluster.Membership;
 /// <param name="EndsWhenSeenOn">Whether a reading of "on" in the operation itself is enough to end it.</param>
 public sealed record Distrust(string Failure, string Detail, bool EndsWhenSeenOn)
 {
+    /// <summary>Whether the only doubt is an off that did not finish.</summary>
+    public bool IsUnfinishedOff { get; private init; }
+
     internal static Distrust Unseen(string node) => new(
         AttemptFailures.Unproven,
         $"It has never reported {node} as on in its present configuration, so its \"off\" proves nothing. "
@@ -16,7 +19,10 @@ public sealed record Distrust(string Failure, string Detail, bool EndsWhenSeenOn
         AttemptFailures.Unproven,
         $"An earlier off for {node} failed or did not finish, so its \"off\" proves nothing. "
         + $"Make sure that {node} is stopped, then confirm that: clusterctl confirm {node}",
-        EndsWhenSeenOn: true);
+        EndsWhenSeenOn: true)
+    {
+        IsUnfinishedOff = true,
+    };
 
     internal static Distrust NotUnfenced(string node) => new(
         AttemptFailures.Unproven,
