@@ -128,7 +128,7 @@ internal sealed record KubernetesOptions(
         return plugs.Count > 0 ? plugs[0] : Node ?? target;
     }
 
-    private static TargetMap TargetsOf(FenceDevice device) => new(device, "node", "node");
+    public static TargetMap TargetsOf(FenceDevice device) => new(device, "node", "node");
 
     private static string[] DriversOf(FenceDevice device) => new FenceParameterReader(device).Optional("cuttingDrivers", "")
         .Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
