@@ -9,6 +9,23 @@ namespace Cluster.Api.Server.Tests;
 public sealed class FenceDriverTests
 {
     [Fact]
+    public async Task A_stored_device_that_is_refused_still_switches_on()
+    {
+        var stray = new Dictionary<string, IReadOnlyList<string>> { ["gone"] = ["3"] };
+        var bench = new Support.FenceBench(new FenceDevice("san", "fake", ["n1"], new Dictionary<string, string> { ["address"] = "x" }) { Plugs = stray })
+        {
+            Act = _ => FenceResult.Done(PowerState.On, "on"),
+        };
+
+        foreach (FenceAction action in new[] { FenceAction.Off, FenceAction.On })
+        {
+            await bench.Engine.ExecuteAsync(new("n1", 1, action, TimeSpan.FromSeconds(20)), null, CancellationToken.None);
+        }
+
+        Assert.Equal([FenceAction.On], bench.Done);
+    }
+
+    [Fact]
     public async Task An_observed_stop_is_evidence_with_the_devices_names()
     {
         AttemptOutcome outcome = await RunAsync(AttemptAction.SwitchOff, FenceResult.ObservedOff("read back off"));

@@ -36,6 +36,25 @@ public class ReadinessTests
     }
 
     [Fact]
+    public void A_level_that_only_waits_for_a_crash_dump_does_not_make_a_node_ready()
+    {
+        foreach (uint reporter in new uint[] { 1, 2 })
+        {
+            PathState path = new() { Device = "bmc-3", Target = "n3", Verdict = PathVerdict.PathSound, IsPassive = true };
+            path.DeviceVersion = _driver.State.Topology.FindDevice("bmc-3")!.Version;
+            _driver.Apply(new Command { PathReport = new() { Node = reporter, Incarnation = _driver.Life(reporter), Paths = { path } } });
+        }
+
+        Assert.Equal(Readiness.NotReady, Of(3).Item1);
+        FenceDeviceConfig pdu = StateDriver.Device("pdu", "n3");
+        pdu.Level = 2;
+        _driver.Put(pdu);
+        _driver.Report(1, "pdu", "n3");
+        _driver.Report(2, "pdu", "n3");
+        Assert.Equal((Readiness.Ready, ""), Of(3));
+    }
+
+    [Fact]
     public void A_node_that_no_device_names_is_not_ready() => Assert.Equal((Readiness.NotReady, "no fence device names it"), Of(1));
 
     [Fact]

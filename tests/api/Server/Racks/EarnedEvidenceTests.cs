@@ -125,6 +125,32 @@ public sealed class EarnedEvidenceTests : IAsyncLifetime
         await AssertRefusedAsync(AttemptFailures.Unproven, attempts: 2);
     }
 
+    [Tier(Tier.Full)]
+    [Fact]
+    public async Task An_off_that_reached_only_one_supply_is_given_again()
+    {
+        await _rack.StartAsync();
+        File.WriteAllText(_rack.Folder["fails-once"], "");
+        string program = _rack.Folder.Script("fence_apc", $$"""
+            #!/bin/bash
+            cd {{_rack.Folder.Path}}
+            while IFS='=' read -r name value; do declare "$name=$value"; done
+            case $action in
+            metadata) echo '<resource-agent name="fence_apc"><parameters><parameter name="plug"/></parameters><actions>
+                <action name="on"/><action name="off"/><action name="reboot"/><action name="status"/></actions></resource-agent>' ;;
+            off) [ $plug = 4 ] && rm fails-once 2> /dev/null && exit 1; touch off-$plug ;;
+            status) [ ! -f off-$plug ] || exit 2 ;;
+            esac
+            """);
+        await _rack.AddAsync(RackDevices.Config("exec", ("agent", program), ("hostMap", "n3:3,4")));
+        await _rack.UntilAsync(Readiness.Ready);
+
+        _rack.Target.Hang();
+
+        await _rack.AttemptsAsync(2);
+        Assert.True(File.Exists(_rack.Folder["off-4"]), "the second supply was never switched off");
+    }
+
     private async Task AssertRefusedAsync(string failure, int attempts = 1)
     {
         (Membership.FenceAttempt last, Evidence evidence) = await _rack.AttemptsAsync(attempts);
