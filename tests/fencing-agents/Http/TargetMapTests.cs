@@ -53,7 +53,7 @@ public sealed class TargetMapTests
             Assert.Contains($"'{parameter}' selects one", await RefusalAsync(factory, device), StringComparison.Ordinal);
         }
 
-        Assert.Contains("both n1 and n2", await RefusalAsync(factory, Device("n1,n2", "n1=x", parameter)), StringComparison.Ordinal);
+        Assert.Contains("both n1 and n2", await RefusalAsync(factory, Device("n1,n2", "n1=x7k2", parameter)), StringComparison.Ordinal);
         Assert.Equal("", await RefusalAsync(factory, Device("n1", "", parameter)));
     }
 
