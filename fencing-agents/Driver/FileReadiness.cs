@@ -3,7 +3,9 @@ using Cluster.Membership.Protocol;
 
 namespace Cluster.Fencing.Driver;
 
-/// <summary>The readiness of a node that only devices of the daemons' own files name, as far as this daemon's probes show it.</summary>
+/// <summary>
+/// The readiness of a node that only devices of the daemons' own files name, as far as this daemon's probes show it.
+/// </summary>
 internal static class FileReadiness
 {
     /// <returns>Null while no path to the node has been probed.</returns>
@@ -12,13 +14,16 @@ internal static class FileReadiness
         List<PathFinding?[]> levels =
         [
             .. engine.FileDevices.Levels(target).Select(level =>
-                engine.FileDevices.For(target, level).Select(device => engine.FilePaths.FindingOf(device.Name, target)).ToArray()),
+                engine.FileDevices.For(target, level).Select(device => engine.FilePaths.FindingOf(device.Name, target))
+                    .ToArray()),
         ];
         PathFinding[] found = [.. levels.SelectMany(level => level).OfType<PathFinding>()];
         string because = string.Join(
-            "; ", found.Where(path => !path.IsSound).Select(path => $"{path.Path.Device} from {self}: {FenceDriver.Word(path.Probe.Failure)}"));
+            "; ", found.Where(path => !path.IsSound)
+                .Select(path => $"{path.Path.Device} from {self}: {FenceDriver.Word(path.Probe.Failure)}"));
         bool works = levels.Exists(level => Array.TrueForAll(level, path => path is { IsSound: true, Probe.IsPassive: false }));
-        if (!works && because.Length == 0 && levels.Count > 0 && levels.TrueForAll(level => level.Any(path => path?.Probe.IsPassive == true)))
+        if (!works && because.Length == 0 && levels.Count > 0
+            && levels.TrueForAll(level => level.Any(path => path?.Probe.IsPassive == true)))
         {
             because = "its levels only wait for a crash dump; add one that stops a hung node";
         }

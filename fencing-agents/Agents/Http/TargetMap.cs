@@ -14,7 +14,8 @@ internal sealed class TargetMap(FenceDevice device, string thing, params string[
     private readonly string? _selector =
         Array.Find(selectors, name => !string.IsNullOrWhiteSpace(device.Parameters.GetValueOrDefault(name)));
 
-    private readonly string? _stray = device.Plugs.Keys.Order(StringComparer.Ordinal).FirstOrDefault(name => !MayName(device, name));
+    private readonly string? _stray =
+        device.Plugs.Keys.Order(StringComparer.Ordinal).FirstOrDefault(name => !MayName(device, name));
 
     /// <summary>Whether the device has, or can come to have, more than one target.</summary>
     public bool IsShared => IsOpen || device.Targets.Count > 1;
@@ -82,7 +83,9 @@ internal sealed class TargetMap(FenceDevice device, string thing, params string[
 
     /// <summary>For each named target, one key for each thing that the device switches for it.</summary>
     /// <param name="service">Tells the service from every other.</param>
-    /// <param name="findsOnlyThing">Whether a device for one target takes the service's only thing, whatever it is called.</param>
+    /// <param name="findsOnlyThing">
+    /// Whether a device for one target takes the service's only thing, whatever it is called.
+    /// </param>
     public IReadOnlyDictionary<string, IReadOnlyList<string>> SwitchedByTarget(string service, bool findsOnlyThing) =>
         device.Targets.Union(device.Plugs.Keys, StringComparer.Ordinal).ToDictionary(
             target => target,
@@ -126,7 +129,8 @@ internal sealed class TargetMap(FenceDevice device, string thing, params string[
     // Labels and the device's own list can select a node of any name.
     private static bool MayName(FenceDevice device, string name)
     {
-        if (device.Targets.Contains(name, StringComparer.Ordinal) || device.TargetLabels.Count > 0 || device.TargetsListedByDevice)
+        if (device.Targets.Contains(name, StringComparer.Ordinal) || device.TargetLabels.Count > 0
+            || device.TargetsListedByDevice)
         {
             return true;
         }

@@ -11,7 +11,8 @@ internal sealed class NodeStorage
     private readonly NodeObject _node;
 
     private NodeStorage(
-        NodeObject node, List<JsonObject> pods, List<JsonObject> attachments, List<JsonObject> volumes, IReadOnlyList<string> drivers)
+        NodeObject node, List<JsonObject> pods, List<JsonObject> attachments, List<JsonObject> volumes,
+            IReadOnlyList<string> drivers)
     {
         _node = node;
         Pods = NodeWork.Deletable(pods);
@@ -57,13 +58,17 @@ internal sealed class NodeStorage
     /// <summary>Whether the node is cut off: the one condition for both evidence and the status "off".</summary>
     public bool IsCut => Objection is null && IsRecorded && _node.IsCordoned && Pods.Count == 0 && Attached.Count == 0;
 
-    /// <summary>The node's state at this fabric device. Under a foreign taint nothing is known once the attachments are gone.</summary>
-    public PowerState Power => IsCut ? PowerState.Off : _node.IsTainted && Attached.Count == 0 ? PowerState.Unknown : PowerState.On;
+    /// <summary>
+    /// The node's state at this fabric device. Under a foreign taint nothing is known once the attachments are gone.
+    /// </summary>
+    public PowerState Power =>
+        IsCut ? PowerState.Off : _node.IsTainted && Attached.Count == 0 ? PowerState.Unknown : PowerState.On;
 
     /// <summary>Why detaching cannot show that the node is cut off, as the rest of a sentence; null when it can.</summary>
     public string? Objection =>
         Uncut.Count > 0
-            ? "would keep access to storage: " + string.Join("; ", Uncut.Take(MaxNamed).Select(use => $"{use.Name} {use.Objection}"))
+            ? "would keep access to storage: "
+            + string.Join("; ", Uncut.Take(MaxNamed).Select(use => $"{use.Name} {use.Objection}"))
                 + (Uncut.Count > MaxNamed ? $"; and {Uncut.Count - MaxNamed} more" : "")
         : _node.IsTainted && _node.Record is null
             ? "was tainted out of service before its volumes were checked, so it is not known what it had mounted"

@@ -2,7 +2,9 @@ using System.Text.Json.Nodes;
 
 namespace Cluster.Fencing.Kubernetes;
 
-/// <summary>Finds the volumes of pods that no detach would cut: NFS, for example, is mounted without an attachment. Pure.</summary>
+/// <summary>
+/// Finds the volumes of pods that no detach would cut: NFS, for example, is mounted without an attachment. Pure.
+/// </summary>
 internal static class PodVolumes
 {
     private static readonly string[] s_local =

@@ -25,7 +25,8 @@ internal sealed class SystemCollection(RedfishOptions options, RedfishConnection
             {
                 throw new RedfishException(
                     FenceFailure.Device, Recovery.None,
-                    $"{options.Bmc} lists more than {MaxEntries} systems or pages. Set the parameter system to the system's path.");
+                    $"{options.Bmc} lists more than {MaxEntries} systems or pages. Set the parameter system to the "
+                    + "system's path.");
             }
 
             var page = await bmc.ReadAsync(next).ConfigureAwait(false);
@@ -33,7 +34,8 @@ internal sealed class SystemCollection(RedfishOptions options, RedfishConnection
             {
                 throw new RedfishException(
                     FenceFailure.Device, Recovery.None,
-                    $"{options.Bmc} answered GET {bmc.PathOf(next)} with no Members. Check that the address is a Redfish service.");
+                    $"{options.Bmc} answered GET {bmc.PathOf(next)} with no Members. Check that the address is a Redfish "
+                    + "service.");
             }
 
             var before = paths.Count;

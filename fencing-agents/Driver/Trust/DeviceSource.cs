@@ -39,7 +39,8 @@ internal sealed class DeviceSource(FenceDeviceSet devices, PathProber paths, boo
     public static bool ReadsState(FenceAgentDescription about) => about.Kind is FenceAgentKind.Power or FenceAgentKind.Fabric;
 
     /// <summary>The API refuses such a pair, but a file or an earlier release may hold one.</summary>
-    private async Task RequireOwnAsync(FenceDevice device, FenceAgentDescription about, string target, CancellationToken cancellation)
+    private async Task RequireOwnAsync(
+        FenceDevice device, FenceAgentDescription about, string target, CancellationToken cancellation)
     {
         foreach (FenceDevice other in devices.Devices.Where(other => SharedTargets.AreComparable(device, other)))
         {

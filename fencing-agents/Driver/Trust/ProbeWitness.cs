@@ -20,7 +20,8 @@ internal sealed class ProbeWitness(
     {
         try
         {
-            FenceAgentDescription about = await source.DescribeAsync(path.Device, path.Target, cancellation).ConfigureAwait(false);
+            FenceAgentDescription about =
+                await source.DescribeAsync(path.Device, path.Target, cancellation).ConfigureAwait(false);
             if (about.Kind == FenceAgentKind.Veto)
             {
                 await RequireCompanyAsync(path, cancellation).ConfigureAwait(false);
@@ -50,7 +51,8 @@ internal sealed class ProbeWitness(
             if (Array.TrueForAll(all, each => each.Kind == FenceAgentKind.Veto))
             {
                 throw new FenceConfigurationException(
-                    $"Fence device '{path.Device}' can only veto a level. Put it into one with a device that stops {path.Target}.");
+                    $"Fence device '{path.Device}' can only veto a level. Put it into one with a device that stops "
+                    + $"{path.Target}.");
             }
         }
     }
@@ -58,12 +60,14 @@ internal sealed class ProbeWitness(
     private async Task<FenceProbe?> ReadAsync(
         FencePath path, FenceAgentDescription about, Func<bool, Task<FenceProbe?>> probe, CancellationToken cancellation)
     {
-        if (source.KeyOf(path.Device, path.Target) is not { } key || source.Devices.Find(path.Device)?.Version != path.DeviceVersion)
+        if (source.KeyOf(path.Device, path.Target) is not { } key
+            || source.Devices.Find(path.Device)?.Version != path.DeviceVersion)
         {
             return null;
         }
 
-        ReadingStart? start = await runtime.ReadAsync((node, _) => node.BeginReading(key, path.Target), cancellation).ConfigureAwait(false);
+        ReadingStart? start =
+            await runtime.ReadAsync((node, _) => node.BeginReading(key, path.Target), cancellation).ConfigureAwait(false);
         FenceProbe? answer = await probe(true).ConfigureAwait(false);
         if (start is null || answer is not { IsSound: true } || source.KeyOf(path.Device, path.Target) != key)
         {
@@ -77,7 +81,8 @@ internal sealed class ProbeWitness(
             await SettleAsync(start, cancellation).ConfigureAwait(false);
         }
 
-        Distrust? distrust = await runtime.ReadAsync((node, _) => node.DistrustOf(key, path.Target), cancellation).ConfigureAwait(false);
+        Distrust? distrust =
+            await runtime.ReadAsync((node, _) => node.DistrustOf(key, path.Target), cancellation).ConfigureAwait(false);
 
         // A node that is no member but reads on can be fenced: the attempt sees it on too.
         return distrust is null || (isOn && distrust.EndsWhenSeenOn)
@@ -89,7 +94,8 @@ internal sealed class ProbeWitness(
     private async Task SettleAsync(ReadingStart start, CancellationToken cancellation)
     {
         var deadline = new Deadline(s_maxSettling);
-        while (!deadline.Passed && !await runtime.ReadAsync((node, _) => node.IsSettled(start), cancellation).ConfigureAwait(false))
+        while (!deadline.Passed
+            && !await runtime.ReadAsync((node, _) => node.IsSettled(start), cancellation).ConfigureAwait(false))
         {
             await Task.Delay(s_pollEvery, cancellation).ConfigureAwait(false);
         }

@@ -1,9 +1,13 @@
 namespace Cluster.Fencing.Driver;
 
-/// <summary>Compares what two devices switch. A copied device reads "on" like its original, so no probe can find that mistake.</summary>
+/// <summary>
+/// Compares what two devices switch. A copied device reads "on" like its original, so no probe can find that mistake.
+/// </summary>
 internal static class SharedTargets
 {
-    /// <summary>The pairs of different targets, this device's first, for which both would switch the same machine or plug.</summary>
+    /// <summary>
+    /// The pairs of different targets, this device's first, for which both would switch the same machine or plug.
+    /// </summary>
     public static IEnumerable<(string Own, string Other)> Between(
         FenceDevice device, FenceAgentDescription about, FenceDevice other, FenceAgentDescription? otherAbout) =>
         from own in Switched(device, about)

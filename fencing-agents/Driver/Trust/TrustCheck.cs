@@ -72,7 +72,8 @@ internal sealed class TrustCheck(NodeRuntime runtime, FenceOrder order)
         }
 
         (Distrust? distrust, ReadingStart? start) = await runtime.ReadAsync(
-            (node, _) => (node.DistrustOf(order, use), node.BeginReading(key, attempt.Target)), cancellation).ConfigureAwait(false);
+            (node, _) => (node.DistrustOf(order, use), node.BeginReading(key, attempt.Target)), cancellation)
+                .ConfigureAwait(false);
         if (distrust is null)
         {
             return (use, null);

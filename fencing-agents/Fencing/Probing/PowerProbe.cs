@@ -17,6 +17,8 @@ internal static class PowerProbe
         var result = deadline.Passed
             ? FenceResult.Failed(FenceFailure.TimedOut, "The time ran out before the power was read. Raise --status-timeout.")
             : await SupplyReading.ExecuteAsync(agent, status, cancellation).ConfigureAwait(false);
-        return result.Succeeded ? probe with { Power = result.Power, HasSupplyOff = result.HasSupplyOff } : FenceProbe.From(result);
+        return result.Succeeded
+            ? probe with { Power = result.Power, HasSupplyOff = result.HasSupplyOff }
+            : FenceProbe.From(result);
     }
 }

@@ -33,7 +33,8 @@ internal sealed class CopyWatch(
                 _claimed[node.Id] = claim = (node.Incarnation, now);
             }
 
-            // A lease's length leaves time for requests that were still under way. The leader sends itself none: it knows that it runs.
+            // A lease's length leaves time for requests that were still under way. The leader sends itself none: it knows that
+            // it runs.
             MonotonicTime late = claim.Since + settings.Timing.Lease;
             if (node.Incarnation == ownLife ? isNew || now > late : contacts.HeardAt(node.Id, node.Incarnation) > late)
             {

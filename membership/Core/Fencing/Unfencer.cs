@@ -49,7 +49,8 @@ internal sealed class Unfencer(NodeId self, ClusterState state, IReplicatedLog l
             Incarnation = node.Incarnation.Value,
             Kind = FenceKind.On,
             Requester = FenceOperation.ByCluster,
-            Reason = $"a fabric device was added or changed: {string.Join(", ", state.Topology.UnfencingOf(node))} must unfence it",
+            Reason =
+                $"a fabric device was added or changed: {string.Join(", ", state.Topology.UnfencingOf(node))} must unfence it",
         },
     };
 }

@@ -26,7 +26,9 @@ public sealed partial class ClusterNode
         Advance(now);
     }
 
-    /// <summary>Reports that an attempt read "on" for every supply of its target, so that later attempts can build on it.</summary>
+    /// <summary>
+    /// Reports that an attempt read "on" for every supply of its target, so that later attempts can build on it.
+    /// </summary>
     public void DeviceSeenOn(ReadingStart start, MonotonicTime now)
     {
         Begin(now);
@@ -34,7 +36,9 @@ public sealed partial class ClusterNode
         Advance(now);
     }
 
-    /// <summary>Whether a reported reading has had all its effect on <see cref="DistrustOf(DeviceKey, string)"/>, on every node.</summary>
+    /// <summary>
+    /// Whether a reported reading has had all its effect on <see cref="DistrustOf(DeviceKey, string)"/>, on every node.
+    /// </summary>
     public bool IsSettled(ReadingStart start) => _witness.IsSettled(start);
 
     /// <summary>Why a device's "off" would be no evidence for a node now; null if it would be.</summary>
@@ -56,7 +60,8 @@ public sealed partial class ClusterNode
         }
     }
 
-    private void ReportAttempt(OperationId operation, uint attempt, AttemptOutcome outcome, List<DeviceNote> notes, MonotonicTime now)
+    private void ReportAttempt(
+        OperationId operation, uint attempt, AttemptOutcome outcome, List<DeviceNote> notes, MonotonicTime now)
     {
         if (operation == default)
         {

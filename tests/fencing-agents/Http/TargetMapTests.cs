@@ -53,7 +53,8 @@ public sealed class TargetMapTests
             Assert.Contains($"'{parameter}' selects one", await RefusalAsync(factory, device), StringComparison.Ordinal);
         }
 
-        Assert.Contains("both n1 and n2", await RefusalAsync(factory, Device("n1,n2", "n1=x7k2", parameter)), StringComparison.Ordinal);
+        Assert.Contains(
+            "both n1 and n2", await RefusalAsync(factory, Device("n1,n2", "n1=x7k2", parameter)), StringComparison.Ordinal);
         Assert.Equal("", await RefusalAsync(factory, Device("n1", "", parameter)));
     }
 
@@ -69,7 +70,8 @@ public sealed class TargetMapTests
     [Fact]
     public async Task A_target_is_one_kubernetes_node()
     {
-        Assert.Contains("one Kubernetes node", await RefusalAsync(s_factories[1], Device("n1", "n1=a,b")), StringComparison.Ordinal);
+        Assert.Contains(
+            "one Kubernetes node", await RefusalAsync(s_factories[1], Device("n1", "n1=a,b")), StringComparison.Ordinal);
     }
 
     private static async Task<string> RefusalAsync(IFenceAgentFactory factory, FenceDevice device)
@@ -79,7 +81,7 @@ public sealed class TargetMapTests
     }
 
     private static FenceDevice Device(string targets, string plugs, string parameter = "other") =>
-        new("dev", "", targets[0] == '~' ? [] : targets.Split(','), new Dictionary<string, string> { [parameter] = "x" })
+        new("dev", "", targets[0] == '~' ? [] : targets.Split(','), new Dictionary<string, string> { [parameter] = "x7k2" })
         {
             TargetPattern = targets[0] == '~' ? targets[1..] : "",
             Plugs = plugs.Split(';', StringSplitOptions.RemoveEmptyEntries).Select(entry => entry.Split('='))

@@ -11,7 +11,8 @@ public sealed class CuttingDriverTests
     [Fact]
     public async Task Without_drivers_a_device_is_refused_and_a_stored_one_only_unfences()
     {
-        var added = new FenceDevice("dev1", "kubernetes", ["n1"], new Dictionary<string, string> { ["evidence"] = "volumes-detached" });
+        var added =
+            new FenceDevice("dev1", "kubernetes", ["n1"], new Dictionary<string, string> { ["evidence"] = "volumes-detached" });
         await Assert.ThrowsAsync<FenceConfigurationException>(
             () => new KubernetesAgentFactory().DescribeAsync(added, TestContext.Current.CancellationToken));
 
@@ -24,7 +25,8 @@ public sealed class CuttingDriverTests
     [Theory]
     [InlineData("rbd.csi.ceph.com", true, "does not name")]
     [InlineData("csi.example", false, "no attacher's finalizer")]
-    public async Task One_attachment_that_cuts_nothing_spoils_the_cut_even_after_it_has_gone(string driver, bool hasFinalizer, string words)
+    public async Task One_attachment_that_cuts_nothing_spoils_the_cut_even_after_it_has_gone(
+        string driver, bool hasFinalizer, string words)
     {
         await using var device = await WorkingAsync();
         device.Server.AddAttachment("n1", "csi-odd", driver, hasFinalizer);
@@ -59,7 +61,8 @@ public sealed class CuttingDriverTests
     [InlineData(Claim, "pv-csi-aaa", """{"csi":{"driver":"csi.example"}}""")]
     [InlineData(Claim, "pv-disk", """{"local":{"path":"/disk"}}""")]
     [InlineData(Claim, "pv-lvm", """
-        {"nodeAffinity":{"required":{"nodeSelectorTerms":[{"matchExpressions":[{"key":"lvm/node","operator":"In","values":["n1"]}]}]}}}
+        {"nodeAffinity":{"required":{"nodeSelectorTerms":[{"matchExpressions":[{"key":"lvm/node","operator":"In",
+            "values":["n1"]}]}]}}}
         """)]
     [InlineData("""{"name":"v","nfs":{"server":"nas","readOnly":true}}""", "pv-unused", "{}")]
     [InlineData("""{"name":"v","emptyDir":{}}""", "pv-unused", "{}")]

@@ -87,7 +87,8 @@ public sealed class RealBmcTests : RedfishTest
     {
         await StartAsync(options => options with { MostSessions = 0 });
         (Faults.NoRoom, Faults.RefusesBasic) = ((400, "CreateLimitReachedForResource"), true);
-        HasFailed(await Device().RunAsync(FenceAction.Off, TimeSpan.FromSeconds(2)), FenceFailure.Device, "no room for a session");
+        HasFailed(
+            await Device().RunAsync(FenceAction.Off, TimeSpan.FromSeconds(2)), FenceFailure.Device, "no room for a session");
         Assert.Single(Service.Requests, "GET /redfish/v1/Systems");
     }
 
@@ -125,7 +126,8 @@ public sealed class RealBmcTests : RedfishTest
         {
             Systems =
             [
-                .. Enumerable.Range(1, 150).Select(n => new SimulatedSystem($"vm{n}", n == 150 ? Power : others) { HostName = $"host{n}" }),
+                .. Enumerable.Range(1, 150)
+                .Select(n => new SimulatedSystem($"vm{n}", n == 150 ? Power : others) { HostName = $"host{n}" }),
             ],
         });
         Faults.GivesMembersInPages = inPages;

@@ -45,7 +45,8 @@ public sealed class SeveralTargetsTests : RedfishTest
     [Theory]
     [InlineData("n2", null)]
     [InlineData("Blade", "/redfish/v1/Systems/Blade")]
-    public async Task A_system_that_is_called_like_one_target_and_selected_by_another_is_not_switched(string id, string? plugOfOther)
+    public async Task A_system_that_is_called_like_one_target_and_selected_by_another_is_not_switched(
+        string id, string? plugOfOther)
     {
         await StartAsync(options => options with { Systems = [new SimulatedSystem(id, Power) { HostName = "n1" }] });
         Dictionary<string, IReadOnlyList<string>> plugs = plugOfOther is null ? [] : new() { ["n2"] = [plugOfOther] };

@@ -11,7 +11,8 @@ public sealed class IpmiWatchdogTests
         using var driver = new IpmiDriver(noWayOut, "reset");
         using LinuxWatchdog device = Open(driver);
 
-        Assert.Equal(("IPMI", TimeSpan.FromSeconds(5), canDisarm, true), (device.Identity, device.Timeout, device.CanDisarm, driver.Ticks));
+        Assert.Equal(
+            ("IPMI", TimeSpan.FromSeconds(5), canDisarm, true), (device.Identity, device.Timeout, device.CanDisarm, driver.Ticks));
         device.Disarm();
         Assert.Equal(!canDisarm, driver.Ticks);
     }
@@ -32,12 +33,16 @@ public sealed class IpmiWatchdogTests
     {
         using var driver = new ScriptedDriver { Options = 0 };
 
-        Assert.Contains("can't be petted", Assert.Throws<WatchdogException>(() => Open(driver)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "can't be petted", Assert.Throws<WatchdogException>(() => Open(driver)).Message, StringComparison.Ordinal);
     }
 
-    private static LinuxWatchdog Open(IWatchdogDriver driver) => LinuxWatchdog.Open("/dev/fake", TimeSpan.FromSeconds(5), _ => driver);
+    private static LinuxWatchdog Open(IWatchdogDriver driver) =>
+        LinuxWatchdog.Open("/dev/fake", TimeSpan.FromSeconds(5), _ => driver);
 
-    /// <summary>The timer starts with the first pet, write or close after the open; nowayout only hides the magic character.</summary>
+    /// <summary>
+    /// The timer starts with the first pet, write or close after the open; nowayout only hides the magic character.
+    /// </summary>
     private sealed class IpmiDriver(string noWayOut, string action) : IWatchdogDriver
     {
         private bool _startsWithPet = true;

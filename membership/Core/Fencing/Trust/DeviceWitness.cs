@@ -10,7 +10,9 @@ namespace Cluster.Membership;
 /// </summary>
 internal sealed class DeviceWitness(ClusterState state, Listener listener, MembershipMutations mutations)
 {
-    /// <summary>How long a machine may run on after its power is cut: a reading in that moment says nothing against the device.</summary>
+    /// <summary>
+    /// How long a machine may run on after its power is cut: a reading in that moment says nothing against the device.
+    /// </summary>
     private static readonly TimeSpan s_holdUp = TimeSpan.FromMilliseconds(250);
 
     private readonly List<DeviceNote> _notes = [];
@@ -25,7 +27,12 @@ internal sealed class DeviceWitness(ClusterState state, Listener listener, Membe
 
     public ReadingStart? Begin(DeviceKey device, string target) => state.FindNode(target) is not { } node
         ? null
-        : new(device, node.Id, node.Incarnation, state.AppliedIndex, node.State == NodeLifeState.Up && !state.LacksUnfencing(node, device))
+        : new(
+            device,
+            node.Id,
+            node.Incarnation,
+            state.AppliedIndex,
+            MustBeOn: node.State == NodeLifeState.Up && !state.LacksUnfencing(node, device))
         {
             Doubts = _doubts,
         };
@@ -111,7 +118,9 @@ internal sealed class DeviceWitness(ClusterState state, Listener listener, Membe
         return TrustRules.Judge(trust, node);
     }
 
-    /// <summary>Whether a reading has had all its effect: its target was listened to, and the result is committed if it can be.</summary>
+    /// <summary>
+    /// Whether a reading has had all its effect: its target was listened to, and the result is committed if it can be.
+    /// </summary>
     public bool IsSettled(ReadingStart start) =>
         !_offReadings.Exists(each => IsSamePath(each.Start, start))
         && (state.FeatureLevel < FeatureLevels.EarnedEvidence
@@ -141,7 +150,8 @@ internal sealed class DeviceWitness(ClusterState state, Listener listener, Membe
         if (_notes.Count > 0 && _request == 0 && state.FeatureLevel >= FeatureLevels.EarnedEvidence)
         {
             _sent = [.. _notes.Take(DeviceRules.MaxNotesInAReport)];
-            _request = submit(new Command { RequiredLevel = FeatureLevels.EarnedEvidence, DeviceReport = new() { Notes = { _sent } } });
+            _request =
+                submit(new Command { RequiredLevel = FeatureLevels.EarnedEvidence, DeviceReport = new() { Notes = { _sent } } });
         }
     }
 
@@ -155,7 +165,8 @@ internal sealed class DeviceWitness(ClusterState state, Listener listener, Membe
         }
     }
 
-    private static bool IsSamePath(ReadingStart one, ReadingStart other) => one.Target == other.Target && one.Device == other.Device;
+    private static bool IsSamePath(ReadingStart one, ReadingStart other) =>
+        one.Target == other.Target && one.Device == other.Device;
 
     /// <summary>A fabric device rightly reports "off" for a running node once the cluster has had it cut off.</summary>
     private void Contradict(ReadingStart start)

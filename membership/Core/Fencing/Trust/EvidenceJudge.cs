@@ -47,7 +47,8 @@ internal sealed class EvidenceJudge(
 
         foreach (Attempt former in _attempts.FindAll(each => each.Target == node.Id && each.Outcome is null))
         {
-            // In two-node mode a committed attempt and this node's own can overlap. One that may still count must still be judged.
+            // In two-node mode a committed attempt and this node's own can overlap. One that may still count must still be
+            // judged.
             _interrupted[former.Target] = former.Incarnation;
             if (former.Order.Operation == default && order.Operation == default)
             {
@@ -101,7 +102,8 @@ internal sealed class EvidenceJudge(
         }
 
         bool forgets = mutations.HasFlag(MembershipMutations.ForgetUnfinishedOff);
-        End(attempt, outcome, outcome.Uses.Where(use => use.IsOffUnfinished && !forgets), DeviceStanding.StandingOffUnfinished, now);
+        IEnumerable<DeviceUse> unfinished = outcome.Uses.Where(use => use.IsOffUnfinished && !forgets);
+        End(attempt, outcome, unfinished, DeviceStanding.StandingOffUnfinished, now);
     }
 
     public void Tick(MonotonicTime now, List<PeerMessage> messages)
@@ -119,12 +121,15 @@ internal sealed class EvidenceJudge(
             {
                 Drop(attempt);
             }
-            else if (attempt.Outcome is { } wrong && listener.RanAfter(attempt.Target, attempt.FinishedAt + settings.Timing.Lease))
+            else if (attempt.Outcome is { } wrong
+                && listener.RanAfter(attempt.Target, attempt.FinishedAt + settings.Timing.Lease))
             {
-                string detail = $"{attempt.Order.Target} still answers after it was reported as stopped. Another machine may have "
+                string detail =
+                    $"{attempt.Order.Target} still answers after it was reported as stopped. Another machine may have "
                     + $"been switched off: check the address and plug of {wrong.Device}. {wrong.Detail}";
                 IEnumerable<DeviceUse> blamed = wrong.Evidence == Evidence.ObservedOff ? wrong.Uses : [];
-                End(attempt, Failed(wrong, AttemptFailures.OffWhileRunning, detail), blamed, DeviceStanding.StandingDisproved, now);
+                AttemptOutcome failed = Failed(wrong, AttemptFailures.OffWhileRunning, detail);
+                End(attempt, failed, blamed, DeviceStanding.StandingDisproved, now);
             }
             else if (attempt.Outcome is { } right && listener.IsSilent(attempt.Target, attempt.FinishedAt, now))
             {
@@ -157,7 +162,9 @@ internal sealed class EvidenceJudge(
         return outcome;
     }
 
-    /// <summary>A target that was silent before and during the attempt costs no wait, so a failover is as quick as its device.</summary>
+    /// <summary>
+    /// A target that was silent before and during the attempt costs no wait, so a failover is as quick as its device.
+    /// </summary>
     private bool MustListen(Attempt attempt) =>
         attempt.Order.Operation != default
         && !mutations.HasFlag(MembershipMutations.IgnoreHeardAfterOff)
@@ -191,7 +198,8 @@ internal sealed class EvidenceJudge(
         }
     }
 
-    private void End(Attempt attempt, AttemptOutcome outcome, IEnumerable<DeviceUse> blamed, DeviceStanding standing, MonotonicTime now)
+    private void End(
+        Attempt attempt, AttemptOutcome outcome, IEnumerable<DeviceUse> blamed, DeviceStanding standing, MonotonicTime now)
     {
         _attempts.Remove(attempt);
         List<DeviceNote> notes = [];

@@ -22,7 +22,9 @@ internal sealed class Listener(NodeId self, SettingsInForce settings, ClusterSta
         }
     }
 
-    /// <summary>An answer from another boot is not from the machine that the newest incarnation ran on, and does not count.</summary>
+    /// <summary>
+    /// An answer from another boot is not from the machine that the newest incarnation ran on, and does not count.
+    /// </summary>
     public void Receive(Pong pong, MonotonicTime now)
     {
         MonotonicTime askedAt = new((long)pong.Probe);

@@ -10,7 +10,9 @@ namespace Cluster.Membership;
 /// <param name="MustBeOn">Whether the node was a member, and unfenced by this device if it needs that.</param>
 public sealed record ReadingStart(DeviceKey Device, NodeId Target, Incarnation Incarnation, LogIndex AsOf, bool MustBeOn)
 {
-    /// <summary>Whether the device cuts a fabric. Unless the cluster unfences through it, each incarnation must be seen on.</summary>
+    /// <summary>
+    /// Whether the device cuts a fabric. Unless the cluster unfences through it, each incarnation must be seen on.
+    /// </summary>
     public bool IsFabric { get; init; }
 
     /// <summary>How many doubts this process had noted. The log index can't order readings while nothing is committed.</summary>

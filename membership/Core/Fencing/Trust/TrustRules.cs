@@ -22,7 +22,9 @@ internal static class TrustRules
         return new DeviceTrust { Device = key.Name, IsOfFile = key.IsOfFile, Version = key.Version };
     }
 
-    /// <summary>Whether a reading of "on" says nothing any more: the node has restarted, or the device was doubted since.</summary>
+    /// <summary>
+    /// Whether a reading of "on" says nothing any more: the node has restarted, or the device was doubted since.
+    /// </summary>
     public static bool IsOutdated(DeviceNote note, NodeRecord node, DeviceTrust trust) =>
         note.Standing == DeviceStanding.StandingSeenOn
         && (note.TargetIncarnation != node.Incarnation.Value || note.AsOf < trust.DoubtedAt);
@@ -41,7 +43,8 @@ internal static class TrustRules
             bool isRepeated = next.Standing == trust.Standing && note.HasLease;
             next.DoubtedAt = isRepeated ? trust.DoubtedAt : Math.Max(trust.DoubtedAt, note.AsOf);
         }
-        else if (trust.Standing <= (note.HasLease ? DeviceStanding.StandingOffWhileRunning : DeviceStanding.StandingOffUnfinished))
+        else if (trust.Standing <= DeviceStanding.StandingOffUnfinished
+            || (note.HasLease && trust.Standing == DeviceStanding.StandingOffWhileRunning))
         {
             bool lasts = !note.IsForIncarnation
                 && (note.HasLease || trust is { Standing: DeviceStanding.StandingSeenOn, OnlyIncarnation: 0 });
@@ -62,7 +65,9 @@ internal static class TrustRules
         _ => Distrust.Unseen(node.Name),
     };
 
-    /// <summary>Whether two configurations of a device reach the same thing for a node: only timing and other nodes differ.</summary>
+    /// <summary>
+    /// Whether two configurations of a device reach the same thing for a node: only timing and other nodes differ.
+    /// </summary>
     public static bool SelectAlike(FenceDeviceRecord one, FenceDeviceRecord other, string node) =>
         one.Config.Agent == other.Config.Agent
         && one.Config.Parameters.Equals(other.Config.Parameters)

@@ -6,7 +6,9 @@ namespace Cluster.Membership;
 /// <content>What each fence device has shown about each node (S9); the rules are <see cref="TrustRules"/>.</content>
 public sealed partial class ClusterState
 {
-    /// <summary>The state can't know when a device leaves a daemon's file, so it keeps only the newest records of a node.</summary>
+    /// <summary>
+    /// The state can't know when a device leaves a daemon's file, so it keeps only the newest records of a node.
+    /// </summary>
     private const int MaxFileDevicesOfANode = 64;
 
     private bool HasTrust => FeatureLevel >= FeatureLevels.EarnedEvidence;
@@ -114,7 +116,9 @@ public sealed partial class ClusterState
         }
     }
 
-    /// <summary>Marks the members that a new or changed fabric device has yet to unfence; the leader opens the operations.</summary>
+    /// <summary>
+    /// Marks the members that a new or changed fabric device has yet to unfence; the leader opens the operations.
+    /// </summary>
     private void RequireUnfencing()
     {
         foreach (NodeRecord node in _nodes.Values)

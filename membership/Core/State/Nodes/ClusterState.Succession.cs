@@ -23,13 +23,17 @@ public sealed partial class ClusterState
         return reason is null ? null : Refused(
             OutcomeCode.NotProvenStopped,
             $"{node.Name} can't join yet: {reason} its incarnation {node.Incarnation}, which may still run. "
-            + $"If this is a copy, stop it. Otherwise wait until {node.Name} is fenced, or confirm that the former machine is off");
+            + $"If this is a copy, stop it. Otherwise wait until {node.Name} is fenced, or confirm that the former machine "
+            + "is off");
     }
 
-    /// <summary>Keeps a join that lacks only the end of the former lease. The leader's <see cref="NodeDown"/> completes it.</summary>
+    /// <summary>
+    /// Keeps a join that lacks only the end of the former lease. The leader's <see cref="NodeDown"/> completes it.
+    /// </summary>
     private CommandOutcome? AwaitLease(NodeRecord node, NodeJoin join)
     {
-        if (!HasTrust || node.State != NodeLifeState.Up || !HasBootedAnew(node, join) || Breaks(MembershipMutations.TrustNewBootEarly))
+        if (!HasTrust || node.State != NodeLifeState.Up || !HasBootedAnew(node, join)
+            || Breaks(MembershipMutations.TrustNewBootEarly))
         {
             return null;
         }
@@ -37,7 +41,8 @@ public sealed partial class ClusterState
         node.Successor = join.Clone();
         return Refused(
             OutcomeCode.NotProvenStopped,
-            $"{node.Name} can't join yet: its incarnation {node.Incarnation} may still hold its lease; it joins when that has ended");
+            $"{node.Name} can't join yet: its incarnation {node.Incarnation} may still hold its lease; it joins when that "
+            + "has ended");
     }
 
     /// <summary>Records the joining machine. What devices have shown about another machine does not hold for this one.</summary>

@@ -101,7 +101,8 @@ public sealed class AgentMatrixTests
     {
         SimulatedApiServer server = await SimulatedApiServer.StartAsync();
         rack.AtEnd(server.DisposeAsync);
-        server.AddNode("worker", machine.Uuid.ToString(), wiring == Wiring.AlwaysOff ? ["node.kubernetes.io/out-of-service"] : []);
+        server.AddNode(
+            "worker", machine.Uuid.ToString(), wiring == Wiring.AlwaysOff ? ["node.kubernetes.io/out-of-service"] : []);
         server.AddPod("worker", "db-0", "StatefulSet");
         server.AddAttachment("worker", "csi-aaa");
         server.Faults.NeverDetaches = wiring == Wiring.NoEffect;

@@ -87,9 +87,11 @@ public sealed class EarnedEvidenceTests : IAsyncLifetime
     {
         var unused = new MemoryPowerSwitch(on: false);
         FenceDeviceConfig config = await RackDevices.WebhookAsync(_rack, _ => unused);
-        await _rack.StartAsync(new FenceDevice("pdu", config.Agent, ["n3"], config.Parameters.ToDictionary(p => p.Name, p => p.Value)));
+        await _rack.StartAsync(
+            new FenceDevice("pdu", config.Agent, ["n3"], config.Parameters.ToDictionary(p => p.Name, p => p.Value)));
         await Eventually.Holds(
-            () => FileReadiness.Of(_rack.Observer.Engine, "n3", "n1") == new TargetReadiness(Readiness.NotReady, "pdu from n1: off-while-running"),
+            () => FileReadiness.Of(_rack.Observer.Engine, "n3", "n1") == new TargetReadiness(
+                Readiness.NotReady, "pdu from n1: off-while-running"),
             "n3 to be not ready");
 
         _rack.Target.Hang();
@@ -137,7 +139,8 @@ public sealed class EarnedEvidenceTests : IAsyncLifetime
             while IFS='=' read -r name value; do declare "$name=$value"; done
             case $action in
             metadata) echo '<resource-agent name="fence_apc"><parameters><parameter name="plug"/></parameters><actions>
-                <action name="on"/><action name="off"/><action name="reboot"/><action name="status"/></actions></resource-agent>' ;;
+                <action name="on"/><action name="off"/><action name="reboot"/><action name="status"/>
+                </actions></resource-agent>' ;;
             off) [ $plug = 4 ] && rm fails-once 2> /dev/null && exit 1; touch off-$plug ;;
             status) [ ! -f off-$plug ] || exit 2 ;;
             esac

@@ -30,7 +30,8 @@ internal sealed class Rack : IAsyncDisposable
     {
         RackMachine[] machines = [Observer, Neighbour, Target];
         NodePeer[] peers =
-            [.. machines.Select((machine, at) => new NodePeer(new NodeId((uint)at + 1), machine.Name, "127.0.0.1", FreePorts.Take()))];
+            [.. machines.Select(
+                (machine, at) => new NodePeer(new NodeId((uint)at + 1), machine.Name, "127.0.0.1", FreePorts.Take()))];
         foreach ((RackMachine machine, NodePeer peer) in machines.Zip(peers))
         {
             var options = new NodeRuntimeOptions
@@ -59,8 +60,8 @@ internal sealed class Rack : IAsyncDisposable
     public Task AddAsync(FenceDeviceConfig device) =>
         SubmitAsync(new Command { DeviceConfigure = new DeviceConfigure { Device = device, Who = "operator" } });
 
-    public Task FenceAsync() =>
-        SubmitAsync(new Command { FenceOpen = new FenceOpen { Node = 3, Kind = FenceKind.Off, Reason = "test", Requester = "operator" } });
+    public Task FenceAsync() => SubmitAsync(
+        new Command { FenceOpen = new FenceOpen { Node = 3, Kind = FenceKind.Off, Reason = "test", Requester = "operator" } });
 
     public Task<T> ReadAsync<T>(Func<ClusterState, T> read) =>
         Observer.Runtime.ReadAsync((node, _) => read(node.State), CancellationToken.None);
@@ -88,13 +89,15 @@ internal sealed class Rack : IAsyncDisposable
     /// <returns>The last of them, and the evidence that the ledger holds for n3.</returns>
     public async Task<(Membership.FenceAttempt Last, Evidence Evidence)> AttemptsAsync(int count = 1)
     {
-        await UntilAsync(state => Reported(state) is var all && (all.Length >= count || all.Any(each => each.Succeeded)), "an attempt");
+        await UntilAsync(
+            state => Reported(state) is var all && (all.Length >= count || all.Any(each => each.Succeeded)), "an attempt");
         return await ReadAsync(state => (Reported(state)[^1], state.Operations.Max(operation => operation.Evidence)));
 
         static Membership.FenceAttempt[] Reported(ClusterState state) =>
         [
             .. state.Operations.Where(operation => operation.NodeName == "n3").SelectMany(operation => operation.Attempts)
-                .Where(attempt => attempt is { Ended: true, Action: AttemptAction.SwitchOff, Failure: not AttemptFailures.Unreported }),
+                .Where(attempt =>
+                    attempt is { Ended: true, Action: AttemptAction.SwitchOff, Failure: not AttemptFailures.Unreported }),
         ];
     }
 
@@ -110,7 +113,8 @@ internal sealed class Rack : IAsyncDisposable
 
     private async Task SubmitAsync(Command command)
     {
-        CommandOutcome outcome = await Eventually.Ends(Observer.Runtime.SubmitAsync(command, CancellationToken.None), "a command");
+        CommandOutcome outcome =
+            await Eventually.Ends(Observer.Runtime.SubmitAsync(command, CancellationToken.None), "a command");
         Assert.True(outcome.Accepted, outcome.Detail);
     }
 }

@@ -9,7 +9,9 @@ using Microsoft.AspNetCore.Http;
 
 namespace Cluster.Api.Server.Tests.Racks;
 
-/// <summary>A simulated device of each agent that switches power, configured for n3 and wired to whatever a test chooses.</summary>
+/// <summary>
+/// A simulated device of each agent that switches power, configured for n3 and wired to whatever a test chooses.
+/// </summary>
 internal static class RackDevices
 {
     private const string Password = "a-password-20-bytes!";
@@ -37,7 +39,8 @@ internal static class RackDevices
 
     public static FenceDeviceConfig Ipmi(Rack rack, IPowerSwitch power, Guid uuid)
     {
-        var bmc = new SimulatedBmc(new BmcOptions { Users = [new BmcUser("fencer", Password)], Power = power, Guid = uuid.ToByteArray() });
+        var bmc = new SimulatedBmc(
+            new BmcOptions { Users = [new BmcUser("fencer", Password)], Power = power, Guid = uuid.ToByteArray() });
         rack.AtEnd(bmc.DisposeAsync);
         return Config("ipmi", ("address", "127.0.0.1"), ("port", bmc.Port), ("user", "fencer"), ("password", Secret(rack)));
     }
@@ -68,7 +71,8 @@ internal static class RackDevices
         SmallHttpServer server = await SmallHttpServer.StartAsync(async context =>
         {
             JsonNode asked = (await JsonNode.ParseAsync(context.Request.Body))!;
-            IPowerSwitch[] supplies = [.. asked["plugs"]!.AsArray().Select(plug => (string)plug!).DefaultIfEmpty("").Select(outlet)];
+            IPowerSwitch[] supplies =
+                [.. asked["plugs"]!.AsArray().Select(plug => (string)plug!).DefaultIfEmpty("").Select(outlet)];
             Array.ForEach(supplies, supply => Obey(supply, (string)asked["action"]!));
             var answer = new JsonObject
             {
@@ -100,7 +104,8 @@ internal static class RackDevices
             off|on) ask "$1" > /dev/null ;;
             esac
             """);
-        return Config("stonith", ("plugin", plugIn), ("hostlist", "n3"), ("verify.agent", await FenceProgramAsync(rack, power, ":")));
+        return Config(
+            "stonith", ("plugin", plugIn), ("hostlist", "n3"), ("verify.agent", await FenceProgramAsync(rack, power, ":")));
     }
 
     private static async Task<string> FenceProgramAsync(Rack rack, IPowerSwitch power, string afterOff) =>
@@ -109,7 +114,8 @@ internal static class RackDevices
             {await AskFunctionAsync(rack, power)}
             case $(sed -n 's/^action=//p' | tail -n 1) in
             metadata) echo '<resource-agent name="fence_apc"><parameters><parameter name="plug"/></parameters><actions>
-                <action name="on"/><action name="off"/><action name="reboot"/><action name="status"/></actions></resource-agent>' ;;
+                <action name="on"/><action name="off"/><action name="reboot"/><action name="status"/>
+                </actions></resource-agent>' ;;
             off) [ "$(ask status)" = off ] && exit 0; ask off > /dev/null; {afterOff} ;;
             on) ask on > /dev/null ;;
             status) [ "$(ask status)" = on ] || exit 2 ;;
@@ -125,7 +131,13 @@ internal static class RackDevices
             return context.Response.WriteAsync(power.IsOn() ? "on" : "off");
         });
         rack.AtEnd(server.DisposeAsync);
-        return $$"""ask() { exec 3<>/dev/tcp/127.0.0.1/{{server.Address.Port}}; printf 'GET /%s HTTP/1.0\r\n\r\n' "$1" >&3; tail -n 1 <&3; }""";
+        return $$"""
+            ask() {
+                exec 3<>/dev/tcp/127.0.0.1/{{server.Address.Port}}
+                printf 'GET /%s HTTP/1.0\r\n\r\n' "$1" >&3
+                tail -n 1 <&3
+            }
+            """;
     }
 
     private static void Obey(IPowerSwitch power, string action)

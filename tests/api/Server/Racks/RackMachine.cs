@@ -43,7 +43,8 @@ internal sealed class RackMachine(string name, Guid uuid) : IPowerSwitch, IAsync
         Runtime = await NodeRuntime.StartAsync(options, driver, NullLoggerFactory.Instance, CancellationToken.None);
         var projection = new ClusterProjection(options.ClusterId, options.Self, options.Fencing);
         var cluster = new RuntimeCluster(Runtime, options.ClusterId, options.Self, projection, Engine, options.Fencing);
-        _following = new FenceFollower(Engine, cluster, () => Runtime.NextApplied, options.Identities, NullLogger<FenceFollower>.Instance)
+        _following =
+            new FenceFollower(Engine, cluster, () => Runtime.NextApplied, options.Identities, NullLogger<FenceFollower>.Instance)
             .RunAsync(_stop.Token);
     }
 
