@@ -56,6 +56,8 @@ public sealed class SeedTests
     [InlineData("clock-rates-ignored")]
     [InlineData("pets-without-lease")]
     [InlineData("watchdog-waited-too-short")]
+    [InlineData("pet-on-close-ignored")]
+    [InlineData("lease-counted-from-arrival")]
     [InlineData("no-quorum-ignored")]
     [InlineData("maintenance-ignored")]
     [InlineData("assembled-without-all")]

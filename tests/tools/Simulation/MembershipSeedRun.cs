@@ -1,4 +1,3 @@
-using Cluster.Fencing.Watchdog;
 using Cluster.Simulation.Faults;
 using Cluster.Simulation.Machines;
 using Cluster.Simulation.Worlds;
@@ -14,7 +13,7 @@ internal static class MembershipSeedRun
     /// <param name="guarded">Whether machines have watchdogs; null leaves it to the seed, or to a mistake that only shows with them.</param>
     public static SeedResult Run(ulong seed, Mutant mutant, int lines = 0, bool? guarded = null)
     {
-        SeedPlan plan = new(seed, mutant.Petting == PettingMutations.None ? guarded : true);
+        SeedPlan plan = new(seed, mutant.Guarded ?? guarded);
         World world = new(plan, mutant, lines);
         return SeedResult.Of(world, () =>
         {

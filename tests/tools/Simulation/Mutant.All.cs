@@ -28,17 +28,29 @@ internal sealed partial record Mutant
         {
             Membership = MembershipMutations.CountExpelledAsClean,
         },
-        new("pets-without-lease", "S3, L2", "a watchdog is petted although its node has no lease")
+        new("pets-without-lease", "S3", "a watchdog is petted although its node has no lease")
         {
             Petting = PettingMutations.PetsWithoutLease,
         },
         new("pets-while-stuck", "S3", "a watchdog is petted as before while the core of its node stands still")
         {
             Petting = PettingMutations.PetsWhileStuck,
+            World = SeedClass.Swarm,
+
+            // The core must stand still for longer than the others wait.
+            Suits = static plan => plan.Watchdog is { IsAlone: true, Timeout.TotalSeconds: < 1 },
         },
         new("watchdog-waited-too-short", "S3", "a node counts as stopped by its watchdog before that is certain")
         {
             Petting = PettingMutations.WaitsTooShort,
+        },
+        new("pet-on-close-ignored", "S3", "the wait for a watchdog leaves out the pet that closing the device causes")
+        {
+            Petting = PettingMutations.IgnoresPetOnClose,
+            World = SeedClass.Swarm,
+
+            // The wait includes a lease to spare, which hides the missing timeout unless that is several leases long.
+            Suits = static plan => plan.DelaysLastPets && plan.Watchdog!.Timeout > 7 * plan.Timing.Lease,
         },
         new("success-without-evidence", "S4", "records a success of switching off although nothing was observed")
         {
@@ -135,6 +147,7 @@ internal sealed partial record Mutant
         {
             Membership = MembershipMutations.DemoteUnfenced,
             World = SeedClass.Shifts,
+            Suits = static plan => plan is { NodeCount: 5, Quorum: { LastManStanding: true, VotersWanted: >= 5 } },
         },
         new("removed-voter-kept", "L1, L2", "leaves the vote of a removed node in the configuration")
         {
@@ -199,6 +212,8 @@ internal sealed partial record Mutant
         new("lease-counted-from-arrival", "S2", "a lease counts from the moment that its grant arrives")
         {
             Membership = MembershipMutations.CountLeaseFromArrival,
+            World = SeedClass.Swarm,
+            Suits = static plan => plan.DelaysGrants,
         },
         new("indirect-probes-skipped", "L3", "declares a node down that only the leader does not reach")
         {

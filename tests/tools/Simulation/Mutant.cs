@@ -28,6 +28,9 @@ internal sealed partial record Mutant(string Name, string Promise, string Mistak
 
     public PettingMutations Petting { get; init; }
 
+    /// <summary>True for a mistake that only shows with watchdogs; null leaves them to the seed.</summary>
+    public bool? Guarded => Petting == PettingMutations.None ? null : true;
+
     public StorageMutations Storage { get; init; }
 
     public DiskMutations Disk { get; init; }
@@ -68,7 +71,7 @@ internal sealed partial record Mutant(string Name, string Promise, string Mistak
         for (int found = -1; found < number;)
         {
             seed++;
-            found += !SeedRun.IsConsensus(seed) && new SeedPlan(seed) is var plan && plan.Class == world && plan.Mishap == Mishap && Suits?.Invoke(plan) != false ? 1 : 0;
+            found += !SeedRun.IsConsensus(seed) && new SeedPlan(seed, Guarded) is var plan && plan.Class == world && plan.Mishap == Mishap && Suits?.Invoke(plan) != false ? 1 : 0;
         }
 
         return seed;

@@ -1,4 +1,3 @@
-using Cluster.Fencing.Watchdog;
 using Cluster.Simulation.Raft;
 
 namespace Cluster.Simulation;
@@ -16,7 +15,7 @@ internal static class SeedRun
     public static SeedResult RunWithout(Mutant mutant, ulong seed) =>
         IsConsensus(seed)
             ? RaftSeedRun.Run(seed, Mutant.None, lines: 0)
-            : MembershipSeedRun.Run(seed, Mutant.None, guarded: mutant.Petting == PettingMutations.None ? null : true);
+            : MembershipSeedRun.Run(seed, Mutant.None, guarded: mutant.Guarded);
 
     /// <summary>True when the world of a seed has only consensus.</summary>
     public static bool IsConsensus(ulong seed) => seed % 2 == 1;

@@ -42,7 +42,7 @@ internal sealed class CheckerSet
             new MaintenanceChecker(world),
             new JoinTokenChecker(world),
             new VoterChecker(world),
-            .. Of(world),
+            .. Of(world, Facts),
             new GovernorChecker(world),
             new PathChecker(world),
             new UnfencingChecker(world),
@@ -50,8 +50,13 @@ internal sealed class CheckerSet
     }
 
     // Those that some plans need: they look at each step.
-    private static IEnumerable<Checker> Of(World world)
+    private static IEnumerable<Checker> Of(World world, Facts facts)
     {
+        if (world.Plan.Watchdog is not null)
+        {
+            yield return new WatchdogChecker(world, facts);
+        }
+
         if (world.Plan.Quorum.WaitForAll)
         {
             yield return new AssemblyChecker(world);

@@ -107,6 +107,8 @@ internal sealed class FaultSchedule(Site world)
         SeedClass.TwoNodes or SeedClass.ColdStarts => ColdStarts,
         SeedClass.Many => Few,
         _ when plan.Devices.CutsOff => [.. Membership, new LateLetIn()],
+        _ when plan.DelaysGrants => [new LateGrant()],
+        _ when plan.DelaysLastPets => [new LastPet()],
         _ => plan.Watchdog is null ? Membership : Guarded,
     };
 

@@ -11,6 +11,7 @@ internal sealed class Links(Timeline time, int hosts)
     private readonly RandomStream _random = time.Stream("network");
     private readonly int[,] _cuts = new int[hosts + 1, hosts + 1];
     private readonly double[] _heldMs = new double[hosts + 1];
+    private readonly double[,] _heldOnLinkMs = new double[hosts + 1, hosts + 1];
     private readonly long[,] _lastArrival = new long[hosts + 1, hosts + 1];
 
     /// <summary>The part of messages that is lost.</summary>
@@ -35,6 +36,9 @@ internal sealed class Links(Timeline time, int hosts)
     /// <summary>Whatever a host sends from now on is held up for so long on the way; 0 ends it.</summary>
     public void Hold(uint from, double milliseconds) => _heldMs[from] = milliseconds;
 
+    /// <summary>The same for what it sends to one host.</summary>
+    public void Hold(uint from, uint to, double milliseconds) => _heldOnLinkMs[from, to] = milliseconds;
+
     public bool IsCut(uint from, uint to) => _cuts[from, to] > 0;
 
     /// <summary>Ends all faults but the cuts, whose makers mend them.</summary>
@@ -45,6 +49,7 @@ internal sealed class Links(Timeline time, int hosts)
         Straying = 0;
         ExtraMs = 0;
         Array.Clear(_heldMs);
+        Array.Clear(_heldOnLinkMs);
     }
 
     /// <summary>Has something arrive on another host, some time, once or twice or never.</summary>
@@ -60,10 +65,10 @@ internal sealed class Links(Timeline time, int hosts)
             return false;
         }
 
-        Plan(from, to, arrive, heldMs + _heldMs[from]);
+        Plan(from, to, arrive, heldMs + _heldMs[from] + _heldOnLinkMs[from, to]);
         if (Duplication > 0 && _random.Chance(Duplication))
         {
-            Plan(from, to, arrive, heldMs + _heldMs[from]);
+            Plan(from, to, arrive, heldMs + _heldMs[from] + _heldOnLinkMs[from, to]);
         }
 
         return true;

@@ -95,6 +95,12 @@ internal sealed class SeedPlan
     /// <summary>Somebody asks the daemons for the newest state all the time.</summary>
     public bool ReadsState { get; }
 
+    /// <summary>Late lease grants are its only fault. Chosen by the seed's number, so that all other worlds keep their random draws.</summary>
+    public bool DelaysGrants => Class == SeedClass.Swarm && Seed % 100 == 36 && Watchdog is null && !Devices.CutsOff;
+
+    /// <summary>Late last pets of a watchdog are its only fault. Chosen in the same way.</summary>
+    public bool DelaysLastPets => Seed % 8 == 0 && Watchdog is { HasWorstTiming: true, IsAlone: true };
+
     public int NodeCount { get; }
 
     public IReadOnlyList<ConfiguredNode> Nodes { get; }
