@@ -41,7 +41,8 @@ internal sealed class WatchdogChecker(World world, Facts facts) : Checker(world)
 
     private void RequireReset(Machine machine, ulong incarnation)
     {
-        if (_leased.Contains(incarnation) && !_left.Contains(incarnation) && machine.IsOn && facts.BootOf(incarnation) == machine.Boot)
+        bool mayHold = _leased.Contains(incarnation) && !_left.Contains(incarnation);
+        if (mayHold && machine.IsOn && facts.BootOf(incarnation) == machine.Boot)
         {
             Fail($"i{incarnation} of {machine.Name} counts as self-fenced, but the machine has not been reset");
         }

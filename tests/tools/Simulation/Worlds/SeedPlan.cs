@@ -95,7 +95,7 @@ internal sealed class SeedPlan
     /// <summary>Somebody asks the daemons for the newest state all the time.</summary>
     public bool ReadsState { get; }
 
-    /// <summary>Late lease grants are its only fault. Chosen by the seed's number, so that all other worlds keep their random draws.</summary>
+    /// <summary>Late lease grants are its only fault. Chosen by seed number, so other worlds keep their draws.</summary>
     public bool DelaysGrants => Class == SeedClass.Swarm && Seed % 100 == 36 && Watchdog is null && !Devices.CutsOff;
 
     /// <summary>Late last pets of a watchdog are its only fault. Chosen in the same way.</summary>
