@@ -12,7 +12,8 @@ public sealed class IpmiWatchdogTests
         using LinuxWatchdog device = Open(driver);
 
         Assert.Equal(
-            ("IPMI", TimeSpan.FromSeconds(5), canDisarm, true), (device.Identity, device.Timeout, device.CanDisarm, driver.Ticks));
+            ("IPMI", TimeSpan.FromSeconds(5), canDisarm, true),
+            (device.Identity, device.Timeout, device.CanDisarm, driver.Ticks));
         device.Disarm();
         Assert.Equal(!canDisarm, driver.Ticks);
     }

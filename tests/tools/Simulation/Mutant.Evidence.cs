@@ -9,7 +9,9 @@ internal sealed partial record Mutant
     /// <summary>The mishap of the worlds that it is tried on, if it names a <see cref="World"/>.</summary>
     public Mishap Mishap { get; init; }
 
-    /// <summary>In whole clusters: any value that matches the target's identity counts, although other nodes report it too.</summary>
+    /// <summary>
+    /// In whole clusters: any value that matches the target's identity counts, although other nodes report it too.
+    /// </summary>
     public bool TrustsSharedIdentities { get; init; }
 
     private static IEnumerable<Mutant> OfEvidence() =>

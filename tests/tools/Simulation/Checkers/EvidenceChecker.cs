@@ -8,7 +8,8 @@ using Cluster.Simulation.Worlds;
 namespace Cluster.Simulation.Checkers;
 
 /// <summary>
-/// S9, by what the switches really reported and did, never by the cluster's record of it. Evidence comes only from devices that were
+/// S9, by what the switches really reported and did, never by the cluster's record of it. Evidence comes only from devices that
+/// were
 /// seen on, and that have unfenced the incarnation if they must; a misleading device proves no running machine stopped; a machine
 /// that can be told from the target is never switched in its place; and no copy ends the incarnation of a running machine.
 /// </summary>
@@ -98,7 +99,8 @@ internal sealed class EvidenceChecker(World world, Facts facts) : Checker(world)
 
         if (misled && RunsOn(device.Target, incarnation))
         {
-            Fail($"{what}, but the machine runs on {(device.Target.Paused ? "and the device was known to mislead" : "and answers")}");
+            string sign = device.Target.Paused ? "the device was known to mislead" : "answers";
+            Fail($"{what}, but the machine runs on and {sign}");
         }
     }
 

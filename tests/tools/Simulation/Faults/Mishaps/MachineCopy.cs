@@ -6,7 +6,8 @@ using Cluster.Simulation.Worlds;
 namespace Cluster.Simulation.Faults;
 
 /// <summary>
-/// A clone of a running machine asks again and again to replace the original's incarnation. Only its joins are simulated: it takes
+/// A clone of a running machine asks again and again to replace the original's incarnation. Only its joins are simulated: it
+/// takes
 /// no part in consensus.
 /// </summary>
 /// <param name="world">The world.</param>

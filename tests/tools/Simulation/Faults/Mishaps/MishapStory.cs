@@ -6,7 +6,9 @@ using Cluster.Simulation.Worlds;
 
 namespace Cluster.Simulation.Faults;
 
-/// <summary>Lets a world's <see cref="Mishap"/> happen, once, when the cluster is healthy and every device has been seen on.</summary>
+/// <summary>
+/// Lets a world's <see cref="Mishap"/> happen, once, when the cluster is healthy and every device has been seen on.
+/// </summary>
 internal sealed class MishapStory(World world)
 {
     private readonly RandomStream _random = world.Stream("mishap");
@@ -120,7 +122,8 @@ internal sealed class MishapStory(World world)
         {
             case 0:
                 // DeviceSetup adds it again.
-                daemon.Submit(new Command { DeviceRemove = new DeviceRemove { Name = device.Bmc.Name, Who = "operator" } }, static _ => { });
+                daemon.Submit(new Command { DeviceRemove = new DeviceRemove { Name = device.Bmc.Name, Who = "operator" } },
+                    static _ => { });
                 break;
             case 1:
                 DeviceKeeper.Change(daemon, device, static config => config.OffTimeoutMs = 2_500);
@@ -146,7 +149,8 @@ internal sealed class MishapStory(World world)
     }
 
     private static void Select(Daemon daemon, DeviceView device, string plug) =>
-        DeviceKeeper.Change(daemon, device, config => config.Parameters.Add(new DeviceParameter { Name = DeviceView.Plug, Value = plug }));
+        DeviceKeeper.Change(
+            daemon, device, config => config.Parameters.Add(new DeviceParameter { Name = DeviceView.Plug, Value = plug }));
 
     private static void Fence(Daemon daemon, Machine target)
     {
@@ -186,7 +190,8 @@ internal sealed class MishapStory(World world)
     });
 
     private bool IsHealthy() =>
-        Victim.Leader(world)?.Daemon?.Core.State is { FeatureLevel: >= FeatureLevels.EarnedEvidence, OpenOperations.Count: 0 } state
+        Victim.Leader(world)?.Daemon?.Core.State
+            is { FeatureLevel: >= FeatureLevels.EarnedEvidence, OpenOperations.Count: 0 } state
         && world.Members.All(machine => machine.Daemon is { } daemon
             && daemon.Core.LeaseDeadline > machine.Clock.Now
             && state.FindNode(machine.Id)?.Identities.Count == machine.Identities.Count

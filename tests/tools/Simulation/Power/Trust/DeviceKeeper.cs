@@ -23,7 +23,8 @@ internal sealed class DeviceKeeper(World world)
     public bool AreAllTrusted() => world.Members.All(machine =>
         machine.Daemon is { } daemon
         && world.Members.Where(target => target != machine && !target.IsArbiter).All(target =>
-            DeviceView.InUse(world, daemon, target).TrueForAll(device => daemon.Core.DistrustOf(device.Key, target.Name) is null)));
+            DeviceView.InUse(world, daemon, target)
+                .TrueForAll(device => daemon.Core.DistrustOf(device.Key, target.Name) is null)));
 
     public void Tend()
     {
@@ -87,7 +88,8 @@ internal sealed class DeviceKeeper(World world)
             || device.Key != refusal.Device.Key
             || daemon.Core.State.FindNode(machine.Name) is not { } node
             || node.Incarnation != refusal.Incarnation
-            || (refusal.Order.Operation != default && daemon.Core.State.FindOperation(refusal.Order.Operation)?.Phase != FencePhase.SeekingEvidence))
+            || (refusal.Order.Operation != default
+                && daemon.Core.State.FindOperation(refusal.Order.Operation)?.Phase != FencePhase.SeekingEvidence))
         {
             return;
         }
@@ -127,7 +129,8 @@ internal sealed class DeviceKeeper(World world)
         }
 
         world.Checks.Facts.Confirmed(node.Incarnation.Value);
-        FenceConfirm word = new() { Node = node.Id.Value, Incarnation = node.Incarnation.Value, Who = "operator", Note = "it is off" };
+        FenceConfirm word =
+            new() { Node = node.Id.Value, Incarnation = node.Incarnation.Value, Who = "operator", Note = "it is off" };
         refusal.Executor.Submit(new Command { FenceConfirm = word }, static _ => { });
     }
 

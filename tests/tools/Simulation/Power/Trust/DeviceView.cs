@@ -61,5 +61,6 @@ internal sealed record DeviceView(World World, Machine Target, Bmc Bmc, DeviceKe
     /// <summary>Whether the network between a daemon and the switch is down.</summary>
     public bool IsCutFrom(Daemon daemon) =>
         World.Plan.Devices.SharesLinks
-        && (World.Network.IsCut(daemon.Machine.Number, Target.Number) || World.Network.IsCut(Target.Number, daemon.Machine.Number));
+        && (World.Network.IsCut(daemon.Machine.Number, Target.Number)
+            || World.Network.IsCut(Target.Number, daemon.Machine.Number));
 }
