@@ -211,7 +211,8 @@ internal sealed partial class TwoNodeStandoff(
 
         bool isSilent = now > Over(other) && HasSay(other);
         bool isInQuestion = state.FindNode(other) is { State: NodeLifeState.Up or NodeLifeState.Down or NodeLifeState.Fenced } node
-            && (!node.IsMaintained || _word is not null || state.OpenOperation(other, node.Incarnation) is { IsAskedFor: true });
+            && (!node.IsMaintained || _word is not null
+                || state.OpenOperation(other, node.Incarnation) is { IsAskedFor: true } or { Running.Action: AttemptAction.SwitchOff });
         return isSilent && isInQuestion ? state.FindNode(other) : null;
     }
 

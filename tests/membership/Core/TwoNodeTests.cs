@@ -386,6 +386,22 @@ public sealed class TwoNodeTests
     }
 
     [Fact]
+    public void A_peer_that_went_into_maintenance_while_it_was_being_switched_off_is_still_proven_off()
+    {
+        NodeDriver driver = Pair(Two);
+        ulong incarnation = driver.Node.State.FindNode("n2")!.Incarnation.Value;
+        driver.Commit(new Command { NodeDown = new NodeDown { Node = 2, Incarnation = incarnation, Reason = "silent" } });
+        driver.Commit(new Command { RequiredLevel = 3, NodeConfigure = new NodeConfigure { Node = 2, Maintenance = true, Who = "ann" } });
+        driver.Run(TimeSpan.FromSeconds(0.3), () => driver.Hear(2));
+        Assert.NotNull(driver.Node.State.OpenOperations.Single().Running);
+
+        Lose(driver);
+        driver.Run(TimeSpan.FromSeconds(5));
+
+        Assert.Equal(1, driver.Orders.Count(order => order.Operation == default));
+    }
+
+    [Fact]
     public void What_a_former_life_noted_is_withdrawn_when_the_two_have_met()
     {
         NodeDriver driver = Pair(Two);
