@@ -124,9 +124,10 @@ internal sealed class EvidenceJudge(
             else if (attempt.Outcome is { } wrong
                 && listener.RanAfter(attempt.Target, attempt.FinishedAt + settings.Timing.Lease))
             {
-                string detail =
-                    $"{attempt.Order.Target} still answers after it was reported as stopped. Another machine may have "
-                    + $"been switched off: check the address and plug of {wrong.Device}. {wrong.Detail}";
+                string remedy = wrong.Evidence == Evidence.SelfFenced
+                    ? "Its watchdog has not reset it: stop the machine another way, then test the watchdog."
+                    : $"Another machine may have been switched off: check the address and plug of {wrong.Device}.";
+                string detail = $"{attempt.Order.Target} still answers after it was reported as stopped. {remedy} {wrong.Detail}";
                 IEnumerable<DeviceUse> blamed = wrong.Evidence == Evidence.ObservedOff ? wrong.Uses : [];
                 AttemptOutcome failed = Failed(wrong, AttemptFailures.OffWhileRunning, detail);
                 End(attempt, failed, blamed, DeviceStanding.StandingDisproved, now);
