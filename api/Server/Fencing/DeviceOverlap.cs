@@ -7,7 +7,7 @@ namespace Cluster.Api.Server.Fencing;
 /// <summary>Finds two devices that would switch the same machine or outlet for different targets.</summary>
 internal static class DeviceOverlap
 {
-    /// <summary>An error for each enabled device of the cluster that the given one overlaps with.</summary>
+    /// <summary>A complaint for each enabled device of the cluster that the given one overlaps with.</summary>
     public static async Task<List<string>> FindAsync(
         FenceDevice device, FenceAgentDescription about, FencingView view, FenceEngine engine, CancellationToken cancellation)
     {

@@ -38,7 +38,7 @@ internal sealed class DeviceSource(FenceDeviceSet devices, PathProber paths, boo
     /// <summary>Whether a device's evidence is a state that it reads. Self-fencing rests on time instead.</summary>
     public static bool ReadsState(FenceAgentDescription about) => about.Kind is FenceAgentKind.Power or FenceAgentKind.Fabric;
 
-    /// <summary>The API refuses such a pair, but a file or an earlier release may hold one.</summary>
+    /// <summary>The API refuses to add such a pair, but a change, a file or an earlier release can make one.</summary>
     private async Task RequireOwnAsync(
         FenceDevice device, FenceAgentDescription about, string target, CancellationToken cancellation)
     {

@@ -22,7 +22,7 @@ internal static class SharedTargets
     public static string Complaint(FenceDevice device, FenceDevice other, (string Own, string Other) targets) =>
         $"Fence device '{device.Name}': it would switch the same machine or plug for {targets.Own} as "
         + $"device '{other.Name}' does for {targets.Other}. "
-        + $"Correct its address or plug, or first change or disable '{other.Name}'.";
+        + "Neither gives evidence while that is so. Correct the address or plug of one of them.";
 
     // If the agent does not say what it switches, equal parameters with an equal plug are the same thing.
     private static IEnumerable<(string Target, string Key)> Switched(FenceDevice device, FenceAgentDescription? about)

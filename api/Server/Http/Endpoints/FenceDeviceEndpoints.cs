@@ -165,12 +165,11 @@ internal static class FenceDeviceEndpoints
         }
 
         timeouts.Fit(about);
-        string[] errors =
-        [
-            .. timeouts.Errors,
-            .. DeviceEntries.Strays(config, device, about, view),
-            .. await DeviceOverlap.FindAsync(device, about, view, engine, cancellation).ConfigureAwait(false),
-        ];
+
+        // Two addresses are exchanged one device at a time. In between neither device gives evidence, so a change is only warned of.
+        List<string> overlaps = await DeviceOverlap.FindAsync(device, about, view, engine, cancellation).ConfigureAwait(false);
+        bool isNew = view.FindDevice(config.Name) is null;
+        string[] errors = [.. timeouts.Errors, .. DeviceEntries.Strays(config, device, about, view), .. isNew ? overlaps : []];
         if (errors.Length > 0)
         {
             throw Problems.InvalidDevice(config.Name, errors);
@@ -187,7 +186,7 @@ internal static class FenceDeviceEndpoints
         // Of a level of two supplies, the one whose device names nobody is left out, and the other one passes for the whole.
         bool areLabelsBorne = device.TargetLabels.Count == 0 || view.Targets.Any(target => !device.TargetLabels.Except(target.Node.Labels).Any());
         string[] unborne = areLabelsBorne ? [] : [$"Fence device '{config.Name}': no node bears all of its labels now. Correct them if it is a typing error."];
-        return [.. findings.Warnings, .. timeouts.Warnings, .. strangers, .. unborne];
+        return [.. findings.Warnings, .. timeouts.Warnings, .. overlaps, .. strangers, .. unborne];
     }
 
     private static void CheckVersion(string name, KnownDevice? present, ulong? basedOn)
