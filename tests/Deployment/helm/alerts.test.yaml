@@ -162,6 +162,7 @@ tests:
   - name: a device calls a running node off, although another level works
     interval: 30s
     input_series:
+      - { series: 'cluster_quorate{job="cluster",namespace="prod",instance="n1:7200"}', values: '1x20' }
       - { series: 'cluster_fence_path_wrong{job="cluster",namespace="prod",instance="n1:7200",node="n3",device="pdu",source="cluster"}', values: '0 0 0 1x20' }
       - { series: 'cluster_fence_path_wrong{job="cluster",namespace="prod",instance="n1:7200",node="n3",device="bmc",source="cluster"}', values: '0x20' }
     promql_expr_test:

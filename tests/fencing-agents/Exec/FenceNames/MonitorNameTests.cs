@@ -40,7 +40,7 @@ public sealed class MonitorNameTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_monitor_that_fails_is_repeated_once_before_it_is_believed_and_each_time_counted__monitor_timeout_max_retries()
+    public async Task A_monitor_that_fails_counts_at_once_and_each_time__monitor_timeout_max_retries()
     {
         _rack.Add("true1", "[ $action = status ] && [ -e $HERE/broken ] && { echo 'no answer' >&2; exit 1; }; [ \"$plug\" = break ] && touch $HERE/broken");
         Assert.True((await _rack.ProbeAsync("true1"))!.IsSound);
@@ -49,7 +49,7 @@ public sealed class MonitorNameTests : IAsyncDisposable
         var first = (await _rack.ProbeAsync("true1"))!;
         var second = (await _rack.ProbeAsync("true1"))!;
         var third = (await _rack.ProbeAsync("true1"))!;
-        Assert.Equal([(true, 1), (false, 2), (false, 3)], new[] { first, second, third }.Select(finding => (finding.IsSound, finding.FailuresInARow)));
+        Assert.Equal([(false, 1), (false, 2), (false, 3)], new[] { first, second, third }.Select(finding => (finding.IsSound, finding.FailuresInARow)));
     }
 
     [Fact]

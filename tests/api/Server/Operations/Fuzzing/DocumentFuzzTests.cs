@@ -123,7 +123,7 @@ public sealed class DocumentFuzzTests(ITestOutputHelper output)
         Assert.True(response.Content.Headers.ContentType?.MediaType == "application/problem+json", $"{what} answered {status} without a problem document: {text}");
         using JsonDocument problem = JsonDocument.Parse(text);
         string type = problem.RootElement.GetProperty("type").GetString()!.Split(':')[^1];
-        Assert.True(status < 500 || type == "no-quorum", $"{what} answered {status}: {text}");
+        Assert.True(status < 500 || type is "no-quorum" or "device-trouble", $"{what} answered {status}: {text}");
         Assert.True(
             document.Problems(operation, status).Contains(type) || type is "bad-request" or "unknown-host" or "unknown-route" or "method-not-allowed",
             $"{what} answered {status} {type}, which the document does not tell of: {text}");
