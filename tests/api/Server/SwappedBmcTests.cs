@@ -42,7 +42,8 @@ public sealed class SwappedBmcTests
         Assert.Contains("Nothing was asked of it", refused.GetProperty("detail").GetString(), StringComparison.Ordinal);
         Assert.True(two.PowerIsOn && three.PowerIsOn, "a machine was switched off");
 
-        // Put right, the operation that is still open ends by itself.
+        // Put right, the operation that is still open ends by itself. The simulated BMC stops no process.
+        nodes[2].Crash();
         await PutAsync(nodes, "n2", two.Port);
         await PutAsync(nodes, "n3", three.Port);
         JsonElement operation = await FencingNodes.ClosedAsync(nodes, url);
