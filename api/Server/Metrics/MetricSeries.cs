@@ -1,78 +1,60 @@
+using Prometheus;
+
 namespace Cluster.Api.Server.Metrics;
 
-/// <summary>The values of one metric under one set of labels. Safe for concurrent use.</summary>
-/// <param name="labels">As they are written, without braces.</param>
-/// <param name="bounds">A histogram's upper bounds, ascending; null for the other kinds.</param>
-internal sealed class MetricSeries(string labels, double[]? bounds)
+/// <summary>One series in prometheus-net's registry, cached because looking it up there allocates.</summary>
+/// <param name="create">Adds the series to the registry, with no value yet.</param>
+internal sealed class MetricSeries(Func<ChildBase> create)
 {
-    private readonly Lock _gate = new();
-    private readonly long[] _buckets = bounds is null ? [] : new long[bounds.Length + 1];
-    private double _value;
-    private long _count;
+    public ChildBase Child { get; private set; } = create();
 
-    public string Labels => labels;
+    /// <summary>The scrape in which an observable instrument last reported it.</summary>
+    public long SeenInScrape { get; set; }
 
-    /// <summary>The scrape in which an observable instrument last reported it; series that it no longer reports are not shown.</summary>
-    public long SeenInScrape { get; private set; }
-
-    public void Add(double delta)
+    /// <summary>Records a value of a counter or gauge.</summary>
+    public void Record(double value, MetricRecording recording)
     {
-        lock (_gate)
+        switch (Child, recording)
         {
-            _value += delta;
+            case (Gauge.Child gauge, MetricRecording.Add):
+                gauge.Inc(value);
+                break;
+            case (Gauge.Child gauge, MetricRecording.Set):
+                gauge.Set(value);
+                break;
+            // prometheus-net throws at a negative increment, and the exception would reach the code that is measured.
+            case (Counter.Child counter, MetricRecording.Add) when value >= 0:
+                counter.Inc(value);
+                break;
+            // An observed count falls when its source restarts, and Prometheus must see that reset.
+            case (Counter.Child counter, MetricRecording.Set):
+                (value < counter.Value ? Reset<Counter.Child>() : counter).IncTo(value);
+                break;
         }
     }
 
-    public void Set(double value, long scrape)
+    /// <summary>Replaces the buckets and the sum of a histogram. Only between scrapes.</summary>
+    /// <param name="counted">What it is to show.</param>
+    /// <param name="bounds">Its upper bounds: at least one, and none negative.</param>
+    public void Replace(CountedDistribution counted, double[] bounds)
     {
-        lock (_gate)
+        Histogram.Child histogram = Reset<Histogram.Child>();
+        for (int at = 0; at < counted.Counts.Length; at++)
         {
-            _value = value;
-            SeenInScrape = scrape;
+            histogram.Observe(at < bounds.Length ? bounds[at] : Math.BitIncrement(bounds[^1]), counted.Counts[at]);
         }
+
+        // prometheus-net can't set a sum; it adds value * count. The first call makes the sum exactly 0, the second exactly the
+        // counted one. Neither value is positive, so both go to the first bucket, where their counts cancel.
+        histogram.Observe(-histogram.Sum, 1);
+        histogram.Observe(-Math.Max(counted.Sum, 0), -1);
     }
 
-    public void Observe(double value)
+    private T Reset<T>()
+        where T : ChildBase
     {
-        int bucket = Array.BinarySearch(bounds!, value);
-        lock (_gate)
-        {
-            _buckets[bucket < 0 ? ~bucket : bucket]++;
-            _value += value;
-            _count++;
-        }
-    }
-
-    public void Replace(long[] buckets, double sum, long scrape)
-    {
-        lock (_gate)
-        {
-            buckets.CopyTo(_buckets, 0);
-            _value = sum;
-            _count = buckets.Sum();
-            SeenInScrape = scrape;
-        }
-    }
-
-    /// <summary>The value of a counter or gauge; the sum of a histogram.</summary>
-    public double Value
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _value;
-            }
-        }
-    }
-
-    /// <summary>A consistent copy of a histogram: counts for each bucket alone, the sum and the number of observations.</summary>
-    public (double Sum, long Count) ReadHistogram(Span<long> buckets)
-    {
-        lock (_gate)
-        {
-            _buckets.CopyTo(buckets);
-            return (_value, _count);
-        }
+        Child.Remove();
+        Child = create();
+        return (T)Child;
     }
 }

@@ -1,16 +1,18 @@
 using System.Buffers;
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
+using Prometheus;
 
 namespace Cluster.Api.Server.Metrics;
 
 /// <summary>
-/// Listens to every <see cref="Meter"/> of the process and writes what it heard in Prometheus' text exposition format 0.0.4. Instruments of
-/// the same name and kind share one metric.
+/// Listens to every <see cref="Meter"/> of the process and feeds a prometheus-net registry of its own, which writes the text
+/// exposition format 0.0.4. Instruments of the same name and kind share one metric. prometheus-net's own adapter is not used:
+/// it changes names and types, and keeps series that are no longer reported.
 /// </summary>
 internal sealed partial class MetricsCollector : IDisposable
 {
-    public const string ContentType = "text/plain; version=0.0.4; charset=utf-8";
+    public const string ContentType = PrometheusConstants.TextContentTypeWithVersionAndEncoding;
 
     private const int MostFamilies = 1000;
     private const int MostRecordedSeries = 500;
@@ -27,7 +29,9 @@ internal sealed partial class MetricsCollector : IDisposable
     private readonly ConcurrentDictionary<string, MetricFamily> _families = new(StringComparer.Ordinal);
     private readonly MeterListener _listener = new();
     private readonly Lock _scrapeGate = new();
-    private readonly ExpositionWriter _text = new();
+    private readonly CollectorRegistry _registry = Prometheus.Metrics.NewCustomRegistry();
+    private readonly MetricFactory _factory;
+    private readonly MemoryStream _text = new();
     private readonly ILogger<MetricsCollector> _log;
     private readonly Func<Meter, bool> _accepts;
     private long _scrape;
@@ -39,6 +43,11 @@ internal sealed partial class MetricsCollector : IDisposable
     {
         _log = log;
         _accepts = accepts ?? (_ => true);
+        _factory = Prometheus.Metrics.WithCustomRegistry(_registry);
+        // By default each measurement within a trace allocates an exemplar, which this format can't show.
+        _factory.ExemplarBehavior = ExemplarBehavior.NoExemplars();
+        // Initializes the library here, not on the thread that records first: that may be the node's loop.
+        ReportLosses();
         _listener.InstrumentPublished = Published;
         _listener.SetMeasurementEventCallback<byte>((_, value, tags, state) => Record(value, tags, state));
         _listener.SetMeasurementEventCallback<short>((_, value, tags, state) => Record(value, tags, state));
@@ -71,28 +80,54 @@ internal sealed partial class MetricsCollector : IDisposable
             }
 
             ReadCounted();
-            _text.Clear();
-            ProcessMetrics.Write(_text);
-            long dropped = 0;
-            foreach (MetricFamily family in _families.Values.OrderBy(family => family.Name, StringComparer.Ordinal))
-            {
-                family.ForgetUnseen(_scrape);
-                _text.Write(family);
-                dropped += family.Dropped;
-            }
-
-            _text.WriteSingle(
-                "cluster_metrics_dropped_measurements_total", MetricKind.Counter, "Measurements not kept because their metric has too many series.", dropped);
-            _text.WriteSingle(
-                "cluster_metrics_refused_instruments_total",
-                MetricKind.Counter,
-                "Instruments not shown because their name is taken by another kind, or there are too many.",
-                Interlocked.Read(ref _refusedInstruments));
-            output.Write(_text.Written);
+            ProcessMetrics.Read(Report);
+            ReportLosses();
+            WriteRegistry();
+            output.Write(_text.GetBuffer().AsSpan(0, (int)_text.Length));
         }
     }
 
     public void Dispose() => _listener.Dispose();
+
+    private void WriteRegistry()
+    {
+        MetricFamily[] families = [.. _families.Values];
+        foreach (MetricFamily family in families)
+        {
+            family.ForgetUnseen(_scrape);
+            family.Observations.Close();
+        }
+
+        try
+        {
+            // Completes at once, since the stream is memory. A slow client therefore holds no lock.
+            _text.SetLength(0);
+            _registry.CollectAndExportAsTextAsync(_text).GetAwaiter().GetResult();
+        }
+        finally
+        {
+            Array.ForEach(families, family => family.Observations.Open());
+        }
+    }
+
+    private void ReportLosses()
+    {
+        Report(
+            "cluster_metrics_dropped_measurements_total",
+            MetricKind.Counter,
+            "Measurements not kept because their metric has too many series.",
+            _families.Sum(family => family.Value.Dropped));
+        Report(
+            "cluster_metrics_refused_instruments_total",
+            MetricKind.Counter,
+            "Instruments not shown because their name is taken by another kind, or there are too many.",
+            Interlocked.Read(ref _refusedInstruments));
+    }
+
+    /// <summary>Shows, in this scrape, a value that has no instrument and no labels.</summary>
+    private void Report(string name, MetricKind kind, string help, double value) => _families
+        .GetOrAdd(name, _ => new MetricFamily(_factory, new MetricName(name, 1), kind, help, observed: true, [], 1))
+        .Record(value, [], MetricRecording.Set, _scrape);
 
     private void Published(Instrument instrument, MeterListener listener)
     {
@@ -110,12 +145,12 @@ internal sealed partial class MetricsCollector : IDisposable
         MetricName name = MetricName.Of(instrument.Name, instrument.Unit, known.kind);
         bool full = _families.Count >= MostFamilies && !_families.ContainsKey(name.Text);
         MetricFamily? family = full ? null : _families.GetOrAdd(name.Text, _ => new MetricFamily(
-            name.Text,
+            _factory,
+            name,
             known.kind,
             string.IsNullOrWhiteSpace(instrument.Description) ? $"{instrument.Name} of meter {instrument.Meter.Name}." : instrument.Description,
-            name.Scale,
             instrument.IsObservable,
-            known.kind == MetricKind.Histogram ? Bounds(instrument, name) : null,
+            known.kind == MetricKind.Histogram ? Bounds(instrument, name) : [],
             instrument.IsObservable ? MostObservedSeries : MostRecordedSeries));
         if (family is null || family.Kind != known.kind || family.Observed != instrument.IsObservable)
         {

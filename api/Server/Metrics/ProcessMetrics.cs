@@ -12,11 +12,12 @@ internal static class ProcessMetrics
 
     private static double? s_bootTime;
 
-    public static void Write(ExpositionWriter text)
+    /// <param name="report">Receives each metric's name, kind, help text and value.</param>
+    public static void Read(Action<string, MetricKind, string, double> report)
     {
         try
         {
-            WriteFromProc(text);
+            ReadProc(report);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or FormatException)
         {
@@ -24,22 +25,22 @@ internal static class ProcessMetrics
         }
     }
 
-    private static void WriteFromProc(ExpositionWriter text)
+    private static void ReadProc(Action<string, MetricKind, string, double> report)
     {
         string stat = Encoding.UTF8.GetString(File.ReadAllBytes("/proc/self/stat"));
         // The second field, the name, may hold spaces and parentheses; the third begins after the last parenthesis.
         string[] fields = stat[(stat.LastIndexOf(')') + 2)..].Split(' ');
         double Field(int number) => double.Parse(fields[number - 3], CultureInfo.InvariantCulture);
 
-        text.WriteSingle(
+        report(
             "process_cpu_seconds_total", MetricKind.Counter, "Processor time used, user and system.", (Field(14) + Field(15)) / TicksPerSecond);
-        text.WriteSingle("process_threads", MetricKind.Gauge, "Threads of the process.", Field(20));
-        text.WriteSingle("process_virtual_memory_bytes", MetricKind.Gauge, "Virtual memory size.", Field(23));
-        text.WriteSingle(
+        report("process_threads", MetricKind.Gauge, "Threads of the process.", Field(20));
+        report("process_virtual_memory_bytes", MetricKind.Gauge, "Virtual memory size.", Field(23));
+        report(
             "process_resident_memory_bytes", MetricKind.Gauge, "Resident memory size.", Field(24) * Environment.SystemPageSize);
-        text.WriteSingle(
+        report(
             "process_start_time_seconds", MetricKind.Gauge, "When the process was started, in seconds since 1970.", (s_bootTime ??= BootTime()) + (Field(22) / TicksPerSecond));
-        text.WriteSingle("process_open_fds", MetricKind.Gauge, "Open file descriptors.", OpenFiles.Count());
+        report("process_open_fds", MetricKind.Gauge, "Open file descriptors.", OpenFiles.Count());
     }
 
     private static double BootTime()

@@ -174,7 +174,7 @@ public sealed class MetricsTests : IDisposable
     public void A_scrape_leaves_no_garbage_for_the_lines_that_it_writes()
     {
         Histogram<double> waits = _meter.CreateHistogram<double>("cluster.waits", "s", "Waits.");
-        for (int peer = 0; peer < 200; peer++)
+        for (int peer = 0; peer < 500; peer++)
         {
             waits.Record(0.1, new KeyValuePair<string, object?>("peer", peer));
         }
