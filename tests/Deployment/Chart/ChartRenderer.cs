@@ -1,19 +1,16 @@
 using System.Collections.Concurrent;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Cluster.Tests.DevCluster;
 using Cluster.Tests.Support;
 
 namespace Cluster.Chart.Tests;
 
-/// <summary>Renders the chart by the program in <c>tests/Deployment/helm/render</c>, which is built once for all tests.</summary>
+/// <summary>Renders the chart with helm, without a Kubernetes API server.</summary>
 internal static class ChartRenderer
 {
-    private const string DebianLibraries = "/usr/share/gocode";
-    private static readonly TimeSpan s_deadline = TimeSpan.FromMinutes(5);
-    private static readonly string[] s_libraries = ["github.com/Masterminds/sprig", "github.com/xeipuuv/gojsonschema", "sigs.k8s.io/yaml"];
     private static readonly string s_tests = Path.Combine(RepositoryLayout.Root, "tests", "Deployment", "helm");
-    private static readonly string s_chart = Path.Combine(AppContext.BaseDirectory, "chart");
-    private static readonly string s_program = Path.Combine(AppContext.BaseDirectory, "render");
-    private static readonly Lazy<Task> s_built = new(BuildAsync);
+    private static readonly string s_chart = Path.Combine(RepositoryLayout.Root, "helm", "cluster");
     private static readonly ConcurrentDictionary<string, Lazy<Task<ManifestSet>>> s_sets = new(StringComparer.Ordinal);
 
     /// <summary>The files of a folder of value sets, by their names.</summary>
@@ -21,8 +18,8 @@ internal static class ChartRenderer
 
     public static string PathOf(params string[] names) => Path.Combine([s_tests, .. names]);
 
-    /// <summary>One of the chart's own files, as it was rendered with.</summary>
-    public static Task<string> FileAsync(string name) => File.ReadAllTextAsync(Path.Combine(s_chart, "files", name));
+    /// <summary>One of the chart's own files.</summary>
+    public static Task<string> FileAsync(string path) => File.ReadAllTextAsync(Path.Combine(s_chart, path));
 
     /// <summary>The manifests for a good set of values, rendered once.</summary>
     public static Task<ManifestSet> ManifestsAsync(string values) => s_sets.GetOrAdd(values, name => new Lazy<Task<ManifestSet>>(async () =>
@@ -32,61 +29,47 @@ internal static class ChartRenderer
         return ManifestSet.Parse(result.Output);
     })).Value;
 
-    public static async Task<ProcessResult> RunAsync(string folder, string values, params string[] options)
-    {
-        SkipWithoutGo();
-        await s_built.Value;
-        return await ProcessRunner.RunAsync(s_program, [.. options, s_chart, PathOf(folder, values)], s_deadline);
-    }
+    public static Task<ProcessResult> RunAsync(string folder, string values, string release = "test", string space = "default") =>
+        HelmAsync("template", release, s_chart, "--namespace", space, "--values", PathOf(folder, values));
 
-    private static void SkipWithoutGo()
+    /// <summary>What helm prints after an installation.</summary>
+    public static async Task<string> NotesAsync(string values)
     {
-        Assert.SkipUnless(Programs.Installed("go"), Programs.Missing("go"));
-        string[] missing = [.. s_libraries.Where(library => !Directory.Exists(Path.Combine(DebianLibraries, "src", library)))];
-        Assert.SkipUnless(missing.Length == 0, $"not installed: the Go libraries {string.Join(", ", missing)}");
-    }
-
-    private static async Task BuildAsync()
-    {
-        CopyChart();
-
-        // Debian's libraries stand in a GOPATH, so nothing is fetched.
-        ProcessResult result = await ProcessRunner.RunAsync(
-            "env",
-            [
-                "-C", PathOf("render"), "GO111MODULE=off", "GOFLAGS=-p=1", $"GOPATH={DebianLibraries}", $"GOCACHE={Path.Combine(AppContext.BaseDirectory, "go-cache")}",
-                "go", "build", "-o", s_program, ".",
-            ],
-            s_deadline);
+        ProcessResult result = await HelmAsync(
+            "install", "test", s_chart, "--dry-run=client", "--output", "json", "--values", PathOf("values", values));
         Assert.True(result.ExitCode == 0, result.Error);
+        return JsonNode.Parse(result.Output).Text("info", "notes");
     }
 
-    /// <summary>A copy, because alerts and dashboard may not be there and are then stood in for.</summary>
-    private static void CopyChart()
+    /// <summary>
+    /// Renders over installed objects. Without an API server <c>lookup</c> finds nothing, so a copy of the chart looks up the
+    /// same four keys in a file. <see cref="InstallTests"/> covers <c>lookup</c> itself.
+    /// </summary>
+    public static async Task<ProcessResult> UpgradeAsync(string values, ManifestSet installed)
     {
-        if (Directory.Exists(s_chart))
+        using TemporaryFolder copy = new();
+        foreach (string file in Directory.GetFiles(s_chart, "*", SearchOption.AllDirectories))
         {
-            Directory.Delete(s_chart, recursive: true);
+            string target = copy[Path.GetRelativePath(s_chart, file)];
+            Directory.CreateDirectory(Path.GetDirectoryName(target)!);
+            await File.WriteAllTextAsync(target, Regex.Replace(
+                await File.ReadAllTextAsync(file),
+                ":= lookup (.*) -}}",
+                """:= dig (list $1 | join " ") dict (.Files.Get "installed.json" | fromJson) -}}"""));
         }
 
-        string source = Path.Combine(RepositoryLayout.Root, "helm", "cluster");
-        foreach (string file in Directory.GetFiles(source, "*", SearchOption.AllDirectories))
-        {
-            Copy(file, Path.Combine(s_chart, Path.GetRelativePath(source, file)));
-        }
-
-        foreach (string fixture in Directory.GetFiles(PathOf("fixtures")))
-        {
-            Copy(fixture, Path.Combine(s_chart, "files", Path.GetFileName(fixture)));
-        }
+        JsonObject objects = new(installed.All.Select(one => new KeyValuePair<string, JsonNode?>(
+            $"{one.Text("apiVersion")} {one.Text("kind")} default {one.Name()}", one.DeepClone())));
+        await File.WriteAllTextAsync(copy["installed.json"], objects.ToJsonString());
+        return await HelmAsync("template", "test", copy.Path, "--is-upgrade", "--values", PathOf("values", values));
     }
 
-    private static void Copy(string from, string to)
+    /// <summary>Runs helm with an empty environment and home, so that it finds no real cluster and no plug-in.</summary>
+    private static async Task<ProcessResult> HelmAsync(params string[] arguments)
     {
-        Directory.CreateDirectory(Path.GetDirectoryName(to)!);
-        if (!File.Exists(to))
-        {
-            File.Copy(from, to);
-        }
+        Assert.SkipUnless(Programs.Installed("helm"), Programs.Missing("helm"));
+        using TemporaryFolder home = new();
+        return await ProcessRunner.RunAsync(
+            "env", ["-i", $"HOME={home.Path}", Programs.Find("helm")!, .. arguments], TimeSpan.FromMinutes(2));
     }
 }

@@ -27,10 +27,10 @@ internal sealed class ManifestSet(string text, IReadOnlyList<JsonNode> all)
     public static ManifestSet Parse(string text) => new(
         text, [.. text.Split("\n---\n").Select(document => ParseOne(document)).OfType<JsonNode>()]);
 
-    /// <summary>Any YAML as JSON; all scalars are text.</summary>
+    /// <summary>Any YAML as JSON; all scalars are text. A duplicate key fails: helm and Kubernetes would silently take one.</summary>
     public static JsonNode? ParseOne(string yaml)
     {
-        object? content = new DeserializerBuilder().Build().Deserialize(yaml.StartsWith("---\n", StringComparison.Ordinal) ? yaml[4..] : yaml);
+        object? content = new DeserializerBuilder().WithDuplicateKeyChecking().Build().Deserialize(yaml.StartsWith("---\n", StringComparison.Ordinal) ? yaml[4..] : yaml);
         return JsonNode.Parse(new SerializerBuilder().JsonCompatible().Build().Serialize(content));
     }
 }

@@ -53,7 +53,7 @@ public sealed class PodTests
     [Fact]
     public async Task In_a_pod_clusterctl_believes_the_certificates_that_the_guide_makes_for_the_others()
     {
-        ProcessResult rendered = await ChartRenderer.RunAsync("values", "defaults.yaml", "-release", "locks", "-namespace", "locks");
+        ProcessResult rendered = await ChartRenderer.RunAsync("values", "defaults.yaml", release: "locks", space: "locks");
         var set = ManifestSet.Parse(rendered.Output);
         JsonNode file = ManifestSet.ParseOne(set.Of("ConfigMap").First().Text("data", "locks-cluster-1.yaml"))!;
         string guide = await File.ReadAllTextAsync(Path.Combine(RepositoryLayout.Root, "docs", "kubernetes.md"));

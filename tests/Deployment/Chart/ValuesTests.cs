@@ -20,16 +20,20 @@ public sealed class ValuesTests
     }
 
     [Fact]
+    public async Task The_default_values_have_no_duplicate_key() =>
+        Assert.NotNull(ManifestSet.ParseOne(await ChartRenderer.FileAsync("values.yaml")));
+
+    [Fact]
     public async Task Alerts_and_dashboard_go_over_word_for_word_but_for_where_links_lead()
     {
         ManifestSet set = await ChartRenderer.ManifestsAsync("monitoring.yaml");
         JsonNode rules = Assert.Single(set.Of("PrometheusRule"));
         Assert.NotEmpty(rules.Items("spec", "groups"));
-        string alerts = (await ChartRenderer.FileAsync("alerts.yaml")).Replace("runbook_url: docs/", "runbook_url: https://wiki.example/cluster/", StringComparison.Ordinal);
+        string alerts = (await ChartRenderer.FileAsync("files/alerts.yaml")).Replace("runbook_url: docs/", "runbook_url: https://wiki.example/cluster/", StringComparison.Ordinal);
         Assert.True(JsonNode.DeepEquals(ManifestSet.ParseOne(alerts), rules.At("spec")));
         JsonNode dashboard = Assert.Single(set.Of("ConfigMap"), map => map.Name().EndsWith("-dashboard", StringComparison.Ordinal));
         string json = dashboard.At("data")!.AsObject().Single().Value!.ToString();
-        Assert.True(JsonNode.DeepEquals(JsonNode.Parse(await ChartRenderer.FileAsync("dashboard.json")), JsonNode.Parse(json)));
+        Assert.True(JsonNode.DeepEquals(JsonNode.Parse(await ChartRenderer.FileAsync("files/dashboard.json")), JsonNode.Parse(json)));
         Assert.Empty((await ChartRenderer.ManifestsAsync("defaults.yaml")).Of("PrometheusRule"));
     }
 
@@ -51,10 +55,9 @@ public sealed class ValuesTests
     [InlineData("monitoring.yaml", null)]
     public async Task An_upgrade_leaves_the_founders_as_they_are(string values, string? refusal)
     {
-        using var folder = new TemporaryFolder();
         string installed = (await ChartRenderer.ManifestsAsync("defaults.yaml")).Text;
-        await File.WriteAllTextAsync(folder["installed"], installed.Replace("\nkind: StatefulSet\n", "\nkind: StatefulSet\nstatus: { readyReplicas: 3 }\n", StringComparison.Ordinal));
-        ProcessResult result = await ChartRenderer.RunAsync("values", values, "-installed", folder["installed"]);
+        string ready = installed.Replace("\nkind: StatefulSet\n", "\nkind: StatefulSet\nstatus: { readyReplicas: 3 }\n", StringComparison.Ordinal);
+        ProcessResult result = await ChartRenderer.UpgradeAsync(values, ManifestSet.Parse(ready));
         Assert.Equal(refusal is null ? 0 : 1, result.ExitCode);
         Assert.Contains(refusal ?? "", result.Error, StringComparison.Ordinal);
     }
@@ -64,8 +67,8 @@ public sealed class ValuesTests
     [InlineData("defaults.yaml", "test-cluster-peers", "No fence device")]
     public async Task Notes_warn_of_what_is_open(string values, params string[] warnings)
     {
-        ProcessResult result = await ChartRenderer.RunAsync("values", values, "-notes");
-        Assert.All(warnings, warning => Assert.Contains(warning, result.Output, StringComparison.Ordinal));
+        string notes = await ChartRenderer.NotesAsync(values);
+        Assert.All(warnings, warning => Assert.Contains(warning, notes, StringComparison.Ordinal));
     }
 
     private static string PlaceOf(JsonNode statefulSet) => statefulSet

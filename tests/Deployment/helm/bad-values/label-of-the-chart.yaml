@@ -1,2 +1,2 @@
-# refused: podLabels
+# refused: app.kubernetes.io/name
 podLabels: { app.kubernetes.io/name: other }
