@@ -48,6 +48,9 @@ internal sealed record CliConsole(
             ColorSystem = Colours ? ColorSystemSupport.Standard : ColorSystemSupport.NoColors,
             Interactive = InteractionSupport.No,
             Out = new AnsiConsoleOutput(Out),
+
+            // The default ones switch escape codes on under some CI services, even in a pipe.
+            Enrichment = new ProfileEnrichment { UseDefaultEnrichers = false },
         });
         console.Profile.Width = Width;
         return console;
