@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Net.ServerSentEvents;
 using System.Text.Json;
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Cli.Output;
@@ -90,16 +91,16 @@ internal sealed class EventsCommand(CommonOptions common, CliConsole console)
                 using HttpResponseMessage response = await api.StreamAsync(after, cancellation).ConfigureAwait(false);
                 connected = true;
                 var stream = new SseStream(await response.Content.ReadAsStreamAsync(cancellation).ConfigureAwait(false), Patience);
-                await foreach (SseMessage message in stream.ReadAsync(cancellation).ConfigureAwait(false))
+                await foreach (SseItem<string> message in stream.EventsAsync(cancellation).ConfigureAwait(false))
                 {
-                    after = message.Id ?? after;
+                    after = message.EventId ?? after;
                     using JsonDocument document = JsonDocument.Parse(message.Data);
-                    if (message.Event == "reset")
+                    if (message.EventType == "reset")
                     {
                         await console.Error.WriteLineAsync(
                             $"Events up to {document.RootElement.GetProperty("trimmedThrough").GetString()} are not retained any more; going on after {after}.").ConfigureAwait(false);
                     }
-                    else if (message.Event == "behind")
+                    else if (message.EventType == "behind")
                     {
                         await console.Error.WriteLineAsync($"Events came faster than they were read; reading again after {after}.").ConfigureAwait(false);
                     }

@@ -1,3 +1,5 @@
+using System.Net.ServerSentEvents;
+
 namespace Cluster.Api.Cli.Http;
 
 /// <summary>Listens to the event stream and says that something happened; not what. A stream that breaks is opened again.</summary>
@@ -21,7 +23,7 @@ internal sealed class ChangeListener(ApiClient api) : IDisposable
                 using HttpResponseMessage response = await api.StreamAsync("now", cancellation).ConfigureAwait(false);
                 _happened.Release();
                 var stream = new SseStream(await response.Content.ReadAsStreamAsync(cancellation).ConfigureAwait(false), Patience);
-                await foreach (SseMessage _ in stream.ReadAsync(cancellation).ConfigureAwait(false))
+                await foreach (SseItem<string> _ in stream.EventsAsync(cancellation).ConfigureAwait(false))
                 {
                     _happened.Release();
                 }

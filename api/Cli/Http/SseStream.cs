@@ -1,66 +1,62 @@
-using System.Runtime.CompilerServices;
-using System.Text;
+using System.Net.ServerSentEvents;
 
 namespace Cluster.Api.Cli.Http;
 
-/// <summary>Reads server-sent events (HTML Living Standard §9.2.6).</summary>
-/// <param name="stream">The body of the answer.</param>
-/// <param name="patience">Silence longer than this, comments included, means that the connection is dead.</param>
-internal sealed class SseStream(Stream stream, TimeSpan patience)
+/// <summary>
+/// The body of an event stream, with the two limits that <see cref="SseParser"/> lacks. They apply to bytes, below the parser,
+/// because it drops the comments that show an idle connection to be alive.
+/// </summary>
+internal sealed class SseStream(Stream body, TimeSpan silenceTimeout, TimeProvider? time = null) : Stream
 {
+    public const int MaxEventBytes = 16 << 20;
+
+    private int _eventBytes;
+
+    public override bool CanRead => true;
+
+    public override bool CanSeek => false;
+
+    public override bool CanWrite => false;
+
+    public override long Length => throw new NotSupportedException();
+
+    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
+
     /// <exception cref="IOException">The stream ended or fell silent.</exception>
-    public async IAsyncEnumerable<SseMessage> ReadAsync([EnumeratorCancellation] CancellationToken cancellation)
+    /// <exception cref="CliException">An event is too large.</exception>
+    public IAsyncEnumerable<SseItem<string>> EventsAsync(CancellationToken cancellation) =>
+        SseParser.Create(this).EnumerateAsync(cancellation);
+
+    public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        using var reader = new StreamReader(stream);
-        string? name = null;
-        string? id = null;
-        var data = new StringBuilder();
-        while (true)
-        {
-            string line = await LineAsync(reader, cancellation).ConfigureAwait(false);
-            if (line.Length == 0)
-            {
-                if (data.Length > 0)
-                {
-                    yield return new SseMessage(name, id, data.ToString());
-                }
-
-                name = null;
-                data.Clear();
-                continue;
-            }
-
-            int colon = line.IndexOf(':', StringComparison.Ordinal);
-            string field = colon < 0 ? line : line[..colon];
-            string value = colon < 0 ? "" : line[(colon + 1)..].TrimStart(' ');
-            switch (field)
-            {
-                case "event":
-                    name = value;
-                    break;
-                case "id":
-                    id = value;
-                    break;
-                case "data":
-                    data.Append(data.Length > 0 ? "\n" : "").Append(value);
-                    break;
-                default:
-                    break;
-            }
-        }
-    }
-
-    private async Task<string> LineAsync(StreamReader reader, CancellationToken cancellation)
-    {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(patience);
+        using var silence = new CancellationTokenSource(silenceTimeout, time ?? TimeProvider.System);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, silence.Token);
         try
         {
-            return await reader.ReadLineAsync(limit.Token).ConfigureAwait(false) ?? throw new IOException("the stream ended");
+            int count = await body.ReadAsync(buffer, limit.Token).ConfigureAwait(false);
+            int end = buffer.Span[..count].LastIndexOf("\n\n"u8);
+            _eventBytes = end < 0 ? _eventBytes + count : count - end;
+            if (_eventBytes > MaxEventBytes)
+            {
+                throw new CliException(
+                    ExitCode.Refused, $"An event is larger than {MaxEventBytes >> 20} MiB. Check the daemon's address.");
+            }
+
+            return count > 0 ? count : throw new IOException("the stream ended");
         }
-        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             throw new IOException("the stream fell silent");
         }
     }
+
+    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+    public override void SetLength(long value) => throw new NotSupportedException();
+
+    public override void Flush() => throw new NotSupportedException();
 }

@@ -1,9 +1,9 @@
-using System.Text;
+using System.Net.ServerSentEvents;
 using System.Text.Json;
 
 namespace Cluster.Api.Server.Tests.Support;
 
-internal sealed record SseEvent(string? Event, string? Id, string Data)
+internal sealed record SseEvent(string Event, string? Id, string Data)
 {
     public JsonElement Json()
     {
@@ -12,9 +12,13 @@ internal sealed record SseEvent(string? Event, string? Id, string Data)
     }
 }
 
-/// <summary>Reads a stream of server-sent events, each with a deadline.</summary>
-internal sealed class SseReader(HttpResponseMessage response, StreamReader reader) : IAsyncDisposable
+/// <summary>Reads either the events of a stream or its comments, which the parser drops; each with a deadline.</summary>
+internal sealed class SseReader(HttpResponseMessage response, Stream body) : IAsyncDisposable
 {
+    private static readonly TimeSpan s_deadline = TimeSpan.FromSeconds(20);
+    private readonly IAsyncEnumerator<SseItem<string>> _events = SseParser.Create(body).EnumerateAsync().GetAsyncEnumerator();
+    private readonly StreamReader _lines = new(body);
+
     public static async Task<SseReader> OpenAsync(HttpClient client, string path, string? lastEventId = null)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, path);
@@ -26,42 +30,19 @@ internal sealed class SseReader(HttpResponseMessage response, StreamReader reade
 
         HttpResponseMessage response = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
         Assert.Equal("text/event-stream", response.Content.Headers.ContentType?.MediaType);
-        return new SseReader(response, new StreamReader(await response.Content.ReadAsStreamAsync()));
+        return new SseReader(response, await response.Content.ReadAsStreamAsync());
     }
 
-    public async Task<SseEvent> NextAsync()
-    {
-        string? name = null;
-        string? id = null;
-        var data = new StringBuilder();
-        while (true)
-        {
-            string line = await LineAsync();
-            if (line.Length == 0 && data.Length > 0)
-            {
-                return new SseEvent(name, id, data.ToString());
-            }
-
-            if (line.StartsWith("event: ", StringComparison.Ordinal))
-            {
-                name = line[7..];
-            }
-            else if (line.StartsWith("id: ", StringComparison.Ordinal))
-            {
-                id = line[4..];
-            }
-            else if (line.StartsWith("data: ", StringComparison.Ordinal))
-            {
-                data.Append(line[6..]);
-            }
-        }
-    }
+    public async Task<SseEvent> NextAsync() => await _events.MoveNextAsync().AsTask().WaitAsync(s_deadline)
+        ? new SseEvent(_events.Current.EventType, _events.Current.EventId, _events.Current.Data)
+        : throw new EndOfStreamException("the stream ended");
 
     public async Task<string> NextCommentAsync()
     {
         while (true)
         {
-            string line = await LineAsync();
+            string line = await _lines.ReadLineAsync().WaitAsync(s_deadline)
+                ?? throw new EndOfStreamException("the stream ended");
             if (line.StartsWith(": ", StringComparison.Ordinal))
             {
                 return line[2..];
@@ -72,10 +53,10 @@ internal sealed class SseReader(HttpResponseMessage response, StreamReader reade
     /// <summary>Reads to the end. False if the stream is still open at the deadline; throws if the connection is cut.</summary>
     public async Task<bool> EndsAsync()
     {
-        using CancellationTokenSource deadline = new(TimeSpan.FromSeconds(20));
+        using CancellationTokenSource deadline = new(s_deadline);
         try
         {
-            await reader.ReadToEndAsync(deadline.Token);
+            await _lines.ReadToEndAsync(deadline.Token);
             return true;
         }
         catch (OperationCanceledException) when (deadline.IsCancellationRequested)
@@ -86,11 +67,8 @@ internal sealed class SseReader(HttpResponseMessage response, StreamReader reade
 
     public ValueTask DisposeAsync()
     {
-        reader.Dispose();
+        _lines.Dispose();
         response.Dispose();
         return ValueTask.CompletedTask;
     }
-
-    private async Task<string> LineAsync() =>
-        await reader.ReadLineAsync().WaitAsync(TimeSpan.FromSeconds(20)) ?? throw new EndOfStreamException("the stream ended");
 }

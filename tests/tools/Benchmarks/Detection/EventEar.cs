@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Net.ServerSentEvents;
 using System.Text.Json;
 using Cluster.Api.Contract;
 using Cluster.Tests.DevCluster;
@@ -57,12 +58,11 @@ internal sealed class EventEar : IAsyncDisposable
                 using HttpRequestMessage request = new(HttpMethod.Get, new Uri(_node.ApiUrl, $"/v1/events?after={last}"));
                 request.Headers.Accept.ParseAdd("text/event-stream");
                 using HttpResponseMessage answer = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, _stop.Token);
-                using StreamReader reader = new(await answer.Content.ReadAsStreamAsync(_stop.Token));
-                while (await reader.ReadLineAsync(_stop.Token) is { } line)
+                Stream body = await answer.Content.ReadAsStreamAsync(_stop.Token);
+                await foreach (SseItem<string> item in SseParser.Create(body).EnumerateAsync(_stop.Token))
                 {
                     long now = Stopwatch.GetTimestamp();
-                    if (line.StartsWith("data: ", StringComparison.Ordinal)
-                        && JsonSerializer.Deserialize(line["data: ".Length..], ApiJson.Default.CloudEvent) is { } cloudEvent)
+                    if (JsonSerializer.Deserialize(item.Data, ApiJson.Default.CloudEvent) is { } cloudEvent)
                     {
                         Heard.Enqueue((cloudEvent, now));
                         last = cloudEvent.Id;
