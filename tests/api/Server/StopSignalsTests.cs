@@ -1,4 +1,5 @@
 using Cluster.Api.Server.Hosting;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Cluster.Api.Server.Tests;
 
@@ -8,7 +9,7 @@ public sealed class StopSignalsTests
     [Fact]
     public void Two_signals_at_once_are_one_wish()
     {
-        var time = new ManualTime();
+        var time = new FakeTimeProvider();
         using var signals = new StopSignals(time);
         signals.Received();
         Assert.True(signals.Stop.IsCompleted);

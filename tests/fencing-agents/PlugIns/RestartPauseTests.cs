@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Time.Testing;
+
 namespace Cluster.Fencing.PlugIns.Tests;
 
 public sealed class RestartPauseTests
@@ -5,7 +7,7 @@ public sealed class RestartPauseTests
     [Fact]
     public void The_first_short_life_costs_nothing_and_each_further_one_twice_as_much_up_to_half_a_minute()
     {
-        var time = new ManualTime();
+        var time = new FakeTimeProvider();
         var pause = new RestartPause(time);
         var pauses = new List<double>();
         for (int life = 0; life < 10; life++)

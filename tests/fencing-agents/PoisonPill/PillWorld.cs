@@ -1,3 +1,4 @@
+using Cluster.Fencing.Tests;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Cluster.Fencing.PoisonPill.Tests;
@@ -24,9 +25,9 @@ internal sealed class PillWorld : ISelfStopper
 
     public IReadOnlyList<FakeDisk> Disks { get; }
 
-    public ManualTime Time { get; } = new();
+    public CountingTime Time { get; } = new();
 
-    public TimeSpan Now => TimeSpan.FromTicks(Time.GetTimestamp());
+    public TimeSpan Now => Time.GetUtcNow() - Time.Start;
 
     /// <summary>The node's present life, as its core says.</summary>
     public ulong Present { get; set; } = Life;

@@ -1,10 +1,11 @@
 using Cluster.Fencing.Redfish.Session;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Cluster.Fencing.Redfish.Tests;
 
 public sealed class LoginGuardTests
 {
-    private readonly SteppedTime _time = new();
+    private readonly FakeTimeProvider _time = new();
     private readonly LoginGuard _guard;
 
     public LoginGuardTests() => _guard = new LoginGuard(_time);
@@ -35,7 +36,7 @@ public sealed class LoginGuardTests
     public void A_node_is_switched_sooner_than_it_is_looked_at()
     {
         _guard.Refused("a", null);
-        _time.Now += TimeSpan.FromSeconds(5);
+        _time.Advance(TimeSpan.FromSeconds(5));
         Assert.Equal(TimeSpan.Zero, _guard.Hold("a", LoginPurpose.Switch));
         Assert.Equal(TimeSpan.FromSeconds(55), _guard.Hold("a", LoginPurpose.Look));
     }
@@ -54,14 +55,5 @@ public sealed class LoginGuardTests
     {
         _guard.Refused("a", TimeSpan.FromSeconds(90));
         Assert.Equal(TimeSpan.FromSeconds(90), _guard.Hold("a", LoginPurpose.Switch));
-    }
-
-    private sealed class SteppedTime : TimeProvider
-    {
-        public TimeSpan Now { get; set; } = TimeSpan.FromHours(1);
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public override long GetTimestamp() => Now.Ticks;
     }
 }

@@ -1,10 +1,12 @@
+using Cluster.Fencing.Tests;
+
 namespace Cluster.Fencing.Watchdog.Tests;
 
 public sealed class WatchdogAgentTests
 {
     private static readonly SelfFencing s_known = new(17, TimeSpan.FromSeconds(11), TimeSpan.FromMilliseconds(770), 1.1);
     private static readonly TimeSpan s_wait = TimeSpan.FromMilliseconds(770 + 12_100 + 1_000);
-    private readonly ManualTime _time = new();
+    private readonly CountingTime _time = new();
 
     [Fact]
     public async Task Off_succeeds_when_lease_watchdog_and_margin_are_over_and_not_a_moment_before()
@@ -164,7 +166,7 @@ public sealed class WatchdogAgentTests
         "the agent to end its wait");
 
     /// <summary>A clock whose timers fire too early.</summary>
-    private sealed class EarlyTime(ManualTime time, TimeSpan by) : TimeProvider
+    private sealed class EarlyTime(TimeProvider time, TimeSpan by) : TimeProvider
     {
         public override long TimestampFrequency => time.TimestampFrequency;
 

@@ -7,6 +7,7 @@ using Cluster.Api.Server.Http;
 using Cluster.Api.Server.Tests.Support;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Cluster.Api.Server.Tests.Access;
 
@@ -100,7 +101,7 @@ public sealed class AuditTests : IDisposable
     [Fact]
     public void A_flood_of_refusals_is_counted_and_crowds_out_no_deed()
     {
-        var time = new ManualTime();
+        var time = new FakeTimeProvider();
         using ILoggerFactory logs = LoggerFactory.Create(_log.AddTo);
         var audit = new AuditLog(logs.CreateLogger<AuditLog>(), new ApiLimits { RefusalsLoggedPerMinute = 3 }, time);
         HttpRequest request = new DefaultHttpContext().Request;

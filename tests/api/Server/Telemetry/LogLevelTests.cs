@@ -2,6 +2,7 @@ using System.Text.Json;
 using Cluster.Api.Server.Telemetry;
 using Cluster.Api.Server.Tests.Support;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Cluster.Api.Server.Tests.Telemetry;
 
@@ -10,7 +11,7 @@ public sealed class LogLevelTests
     [Fact]
     public void A_level_for_a_while_gives_way_to_the_configured_one()
     {
-        var time = new ManualTime();
+        var time = new FakeTimeProvider();
         using var levels = new LogLevelSwitch(LogLevel.Information, time);
         Assert.False(levels.Allows("Cluster", LogLevel.Debug));
         levels.Change(LogLevel.Debug, TimeSpan.FromMinutes(10));
@@ -24,7 +25,7 @@ public sealed class LogLevelTests
     [Fact]
     public void The_end_of_a_choice_that_was_replaced_changes_nothing()
     {
-        var time = new ManualTime();
+        var time = new FakeTimeProvider();
         using var levels = new LogLevelSwitch(LogLevel.Information, time);
         levels.Change(LogLevel.Debug, TimeSpan.FromMinutes(10));
         levels.Change(LogLevel.Warning, period: null);
@@ -35,7 +36,7 @@ public sealed class LogLevelTests
     [Fact]
     public void Requests_are_logged_only_when_somebody_looks_for_trouble()
     {
-        using var levels = new LogLevelSwitch(LogLevel.Information, new ManualTime());
+        using var levels = new LogLevelSwitch(LogLevel.Information, new FakeTimeProvider());
         Assert.False(levels.Allows("Microsoft.AspNetCore.Routing", LogLevel.Information));
         Assert.True(levels.Allows("Microsoft.AspNetCore.Server.Kestrel", LogLevel.Warning));
         levels.Change(LogLevel.Debug, period: null);

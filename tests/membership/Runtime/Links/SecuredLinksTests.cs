@@ -1,5 +1,6 @@
 using Cluster.Runtime.Tests.Support;
 using Cluster.Transport.Security;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Cluster.Runtime.Tests.Links;
 
@@ -86,14 +87,14 @@ public sealed class SecuredLinksTests : IDisposable
     [Fact]
     public void The_same_refusal_is_told_once_in_a_while()
     {
-        var clock = new Clock();
+        var clock = new FakeTimeProvider();
         var log = new Cluster.Runtime.Links.RefusalLog(clock);
         var one = new System.Net.IPEndPoint(System.Net.IPAddress.Loopback, 1);
         var again = new System.Net.IPEndPoint(System.Net.IPAddress.Loopback, 2);
         Assert.True(log.IsDue(one, "wrong cluster"));
         Assert.False(log.IsDue(again, "wrong cluster"));
         Assert.True(log.IsDue(again, "wrong node"));
-        clock.Now += TimeSpan.FromSeconds(31).Ticks;
+        clock.Advance(TimeSpan.FromSeconds(31));
         Assert.True(log.IsDue(one, "wrong cluster"));
         int told = Enumerable.Range(0, 10_000).Count(i => log.IsDue(one, $"reason {i}"));
         Assert.InRange(told, 1, 256);
@@ -111,14 +112,5 @@ public sealed class SecuredLinksTests : IDisposable
             PeerTls = new PeerTlsFiles(
                 Path.Combine(_root, node.Name, "ca.crt"), certificate, Path.ChangeExtension(certificate, ".key")),
         };
-    }
-
-    private sealed class Clock : TimeProvider
-    {
-        public long Now { get; set; }
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public override long GetTimestamp() => Now;
     }
 }

@@ -1,11 +1,12 @@
 using Cluster.Transport.Security;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Cluster.Transport.Tests.Security;
 
 public sealed class FilesInUseTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
-    private readonly Clock _clock = new();
+    private readonly FakeTimeProvider _clock = new(DateTimeOffset.UtcNow);
     private readonly List<string?> _told = [];
 
     public void Dispose() => _folder.Dispose();

@@ -1,4 +1,5 @@
 using Cluster.Transport.Security;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Cluster.Transport.Tests.Security;
 
@@ -14,7 +15,7 @@ public sealed class PeerCredentialsTests : IDisposable
     [Fact]
     public async Task New_connections_use_the_files_as_they_are_now_without_a_restart()
     {
-        var clock = new Clock();
+        var clock = new FakeTimeProvider(DateTimeOffset.UtcNow);
         PeerTlsFiles files = _pki.Issue("n1");
         PeerCredentials credentials = PeerCredentials.Load(files, s_n1, clock, _changes.Add);
         DateTimeOffset before = credentials.NotAfter;
@@ -35,7 +36,7 @@ public sealed class PeerCredentialsTests : IDisposable
     [Fact]
     public void Half_replaced_files_change_nothing_and_are_told_of_once()
     {
-        var clock = new Clock();
+        var clock = new FakeTimeProvider(DateTimeOffset.UtcNow);
         PeerTlsFiles files = _pki.Issue("n1");
         PeerCredentials credentials = PeerCredentials.Load(files, s_n1, clock, _changes.Add);
         DateTimeOffset before = credentials.NotAfter;
@@ -57,7 +58,7 @@ public sealed class PeerCredentialsTests : IDisposable
     [Fact]
     public void A_missing_file_at_run_time_changes_nothing()
     {
-        var clock = new Clock();
+        var clock = new FakeTimeProvider(DateTimeOffset.UtcNow);
         PeerTlsFiles files = _pki.Issue("n1");
         PeerCredentials credentials = PeerCredentials.Load(files, s_n1, clock, _changes.Add);
         File.Delete(files.Key);
@@ -120,7 +121,7 @@ public sealed class PeerCredentialsTests : IDisposable
 
                 break;
             case "expired":
-                time = new Clock(TimeSpan.FromDays(91));
+                time = new FakeTimeProvider(DateTimeOffset.UtcNow.AddDays(91));
                 break;
             case "garbage":
                 File.WriteAllText(files.Certificate, "nothing");
