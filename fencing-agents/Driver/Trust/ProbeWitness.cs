@@ -13,7 +13,6 @@ namespace Cluster.Fencing.Driver;
 internal sealed class ProbeWitness(
     DeviceSource source, NodeRuntime runtime, Func<string, string, IEnumerable<IReadOnlyList<string>>> levelsWith) : IProbeWitness
 {
-    private static readonly TimeSpan s_pollEvery = TimeSpan.FromMilliseconds(25);
     private static readonly TimeSpan s_maxSettling = TimeSpan.FromSeconds(5);
 
     public async Task<FenceProbe?> WatchAsync(FencePath path, Func<bool, Task<FenceProbe?>> probe, CancellationToken cancellation)
@@ -78,7 +77,9 @@ internal sealed class ProbeWitness(
         if (answer.Power != PowerState.Unknown)
         {
             runtime.DeviceProbed(start with { IsFabric = about.Kind == FenceAgentKind.Fabric }, isOn);
-            await SettleAsync(start, cancellation).ConfigureAwait(false);
+
+            // Readiness must not change before the ledger has: a node may fail the moment that an operator reads it.
+            await Settling.WaitAsync(runtime, start, s_maxSettling, cancellation).ConfigureAwait(false);
         }
 
         Distrust? distrust =
@@ -88,16 +89,5 @@ internal sealed class ProbeWitness(
         return distrust is null || (isOn && distrust.EndsWhenSeenOn)
             ? answer
             : answer with { Failure = FenceDriver.FailureOf(distrust), Detail = distrust.Detail };
-    }
-
-    /// <summary>Readiness must not change before the ledger has: a node may fail the moment that an operator reads it.</summary>
-    private async Task SettleAsync(ReadingStart start, CancellationToken cancellation)
-    {
-        var deadline = new Deadline(s_maxSettling);
-        while (!deadline.Passed
-            && !await runtime.ReadAsync((node, _) => node.IsSettled(start), cancellation).ConfigureAwait(false))
-        {
-            await Task.Delay(s_pollEvery, cancellation).ConfigureAwait(false);
-        }
     }
 }

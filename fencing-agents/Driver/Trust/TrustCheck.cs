@@ -91,6 +91,11 @@ internal sealed class TrustCheck(NodeRuntime runtime, FenceOrder order)
         if (status is { Succeeded: true, Power: PowerState.On, HasSupplyOff: false })
         {
             runtime.DeviceSeenOn(start);
+
+            // If this node dies after the order, its successor finds the target off and has only the ledger to go by.
+            // One of two nodes that acts on its own intent can commit nothing.
+            TimeSpan limit = order.Operation == default ? TimeSpan.Zero : attempt.Deadline / 4;
+            await Settling.WaitAsync(runtime, start, limit, cancellation).ConfigureAwait(false);
             return (use with { WasSeenOn = true }, null);
         }
 

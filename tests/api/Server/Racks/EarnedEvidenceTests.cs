@@ -63,6 +63,22 @@ public sealed class EarnedEvidenceTests : IAsyncLifetime
         Assert.Equal(!isOn, last.Detail.Contains("clusterctl confirm n3", StringComparison.Ordinal));
     }
 
+    [Tier(Tier.Default)]
+    [Fact]
+    public async Task What_an_attempt_has_seen_is_committed_before_it_switches()
+    {
+        await _rack.StartAsync();
+        _rack.Target.Hang();
+        await _rack.UntilAsync(state => state.FindNode("n3")!.State == NodeLifeState.Down, "n3 to be down");
+        var outlet = new WatchedSwitch(() => Task.WhenAll(new[] { _rack.Observer, _rack.Neighbour }.Select(machine =>
+            machine.Runtime.ReadAsync((node, _) => node.State.FindNode("n3")!.DeviceTrust.Count > 0, CancellationToken.None))));
+
+        await _rack.AddAsync(RackDevices.Ipmi(_rack, outlet, _rack.Target.Uuid));
+
+        Assert.Equal(Evidence.ObservedOff, (await _rack.AttemptsAsync()).Evidence);
+        Assert.Contains(true, await outlet.AtOff!);
+    }
+
     [Tier(Tier.Full)]
     [Fact]
     public async Task One_unused_outlet_among_two_supplies_is_enough_to_give_no_evidence()
@@ -158,5 +174,15 @@ public sealed class EarnedEvidenceTests : IAsyncLifetime
     {
         (Membership.FenceAttempt last, Evidence evidence) = await _rack.AttemptsAsync(attempts);
         Assert.Equal((Evidence.None, failure), (evidence, last.Failure));
+    }
+
+    private sealed class WatchedSwitch(Func<Task<bool[]>> look) : IPowerSwitch
+    {
+        /// <summary>What was seen when the first order came.</summary>
+        public Task<bool[]>? AtOff { get; private set; }
+
+        public bool IsOn() => AtOff is null;
+
+        public void Set(bool on) => AtOff ??= look();
     }
 }
