@@ -8,6 +8,7 @@ internal sealed class EventStream : IAsyncDisposable
     private readonly CancellationTokenSource _end;
     private readonly CancellationToken _cancellation;
     private readonly TimeSpan _limit;
+    private readonly long _giveUpAt;
     private readonly IAsyncEnumerator<CloudEvent> _events;
 
     public EventStream(Func<CancellationToken, IAsyncEnumerable<CloudEvent>> follow, TimeSpan limit, CancellationToken cancellation)
@@ -15,6 +16,7 @@ internal sealed class EventStream : IAsyncDisposable
         _end = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         _cancellation = cancellation;
         _limit = limit;
+        _giveUpAt = Environment.TickCount64 + (3 * (long)limit.TotalMilliseconds);
         _events = follow(_end.Token).GetAsyncEnumerator(_end.Token);
     }
 
@@ -23,6 +25,11 @@ internal sealed class EventStream : IAsyncDisposable
     public async Task<CloudEvent> NextAsync(string what, Func<CloudEvent, bool> wanted, CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();
+        if (Environment.TickCount64 > _giveUpAt)
+        {
+            throw new DemoFailedException($"waited in vain for {what}: attempts keep failing");
+        }
+
         // The stream itself is ended, never left behind in the middle of a step: one that is still at work can't be disposed.
         _end.CancelAfter(_limit);
         try
