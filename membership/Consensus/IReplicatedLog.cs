@@ -6,6 +6,9 @@ namespace Cluster.Consensus;
 /// </summary>
 public interface IReplicatedLog
 {
+    /// <summary>Which engine this is, and what it offers of the optional things.</summary>
+    EngineTraits Traits => EngineTraits.Of(ConsensusEngine.BuiltIn);
+
     /// <summary>What is to be carried out since the owner last cleared it.</summary>
     LogEffects Effects { get; }
 

@@ -106,6 +106,9 @@ public sealed partial class NodeRuntime : IAsyncDisposable
     /// <summary>What the loop last published.</summary>
     public NodeRuntimeStatus Status => _effects.Status;
 
+    /// <summary>Which engine the node runs on, and what that can do.</summary>
+    public EngineTraits Engine => EngineTraits.Of(_options.Engine);
+
     /// <summary>Completes when more of the log has been applied. Who takes it before looking at <see cref="Status"/> misses nothing.</summary>
     public Task NextApplied => _effects.Applied.Next;
 

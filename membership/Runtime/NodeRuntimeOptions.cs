@@ -41,6 +41,9 @@ public sealed record NodeRuntimeOptions
     /// </summary>
     public IReadOnlyList<NodeId> AbsentFounders { get; init; } = [];
 
+    /// <summary>Whose Raft the cluster runs on, the same on every node. Stored in the data folder at the first start.</summary>
+    public ConsensusEngine Engine { get; init; }
+
     /// <summary>Where the write-ahead log lives; made when missing. Belongs to one daemon at a time.</summary>
     public required string DataDirectory { get; init; }
 

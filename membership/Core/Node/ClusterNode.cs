@@ -122,6 +122,9 @@ public sealed partial class ClusterNode
     /// <summary>The engine. Read only: its status is what the API shows.</summary>
     public IReplicatedLog Log { get; }
 
+    /// <summary>Which engine the node runs on, and what that can do.</summary>
+    public EngineTraits Engine => Log.Traits;
+
     /// <summary>The settings that this node goes by: those of <see cref="State"/> once it has any, its own configuration before.</summary>
     public ClusterSettings Settings => _settings.Values;
 

@@ -5,6 +5,8 @@ namespace Cluster.Simulation.Machines;
 /// <summary>Passes everything through to an engine and shows each newly committed entry to the checkers first.</summary>
 internal sealed class ObservedLog(IReplicatedLog inner, Action<LogEntry> committed, Action<SnapshotMeta> restored) : IReplicatedLog
 {
+    public EngineTraits Traits => inner.Traits;
+
     private SnapshotMeta? _restored;
 
     public LogEffects Effects => inner.Effects;
