@@ -1,9 +1,14 @@
 namespace Cluster.Consensus;
 
 /// <summary>
-/// The seam between a consensus engine and the state machine above it. An implementation is a deterministic, single-threaded
-/// state machine without I/O: every call may fill <see cref="Effects"/>, which the caller carries out and clears.
+/// The seam between a consensus engine and the state machine above it. It is called by one thread at a time and does no I/O: every
+/// call may fill <see cref="Effects"/>, which the caller carries out and clears.
 /// </summary>
+/// <remarks>
+/// The duties use status, proposals, reads, compaction and changes of the configuration, which every engine has. Only the node and its
+/// shell drive it (<see cref="Tick"/>, <see cref="Receive"/>, <see cref="Flush"/>, <see cref="Persisted"/>); an engine with threads
+/// of its own shows what they did only in these calls. What is optional is named in <see cref="Traits"/>, and refused by default.
+/// </remarks>
 public interface IReplicatedLog
 {
     /// <summary>Which engine this is, and what it offers of the optional things.</summary>
@@ -155,7 +160,11 @@ public interface IReplicatedLog
     /// <param name="now">The time of the call.</param>
     /// <param name="refusal">What is wrong and what to do about it; empty when the transfer has begun.</param>
     /// <returns>False, with the reason, when this node does not lead, the other is no voter, or another transfer is under way.</returns>
-    bool TryTransfer(NodeId to, MonotonicTime now, out string refusal);
+    bool TryTransfer(NodeId to, MonotonicTime now, out string refusal)
+    {
+        refusal = Traits.Refusal(EngineCapabilities.Transfer, $"the transfer to {to}") ?? "this engine does not implement transfers";
+        return false;
+    }
 
     /// <summary>
     /// Puts on disk that this node, one of two voters, means to have the other stopped, before that is touched. It is on disk when
@@ -164,7 +173,8 @@ public interface IReplicatedLog
     /// </summary>
     /// <param name="standoff">The intent, with a number of its own for each attempt; the default to withdraw it.</param>
     /// <param name="now">The time of the call.</param>
-    void NoteStandoff(Standoff standoff, MonotonicTime now);
+    void NoteStandoff(Standoff standoff, MonotonicTime now) =>
+        Invariant.Check(standoff == default, "only an engine with two-node mode is asked to note a fence race");
 
     /// <summary>
     /// Goes on without the other of two voters. The owner vouches that the other was stopped, proven, after the intent
@@ -180,7 +190,11 @@ public interface IReplicatedLog
     /// been in step since it started (<see cref="ReplicatedLogStatus.IsInStep"/>), the intent is not durable, the other has been heard since it was
     /// noted, or this node has promised patience that has yet to run out: then the same call succeeds a little later.
     /// </returns>
-    bool TryGoAlone(NodeId stopped, MonotonicTime now, out string refusal);
+    bool TryGoAlone(NodeId stopped, MonotonicTime now, out string refusal)
+    {
+        refusal = Traits.Refusal(EngineCapabilities.TwoNode, $"going on without {stopped}") ?? "this engine does not implement it";
+        return false;
+    }
 
     /// <summary>Reports that all writes with tickets up to and including <paramref name="ticket"/> are on disk (S7).</summary>
     void Persisted(ulong ticket, MonotonicTime now);

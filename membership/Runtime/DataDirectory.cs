@@ -18,7 +18,7 @@ internal static class DataDirectory
 
     /// <summary>Makes the folder when missing; checks its mark, or leaves one.</summary>
     /// <exception cref="InvalidOperationException">The folder belongs to another node or cluster, or the cluster went on without it.</exception>
-    public static void Claim(string directory, string clusterId, NodePeer self)
+    public static void Claim(string directory, string clusterId, NodePeer self, ConsensusEngine engine = ConsensusEngine.BuiltIn)
     {
         directory = Path.GetFullPath(directory);
         if (!Directory.Exists(directory))
@@ -45,6 +45,8 @@ internal static class DataDirectory
                     + $"with the lines 'cluster=...' and 'node=...', or use an empty folder");
             }
 
+            // First: a folder with a mark and without this file is the built-in engine's.
+            EngineFile.Write(directory, engine);
             WriteDurably(path, mark);
         }
 

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Cluster.Consensus;
 using Cluster.Membership;
+using Cluster.Runtime.Loop;
 
 namespace Cluster.Runtime;
 
@@ -20,6 +21,7 @@ internal static class NodeFactory
     /// <param name="recovered">What storage found.</param>
     /// <param name="now">The time.</param>
     /// <param name="wallClockMs">Unix milliseconds.</param>
+    /// <param name="inbox">Of the loop that will run the node.</param>
     public static ClusterNode Make(
         NodeRuntimeOptions options,
         IReadOnlyList<ConfiguredNode> founders,
@@ -27,7 +29,8 @@ internal static class NodeFactory
         ulong nonce,
         RecoveredLog recovered,
         MonotonicTime now,
-        long wallClockMs)
+        long wallClockMs,
+        Inbox inbox)
     {
         MembershipTiming timing = stored.Timing;
         var raft = new RaftOptions
@@ -67,6 +70,6 @@ internal static class NodeFactory
             SelfFencing = options.SelfFencing,
             IsGuarded = options.IsGuarded,
         };
-        return new ClusterNode(membership, new RaftNode(raft, recovered, now), now, wallClockMs);
+        return new ClusterNode(membership, EngineFactory.Make(options.Engine, raft, recovered, now, inbox), now, wallClockMs);
     }
 }

@@ -52,6 +52,11 @@ public sealed partial class NodeRuntime
     private async Task EndAsync()
     {
         _loop.Stop(new RuntimeStoppedException());
+        if (_loop.Node.Log is IAsyncDisposable engine)
+        {
+            await engine.DisposeAsync().ConfigureAwait(false);
+        }
+
         _logThread.Stop();
         _snapshots.Halt();
         await _inspector.DisposeAsync().ConfigureAwait(false);

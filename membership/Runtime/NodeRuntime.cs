@@ -61,7 +61,8 @@ public sealed partial class NodeRuntime : IAsyncDisposable
     {
         _options = options;
         _logger = loggers.CreateLogger<NodeRuntime>();
-        DataDirectory.Claim(options.DataDirectory, options.ClusterId, options.Own);
+        DataDirectory.Claim(options.DataDirectory, options.ClusterId, options.Own, options.Engine);
+        bool isEngineStored = EngineFile.Check(options.DataDirectory, options.Engine);
         _refused = new RefusedFoundings(options.DataDirectory);
         IReadOnlyList<ConfiguredNode> founders = FoundersFile.Settle(options, difference => RuntimeLog.NodesIgnored(_logger, difference));
         var logOptions = new WriteAheadLogOptions
@@ -82,7 +83,13 @@ public sealed partial class NodeRuntime : IAsyncDisposable
             _timings = new TimingStore(options.DataDirectory, stored => Inbox.Post(new TimingStoredCall(stored)), _logger);
             _effects = new EffectCarrier(_logThread, _snapshots, _board, _links, _feed, _lease, _fences, _exits, _timings, _logger);
             StoredTiming timing = TimingStore.Begin(options.DataDirectory, options.Timing);
-            ClusterNode node = NodeFactory.Make(options, founders, timing, nonce, recovered, BootTime.Now, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+            ClusterNode node = NodeFactory.Make(options, founders, timing, nonce, recovered, BootTime.Now, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), Inbox);
+            if (!isEngineStored)
+            {
+                // Only now: the node has not refused the restored state on this engine.
+                EngineFile.Write(options.DataDirectory, options.Engine);
+            }
+
             _links.History = LinkHistory.Of(node, node.Log.Status.LastIndex);
             NoteSnapshot(recovered.Snapshot?.Meta);
             _loop = new NodeLoop(node, Inbox, _effects, timing.Timing, _stalls, Stalled, CoreFailed);

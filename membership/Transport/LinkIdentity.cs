@@ -20,6 +20,9 @@ public sealed record LinkIdentity
     /// <summary>The version of what is spoken over the links; ends with different ones refuse each other.</summary>
     public required ushort ProtocolVersion { get; init; }
 
+    /// <summary>Given a peer's number and its different <see cref="ProtocolVersion"/>: why it is refused, if there is a better reason.</summary>
+    public Func<uint, ushort, string?>? RefusalOfVersion { get; init; }
+
     /// <summary>What an end understands that says nothing of it.</summary>
     public const uint FirstFeatureLevel = 1;
 

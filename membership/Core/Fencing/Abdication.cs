@@ -40,7 +40,7 @@ internal sealed class Abdication(NodeId self, SettingsInForce settings, ClusterS
             return;
         }
 
-        if (log.Configuration.Voters.Length == 2)
+        if (log.Configuration.Voters.Length == 2 && log.Traits.Has(EngineCapabilities.TwoNode))
         {
             _notBefore = now + s_tryAgain;
             standoff.HandOver(now);
@@ -49,7 +49,7 @@ internal sealed class Abdication(NodeId self, SettingsInForce settings, ClusterS
         {
             _notBefore = now + s_tryAgain;
             _tried = next;
-            log.TryTransfer(next, now, out _);
+            Leadership.PassTo(log, next, now);
         }
     }
 

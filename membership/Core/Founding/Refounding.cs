@@ -23,9 +23,13 @@ public static class Refounding
     /// <returns>The state, and the index that it stands for.</returns>
     /// <exception cref="FeatureLevelException">The state is beyond this build.</exception>
     /// <exception cref="InvalidOperationException">The log does not fit the founders.</exception>
-    public static (byte[] State, LogIndex Index) StateOf(IReadOnlyList<ConfiguredNode> founders, RecoveredLog log)
+    public static (byte[] State, LogIndex Index) StateOf(IReadOnlyList<ConfiguredNode> founders, RecoveredLog log) =>
+        StateOf(founders, log, ConsensusEngine.BuiltIn);
+
+    /// <summary>The same for the log of any engine: which commands were refused depends on it.</summary>
+    public static (byte[] State, LogIndex Index) StateOf(IReadOnlyList<ConfiguredNode> founders, RecoveredLog log, ConsensusEngine engine)
     {
-        ClusterState state = new(founders);
+        ClusterState state = new(founders) { Engine = EngineTraits.Of(engine) };
         if (log.Snapshot is { } snapshot)
         {
             state.Restore(snapshot.State, snapshot.Meta.Index, snapshot.Meta.Configuration);

@@ -58,7 +58,7 @@ public sealed partial class ClusterNode
         _wallClockMs = wallClockMs;
         _options = options;
         Log = log;
-        State = new ClusterState(options.Nodes, options.Mutations, options.FeatureLevel);
+        State = new ClusterState(options.Nodes, options.Mutations, options.FeatureLevel) { Engine = log.Traits };
         _settings = new SettingsInForce(options, State);
         if (SettingsRules.Validate(_settings.Configured) is { Count: > 0 } problems)
         {
@@ -108,6 +108,10 @@ public sealed partial class ClusterNode
 
         // An engine that starts from a snapshot hands it out at once: a state that does not fit this configuration or this build stops the start.
         Drain(now);
+        if (EngineRules.RefusalOf(State, _settings.Values) is { } lack)
+        {
+            throw new ArgumentException(lack);
+        }
     }
 
     /// <summary>What is to be carried out since the owner last cleared it.</summary>

@@ -43,6 +43,11 @@ public sealed partial class ClusterState
         }
 
         ClusterSettings wanted = ClusterSettings.From(change.Settings);
+        if (EngineRules.RefusalOf(Engine, wanted.Quorum, _nodes.Count) is { } lack)
+        {
+            return Refused(OutcomeCode.Unsupported, $"the settings can't be used: {lack}");
+        }
+
         if (RefuseToResetBoth(wanted) is { } reset)
         {
             return reset;

@@ -31,6 +31,9 @@ public sealed partial class ClusterState
         _understood = understood;
     }
 
+    /// <summary>The engine, the same on every node: commands that need what it lacks are refused.</summary>
+    internal EngineTraits Engine { get; init; } = EngineTraits.Of(ConsensusEngine.BuiltIn);
+
     /// <summary>All nodes, ordered by number.</summary>
     public IReadOnlyCollection<NodeRecord> Nodes => _nodes.Values;
 

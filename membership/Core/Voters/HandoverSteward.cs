@@ -162,7 +162,7 @@ internal sealed class HandoverSteward(
         }
 
         _notBefore = now + Pause;
-        log.TryTransfer(_candidate, now, out _);
+        Leadership.PassTo(log, _candidate, now);
         _candidate = NodeId.None;
     }
 

@@ -33,6 +33,9 @@ internal sealed record VoterPlan(
     /// <summary>Whether a voter has come back with an empty log (<see cref="IReplicatedLog.HasLostLog"/>).</summary>
     public Predicate<NodeId> HasLostLog { get; init; } = static _ => false;
 
+    /// <summary>Whether one voter can take another's seat in one change. Otherwise the one goes first, and the other arrives after.</summary>
+    public bool CanSwap { get; init; } = true;
+
     private const int FewestVoters = 3;
     private const int FewestVotersOfTwoNodes = 2;
 
@@ -123,7 +126,8 @@ internal sealed record VoterPlan(
     /// <summary>The change by which a voter goes; a learner takes its seat in the same change if one is there.</summary>
     private ConfigurationChange? Without(ConfigurationStep going, bool mayShrink)
     {
-        if (Candidate() is { } candidate
+        if (CanSwap
+            && Candidate() is { } candidate
             && InForce.Voters.Length <= Policy.VotersWanted
             && new ConfigurationChange(going, Promotion(candidate)) is var replaced
             && GoesOn(replaced))

@@ -75,6 +75,7 @@ internal sealed class VoterSteward(
     {
         Mutations = mutations,
         HasLostLog = log.HasLostLog,
+        CanSwap = log.Traits.Has(EngineCapabilities.JointChanges),
     }.Next();
 
     private bool Answers(NodeId node, MonotonicTime now) => log.HeardAt(node) > now - settings.Timing.ElectionTimeoutMin;

@@ -17,9 +17,6 @@ namespace Cluster.Runtime.Links;
 /// </summary>
 internal sealed class PeerLinks : IAsyncDisposable
 {
-    /// <summary>The version of the peer protocol; raised only for changes that peer.proto's rules can't express.</summary>
-    private const ushort ProtocolVersion = 1;
-
     // Two a peer: enough for eight peers, and never many.
     private const int MaxReaderThreads = 16;
 
@@ -59,7 +56,8 @@ internal sealed class PeerLinks : IAsyncDisposable
                 ClusterId = options.ClusterId,
                 Node = options.Self.Value,
                 Session = session,
-                ProtocolVersion = ProtocolVersion,
+                ProtocolVersion = PeerProtocol.Of(options.Engine),
+                RefusalOfVersion = (node, version) => PeerProtocol.RefusalOf(options.Engine, node, version),
                 FeatureLevel = options.FeatureLevel,
                 Addresses = [.. _own.Addresses.Select(address => address.ToString())],
             },

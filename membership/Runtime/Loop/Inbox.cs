@@ -138,13 +138,18 @@ internal sealed class Inbox
     }
 
     /// <summary>Wakes the loop without giving it anything.</summary>
-    public void Poke()
+    public void Poke() => Poke(mayVisit: false);
+
+    /// <summary>Has the core run without giving it anything, on this thread if the loop sleeps: for an engine with threads of its own.</summary>
+    public void Nudge() => Poke(mayVisit: true);
+
+    private void Poke(bool mayVisit)
     {
         Errand errand;
         lock (_gate)
         {
             _poked = true;
-            errand = Arrived(mayVisit: false);
+            errand = Arrived(mayVisit);
         }
 
         Do(errand);

@@ -22,6 +22,9 @@ internal sealed class LogThread(WriteAheadLog log, Action<ulong> persisted, Acti
     private bool _sleeping;
     private bool _stop;
 
+    /// <summary>Runs before each batch is written, as a slow disk would; for tests.</summary>
+    public Action? BeforeWrite { get; init; }
+
     public void Start()
     {
         _thread = new Thread(Run) { IsBackground = true, Name = "cluster log" };
@@ -64,6 +67,7 @@ internal sealed class LogThread(WriteAheadLog log, Action<ulong> persisted, Acti
             while (TakeBatch())
             {
                 long start = Stopwatch.GetTimestamp();
+                BeforeWrite?.Invoke();
                 log.Write(_batch);
                 log.Sync();
                 synced(Stopwatch.GetElapsedTime(start));

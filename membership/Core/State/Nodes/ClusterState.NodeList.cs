@@ -53,6 +53,11 @@ public sealed partial class ClusterState
                 OutcomeCode.Conflict, $"node {id} was removed, and a number is never used again; choose another one (the next free is {FirstFreeNumber()})");
         }
 
+        if ((EngineRules.RefusalOfVotes(Engine, add.Name, add.Votes) ?? EngineRules.RefusalOf(Engine, Settings.Values.Quorum, _nodes.Count + 1)) is { } lack)
+        {
+            return Refused(OutcomeCode.Unsupported, $"node {add.Name} can't be added: {lack}");
+        }
+
         if (add.Token.Length > 0 && UseToken(add.Token) is { } refusal)
         {
             return refusal;
@@ -209,6 +214,11 @@ public sealed partial class ClusterState
         if (RefuseOvertaken(node, change.BasedOn) is { } overtaken)
         {
             return overtaken;
+        }
+
+        if (EngineRules.RefusalOfVotes(Engine, node.Name, change.Votes) is { } lack)
+        {
+            return Refused(OutcomeCode.Unsupported, $"{node.Name} can't be changed: {lack}");
         }
 
         if (change is { HasArbiter: true, Arbiter: true } && WhyNoArbiter(node) is { } why)

@@ -14,7 +14,10 @@ public sealed partial class ClusterState
         AppliedIndex,
         Configuration,
         _mutations,
-        _understood);
+        _understood)
+    {
+        Engine = Engine,
+    };
 
     /// <summary>
     /// Applies a command as if it were the next entry of the log. Only for a state of one's own, which came from a <see cref="StateImage"/>: one that follows the log would

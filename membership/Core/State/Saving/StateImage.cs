@@ -23,10 +23,12 @@ public sealed class StateImage
         _understood = understood;
     }
 
+    internal EngineTraits Engine { get; init; } = EngineTraits.Of(ConsensusEngine.BuiltIn);
+
     /// <summary>Makes a state that equals the one that was taken down. On any thread.</summary>
     public ClusterState ToState()
     {
-        ClusterState copy = new(_nodes, _mutations, _understood) { IsCopy = true };
+        ClusterState copy = new(_nodes, _mutations, _understood) { IsCopy = true, Engine = Engine };
         copy.Restore(_saved, _through, _configuration);
         return copy;
     }

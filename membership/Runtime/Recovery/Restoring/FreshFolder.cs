@@ -63,6 +63,8 @@ public static class FreshFolder
 
         FoundersFile.Write(directory, founders.Select(node => new ConfiguredNode(new NodeId(node.Id), node.Name) { Addresses = [.. node.Addresses] }));
 
+        EngineFile.Write(directory, options.Engine);
+
         // Last: without it a daemon refuses the folder.
         DataDirectory.Mark(directory, cluster, new NodeId(self.Id));
         File.Delete(Path.Combine(directory, UnfinishedName));

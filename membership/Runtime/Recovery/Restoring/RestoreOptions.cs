@@ -1,3 +1,5 @@
+using Cluster.Consensus;
+
 namespace Cluster.Recovery;
 
 /// <summary>How a cluster that is gone altogether is founded anew from a backup. All but <see cref="Node"/> must be the same for every founder.</summary>
@@ -19,6 +21,9 @@ public sealed record RestoreOptions
     /// The number of the last founding that ran, when the cluster was restored since the backup was made; otherwise 0. Without it two that begin from one backup use the same numbers.
     /// </summary>
     public ulong After { get; init; }
+
+    /// <summary>The new cluster's consensus engine, whichever made the backup; null: the one configured at the first start.</summary>
+    public ConsensusEngine? Engine { get; init; }
 
     /// <summary>The new cluster's id; null: the backup's.</summary>
     public string? Cluster { get; init; }

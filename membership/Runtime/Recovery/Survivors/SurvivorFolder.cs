@@ -141,7 +141,7 @@ public static class SurvivorFolder
     {
         try
         {
-            return Refounding.StateOf(FoundersFile.Read(directory), log);
+            return Refounding.StateOf(FoundersFile.Read(directory), log, EngineFile.Read(directory)?.Engine ?? default);
         }
         catch (Exception e) when (e is InvalidOperationException or FeatureLevelException)
         {

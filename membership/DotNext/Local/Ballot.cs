@@ -1,0 +1,82 @@
+namespace Cluster.DotNext;
+
+/// <summary>
+/// The requests of one election or pre-vote. DotNext waits for every voter, so a frozen leader would cost two timeouts: once a
+/// majority has granted, those who have not answered count as refusing.
+/// </summary>
+/// <param name="replica">The node.</param>
+/// <param name="term">The term that is asked about.</param>
+/// <param name="mayStand">False: nobody is asked, and every vote counts as refused.</param>
+/// <param name="deadline">When those who have not answered count as refusing.</param>
+internal sealed class Ballot(Replica replica, Term term, bool mayStand, MonotonicTime deadline)
+{
+    private readonly Dictionary<NodeId, TaskCompletionSource<bool>> _asked = [];
+    private readonly HashSet<NodeId> _granted = [replica.Self];
+    private readonly bool _mayStand = mayStand;
+
+    public Term Term => term;
+
+    public bool IsOpen { get; private set; } = mayStand;
+
+    public bool HasAsked(NodeId voter) => _asked.ContainsKey(voter);
+
+    public Task<bool> Ask(in RaftMessage request)
+    {
+        var answer = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _asked[request.To] = answer;
+        if (request.To == replica.Self)
+        {
+            answer.SetResult(_mayStand);
+            CloseIfWon();
+        }
+        else if (IsOpen)
+        {
+            replica.Log.Send(request);
+        }
+        else
+        {
+            answer.SetResult(false);
+        }
+
+        return answer.Task;
+    }
+
+    public void Take(NodeId voter, bool isGranted)
+    {
+        if (!_asked.TryGetValue(voter, out TaskCompletionSource<bool>? answer) || !answer.TrySetResult(isGranted))
+        {
+            return;
+        }
+
+        if (isGranted)
+        {
+            _granted.Add(voter);
+            CloseIfWon();
+        }
+    }
+
+    public void Tick()
+    {
+        if (IsOpen && replica.Now >= deadline)
+        {
+            Close();
+        }
+    }
+
+    public void Close()
+    {
+        IsOpen = false;
+        foreach (TaskCompletionSource<bool> answer in _asked.Values)
+        {
+            answer.TrySetResult(false);
+        }
+    }
+
+    private void CloseIfWon()
+    {
+        if (replica.Log.Configuration.IsDecidedBy(_granted.Contains) && !replica.Breaks(DotNextMutations.WaitsForAllVotes))
+        {
+            Close();
+        }
+    }
+}

@@ -1,0 +1,138 @@
+namespace Cluster.DotNext;
+
+/*
+DotNext decides when to stand, whom to vote for, and who has won. This class only withholds votes, for the lease (S2).
+
+DotNext's own lease is a timer that reads valid after a pause, and its voters vote at once after a restart, so it is never asked.
+Instead, with P a voter's minimum election timeout and r the clock-rate bound:
+
+1. A heartbeat carries the leader's boot-time clock s. A voter that answers it in its present term withholds every vote, its own
+   included, for P from then on (Promise), and says P in the answer. So it helps nobody else before s + P / r by the leader's clock.
+2. The answer and the check of a vote are both made inside the gate, and the vote is checked after DotNext has raised the term. So
+   either the promise came first and the vote is withheld, or the term came first and the heartbeat is refused.
+3. ConfirmedUntil is what a majority has promised. The leader counts itself, and is bound by whatever it has published (KeepQuiet).
+4. A voter that restarts has forgotten its promises, and withholds votes for the longest that it may have made.
+5. Changes of voters: see VoterChange.
+*/
+
+/// <summary>Carries DotNext's votes and pre-votes, and withholds those that would break a promise.</summary>
+internal sealed class Elections
+{
+    private readonly Replica _replica;
+    private MonotonicTime _quietUntil;
+    private MonotonicTime _standsFrom = MonotonicTime.DistantPast;
+    private Term _highestHeard;
+    private Ballot? _preVote;
+    private Ballot? _vote;
+
+    public Elections(Replica replica)
+    {
+        _replica = replica;
+        _quietUntil = replica.Now + replica.Options.NewcomerPatience;
+        if (replica.Breaks(DotNextMutations.VotesAtStart))
+        {
+            _quietUntil = replica.Now;
+        }
+    }
+
+    /// <summary>Whose request for a vote DotNext is deciding.</summary>
+    public NodeId Candidate { get; set; }
+
+    public bool MayVote => _replica.Now >= _quietUntil && !_replica.Log.IsNewcomer;
+
+    public LogRole Role =>
+        _vote is { IsOpen: true } ? LogRole.Candidate : _preVote is { IsOpen: true } ? LogRole.PreCandidate : LogRole.Follower;
+
+    // DotNext ignores the term in a refused pre-vote. Going by its own term alone, the only node with a full log could be refused for ever.
+    private Term NextTerm => (_highestHeard > _replica.Log.Term ? _highestHeard : _replica.Log.Term).Next;
+
+    // DotNext counts the votes of its members, which follow the log with a delay.
+    private bool MayStand =>
+        MayVote && _replica.Now >= _standsFrom && _replica.Roster.AsSpan().SequenceEqual(_replica.Log.Configuration.Voters.AsSpan());
+
+    /// <summary>Helps nobody to be elected for one minimum election timeout.</summary>
+    /// <returns>For how long.</returns>
+    public TimeSpan Promise()
+    {
+        KeepQuiet(_replica.Now + _replica.Options.ElectionTimeoutMin);
+        return _replica.Options.ElectionTimeoutMin;
+    }
+
+    public void KeepQuiet(MonotonicTime until) => _quietUntil = MonotonicTime.Max(_quietUntil, until);
+
+    /// <summary>Lets the others stand first: DotNext keeps a node's timeout, so the same one would win again.</summary>
+    public void StandBack()
+    {
+        if (_replica.Log.Configuration.Voters.Length > 1)
+        {
+            _standsFrom = _replica.Now + _replica.Options.ElectionTimeoutMax + _replica.Options.HeartbeatInterval;
+        }
+    }
+
+    public void Heard(Term term) => _highestHeard = term > _highestHeard ? term : _highestHeard;
+
+    /// <summary>DotNext stands: a new term, and this node's vote in it.</summary>
+    public Term Stand()
+    {
+        Term term = NextTerm;
+        _replica.Log.SaveHardState(term, _replica.Self);
+        _vote?.Close();
+
+        // DotNext ends the election after its own timeout, counted from the sync of this vote.
+        _vote = new Ballot(_replica, term, MayStand, MonotonicTime.DistantFuture);
+        return term;
+    }
+
+    public Task<bool> AskForPreVote(NodeId voter, LogIndex lastIndex, Term lastTerm)
+    {
+        if (_preVote is null || _preVote.HasAsked(voter))
+        {
+            _preVote?.Close();
+            _vote?.Close();
+            _preVote = new Ballot(_replica, NextTerm, MayStand, _replica.Now + _replica.Options.ElectionTimeoutMin);
+            _replica.Gate.Ask(Errands.News);
+        }
+
+        return _preVote.Ask(RaftMessage.PreVoteRequest(_replica.Self, voter, _preVote.Term, lastIndex, lastTerm));
+    }
+
+    public Task<bool> AskForVote(NodeId voter, Term term, LogIndex lastIndex, Term lastTerm) => _vote?.Term == term
+        ? _vote.Ask(RaftMessage.VoteRequest(_replica.Self, voter, term, lastIndex, lastTerm))
+        : Task.FromResult(false);
+
+    public void Receive(in RaftMessage answer)
+    {
+        Ballot? ballot = answer.Kind == RaftMessageKind.PreVoteResponse ? _preVote : _vote;
+        if (!answer.Granted)
+        {
+            Heard(answer.Term);
+        }
+
+        if (ballot is not null && (!answer.Granted || answer.Term == ballot.Term))
+        {
+            ballot.Take(answer.From, answer.Granted);
+        }
+    }
+
+    /// <summary>Answers a request for a vote or pre-vote, once the vote is on disk.</summary>
+    /// <param name="request">The request.</param>
+    /// <param name="isGranted">What DotNext decided.</param>
+    public void Answer(in RaftMessage request, bool isGranted)
+    {
+        bool grants = isGranted && MayVote;
+        Term term = grants ? request.Term : _replica.Log.Term;
+        _replica.Log.Send(request.Kind == RaftMessageKind.PreVoteRequest
+            ? RaftMessage.PreVoteResponse(_replica.Self, request.From, term, grants)
+            : RaftMessage.VoteResponse(_replica.Self, request.From, term, grants));
+    }
+
+    public void Tick()
+    {
+        _preVote?.Tick();
+        _vote?.Tick();
+        if (_vote is not null && (_vote.Term < _replica.Log.Term || !_replica.Follower.Leader.IsNone))
+        {
+            _vote.Close();
+        }
+    }
+}
