@@ -8,12 +8,14 @@ namespace Cluster.Runtime.Tests;
 
 /// <summary>Linearizable looks at a node's state.</summary>
 [Tier(Tier.Default)]
-public sealed class CatchUpTests
+public class CatchUpTests
 {
+    protected virtual ConsensusEngine Engine => ConsensusEngine.BuiltIn;
+
     [Fact]
     public async Task A_follower_that_has_caught_up_knows_what_was_acknowledged_elsewhere_before()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
+        await using TestCluster cluster = await TestCluster.StartAsync(engine: Engine);
         TestNode leader = await cluster.LeaderAsync();
         TestNode follower = cluster.Nodes.First(node => node != leader);
         for (uint round = 1; round <= 50; round++)
@@ -29,7 +31,7 @@ public sealed class CatchUpTests
     [Fact]
     public async Task Without_a_majority_only_the_caller_ends_the_waiting()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
+        await using TestCluster cluster = await TestCluster.StartAsync(engine: Engine);
         await cluster[2].KillAsync();
         await cluster[3].KillAsync();
         await Eventually.Holds(() => !cluster[1].Runtime.IsQuorate, "n1 to notice that it is alone");
@@ -41,7 +43,7 @@ public sealed class CatchUpTests
     [Fact]
     public async Task How_long_a_node_has_had_a_quorum_is_counted_anew_when_it_had_none()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
+        await using TestCluster cluster = await TestCluster.StartAsync(engine: Engine);
         NodeRuntime survivor = cluster[1].Runtime;
         Assert.True(survivor.Status.QuorateSince <= BootTime.Now);
         await cluster[2].KillAsync();

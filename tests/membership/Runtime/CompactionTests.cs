@@ -7,8 +7,10 @@ namespace Cluster.Runtime.Tests;
 
 /// <summary>Nodes that let go of their log, over real sockets and folders.</summary>
 [Tier(Tier.Default)]
-public sealed class CompactionTests
+public class CompactionTests
 {
+    protected virtual ConsensusEngine Engine => ConsensusEngine.BuiltIn;
+
     private const int Some = 60;
 
     [Fact]
@@ -87,9 +89,9 @@ public sealed class CompactionTests
         await SameStateAsync(cluster);
     }
 
-    private static TestCluster Small()
+    private TestCluster Small()
     {
-        var cluster = new TestCluster();
+        var cluster = new TestCluster(engine: Engine);
         foreach (TestNode node in cluster.Nodes)
         {
             node.Options = node.Options with
@@ -102,7 +104,7 @@ public sealed class CompactionTests
         return cluster;
     }
 
-    private static async Task<TestCluster> StartAsync()
+    private async Task<TestCluster> StartAsync()
     {
         TestCluster cluster = Small();
         await Task.WhenAll(cluster.Nodes.Select(node => node.StartAsync()));

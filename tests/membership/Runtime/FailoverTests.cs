@@ -1,4 +1,5 @@
 using Cluster.Client;
+using Cluster.Consensus;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Cluster.Runtime.Tests.Support;
@@ -6,14 +7,16 @@ using Cluster.Runtime.Tests.Support;
 namespace Cluster.Runtime.Tests;
 
 [Tier(Tier.Default)]
-public sealed class FailoverTests
+public class FailoverTests
 {
+    protected virtual ConsensusEngine Engine => ConsensusEngine.BuiltIn;
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_killed_node_is_fenced_by_one_executor_and_only_then_its_group_starts(bool killLeader)
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
+        await using TestCluster cluster = await TestCluster.StartAsync(engine: Engine);
         Member[] members = await Task.WhenAll(cluster.Nodes.Select(node => Member.JoinAsync(cluster, node, "g")));
         await Task.WhenAll(members.Select(member => member.ReadyWithAsync(3)));
         TestNode leader = await cluster.LeaderAsync();
@@ -56,7 +59,7 @@ public sealed class FailoverTests
     [Fact]
     public async Task A_fenced_node_comes_back_as_a_new_incarnation()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
+        await using TestCluster cluster = await TestCluster.StartAsync(engine: Engine);
         TestNode victim = cluster[3];
         Incarnation before = victim.Runtime.Status.Incarnation;
         await victim.KillAsync();
@@ -73,7 +76,7 @@ public sealed class FailoverTests
     [Fact]
     public async Task Killing_all_nodes_loses_and_changes_no_event()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
+        await using TestCluster cluster = await TestCluster.StartAsync(engine: Engine);
         Member member = await Member.JoinAsync(cluster, cluster[1], "g");
         await member.ReadyWithAsync(1);
         IReadOnlyList<ClusterEvent> before = cluster[1].Seen();
@@ -91,7 +94,7 @@ public sealed class FailoverTests
     [Fact]
     public async Task A_client_whose_daemon_restarts_is_told_that_its_stay_ended_and_letting_go_lets_the_node_join_again()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
+        await using TestCluster cluster = await TestCluster.StartAsync(engine: Engine);
         TestNode node = cluster.Nodes.First(each => !each.Runtime.Status.Log.IsLeader);
         Member member = await Member.JoinAsync(cluster, node, "g");
         await member.ReadyWithAsync(1);
@@ -119,7 +122,7 @@ public sealed class FailoverTests
     public async Task A_restarted_daemon_waits_for_the_processes_of_its_former_life()
     {
         // Without devices nobody but the daemon itself can prove the end of its former life.
-        await using TestCluster cluster = await TestCluster.StartAsync(withDevices: false);
+        await using TestCluster cluster = await TestCluster.StartAsync(withDevices: false, engine: Engine);
         TestNode node = cluster.Nodes.First(each => !each.Runtime.Status.Log.IsLeader);
         Member member = await Member.JoinAsync(cluster, node, "g");
         await member.ReadyWithAsync(1);

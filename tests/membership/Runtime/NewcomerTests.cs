@@ -7,12 +7,14 @@ using Cluster.Runtime.Tests.Support;
 namespace Cluster.Runtime.Tests;
 
 /// <summary>A machine comes, votes, comes back, and goes for good.</summary>
-public sealed class NewcomerTests
+public class NewcomerTests
 {
+    protected virtual ConsensusEngine Engine => ConsensusEngine.BuiltIn;
+
     [Fact]
     public async Task A_node_that_is_added_votes_comes_back_from_its_folder_and_leaves_without_a_trace()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
+        await using TestCluster cluster = await TestCluster.StartAsync(engine: Engine);
         await Eventually.Holds(
             () => cluster.Nodes.All(node => node.Runtime.Status.FeatureLevel >= FeatureLevels.Membership), "the level to be raised everywhere");
         (TestNode newcomer, NodePeer peer) = cluster.Newcomer(4);
@@ -50,7 +52,7 @@ public sealed class NewcomerTests
     [Fact]
     public async Task A_founder_that_is_configured_as_an_arbiter_votes_and_takes_no_lock_manager()
     {
-        await using var cluster = new TestCluster();
+        await using var cluster = new TestCluster(engine: Engine);
         foreach (TestNode node in cluster.Nodes)
         {
             node.Options = node.Options with { Arbiters = [new NodeId(3)] };

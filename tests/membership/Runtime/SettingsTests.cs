@@ -1,3 +1,4 @@
+using Cluster.Consensus;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Cluster.Runtime.Tests.Support;
@@ -5,12 +6,14 @@ using Cluster.Runtime.Tests.Support;
 namespace Cluster.Runtime.Tests;
 
 /// <summary>Settings change while the daemons run, and outlive them.</summary>
-public sealed class SettingsTests
+public class SettingsTests
 {
+    protected virtual ConsensusEngine Engine => ConsensusEngine.BuiltIn;
+
     [Fact]
     public async Task A_change_reaches_every_node_at_run_time_and_outlives_a_restart()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
+        await using TestCluster cluster = await TestCluster.StartAsync(engine: Engine);
         await Eventually.Gives(
             async () => await cluster[2].Runtime.ReadAsync((node, _) => node.State.Settings.Version == 1 ? "one" : null, CancellationToken.None),
             "the configuration to become version 1");

@@ -1,4 +1,5 @@
 using Cluster.Client;
+using Cluster.Consensus;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Cluster.Runtime.Tests.Support;
@@ -7,8 +8,10 @@ namespace Cluster.Runtime.Tests;
 
 /// <summary>Lock managers on a node that loses its quorum, or its life, while its daemon runs on.</summary>
 [Tier(Tier.Default)]
-public sealed class StopTests
+public class StopTests
 {
+    protected virtual ConsensusEngine Engine => ConsensusEngine.BuiltIn;
+
     [Fact]
     public async Task Without_quorum_stays_are_ended_and_with_one_again_the_node_joins_groups_anew_in_the_same_life()
     {
@@ -52,7 +55,7 @@ public sealed class StopTests
     [Fact]
     public async Task A_node_declared_down_while_it_was_paused_stops_its_members_on_waking_and_comes_back_as_a_new_incarnation()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
+        await using TestCluster cluster = await TestCluster.StartAsync(engine: Engine);
         TestNode paused = cluster.Nodes.First(node => !node.Runtime.Status.Log.IsLeader);
         TestNode witness = cluster.Nodes.First(node => node != paused);
 
@@ -87,7 +90,7 @@ public sealed class StopTests
     public async Task A_node_that_is_stopped_while_its_join_is_under_way_joins_says_farewell_and_is_not_declared_down()
     {
         using ManualResetEventSlim committing = new(initialState: true);
-        await using var cluster = new TestCluster();
+        await using var cluster = new TestCluster(engine: Engine);
         TestNode hasty = cluster[3];
         foreach (TestNode node in cluster.Nodes.Where(node => node != hasty))
         {
@@ -125,7 +128,7 @@ public sealed class StopTests
     [InlineData(false)]
     public async Task A_node_whose_farewell_somebody_else_handed_in_has_left_in_order(bool isDecidedBeforeTheStop)
     {
-        await using TestCluster cluster = await TestCluster.StartAsync();
+        await using TestCluster cluster = await TestCluster.StartAsync(engine: Engine);
         TestNode node = cluster[3];
         Task left = node.Runtime.Left;
         Assert.False(left.IsCompleted);
@@ -142,9 +145,9 @@ public sealed class StopTests
         Assert.True(left.IsCompleted);
     }
 
-    private static async Task<TestCluster> StartAsync(NoQuorumPolicy policy)
+    private async Task<TestCluster> StartAsync(NoQuorumPolicy policy)
     {
-        var cluster = new TestCluster(3, withDevices: true);
+        var cluster = new TestCluster(3, withDevices: true, engine: Engine);
         foreach (TestNode node in cluster.Nodes)
         {
             node.Options = node.Options with { Quorum = new QuorumPolicy { NoQuorum = policy, NoQuorumStopAfter = TimeSpan.FromSeconds(2) } };

@@ -15,8 +15,11 @@ internal sealed class TestCluster : IAsyncDisposable
 
     private readonly bool _withDevices;
 
-    public TestCluster(int size = 3, bool withDevices = true)
+    private readonly ConsensusEngine _engine;
+
+    public TestCluster(int size = 3, bool withDevices = true, ConsensusEngine engine = ConsensusEngine.BuiltIn)
     {
+        _engine = engine;
         _withDevices = withDevices;
         for (uint number = 1; number <= size; number++)
         {
@@ -40,9 +43,9 @@ internal sealed class TestCluster : IAsyncDisposable
 
     public TestNode this[int number] => Nodes[number - 1];
 
-    public static async Task<TestCluster> StartAsync(int size = 3, bool withDevices = true)
+    public static async Task<TestCluster> StartAsync(int size = 3, bool withDevices = true, ConsensusEngine engine = ConsensusEngine.BuiltIn)
     {
-        var cluster = new TestCluster(size, withDevices);
+        var cluster = new TestCluster(size, withDevices, engine);
         try
         {
             await Task.WhenAll(cluster.Nodes.Select(node => node.StartAsync()));
@@ -61,6 +64,7 @@ internal sealed class TestCluster : IAsyncDisposable
         ClusterId = "test",
         Self = id,
         Nodes = _peers,
+        Engine = _engine,
         DataDirectory = Path.Combine(_root, $"n{id.Value}"),
         MemberSocketPath = Path.Combine(_root, $"n{id.Value}.sock"),
         Timing = timing ?? Timing,
