@@ -19,17 +19,35 @@ public class ChaosTests(ITestOutputHelper output)
     private static readonly TimeSpan s_longestOutage = TimeSpan.FromSeconds(2);
 
     [Fact]
-    public async Task Every_acknowledged_proposal_survives_kills_and_changes_of_configuration_in_order_on_all_nodes()
+    public Task Every_acknowledged_proposal_survives_kills_and_changes_of_configuration_in_order_on_all_nodes() =>
+        RunAsync(seconds: 30, ["--voters", "1,2,3"], oneAtATime: false, leastPerSecond: 100);
+
+    [Theory]
+    [InlineData("built-in")]
+    [InlineData("dotnext")]
+    [Tier(Tier.Full)]
+    public Task Five_voters_with_slow_disks_lose_nothing_and_no_two_leases_overlap(string engine) =>
+        RunAsync(seconds: 20, ["--engine", engine, "--sync-delay", "100"], oneAtATime: true, leastPerSecond: 10);
+
+    [Fact]
+    public void The_check_finds_overlapping_leases()
     {
-        TimeSpan duration = TimeSpan.FromSeconds(Setting("CLUSTER_CHAOS_SECONDS", 30));
+        Assert.Empty(LeaseCheck.Find([new(1, 10, 20), new(1, 10, 30), new(2, 30, 40)]));
+        Assert.Contains("term 3 began 1 ns", Assert.Single(LeaseCheck.Find([new(1, 10, 30), new(2, 30, 0), new(3, 29, 40)])));
+        Assert.Contains("two leaders", Assert.Single(LeaseCheck.Find([new(1, 10, 20), new(1, 11, 20)])));
+    }
+
+    private async Task RunAsync(int seconds, string[] options, bool oneAtATime, int leastPerSecond)
+    {
+        TimeSpan duration = TimeSpan.FromSeconds(Setting("CLUSTER_CHAOS_SECONDS", seconds));
         int seed = Setting("CLUSTER_CHAOS_SEED", Environment.TickCount);
         output.WriteLine($"seed {seed}");
         using TemporaryFolder folder = new();
-        using NodeGroup group = new(folder.Path, Nodes, ["--voters", "1,2,3", "--journal", "--compact-every", "3000", "--trailing", "300"]);
+        using NodeGroup group = new(folder.Path, Nodes, [.. options, "--leases", "--journal", "--compact-every", "3000", "--trailing", "300"]);
         group.Start();
         await group.LeaderAsync(TestContext.Current.CancellationToken);
         ChaosClient[] clients = [.. Enumerable.Range(1, Clients).Select(i => new ChaosClient(group, (ulong)i << 40))];
-        Changer changer = new(group, new Random(seed));
+        Changer changer = new(group, new Random(seed), oneAtATime);
 
         int kills;
         using (CancellationTokenSource end = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken))
@@ -48,9 +66,13 @@ public class ChaosTests(ITestOutputHelper output)
         output.WriteLine(
             $"{kills} kills, {changer.Begun} changes, {changer.Transfers} transfers; {records.Length} proposals, {acknowledged} acknowledged, {journals[0].Length} in the log");
         Promise.Kept(JournalCheck.Find(journals, records));
+        LeaseClaim[] claims = [.. Directory.EnumerateFiles(folder.Path, "*.leases", SearchOption.AllDirectories).SelectMany(LeaseFile.Read)];
+        output.WriteLine($"{claims.Length} leases in {claims.DistinctBy(claim => claim.Term).Count()} terms");
+        Promise.Kept(LeaseCheck.Find(claims));
+        Assert.NotEmpty(claims);
 
         // A run in which little happened would show nothing.
-        Assert.True(acknowledged > 100 * duration.TotalSeconds, $"only {acknowledged} proposals were acknowledged");
+        Assert.True(acknowledged > leastPerSecond * duration.TotalSeconds, $"only {acknowledged} proposals were acknowledged");
         Assert.True(changer.Begun > duration.TotalSeconds / 10, $"only {changer.Begun} changes were begun");
     }
 

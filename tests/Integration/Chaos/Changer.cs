@@ -4,7 +4,10 @@ using Cluster.ConsensusNode.Driving;
 namespace Cluster.Integration.Tests.Chaos;
 
 /// <summary>Changes at random who takes part and who leads, as far as the cluster lets it; never below three voters.</summary>
-internal sealed class Changer(NodeGroup group, Random random)
+/// <param name="group">The nodes.</param>
+/// <param name="random">Makes the choices.</param>
+/// <param name="oneAtATime">Only what every engine can do: no transfer, and one voter goes and comes back before the next goes.</param>
+internal sealed class Changer(NodeGroup group, Random random, bool oneAtATime = false)
 {
     private const int FewestVoters = 3;
 
@@ -24,7 +27,7 @@ internal sealed class Changer(NodeGroup group, Random random)
             {
                 if (await node.TryStatusAsync() is { Leads: true, IsChanging: false } status)
                 {
-                    await TryAsync(node, random.Next(8) == 0 ? TransferOf(status) : ChangeOf(status));
+                    await TryAsync(node, oneAtATime ? StepOf(status) : random.Next(8) == 0 ? TransferOf(status) : ChangeOf(status));
                     break;
                 }
             }
@@ -65,6 +68,14 @@ internal sealed class Changer(NodeGroup group, Random random)
         {
             // Refused, for example because a learner has not caught up; or the leader was killed.
         }
+    }
+
+    private ControlRequest StepOf(NodeStatus status)
+    {
+        string step = Outside(status) is [uint outside, ..] ? $"Add {outside}"
+            : status.Learners is [uint learner, ..] ? $"Promote {learner}"
+            : $"{(random.Next(2) == 0 ? "Remove" : "Demote")} {Pick(status.Voters)}";
+        return new ControlRequest("change") { Steps = [step] };
     }
 
     private ControlRequest TransferOf(NodeStatus status) => new("transfer") { Node = Pick(status.Voters) };

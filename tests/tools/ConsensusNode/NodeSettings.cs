@@ -21,6 +21,9 @@ internal sealed record NodeSettings
           --data DIR             the data folder
           --control SOCKET       the control socket
           --journal              keep which proposal stands at which index
+          --engine NAME          built-in (default) or dotnext
+          --sync-delay MS        delay each sync by a random time up to this
+          --leases               note in DIR.leases until when this node was promised that nobody else leads
           --profile lan|fast     timing (default lan)
           --compact-every N      hand the state over for a snapshot every so many entries (default: never by itself)
           --trailing N           entries before a snapshot that stay in the log (default 5000)
@@ -36,6 +39,12 @@ internal sealed record NodeSettings
     public required string Control { get; init; }
 
     public bool Journal { get; init; }
+
+    public ConsensusEngine Engine { get; init; }
+
+    public int SyncDelayMs { get; init; }
+
+    public bool NotesLeases { get; init; }
 
     public MembershipTiming Timing { get; init; } = MembershipTiming.Lan;
 
@@ -53,7 +62,7 @@ internal sealed record NodeSettings
         Dictionary<string, string> given = [];
         for (int i = 0; i < args.Count; i++)
         {
-            given[args[i]] = args[i] == "--journal" ? "" : ++i < args.Count ? args[i] : throw new FormatException($"{args[i - 1]} needs a value");
+            given[args[i]] = args[i] is "--journal" or "--leases" ? "" : ++i < args.Count ? args[i] : throw new FormatException($"{args[i - 1]} needs a value");
         }
 
         string Take(string name) => given.Remove(name, out string? value) ? value : throw new FormatException($"{name} is missing");
@@ -69,6 +78,9 @@ internal sealed record NodeSettings
             Data = Take("--data"),
             Control = Take("--control"),
             Journal = given.Remove("--journal"),
+            NotesLeases = given.Remove("--leases"),
+            Engine = given.Remove("--engine", out string? engine) ? EngineOf(engine) : ConsensusEngine.BuiltIn,
+            SyncDelayMs = given.Remove("--sync-delay", out string? delay) ? Number(delay) : 0,
             Timing = given.Remove("--profile", out string? profile) ? TimingOf(profile) : MembershipTiming.Lan,
             CompactEvery = given.Remove("--compact-every", out string? every) ? (ulong)Number(every) : ulong.MaxValue,
             BallastBytes = given.Remove("--ballast", out string? bytes) ? Number(bytes) : 0,
@@ -84,6 +96,9 @@ internal sealed record NodeSettings
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int number)
             ? number
             : throw new FormatException($"'{text}' is no number");
+
+    private static ConsensusEngine EngineOf(string word) =>
+        EngineTraits.Find(word)?.Engine ?? throw new FormatException($"--engine {word}: choose built-in or dotnext");
 
     private static MembershipTiming TimingOf(string profile) => profile switch
     {

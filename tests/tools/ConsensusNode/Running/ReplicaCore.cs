@@ -27,6 +27,8 @@ internal sealed class ReplicaCore(
     /// <summary>The machine. On the loop's thread.</summary>
     public CountingMachine Machine => machine;
 
+    /// <summary>Where a leader notes its lease; null: nowhere.</summary>
+    public LeaseFile? Leases { get; init; }
 
     public MonotonicTime TickDue => log.TickDue;
 
@@ -56,6 +58,7 @@ internal sealed class ReplicaCore(
     public void EndBatch(MonotonicTime now)
     {
         log.Flush(now);
+        Leases?.Note(log.Status);
         LogEffects effects = log.Effects;
         foreach (ref readonly RaftMessage message in CollectionsMarshal.AsSpan(effects.Messages))
         {

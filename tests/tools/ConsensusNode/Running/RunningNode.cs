@@ -27,6 +27,7 @@ internal sealed class RunningNode
     private LatencyHistogram _syncs = new();
     private readonly double _openMs;
     private readonly int _recovered;
+    private readonly int _syncDelayMs;
 
     /// <summary>Opens the data folder and makes the parts; nothing runs yet.</summary>
     public RunningNode(NodeSettings settings, ILogger logger)
@@ -36,10 +37,14 @@ internal sealed class RunningNode
         _log = WriteAheadLog.Open(new WriteAheadLogOptions { Directory = settings.Data }, out RecoveredLog recovered);
         _openMs = Stopwatch.GetElapsedTime(began).TotalMilliseconds;
         _recovered = recovered.Entries.Count;
-        _writer = new LogThread(_log, Inbox.PostPersisted, Synced, e => Fail("the log on disk", e));
+        _syncDelayMs = settings.SyncDelayMs;
+        _writer = new LogThread(_log, Inbox.PostPersisted, Synced, e => Fail("the log on disk", e))
+        {
+            BeforeWrite = _syncDelayMs > 0 ? Delay : null,
+        };
         var stalls = new StallBoard();
         var links = new PeerLinks(LinkOptionsOf(settings), Draw(), Inbox, stalls, logger);
-        var engine = new RaftNode(OptionsOf(settings), recovered, BootTime.Now);
+        IReplicatedLog engine = EngineFactory.Make(settings.Engine, OptionsOf(settings), recovered, BootTime.Now, Inbox);
         _saver = new SnapshotThread(
             _log.Snapshots,
             (meta, _) => Inbox.Post(new ReplicaCall<bool>((core, now) => SnapshotEnded(core, meta, saved: true, now))),
@@ -47,7 +52,10 @@ internal sealed class RunningNode
             e => Fail("the snapshots on disk", e),
             logger);
         var machine = new CountingMachine(settings.Journal, settings.BallastBytes);
-        Core = new ReplicaCore(engine, machine, settings.CompactEvery, _writer, _saver, links);
+        Core = new ReplicaCore(engine, machine, settings.CompactEvery, _writer, _saver, links)
+        {
+            Leases = settings.NotesLeases ? new LeaseFile(LeaseFile.Of(settings.Data)) : null,
+        };
         MembershipTiming timing = settings.Timing;
         _loop = new CoreLoop(
             Core,
@@ -123,6 +131,7 @@ internal sealed class RunningNode
     public void Stop()
     {
         _loop.Stop(new OperationCanceledException("the node stops"));
+        (Core.Log as IAsyncDisposable)?.DisposeAsync().AsTask().GetAwaiter().GetResult();
         _writer.Stop();
         _saver.Halt();
         _log.Dispose();
@@ -164,9 +173,13 @@ internal sealed class RunningNode
         ClusterId = "consensus-node",
         Self = settings.Self,
         Nodes = settings.Nodes,
+        Engine = settings.Engine,
         DataDirectory = settings.Data,
         MemberSocketPath = settings.Control,
     };
+
+    // Before the write, so that a kill during the delay loses it, as a power cut would. Mostly short, so that much is committed.
+    private void Delay() => Thread.Sleep(Random.Shared.Next(Random.Shared.Next(8) == 0 ? _syncDelayMs : _syncDelayMs / 10));
 
     private void Synced(TimeSpan took)
     {
