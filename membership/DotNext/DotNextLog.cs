@@ -1,13 +1,13 @@
 namespace Cluster.DotNext;
 
 /// <summary>
-/// The Raft of DotNext.Net.Cluster as an engine. DotNext runs on the thread pool and its own timers; the owner drives this class as it
-/// drives the built-in engine, and carries out the same writes and messages.
+/// The Raft of DotNext.Net.Cluster as an engine. DotNext runs on the thread pool and its own timers; the owner drives this class
+/// as it drives the built-in engine, and carries out the same writes and messages.
 /// </summary>
 /// <remarks>
-/// What DotNext's threads have done shows only in <see cref="Tick"/>, <see cref="Receive"/> and <see cref="Persisted"/>: the status
-/// together with the entries that are committed by it. The times that the owner passes are not used, because those threads need the
-/// clock too.
+/// What DotNext's threads have done shows only in <see cref="Tick"/>, <see cref="Receive"/> and <see cref="Persisted"/>: the
+/// status together with the entries that are committed by it. The times that the owner passes are not used, because those threads
+/// need the clock too.
 /// </remarks>
 public sealed class DotNextLog : IReplicatedLog, IAsyncDisposable
 {
@@ -36,7 +36,8 @@ public sealed class DotNextLog : IReplicatedLog, IAsyncDisposable
     {
     }
 
-    internal DotNextLog(RaftOptions options, RecoveredLog recovered, Func<MonotonicTime> clock, Action wake, DotNextMutations mutations)
+    internal DotNextLog(
+        RaftOptions options, RecoveredLog recovered, Func<MonotonicTime> clock, Action wake, DotNextMutations mutations)
     {
         options.Validate();
         _wake = wake;
@@ -269,7 +270,8 @@ public sealed class DotNextLog : IReplicatedLog, IAsyncDisposable
         Move(outbox.Committed, Effects.Committed);
         Move(outbox.Reads, Effects.Reads);
         (_shown, _shownAt) = (_replica.Tenure, _gate.Now);
-        (Configuration, ConfigurationIndex, FoundingWait) = (log.Configuration, log.Configurations.NewestIndex, _replica.Bootstrap.Wait);
+        (Configuration, ConfigurationIndex, FoundingWait) =
+            (log.Configuration, log.Configurations.NewestIndex, _replica.Bootstrap.Wait);
         Status = _replica.PublishStatus();
         _noticeAt = _shown?.NoticeAt ?? MonotonicTime.DistantFuture;
         IsAtRest = _replica.Reads.IsIdle && (_shown?.IsIdle ?? (log.Commit == log.Entries.LastIndex && !Status.Leader.IsNone));

@@ -1,6 +1,8 @@
 namespace Cluster.DotNext;
 
-/// <summary>Each takes back one repair of stock DotNext, so that a test can show that it is needed. Never set in production.</summary>
+/// <summary>
+/// Each takes back one repair of stock DotNext, so that a test can show that it is needed. Never set in production.
+/// </summary>
 [Flags]
 internal enum DotNextMutations
 {

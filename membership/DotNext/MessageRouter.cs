@@ -19,7 +19,8 @@ internal static class MessageRouter
         switch (message.Kind)
         {
             case RaftMessageKind.PreVoteRequest or RaftMessageKind.VoteRequest when !replica.Elections.MayVote:
-                // Kept from DotNext, which would take the candidate's term.
+            case RaftMessageKind.PreVoteRequest when message.Term <= replica.Log.Term:
+                // Kept from DotNext, which would take the candidate's term, or encourage a rival in a term that has begun.
                 replica.Elections.Answer(message, isGranted: false);
                 break;
             case RaftMessageKind.PreVoteRequest or RaftMessageKind.VoteRequest or RaftMessageKind.Heartbeat:

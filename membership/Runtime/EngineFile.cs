@@ -3,8 +3,8 @@ using Cluster.Consensus;
 namespace Cluster.Runtime;
 
 /// <summary>
-/// The file that says which consensus engine a data folder belongs to. A folder from before there was a choice has none, and belongs
-/// to the built-in engine.
+/// The file that says which consensus engine a data folder belongs to. A folder from before there was a choice has none, and
+/// belongs to the built-in engine.
 /// </summary>
 internal static class EngineFile
 {
@@ -32,7 +32,8 @@ internal static class EngineFile
     }
 
     public static void Write(string directory, ConsensusEngine? engine) =>
-        DataDirectory.WriteDurably(Path.Combine(directory, Name), (engine is { } known ? EngineTraits.Of(known).Word : Undecided) + "\n");
+        DataDirectory.WriteDurably(
+            Path.Combine(directory, Name), (engine is { } known ? EngineTraits.Of(known).Word : Undecided) + "\n");
 
     /// <summary>Checks that a node may start on the folder with this engine.</summary>
     /// <returns>False when the folder is undecided, and has yet to be written.</returns>
@@ -43,7 +44,8 @@ internal static class EngineFile
         return stored is null || stored.Engine == configured
             ? stored is not null
             : throw new InvalidOperationException(
-                $"{directory} belongs to a cluster on the consensus engine '{stored.Word}', but '{EngineTraits.Of(configured).Word}' is "
-                + $"configured; set consensus.engine to '{stored.Word}', or move the cluster with 'clusterctl backup' and 'restore'");
+                $"{directory} belongs to a cluster on the consensus engine '{stored.Word}', "
+                + $"but '{EngineTraits.Of(configured).Word}' is configured; set consensus.engine to '{stored.Word}', "
+                + "or move the cluster with 'clusterctl backup' and 'restore'");
     }
 }

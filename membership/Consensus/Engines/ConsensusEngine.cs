@@ -1,6 +1,8 @@
 namespace Cluster.Consensus;
 
-/// <summary>Whose Raft a cluster runs on. Fixed when the cluster is created; the numbers are those of the peer handshake.</summary>
+/// <summary>
+/// Whose Raft a cluster runs on. Fixed when the cluster is created; the numbers are those of the peer handshake.
+/// </summary>
 public enum ConsensusEngine
 {
     /// <summary>This project's own Raft; the default.</summary>

@@ -14,7 +14,8 @@ public sealed record EngineTraits(ConsensusEngine Engine, string Word, EngineCap
             | EngineCapabilities.Transfer | EngineCapabilities.Retiming | EngineCapabilities.JointChanges,
         MaxVoters: 101);
 
-    private static readonly EngineTraits s_dotNext = new(ConsensusEngine.DotNext, "dotnext", EngineCapabilities.None, MaxVoters: 7);
+    private static readonly EngineTraits s_dotNext =
+        new(ConsensusEngine.DotNext, "dotnext", EngineCapabilities.None, MaxVoters: 7);
 
     /// <summary>Every engine, the default first.</summary>
     public static IReadOnlyList<EngineTraits> All { get; } = [s_builtIn, s_dotNext];
@@ -55,7 +56,9 @@ public sealed record EngineTraits(ConsensusEngine Engine, string Word, EngineCap
     /// <param name="nodes">How many nodes there would be.</param>
     /// <param name="setting">The setting as the user wrote it, for example <c>quorum.voters</c>.</param>
     public string? RefusalOfVoters(int votersWanted, int nodes, string setting) =>
-        votersWanted >= nodes ? null : Refusal(EngineCapabilities.Learners, $"{setting} ({votersWanted} voters for {nodes} nodes)");
+        votersWanted >= nodes
+            ? null
+            : Refusal(EngineCapabilities.Learners, $"{setting} ({votersWanted} voters for {nodes} nodes)");
 
     private static string Describe(EngineCapabilities capability) => capability switch
     {

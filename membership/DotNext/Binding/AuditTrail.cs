@@ -9,8 +9,8 @@ namespace Cluster.DotNext;
 
 /// <summary>This project's log as DotNext's persistent state.</summary>
 /// <remarks>
-/// <see cref="IPersistentState"/> has an internal setter, so it can be implemented only by deriving from DotNext's own log. Nothing
-/// else of the base class is used, and its constructor, which would create files and start tasks, is never run.
+/// <see cref="IPersistentState"/> has an internal setter, so it can be implemented only by deriving from DotNext's own log.
+/// Nothing else of the base class is used, and its constructor, which would create files and start tasks, is never run.
 /// </remarks>
 internal sealed class AuditTrail : StockLog, IPersistentState
 {

@@ -4,8 +4,8 @@ using DotNext.Net.Cluster.Consensus.Raft;
 namespace Cluster.DotNext;
 
 /// <summary>
-/// Makes the calls into DotNext that take its lock, one at a time: the requests of peers, changes of its members, and its restart with
-/// another timing. It runs on the thread that brings the work, until DotNext has to wait.
+/// Makes the calls into DotNext that take its lock, one at a time: the requests of peers, changes of its members, and its restart
+/// with another timing. It runs on the thread that brings the work, until DotNext has to wait.
 /// </summary>
 internal sealed class Driver(Replica replica, Action<Exception> failed) : IAsyncDisposable
 {
@@ -116,7 +116,9 @@ internal sealed class Driver(Replica replica, Action<Exception> failed) : IAsync
     private RaftMessage Prepare(in RaftMessage request)
     {
         replica.Elections.Candidate = request.Kind == RaftMessageKind.VoteRequest ? request.From : NodeId.None;
-        return request.Kind is RaftMessageKind.AppendRequest or RaftMessageKind.Heartbeat ? replica.Follower.AsAppend(request) : request;
+        return request.Kind is RaftMessageKind.AppendRequest or RaftMessageKind.Heartbeat
+            ? replica.Follower.AsAppend(request)
+            : request;
     }
 
     private async ValueTask<bool> DecideAsync(RaftMessage request)
@@ -165,7 +167,8 @@ internal sealed class Driver(Replica replica, Action<Exception> failed) : IAsync
         return true;
     }
 
-    // A round reads the members when it begins: once one that was asked for after the change has ended, all later ones have the new.
+    // A round reads the members when it begins: once one that was asked for after the change has ended, all later ones have the
+    // new.
     private async Task SettleAsync(EngineCluster cluster, Tenure tenure)
     {
         try

@@ -25,7 +25,9 @@ internal sealed class EngineCluster : RaftCluster<EngineMember>
 
     protected override ILogger Logger { get; }
 
-    /// <summary>Has a leader begin its next round now. The token is cancelled because the round's end is of no interest.</summary>
+    /// <summary>
+    /// Has a leader begin its next round now. The token is cancelled because the round's end is of no interest.
+    /// </summary>
     public void BeginRound() => _ = ForceReplicationAsync(new CancellationToken(canceled: true)).AsTask();
 
     public async Task StepDownAsync() => await ResignAsync(LifecycleToken).ConfigureAwait(false);
@@ -74,10 +76,11 @@ internal sealed class EngineCluster : RaftCluster<EngineMember>
 
     public async ValueTask<bool> DecideVoteAsync(RaftMessage request)
     {
-        // DotNext refuses a candidate that it does not know, but this node's configuration may be the older one (Raft thesis §4.1),
-        // and the candidate the only one that can win. It then asks under a member's name; the vote is stored under its own.
+        // DotNext refuses a candidate that it does not know, but this node's configuration may be the older one (Raft thesis
+        // §4.1), and the candidate the only one that can win. It then asks under a member's name; the vote is stored under its
+        // own.
         ClusterMemberId sender = (Find(request.From) ?? Members.FirstOrDefault())?.Id ?? default;
-        (long term, long index, long logTerm) = ((long)request.Term.Value, (long)request.Index.Value, (long)request.LogTerm.Value);
+        var (term, index, logTerm) = ((long)request.Term.Value, (long)request.Index.Value, (long)request.LogTerm.Value);
         return request.Kind == RaftMessageKind.VoteRequest
             ? (await VoteAsync(sender, term, index, logTerm, 0, CancellationToken.None).ConfigureAwait(false)).Value
             : (await PreVoteAsync(sender, term, index, logTerm, 0, CancellationToken.None).ConfigureAwait(false)).Value
@@ -128,7 +131,9 @@ internal sealed class EngineCluster : RaftCluster<EngineMember>
         public bool IsLeaderLeaseEnabled => false;
     }
 
-    /// <summary>DotNext logs what the log or the transport throws, and goes on. After a broken invariant the node must not.</summary>
+    /// <summary>
+    /// DotNext logs what the log or the transport throws, and goes on. After a broken invariant the node must not.
+    /// </summary>
     private sealed class FailureLogger(Action<Exception> failed) : ILogger
     {
         public IDisposable? BeginScope<TState>(TState state)
@@ -136,7 +141,8 @@ internal sealed class EngineCluster : RaftCluster<EngineMember>
 
         public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Error;
 
-        public void Log<TState>(LogLevel level, EventId id, TState state, Exception? exception, Func<TState, Exception?, string> format)
+        public void Log<TState>(
+            LogLevel level, EventId id, TState state, Exception? exception, Func<TState, Exception?, string> format)
         {
             // What a state throws that is being replaced is no failure.
             if (exception is not (null or OperationCanceledException or ObjectDisposedException or NotLeaderException))

@@ -105,7 +105,8 @@ internal sealed class EngineMember : IRaftClusterMember, IDisposable
     }
 
     // For DotNext's follower reads, remote resignation and metadata, which are not used.
-    Task<long?> IRaftClusterMember.SynchronizeAsync(long commitIndex, CancellationToken token) => throw new NotSupportedException();
+    Task<long?> IRaftClusterMember.SynchronizeAsync(long commitIndex, CancellationToken token) =>
+        throw new NotSupportedException();
 
     Task<bool> IClusterMember.ResignAsync(CancellationToken token) => throw new NotSupportedException();
 

@@ -1,8 +1,8 @@
 namespace Cluster.DotNext;
 
 /// <summary>
-/// Turns DotNext's verdict on a leader's request into answers. DotNext acknowledges before anything is synced; here a heartbeat is
-/// answered at once, so that a slow disk deposes no leader (L3), and entries are acknowledged when they are on disk (S7).
+/// Turns DotNext's verdict on a leader's request into answers. DotNext acknowledges before anything is synced; here a heartbeat
+/// is answered at once, so that a slow disk deposes no leader (L3), and entries are acknowledged when they are on disk (S7).
 /// </summary>
 internal sealed class Follower(Replica replica)
 {
@@ -58,8 +58,8 @@ internal sealed class Follower(Replica replica)
 
     /// <summary>
     /// A heartbeat or append as DotNext is to see it. A heartbeat is an append without entries, after the entry at
-    /// <see cref="RaftMessage.Match"/>, whose term is in <see cref="RaftMessage.Session"/>. What lies before this log's first entry
-    /// is committed, so it agrees with every leader's log and is skipped.
+    /// <see cref="RaftMessage.Match"/>, whose term is in <see cref="RaftMessage.Session"/>. What lies before this log's first
+    /// entry is committed, so it agrees with every leader's log and is skipped.
     /// </summary>
     public RaftMessage AsAppend(in RaftMessage request)
     {

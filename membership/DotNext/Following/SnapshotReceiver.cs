@@ -1,7 +1,8 @@
 namespace Cluster.DotNext;
 
 /// <summary>
-/// Puts a leader's snapshot together and has it saved. DotNext is handed it only then: it handles no heartbeat while it installs one.
+/// Puts a leader's snapshot together and has it saved. DotNext is handed it only then: it handles no heartbeat while it installs
+/// one.
 /// </summary>
 internal sealed class SnapshotReceiver(Replica replica)
 {
@@ -76,9 +77,8 @@ internal sealed class SnapshotReceiver(Replica replica)
             _incoming = new IncomingSnapshot(meta);
         }
 
-        replica.Log.Send(RaftMessage.SnapshotResponse(replica.Self, chunk.From, chunk.Term, 0, _incoming.Received, isBehind: false) with
-        {
-            Session = chunk.Session,
-        });
+        RaftMessage message =
+            RaftMessage.SnapshotResponse(replica.Self, chunk.From, chunk.Term, 0, _incoming.Received, isBehind: false);
+        replica.Log.Send(message with { Session = chunk.Session });
     }
 }

@@ -1,6 +1,8 @@
 namespace Cluster.DotNext;
 
-/// <summary>The leader's half of <see cref="Bootstrap"/>: notices a peer with an empty log, and admits it once it has no vote.</summary>
+/// <summary>
+/// The leader's half of <see cref="Bootstrap"/>: notices a peer with an empty log, and admits it once it has no vote.
+/// </summary>
 internal sealed class PeerDisk(Replica replica, Tenure tenure, PeerFeed peer)
 {
     private ulong _question;
@@ -30,7 +32,8 @@ internal sealed class PeerDisk(Replica replica, Tenure tenure, PeerFeed peer)
             }
 
             // A deposed leader may know an old configuration, so a majority must have confirmed this one since the question.
-            bool hasNoVote = log.Configuration.IsLearner(peer.Id) && configured <= log.Commit && tenure.ConfirmedAt() > _firstAsked;
+            bool hasNoVote = log.Configuration.IsLearner(peer.Id)
+                && configured <= log.Commit && tenure.ConfirmedAt() > _firstAsked;
             return hasNoVote ? _question : 0;
         }
     }

@@ -1,8 +1,8 @@
 namespace Cluster.DotNext;
 
 /// <summary>
-/// The leader's transport to one peer, over links that may lose messages. A voter is sent what DotNext's rounds offer. DotNext has no
-/// members without a vote, so a node that is catching up, or has just lost its vote, is sent committed entries from here.
+/// The leader's transport to one peer, over links that may lose messages. A voter is sent what DotNext's rounds offer. DotNext
+/// has no members without a vote, so a node that is catching up, or has just lost its vote, is sent committed entries from here.
 /// </summary>
 internal sealed class PeerFeed
 {
@@ -53,7 +53,8 @@ internal sealed class PeerFeed
 
     public bool IsAnswering => Now < MonotonicTime.Max(HeardAt, _since) + Options.ElectionTimeoutMax;
 
-    public bool IsOver => !Log.Configuration.IsMember(Id) && Now > _memberAt + (TimeoutsAfterRemoval * Options.ElectionTimeoutMax);
+    public bool IsOver =>
+        !Log.Configuration.IsMember(Id) && Now > _memberAt + (TimeoutsAfterRemoval * Options.ElectionTimeoutMax);
 
     public bool NeedsNotice => _notified < Log.Commit && _notified < Match;
 
@@ -221,10 +222,9 @@ internal sealed class PeerFeed
 
     private void Send(EntryRange entries)
     {
-        Log.Send(RaftMessage.AppendRequest(_replica.Self, Id, _tenure.Term, Sent, Log.Entries.TermAt(Sent), Log.Commit, entries) with
-        {
-            Session = _session,
-        });
+        RaftMessage message =
+            RaftMessage.AppendRequest(_replica.Self, Id, _tenure.Term, Sent, Log.Entries.TermAt(Sent), Log.Commit, entries);
+        Log.Send(message with { Session = _session });
         if (!entries.IsEmpty)
         {
             Sent += (ulong)entries.Count;

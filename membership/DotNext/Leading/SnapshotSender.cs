@@ -1,6 +1,8 @@
 namespace Cluster.DotNext;
 
-/// <summary>Sends one snapshot to one peer in chunks, a window at a time, and goes on from what has arrived after a loss.</summary>
+/// <summary>
+/// Sends one snapshot to one peer in chunks, a window at a time, and goes on from what has arrived after a loss.
+/// </summary>
 internal sealed class SnapshotSender(Replica replica, NodeId peer, ulong session, Snapshot snapshot)
 {
     private long _sent;
@@ -47,11 +49,9 @@ internal sealed class SnapshotSender(Replica replica, NodeId peer, ulong session
     {
         int length = (int)Math.Min(replica.Options.SnapshotChunkBytes, snapshot.State.Length - _sent);
         ReadOnlyMemory<byte> data = snapshot.State.Slice((int)_sent, length);
-        replica.Log.Send(
-            RaftMessage.SnapshotChunk(replica.Self, peer, replica.Log.Term, snapshot.Meta, 0, _sent, data, Crc32C.Of(data.Span)) with
-            {
-                Session = session,
-            });
+        RaftMessage chunk =
+            RaftMessage.SnapshotChunk(replica.Self, peer, replica.Log.Term, snapshot.Meta, 0, _sent, data, Crc32C.Of(data.Span));
+        replica.Log.Send(chunk with { Session = session });
         _sent += length;
     }
 }

@@ -3,14 +3,16 @@ using System.Runtime.InteropServices;
 namespace Cluster.DotNext;
 
 /*
-How an entry is committed. DotNext's leader works in rounds: it takes the last index of the log as the round's checkpoint, asks every
-member, and commits the median of the answers that it has when a majority has given one. Three rules make that safe and live:
+How an entry is committed. DotNext's leader works in rounds: it takes the last index of the log as the round's checkpoint, asks
+every member, and commits the median of the answers that it has when a majority has given one. Three rules make that safe and
+live:
 
-1. A member counts in a round only if its disk holds the checkpoint (PeerFeed). All counted answers are equal then, and their median
-   is the checkpoint only if they are a majority. A lower answer, such as a snapshot's, would make a minority's index the median.
+1. A member counts in a round only if its disk holds the checkpoint (PeerFeed). All counted answers are equal then, and their
+   median is the checkpoint only if they are a majority. A lower answer, such as a snapshot's, would make a minority's index the
+   median.
 2. DotNext counts the leader at once. So what it decides takes effect only when the leader's own disk holds it too (Advance).
-3. Proposals enter the log one batch at a time, when the batch before is decided. The checkpoint then stands still until slow disks
-   have reached it; one that moved with every proposal would never be reached under load.
+3. Proposals enter the log one batch at a time, when the batch before is decided. The checkpoint then stands still until slow
+   disks have reached it; one that moved with every proposal would never be reached under load.
 */
 
 /// <summary>One term in which DotNext has made this node the leader.</summary>

@@ -3,18 +3,18 @@ namespace Cluster.DotNext;
 /*
 Voters change one at a time (Raft thesis §4.1), so any majority before a change meets any majority after it.
 
-A configuration is in force when it is appended, not when it is applied as in DotNext's own AddMemberAsync: the commit index is not on
-disk, so after a restart a node would go back to voters that are several changes old. DotNext's members follow the log with a delay
-(Driver); until they have, this node does not stand (Elections) and nothing is committed (Tenure.IsRosterSettled). As usual a change
-begins only after the one before it and an entry of this term are committed.
+A configuration is in force when it is appended, not when it is applied as in DotNext's own AddMemberAsync: the commit index is
+not on disk, so after a restart a node would go back to voters that are several changes old. DotNext's members follow the log with
+a delay (Driver); until they have, this node does not stand (Elections) and nothing is committed (Tenure.IsRosterSettled). As
+usual a change begins only after the one before it and an entry of this term are committed.
 
-The lease (S2). What was published under a configuration C rests on promises of a majority of C. Whoever is elected under C, or under
-a configuration one voter away from C, needs one of those voters. Two changes away that is no longer so. Therefore a change begins
-only when everything published so far is over, or is covered by promises of a majority of the present voters. A later leader is
-elected only after all that was published is over, so its changes don't matter.
+The lease (S2). What was published under a configuration C rests on promises of a majority of C. Whoever is elected under C, or
+under a configuration one voter away from C, needs one of those voters. Two changes away that is no longer so. Therefore a change
+begins only when everything published so far is over, or is covered by promises of a majority of the present voters. A later
+leader is elected only after all that was published is over, so its changes don't matter.
 
-A leader does not take its own vote away: DotNext would stop leading before the entry is replicated, and of two voters neither could
-then be elected. It steps down, and the next leader makes the change.
+A leader does not take its own vote away: DotNext would stop leading before the entry is replicated, and of two voters neither
+could then be elected. It steps down, and the next leader makes the change.
 */
 
 /// <summary>Which changes of the configuration this engine begins.</summary>
@@ -59,7 +59,8 @@ internal static class VoterChange
     {
         LocalLog log = replica.Log;
         return !tenure.IsBarrierCommitted ? "this leader has not committed anything in its term yet: try again shortly"
-            : log.Configurations.NewestIndex > log.Commit ? $"another change is under way ({log.Configuration}): wait until it is done"
+            : log.Configurations.NewestIndex > log.Commit
+                ? $"another change is under way ({log.Configuration}): wait until it is done"
             : replica.Now < tenure.Published && tenure.PromisedUntil() < tenure.Published
                 ? "the present voters have yet to confirm this leader: try again shortly"
             : null;

@@ -13,6 +13,8 @@ internal sealed class Ballot(Replica replica, Term term, bool mayStand, Monotoni
     private readonly Dictionary<NodeId, TaskCompletionSource<bool>> _asked = [];
     private readonly HashSet<NodeId> _granted = [replica.Self];
     private readonly bool _mayStand = mayStand;
+    private readonly List<RaftMessage> _requests = [];
+    private MonotonicTime _askedAt = replica.Now;
 
     public Term Term => term;
 
@@ -31,6 +33,7 @@ internal sealed class Ballot(Replica replica, Term term, bool mayStand, Monotoni
         }
         else if (IsOpen)
         {
+            _requests.Add(request);
             replica.Log.Send(request);
         }
         else
@@ -60,6 +63,16 @@ internal sealed class Ballot(Replica replica, Term term, bool mayStand, Monotoni
         if (IsOpen && replica.Now >= deadline)
         {
             Close();
+        }
+    }
+
+    /// <summary>Asks those again who have not granted, twice a heartbeat interval.</summary>
+    public void Repeat()
+    {
+        if (IsOpen && replica.Now >= _askedAt + (replica.Options.HeartbeatInterval / 2))
+        {
+            _askedAt = replica.Now;
+            _requests.FindAll(request => !_granted.Contains(request.To)).ForEach(request => replica.Log.Send(request));
         }
     }
 

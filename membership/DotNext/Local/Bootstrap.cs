@@ -3,7 +3,8 @@ namespace Cluster.DotNext;
 /// <summary>
 /// Keeps a node with an empty log away from DotNext until it is known not to be a voter that lost its disk. The steps, the marks
 /// on disk and the argument are those of RaftNode.Founding.cs: an initial member is ready once all others have reported that they
-/// take no part yet, and begins once all are ready or one has begun. Every other node waits until a leader admits it without a vote.
+/// take no part yet, and begins once all are ready or one has begun. Every other node waits until a leader admits it without a
+/// vote.
 /// </summary>
 internal sealed class Bootstrap
 {
@@ -22,13 +23,16 @@ internal sealed class Bootstrap
         _beginning = !isEmpty || !Options.AsksFounders ? LogBeginning.Begun
             : recovered.HardState.VotedFor == s_readyMark ? LogBeginning.Ready
             : LogBeginning.Empty;
-        _listensUntil = replica.Now + (Awaited.Count() < 2 ? Options.NewcomerPatience + Options.ElectionTimeoutMax : TimeSpan.Zero);
+        _listensUntil =
+            replica.Now + (Awaited.Count() < 2 ? Options.NewcomerPatience + Options.ElectionTimeoutMax : TimeSpan.Zero);
         Question = new SplitMix64(Options.Seed + (ulong)replica.Now.Nanoseconds).Next() | 1;
     }
 
     public bool HasBegun => _beginning == LogBeginning.Begun;
 
-    /// <summary>Drawn by this process. A leader returns it to admit the node, and the next one to end its time as a newcomer.</summary>
+    /// <summary>
+    /// Drawn by this process. A leader returns it to admit the node, and the next one to end its time as a newcomer.
+    /// </summary>
     public ulong Question { get; private set; }
 
     public FoundingWait? Wait => HasBegun ? null
@@ -41,7 +45,8 @@ internal sealed class Bootstrap
 
     private bool IsInitialMember => Options.Voters.Contains(Options.Self) && !Options.AbsentVoters.Contains(Options.Self);
 
-    private IEnumerable<NodeId> Awaited => Options.Voters.Where(node => node != Options.Self && !Options.AbsentVoters.Contains(node));
+    private IEnumerable<NodeId> Awaited =>
+        Options.Voters.Where(node => node != Options.Self && !Options.AbsentVoters.Contains(node));
 
     public void Tick()
     {
@@ -87,7 +92,9 @@ internal sealed class Bootstrap
                 HearOfLaterMember(message.From);
                 break;
             case RaftMessageKind.FoundingResponse:
-                LogBeginning theirs = message.Rejected ? LogBeginning.Begun : message.Granted ? LogBeginning.Ready : LogBeginning.Empty;
+                LogBeginning theirs = message.Rejected
+                    ? LogBeginning.Begun
+                    : message.Granted ? LogBeginning.Ready : LogBeginning.Empty;
                 _reported[message.From] = (theirs, _replica.Now);
                 Advance();
                 break;

@@ -7,10 +7,12 @@ DotNext's own lease is a timer that reads valid after a pause, and its voters vo
 Instead, with P a voter's minimum election timeout and r the clock-rate bound:
 
 1. A heartbeat carries the leader's boot-time clock s. A voter that answers it in its present term withholds every vote, its own
-   included, for P from then on (Promise), and says P in the answer. So it helps nobody else before s + P / r by the leader's clock.
+   included, for P from then on (Promise), and says P in the answer. So it helps nobody else before s + P / r by the leader's
+   clock.
 2. The answer and the check of a vote are both made inside the gate, and the vote is checked after DotNext has raised the term. So
    either the promise came first and the vote is withheld, or the term came first and the heartbeat is refused.
-3. ConfirmedUntil is what a majority has promised. The leader counts itself, and is bound by whatever it has published (KeepQuiet).
+3. ConfirmedUntil is what a majority has promised. The leader counts itself, and is bound by whatever it has published
+   (KeepQuiet).
 4. A voter that restarts has forgotten its promises, and withholds votes for the longest that it may have made.
 5. Changes of voters: see VoterChange.
 */
@@ -43,12 +45,13 @@ internal sealed class Elections
     public LogRole Role =>
         _vote is { IsOpen: true } ? LogRole.Candidate : _preVote is { IsOpen: true } ? LogRole.PreCandidate : LogRole.Follower;
 
-    // DotNext ignores the term in a refused pre-vote. Going by its own term alone, the only node with a full log could be refused for ever.
+    // DotNext ignores the term in a refused pre-vote, so the only node with a full log could be refused for ever.
     private Term NextTerm => (_highestHeard > _replica.Log.Term ? _highestHeard : _replica.Log.Term).Next;
 
     // DotNext counts the votes of its members, which follow the log with a delay.
     private bool MayStand =>
-        MayVote && _replica.Now >= _standsFrom && _replica.Roster.AsSpan().SequenceEqual(_replica.Log.Configuration.Voters.AsSpan());
+        MayVote && _replica.Now >= _standsFrom
+        && _replica.Roster.AsSpan().SequenceEqual(_replica.Log.Configuration.Voters.AsSpan());
 
     /// <summary>Helps nobody to be elected for one minimum election timeout.</summary>
     /// <returns>For how long.</returns>
@@ -102,15 +105,26 @@ internal sealed class Elections
 
     public void Receive(in RaftMessage answer)
     {
-        Ballot? ballot = answer.Kind == RaftMessageKind.PreVoteResponse ? _preVote : _vote;
-        if (!answer.Granted)
+        bool isPreVote = answer.Kind == RaftMessageKind.PreVoteResponse;
+        Ballot? ballot = isPreVote ? _preVote : _vote;
+        if (answer.Granted)
         {
-            Heard(answer.Term);
+            if (answer.Term == ballot?.Term)
+            {
+                ballot.Take(answer.From, isGranted: true);
+            }
+
+            return;
         }
 
-        if (ballot is not null && (!answer.Granted || answer.Term == ballot.Term))
+        Heard(answer.Term);
+        if (!isPreVote)
         {
-            ballot.Take(answer.From, answer.Granted);
+            ballot?.Take(answer.From, isGranted: false);
+        }
+        else if (answer.Term >= ballot?.Term)
+        {
+            ballot.Close();
         }
     }
 
@@ -128,6 +142,14 @@ internal sealed class Elections
 
     public void Tick()
     {
+        if (!MayVote)
+        {
+            _preVote?.Close();
+        }
+
+        // A DotNext voter refuses pre-votes for its own random timeout, which may be the longer one. If that voter's log is the
+        // shorter, waiting for this node's next timeout would double the time without a leader.
+        _preVote?.Repeat();
         _preVote?.Tick();
         _vote?.Tick();
         if (_vote is not null && (_vote.Term < _replica.Log.Term || !_replica.Follower.Leader.IsNone))

@@ -86,7 +86,9 @@ internal sealed class LocalLog
         }
     }
 
-    /// <summary>Takes a leader's entries. Only a conflict truncates (Raft §5.3): a late request must not undo an acknowledgement.</summary>
+    /// <summary>
+    /// Takes a leader's entries. Only a conflict truncates (Raft §5.3): a late request must not undo an acknowledgement.
+    /// </summary>
     public void Merge(ReadOnlySpan<LogEntry> entries)
     {
         int known = 0;
@@ -127,7 +129,8 @@ internal sealed class LocalLog
     public void Replace(Snapshot snapshot)
     {
         SnapshotMeta meta = snapshot.Meta;
-        Entries.Replace(Write(LogWrite.UseSnapshot(NextTicket(), meta, meta.Index.Next, replacesLog: true)), meta.Index, meta.Term);
+        ulong ticket = Write(LogWrite.UseSnapshot(NextTicket(), meta, meta.Index.Next, replacesLog: true));
+        Entries.Replace(ticket, meta.Index, meta.Term);
         Configurations.Restart(meta.Index, meta.Configuration);
         Commit = meta.Index;
         _replica.Outbox.Committed.Clear();

@@ -23,8 +23,8 @@ internal sealed class LocalSnapshots(Replica replica, Snapshot? recovered)
         if (state.Length > replica.Options.MaxSnapshotBytes)
         {
             throw new ArgumentException(
-                $"a state of {state.Length} bytes was to be saved, but nodes take at most {replica.Options.MaxSnapshotBytes}: raise "
-                + $"{nameof(RaftOptions.MaxSnapshotBytes)} on all nodes",
+                $"a state of {state.Length} bytes was to be saved, but nodes take at most {replica.Options.MaxSnapshotBytes}: "
+                + $"raise {nameof(RaftOptions.MaxSnapshotBytes)} on all nodes",
                 nameof(state));
         }
 
@@ -66,7 +66,9 @@ internal sealed class LocalSnapshots(Replica replica, Snapshot? recovered)
         }
     }
 
-    /// <summary>The first entry that stays: the trailing ones, and those that answering peers still need. Bounded in bytes.</summary>
+    /// <summary>
+    /// The first entry that stays: the trailing ones, and those that answering peers still need. Bounded in bytes.
+    /// </summary>
     private LogIndex KeepFrom(LogIndex index)
     {
         RaftLog entries = replica.Log.Entries;
@@ -75,7 +77,8 @@ internal sealed class LocalSnapshots(Replica replica, Snapshot? recovered)
         dropThrough = Math.Max(dropThrough, entries.Before.Value);
         LogIndex keepFrom = index.Next;
         long bytes = 0;
-        while (keepFrom.Value - 1 > dropThrough && (bytes += RaftLog.SizeOf(entries[keepFrom - 1])) <= replica.Options.MaxTrailingBytes)
+        while (keepFrom.Value - 1 > dropThrough
+            && (bytes += RaftLog.SizeOf(entries[keepFrom - 1])) <= replica.Options.MaxTrailingBytes)
         {
             keepFrom -= 1;
         }

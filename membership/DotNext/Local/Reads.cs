@@ -1,8 +1,9 @@
 namespace Cluster.DotNext;
 
 /// <summary>
-/// Linearizable reads (ReadIndex, Raft thesis §6.4). DotNext's barrier on a follower completes although the leader has no majority,
-/// so a follower asks the leader, and the leader answers once a majority has answered a heartbeat that was sent after the question.
+/// Linearizable reads (ReadIndex, Raft thesis §6.4). DotNext's barrier on a follower completes although the leader has no
+/// majority, so a follower asks the leader, and the leader answers once a majority has answered a heartbeat that was sent after
+/// the question.
 /// </summary>
 internal sealed class Reads(Replica replica)
 {
@@ -49,7 +50,9 @@ internal sealed class Reads(Replica replica)
         }
     }
 
-    /// <summary>Sends one round of heartbeats for all new reads, and answers those that are confirmed or can't be any more.</summary>
+    /// <summary>
+    /// Sends one round of heartbeats for all new reads, and answers those that are confirmed or can't be any more.
+    /// </summary>
     public void Advance()
     {
         Tenure? tenure = replica.Tenure;

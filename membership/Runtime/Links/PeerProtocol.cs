@@ -3,8 +3,8 @@ using Cluster.Consensus;
 namespace Cluster.Runtime.Links;
 
 /// <summary>
-/// The protocol version in the handshake: the version in the low byte, the consensus engine in the high one. So a release that knows of
-/// no engines speaks as a built-in node, and refuses the others too.
+/// The protocol version in the handshake: the version in the low byte, the consensus engine in the high one. So a release that
+/// knows of no engines speaks as a built-in node, and refuses the others too.
 /// </summary>
 internal static class PeerProtocol
 {

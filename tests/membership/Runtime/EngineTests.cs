@@ -13,7 +13,8 @@ public sealed class EngineTests
     [InlineData(ConsensusEngine.BuiltIn, ConsensusEngine.DotNext, false)]
     [InlineData(ConsensusEngine.BuiltIn, ConsensusEngine.DotNext, true)]
     [InlineData(ConsensusEngine.DotNext, ConsensusEngine.BuiltIn, false)]
-    public async Task A_data_folder_is_refused_by_the_other_engine(ConsensusEngine made, ConsensusEngine other, bool isOfOlderRelease)
+    public async Task A_data_folder_is_refused_by_the_other_engine(
+        ConsensusEngine made, ConsensusEngine other, bool isOfOlderRelease)
     {
         await using TestCluster cluster = new(1, engine: made);
         await cluster[1].StartAsync();
@@ -51,7 +52,7 @@ public sealed class EngineTests
 
         ArgumentException refusal = await Assert.ThrowsAsync<ArgumentException>(cluster[1].StartAsync);
 
-        Assert.StartsWith("quorum.twoNode needs two-node mode, which the consensus engine 'dotnext'", refusal.Message, StringComparison.Ordinal);
+        Assert.Matches("^quorum.twoNode needs two-node mode, which the consensus engine 'dotnext'", refusal.Message);
     }
 
     [Fact]
@@ -78,7 +79,14 @@ public sealed class EngineTests
 
         Command Add(uint number, uint votes = 1) => new()
         {
-            NodeAdd = new() { Node = number, Name = $"n{number}", Votes = votes, Who = "ann", Addresses = { $"127.0.0.1:{FreePorts.Take()}" } },
+            NodeAdd = new()
+            {
+                Node = number,
+                Name = $"n{number}",
+                Votes = votes,
+                Who = "ann",
+                Addresses = { $"127.0.0.1:{FreePorts.Take()}" },
+            },
         };
 
         static Command Use(QuorumPolicy quorum) => new()
@@ -91,15 +99,18 @@ public sealed class EngineTests
     [InlineData(ConsensusEngine.BuiltIn, ConsensusEngine.DotNext)]
     [InlineData(ConsensusEngine.DotNext, ConsensusEngine.BuiltIn)]
     [Tier(Tier.Full)]
-    public async Task A_backup_moves_a_cluster_to_the_other_engine_where_it_can_be_recovered(ConsensusEngine from, ConsensusEngine to)
+    public async Task A_backup_moves_a_cluster_to_the_other_engine_where_it_can_be_recovered(
+        ConsensusEngine from, ConsensusEngine to)
     {
         using TemporaryFolder folder = new();
         await using TestCluster cluster = await TestCluster.StartAsync(engine: from);
-        await Eventually.Holds(() => cluster[1].Runtime.ReadAsync((core, _) => core.State.Settings.Version == 1, default), "settings");
+        await Eventually.Holds(
+            () => cluster[1].Runtime.ReadAsync((core, _) => core.State.Settings.Version == 1, default), "settings");
         (byte[] state, LogIndex index) = await cluster[1].Runtime.ReadAsync(
             (core, _) => (core.State.Save(), core.State.AppliedIndex), TestContext.Current.CancellationToken);
         BackupHead head = new("test", "n1", DateTimeOffset.UtcNow, index.Value, 0);
-        await BackupFile.StoreAsync(folder["backup"], target => BackupFile.WriteAsync(target, head, state, CancellationToken.None));
+        await BackupFile.StoreAsync(
+            folder["backup"], target => BackupFile.WriteAsync(target, head, state, CancellationToken.None));
         await Task.WhenAll(cluster.Nodes.Select(node => node.KillAsync()));
 
         foreach (TestNode node in cluster.Nodes)

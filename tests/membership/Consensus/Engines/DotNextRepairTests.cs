@@ -22,7 +22,7 @@ public sealed class DotNextRepairTests
         await using ScriptedPeers node = await FollowerAsync(Unless(isRepaired, DotNextMutations.AcknowledgesBeforeSync));
         node.IsDiskStalled = true;
 
-        node.Receive(Append(after: 0, count: 2));
+        node.Receive(Append(count: 2));
         await node.SettleAsync();
 
         Assert.Equal(!isRepaired, node.Sent.Exists(AcknowledgesTwo));
@@ -38,10 +38,10 @@ public sealed class DotNextRepairTests
     public async Task A_late_append_removes_no_acknowledged_entry(bool isRepaired)
     {
         await using ScriptedPeers node = await FollowerAsync(Unless(isRepaired, DotNextMutations.TruncatesOnOverlap));
-        node.Receive(Append(after: 0, count: 3));
+        node.Receive(Append(count: 3));
         await node.SentAsync(message => message is { Kind: RaftMessageKind.AppendResponse, Index.Value: 3 });
 
-        node.Receive(Append(after: 0, count: 1));
+        node.Receive(Append(count: 1));
         await node.SettleAsync();
 
         Assert.Equal(isRepaired ? 3UL : 1UL, node.Log.Status.LastIndex.Value);
@@ -117,7 +117,8 @@ public sealed class DotNextRepairTests
         await NextHeartbeatAsync(node);
         Assert.Equal(node.Log.Status.CommitIndex, (await node.SentAsync(IsAnswer)).Index);
 
-        static bool IsAnswer(RaftMessage message) => message is { Kind: RaftMessageKind.ReadResponse, Context: 7, Rejected: false };
+        static bool IsAnswer(RaftMessage message) =>
+            message is { Kind: RaftMessageKind.ReadResponse, Context: 7, Rejected: false };
     }
 
     [Theory]
@@ -127,7 +128,7 @@ public sealed class DotNextRepairTests
     {
         await using ScriptedPeers node = await FollowerAsync(Unless(isRepaired, DotNextMutations.HeartbeatsWaitForDisk));
         node.IsDiskStalled = true;
-        node.Receive(Append(after: 0, count: 1));
+        node.Receive(Append(count: 1));
 
         node.Receive(RaftMessage.Heartbeat(s_two, Self, s_first, new MonotonicTime(77), default, default));
         await node.SettleAsync();
@@ -198,6 +199,21 @@ public sealed class DotNextRepairTests
     }
 
     [Fact]
+    public async Task A_refused_pre_vote_is_asked_again_without_another_timeout()
+    {
+        await using ScriptedPeers node = new(3, DotNextMutations.None, s_short);
+        node.Peers = message => message.To == s_two ? RaftMessage.PreVoteResponse(s_two, Self, Term.Zero, granted: false) : null;
+        node.Pass(s_short);
+        await node.SentAsync(message => message is { Kind: RaftMessageKind.PreVoteRequest, To.Value: 2 });
+
+        // The clock stays short of the pre-vote's deadline, so DotNext begins no second one.
+        node.Peers = message => message.To == s_two ? Agree(message) : null;
+        node.Pass(TimeSpan.FromMilliseconds(20));
+
+        await node.UntilAsync("a leader", () => node.Log.Status.IsLeader);
+    }
+
+    [Fact]
     public async Task Weights_and_two_voters_at_once_are_refused_with_the_engines_name()
     {
         await using ScriptedPeers node = await LeaderAsync(DotNextMutations.None);
@@ -212,19 +228,15 @@ public sealed class DotNextRepairTests
         }
     }
 
-    private static DotNextMutations Unless(bool isRepaired, DotNextMutations mutation) => isRepaired ? DotNextMutations.None : mutation;
+    private static DotNextMutations Unless(bool isRepaired, DotNextMutations mutation) =>
+        isRepaired ? DotNextMutations.None : mutation;
 
-    private static RaftMessage Append(ulong after, int count) => RaftMessage.AppendRequest(
-        s_two,
-        Self,
-        s_first,
-        new LogIndex(after),
-        after == 0 ? Term.Zero : s_first,
-        LogIndex.Zero,
-        [.. Enumerable.Range(1, count).Select(i => new LogEntry(new LogIndex(after + (ulong)i), s_first, EntryKind.Command, default))]) with
+    private static RaftMessage Append(int count)
     {
-        Session = 1,
-    };
+        LogEntry[] entries =
+            [.. Enumerable.Range(1, count).Select(i => new LogEntry(new((ulong)i), s_first, EntryKind.Command, default))];
+        return RaftMessage.AppendRequest(s_two, Self, s_first, default, default, default, entries) with { Session = 1 };
+    }
 
     private static async Task<ScriptedPeers> FollowerAsync(DotNextMutations mutations)
     {
@@ -246,8 +258,9 @@ public sealed class DotNextRepairTests
     {
         node.Pass(TimeSpan.FromMilliseconds(20));
         MonotonicTime since = node.Now;
-        await node.UntilAsync("heartbeats", () => node.Sent.Count(sent => sent.Kind == RaftMessageKind.Heartbeat && sent.SentAt >= since)
-            >= node.Log.Configuration.Voters.Length - 1);
+        await node.UntilAsync("heartbeats", () => node.Sent.Count(IsNew) >= node.Log.Configuration.Voters.Length - 1);
+
+        bool IsNew(RaftMessage sent) => sent.Kind == RaftMessageKind.Heartbeat && sent.SentAt >= since;
     }
 
     private static async Task<bool> VotesAsync(ScriptedPeers node, Term term, uint candidate = 3)

@@ -43,7 +43,8 @@ public abstract class EngineConformance(ConsensusEngine engine)
         Assert.False(cluster.Look(() => old.State.Contains(200)));
 
         static bool CutOffWithWork(LiveNode leader) =>
-            leader.IsCutOff = leader.Log.TryPropose(new byte[] { 200 }, BootTime.Now, out _) && leader.Log.TryRead(1, BootTime.Now);
+            leader.IsCutOff = leader.Log.TryPropose(new byte[] { 200 }, BootTime.Now, out _)
+                && leader.Log.TryRead(1, BootTime.Now);
     }
 
     [Fact]
@@ -54,7 +55,8 @@ public abstract class EngineConformance(ConsensusEngine engine)
         await cluster.UntilAsync("a leader that all follow", () =>
         {
             (leader, since) = (cluster.Leader!, BootTime.Now);
-            bool isReady = leader is not null && cluster.Nodes.All(node => leader.Log.HeardAt(node.Id) > leader.Log.Status.LeaderSince);
+            bool isReady = leader is not null
+                && cluster.Nodes.All(node => leader.Log.HeardAt(node.Id) > leader.Log.Status.LeaderSince);
             Array.ForEach(cluster.Nodes, node => node.IsDiskStalled = isReady && node != leader);
             return isReady && leader!.Log.TryPropose(new byte[] { 200 }, since, out index);
         });
@@ -62,7 +64,8 @@ public abstract class EngineConformance(ConsensusEngine engine)
         // A machine that is too busy may depose it all the same; then nothing can be committed either.
         await cluster.UntilAsync(
             "two election timeouts to pass",
-            () => leader.Log.Status is var status && (!status.IsLeader || status.ConfirmedAt > since + TimeSpan.FromMilliseconds(600)));
+            () =>
+                leader.Log.Status is var status && (!status.IsLeader || status.ConfirmedAt - since > TimeSpan.FromSeconds(0.6)));
         Assert.True(cluster.Look(() => cluster.Nodes.All(node => node.Applied < index)));
         cluster.Do(() => Array.ForEach(cluster.Nodes, node => node.IsDiskStalled = false));
         await cluster.AllHaveAsync(await cluster.CommitAsync(), cluster.Nodes);
@@ -81,7 +84,8 @@ public abstract class EngineConformance(ConsensusEngine engine)
                 node.Log.TryRead(7, BootTime.Now);
                 return node.Reads.Any(read => !read.IsRefused);
             });
-            Assert.True(cluster.Look(() => node.Reads.All(read => read.Context == 7 && (read.IsRefused || read.Index >= committed))));
+            Assert.True(
+                cluster.Look(() => node.Reads.All(read => read.Context == 7 && (read.IsRefused || read.Index >= committed))));
         }
     }
 
@@ -97,7 +101,8 @@ public abstract class EngineConformance(ConsensusEngine engine)
             async () =>
             {
                 await cluster.CommitAsync();
-                cluster.Do(() => Array.ForEach(cluster.Nodes[..2], node => node.Log.Compact(node.Applied, node.State.ToArray(), BootTime.Now)));
+                cluster.Do(() => Array.ForEach(
+                    cluster.Nodes[..2], node => node.Log.Compact(node.Applied, node.State.ToArray(), BootTime.Now)));
                 return cluster.Look(() => cluster.Nodes[..2].All(node => node.Log.Status.FirstIndex > had + 3));
             },
             "both logs to be shortened");

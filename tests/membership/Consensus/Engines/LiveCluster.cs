@@ -4,8 +4,9 @@ using Cluster.Client;
 namespace Cluster.Consensus.Tests.Engines;
 
 /// <summary>
-/// Engines in this process, on the real clock, which DotNext needs. All the time it checks that no index is committed with two entries
-/// and that nobody is elected within a lease. Its helpers try again after a change of the leader, so a busy machine decides nothing.
+/// Engines in this process, on the real clock, which DotNext needs. All the time it checks that no index is committed with two
+/// entries and that nobody is elected within a lease. Its helpers try again after a change of the leader, so a busy machine
+/// decides nothing.
 /// </summary>
 internal sealed class LiveCluster : IAsyncDisposable
 {
@@ -172,7 +173,8 @@ internal sealed class LiveCluster : IAsyncDisposable
             return;
         }
 
-        (MonotonicTime since, MonotonicTime until) = _leases.GetValueOrDefault(status.Term, (status.LeaderSince, status.ConfirmedUntil));
+        (MonotonicTime since, MonotonicTime until) =
+            _leases.GetValueOrDefault(status.Term, (status.LeaderSince, status.ConfirmedUntil));
         Assert.Equal(since, status.LeaderSince);
         _leases[status.Term] = (since, until = MonotonicTime.Max(until, status.ConfirmedUntil));
         Assert.DoesNotContain(_leases, other => other.Key < status.Term && other.Value.Until > since);

@@ -3,7 +3,9 @@ using Cluster.DotNext;
 
 namespace Cluster.Consensus.Tests.Engines;
 
-/// <summary>One node of a <see cref="LiveCluster"/>: an engine, a disk in memory, and a state that lists the commands applied.</summary>
+/// <summary>
+/// One node of a <see cref="LiveCluster"/>: an engine, a disk in memory, and a state that lists the commands applied.
+/// </summary>
 internal sealed class LiveNode(ConsensusEngine kind, RaftOptions options, Action wake)
 {
     private readonly List<LogWrite> _unsynced = [];

@@ -44,7 +44,8 @@ internal sealed class ScriptedPeers : IAsyncDisposable
     {
         RaftMessageKind.PreVoteRequest => RaftMessage.PreVoteResponse(message.To, Self, message.Term, granted: true),
         RaftMessageKind.VoteRequest => RaftMessage.VoteResponse(message.To, Self, message.Term, granted: true),
-        RaftMessageKind.Heartbeat => RaftMessage.HeartbeatResponse(message.To, Self, message.Term, message.SentAt, default, default),
+        RaftMessageKind.Heartbeat =>
+            RaftMessage.HeartbeatResponse(message.To, Self, message.Term, message.SentAt, default, default),
         RaftMessageKind.AppendRequest =>
             RaftMessage.AppendResponse(message.To, Self, message.Term, message.Index + (ulong)message.Entries.Count) with
             {
