@@ -126,9 +126,9 @@ internal sealed class Driver(Replica replica, Action<Exception> failed) : IAsync
         EngineCluster cluster = _cluster!;
         bool isVote = request.Kind is RaftMessageKind.VoteRequest or RaftMessageKind.PreVoteRequest;
         bool isSnapshot = request.Kind == RaftMessageKind.SnapshotChunk;
-        bool isAccepted = await (isVote ? cluster.DecideVoteAsync(request)
-            : isSnapshot ? cluster.DecideSnapshotAsync(request)
-            : cluster.DecideAppendAsync(request)).ConfigureAwait(false);
+        bool isAccepted = isVote ? await cluster.DecideVoteAsync(request).ConfigureAwait(false)
+            : isSnapshot ? await cluster.DecideSnapshotAsync(request).ConfigureAwait(false)
+            : await cluster.DecideAppendAsync(request).ConfigureAwait(false);
         using (replica.Gate.Enter())
         {
             if (isVote)
