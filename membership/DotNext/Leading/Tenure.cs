@@ -112,9 +112,12 @@ internal sealed class Tenure
     /// <summary>Commits what is decided and on this node's disk, and begins the next batch.</summary>
     public void Advance()
     {
-        if (Decided > Log.Commit && Log.Entries.DurableIndex > Log.Commit)
+        // DotNext counts this node before its sync. Until the barrier is on this disk, entries of older terms are not safe
+        // (Raft, figure 8).
+        LogIndex through = Decided < Log.Entries.DurableIndex ? Decided : Log.Entries.DurableIndex;
+        if (through >= Barrier && through > Log.Commit)
         {
-            Log.CommitThrough(Decided < Log.Entries.DurableIndex ? Decided : Log.Entries.DurableIndex);
+            Log.CommitThrough(through);
             ScheduleNotice();
         }
 
