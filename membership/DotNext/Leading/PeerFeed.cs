@@ -90,6 +90,12 @@ internal sealed class PeerFeed
             return s_answers[(int)RoundAnswer.Silent];
         }
 
+        if (!IsVoter)
+        {
+            // The round began with the former voters. A node that learnt of its removal early would neither vote nor stand.
+            return s_answers[(int)RoundAnswer.Alive];
+        }
+
         if (previous > Sent)
         {
             _replica.Gate.Ask(HasRoom ? Errands.Round : Errands.None);
