@@ -176,6 +176,28 @@ public sealed class DotNextRepairTests
     }
 
     [Fact]
+    public async Task A_leader_commits_no_entry_of_an_older_term_before_its_own_disk_has_the_barrier()
+    {
+        LogEntry old = new(new LogIndex(1), s_first, EntryKind.Command, new byte[] { 1 });
+        await using ScriptedPeers node = new(3, DotNextMutations.None, s_short, new(new HardState(s_first, s_two), null, [old]));
+        node.Peers = message =>
+        {
+            node.IsDiskStalled |= message.Kind == RaftMessageKind.VoteRequest;
+            return Agree(message);
+        };
+        node.Pass(s_short);
+        await node.UntilAsync("a leader", () => node.Log.Status.IsLeader);
+        Assert.True(node.Log.TryPropose(new byte[] { 2 }, node.Now, out LogIndex next));
+
+        // A proposal goes out only when DotNext has decided the barrier.
+        await node.SentAsync(message => message.Entries.Any(entry => entry.Index == next));
+
+        Assert.True(node.Log.Status.CommitIndex < old.Index);
+        node.IsDiskStalled = false;
+        await node.UntilAsync("all to be committed", () => node.Log.Status.CommitIndex == next);
+    }
+
+    [Fact]
     public async Task A_candidate_that_this_node_does_not_know_yet_gets_the_only_vote_of_its_term()
     {
         await using ScriptedPeers node = new(3, DotNextMutations.None, s_long);
