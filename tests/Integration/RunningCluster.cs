@@ -75,7 +75,7 @@ internal sealed class RunningCluster : IAsyncDisposable
     }
 
     /// <summary>A node that loses its power before its BMC was seen to report it as on needs an operator, so no test starts earlier.</summary>
-    private async Task ProbeAsync(NodeDefinition target)
+    public async Task ProbeAsync(NodeDefinition target)
     {
         if (Nodes.FirstOrDefault(node => node.Name != target.Name) is not { } prober)
         {
