@@ -39,6 +39,7 @@ public class LockChaosTests(ITestOutputHelper output)
                 MoreConfiguration = "  windowMax: 100000\n", // otherwise the governor holds back what happens far too often here
             });
         await AllAtWorkAsync(cluster);
+        await cluster.Running.Cluster.ProbeBmcsAsync(TestContext.Current.CancellationToken);
 
         int troubles = 0;
         for (long end = Environment.TickCount64 + (seconds * 1000L); Environment.TickCount64 < end; troubles++)

@@ -51,13 +51,6 @@ internal sealed class ClusterApi(IReadOnlyList<NodeDefinition> nodes) : IDisposa
         }
     }
 
-    /// <summary>Has another node probe each node's BMC now. The first regular probes come within five seconds of the start.</summary>
-    public Task ProbeAllAsync(CancellationToken cancellation) => Task.WhenAll(nodes.Select(async (target, at) =>
-    {
-        Uri address = new(nodes[(at + 1) % nodes.Count].ApiUrl, $"/v1/fencing/devices/bmc-{target.Name}/probe");
-        using HttpResponseMessage answer = await _http.PostAsync(address, null, cancellation).ConfigureAwait(false);
-    }));
-
     /// <summary>Records a human's word that a node is stopped.</summary>
     public async Task ConfirmFencedAsync(string node, string who, string note, CancellationToken cancellation)
     {

@@ -32,9 +32,7 @@ internal sealed partial class Failover(LocalCluster cluster, DemoSettings settin
             await ClusterForming.WaitAsync(cluster, all, s_groups, cancellation).ConfigureAwait(false);
             holds = await ClusterForming.WaitForJobAsync(cluster, new Dictionary<string, string>(), cancellation).ConfigureAwait(false);
             Console.WriteLine($"all nodes are up and at work after {clock.Elapsed.TotalSeconds:0.0} s");
-
-            // A node that loses its power before its BMC was seen to report it as on would need an operator.
-            await all.ProbeAllAsync(cancellation).ConfigureAwait(false);
+            await cluster.ProbeBmcsAsync(cancellation).ConfigureAwait(false);
             await Task.Delay(s_work, cancellation).ConfigureAwait(false);
             before = await ClusterForming.WaitAsync(cluster, all, s_groups, cancellation).ConfigureAwait(false);
         }

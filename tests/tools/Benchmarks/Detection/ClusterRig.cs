@@ -62,6 +62,7 @@ internal sealed class ClusterRig : IDetectionRig
     {
         ClusterDocument before = await SettledAsync(cancellation);
         NodeDocument victim = before.Nodes.First(node => node.Leader == leader);
+        await _cluster.ProbeBmcsAsync(cancellation);
 
         // Somewhere between two heartbeats, somewhere else each time.
         await Task.Delay(Random.Shared.Next(500, 1500), cancellation);

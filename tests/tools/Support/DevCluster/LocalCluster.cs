@@ -89,6 +89,20 @@ public sealed class LocalCluster : IAsyncDisposable
         return new HttpClient(handler) { Timeout = timeout };
     }
 
+    /// <summary>
+    /// Has each node's BMC probed now, while all nodes are up. A node that loses its power before its BMC was seen to report it
+    /// as on needs an operator, and the first regular probes take up to five seconds.
+    /// </summary>
+    public async Task ProbeBmcsAsync(CancellationToken cancellation)
+    {
+        using HttpClient http = NewHttpClient(TimeSpan.FromSeconds(60));
+        await Task.WhenAll(Nodes.Select(async (target, at) =>
+        {
+            Uri address = new(Nodes[(at + 1) % Nodes.Count].ApiUrl, $"/v1/fencing/devices/bmc-{target.Name}/probe");
+            using HttpResponseMessage answer = await http.PostAsync(address, null, cancellation).ConfigureAwait(false);
+        })).ConfigureAwait(false);
+    }
+
     /// <summary>Asks all nodes to stop in good order, and waits for it; what has not ended by then is killed by disposing.</summary>
     public async Task ShutdownAsync(TimeSpan limit)
     {
