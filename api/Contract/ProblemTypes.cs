@@ -99,6 +99,9 @@ public static class ProblemTypes
     /// <summary>409: it needs a feature level that the cluster has not reached, because not all nodes run a release that understands it.</summary>
     public const string Unsupported = "urn:cluster:problem:unsupported";
 
+    /// <summary>409: the cluster's consensus engine can't do this; the detail names the setting and the engine.</summary>
+    public const string EngineLimit = "urn:cluster:problem:engine-limit";
+
     /// <summary>410: the events asked for are not retained any more.</summary>
     public const string EventsTrimmed = "urn:cluster:problem:events-trimmed";
 

@@ -45,7 +45,7 @@ public static class QuorumQuestion
             AtOnce = request.Fail is { Count: > 0 } failed ? Document(simulator.FailAtOnce(failed)) : null,
             InTurn = request.Fail is { Count: > 1 } order ? [.. simulator.FailInTurn(order).Select(Document)] : null,
             Partition = request.Partition is { Count: > 0 } sides ? Document(simulator.Split(sides)) : null,
-            Remarks = QuorumRemarks.About(design, simulation),
+            Remarks = QuorumRemarks.About(design, simulation, (request.Nodes is null ? cluster?.Engine : null)?.Traits()),
         };
     }
 

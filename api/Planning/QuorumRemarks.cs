@@ -1,4 +1,5 @@
 using System.Globalization;
+using Cluster.Consensus;
 using Cluster.Membership;
 
 namespace Cluster.Api.Planning;
@@ -8,18 +9,33 @@ internal static class QuorumRemarks
 {
     private const int MostNames = 8;
 
-    public static IReadOnlyList<string> About(QuorumDesign design, QuorumSimulation simulation)
+    /// <param name="design">The design.</param>
+    /// <param name="simulation">What it survives.</param>
+    /// <param name="engine">The engine of the cluster that is asked about; null for a cluster that is only described.</param>
+    public static IReadOnlyList<string> About(QuorumDesign design, QuorumSimulation simulation, EngineTraits? engine)
     {
         QuorumNode[] voters = [.. design.Nodes.Where(node => !node.IsLearner)];
         var remarks = new List<string>();
+        if (engine is not null)
+        {
+            var policy = new QuorumPolicy
+            {
+                TwoNode = design.TwoNode,
+                LastManStanding = design.LastManStanding,
+                VotersWanted = design.VotersWanted ?? design.Nodes.Count,
+            };
+            remarks.AddRange(EngineLimits.OfCluster(engine, policy, design.Nodes.Count).Select(each => $"This cluster can't run so: {each.Why}."));
+        }
+
         if (voters.Length == 1)
         {
             remarks.Add($"{voters[0].Name} is the only voter: when it fails, everything waits for it. Three voters survive the failure of any one.");
         }
         else if (voters.Length == 2 && !design.TwoNode && voters[0].Votes == voters[1].Votes)
         {
-            remarks.Add("With two voters the failure of either stops the cluster. Two-node mode lets the one that has fenced the other go on; "
-                + "an arbiter as a third voter does without.");
+            remarks.Add("With two voters the failure of either stops the cluster. " + (engine?.Has(EngineCapabilities.TwoNode) ?? true
+                ? "Two-node mode lets the one that has fenced the other go on; an arbiter as a third voter does without."
+                : "Add an arbiter as a third voter."));
         }
 
         if (voters.Length > 1 && Array.Find(voters, node => 2 * node.Votes > simulation.Votes) is { } heavy)
@@ -30,9 +46,10 @@ internal static class QuorumRemarks
         }
         else if (voters.Length > 2 && simulation.Votes % 2 == 0)
         {
+            string orVote = engine?.Has(EngineCapabilities.Weights) ?? true ? " or change a vote" : "";
             remarks.Add(string.Create(
                 CultureInfo.InvariantCulture,
-                $"{simulation.Votes} votes can be split into equal halves, and then neither goes on. An odd number of votes can't: add a voter (an arbiter is enough) or change a vote."));
+                $"{simulation.Votes} votes can be split into equal halves, and then neither goes on. An odd number of votes can't: add a voter (an arbiter is enough){orVote}."));
         }
 
         if (design.TwoNode)

@@ -22,6 +22,10 @@ nodes:
 
 dataDirectory: /var/lib/cluster   # this node's log; no other node may use it
 
+# The consensus engine, the same on every node and fixed when the cluster is created (docs/engines.md).
+consensus:
+  engine: built-in            # default; or dotnext: at most 7 nodes, each with one vote; no twoNode, no lastManStanding
+
 # How links to the other nodes are secured: mutual TLS with certificates of the cluster's own CA, which 'clusterctl pki' makes; changed
 # files are read without a restart. Or, where whoever reaches the peer port may speak as any node: `peerTls: plain`. There is no default.
 peerTls:

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning;
 
 namespace Cluster.Api.Cli.Joining;
 
@@ -24,6 +25,12 @@ internal static class ConfigurationText
 
         Add(text, answer.Node.Id, answer.Node.Name, answer.Node.Addresses);
         text.Append(CultureInfo.InvariantCulture, $"\ndataDirectory: {Quoted(places.Data)}\n\n");
+        if (answer.Engine != EngineKind.BuiltIn)
+        {
+            // The default is left out, so that a release without this key can still read the file.
+            text.Append(CultureInfo.InvariantCulture, $"consensus:\n  engine: {answer.Engine.Traits().Word}\n\n");
+        }
+
         text.Append(answer.Links == PeerLinks.Plain
             ? "peerTls: plain\n"
             : $"peerTls:\n  ca: {Quoted(certificates.Authority)}\n  certificate: {Quoted(certificates.Certificate)}\n  key: {Quoted(certificates.Key)}\n");

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning;
 using Spectre.Console;
 
 namespace Cluster.Api.Cli.Output;
@@ -19,7 +20,7 @@ internal static class StatusScreen
     private static void Head(IAnsiConsole console, ClusterDocument cluster)
     {
         string health = cluster.Healthy ? "[green]healthy[/]" : "[red]needs attention[/]";
-        console.MarkupLine($"[bold]{Screen.Text(cluster.Cluster)}[/]: {health}, as {Screen.Text(cluster.AnsweredBy)} sees it");
+        console.MarkupLine($"[bold]{Screen.Text(cluster.Cluster)}[/]: {health}, as {Screen.Text(cluster.AnsweredBy)} sees it; engine {cluster.Engine.Traits().Word}");
         console.MarkupLine(string.Create(CultureInfo.InvariantCulture, $"{QuorumScreen.Line(cluster.Quorum)}; epoch {cluster.Epoch}"));
         if (cluster.Watchdog is { } watchdog)
         {

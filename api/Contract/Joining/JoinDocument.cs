@@ -20,6 +20,9 @@ public sealed record JoinDocument
     /// <summary>Whether the links between nodes are secured.</summary>
     public required PeerLinks Links { get; init; }
 
+    /// <summary>The cluster's consensus engine. A node that is configured with another one is refused.</summary>
+    public EngineKind Engine { get; init; }
+
     /// <summary>The certificates of the cluster's CA, in PEM; absent with plain links.</summary>
     public string? Authority { get; init; }
 

@@ -1,4 +1,5 @@
 using Cluster.Api.Contract;
+using Cluster.Api.Planning;
 using Cluster.Consensus;
 using Cluster.Api.Server.Fencing;
 using Cluster.Api.Server.Settings;
@@ -41,6 +42,7 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
             AnsweredBy = state.FindNode(self)?.Name ?? self.ToString(),
             Version = Version,
             FeatureLevel = state.FeatureLevel,
+            Engine = EngineKinds.Of(node.Engine),
             Healthy = attention.Count == 0,
             Epoch = state.Epoch.Value,
             Position = state.Events.Last.ToString(),

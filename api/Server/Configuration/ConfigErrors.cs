@@ -9,7 +9,9 @@ internal sealed class ConfigErrors(string file)
 
     public bool Any => _errors.Count > 0;
 
-    public void Add(Mark at, string key, string problem) => _errors.Add((at.Line, $"{file}:{at.Line}: {key}: {problem}"));
+    public void Add(Mark at, string key, string problem) => Add(at, $"{key}: {problem}");
+
+    public void Add(Mark at, string text) => _errors.Add((at.Line, $"{file}:{at.Line}: {text}"));
 
     public void ThrowIfAny()
     {

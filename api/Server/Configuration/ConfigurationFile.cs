@@ -1,4 +1,5 @@
 using Cluster.Api.Server.Telemetry;
+using Cluster.Consensus;
 using Cluster.Fencing;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
@@ -104,13 +105,18 @@ internal static partial class ConfigurationFile
         string? plugIns = fencing.Text("plugIns");
         IReadOnlyList<string>? identities = fencing.Has("identities") ? fencing.Texts("identities") : null;
         fencing.Close();
-        QuorumPolicy quorum = ReadQuorum(root.Map("quorum"), nodes);
+        YamlMap quorumMap = root.Map("quorum");
+        QuorumPolicy quorum = ReadQuorum(quorumMap, nodes);
         GroupPolicy groups = ReadGroups(root.Map("groups"));
         HistoryLimits limits = ReadLimits(root.Map("limits"));
         CheckTogether(
             root,
             new ClusterSettings { Timing = timing, Quorum = quorum, Fencing = policy, Groups = groups, Limits = limits },
             timingIsGood: !errors.Any);
+        ConsensusEngine engine = ConsensusSection.Read(root);
+
+        // The file of a node that joined also lists initial members that were removed since: it does not tell the cluster's size.
+        ConsensusSection.Check(engine, quorum, joined ? 1 : nodes.Count, root, quorumMap);
         LogConfiguration log = ReadLog(root.Map("log"));
         HookConfiguration? hooks = ReadHooks(root.Map("hooks"), directory);
         ArchiveConfiguration? archive = ReadArchive(root);
@@ -129,6 +135,7 @@ internal static partial class ConfigurationFile
             Self = self!,
             Nodes = nodes,
             DataDirectory = Path.GetFullPath(data, directory),
+            Engine = engine,
             PeerTls = peerTls,
             AuthorityKey = authorityKey,
             IsFounder = !joined,

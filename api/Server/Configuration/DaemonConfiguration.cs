@@ -1,6 +1,7 @@
 using System.Net;
 using Cluster.Api.Contract;
 using Cluster.Api.Server.Telemetry;
+using Cluster.Consensus;
 using Cluster.Fencing;
 using Cluster.Membership;
 using Cluster.Runtime;
@@ -28,6 +29,9 @@ internal sealed record DaemonConfiguration
     public required IReadOnlyList<NodeEntry> Nodes { get; init; }
 
     public required string DataDirectory { get; init; }
+
+    /// <summary>The consensus engine, the same on every node.</summary>
+    public ConsensusEngine Engine { get; init; }
 
     /// <summary>The certificates for links to peers; null when they are plain by explicit wish.</summary>
     public required PeerTlsFiles? PeerTls { get; init; }

@@ -52,6 +52,9 @@ internal sealed class YamlMap
 
     public void Error(string name, string problem) => _errors.Add(At(name), Key(name), problem);
 
+    /// <summary>An error at a key's line, in a text that names the key itself.</summary>
+    public void ErrorAt(string name, string text) => _errors.Add(At(name), text);
+
     public YamlNode? Node(string name)
     {
         _allowed.Add(name);

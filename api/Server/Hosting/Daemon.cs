@@ -157,6 +157,7 @@ internal sealed partial class Daemon : IAsyncDisposable
         Arbiters = [.. _configuration.Nodes.Where(node => node.IsArbiter).Select(node => new NodeId(node.Id))],
         AbsentFounders = [.. _configuration.Nodes.Where(node => node.IsAbsent).Select(node => new NodeId(node.Id))],
         DataDirectory = _configuration.DataDirectory,
+        Engine = _configuration.Engine,
         PeerTls = _configuration.PeerTls,
         MemberSocketPath = _configuration.MemberSocket,
         Timing = _configuration.Timing,

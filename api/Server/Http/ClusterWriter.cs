@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning;
 using Cluster.Api.Server.Cluster;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
@@ -32,7 +33,14 @@ internal sealed class ClusterWriter(ICluster cluster, ApiLimits limits)
     {
         Deed ??= what;
         command.RequiredLevel = LevelOf(command);
-        await WaitForLeaderAsync(what, needsQuorum, cancellation).ConfigureAwait(false);
+        ClusterDocument seen = await WaitForLeaderAsync(what, needsQuorum, cancellation).ConfigureAwait(false);
+        if (EngineGuard.MayRefuse(seen.Engine.Traits(), command))
+        {
+            // A node that was added through another member a moment ago counts.
+            await CatchUpAsync(what, cancellation).ConfigureAwait(false);
+            await EngineGuard.CheckAsync(what, command, After, cancellation).ConfigureAwait(false);
+        }
+
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(limits.CommitWait);
         CommandOutcome outcome;
@@ -112,15 +120,16 @@ internal sealed class ClusterWriter(ICluster cluster, ApiLimits limits)
         FeatureLevels.NeededBy(command),
         command.KindCase is Command.KindOneofCase.FenceOpen or Command.KindOneofCase.FenceConfirm or Command.KindOneofCase.NodeLeave ? 0 : FeatureLevels.Membership);
 
-    private async Task WaitForLeaderAsync(string what, bool needsQuorum, CancellationToken cancellation)
+    private async Task<ClusterDocument> WaitForLeaderAsync(string what, bool needsQuorum, CancellationToken cancellation)
     {
         long started = Stopwatch.GetTimestamp();
         while (true)
         {
-            QuorumDocument quorum = (await cluster.ReadAsync(cancellation).ConfigureAwait(false)).Quorum;
+            ClusterDocument now = await cluster.ReadAsync(cancellation).ConfigureAwait(false);
+            QuorumDocument quorum = now.Quorum;
             if (quorum.Quorate || (!needsQuorum && quorum.Leader is not null))
             {
-                return;
+                return now;
             }
 
             if (Stopwatch.GetElapsedTime(started) > limits.LeaderWait)

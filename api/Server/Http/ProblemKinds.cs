@@ -30,6 +30,7 @@ internal static class ProblemKinds
     public static readonly ProblemKind NotProvenStopped = new(ProblemTypes.NotProvenStopped, 409, "Not proven stopped");
     public static readonly ProblemKind Conflict = new(ProblemTypes.Conflict, 409, "Contradicts what is recorded");
     public static readonly ProblemKind Unsupported = new(ProblemTypes.Unsupported, 409, "Not all nodes' releases can do this yet");
+    public static readonly ProblemKind EngineLimit = new(ProblemTypes.EngineLimit, 409, "The consensus engine can't do this");
     public static readonly ProblemKind IdempotencyKeyReused = new(ProblemTypes.IdempotencyKeyReused, 409, "The idempotency key belongs to another request");
     public static readonly ProblemKind NoArchive = new(ProblemTypes.NoArchive, 409, "No archive");
     public static readonly ProblemKind EventsTrimmed = new(ProblemTypes.EventsTrimmed, 410, "The events are not retained any more");

@@ -193,7 +193,7 @@ public sealed class ConfigurationTests
     [InlineData("node: n1", "node: n7", "node: 'n7' is not among the nodes (n1, n2)")]
     [InlineData("cluster: demo", "cluster: De mo", "cluster: 'De mo' is not a name")]
     [InlineData("cluster: demo\n", "", "cluster: is missing")]
-    [InlineData("dataDirectory:", "datadirectory:", "datadirectory: is not known here; allowed: api, archive, cluster, dataDirectory")]
+    [InlineData("dataDirectory:", "datadirectory:", "datadirectory: is not known here; allowed: api, archive, cluster, consensus, dataDirectory")]
     [InlineData("id: 2", "id: 1", "nodes[1].id: 1 is given twice")]
     [InlineData("id: 2", "id: 0", "nodes[0].id: '0' must be a whole number from 1")]
     [InlineData("id: 2, ", "", "nodes[0].id: is missing")]

@@ -25,7 +25,7 @@ internal static class JoinEndpoints
         .WithDescription("The cluster's id, the node's number, the founders, the nodes there are, and with secured links the CA's certificates; a certificate "
             + "too, if one is asked for and this node holds the CA's key; and what fencing needs on its machine. 'clusterctl join' asks this and writes the configuration.")
         .Accepts<JoinRequest>("application/json")
-        .Submits(ProblemKinds.NotAdmitted, ProblemKinds.TooManyTries, ProblemKinds.Conflict, ProblemKinds.UnknownNode);
+        .Submits(ProblemKinds.NotAdmitted, ProblemKinds.TooManyTries, ProblemKinds.Conflict, ProblemKinds.UnknownNode, ProblemKinds.EngineLimit);
 
     private static async Task<Ok<JoinDocument>> JoinAsync(
         HttpRequest request, ICluster cluster, ClusterWriter writer, JoinMaterial material, FenceEngine engine, CancellationToken cancellation)
@@ -57,7 +57,8 @@ internal static class JoinEndpoints
         // Signed first and handed out last: a request that can't be signed must neither list the node nor use the token up.
         string? certificate = body.CertificateRequest is { } wanted && material.CanSign ? Usable(() => material.Sign(wanted, name, Hosts(add.Addresses))) : null;
         await writer.SubmitAsync($"Admitting node {name}", new Command { NodeAdd = add }, cancellation).ConfigureAwait(false);
-        IReadOnlyList<NodeDocument> nodes = (await writer.After.ReadAsync(cancellation).ConfigureAwait(false)).Nodes;
+        ClusterDocument after = await writer.After.ReadAsync(cancellation).ConfigureAwait(false);
+        IReadOnlyList<NodeDocument> nodes = after.Nodes;
         return TypedResults.Ok(new JoinDocument
         {
             Cluster = cluster.Name,
@@ -65,6 +66,7 @@ internal static class JoinEndpoints
             Founders = await cluster.ReadFoundersAsync(cancellation).ConfigureAwait(false),
             Peers = [.. nodes.Select(node => new JoinPeer(node.Id, node.Name, node.Addresses))],
             Links = authority is null ? PeerLinks.Plain : PeerLinks.Tls,
+            Engine = after.Engine,
             Authority = authority,
             Certificate = writer.IsDry ? null : certificate,
             Fencing = material.Fencing.Tell(await writer.After.ReadFencingAsync(cancellation).ConfigureAwait(false), engine, name),

@@ -24,14 +24,14 @@ internal static class NodeChangeEndpoints
             .WithDescription("The node is listed as absent until its daemon joins. It begins as a learner and votes by itself when it has caught up, while "
                 + "fewer nodes vote than the settings want. Repeated alike it is answered alike. POST /v1/join admits by token and tells the rest.")
             .Accepts<NodeAddRequest>("application/json")
-            .Submits(ProblemKinds.Conflict);
+            .Submits(ProblemKinds.Conflict, ProblemKinds.EngineLimit);
         routes.MapPatch("/v1/nodes/{name}", ChangeAsync)
             .WithName("changeNode").WithTags("nodes")
             .WithSummary("Change what is kept of a node")
             .WithDescription("Addresses, votes, labels, maintenance, draining, arbitership; what is left out stays. Name and number can't be changed. With If-Match it is refused when "
                 + "another change came first.")
             .Accepts<NodeChangeRequest>("application/json")
-            .Submits(ProblemKinds.UnknownNode, ProblemKinds.Conflict, ProblemKinds.ChangedMeanwhile)
+            .Submits(ProblemKinds.UnknownNode, ProblemKinds.Conflict, ProblemKinds.ChangedMeanwhile, ProblemKinds.EngineLimit)
             .WithMetadata(s_ifMatch);
         routes.MapPost("/v1/nodes/{name}/drain", ([Description("The node's name.")] string name, HttpRequest request, ICluster cluster, ClusterWriter writer, CancellationToken cancellation) =>
                 SwitchAsync(name, "Draining", (change, on) => change.Draining = on, request, cluster, writer, cancellation))

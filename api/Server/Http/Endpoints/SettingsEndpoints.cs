@@ -24,7 +24,7 @@ internal static class SettingsEndpoints
             .WithDescription("What is in force afterwards is checked as a whole, with the arithmetic in the answer, and comes into force on all nodes at once, "
                 + "without a restart. With If-Match or 'basedOn' it is refused when another change came first.")
             .Accepts<SettingsChangeRequest>("application/json")
-            .Submits(ProblemKinds.InvalidSettings, ProblemKinds.ChangedMeanwhile)
+            .Submits(ProblemKinds.InvalidSettings, ProblemKinds.ChangedMeanwhile, ProblemKinds.EngineLimit)
             .WithMetadata(new RequestHeaderMetadata("If-Match", "The version, in quotes, that the change is made from."));
         routes.MapGet("/v1/settings/history", HistoryAsync)
             .WithName("getSettingsHistory").WithTags("settings")

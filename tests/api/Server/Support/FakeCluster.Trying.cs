@@ -48,6 +48,7 @@ internal sealed partial class FakeCluster
             var copy = new FakeCluster
             {
                 Self = Self,
+                Engine = Engine,
                 Nodes = [.. Nodes],
                 Groups = [.. Groups],
                 Quorate = Quorate,

@@ -39,6 +39,8 @@ internal sealed partial class FakeCluster : ICluster
 
     public uint FeatureLevel { get; init; }
 
+    public EngineKind Engine { get; init; }
+
     public bool Quorate { get; set; } = true;
 
     public string? Leader { get; set; } = "n1";
@@ -176,6 +178,7 @@ internal sealed partial class FakeCluster : ICluster
                 AnsweredBy = Self,
                 Version = Version,
                 FeatureLevel = FeatureLevel,
+                Engine = Engine,
                 Healthy = attention.Count == 0,
                 Epoch = 7,
                 Position = (_events.Count == 0 ? DroppedThrough : EventLog.PositionOf(_events[^1])).ToString(),

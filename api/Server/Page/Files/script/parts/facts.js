@@ -22,10 +22,10 @@ function quorumFact({ quorum, nodes }) {
   return fact('quorum', '#/nodes', 'Quorum', quorum.quorate ? ['Yes ', pips] : status({ word: 'Lost', tone: 'bad' }), quorum.quorate ? `${quorum.votesUp} of ${many(quorum.votes, 'vote')} up, ${quorum.majority} needed` : `${quorum.majority} of ${many(quorum.votes, 'vote')} needed`);
 }
 
-function leaderFact({ quorum, answeredBy }) {
+function leaderFact({ quorum, answeredBy, engine }) {
   const { held } = quorum.lease;
   return fact('leader', quorum.leader ? `#/nodes/${encodeURIComponent(quorum.leader)}` : '#/nodes', 'Leader', quorum.leader ?? status({ word: 'None', tone: 'bad' }),
-    `${answeredBy} ${held ? 'holds its lease' : 'has no lease: it grants nothing'}`);
+    `${answeredBy} ${held ? 'holds its lease' : 'has no lease: it grants nothing'}; engine ${engine}`);
 }
 
 function fencingFact({ nodes, openFenceOperations, quorum }) {
