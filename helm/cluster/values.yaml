@@ -33,6 +33,10 @@ api:
   maxConnections: 800         # each may cost 400 KB before anybody knows who calls: raise it together with the limit of memory
   ipv6: true                  # it listens by IPv6 and IPv4; false where the kernel was started without IPv6
 
+# Fixed once the cluster has begun (docs/engines.md).
+consensus:
+  engine: built-in            # or dotnext: every node votes; no quorum.twoNode, no quorum.lastManStanding
+
 # How the cluster begins; later 'clusterctl settings' changes it.
 timing: lan                   # or fast, or wan
 quorum: {}                    # keys of the daemon's `quorum`, e.g. { lastManStanding: true }

@@ -10,6 +10,19 @@
 {{- if and $kubernetes.enabled (eq (include "cluster.serviceAccount" .) "default") -}}
 {{- fail "fencing.kubernetes would give its rights to the service account 'default', and so to every pod of the namespace that names no other; set serviceAccount.name to an account for these pods alone" -}}
 {{- end -}}
+{{- $engine := include "cluster.engine" . -}}
+{{- $quorum := default dict .Values.quorum -}}
+{{- if eq $engine "dotnext" -}}
+{{- if $quorum.twoNode -}}
+{{- fail "quorum.twoNode needs two-node mode, which consensus.engine dotnext does not have; do without it, or use built-in" -}}
+{{- end -}}
+{{- if $quorum.lastManStanding -}}
+{{- fail "quorum.lastManStanding is not possible with consensus.engine dotnext; do without it, or use built-in" -}}
+{{- end -}}
+{{- if lt (int (default .Values.replicas $quorum.votersWanted)) (int .Values.replicas) -}}
+{{- fail "quorum.votersWanted is less than replicas, and consensus.engine dotnext has no non-voting members; leave it out, or use built-in" -}}
+{{- end -}}
+{{- end -}}
 {{- $old := lookup "v1" "ConfigMap" .Release.Namespace (include "cluster.fullname" .) -}}
 {{- if and $old $old.data (ne (len $old.data) (int .Values.replicas)) -}}
 {{- fail (printf "replicas can't go from %d to %d: the founders are fixed once the cluster has begun. Use 'clusterctl join' and 'clusterctl leave'" (len $old.data) (int .Values.replicas)) -}}
@@ -17,6 +30,12 @@
 {{- $first := include "cluster.pod" (dict "root" . "number" 0) -}}
 {{- if and $old $old.data (not (hasKey $old.data (printf "%s.yaml" $first))) -}}
 {{- fail (printf "the first pod would now be called %s, but nodes keep their names. Leave fencing.kubernetes.enabled as it was, or uninstall first" $first) -}}
+{{- end -}}
+{{- if and $old $old.data -}}
+{{- $installed := ternary "dotnext" "built-in" (contains "consensus: { engine: dotnext }" (index $old.data (printf "%s.yaml" $first))) -}}
+{{- if ne $installed $engine -}}
+{{- fail (printf "consensus.engine can't go from %s to %s: it is fixed once the cluster has begun. Move the cluster by backup and restore (docs/engines.md)" $installed $engine) -}}
+{{- end -}}
 {{- end -}}
 {{- /* A rolling update of pods that start in parallel begins with the last one whatever the others do, and asks no disruption budget. */ -}}
 {{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "cluster.fullname" .) -}}

@@ -1,3 +1,8 @@
+{{/* The consensus engine. Values that 'helm upgrade --reuse-values' keeps from an older chart name none. */}}
+{{- define "cluster.engine" -}}
+{{- default "built-in" (default dict .Values.consensus).engine -}}
+{{- end -}}
+
 {{/* The daemon's file of one pod. Called with root and the pod's number. */}}
 {{- define "cluster.config" -}}
 {{- $root := .root -}}
@@ -11,6 +16,9 @@ nodes:
   - { id: {{ add $number 1 }}, name: {{ $pod }}, address: "{{ $pod }}.{{ include "cluster.domain" $root }}:7100" }
 {{- end }}
 dataDirectory: /var/lib/cluster
+{{- if ne (include "cluster.engine" $root) "built-in" }}
+consensus: { engine: {{ include "cluster.engine" $root }} }
+{{- end }}
 {{- if eq $values.peerTls.mode "plain" }}
 peerTls: plain
 {{- else }}

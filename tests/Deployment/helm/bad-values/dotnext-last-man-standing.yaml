@@ -1,0 +1,3 @@
+# refused: quorum.lastManStanding
+consensus: { engine: dotnext }
+quorum: { lastManStanding: true }

@@ -1,0 +1,3 @@
+# refused: quorum.votersWanted
+consensus: { engine: dotnext }
+quorum: { votersWanted: 1 }

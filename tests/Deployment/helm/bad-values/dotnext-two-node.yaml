@@ -1,0 +1,3 @@
+# refused: quorum.twoNode
+consensus: { engine: dotnext }
+quorum: { twoNode: true }

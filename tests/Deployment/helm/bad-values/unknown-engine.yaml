@@ -1,0 +1,2 @@
+# refused: consensus.engine
+consensus: { engine: etcd }
