@@ -17,6 +17,8 @@ RUN packaging/programs.sh /programs clusterd lockd clusterctl clusterd-plugins
 
 FROM ${RUNTIME}
 COPY --from=build /programs /usr/local/bin
+COPY LICENSE /usr/share/doc/clusterd/copyright
+COPY packaging/THIRD-PARTY-NOTICES /usr/share/doc/clusterd/
 # Folders that the chart mounts over; without it the daemon finds them ready.
 RUN install -d -o 10001 -g 10001 -m 0750 /var/lib/cluster /run/cluster
 # A number, so that Kubernetes can see that it is not root. The chart says the same.

@@ -48,9 +48,11 @@ cp -r docs/{agents,decisions,samples} "$docs/"
 cp helm/cluster/files/{alerts.yaml,dashboard.json} "$docs/examples/"
 cp CHANGELOG.md "$docs/changelog.md"
 cp LICENSE "$docs/copyright"
+cp packaging/THIRD-PARTY-NOTICES "$docs/"
 cp api/Server/clusterd.example.yaml "$docs/examples/clusterd.yaml"
 mkdir -p "$plugins/usr/share/doc/clusterd-plugins"
 cp LICENSE "$plugins/usr/share/doc/clusterd-plugins/copyright"
+cp packaging/THIRD-PARTY-NOTICES "$plugins/usr/share/doc/clusterd-plugins/"
 
 # package NAME TREE: makes a package of a folder.
 package() {
