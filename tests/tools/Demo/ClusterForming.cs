@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Cluster.Api.Contract;
 using Cluster.Tests.DevCluster;
 
@@ -20,6 +21,12 @@ internal static class ClusterForming
         {
             if (await api.TryGetClusterAsync(cancellation).ConfigureAwait(false) is { } document)
             {
+                string engine = JsonNamingPolicy.KebabCaseLower.ConvertName(document.Engine.ToString());
+                if (engine != cluster.Options.Engine)
+                {
+                    throw new DemoFailedException($"{document.AnsweredBy} runs the {engine} engine, not {cluster.Options.Engine}");
+                }
+
                 missing = Missing(document, cluster.Nodes.Count, groups);
                 if (missing.Length == 0)
                 {

@@ -36,9 +36,10 @@ internal static class DemoCommand
                     WithSecondLevel = settings.Break == DemoBreak.BmcLies,
                     AttemptDeadline = settings.Break == DemoBreak.BmcLies ? "3s" : "20s",
                     Timing = settings.Timing,
+                    Engine = settings.Engine,
                 },
                 cancellation).ConfigureAwait(false);
-            Console.WriteLine($"{cluster.Nodes.Count} nodes are starting; their BMCs are {cluster.BmcKind}");
+            Console.WriteLine($"{cluster.Nodes.Count} nodes are starting on the {settings.Engine} engine; their BMCs are {cluster.BmcKind}");
             failover = new Failover(cluster, settings);
             await failover.RunAsync(clock, cancellation).ConfigureAwait(false);
         }
@@ -120,6 +121,7 @@ internal static class DemoCommand
             StoppedNode = failover.StoppedNode,
             StoppedNodeLed = failover.StoppedNodeLed,
             InDoubt = audit.InDoubt,
+            Engine = cluster.Options.Engine,
             Bmc = cluster.BmcKind,
             Problems = problems,
         };

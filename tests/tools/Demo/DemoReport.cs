@@ -26,6 +26,8 @@ internal sealed record DemoReport
 
     public required int InDoubt { get; init; }
 
+    public required string Engine { get; init; }
+
     public required string Bmc { get; init; }
 
     public required IReadOnlyList<string> Problems { get; init; }

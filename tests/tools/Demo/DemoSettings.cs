@@ -1,4 +1,4 @@
 namespace Cluster.Tests.Demo;
 
 /// <summary>How to run the demo.</summary>
-internal sealed record DemoSettings(string? Report, bool Keep, string Stop, DemoBreak Break, string Timing);
+internal sealed record DemoSettings(string? Report, bool Keep, string Stop, DemoBreak Break, string Timing, string Engine);

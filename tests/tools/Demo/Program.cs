@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Invocation;
 using System.Runtime.InteropServices;
 using Cluster.Tests.Demo;
+using Cluster.Tests.DevCluster;
 
 const int WrongUsage = 2;
 
@@ -30,10 +31,12 @@ Option<string?> breakage = new("--break")
 breakage.AcceptOnlyFromAmong("bmc-password", "bmc-lies", "bmc-swapped", "leader-dies-midway");
 Option<string> timing = new("--timing") { DefaultValueFactory = _ => "lan", Description = "Timing profile: lan or fast." };
 timing.AcceptOnlyFromAmong("lan", "fast");
+Option<string> engine = new("--engine") { DefaultValueFactory = _ => Engines.BuiltIn, Description = "The consensus engine." };
+engine.AcceptOnlyFromAmong(Engines.BuiltIn, Engines.DotNext);
 
 Command demo = new("demo", "Three nodes, three BMCs, two lock managers; one node hangs, is fenced and comes back.")
 {
-    report, keep, stop, breakage, timing,
+    report, keep, stop, breakage, timing, engine,
 };
 demo.SetAction((arguments, cancellation) => DemoCommand.RunAsync(
     new DemoSettings(
@@ -48,11 +51,12 @@ demo.SetAction((arguments, cancellation) => DemoCommand.RunAsync(
             "leader-dies-midway" => DemoBreak.LeaderDiesMidway,
             _ => DemoBreak.None,
         },
-        arguments.GetRequiredValue(timing)),
+        arguments.GetRequiredValue(timing),
+        arguments.GetRequiredValue(engine)),
     cancellation));
 
-Command up = new("up", "The three-node development cluster, in the foreground; Ctrl-C stops it.") { timing };
-up.SetAction((arguments, cancellation) => UpCommand.RunAsync(arguments.GetRequiredValue(timing), cancellation));
+Command up = new("up", "The three-node development cluster, in the foreground; Ctrl-C stops it.") { timing, engine };
+up.SetAction((arguments, cancellation) => UpCommand.RunAsync(arguments.GetRequiredValue(timing), arguments.GetRequiredValue(engine), cancellation));
 
 RootCommand root = new("The development cluster.") { demo, up };
 

@@ -5,13 +5,13 @@ namespace Cluster.Tests.Demo;
 /// <summary><c>./cluster up</c>: the development cluster in the foreground.</summary>
 internal static class UpCommand
 {
-    public static async Task<int> RunAsync(string timing, CancellationToken cancellation)
+    public static async Task<int> RunAsync(string timing, string engine, CancellationToken cancellation)
     {
         string folder = Directory.CreateTempSubdirectory("cluster-up-").FullName;
         try
         {
             LocalCluster cluster = await LocalCluster
-                .StartAsync(new LocalClusterOptions { Folder = folder, Timing = timing }, cancellation).ConfigureAwait(false);
+                .StartAsync(new LocalClusterOptions { Folder = folder, Timing = timing, Engine = engine }, cancellation).ConfigureAwait(false);
             await using (cluster.ConfigureAwait(false))
             {
                 using ClusterApi api = new(cluster.Nodes);

@@ -55,6 +55,9 @@ public sealed record LocalClusterOptions
     /// <summary>Further lines for every node's configuration file.</summary>
     public string MoreConfiguration { get; init; } = "";
 
+    /// <summary>The consensus engine: built-in or dotnext.</summary>
+    public string Engine { get; init; } = Engines.BuiltIn;
+
     /// <summary>The timing profile: lan or fast.</summary>
     public string Timing { get; init; } = "lan";
 }

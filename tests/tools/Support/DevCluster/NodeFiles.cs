@@ -68,6 +68,7 @@ internal static class NodeFiles
         }
 
         yaml.AppendLine("dataDirectory: ./data");
+        yaml.Append(Engines.Line(options.Engine));
         yaml.AppendLine(options.PlainLinks
             ? "peerTls: plain"
             : $"peerTls: {{ ca: ./pki/ca.crt, certificate: ./pki/{node.Name}.crt, key: ./pki/{node.Name}.key }}");
