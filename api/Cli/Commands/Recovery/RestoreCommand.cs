@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json;
 using Cluster.Api.Cli.Output;
 using Cluster.Api.Cli.Recovery;
+using Cluster.Consensus;
 using Cluster.Recovery;
 
 namespace Cluster.Api.Cli.Commands.Recovery;
@@ -35,6 +36,12 @@ internal sealed class RestoreCommand(CommonOptions common, CliConsole console)
 
     private readonly Option<string?> _rename = new("--as") { Description = "Another name for the cluster that begins, as for a trial. Its fence devices are disabled then.", HelpName = "CLUSTER" };
 
+    private readonly Option<string> _engine = new Option<string>("--engine")
+    {
+        Description = "The consensus engine of the restored cluster, as 'consensus.engine' in clusterd.yaml. It may differ from the one that made the backup.",
+        DefaultValueFactory = _ => EngineTraits.Of(ConsensusEngine.BuiltIn).Word,
+    }.AcceptOnlyFromAmong([.. EngineTraits.All.Select(engine => engine.Word)]);
+
     private readonly Option<string?> _who = CommonOptions.WhoOption();
 
     private readonly Option<string?> _yes = new("--yes") { Description = "The cluster's name, as it stands in the backup: do not ask.", HelpName = "CLUSTER" };
@@ -44,7 +51,7 @@ internal sealed class RestoreCommand(CommonOptions common, CliConsole console)
         var command = new Command(
             "restore", "Offline: found a cluster anew from a backup, when nothing else is left of it. Run it for each founder, with the same options but --node and --data-dir.")
         {
-            _file, _directory, _node, _founders, _stopped, _after, _rename, _who, _yes,
+            _file, _directory, _node, _founders, _stopped, _after, _rename, _engine, _who, _yes,
         };
         command.SetAction((result, cancellation) => OfflineGuard.RunAsync(() => RunAsync(result, cancellation)));
         return command;
@@ -53,6 +60,8 @@ internal sealed class RestoreCommand(CommonOptions common, CliConsole console)
     private async Task<int> RunAsync(ParseResult result, CancellationToken cancellation)
     {
         Backup backup = BackupFile.Read(result.GetRequiredValue(_file));
+        EngineTraits engine = EngineTraits.Find(result.GetRequiredValue(_engine))!;
+        BackupFit.Require(backup, engine);
         string who = CommonOptions.Who(result, _who, console);
         string[] stopped = result.GetValue(_stopped) ?? [];
         string cluster = backup.Head.Cluster;
@@ -77,6 +86,7 @@ internal sealed class RestoreCommand(CommonOptions common, CliConsole console)
 
     private string Text(ParseResult result, Restoration made) => Words.Lines(
         $"{result.GetRequiredValue(_directory)} is ready for node {result.GetRequiredValue(_node)} of cluster {made.Cluster}.",
+        $"Its consensus engine is {result.GetRequiredValue(_engine)}; 'consensus.engine' in clusterd.yaml must agree.",
         $"Mark {made.Mark}: see that it is the same for every founder ({string.Join(", ", made.Founders)}). The cluster begins when clusterd runs on all of them.",
         $"This is founding {made.Founding}: note the number. Should you ever restore from a backup that is older than this, it takes --after with the last such number.",
         made.Unproven.Count == 0
