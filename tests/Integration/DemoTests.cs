@@ -20,12 +20,26 @@ public class DemoTests
     [InlineData("leader-dies-midway", "observed-off")]
     public Task The_demo_ends_well_when_something_else_breaks(string what, string evidence) => RunAsync("--break", what, evidence);
 
-    [Tier(Tier.Full)]
     [Fact]
-    public async Task Exchanged_BMC_addresses_are_found_with_nothing_switched_off()
+    public Task The_demo_ends_well_on_DotNext() => RunAsync("--stop", "leader", "observed-off", Engines.DotNext);
+
+    [Tier(Tier.Full)]
+    [Theory]
+    [InlineData("--stop", "follower", "observed-off")]
+    [InlineData("--break", "bmc-password", "confirmed-by-human")]
+    [InlineData("--break", "bmc-lies", "observed-off")]
+    [InlineData("--break", "leader-dies-midway", "observed-off")]
+    public Task The_other_variants_end_well_on_DotNext(string option, string value, string evidence) =>
+        RunAsync(option, value, evidence, Engines.DotNext);
+
+    [Tier(Tier.Full)]
+    [Theory]
+    [InlineData(Engines.BuiltIn)]
+    [InlineData(Engines.DotNext)]
+    public async Task Exchanged_BMC_addresses_are_found_with_nothing_switched_off(string engine)
     {
         ProcessResult demo = await ProcessRunner.RunAsync(
-            RepositoryLayout.Program("tests/tools/Demo", "cluster-demo"), ["demo", "--break", "bmc-swapped"], TimeSpan.FromMinutes(5));
+            RepositoryLayout.Program("tests/tools/Demo", "cluster-demo"), ["demo", "--break", "bmc-swapped", "--engine", engine], TimeSpan.FromMinutes(5));
 
         Assert.True(demo.ExitCode == 0, demo.Output);
         Assert.Contains("bmc-n2: wrong-target", demo.Output, StringComparison.Ordinal);
@@ -33,11 +47,11 @@ public class DemoTests
         Assert.Contains("nothing was switched off", demo.Output, StringComparison.Ordinal);
     }
 
-    private static async Task RunAsync(string option, string value, string evidence)
+    private static async Task RunAsync(string option, string value, string evidence, string engine = Engines.BuiltIn)
     {
         string report = Path.GetTempFileName();
         using Process demo = Process.Start(new ProcessStartInfo(
-            RepositoryLayout.Program("tests/tools/Demo", "cluster-demo"), ["demo", option, value, "--report", report])
+            RepositoryLayout.Program("tests/tools/Demo", "cluster-demo"), ["demo", option, value, "--engine", engine, "--report", report])
         {
             RedirectStandardOutput = true,
         })!;
@@ -47,6 +61,7 @@ public class DemoTests
         Assert.True(demo.ExitCode == 0, output);
         using JsonDocument json = JsonDocument.Parse(await File.ReadAllTextAsync(report, TestContext.Current.CancellationToken));
         Assert.True(json.RootElement.GetProperty("ok").GetBoolean());
+        Assert.Equal(engine, json.RootElement.GetProperty("engine").GetString());
         Assert.Equal(evidence, json.RootElement.GetProperty("evidence").GetString());
         Assert.True(json.RootElement.GetProperty("countersExact").GetBoolean());
         Assert.True(json.RootElement.GetProperty("tokensIncreasing").GetBoolean());

@@ -15,12 +15,14 @@ public class DisasterTests
     private const string Resource = "volume-7";
 
     [Tier(Tier.Full)]
-    [Fact]
-    public async Task A_survivor_goes_on_alone_gives_nothing_away_unproven_and_nobody_of_before_gets_in_its_way()
+    [Theory]
+    [InlineData(Engines.BuiltIn)]
+    [InlineData(Engines.DotNext)]
+    public async Task A_survivor_goes_on_alone_gives_nothing_away_unproven_and_nobody_of_before_gets_in_its_way(string engine)
     {
         CancellationToken cancellation = TestContext.Current.CancellationToken;
         await using RunningCluster cluster = await RunningCluster.StartAsync(
-            options => options with { NodeCount = 5, FounderCount = 3, WithLockd = true, WithFenceDevices = false });
+            options => options with { NodeCount = 5, FounderCount = 3, WithLockd = true, WithFenceDevices = false, Engine = engine });
         (NodeDefinition survivor, NodeDefinition[] lost) = (cluster.Nodes[0], [cluster.Nodes[1], cluster.Nodes[2]]);
         await cluster.UntilAsync("the cluster's settings are there", [survivor], seen => seen.Quorum.SettingsVersion > 0);
         FencingToken before;
@@ -84,10 +86,19 @@ public class DisasterTests
     }
 
     [Fact]
-    public async Task A_cluster_that_is_gone_altogether_begins_anew_from_a_backup_and_uses_no_number_twice()
+    public Task A_cluster_that_is_gone_altogether_begins_anew_from_a_backup_and_uses_no_number_twice() =>
+        BackUpAndRestoreAsync(Engines.BuiltIn, Engines.BuiltIn);
+
+    [Tier(Tier.Full)]
+    [Theory]
+    [InlineData(Engines.BuiltIn, Engines.DotNext)]
+    [InlineData(Engines.DotNext, Engines.BuiltIn)]
+    public Task A_backup_moves_a_cluster_to_the_other_engine(string from, string to) => BackUpAndRestoreAsync(from, to);
+
+    private static async Task BackUpAndRestoreAsync(string from, string to)
     {
         CancellationToken cancellation = TestContext.Current.CancellationToken;
-        await using RunningCluster cluster = await RunningCluster.StartAsync(options => options with { WithLockd = true });
+        await using RunningCluster cluster = await RunningCluster.StartAsync(options => options with { WithLockd = true, Engine = from });
         NodeDefinition any = cluster.Nodes[1];
         await cluster.UntilAsync("the cluster's settings are there", [any], seen => seen.Quorum.SettingsVersion > 0);
         await RunningCluster.CtlAsync(any, "settings", "set", "groups.ackDeadlineMs=77000", "--who", "ann");
@@ -105,14 +116,19 @@ public class DisasterTests
             greatest = (await Eventually.Ends(holder.LockAsync(Resource, LockMode.EX, null, cancellation).AsTask(), "the lock")).Token;
         }
 
+        Assert.Contains($"; engine {from}", (await RunningCluster.TryCtlAsync(any, "status")).Output, StringComparison.Ordinal);
         ulong life = (await cluster.AllUpAsync()).Nodes.Max(node => node.Incarnation);
         await Stop(cluster.Nodes);
         foreach (NodeDefinition node in cluster.Nodes)
         {
             string data = Path.Combine(node.Folder, "data");
-            Assert.Equal(1, (await RunningCluster.TryCtlAsync(node, Restore(backup, node))).ExitCode);
+            Assert.Equal(1, (await RunningCluster.TryCtlAsync(node, Restore(backup, node, to))).ExitCode);
             Directory.Delete(data, recursive: true);
-            await RunningCluster.CtlAsync(node, Restore(backup, node));
+            await RunningCluster.CtlAsync(node, Restore(backup, node, to));
+            string file = Path.Combine(node.Folder, "clusterd.yaml");
+            string[] lines = await File.ReadAllLinesAsync(file, cancellation);
+            await File.WriteAllLinesAsync(
+                file, [Engines.Line(to), .. lines.Where(line => !line.StartsWith("consensus:", StringComparison.Ordinal))], cancellation);
         }
 
         foreach (NodeDefinition node in cluster.Nodes)
@@ -122,6 +138,7 @@ public class DisasterTests
 
         ClusterDocument begun = await cluster.AllUpAsync();
         Promise.Kept(begun.Nodes.All(node => node.Incarnation > life), "a life has a number that may have been used before");
+        Assert.Contains($"; engine {to}", (await RunningCluster.TryCtlAsync(any, "status")).Output, StringComparison.Ordinal);
         Assert.Equal(3, begun.Quorum.Voters.Count);
         Assert.Contains("77000", await RunningCluster.CtlAsync(any, "settings", "--json"), StringComparison.Ordinal);
         Assert.Contains("hand", await RunningCluster.CtlAsync(any, "device", "list"), StringComparison.Ordinal);
@@ -132,8 +149,8 @@ public class DisasterTests
         await held.UnlockAsync();
     }
 
-    private static string[] Restore(string backup, NodeDefinition node) =>
-        ["restore", backup, "--data-dir", Path.Combine(node.Folder, "data"), "--node", node.Name, "--stopped", "n1,n2,n3", "--who", "ann", "--yes", Name];
+    private static string[] Restore(string backup, NodeDefinition node, string engine) =>
+        ["restore", backup, "--data-dir", Path.Combine(node.Folder, "data"), "--node", node.Name, "--engine", engine, "--stopped", "n1,n2,n3", "--who", "ann", "--yes", Name];
 
     private static async Task Stop(IEnumerable<NodeDefinition> nodes)
     {

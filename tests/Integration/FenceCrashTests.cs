@@ -17,8 +17,10 @@ public class FenceCrashTests(ITestOutputHelper output)
 {
     private const int FewestRounds = 2;
 
-    [Fact]
-    public async Task Whoever_is_killed_while_a_node_is_fenced_no_fence_is_lost_and_the_ledger_outlives_the_cluster()
+    [Theory]
+    [InlineData(Engines.BuiltIn)]
+    [InlineData(Engines.DotNext)]
+    public async Task Whoever_is_killed_while_a_node_is_fenced_no_fence_is_lost_and_the_ledger_outlives_the_cluster(string engine)
     {
         TimeSpan duration = TimeSpan.FromSeconds(Setting("CLUSTER_FENCE_SECONDS", 20));
         int seed = Setting("CLUSTER_FENCE_SEED", Environment.TickCount);
@@ -28,6 +30,7 @@ public class FenceCrashTests(ITestOutputHelper output)
         // More nodes are fenced here in a short time than the governor lets pass by itself.
         await using RunningCluster cluster = await RunningCluster.StartAsync(options => options with
         {
+            Engine = engine,
             NodeCount = 5,
             BmcTrouble = BmcTrouble.Slow,
             MoreConfiguration = "  windowMax: 100000\n",

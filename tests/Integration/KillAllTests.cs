@@ -9,12 +9,13 @@ namespace Cluster.Integration.Tests;
 public class KillAllTests
 {
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    [InlineData(3)]
-    public async Task No_event_is_lost_or_changed_when_all_nodes_are_killed_at_a_random_moment(int seed)
+    [InlineData(1, Engines.BuiltIn)]
+    [InlineData(2, Engines.BuiltIn)]
+    [InlineData(3, Engines.BuiltIn)]
+    [InlineData(1, Engines.DotNext)]
+    public async Task No_event_is_lost_or_changed_when_all_nodes_are_killed_at_a_random_moment(int seed, string engine)
     {
-        await using RunningCluster cluster = await RunningCluster.StartAsync();
+        await using RunningCluster cluster = await RunningCluster.StartAsync(options => options with { Engine = engine });
         Random random = new(seed);
         List<string> told = [];
         for (int round = 0; round < 2; round++)

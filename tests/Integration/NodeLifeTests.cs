@@ -11,10 +11,12 @@ namespace Cluster.Integration.Tests;
 [Tier(Tier.Full)]
 public class NodeLifeTests
 {
-    [Fact]
-    public async Task A_voter_whose_data_folder_is_lost_is_replaced_gets_everything_by_snapshot_and_votes()
+    [Theory]
+    [InlineData(Engines.BuiltIn)]
+    [InlineData(Engines.DotNext)]
+    public async Task A_voter_whose_data_folder_is_lost_is_replaced_gets_everything_by_snapshot_and_votes(string engine)
     {
-        await using RunningCluster cluster = await RunningCluster.StartAsync(options => options with { OnDown = "off", MoreConfiguration = "log: { snapshotAfterEntries: 100 }\n" });
+        await using RunningCluster cluster = await RunningCluster.StartAsync(options => options with { Engine = engine, OnDown = "off", MoreConfiguration = "log: { snapshotAfterEntries: 100 }\n" });
         NodeDefinition lost = cluster.Nodes[2];
         NodeDefinition[] others = [cluster.Nodes[0], cluster.Nodes[1]];
         ulong life = (await cluster.AllUpAsync()).Nodes[2].Incarnation;
@@ -41,10 +43,12 @@ public class NodeLifeTests
         await cluster.UntilAsync("n2 is fenced by the other two", [lost], seen => seen.Nodes.Single(node => node.Name == "n2").State == NodeState.Fenced);
     }
 
-    [Fact]
-    public async Task A_voter_that_is_started_with_an_empty_data_folder_comes_back_as_a_new_incarnation_and_votes_again()
+    [Theory]
+    [InlineData(Engines.BuiltIn)]
+    [InlineData(Engines.DotNext)]
+    public async Task A_voter_that_is_started_with_an_empty_data_folder_comes_back_as_a_new_incarnation_and_votes_again(string engine)
     {
-        await using RunningCluster cluster = await RunningCluster.StartAsync(options => options with { OnDown = "off" });
+        await using RunningCluster cluster = await RunningCluster.StartAsync(options => options with { Engine = engine, OnDown = "off" });
         NodeDefinition lost = cluster.Nodes[2];
         NodeDefinition[] others = [cluster.Nodes[0], cluster.Nodes[1]];
         ulong life = (await cluster.UntilAsync("the cluster has settings", others, seen => seen.Quorum.SettingsVersion > 0)).Nodes[2].Incarnation;

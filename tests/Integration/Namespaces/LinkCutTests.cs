@@ -13,11 +13,13 @@ public class LinkCutTests(ITestOutputHelper output)
 {
     [Tier(Tier.Full)]
     [Theory]
-    [InlineData(3)]
-    [InlineData(5)]
-    public async Task Whatever_is_cut_or_stopped_no_healthy_node_is_fenced_and_all_tell_the_same(int nodes)
+    [InlineData(3, Engines.BuiltIn)]
+    [InlineData(5, Engines.BuiltIn)]
+    [InlineData(3, Engines.DotNext)]
+    [InlineData(5, Engines.DotNext)]
+    public async Task Whatever_is_cut_or_stopped_no_healthy_node_is_fenced_and_all_tell_the_same(int nodes, string engine)
     {
-        await using NamespacedCluster cluster = await NamespacedCluster.StartAsync(nodes, output.WriteLine);
+        await using NamespacedCluster cluster = await NamespacedCluster.StartAsync(nodes, output.WriteLine, change: options => options with { Engine = engine });
         foreach (Scenario scenario in Scenarios.Full ? Scenarios.Matrix(nodes) : Scenarios.Ordinary(nodes))
         {
             await cluster.RunAsync(scenario);

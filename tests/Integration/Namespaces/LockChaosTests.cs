@@ -23,7 +23,13 @@ public class LockChaosTests(ITestOutputHelper output)
     private static readonly TimeSpan s_untilNoticed = TimeSpan.FromSeconds(2);
 
     [Fact]
-    public async Task Two_never_hold_what_excludes_the_other_whatever_happens_to_their_machines()
+    public Task Two_never_hold_what_excludes_the_other_whatever_happens_to_their_machines() => RunAsync(Engines.BuiltIn);
+
+    [Tier(Tier.Full)]
+    [Fact]
+    public Task Two_never_hold_what_excludes_the_other_on_DotNext() => RunAsync(Engines.DotNext);
+
+    private async Task RunAsync(string engine)
     {
         int seconds = Setting("CLUSTER_LOCK_CHAOS_SECONDS", 40);
         int seed = Setting("CLUSTER_CHAOS_SEED", Environment.TickCount);
@@ -34,6 +40,7 @@ public class LockChaosTests(ITestOutputHelper output)
             output.WriteLine,
             change: options => options with
             {
+                Engine = engine,
                 WithLockd = true,
                 WithWorkload = true,
                 MoreConfiguration = "  windowMax: 100000\n", // otherwise the governor holds back what happens far too often here
