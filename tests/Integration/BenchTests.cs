@@ -31,6 +31,11 @@ public class BenchTests
         }
 
         Assert.Single(root.GetProperty("failover").GetProperty("ms").EnumerateArray());
+        Assert.Equal(["cluster", "dotnext"], root.GetProperty("loads").EnumerateArray().Select(load => $"{load.GetProperty("system")}").Distinct());
+        Assert.Equal(
+            ["built-in killed", "built-in frozen", "dotnext killed", "dotnext frozen"],
+            root.GetProperty("failovers").EnumerateArray().Select(each => $"{each.GetProperty("engine")} {each.GetProperty("fault")}"));
+        Assert.Contains("dotnext: leader frozen -> next commit: median", result.Output, StringComparison.Ordinal);
         Assert.True(root.GetProperty("snapshot").GetProperty("transferSeconds").GetDouble() > 0);
         Assert.True(root.GetProperty("open").GetProperty("entries").GetInt32() > 0);
         Assert.Contains("1 proposer, p50", result.Output, StringComparison.Ordinal);

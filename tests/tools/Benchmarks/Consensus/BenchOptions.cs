@@ -7,14 +7,15 @@ internal sealed record BenchOptions
 {
     public const string Usage =
         """
-        usage: ./cluster bench consensus [--json FILE] [--quick] [--folder DIR] [--no-etcd] [--only PART,PART] [--proposers N,N]
+        usage: ./cluster bench consensus [--json FILE] [--quick] [--folder DIR] [--no-etcd] [--only PART,PART] [--proposers N,N] [--engine NAME]
 
-          Three voters in processes of their own on loopback, with real syncs, beside raw loopback, the raw disk and etcd.
+          Three voters in processes of their own on loopback, with real syncs, on each engine, beside raw loopback, the raw disk and etcd.
 
           --json FILE      write the results as JSON too (its form: tests/tools/Benchmarks/README.md)
           --quick          a few seconds, to see that everything works; the numbers mean nothing
           --folder DIR     where the data folders go (default: the folder for temporary files; never a tmpfs)
           --no-etcd        leave etcd out
+          --engine NAME    only this engine: built-in or dotnext (snapshot and open measure the built-in one only)
           --only PART,...  only these parts: load, etcd, failover, snapshot, open
           --proposers N,.. so many proposers at once, row by row (default: 1,16,256,1024)
 
@@ -32,6 +33,8 @@ internal sealed record BenchOptions
     public bool Help { get; init; }
 
     public IReadOnlyList<string> Parts { get; init; } = s_parts;
+
+    public IReadOnlyList<BenchEngine> Engines { get; init; } = BenchEngine.All;
 
     /// <summary>Numbers of proposers that were asked for; null: the usual ones.</summary>
     public IReadOnlyList<int>? Chosen { get; init; }
@@ -68,6 +71,7 @@ internal sealed record BenchOptions
                 "--quick" => options with { Quick = true },
                 "--folder" => options with { Folder = Value() },
                 "--no-etcd" => options with { Parts = [.. options.Parts.Where(part => part != "etcd")] },
+                "--engine" => options with { Engines = [BenchEngine.Parse(Value())] },
                 "--only" => options with { Parts = [.. Value().Split(',').Select(Part)] },
                 "--proposers" => options with { Chosen = [.. Value().Split(',').Select(text => OptionValues.Number(name, text, 1))] },
                 "--help" or "-h" => options with { Help = true },

@@ -47,15 +47,19 @@ internal static class ConsensusBenchmark
 
         if (options.Has("failover"))
         {
-            report.Failover = await FailoverPart.RunAsync(options, folder);
+            foreach (BenchEngine engine in options.Engines)
+            {
+                report.Failovers.Add(await FailoverPart.RunAsync(options, folder, engine, FailoverReport.Killed));
+                report.Failovers.Add(await FailoverPart.RunAsync(options, folder, engine, FailoverReport.Frozen));
+            }
         }
 
-        if (options.Has("snapshot"))
+        if (options.Has("snapshot") && options.Engines.Contains(BenchEngine.BuiltIn))
         {
             report.Snapshot = await SnapshotPart.RunAsync(options, folder);
         }
 
-        if (options.Has("open"))
+        if (options.Has("open") && options.Engines.Contains(BenchEngine.BuiltIn))
         {
             report.Open = OpenPart.Run(options, folder);
         }
@@ -65,8 +69,10 @@ internal static class ConsensusBenchmark
     {
         yield return $"cluster: three processes on loopback, each with its engine, write-ahead log (fdatasync), snapshots every 200,000 entries and links as in the daemon; {options.PayloadBytes} B "
             + "a proposal; proposers are inside the leader's process, on a thread of their own: no client socket is in the numbers";
+        yield return "cluster is the built-in engine; dotnext is the same processes, log and links with the Raft of DotNext.Net.Cluster";
+        yield return "failover: from SIGKILL (killed) or SIGSTOP (frozen: its connections stay open) of the leader to the next commit";
         yield return "closed loop: so many proposals outstanding at any time; open loop: a fixed rate, latency from the intended instant, at half of etcd's and half of "
-            + "our own closed-loop rate";
+            + "the engine's own closed-loop rate";
         yield return "snapshot: an empty fourth node comes in as a learner; the latencies before and meanwhile are of the same three voters at the same rate";
         yield return "raw: one thread to another over a loopback socket without delay; one write and one fdatasync in a file filled with zeros before";
         if (etcd is not null)

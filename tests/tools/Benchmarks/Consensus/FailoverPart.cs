@@ -6,18 +6,18 @@ using Cluster.ConsensusNode.Driving;
 namespace Cluster.Benchmarks.Consensus;
 
 /// <summary>
-/// Kills the leader and asks both others to commit something, again and again, until one has: what a user sees of a failover.
+/// Kills or freezes the leader and asks both others to commit something, again and again, until one has: what a user sees of a failover.
 /// </summary>
 internal static class FailoverPart
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(30);
 
     /// <summary>Measures as many failovers as wanted.</summary>
-    public static async Task<FailoverReport> RunAsync(BenchOptions options, string folder)
+    public static async Task<FailoverReport> RunAsync(BenchOptions options, string folder, BenchEngine engine, string fault)
     {
         string own = Path.Combine(folder, "failover");
         List<double> times = [];
-        using (NodeGroup group = new(own, 3, []))
+        using (NodeGroup group = new(own, 3, engine.NodeOptions))
         {
             group.Start();
             for (int i = 0; i < options.Failovers; i++)
@@ -27,16 +27,17 @@ internal static class FailoverPart
 
                 // A voter that has just started keeps quiet for one election timeout; that is not what is measured.
                 await Task.Delay(500);
-                times.Add(await MeasureAsync(group, leader));
+                times.Add(await MeasureAsync(group, leader, fault));
+                leader.Kill();
                 leader.Start();
             }
         }
 
         Directory.Delete(own, recursive: true);
-        return new FailoverReport("lan", [.. times.Select(ms => Math.Round(ms, 1))]);
+        return new FailoverReport(engine.Word, fault, "lan", [.. times.Select(ms => Math.Round(ms, 1))]);
     }
 
-    private static async Task<double> MeasureAsync(NodeGroup group, NodeProcess leader)
+    private static async Task<double> MeasureAsync(NodeGroup group, NodeProcess leader, string fault)
     {
         using CancellationTokenSource end = new(s_limit);
         List<ControlClient> clients = [];
@@ -47,8 +48,17 @@ internal static class FailoverPart
                 clients.Add(await node.ConnectAsync(end.Token));
             }
 
+            int process = NativeMethods.ListenerOf(leader.ControlPath);
             long began = Stopwatch.GetTimestamp();
-            leader.Kill();
+            if (fault == FailoverReport.Frozen)
+            {
+                NativeMethods.Freeze(process);
+            }
+            else
+            {
+                leader.Kill();
+            }
+
             Task[] tries = [.. clients.Select(client => CommitAsync(client, end.Token))];
             Task first = await Task.WhenAny(tries);
             double ms = Stopwatch.GetElapsedTime(began).TotalMilliseconds;

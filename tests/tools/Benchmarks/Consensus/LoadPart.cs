@@ -6,7 +6,7 @@ using Cluster.ConsensusNode.Load;
 
 namespace Cluster.Benchmarks.Consensus;
 
-/// <summary>The loads: ours, and the same on etcd.</summary>
+/// <summary>The loads: on each engine, and the same on etcd.</summary>
 internal sealed class LoadPart(BenchOptions options, string folder, Action<LoadRow> done)
 {
     private const int MostAttempts = 3;
@@ -22,7 +22,11 @@ internal sealed class LoadPart(BenchOptions options, string folder, Action<LoadR
     /// <summary>Runs them all; on etcd too when it is there.</summary>
     public async Task<IReadOnlyList<LoadRow>> RunAsync(bool withEtcd)
     {
-        await RunOursAsync(node => ClosedAsync(proposers => OursAsync(node, proposers, 0)));
+        foreach (BenchEngine engine in options.Engines)
+        {
+            await RunOursAsync(engine, node => ClosedAsync(proposers => OursAsync(engine, node, proposers, 0)));
+        }
+
         if (withEtcd)
         {
             using EtcdCluster etcd = await EtcdCluster.StartAsync(Path.Combine(folder, "etcd"));
@@ -34,21 +38,25 @@ internal sealed class LoadPart(BenchOptions options, string folder, Action<LoadR
         }
 
         // What etcd was offered, and then half of what we can.
-        List<(int Proposers, int Rate)> open = [.. HalfOf("etcd"), .. HalfOf("cluster")];
-        await RunOursAsync(async node =>
+        foreach (BenchEngine engine in options.Engines)
         {
-            foreach ((int proposers, int rate) in open)
+            List<(int Proposers, int Rate)> open = [.. HalfOf("etcd"), .. HalfOf(engine.System)];
+            await RunOursAsync(engine, async node =>
             {
-                Take(await OursAsync(node, proposers, rate));
-            }
-        });
+                foreach ((int proposers, int rate) in open)
+                {
+                    Take(await OursAsync(engine, node, proposers, rate));
+                }
+            });
+        }
+
         return _rows;
     }
 
-    private async Task RunOursAsync(Func<NodeGroup, Task> run)
+    private async Task RunOursAsync(BenchEngine engine, Func<NodeGroup, Task> run)
     {
-        string own = Path.Combine(folder, "cluster");
-        using (NodeGroup group = new(own, 3, s_options))
+        string own = Path.Combine(folder, engine.System);
+        using (NodeGroup group = new(own, 3, [.. s_options, .. engine.NodeOptions]))
         {
             group.Start();
             await group.LeaderAsync();
@@ -70,13 +78,13 @@ internal sealed class LoadPart(BenchOptions options, string folder, Action<LoadR
     private List<(int Proposers, int Rate)> HalfOf(string system) =>
         [.. _rows.Where(row => row.System == system && row.Loop == "closed").Select(row => (row.Proposers, Math.Max(1, (int)row.CommitsPerSecond / 2)))];
 
-    private async Task<LoadRow> OursAsync(NodeGroup group, int proposers, int rate)
+    private async Task<LoadRow> OursAsync(BenchEngine engine, NodeGroup group, int proposers, int rate)
     {
         for (int attempt = 1; ; attempt++)
         {
             try
             {
-                return await TryOursAsync(group, proposers, rate);
+                return await TryOursAsync(engine, group, proposers, rate);
             }
             catch (InvalidOperationException e) when (attempt < MostAttempts)
             {
@@ -86,7 +94,7 @@ internal sealed class LoadPart(BenchOptions options, string folder, Action<LoadR
         }
     }
 
-    private async Task<LoadRow> TryOursAsync(NodeGroup group, int proposers, int rate)
+    private async Task<LoadRow> TryOursAsync(BenchEngine engine, NodeGroup group, int proposers, int rate)
     {
         NodeProcess leader = await group.LeaderAsync();
         int outstanding = rate == 0 ? proposers : OpenProposers;
@@ -100,7 +108,7 @@ internal sealed class LoadPart(BenchOptions options, string folder, Action<LoadR
         LoadResult result = (await load).Load!;
         double commits = Math.Max(result.Commits, 1);
         return new LoadRow(
-            "cluster",
+            engine.System,
             rate == 0 ? "closed" : "open",
             proposers,
             rate,

@@ -10,6 +10,8 @@ internal static class Targets
     private const double CommitsPerSecond = 50_000;
     private const double TimesEtcd = 10;
     private const double FailoverMs = 400;
+    private const double DotNextTimesEtcd = 5;
+    private const double FrozenMs = 600;
     private const double TimesIdleP99 = 3;
     private const double OpenSeconds = 2;
 
@@ -42,10 +44,26 @@ internal static class Targets
             }
         }
 
+        if (One(BenchEngine.DotNext.System, 256) is { } dotNext && One("etcd", 256) is { } other)
+        {
+            double times = dotNext.CommitsPerSecond / other.CommitsPerSecond;
+            verdicts.Add(new Verdict(
+                "dotnext: 256 proposers, times etcd", Inv($">= {DotNextTimesEtcd}"), Inv($"{times:0.0}"), times >= DotNextTimesEtcd));
+        }
+
         if (report.Failover is { } failover)
         {
             string measured = Inv($"median {failover.MedianMs:0} ms, worst {failover.MaxMs:0} ms");
             verdicts.Add(new Verdict("leader killed -> next commit", "<= 400 ms each time", measured, failover.MaxMs <= FailoverMs));
+        }
+
+        foreach (FailoverReport frozen in report.Failovers.Where(each => each.Fault == FailoverReport.Frozen))
+        {
+            verdicts.Add(new Verdict(
+                $"{frozen.Engine}: leader frozen -> next commit",
+                Inv($"<= {FrozenMs} ms each time"),
+                Inv($"median {frozen.MedianMs:0} ms, worst {frozen.MaxMs:0} ms"),
+                frozen.MaxMs <= FrozenMs));
         }
 
         if (report.Snapshot is { } snapshot)

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Cluster.ConsensusNode.Load;
+using Cluster.Tests.DevCluster;
 
 namespace Cluster.Benchmarks.Report;
 
@@ -18,7 +19,10 @@ internal sealed class BenchReport
 
     public List<LoadRow> Loads { get; } = [];
 
-    public FailoverReport? Failover { get; set; }
+    /// <summary>The built-in engine with its leader killed.</summary>
+    public FailoverReport? Failover => Failovers.Find(each => each is { Engine: Engines.BuiltIn, Fault: FailoverReport.Killed });
+
+    public List<FailoverReport> Failovers { get; } = [];
 
     public SnapshotReport? Snapshot { get; set; }
 
@@ -49,7 +53,7 @@ internal sealed record RawReport(
     LatencySummary RoundTrip, LatencySummary Sync, LatencySummary TwoOfThree, LatencySummary GroupCommit, double GroupCommitsPerSecond);
 
 /// <summary>One load on one system.</summary>
-/// <param name="System"><c>cluster</c>, or <c>etcd</c>.</param>
+/// <param name="System"><c>cluster</c> (the built-in engine), <c>dotnext</c> or <c>etcd</c>.</param>
 /// <param name="Loop"><c>closed</c> or <c>open</c>.</param>
 /// <param name="Proposers">Outstanding proposals (closed loop), or connections (etcd, open loop).</param>
 /// <param name="OfferedPerSecond">The rate offered in an open loop; 0 in a closed one.</param>
@@ -75,9 +79,12 @@ internal sealed record LoadRow(
     double? SyncP50Us,
     long Refused);
 
-/// <summary>From the leader's SIGKILL to the next commit, in milliseconds, each time.</summary>
-internal sealed record FailoverReport(string Profile, IReadOnlyList<double> Ms)
+/// <summary>From the leader's SIGKILL or SIGSTOP to the next commit, in milliseconds, each time.</summary>
+internal sealed record FailoverReport(string Engine, string Fault, string Profile, IReadOnlyList<double> Ms)
 {
+    public const string Killed = "killed";
+    public const string Frozen = "frozen";
+
     public double MedianMs => Ms.Order().ElementAt(Ms.Count / 2);
 
     public double MaxMs => Ms.Max();

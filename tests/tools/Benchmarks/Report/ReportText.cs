@@ -51,10 +51,10 @@ internal static class ReportText
     public static string Parts(BenchReport report)
     {
         StringBuilder text = new("\n");
-        if (report.Failover is { } failover)
+        foreach (FailoverReport failover in report.Failovers)
         {
             string all = string.Join(" ", failover.Ms.Select(ms => Inv($"{ms:0}")));
-            text.AppendLine(Inv($"leader killed -> next commit ({failover.Profile}): median {failover.MedianMs:0} ms, worst {failover.MaxMs:0} ms ({all})"));
+            text.AppendLine(Inv($"{failover.Engine}: leader {failover.Fault} -> next commit ({failover.Profile}): median {failover.MedianMs:0} ms, worst {failover.MaxMs:0} ms ({all})"));
         }
 
         if (report.Snapshot is { } snapshot)
