@@ -94,9 +94,9 @@ internal sealed class YamlMap
         {
             case null:
                 return otherwise;
-            case "true":
+            case "true" or "True" or "TRUE":
                 return true;
-            case "false":
+            case "false" or "False" or "FALSE":
                 return false;
             default:
                 Error(name, "must be true or false");

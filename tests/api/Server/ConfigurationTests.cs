@@ -56,6 +56,14 @@ public sealed class ConfigurationTests
         }
     }
 
+    [Theory]
+    [InlineData("True", true)]
+    [InlineData("TRUE", true)]
+    [InlineData("False", false)]
+    [InlineData("FALSE", false)]
+    public void A_flag_takes_every_spelling_that_YAML_has(string text, bool value) =>
+        Assert.Equal(value, Parse($"{Good}\nquorum: {{ waitForAll: {text} }}").Quorum.WaitForAll);
+
     [Fact]
     public void A_founder_may_be_absent_at_first_but_a_majority_must_be_there()
     {
