@@ -122,9 +122,9 @@ public class DisasterTests
         foreach (NodeDefinition node in cluster.Nodes)
         {
             string data = Path.Combine(node.Folder, "data");
-            Assert.Equal(1, (await RunningCluster.TryCtlAsync(node, Restore(backup, node, to))).ExitCode);
+            Assert.Equal(1, (await RunningCluster.TryCtlAsync(node, Restore(backup, node))).ExitCode);
             Directory.Delete(data, recursive: true);
-            await RunningCluster.CtlAsync(node, Restore(backup, node, to));
+            await RunningCluster.CtlAsync(node, [.. Restore(backup, node), .. from == to ? (string[])[] : ["--engine", to]]);
             string file = Path.Combine(node.Folder, "clusterd.yaml");
             string[] lines = await File.ReadAllLinesAsync(file, cancellation);
             await File.WriteAllLinesAsync(
@@ -149,8 +149,8 @@ public class DisasterTests
         await held.UnlockAsync();
     }
 
-    private static string[] Restore(string backup, NodeDefinition node, string engine) =>
-        ["restore", backup, "--data-dir", Path.Combine(node.Folder, "data"), "--node", node.Name, "--engine", engine, "--stopped", "n1,n2,n3", "--who", "ann", "--yes", Name];
+    private static string[] Restore(string backup, NodeDefinition node) =>
+        ["restore", backup, "--data-dir", Path.Combine(node.Folder, "data"), "--node", node.Name, "--stopped", "n1,n2,n3", "--who", "ann", "--yes", Name];
 
     private static async Task Stop(IEnumerable<NodeDefinition> nodes)
     {

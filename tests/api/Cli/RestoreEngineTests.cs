@@ -2,6 +2,7 @@ using Cluster.Consensus;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Cluster.Recovery;
+using Cluster.Runtime;
 using Google.Protobuf;
 
 namespace Cluster.Api.Cli.Tests;
@@ -25,15 +26,16 @@ public sealed class RestoreEngineTests : IDisposable
         Assert.Contains("engine 'dotnext'", refused.Error, StringComparison.Ordinal);
         Assert.False(Directory.Exists(_folder["data"]));
 
-        Assert.Contains("engine is built-in", (await RestoreAsync(0)).Out, StringComparison.Ordinal);
+        Assert.Contains("engine is built-in", (await RestoreAsync(0, "--engine", "built-in")).Out, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task An_unknown_engine_is_wrong_usage()
+    public async Task The_folder_is_made_for_the_engine_and_an_unknown_one_is_wrong_usage()
     {
         await WriteBackupAsync(3, 1, twoNode: false);
         Assert.Contains("dotnext", (await RestoreAsync(2, "--engine", "etcd")).Error, StringComparison.Ordinal);
         Assert.Contains("engine is dotnext", (await RestoreAsync(0, "--engine", "dotnext")).Out, StringComparison.Ordinal);
+        Assert.Equal(ConsensusEngine.DotNext, EngineFile.Read(_folder["data"])?.Engine);
     }
 
     private async Task<Terminal> RestoreAsync(int code, params string[] more)

@@ -36,10 +36,11 @@ internal sealed class RestoreCommand(CommonOptions common, CliConsole console)
 
     private readonly Option<string?> _rename = new("--as") { Description = "Another name for the cluster that begins, as for a trial. Its fence devices are disabled then.", HelpName = "CLUSTER" };
 
-    private readonly Option<string> _engine = new Option<string>("--engine")
+    private readonly Option<string?> _engine = new Option<string?>("--engine")
     {
-        Description = "The consensus engine of the restored cluster, as 'consensus.engine' in clusterd.yaml. It may differ from the one that made the backup.",
-        DefaultValueFactory = _ => EngineTraits.Of(ConsensusEngine.BuiltIn).Word,
+        Description =
+            "Check that this consensus engine can run the backup, and make the folder for it. "
+            + "Otherwise 'consensus.engine' in clusterd.yaml decides at the first start.",
     }.AcceptOnlyFromAmong([.. EngineTraits.All.Select(engine => engine.Word)]);
 
     private readonly Option<string?> _who = CommonOptions.WhoOption();
@@ -60,8 +61,12 @@ internal sealed class RestoreCommand(CommonOptions common, CliConsole console)
     private async Task<int> RunAsync(ParseResult result, CancellationToken cancellation)
     {
         Backup backup = BackupFile.Read(result.GetRequiredValue(_file));
-        EngineTraits engine = EngineTraits.Find(result.GetRequiredValue(_engine))!;
-        BackupFit.Require(backup, engine);
+        EngineTraits? engine = result.GetValue(_engine) is { } word ? EngineTraits.Find(word) : null;
+        if (engine is not null)
+        {
+            BackupFit.Require(backup, engine);
+        }
+
         string who = CommonOptions.Who(result, _who, console);
         string[] stopped = result.GetValue(_stopped) ?? [];
         string cluster = backup.Head.Cluster;
@@ -79,6 +84,7 @@ internal sealed class RestoreCommand(CommonOptions common, CliConsole console)
             Who = who,
             After = after,
             Cluster = result.GetValue(_rename),
+            Engine = engine?.Engine,
         });
         await console.Out.WriteLineAsync(result.GetValue(common.Json) ? JsonSerializer.Serialize(made, RecoveryJson.Default.Restoration) : Text(result, made)).ConfigureAwait(false);
         return ExitCode.Ok;
@@ -86,7 +92,9 @@ internal sealed class RestoreCommand(CommonOptions common, CliConsole console)
 
     private string Text(ParseResult result, Restoration made) => Words.Lines(
         $"{result.GetRequiredValue(_directory)} is ready for node {result.GetRequiredValue(_node)} of cluster {made.Cluster}.",
-        $"Its consensus engine is {result.GetRequiredValue(_engine)}; 'consensus.engine' in clusterd.yaml must agree.",
+        result.GetValue(_engine) is { } engine
+            ? $"Its consensus engine is {engine}; 'consensus.engine' in clusterd.yaml must agree."
+            : "It gets the consensus engine that clusterd.yaml names at the first start.",
         $"Mark {made.Mark}: see that it is the same for every founder ({string.Join(", ", made.Founders)}). The cluster begins when clusterd runs on all of them.",
         $"This is founding {made.Founding}: note the number. Should you ever restore from a backup that is older than this, it takes --after with the last such number.",
         made.Unproven.Count == 0
