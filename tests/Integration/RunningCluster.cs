@@ -28,8 +28,8 @@ internal sealed class RunningCluster : IAsyncDisposable
         RunningCluster running = await LaunchAsync(change?.Invoke(options) ?? options);
         try
         {
-            await running.AllUpAsync();
-            await Task.WhenAll(running.Nodes.Select(running.ProbeAsync));
+            ClusterDocument formed = await running.AllUpAsync();
+            await Task.WhenAll(running.Nodes.Where(node => formed.Nodes.Any(up => up.Name == node.Name)).Select(running.ProbeAsync));
             return running;
         }
         catch
