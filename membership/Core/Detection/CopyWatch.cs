@@ -9,7 +9,7 @@ namespace Cluster.Membership;
 /// a reboot: the join came from a copy of the machine, and must not be accepted when the original falls silent later.
 /// </summary>
 internal sealed class CopyWatch(
-    NodeId self, SettingsInForce settings, ClusterState state, IReplicatedLog log, Contacts contacts, LeaseGrantor grantor)
+    NodeId self, SettingsInForce settings, ClusterState state, DutyLog log, Contacts contacts, LeaseGrantor grantor)
 {
     private readonly SortedDictionary<NodeId, (Incarnation Incarnation, MonotonicTime Since)> _claimed = [];
 

@@ -13,7 +13,7 @@ internal sealed class Detector(
     MembershipOptions options,
     SettingsInForce settings,
     ClusterState state,
-    IReplicatedLog log,
+    DutyLog log,
     Contacts contacts,
     LeaseGrantor grantor,
     FormerLeases former,

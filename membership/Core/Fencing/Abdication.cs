@@ -15,7 +15,7 @@ namespace Cluster.Membership;
 /// neither would lead for long enough to see the window pass.
 /// </para>
 /// </remarks>
-internal sealed class Abdication(NodeId self, SettingsInForce settings, ClusterState state, IReplicatedLog log, TwoNodeStandoff standoff)
+internal sealed class Abdication(NodeId self, SettingsInForce settings, ClusterState state, DutyLog log, TwoNodeStandoff standoff)
 {
     private static readonly TimeSpan s_tryAgain = TimeSpan.FromSeconds(1);
     private NodeId _tried;
@@ -40,7 +40,7 @@ internal sealed class Abdication(NodeId self, SettingsInForce settings, ClusterS
             return;
         }
 
-        if (log.Configuration.Voters.Length == 2 && log.Traits.Has(EngineCapabilities.TwoNode))
+        if (log.Configuration.Voters.Length == 2 && log.Has(EngineCapabilities.TwoNode))
         {
             _notBefore = now + s_tryAgain;
             standoff.HandOver(now);
@@ -49,7 +49,7 @@ internal sealed class Abdication(NodeId self, SettingsInForce settings, ClusterS
         {
             _notBefore = now + s_tryAgain;
             _tried = next;
-            Leadership.PassTo(log, next, now);
+            log.PassLeadership(next, now);
         }
     }
 

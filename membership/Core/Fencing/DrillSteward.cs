@@ -9,7 +9,7 @@ namespace Cluster.Membership;
 /// phase again, so a timeout is never early.
 /// </summary>
 internal sealed class DrillSteward(
-    NodeId self, SettingsInForce settings, ClusterState state, IReplicatedLog log, Contacts contacts, LeaseGrantor grantor)
+    NodeId self, SettingsInForce settings, ClusterState state, DutyLog log, Contacts contacts, LeaseGrantor grantor)
 {
     private static readonly TimeSpan s_proposeAgain = TimeSpan.FromSeconds(1);
 

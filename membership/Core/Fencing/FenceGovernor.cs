@@ -13,7 +13,7 @@ internal sealed class FenceGovernor(
     MembershipOptions options,
     SettingsInForce settings,
     ClusterState state,
-    IReplicatedLog log,
+    DutyLog log,
     QuorumGuard guard,
     TwoNodeStandoff standoff)
 {

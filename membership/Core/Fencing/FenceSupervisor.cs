@@ -13,7 +13,7 @@ internal sealed class FenceSupervisor(
     MembershipOptions options,
     SettingsInForce settings,
     ClusterState state,
-    IReplicatedLog log,
+    DutyLog log,
     LeaseGrantor grantor,
     TwoNodeStandoff standoff,
     AttemptPlanner planner,

@@ -6,7 +6,7 @@ namespace Cluster.Membership;
 /// Keeps a leader from having its own majority switched off. A node that is down may well vote: its daemon was started anew and waits for proof about
 /// its former life. Were all such nodes switched off at once, nobody could record the evidence or switch them on again.
 /// </summary>
-internal sealed class QuorumGuard(IReplicatedLog log, SettingsInForce settings, ClusterState state)
+internal sealed class QuorumGuard(DutyLog log, SettingsInForce settings, ClusterState state)
 {
     private readonly SortedDictionary<NodeId, MonotonicTime> _atWork = [];
 

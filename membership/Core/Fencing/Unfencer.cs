@@ -8,7 +8,7 @@ namespace Cluster.Membership;
 /// The leader's duty to unfence running members after a fabric device was added or changed. The change itself can't open the
 /// operations, because a log entry opens one at most.
 /// </summary>
-internal sealed class Unfencer(NodeId self, ClusterState state, IReplicatedLog log, LeaseGrantor grantor, AttemptPlanner planner)
+internal sealed class Unfencer(NodeId self, ClusterState state, DutyLog log, LeaseGrantor grantor, AttemptPlanner planner)
 {
     private static readonly TimeSpan s_proposeAgain = TimeSpan.FromSeconds(1);
 

@@ -14,7 +14,7 @@ namespace Cluster.Membership;
 /// A late member that is expelled stops the group, so of several each has the whole time once more, in the generation that follows.
 /// </remarks>
 internal sealed class AckWatch(
-    NodeId self, ClusterState state, SettingsInForce settings, IReplicatedLog log, LeaseGrantor grantor, MembershipMutations mutations = MembershipMutations.None)
+    NodeId self, ClusterState state, SettingsInForce settings, DutyLog log, LeaseGrantor grantor, MembershipMutations mutations = MembershipMutations.None)
 {
     private static readonly TimeSpan s_proposeAgain = TimeSpan.FromSeconds(5);
     private readonly SortedDictionary<string, Wait> _waits = new(StringComparer.Ordinal);

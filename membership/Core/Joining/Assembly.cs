@@ -18,7 +18,7 @@ namespace Cluster.Membership;
 /// ends with them, and can't outlive the start of the cluster that it was said about.
 /// </para>
 /// </remarks>
-internal sealed class Assembly(MembershipOptions options, SettingsInForce settings, ClusterState state, IReplicatedLog log, Contacts contacts, Func<Incarnation> ownLife)
+internal sealed class Assembly(MembershipOptions options, SettingsInForce settings, ClusterState state, DutyLog log, Contacts contacts, Func<Incarnation> ownLife)
 {
     private static readonly TimeSpan s_proposeAgain = TimeSpan.FromSeconds(1);
     private readonly SortedSet<ulong> _proposed = [];

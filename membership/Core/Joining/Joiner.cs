@@ -7,7 +7,7 @@ namespace Cluster.Membership;
 /// Makes this node a member: joins as a new incarnation when the process starts, and again when its incarnation has ended while the process lived on.
 /// What its former life carried must be proven gone first, if the cluster has not proven it by fencing.
 /// </summary>
-internal sealed class Joiner(MembershipOptions options, ClusterState state, IReplicatedLog log)
+internal sealed class Joiner(MembershipOptions options, ClusterState state, DutyLog log)
 {
     private static readonly TimeSpan s_pauseMin = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan s_pauseMax = TimeSpan.FromSeconds(1);

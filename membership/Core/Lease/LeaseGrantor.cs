@@ -8,7 +8,7 @@ namespace Cluster.Membership;
 /// lease × clock-rate bound since the arrival. The grant says how long the lease is, so that it is the leader's length on both sides.
 /// </summary>
 internal sealed class LeaseGrantor(
-    NodeId self, SettingsInForce settings, ClusterState state, IReplicatedLog log, Contacts contacts, Assembly assembly, MembershipMutations mutations)
+    NodeId self, SettingsInForce settings, ClusterState state, DutyLog log, Contacts contacts, Assembly assembly, MembershipMutations mutations)
 {
     /// <summary>
     /// True when this leader may grant: no other leader can have been elected yet, and everything earlier leaders left is applied here, so that a

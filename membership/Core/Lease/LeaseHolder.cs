@@ -3,7 +3,7 @@ using Cluster.Consensus;
 namespace Cluster.Membership;
 
 /// <summary>A member's side of the lease: asks for it again and again and keeps its end, by this machine's clock.</summary>
-internal sealed class LeaseHolder(NodeId self, SettingsInForce settings, IReplicatedLog log, MembershipMutations mutations)
+internal sealed class LeaseHolder(NodeId self, SettingsInForce settings, DutyLog log, MembershipMutations mutations)
 {
     private MonotonicTime _askedAt = MonotonicTime.DistantPast;
 

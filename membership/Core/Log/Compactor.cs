@@ -13,7 +13,7 @@ internal sealed class Compactor
 
     private readonly CompactionPolicy _policy;
     private readonly ClusterState _state;
-    private readonly IReplicatedLog _log;
+    private readonly DutyLog _log;
     private readonly long _entryBound;
     private readonly long _lateness;
     private long _entries;
@@ -26,7 +26,7 @@ internal sealed class Compactor
     /// <param name="seed">Different on each node: saving a large state holds a node up, and must not do that to all at the same entry.</param>
     /// <param name="state">The state.</param>
     /// <param name="log">The engine.</param>
-    public Compactor(CompactionPolicy policy, ulong seed, ClusterState state, IReplicatedLog log)
+    public Compactor(CompactionPolicy policy, ulong seed, ClusterState state, DutyLog log)
     {
         policy.Validate();
         _policy = policy;

@@ -6,7 +6,7 @@ namespace Cluster.Membership;
 /// Reads that are to see all that was acknowledged before they were asked for: has the engine say how far the state must have come, asks again where it can't say, and tells when
 /// the state is there.
 /// </summary>
-internal sealed class ReadBarriers(IReplicatedLog log, MembershipMutations mutations)
+internal sealed class ReadBarriers(DutyLog log, MembershipMutations mutations)
 {
     private readonly SortedDictionary<ulong, LogIndex?> _waiting = [];
     private readonly List<ulong> _toAsk = [];

@@ -72,38 +72,39 @@ public sealed partial class ClusterNode
 
         _peersTold = State.PeersVersion;
         _requests = new PendingRequests(options.Self, options.Nonce | 1, options.Timing, log);
-        _reads = new ReadBarriers(log, options.Mutations);
+        DutyLog duties = new(log);
+        _reads = new ReadBarriers(duties, options.Mutations);
         _formerLeases = new FormerLeases(State, _settings);
-        _assembly = new Assembly(options, _settings, State, log, _contacts, () => Incarnation);
-        _grantor = new LeaseGrantor(options.Self, _settings, State, log, _contacts, _assembly, options.Mutations);
-        _holder = new LeaseHolder(options.Self, _settings, log, options.Mutations);
-        _detector = new Detector(options.Self, options, _settings, State, log, _contacts, _grantor, _formerLeases, _assembly, now);
+        _assembly = new Assembly(options, _settings, State, duties, _contacts, () => Incarnation);
+        _grantor = new LeaseGrantor(options.Self, _settings, State, duties, _contacts, _assembly, options.Mutations);
+        _holder = new LeaseHolder(options.Self, _settings, duties, options.Mutations);
+        _detector = new Detector(options.Self, options, _settings, State, duties, _contacts, _grantor, _formerLeases, _assembly, now);
         TargetLevels levels = new(options, _settings, State);
         AttemptPlanner planner = new(options.Self, options, _settings, State, _contacts, levels, _grantor);
         _lateUnfencing = new LateUnfencing(State, _settings, planner, options.Mutations);
-        _standoff = new TwoNodeStandoff(options, _settings, State, log, _grantor, _holder, _contacts, _formerLeases, levels);
-        QuorumGuard guard = new(log, _settings, State);
-        _supervisor = new FenceSupervisor(options.Self, options, _settings, State, log, _grantor, _standoff, planner, guard, _lateUnfencing)
+        _standoff = new TwoNodeStandoff(options, _settings, State, duties, new TwoNodeLog(log), _grantor, _holder, _contacts, _formerLeases, levels);
+        QuorumGuard guard = new(duties, _settings, State);
+        _supervisor = new FenceSupervisor(options.Self, options, _settings, State, duties, _grantor, _standoff, planner, guard, _lateUnfencing)
         {
             Ahead = options.Mutations.HasFlag(MembershipMutations.ActBeforeCommit) ? Effects.FenceOrders : null,
         };
-        _features = new FeatureSteward(options, _settings, State, log, _grantor);
-        _acks = new AckWatch(options.Self, State, _settings, log, _grantor, options.Mutations);
-        _voters = new VoterSteward(options.Self, _settings, State, log, _grantor, guard, options.Mutations);
-        _handovers = new HandoverSteward(options.Self, _settings, State, log, _contacts, _grantor);
-        _settingsSteward = new SettingsSteward(options, State, _settings, log, _grantor);
-        _joiner = new Joiner(options, State, log);
+        _features = new FeatureSteward(options, _settings, State, duties, _grantor);
+        _acks = new AckWatch(options.Self, State, _settings, duties, _grantor, options.Mutations);
+        _voters = new VoterSteward(options.Self, _settings, State, duties, _grantor, guard, options.Mutations);
+        _handovers = new HandoverSteward(options.Self, _settings, State, duties, _contacts, _grantor);
+        _settingsSteward = new SettingsSteward(options, State, _settings, duties, _grantor);
+        _joiner = new Joiner(options, State, duties);
         _guard = new GuardTeller(options, State);
         _orders = new AttemptOrders(options, _settings, State, _grantor, _holder, planner);
         _listener = new Listener(options.Self, _settings, State);
         _witness = new DeviceWitness(State, _listener, options.Mutations);
         _evidence = new EvidenceJudge(State, _settings, _witness, _listener, options.Mutations, ReportAttempt);
-        _unfencer = new Unfencer(options.Self, State, log, _grantor, planner);
-        _copies = new CopyWatch(options.Self, _settings, State, log, _contacts, _grantor);
-        _drills = new DrillSteward(options.Self, _settings, State, log, _contacts, _grantor);
-        _compactor = new Compactor(options.Compaction, options.Nonce, State, log);
+        _unfencer = new Unfencer(options.Self, State, duties, _grantor, planner);
+        _copies = new CopyWatch(options.Self, _settings, State, duties, _contacts, _grantor);
+        _drills = new DrillSteward(options.Self, _settings, State, duties, _contacts, _grantor);
+        _compactor = new Compactor(options.Compaction, options.Nonce, State, duties);
         _stop = new NoQuorumStop(_settings, options.Mutations);
-        _timekeeper = new Timekeeper(options.StoredTiming ?? StoredTiming.Configured(options.Timing), State, _settings, log, now);
+        _timekeeper = new Timekeeper(options.StoredTiming ?? StoredTiming.Configured(options.Timing), State, _settings, duties, now);
         _lastSeen = now;
 
         // An engine that starts from a snapshot hands it out at once: a state that does not fit this configuration or this build stops the start.

@@ -8,7 +8,7 @@ namespace Cluster.Membership;
 /// Gives the cluster its first settings: what the leader was configured with, as soon as the cluster can have any. Before them, which founders are arbiters, so that this is
 /// settled when the settings are there. From then on only commands change both, and what the daemons' files say of them is not looked at.
 /// </summary>
-internal sealed class SettingsSteward(MembershipOptions options, ClusterState state, SettingsInForce settings, IReplicatedLog log, LeaseGrantor grantor)
+internal sealed class SettingsSteward(MembershipOptions options, ClusterState state, SettingsInForce settings, DutyLog log, LeaseGrantor grantor)
 {
     private static readonly TimeSpan s_proposeAgain = TimeSpan.FromSeconds(1);
     private MonotonicTime _proposeAgainAt = MonotonicTime.DistantPast;

@@ -14,7 +14,7 @@ internal sealed class Timekeeper
 {
     private readonly ClusterState _state;
     private readonly SettingsInForce _settings;
-    private readonly IReplicatedLog _log;
+    private readonly DutyLog _log;
     private StoredTiming _stored;
     private StoredTiming? _asked;
     private RaftTiming _engine;
@@ -31,7 +31,7 @@ internal sealed class Timekeeper
     /// <param name="settings">The settings.</param>
     /// <param name="log">The engine.</param>
     /// <param name="now">The time: the promises of a former life end with the patience counted from here.</param>
-    public Timekeeper(StoredTiming start, ClusterState state, SettingsInForce settings, IReplicatedLog log, MonotonicTime now)
+    public Timekeeper(StoredTiming start, ClusterState state, SettingsInForce settings, DutyLog log, MonotonicTime now)
     {
         _state = state;
         _settings = settings;

@@ -50,7 +50,7 @@ internal sealed partial class TwoNodeStandoff
     private void CallBack(MonotonicTime now, List<(OperationId Operation, uint Attempt)> cancels)
     {
         cancels.Add((default, (uint)_intent.Attempt));
-        log.NoteStandoff(default, now);
+        pair.NoteStandoff(default, now);
         _phase = Phase.Watching;
         _callBacks++;
     }

@@ -26,7 +26,8 @@ internal sealed partial class TwoNodeStandoff(
     MembershipOptions options,
     SettingsInForce settings,
     ClusterState state,
-    IReplicatedLog log,
+    DutyLog log,
+    TwoNodeLog pair,
     LeaseGrantor grantor,
     LeaseHolder holder,
     Contacts contacts,
@@ -99,7 +100,7 @@ internal sealed partial class TwoNodeStandoff(
     {
         if (Other() is { IsNone: false } other)
         {
-            log.TryTransfer(other, now, out _);
+            pair.TryTransfer(other, now, out _);
         }
     }
 
@@ -136,7 +137,7 @@ internal sealed partial class TwoNodeStandoff(
                 break;
             case Phase.Noted when !MayStillAct(now, ownLife):
                 // The link has healed before anything was done, or what was learned meanwhile holds it back.
-                log.NoteStandoff(default, now);
+                pair.NoteStandoff(default, now);
                 _phase = Phase.Watching;
                 _word = null;
                 break;
@@ -178,7 +179,7 @@ internal sealed partial class TwoNodeStandoff(
             if (!log.Status.DurableStandoff.IsNone && HasQuorum(now))
             {
                 // Of a former life of this process, or of a round that was overtaken: the two have met.
-                log.NoteStandoff(default, now);
+                pair.NoteStandoff(default, now);
             }
 
             return;
@@ -197,7 +198,7 @@ internal sealed partial class TwoNodeStandoff(
         _life = peer.Incarnation;
         _intent = new Standoff(peer.Id, ++_number);
         _phase = Phase.Noted;
-        log.NoteStandoff(_intent, now);
+        pair.NoteStandoff(_intent, now);
     }
 
     /// <summary>The other of two voters, while this one has no quorum, does not hear it and has a say against it; null otherwise.</summary>
@@ -262,7 +263,7 @@ internal sealed partial class TwoNodeStandoff(
         if (levels.Count == 0)
         {
             // A change of the devices came in between.
-            log.NoteStandoff(default, now);
+            pair.NoteStandoff(default, now);
             _phase = Phase.Watching;
             return;
         }

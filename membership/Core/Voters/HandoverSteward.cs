@@ -14,7 +14,7 @@ namespace Cluster.Membership;
 /// </para>
 /// </remarks>
 internal sealed class HandoverSteward(
-    NodeId self, SettingsInForce settings, ClusterState state, IReplicatedLog log, Contacts contacts, LeaseGrantor grantor)
+    NodeId self, SettingsInForce settings, ClusterState state, DutyLog log, Contacts contacts, LeaseGrantor grantor)
 {
     /// <summary>How long one leads before it hands over for this reason, and before it tries again.</summary>
     internal static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
@@ -162,7 +162,7 @@ internal sealed class HandoverSteward(
         }
 
         _notBefore = now + Pause;
-        Leadership.PassTo(log, _candidate, now);
+        log.PassLeadership(_candidate, now);
         _candidate = NodeId.None;
     }
 

@@ -7,7 +7,7 @@ namespace Cluster.Membership;
 /// leads then; see <see cref="VoterPlan"/>.
 /// </summary>
 internal sealed class VoterSteward(
-    NodeId self, SettingsInForce settings, ClusterState state, IReplicatedLog log, LeaseGrantor grantor, QuorumGuard guard, MembershipMutations mutations)
+    NodeId self, SettingsInForce settings, ClusterState state, DutyLog log, LeaseGrantor grantor, QuorumGuard guard, MembershipMutations mutations)
 {
     private static readonly TimeSpan s_pauseAfterRefusal = TimeSpan.FromSeconds(1);
     private readonly SortedDictionary<NodeId, (Incarnation Life, MonotonicTime Since)> _absent = [];
@@ -75,7 +75,7 @@ internal sealed class VoterSteward(
     {
         Mutations = mutations,
         HasLostLog = log.HasLostLog,
-        CanSwap = log.Traits.Has(EngineCapabilities.JointChanges),
+        CanSwap = log.Has(EngineCapabilities.JointChanges),
     }.Next();
 
     private bool Answers(NodeId node, MonotonicTime now) => log.HeardAt(node) > now - settings.Timing.ElectionTimeoutMin;
