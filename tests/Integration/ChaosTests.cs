@@ -20,14 +20,18 @@ public class ChaosTests(ITestOutputHelper output)
 
     [Fact]
     public Task Every_acknowledged_proposal_survives_kills_and_changes_of_configuration_in_order_on_all_nodes() =>
-        RunAsync(seconds: 30, ["--voters", "1,2,3"], oneAtATime: false, leastPerSecond: 100);
+        RunAsync(seconds: 30, ["--voters", "1,2,3", "--compact-every", "3000", "--trailing", "300"], oneAtATime: false, leastPerSecond: 100);
 
     [Theory]
     [InlineData("built-in")]
     [InlineData("dotnext")]
     [Tier(Tier.Full)]
     public Task Five_voters_with_slow_disks_lose_nothing_and_no_two_leases_overlap(string engine) =>
-        RunAsync(seconds: 20, ["--engine", engine, "--sync-delay", "100"], oneAtATime: true, leastPerSecond: 10);
+        RunAsync(
+            seconds: 20,
+            ["--engine", engine, "--sync-delay", "100", "--compact-every", "40", "--trailing", "5"],
+            oneAtATime: true,
+            leastPerSecond: 10);
 
     [Fact]
     public void The_check_finds_overlapping_leases()
@@ -43,7 +47,7 @@ public class ChaosTests(ITestOutputHelper output)
         int seed = Setting("CLUSTER_CHAOS_SEED", Environment.TickCount);
         output.WriteLine($"seed {seed}");
         using TemporaryFolder folder = new();
-        using NodeGroup group = new(folder.Path, Nodes, [.. options, "--leases", "--journal", "--compact-every", "3000", "--trailing", "300"]);
+        using NodeGroup group = new(folder.Path, Nodes, [.. options, "--leases", "--journal"]);
         group.Start();
         await group.LeaderAsync(TestContext.Current.CancellationToken);
         ChaosClient[] clients = [.. Enumerable.Range(1, Clients).Select(i => new ChaosClient(group, (ulong)i << 40))];
@@ -74,6 +78,10 @@ public class ChaosTests(ITestOutputHelper output)
         // A run in which little happened would show nothing.
         Assert.True(acknowledged > leastPerSecond * duration.TotalSeconds, $"only {acknowledged} proposals were acknowledged");
         Assert.True(changer.Begun > duration.TotalSeconds / 10, $"only {changer.Begun} changes were begun");
+        foreach (NodeProcess node in group.Nodes)
+        {
+            Assert.True(await node.TryStatusAsync() is { Snapshot: > 0 }, $"node {node.Id} has no snapshot");
+        }
     }
 
     [Fact]
