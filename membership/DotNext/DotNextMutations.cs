@@ -28,4 +28,7 @@ internal enum DotNextMutations
 
     /// <summary>An election waits for every voter's answer or timeout.</summary>
     WaitsForAllVotes = 64,
+
+    /// <summary>A voter that has answered a heartbeat votes as soon as DotNext's own timer lets it.</summary>
+    VotesWithinPromise = 128,
 }

@@ -156,6 +156,7 @@ internal sealed class Driver(Replica replica, Action<Exception> failed) : IAsync
         using (replica.Gate.Enter())
         {
             replica.Roster = roster;
+            replica.Elections.ForgetPreVote();
             tenure = replica.Tenure;
         }
 

@@ -58,6 +58,11 @@ internal sealed class Elections
     public TimeSpan Promise()
     {
         KeepQuiet(_replica.Now + _replica.Options.ElectionTimeoutMin);
+        if (_replica.Breaks(DotNextMutations.VotesWithinPromise))
+        {
+            _quietUntil = _replica.Now;
+        }
+
         return _replica.Options.ElectionTimeoutMin;
     }
 
@@ -84,6 +89,13 @@ internal sealed class Elections
         // DotNext ends the election after its own timeout, counted from the sync of this vote.
         _vote = new Ballot(_replica, term, MayStand, MonotonicTime.DistantFuture);
         return term;
+    }
+
+    /// <summary>DotNext has other members: its next pre-vote may begin with a voter that the last one did not ask.</summary>
+    public void ForgetPreVote()
+    {
+        _preVote?.Close();
+        _preVote = null;
     }
 
     public Task<bool> AskForPreVote(NodeId voter, LogIndex lastIndex, Term lastTerm)

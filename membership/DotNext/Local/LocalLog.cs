@@ -70,7 +70,8 @@ internal sealed class LocalLog
         (_hardStateSynced ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
 
     /// <summary>The node ends: no write will be reported any more.</summary>
-    public void Abandon() => _hardStateSynced?.TrySetCanceled();
+    public void Abandon() =>
+        (_hardStateSynced ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).TrySetCanceled();
 
     public void Append(ReadOnlySpan<LogEntry> entries)
     {

@@ -85,6 +85,57 @@ public sealed class DotNextRepairTests
         Assert.True(await VotesAsync(node, new Term(3)));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_voter_keeps_its_promise_by_the_boot_time_clock(bool isRepaired)
+    {
+        await using ScriptedPeers node = new(3, Unless(isRepaired, DotNextMutations.VotesWithinPromise), s_short);
+        node.Pass(2 * s_short);
+        node.Receive(RaftMessage.Heartbeat(s_two, Self, s_first, default, default, default));
+        await node.SentAsync(message => message.Kind == RaftMessageKind.HeartbeatResponse);
+
+        // DotNext's own timer runs out while the boot-time clock stands still.
+        await Task.Delay(3 * s_short, TestContext.Current.CancellationToken);
+
+        Assert.Equal(!isRepaired, await VotesAsync(node, new Term(2)));
+        await Task.Delay(2 * s_short, TestContext.Current.CancellationToken);
+        node.Pass(2 * s_short);
+        Assert.True(await VotesAsync(node, new Term(3)));
+    }
+
+    [Fact]
+    public void A_round_that_began_with_the_former_voters_does_not_tell_one_of_its_uncommitted_removal()
+    {
+        // Without DotNext's threads: whether a round still has the former voters is a race there.
+        RaftOptions options = new() { Self = Self, Voters = Ids(3), Seed = 1 };
+        LogEntry barrier = new(new LogIndex(1), s_first, EntryKind.Barrier, default);
+        Gate gate = new(() => new MonotonicTime(1_000_000_000), _ => { });
+        using Gate.Scope scope = gate.Enter();
+        Replica replica = new(options, new(new HardState(s_first, Self), null, [barrier]), gate, DotNextMutations.None);
+        Tenure tenure = replica.BeginTenure();
+        tenure.Decide(barrier.Index);
+        LogIndex removal = tenure.Reconfigure(new ClusterConfiguration(Ids(2)));
+        EntryRange round = replica.Log.Entries.Slice(barrier.Index, options.MaxBytesPerAppend, out _);
+
+        _ = tenure.Find(s_two)!.Offer(LogIndex.Zero, round, reachesCheckpoint: true);
+        _ = tenure.Find(s_three)!.Offer(LogIndex.Zero, round, reachesCheckpoint: true);
+        tenure.Tick();
+
+        Assert.True(IsTold(s_two));
+        Assert.False(IsTold(s_three));
+
+        replica.Log.Persisted(replica.Outbox.Writes[^1].Ticket);
+        tenure.IsRosterSettled = true;
+        tenure.Decide(removal);
+        tenure.Tick();
+
+        Assert.True(IsTold(s_three));
+
+        bool IsTold(NodeId node) =>
+            replica.Outbox.Messages.Exists(sent => sent.To == node && sent.Entries.Any(entry => entry.Index == removal));
+    }
+
     [Fact]
     public async Task A_lease_ends_by_the_boot_time_clock_whatever_DotNexts_timers_say()
     {
