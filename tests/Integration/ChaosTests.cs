@@ -109,7 +109,7 @@ public class ChaosTests(ITestOutputHelper output)
     {
         long end = Environment.TickCount64 + (long)duration.TotalMilliseconds;
         int kills = 0;
-        List<Task> restarts = [];
+        Dictionary<NodeProcess, Task> restarts = [];
         while (Environment.TickCount64 < end)
         {
             await Task.Delay(s_killPause, TestContext.Current.CancellationToken);
@@ -118,11 +118,17 @@ public class ChaosTests(ITestOutputHelper output)
             {
                 node.Kill();
                 kills++;
-                restarts.Add(RestartAsync(node, random.NextDouble() * s_longestOutage));
+                restarts[node] = RestartAsync(node, random.NextDouble() * s_longestOutage);
+            }
+            else
+            {
+                // The restart is read first: it may end between the two readings.
+                bool isToCome = restarts.TryGetValue(node, out Task? restart) && !restart.IsCompleted;
+                Assert.True(isToCome || node.IsRunning, $"node {node.Id} exited by itself: {node.Errors}");
             }
         }
 
-        await Task.WhenAll(restarts);
+        await Task.WhenAll(restarts.Values);
         return kills;
     }
 
