@@ -71,9 +71,10 @@ internal sealed class ExecAgent(ExecOptions options, ISecretSource secrets) : IF
             }
 
             // A list names no target and is evidence of nothing. It helps to correct a refused device.
-            // Nor is unfencing, without which the nodes of a stored device could join no lock space.
+            // Nor is unfencing, without which the nodes of a stored device could join no lock space. But it must never
+            // open what belongs to another node, which may be fenced.
             var unfences = request.Action == FenceAction.On && _profile.Kind == FenceAgentKind.Fabric;
-            if (request.Target.Length > 0 && !unfences && (_refusal ?? OtherMachine(_profile, request)) is { } refusal)
+            if (request.Target.Length > 0 && ((unfences ? null : _refusal) ?? OtherMachine(_profile, request)) is { } refusal)
             {
                 return fail(FenceResult.Failed(FenceFailure.Configuration, refusal));
             }
