@@ -1,5 +1,6 @@
 using Cluster.Api.Contract;
 using Cluster.Api.Server.Cluster;
+using Cluster.Fencing;
 using Cluster.Fencing.Driver;
 using Cluster.Membership.Protocol;
 
@@ -26,6 +27,30 @@ internal static class DrillReadiness
             };
         });
 
+    /// <summary>The same for a drill: a level that only waits for a crash dump is broken, and comes last.</summary>
+    public static async Task<List<DrillLevel>> FileLevelsToDrillAsync(
+        FenceEngine engine, string node, CancellationToken cancellation)
+    {
+        List<DrillLevel> active = [];
+        List<DrillLevel> passive = [];
+        foreach (DrillLevel level in FileLevels(engine, node))
+        {
+            bool[] waits = await Task.WhenAll(level.Devices.Select(device => IsPassiveAsync(engine, device.Name, cancellation)))
+                .ConfigureAwait(false);
+            if (waits.Contains(true))
+            {
+                level.Broken = "it only waits for a crash dump, so drill a level that stops the node";
+                passive.Add(level);
+            }
+            else
+            {
+                active.Add(level);
+            }
+        }
+
+        return [.. active, .. passive];
+    }
+
     /// <summary>Adds the node's levels, each with the date of its proof, and its newest drill.</summary>
     public static FenceReadinessDocument Add(
         FenceReadinessDocument readiness, KnownTarget target, DrillsView view, FenceEngine engine)
@@ -39,6 +64,20 @@ internal static class DrillReadiness
                 proofs.Where(proof => proof.Level.Devices.Equals(level.Devices))));
         FenceDrillDocument? last = view.Drills.LastOrDefault(drill => drill.Node == readiness.Node);
         return readiness with { Levels = [.. levels], LastDrill = last };
+    }
+
+    // The agent is asked, not the probes: a daemon does not probe the paths to its own node.
+    private static async Task<bool> IsPassiveAsync(FenceEngine engine, string device, CancellationToken cancellation)
+    {
+        try
+        {
+            return (await engine.FileDevices.DescribeAsync(device, cancellation).ConfigureAwait(false)).IsPassive;
+        }
+        catch (FenceConfigurationException)
+        {
+            // Its probes and attempts report that.
+            return false;
+        }
     }
 
     private static FenceLevelProofDocument Of(int level, IReadOnlyList<string> devices, IEnumerable<LevelProof> proofs) => new(

@@ -72,6 +72,19 @@ public sealed class DrillRefusalTests
     }
 
     [Fact]
+    public void A_level_that_only_waits_for_a_crash_dump_is_refused_by_number_and_otherwise_skipped()
+    {
+        PathState path = new() { Device = "bmc3", Target = "n3", Verdict = PathVerdict.PathSound, IsPassive = true };
+        path.DeviceVersion = _bench.State.Topology.FindDevice("bmc3")!.Version;
+        _bench.Driver.Apply(
+            new Command { PathReport = new() { Node = 1, Incarnation = _bench.Driver.Life(1), Paths = { path } } });
+
+        AssertRefused(OutcomeCode.WrongState, "only waits for a crash dump", DrillBench.Request(level: 1));
+        Assert.True(_bench.Open().Accepted);
+        Assert.Equal(2, _bench.Drill.Level.Number);
+    }
+
+    [Fact]
     public void Another_incarnation_was_meant()
     {
         DrillOpen request = DrillBench.Request();

@@ -180,7 +180,7 @@ public sealed class DrillTests
     public void A_node_that_was_cut_off_must_be_rebooted_by_hand()
     {
         _bench.Rejoining(Evidence.FabricCut);
-        Assert.Contains("reboot it by hand", _bench.Drill.Steps[^1].Text, StringComparison.Ordinal);
+        Assert.Contains("lost its access, then reboot it by hand", _bench.Drill.Steps[^1].Text, StringComparison.Ordinal);
         Assert.False(_bench.Boot("b1").Accepted);
         Assert.Equal(DrillResult.DrillRunning, _bench.Drill.Result);
 

@@ -67,7 +67,7 @@ internal static class FenceDrillEndpoints
             IdempotencyKey = key,
             DrainTimeoutMs = Milliseconds(body.DrainTimeoutSeconds, "drainTimeoutSeconds", DefaultDrainSeconds),
             BootTimeoutMs = Milliseconds(body.BootTimeoutSeconds, "bootTimeoutSeconds", DefaultBootSeconds),
-            FileLevels = { DrillReadiness.FileLevels(engine, node.Name) },
+            FileLevels = { await DrillReadiness.FileLevelsToDrillAsync(engine, node.Name, cancellation).ConfigureAwait(false) },
         };
         CommandOutcome outcome;
         try

@@ -24,6 +24,11 @@ internal static class DrillLevels
         && proof.Identities.All(known => node.Identities.Contains(known, StringComparer.OrdinalIgnoreCase))
         && KeysOf(proof.Level, topology).All(key => TrustRules.Find(node, key).Standing != DeviceStanding.StandingDisproved);
 
+    /// <summary>Whether a level only waits for a crash dump. A daemon reports such a level of its file as broken.</summary>
+    public static bool IsPassive(DrillLevel level, NodeRecord node, ClusterState state) =>
+        !level.IsOfFile
+        && state.PathsTo(node.Id).Any(path => path.State.IsPassive && level.Devices.Any(device => device.Name == path.Device));
+
     /// <summary>Why a level would not work now; null if nothing speaks against it.</summary>
     public static string? WhyBroken(DrillLevel level, NodeRecord node, ClusterState state)
     {
@@ -38,6 +43,11 @@ internal static class DrillLevels
         if (level.IsOfFile)
         {
             return level.Broken.Length > 0 ? level.Broken : null;
+        }
+
+        if (IsPassive(level, node, state))
+        {
+            return "it only waits for a crash dump, so drill a level that stops the node";
         }
 
         FenceLevel devices = new(level.Number, [.. level.Devices.Select(device => device.Name)]);

@@ -42,7 +42,8 @@ internal static class DrillOpening
         }
 
         List<DrillLevel> levels = DrillLevels.Of(node, state.Topology, open.FileLevels);
-        if (levels.Find(each => open.Level == 0 || each.Number == open.Level) is not { } level)
+        IEnumerable<DrillLevel> passiveLast = levels.OrderBy(each => DrillLevels.IsPassive(each, node, state));
+        if (passiveLast.FirstOrDefault(each => open.Level == 0 || each.Number == open.Level) is not { } level)
         {
             return (null, OutcomeCode.WrongState, WhyNoLevel(open.Level, levels, node, state.Topology));
         }

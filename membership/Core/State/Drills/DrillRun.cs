@@ -152,8 +152,11 @@ internal sealed class DrillRun(FenceDrill drill, NodeRecord node, ClusterState s
         }
 
         drill.Phase = DrillPhase.DrillRejoining;
+
+        // Cutting the wrong port silences no node, and two exchanged ports read as the right ones would. Only a person can tell.
         Note(drill.Evidence == Evidence.FabricCut
-            ? $"no other node fell silent; {node.Name} is only cut off: reboot it by hand now"
+            ? $"no other node fell silent; {node.Name} is only cut off: check that it, and no other node, has lost its access, "
+                + "then reboot it by hand"
             : $"no other node fell silent; waiting for {node.Name} to boot");
     }
 
