@@ -80,7 +80,9 @@ internal sealed class FenceEngine : IAsyncDisposable
 
         bool isOn = level.ByDevice.Values.All(result => result is { Power: PowerState.On, HasSupplyOff: false });
         FenceResult whole = isOn || attempt.Action != FenceAction.On ? level.Result : level.Result with { Power = PowerState.Unknown };
-        return (whole, trust?.UsesAfter(source, refused is null ? level : null) ?? []);
+        return trust is null
+            ? (whole, [])
+            : (whole, await trust.UsesAfterAsync(source, refused is null ? level : null, cancellation).ConfigureAwait(false));
     }
 
     /// <summary>From now on probes are compared with what the cluster knows of their targets. Before the first probe.</summary>
@@ -115,11 +117,22 @@ internal sealed class FenceEngine : IAsyncDisposable
 
     private void KnowAlone(FencingView view)
     {
-        ClusterDevices.Apply(view.Devices.Select(device => ReplicatedDevice.Of(device.Config, device.Version, view.Tries)));
+        SortedDictionary<string, SortedSet<string>> usedFor = UsedFor(view);
+        ClusterDevices.Apply(
+            view.Devices.Select(device => Named(ReplicatedDevice.Of(device.Config, device.Version, view.Tries), usedFor)));
         FenceNode[] nodes = [.. view.Targets.Select(target => target.Node)];
         FilePaths.Know(view.Self, nodes, view.Members, view.ProbeEvery, granted: (_, _) => view.AttemptDeadline);
-        ClusterPaths.Know(view.Self, nodes, view.Members, view.ProbeEvery, UsedFor(view), (device, target) => GrantedFor(view, device, target));
+        ClusterPaths.Know(view.Self, nodes, view.Members, view.ProbeEvery, usedFor, (device, target) => GrantedFor(view, device, target));
     }
+
+    /// <summary>
+    /// A device that has only a pattern or labels gets the names of the nodes that it is used for. Without them, an agent that
+    /// drives one machine could only take it for the node that it is asked about first.
+    /// </summary>
+    private static FenceDevice Named(FenceDevice device, SortedDictionary<string, SortedSet<string>> usedFor) =>
+        device is { Targets: [], TargetsListedByDevice: false } && usedFor.TryGetValue(device.Name, out SortedSet<string>? nodes)
+            ? device with { Targets = [.. nodes] }
+            : device;
 
     /// <summary>Probes soon the paths about which another member has found out something that this one's probe does not show.</summary>
     private void ProbeAgain(KnownTarget target, KnownTarget? former)

@@ -20,6 +20,9 @@ internal sealed class TargetMap(FenceDevice device, string thing, params string[
     /// <summary>Whether the device has, or can come to have, more than one target.</summary>
     public bool IsShared => IsOpen || device.Targets.Count > 1;
 
+    /// <summary>Whether a service's only thing, whatever it is called, can be no other node's than this target's.</summary>
+    public bool IsAlone(string target) => !IsShared && !device.SharesService && Names(target);
+
     /// <summary>The targets that the device names one by one and gives no plug.</summary>
     public IEnumerable<string> Unmapped => device.Targets.Where(target => device.PlugsOf(target).Count == 0);
 
@@ -62,6 +65,22 @@ internal sealed class TargetMap(FenceDevice device, string thing, params string[
             throw SharedSelector();
         }
 
+        CheckOwn(target, plugs);
+    }
+
+    /// <summary>
+    /// The part of the check that unfencing needs too: it must not open what is another node's. It is evidence of nothing, and
+    /// without it the nodes of a stored device could join no lock space, so the device's other mistakes do not stop it.
+    /// </summary>
+    /// <exception cref="FenceConfigurationException">What selects the target is another target's.</exception>
+    public void CheckOwn(string target, IReadOnlyList<string> plugs)
+    {
+        // The topology may use a device for targets that it does not name.
+        if (plugs.Count == 0 && _selector is not null && !Names(target))
+        {
+            throw SharedSelector();
+        }
+
         foreach (var name in plugs.Count > 0 ? plugs : [DefaultOf(target)])
         {
             RequireOwn(target, name);
@@ -83,16 +102,13 @@ internal sealed class TargetMap(FenceDevice device, string thing, params string[
 
     /// <summary>For each named target, one key for each thing that the device switches for it.</summary>
     /// <param name="service">Tells the service from every other.</param>
-    /// <param name="findsOnlyThing">
-    /// Whether a device for one target takes the service's only thing, whatever it is called.
-    /// </param>
-    public IReadOnlyDictionary<string, IReadOnlyList<string>> SwitchedByTarget(string service, bool findsOnlyThing) =>
+    public IReadOnlyDictionary<string, IReadOnlyList<string>> SwitchedByTarget(string service) =>
         device.Targets.Union(device.Plugs.Keys, StringComparer.Ordinal).ToDictionary(
             target => target,
             IReadOnlyList<string> (target) =>
             [
                 .. device.PlugsOf(target)
-                    .DefaultIfEmpty(findsOnlyThing && !IsShared && _selector is null ? "" : DefaultOf(target))
+                    .DefaultIfEmpty(DefaultOf(target))
                     .Select(name => $"{service.Trim().TrimEnd('/').ToUpperInvariant()}\n{Key(name)}"),
             ],
             StringComparer.Ordinal);
@@ -101,6 +117,8 @@ internal sealed class TargetMap(FenceDevice device, string thing, params string[
     public FenceConfigurationException Shared(string name, string target, string other) => new(
         $"Fence device '{device.Name}': {thing} '{name}' stands for both {target} and {other}, so fencing one would stop "
         + $"the other. Give each target a {thing} of its own in the device's plugs.");
+
+    private bool Names(string target) => device.Targets.Contains(target, StringComparer.Ordinal);
 
     private string DefaultOf(string target) => _selector is null ? target : device.Parameters[_selector];
 

@@ -10,7 +10,7 @@ internal sealed class IpmiAgent(IpmiOptions options, ISecretSource secrets) : IF
 {
     private static readonly TimeSpan MaxMargin = TimeSpan.FromMilliseconds(200);
 
-    private string? _onlyTarget;
+    private string? _onlyTarget = options.Target;
 
     /// <inheritdoc />
     public Task<FenceResult> ExecuteAsync(FenceRequest request, CancellationToken cancellation)
@@ -71,7 +71,7 @@ internal sealed class IpmiAgent(IpmiOptions options, ISecretSource secrets) : IF
         {
             return fail(FenceResult.Failed(
                 FenceFailure.Configuration,
-                $"{options.Bmc} is one machine's, and is asked for {target} after {_onlyTarget}, so nothing was asked of it. Configure a device for each."));
+                $"{options.Bmc} is one machine's, that of {_onlyTarget}, and is asked for {target}, so nothing was asked of it. Configure a device for each."));
         }
 
         try

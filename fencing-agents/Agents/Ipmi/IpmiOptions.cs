@@ -23,6 +23,9 @@ internal sealed record IpmiOptions(
     /// <summary>The reference to the BMC key (K_g); empty when there is none.</summary>
     public string BmcKeyReference { get; init; } = "";
 
+    /// <summary>The node that the device names; the topology may ask it for others. Null if it names none.</summary>
+    public string? Target { get; init; }
+
     /// <summary>Why the device cannot work although it loads; null when it can. See <see cref="TroubleOf"/>.</summary>
     public string? Trouble { get; init; }
 
@@ -94,6 +97,7 @@ internal sealed record IpmiOptions(
             read.Optional("identity", "") is { Length: > 0 } identity ? [identity] : [])
         {
             BmcKeyReference = read.Optional("bmcKey", ""),
+            Target = device.Targets is [var only] ? only : null,
             Trouble = TroubleOf(device),
         };
     }

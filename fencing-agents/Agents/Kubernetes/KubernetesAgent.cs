@@ -18,7 +18,9 @@ internal sealed class KubernetesAgent(KubernetesOptions options, ISecretSource s
         request.Deadline,
         async api =>
         {
-            var node = options.NodeOf(request.Target, request.Plugs);
+            var node = request.Action == FenceAction.On
+                ? options.NodeToUnfence(request.Target, request.Plugs)
+                : options.NodeOf(request.Target, request.Plugs);
             if (await OtherMachineAsync(api, node, request).ConfigureAwait(false) is { } wrong)
             {
                 return wrong;

@@ -33,7 +33,7 @@ public sealed class KubernetesAgentFactory : IFenceAgentFactory
         {
             CanList = true,
             SwitchedByTarget = device is null ? null : KubernetesOptions.TargetsOf(device).SwitchedByTarget(
-                device.Parameters.GetValueOrDefault("server", ""), findsOnlyThing: false),
+                device.Parameters.GetValueOrDefault("server", "")),
             UnfencesAtJoin = true,
         });
     }

@@ -125,7 +125,15 @@ internal sealed record KubernetesOptions(
     {
         Targets.Check(target, plugs);
         RequireOneNode(Device, target, plugs);
-        return plugs.Count > 0 ? plugs[0] : Node ?? target;
+        return NameOf(target, plugs);
+    }
+
+    /// <summary>The same for unfencing, which a device that gives no evidence must still do.</summary>
+    /// <exception cref="FenceConfigurationException">That is another target's node.</exception>
+    public string NodeToUnfence(string target, IReadOnlyList<string> plugs)
+    {
+        Targets.CheckOwn(target, plugs);
+        return NameOf(target, plugs);
     }
 
     public static TargetMap TargetsOf(FenceDevice device) => new(device, "node", "node");
@@ -147,6 +155,8 @@ internal sealed record KubernetesOptions(
         $"Fence device '{device}': parameter 'cuttingDrivers' is missing. Many CSI drivers (Ceph RBD, NFS) cut nothing when they "
         + "detach, so evidence volumes-detached counts only drivers that you name. Name those whose detach ends a running node's "
         + "access at the storage, or set evidence to human.");
+
+    private string NameOf(string target, IReadOnlyList<string> plugs) => plugs.Count > 0 ? plugs[0] : Node ?? target;
 
     private string Clean(string token) => token.Trim() is { Length: > 0 } clean && !clean.Any(char.IsControl) && !clean.Contains(' ', StringComparison.Ordinal)
         ? clean

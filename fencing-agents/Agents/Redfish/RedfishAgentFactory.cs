@@ -3,7 +3,7 @@ namespace Cluster.Fencing.Redfish;
 /// <summary>
 /// The plug-in <c>redfish</c>: fences by a BMC over Redfish (DMTF DSP0266) with <c>ComputerSystem.Reset</c>. See <see cref="Parameters"/> for what a device sets.
 /// </summary>
-public sealed class RedfishAgentFactory : IFenceAgentFactory
+public sealed class RedfishAgentFactory : IFenceAgentFactory, IServiceAddressing
 {
     /// <inheritdoc />
     public string AgentType => "redfish";
@@ -32,9 +32,7 @@ public sealed class RedfishAgentFactory : IFenceAgentFactory
             Parameters)
         {
             CanList = true,
-            SwitchedByTarget = device is null ? null : RedfishOptions.TargetsOf(device).SwitchedByTarget(
-                $"{device.Parameters.GetValueOrDefault("address")}:{device.Parameters.GetValueOrDefault("port", "443")}",
-                findsOnlyThing: true),
+            SwitchedByTarget = device is null ? null : RedfishOptions.TargetsOf(device).SwitchedByTarget(ServiceOf(device)),
         });
     }
 
@@ -44,6 +42,16 @@ public sealed class RedfishAgentFactory : IFenceAgentFactory
         var options = RedfishOptions.From(device);
         options.Password(secrets);
         return new RedfishAgent(options, secrets, TimeProvider.System);
+    }
+
+    string IServiceAddressing.ServiceOf(FenceDevice device) => ServiceOf(device);
+
+    // Without the scheme's own port: a BMC is the same one by HTTP and by HTTPS.
+    private static string ServiceOf(FenceDevice device)
+    {
+        var address = device.Parameters.GetValueOrDefault("address", "").Trim().Trim('[', ']').ToUpperInvariant();
+        var port = device.Parameters.GetValueOrDefault("port", "").Trim();
+        return port is "" or "80" or "443" ? address : $"{address} {port}";
     }
 
     private static bool IsPlaceholder(KeyValuePair<string, string> parameter) =>

@@ -106,8 +106,8 @@ internal sealed class SystemFinder(RedfishOptions options, RedfishConnection bmc
             throw new RedfishException(FenceFailure.Configuration, Recovery.None, $"{options.Bmc} knows no system. Check that it is the BMC of a machine.");
         }
 
-        // The only system is the target's only if the device has no other target that it could belong to.
-        if (paths is [var only] && !options.Targets.IsShared)
+        // The only system is the target's only if no other node is fenced at this address.
+        if (paths is [var only] && options.Targets.IsAlone(target))
         {
             return await ReadAsync(only).ConfigureAwait(false);
         }
@@ -116,7 +116,9 @@ internal sealed class SystemFinder(RedfishOptions options, RedfishConnection bmc
         List<ComputerSystem> fitting = [.. systems.Where(each => IsFor(each, target))];
         var remedy = options.Targets.IsShared
             ? "The device can have several targets: give each a plug, or add one device for each target and name that target."
-            : "Set the parameter system, or uuid.";
+            : options.Targets.IsAlone(target) ? "Set the parameter system, or uuid."
+            : "This address is used for another node too: check the devices' addresses and the topology. "
+                + "If they are right, set the parameter system, or uuid.";
         return fitting.Count == 1
             ? fitting[0]
             : throw new RedfishException(

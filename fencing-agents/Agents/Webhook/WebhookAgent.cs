@@ -15,7 +15,15 @@ internal sealed class WebhookAgent(WebhookOptions options, ISecretSource secrets
     {
         try
         {
-            options.Targets.Check(request.Target, request.Plugs);
+            if (request.Action == FenceAction.On && options.IsFabric)
+            {
+                options.Targets.CheckOwn(request.Target, request.Plugs);
+            }
+            else
+            {
+                options.Targets.Check(request.Target, request.Plugs);
+            }
+
             var secret = options.Secret(secrets);
             using var server = new TrustedServer(options.Url, HookCall.Called(options), options.Trust, LongestAnswer, request.Deadline);
             var call = new HookCall(options, secret, server, request, cancellation);

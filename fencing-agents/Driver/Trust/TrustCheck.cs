@@ -31,7 +31,11 @@ internal sealed class TrustCheck(NodeRuntime runtime, FenceOrder order)
     }
 
     /// <summary>The devices that read a state, with what became of their orders.</summary>
-    public IReadOnlyList<DeviceUse> UsesAfter(DeviceSource source, FenceLevelResult? level) => [.. _uses.Select(use =>
+    public async Task<IReadOnlyList<DeviceUse>> UsesAfterAsync(
+        DeviceSource source, FenceLevelResult? level, CancellationToken cancellation) =>
+        await Task.WhenAll(_uses.Select(use => KeepUnseenAsync(After(use, source, level), cancellation))).ConfigureAwait(false);
+
+    private DeviceUse After(DeviceUse use, DeviceSource source, FenceLevelResult? level)
     {
         FenceResult? result = level?.ByDevice.GetValueOrDefault(use.Key.Name);
         bool isCutShort = use.OffMustFinish && result is not null && AttemptOutcome.IsInDoubt(result.Failure);
@@ -44,7 +48,23 @@ internal sealed class TrustCheck(NodeRuntime runtime, FenceOrder order)
             WasSeenOn = use.WasSeenOn && now == use.Key,
             IsOffUnfinished = result?.IsOffUnfinished == true || isCutShort,
         };
-    })];
+    }
+
+    /// <summary>
+    /// Where an agent reads real power, one supply that reads on ends the doubt of an unfinished off. A device that has never
+    /// shown every supply on must not get that lighter test by failing an order, so it keeps the doubt that it has.
+    /// </summary>
+    private async Task<DeviceUse> KeepUnseenAsync(DeviceUse use, CancellationToken cancellation)
+    {
+        if (use is not { IsOffUnfinished: true, OffMustFinish: false, WasSeenOn: false })
+        {
+            return use;
+        }
+
+        Distrust? distrust =
+            await runtime.ReadAsync((node, _) => node.DistrustOf(order, use), cancellation).ConfigureAwait(false);
+        return use with { IsOffUnfinished = distrust is not { EndsWhenSeenOn: true, IsUnfinishedOff: false } };
+    }
 
     private async Task<(DeviceUse? Use, FenceResult? Refusal)> CheckAsync(
         DeviceSource source, FenceAttempt attempt, string device, CancellationToken cancellation)

@@ -63,6 +63,9 @@ public sealed record FenceDevice(
     /// <summary>Grows with each change of the device; 0 for a device of this daemon's own file.</summary>
     public ulong Version { get; init; }
 
+    /// <summary>Whether another device reaches the same service for another node. Set by <see cref="SharedServices"/>.</summary>
+    internal bool SharesService { get; init; }
+
     /// <summary>How long one action may take at most, all tries included.</summary>
     /// <param name="action">Which one.</param>
     /// <param name="granted">What the caller grants.</param>

@@ -49,7 +49,7 @@ public sealed class FenceDeviceSet : IAsyncDisposable
         var checker = new FenceDeviceChecker(registry);
         var errors = new List<string>();
         var made = ImmutableList.CreateBuilder<ConfiguredDevice>();
-        foreach (var device in devices.Select(registry.WrittenOut))
+        foreach (var device in SharedServices.Mark(devices, registry))
         {
             var complaints = checker.Check(device);
             if (complaints.Count == 0)
@@ -82,7 +82,7 @@ public sealed class FenceDeviceSet : IAsyncDisposable
         {
             var former = Now.ToDictionary(configured => configured.Device.Name, StringComparer.Ordinal);
             var next = ImmutableList.CreateBuilder<ConfiguredDevice>();
-            foreach (var device in devices.Select(_registry.WrittenOut))
+            foreach (var device in SharedServices.Mark(devices, _registry))
             {
                 former.Remove(device.Name, out var known);
                 if (known is { Trouble: null } or { IsRefused: true } && FenceDeviceComparer.AreAlike(known.Device, device))

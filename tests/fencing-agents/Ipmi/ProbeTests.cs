@@ -110,11 +110,10 @@ public sealed class ProbeTests
     }
 
     [Fact]
-    public async Task A_bmc_that_was_asked_for_one_target_answers_for_no_other_one()
+    public async Task A_bmc_answers_only_for_its_named_target_although_another_is_asked_first()
     {
         await using var bmc = Start(Known);
         await using var device = new IpmiDevice(bmc.Port);
-        await device.ProbeAsync(Known);
         var other = await device.RunAsync(FenceAction.Off, target: "n2");
         Assert.Equal((false, FenceEvidence.None, FenceFailure.Configuration), (other.Succeeded, other.Evidence, other.Failure));
         Assert.Empty(bmc.Controls);

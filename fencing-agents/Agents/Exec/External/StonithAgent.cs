@@ -80,6 +80,16 @@ internal sealed class StonithAgent(StonithOptions options, ISecretSource secrets
             return FenceResult.Failed(FenceFailure.Configuration, refusal);
         }
 
+        // The topology may use a device for a target that it does not name, and that goes by its own name then.
+        var owners = options.HostsOf(request).SelectMany(host => options.Owners?[host] ?? []);
+        if (owners.FirstOrDefault(owner => owner != request.Target) is { } other)
+        {
+            return FenceResult.Failed(
+                FenceFailure.Configuration,
+                $"Fence device '{options.Device}' would use the host of {other} for {request.Target}, "
+                + $"so nothing was asked of it. Name the host of {request.Target} in 'hostMap'.");
+        }
+
         var (listed, failed) = await run.HostsAsync().ConfigureAwait(false);
         return failed ?? options.HostsOf(request)
             .Where(host => !listed.Contains(host, StringComparer.OrdinalIgnoreCase))

@@ -42,6 +42,9 @@ internal sealed record StonithOptions(
     /// <summary>Why the device is refused when it is added, and gives no evidence if it exists; null if it is not.</summary>
     public string? Refusal { get; init; }
 
+    /// <summary>By host, the target that the device maps to it.</summary>
+    public ILookup<string, string>? Owners { get; init; }
+
     public static StonithOptions From(FenceDevice device)
     {
         var read = new FenceParameterReader(device);
@@ -66,7 +69,10 @@ internal sealed record StonithOptions(
         CheckEvidence(read, verifier is not null);
         ListedPlugs.Exclude(device, read, "hostMap");
         var options = new StonithOptions(device.Name, FindExecutable(read), HostMap(read, read.Optional("hostMap", "")), settings, verifier);
-        return options with { Refusal = StonithRefusals.Of(device, options) };
+        var owners = options.Hosts.SelectMany(entry => entry.Value.Split(',').Select(host => (Host: host, Target: entry.Key)))
+            .Concat(device.Plugs.SelectMany(entry => entry.Value.Select(host => (Host: host, Target: entry.Key))))
+            .ToLookup(entry => entry.Host, entry => entry.Target, StringComparer.OrdinalIgnoreCase);
+        return options with { Refusal = StonithRefusals.Of(device, options), Owners = owners };
     }
 
     /// <summary>The path of the plug-in that a device names.</summary>

@@ -50,6 +50,38 @@ public sealed class AgentMatrixTests
             $"{each.Wiring} gave {each.Evidence}: {each.Detail}"));
     }
 
+    [Tier(Tier.Full)]
+    [Theory]
+    [InlineData("ipmi", "")]
+    [InlineData("ipmi", "n2")]
+    [InlineData("redfish", "")]
+    [InlineData("exec", "")]
+    public async Task The_topology_does_not_make_a_neighbours_machine_stand_for_the_target(string agent, string pattern)
+    {
+        await using var rack = new Rack();
+        var neighbour = new MemoryPowerSwitch(on: true);
+        await rack.StartAsync();
+        FenceDeviceConfig device = agent switch
+        {
+            "ipmi" => RackDevices.Ipmi(rack, neighbour, Guid.Empty),
+            "redfish" => await RackDevices.RedfishAsync(rack, neighbour, Guid.Empty),
+            _ => await RackDevices.ExecAsync(rack, neighbour),
+        };
+        device.Targets = pattern.Length > 0 ? new() { Pattern = pattern } : new() { Names = { "n2" } };
+        if (agent == "exec")
+        {
+            device.Parameters.Add(new DeviceParameter { Name = "plug", Value = "5" });
+        }
+
+        await rack.AddAsync(device);
+        await rack.UseAsync(device.Name);
+
+        rack.Target.Hang();
+
+        (Membership.FenceAttempt last, Evidence evidence) = await rack.AttemptsAsync();
+        Assert.Equal((Evidence.None, "configuration", true), (evidence, last.Failure, neighbour.IsOn()));
+    }
+
     private static async Task<(Wiring, Evidence, string)> FenceAsync(string agent, Wiring wiring)
     {
         await using var rack = new Rack();

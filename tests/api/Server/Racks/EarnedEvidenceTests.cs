@@ -170,10 +170,47 @@ public sealed class EarnedEvidenceTests : IAsyncLifetime
         Assert.True(File.Exists(_rack.Folder["off-4"]), "the second supply was never switched off");
     }
 
+    [Tier(Tier.Full)]
+    [Fact]
+    public async Task A_failed_order_does_not_spare_an_unseen_device_from_showing_every_supply_on()
+    {
+        _rack.Observer.PlugIn = _rack.Neighbour.PlugIn = new HalfSeenDevice();
+        await _rack.StartAsync();
+        _rack.Target.Hang();
+        await _rack.UntilAsync(state => state.FindNode("n3")!.State == NodeLifeState.Down, "n3 to be down");
+
+        await _rack.AddAsync(RackDevices.Config("half-seen"));
+
+        await AssertRefusedAsync(AttemptFailures.Unproven, attempts: 2);
+    }
+
     private async Task AssertRefusedAsync(string failure, int attempts = 1)
     {
         (Membership.FenceAttempt last, Evidence evidence) = await _rack.AttemptsAsync(attempts);
         Assert.Equal((Evidence.None, failure), (evidence, last.Failure));
+    }
+
+    /// <summary>Can't tell the power until its first order, which fails; from then on it has one supply off.</summary>
+    private sealed class HalfSeenDevice : IFenceAgentFactory, IFenceAgent
+    {
+        private int _orders;
+
+        public string AgentType => "half-seen";
+
+        public IReadOnlyList<FenceParameter> Parameters => [];
+
+        public IFenceAgent Create(FenceDevice device, ISecretSource secrets) => this;
+
+        public Task<FenceResult> ExecuteAsync(FenceRequest request, CancellationToken cancellation) =>
+            Task.FromResult(request.Action switch
+            {
+                FenceAction.Off when Interlocked.Increment(ref _orders) > 1 => FenceResult.ObservedOff("Off."),
+                FenceAction.Off => FenceResult.Failed(FenceFailure.Device, "Killed.") with { IsOffUnfinished = true },
+                _ when Volatile.Read(ref _orders) == 0 => FenceResult.Done(PowerState.Unknown, "Unknown."),
+                _ => FenceResult.Done(PowerState.On, "Partly on.") with { HasSupplyOff = true },
+            });
+
+        public ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }
 
     private sealed class WatchedSwitch(Func<Task<bool[]>> look) : IPowerSwitch

@@ -60,6 +60,13 @@ internal sealed class Rack : IAsyncDisposable
     public Task AddAsync(FenceDeviceConfig device) =>
         SubmitAsync(new Command { DeviceConfigure = new DeviceConfigure { Device = device, Who = "operator" } });
 
+    /// <summary>Lets the topology use a device for n3, whatever its own targets are.</summary>
+    public Task UseAsync(string device)
+    {
+        TopologyLevel level = new() { Targets = new TargetSelector { Names = { "n3" } }, Level = 1, Devices = { device } };
+        return SubmitAsync(new Command { TopologyConfigure = new TopologyConfigure { Who = "operator", Levels = { level } } });
+    }
+
     public Task FenceAsync() => SubmitAsync(
         new Command { FenceOpen = new FenceOpen { Node = 3, Kind = FenceKind.Off, Reason = "test", Requester = "operator" } });
 

@@ -24,9 +24,12 @@ internal sealed class RackMachine(string name, Guid uuid) : IPowerSwitch, IAsync
 
     public FenceEngine Engine { get; private set; } = null!;
 
+    /// <summary>Its only plug-in; null for the built-in ones.</summary>
+    public IFenceAgentFactory? PlugIn { get; set; }
+
     public async Task StartAsync(NodeRuntimeOptions options, string secretsFolder, IReadOnlyList<FenceDevice> ofFile)
     {
-        FenceAgentRegistry registry = FencePlugIns.With(options.ClusterId, name, []);
+        FenceAgentRegistry registry = PlugIn is null ? FencePlugIns.With(options.ClusterId, name, []) : new([PlugIn]);
         var secrets = new SecretSource(secretsFolder);
         var probing = new ProberOptions { FirstWithin = TimeSpan.FromMilliseconds(200) };
         Engine = new FenceEngine(registry, secrets, FenceDeviceSet.Create(ofFile, registry, secrets), probing);

@@ -23,6 +23,14 @@ public sealed class StonithAgentTests
     }
 
     [Fact]
+    public async Task A_target_that_is_called_like_the_host_of_another_is_not_switched()
+    {
+        await using var device = new StonithDevice(Obedient, false, ("hostlist", "n3 n2"), ("hostMap", "n1:n3"));
+        Assert.Equal(FenceFailure.Configuration, (await device.RunAsync(FenceAction.Off, target: "n3")).Failure);
+        Assert.Empty(device.Calls);
+    }
+
+    [Fact]
     public async Task Off_is_evidence_when_another_agent_observed_it()
     {
         await using var device = new StonithDevice(Obedient, verified: true);
