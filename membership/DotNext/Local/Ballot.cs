@@ -20,7 +20,14 @@ internal sealed class Ballot(Replica replica, Term term, bool mayStand, Monotoni
 
     public bool IsOpen { get; private set; } = mayStand;
 
+    /// <summary>A majority has granted, and the deadline has not passed.</summary>
+    public bool IsWon => _mayStand && replica.Now < deadline && replica.Log.Configuration.IsDecidedBy(_granted.Contains);
+
     public bool HasAsked(NodeId voter) => _asked.ContainsKey(voter);
+
+    /// <summary>Whether this node's log ends where that of a rival's request does.</summary>
+    public bool AsksWithLogOf(in RaftMessage rival) =>
+        _requests is [var own, ..] && own.Index == rival.Index && own.LogTerm == rival.LogTerm;
 
     public Task<bool> Ask(in RaftMessage request)
     {

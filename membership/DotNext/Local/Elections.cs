@@ -145,12 +145,23 @@ internal sealed class Elections
     /// <param name="isGranted">What DotNext decided.</param>
     public void Answer(in RaftMessage request, bool isGranted)
     {
-        bool grants = isGranted && MayVote;
+        bool grants = isGranted && MayVote && !GoesFirst(request);
+        if (grants)
+        {
+            _preVote?.Close();
+        }
+
         Term term = grants ? request.Term : _replica.Log.Term;
         _replica.Log.Send(request.Kind == RaftMessageKind.PreVoteRequest
             ? RaftMessage.PreVoteResponse(_replica.Self, request.From, term, grants)
             : RaftMessage.VoteResponse(_replica.Self, request.From, term, grants));
     }
+
+    // DotNext's voters grant pre-votes only from their own timeout on, so two of them would often encourage each other and split
+    // the vote. One that has won its pre-vote goes first; of two that are still asking with equal logs, the lower number does.
+    private bool GoesFirst(in RaftMessage rival) =>
+        rival.Kind == RaftMessageKind.PreVoteRequest && _preVote is { } own && own.Term == rival.Term
+        && (own.IsWon || (own.IsOpen && _replica.Self.Value < rival.From.Value && own.AsksWithLogOf(rival)));
 
     public void Tick()
     {

@@ -286,6 +286,31 @@ public sealed class DotNextRepairTests
         await node.UntilAsync("a leader", () => node.Log.Status.IsLeader);
     }
 
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(1, true)]
+    public async Task Of_two_nodes_that_ask_for_pre_votes_only_one_stands(ulong rivalsLastIndex, bool yields)
+    {
+        await using ScriptedPeers node = new(3, DotNextMutations.None, s_short);
+        node.Pass(s_short);
+        RaftMessage own = await node.SentAsync(message => message is { Kind: RaftMessageKind.PreVoteRequest, To.Value: 2 });
+
+        node.Receive(RaftMessage.PreVoteRequest(s_two, Self, own.Term, new LogIndex(rivalsLastIndex), new Term(rivalsLastIndex)));
+        RaftMessage answer = await node.SentAsync(message => message.Kind == RaftMessageKind.PreVoteResponse);
+        node.Receive(RaftMessage.PreVoteResponse(s_two, Self, own.Term, granted: true));
+
+        Assert.Equal(yields, answer.Granted);
+        if (yields)
+        {
+            await node.SettleAsync();
+            Assert.Equal(Term.Zero, node.Log.Status.Term);
+        }
+        else
+        {
+            await node.SentAsync(message => message.Kind == RaftMessageKind.VoteRequest);
+        }
+    }
+
     [Fact]
     public async Task Weights_and_two_voters_at_once_are_refused_with_the_engines_name()
     {
