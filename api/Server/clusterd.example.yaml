@@ -22,7 +22,7 @@ nodes:
 
 dataDirectory: /var/lib/cluster   # this node's log; no other node may use it
 
-# The consensus engine, the same on every node and fixed when the cluster is created (docs/engines.md).
+# The consensus engine, the same on every node and fixed when the cluster is created (docs/operating/engines.md).
 consensus:
   engine: built-in            # default; or dotnext: at most 7 nodes, each with one vote; no twoNode, no lastManStanding
 
@@ -42,7 +42,7 @@ api:
   #   clients: /etc/cluster/pki/ca.crt  # callers may show a certificate of this CA instead of a token: 'clusterctl pki user'
   allowPlainRemote: false           # true: beyond loopback without TLS. Whoever listens on the way learns the tokens: only on a closed network
   anonymous: viewer                 # what callers by TCP may do without a token: none, viewer, operator, admin. Default: viewer on loopback, none beyond
-  maxConnections: 20000             # default, and the most. By TCP; one address gets at most three quarters. Where memory is limited, see docs/access.md
+  maxConnections: 20000             # default, and the most. By TCP; one address gets at most three quarters. Where memory is limited, see docs/operating/access.md
   advertise: "http://127.0.0.1:7200"  # where others reach it; default: http:// or https:// and `listen`
   socket: /run/cluster/api.sock     # default; owner and group may connect, and may do everything
 
@@ -95,9 +95,9 @@ fencing:
   windowMax: 10               # ... so many nodes are fenced by the cluster's own decision; the next one waits
   tries: 1                    # how often an action is tried within one attempt, where the device does not say
   probeEvery: 60s             # how often each member probes each way to a node
-  # plugIns: /etc/cluster/plugins  # fencing plug-ins of others, a folder each (docs/fencing.md)
+  # plugIns: /etc/cluster/plugins  # fencing plug-ins of others, a folder each (docs/fencing/devices.md)
   # identities: [...]         # what this machine is called by its management controller (UUID, serial numbers); read from the firmware if left out
-  # Devices of this daemon's own file. They count for nodes that no device of the cluster names ('clusterctl device add', docs/fencing.md).
+  # Devices of this daemon's own file. They count for nodes that no device of the cluster names ('clusterctl device add', docs/fencing/devices.md).
   devices:
     # Levels are tried in ascending order. Secrets are references: file:PATH (mode 600), env:NAME or credential:NAME (systemd).
     - name: bmc-n2
@@ -118,13 +118,13 @@ log:
   snapshotAfterEntries: 100000
   snapshotAfterKib: 8192      # or twice the size of the state, whichever is more
 
-# Executables that are run for events, in sub-folders named after the kind of event (docs/hooks.md). Without a directory there are none.
+# Executables that are run for events, in sub-folders named after the kind of event (docs/operating/hooks.md). Without a directory there are none.
 hooks:
   directory: /etc/cluster/hooks
   timeout: 30s                # then it is ended with all that it started
   atOnce: 4                   # how many run at once
 
-# What resets this machine when the node may not live on (docs/agents/watchdog.md). Without the section nothing is armed. `kill -9` of clusterd
+# What resets this machine when the node may not live on (docs/fencing/watchdog.md). Without the section nothing is armed. `kill -9` of clusterd
 # then resets the machine, and with the watchdog alone so does the loss of the cluster's quorum.
 # watchdog:
 #   device: /dev/watchdog
@@ -134,7 +134,7 @@ hooks:
 # poisonPill:
 #   devices: [/dev/disk/by-id/a, /dev/disk/by-id/b, /dev/disk/by-id/c]
 
-# The history of the cluster in PostgreSQL, for years (docs/archive.md). The same on every node: the leader writes. Without the section there is none.
+# The history of the cluster in PostgreSQL, for years (docs/operating/archive.md). The same on every node: the leader writes. Without the section there is none.
 # archive:
 #   connection: Host=db.example;Database=cluster;Username=cluster;SSL Mode=VerifyFull
 #   password: file:/etc/cluster/secrets/archive   # as for fence devices
@@ -144,7 +144,7 @@ hooks:
 logLevel: information         # trace, debug, information, warning, error, critical; 'clusterctl log-level' changes it while the daemon runs
 logFormat: text               # or json: one object a line, with the event's number and its values
 
-# Where traces and logs are sent, by OpenTelemetry's protocol over HTTP (docs/logs.md). Without the section nothing is sent.
+# Where traces and logs are sent, by OpenTelemetry's protocol over HTTP (docs/operating/logs.md). Without the section nothing is sent.
 # telemetry:
 #   endpoint: http://127.0.0.1:4318
 #   traces: true

@@ -1,4 +1,4 @@
-# What the chart installs, with every value. docs/kubernetes.md says what to do before and after.
+# What the chart installs, with every value. docs/operating/kubernetes.md says what to do before and after.
 # Secrets are named here and made by you; none is ever written into these values.
 
 nameOverride: ""
@@ -27,13 +27,13 @@ peerTls:
   secretName: ""              # holds ca.crt, and POD.crt and POD.key of each pod; FULLNAME-peers if left out
 
 api:
-  # What callers by the network may do without an access token: none, viewer, operator or admin (docs/access.md). 'helm test' and a Prometheus
+  # What callers by the network may do without an access token: none, viewer, operator or admin (docs/operating/access.md). 'helm test' and a Prometheus
   # without a token need viewer.
   anonymous: viewer
   maxConnections: 800         # each may cost 400 KB before anybody knows who calls: raise it together with the limit of memory
   ipv6: true                  # it listens by IPv6 and IPv4; false where the kernel was started without IPv6
 
-# Fixed once the cluster has begun (docs/engines.md).
+# Fixed once the cluster has begun (docs/operating/engines.md).
 consensus:
   engine: built-in            # or dotnext: every node votes; no quorum.twoNode, no quorum.lastManStanding
 
@@ -58,7 +58,7 @@ fencing:
     evidence: human           # or volumes-detached: read docs/decisions/0008 first
     cuttingDrivers: []        # for volumes-detached: the CSI drivers whose detach ends access at the storage; without any, no node is ready
 
-# The history in a PostgreSQL of yours (docs/archive.md). Without a connection there is none.
+# The history in a PostgreSQL of yours (docs/operating/archive.md). Without a connection there is none.
 archive:
   connection: ""              # e.g. Host=postgres.db;Database=cluster;Username=cluster;SSL Mode=VerifyFull;Root Certificate=/etc/cluster/archive/ca.crt
   secretName: ""              # mounted at /etc/cluster/archive; holds the password under `password`

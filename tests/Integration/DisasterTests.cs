@@ -8,7 +8,7 @@ using Cluster.Tests.Support;
 
 namespace Cluster.Integration.Tests;
 
-/// <summary>What docs/disaster-recovery.md says, done with real daemons, real lock managers and the real command line.</summary>
+/// <summary>What docs/operating/disaster-recovery.md says, done with real daemons, real lock managers and the real command line.</summary>
 public class DisasterTests
 {
     private const string Name = "dev";

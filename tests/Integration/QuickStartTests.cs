@@ -16,7 +16,7 @@ public sealed partial class QuickStartTests
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "the page is for root");
         Assert.SkipUnless(Programs.Installed(s_programs), Programs.Missing(s_programs));
-        string page = await File.ReadAllTextAsync(Path.Combine(RepositoryLayout.Root, "docs/quick-start.md"), TestContext.Current.CancellationToken);
+        string page = await File.ReadAllTextAsync(Path.Combine(RepositoryLayout.Root, "docs/operating/quick-start.md"), TestContext.Current.CancellationToken);
         using TemporaryFolder folder = new();
 
         // What is left running when a command fails ends with the script.

@@ -62,7 +62,7 @@ internal static class ConfigurationText
     /// <summary>Only what was said. The rest stands there as a comment, so that nobody has to look for its name.</summary>
     private static void AddFencing(StringBuilder text, LocalFencing fencing)
     {
-        text.Append("\n# What is this machine's own of fencing (docs/fencing.md, docs/agents/watchdog.md).\n");
+        text.Append("\n# What is this machine's own of fencing (docs/fencing/devices.md, docs/fencing/watchdog.md).\n");
         text.Append(fencing.PlugIns is null && fencing.Identities.Count == 0 ? "# fencing:\n" : "fencing:\n");
         text.Append(fencing.PlugIns is { } plugIns ? $"  plugIns: {Quoted(plugIns)}\n" : "#  plugIns: /etc/cluster/plugins\n");
         text.Append(fencing.Identities.Count > 0

@@ -181,7 +181,7 @@ internal static class ApiHost
     }
 
     /// <summary>
-    /// The daemon's own meters and the framework's, which docs/metrics.md lists; other libraries may show more than anybody knows of. Not that of the web server's buffers: it
+    /// The daemon's own meters and the framework's, which docs/reference/metrics.md lists; other libraries may show more than anybody knows of. Not that of the web server's buffers: it
     /// measures three times for each event and each stream.
     /// </summary>
     private static bool IsShown(string meter) =>

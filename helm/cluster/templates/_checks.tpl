@@ -34,13 +34,13 @@
 {{- if and $old $old.data -}}
 {{- $installed := ternary "dotnext" "built-in" (contains "consensus: { engine: dotnext }" (index $old.data (printf "%s.yaml" $first))) -}}
 {{- if ne $installed $engine -}}
-{{- fail (printf "consensus.engine can't go from %s to %s: it is fixed once the cluster has begun. Move the cluster by backup and restore (docs/engines.md)" $installed $engine) -}}
+{{- fail (printf "consensus.engine can't go from %s to %s: it is fixed once the cluster has begun. Move the cluster by backup and restore (docs/operating/engines.md)" $installed $engine) -}}
 {{- end -}}
 {{- end -}}
 {{- /* A rolling update of pods that start in parallel begins with the last one whatever the others do, and asks no disruption budget. */ -}}
 {{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "cluster.fullname" .) -}}
 {{- $ready := int (default dict $set.status).readyReplicas -}}
 {{- if and $set (eq (include "cluster.updateStrategy" .) "RollingUpdate") (lt $ready (int .Values.replicas)) -}}
-{{- fail (printf "only %d of %d pods are ready, and the upgrade would stop another one, which can cost the quorum. Bring all up first. If the upgrade is the repair, set updateStrategy=OnDelete and delete the pods yourself, first those that are not ready (docs/kubernetes.md)" $ready (int .Values.replicas)) -}}
+{{- fail (printf "only %d of %d pods are ready, and the upgrade would stop another one, which can cost the quorum. Bring all up first. If the upgrade is the repair, set updateStrategy=OnDelete and delete the pods yourself, first those that are not ready (docs/operating/kubernetes.md)" $ready (int .Values.replicas)) -}}
 {{- end -}}
 {{- end -}}

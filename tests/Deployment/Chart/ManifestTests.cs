@@ -133,7 +133,7 @@ public sealed class ManifestTests
     public async Task Nobody_may_do_more_than_the_fence_agent_does(string values)
     {
         ManifestSet set = await ChartRenderer.ManifestsAsync(values);
-        string page = await File.ReadAllTextAsync(Path.Combine(RepositoryLayout.Root, "docs", "agents", "kubernetes.md"));
+        string page = await File.ReadAllTextAsync(Path.Combine(RepositoryLayout.Root, "docs", "fencing", "kubernetes.md"));
         string role = page[page.IndexOf("apiVersion: rbac", StringComparison.Ordinal)..];
         HashSet<string> documented = [.. Rights(ManifestSet.ParseOne(role[..role.IndexOf("```", StringComparison.Ordinal)])!)];
         bool fences = values.StartsWith("kubernetes-fencing", StringComparison.Ordinal);

@@ -56,7 +56,7 @@ public sealed class PodTests
         ProcessResult rendered = await ChartRenderer.RunAsync("values", "defaults.yaml", release: "locks", space: "locks");
         var set = ManifestSet.Parse(rendered.Output);
         JsonNode file = ManifestSet.ParseOne(set.Of("ConfigMap").First().Text("data", "locks-cluster-1.yaml"))!;
-        string guide = await File.ReadAllTextAsync(Path.Combine(RepositoryLayout.Root, "docs", "kubernetes.md"));
+        string guide = await File.ReadAllTextAsync(Path.Combine(RepositoryLayout.Root, "docs", "operating", "kubernetes.md"));
 
         Assert.Contains($"--host {new Uri(file.Text("api", "advertise")).Host} ", guide.Replace("$n", "1", StringComparison.Ordinal), StringComparison.Ordinal);
         Assert.Equal(file.Text("peerTls", "ca"), Variable(set.Pods.First().Containers()[0], "CLUSTER_CA"));

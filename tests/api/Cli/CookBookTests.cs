@@ -38,7 +38,7 @@ public sealed partial class CookBookTests
         Assert.Empty(api.Cluster.Devices);
     }
 
-    private static string Page([CallerFilePath] string here = "") => Path.Combine(Path.GetDirectoryName(here)!, "../../../docs/fencing-cookbook.md");
+    private static string Page([CallerFilePath] string here = "") => Path.Combine(Path.GetDirectoryName(here)!, "../../../docs/fencing/cookbook.md");
 
     [GeneratedRegex("file:(secrets/[a-z0-9-]+)")]
     private static partial Regex Secret();

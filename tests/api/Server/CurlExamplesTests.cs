@@ -7,7 +7,7 @@ using Cluster.Membership;
 
 namespace Cluster.Api.Server.Tests;
 
-/// <summary>The examples of docs/events.md, run by real curl against a real server on a Unix socket.</summary>
+/// <summary>The examples of docs/developing/events.md, run by real curl against a real server on a Unix socket.</summary>
 [Tier(Tier.Default)]
 public sealed partial class CurlExamplesTests
 {
@@ -130,7 +130,7 @@ public sealed partial class CurlExamplesTests
         Example().Matches(Page()).ToDictionary(match => match.Groups["name"].Value, match => match.Groups["script"].Value);
 
     private static string Page([CallerFilePath] string file = "") =>
-        File.ReadAllText(Path.Combine(Path.GetDirectoryName(file)!, "../../../docs/events.md"));
+        File.ReadAllText(Path.Combine(Path.GetDirectoryName(file)!, "../../../docs/developing/events.md"));
 
     [GeneratedRegex("<!-- example: (?<name>[a-z-]+) -->\\n```sh\\n(?<script>.*?)```", RegexOptions.Singleline)]
     private static partial Regex Example();

@@ -12,7 +12,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Cluster.Api.Server.Tests;
 
-/// <summary>The metrics that <c>docs/fencing.md</c> names are there, by name, with the labels and the values that it says.</summary>
+/// <summary>The metrics that <c>docs/fencing/devices.md</c> names are there, by name, with the labels and the values that it says.</summary>
 public sealed partial class FenceMetricsTests
 {
     [Fact]
@@ -76,7 +76,7 @@ public sealed partial class FenceMetricsTests
             Assert.InRange(double.Parse(line.Split(' ')[1], System.Globalization.CultureInfo.InvariantCulture), 0, 600);
         }
 
-        MatchCollection documented = Documented().Matches(await File.ReadAllTextAsync(Path.Combine(Root(), "docs", "fencing.md")));
+        MatchCollection documented = Documented().Matches(await File.ReadAllTextAsync(Path.Combine(Root(), "docs", "fencing", "devices.md")));
         Assert.NotEmpty(documented);
         foreach (string name in documented.Select(each => each.Groups["name"].Value))
         {

@@ -258,13 +258,13 @@ public sealed class HookTests : IDisposable
     [Fact]
     public async Task The_pages_example_is_a_hook_and_names_the_kinds_that_there_are()
     {
-        string page = await File.ReadAllTextAsync(Path.Combine(Root(), "docs/hooks.md"));
+        string page = await File.ReadAllTextAsync(Path.Combine(Root(), "docs/operating/hooks.md"));
         string script = Regex.Match(page, "<<'EOF'\\n(?<script>.*?)EOF", RegexOptions.Singleline).Groups["script"].Value;
         WriteWhole("node-down/50-page", script);
         await using HookService service = await StartAsync("node-down/50-page");
         _cluster.EmitDown(1);
         await _log.UntilAsync("hook node-down/50-page for event 1.1: n3 is down: silent");
-        string events = await File.ReadAllTextAsync(Path.Combine(Root(), "docs/events.md"));
+        string events = await File.ReadAllTextAsync(Path.Combine(Root(), "docs/developing/events.md"));
         Assert.All(
             HookFolder.Kinds.Except([Hook.AnyKind, "unknown"]),
             kind => Assert.Contains($"`{kind}`", events, StringComparison.Ordinal));

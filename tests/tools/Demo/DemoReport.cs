@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace Cluster.Tests.Demo;
 
-/// <summary>The result of a demo, as <c>--report</c> writes it. docs/demo.md documents the fields.</summary>
+/// <summary>The result of a demo, as <c>--report</c> writes it. docs/operating/demo.md documents the fields.</summary>
 internal sealed record DemoReport
 {
     public required bool Ok { get; init; }

@@ -26,7 +26,7 @@ internal static partial class MetricNames
         }
     }
 
-    /// <summary>From the tables of <c>docs/metrics.md</c>.</summary>
+    /// <summary>From the tables of <c>docs/reference/metrics.md</c>.</summary>
     public static IEnumerable<string> OnPage(string path) => Row().Matches(File.ReadAllText(path)).SelectMany(row =>
         row.Groups["label"].Captures
             .Select(label => $"{row.Groups["name"]} label {label}")

@@ -51,7 +51,7 @@ public sealed partial class AlertRulesTests
         {
             string[] named = [.. Metric().Matches(await File.ReadAllTextAsync(file)).Select(metric => metric.Value).Distinct()];
             Assert.NotEmpty(named);
-            Assert.All(named, name => Assert.True(page.Rows.ContainsKey(Family(name, page)), $"{Path.GetFileName(file)} names {name}, which docs/metrics.md does not list"));
+            Assert.All(named, name => Assert.True(page.Rows.ContainsKey(Family(name, page)), $"{Path.GetFileName(file)} names {name}, which docs/reference/metrics.md does not list"));
         }
     }
 

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Cluster.Api.Server.Tests.Alerts;
 
-/// <summary>What <c>docs/metrics.md</c> says: a row of a table for each metric, or for all that begin alike (<c>kestrel_*</c>).</summary>
+/// <summary>What <c>docs/reference/metrics.md</c> says: a row of a table for each metric, or for all that begin alike (<c>kestrel_*</c>).</summary>
 internal sealed partial class MetricsPage
 {
     private readonly string[] _prefixes;
@@ -20,7 +20,7 @@ internal sealed partial class MetricsPage
     /// <summary>Type and labels of each metric that has a row of its own.</summary>
     public IReadOnlyDictionary<string, (string Type, HashSet<string> Labels)> Rows { get; }
 
-    public static MetricsPage Read() => new(File.ReadAllText(InRepository("docs/metrics.md")));
+    public static MetricsPage Read() => new(File.ReadAllText(InRepository("docs/reference/metrics.md")));
 
     public static string InRepository(string path, [CallerFilePath] string file = "") =>
         Path.GetFullPath(Path.Combine(Path.GetDirectoryName(file)!, "../../../..", path));

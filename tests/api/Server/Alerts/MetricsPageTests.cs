@@ -13,7 +13,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Cluster.Api.Server.Tests.Alerts;
 
-/// <summary><c>docs/metrics.md</c> lists what daemons expose, all of it and nothing else.</summary>
+/// <summary><c>docs/reference/metrics.md</c> lists what daemons expose, all of it and nothing else.</summary>
 [Tier(Tier.Default)]
 public sealed partial class MetricsPageTests
 {
@@ -48,7 +48,7 @@ public sealed partial class MetricsPageTests
             }
         }
 
-        Assert.True(wrong.Count == 0, $"docs/metrics.md does not say so:\n{string.Join('\n', wrong)}");
+        Assert.True(wrong.Count == 0, $"docs/reference/metrics.md does not say so:\n{string.Join('\n', wrong)}");
         Assert.Contains("cluster_build_info{", text, StringComparison.Ordinal);
         Assert.Matches("(?m)^cluster_data_filesystem_avail_bytes [1-9]", text);
         Assert.Matches("(?m)^cluster_clock_rate_ratio (1|1\\.0|0\\.9)", text);

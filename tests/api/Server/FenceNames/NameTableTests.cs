@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Cluster.Api.Server.Tests.FenceNames;
 
-/// <summary>The table of docs/fencing-names.md, against the sources of all tests.</summary>
+/// <summary>The table of docs/fencing/pacemaker.md, against the sources of all tests.</summary>
 public sealed partial class NameTableTests
 {
     private const string Names = """
@@ -29,7 +29,7 @@ public sealed partial class NameTableTests
         foreach ((string name, string title, string file) in Rows())
         {
             Assert.EndsWith($"__{name}", title, StringComparison.Ordinal);
-            string path = Path.GetFullPath(Path.Combine(Root(), "docs", file));
+            string path = Path.GetFullPath(Path.Combine(Root(), "docs/fencing", file));
             Assert.True(File.Exists(path), $"{file}, where {name} should be tested, is not there");
             Assert.True(TitlesIn(path).Contains(title), $"{file} has no test {title}");
         }
@@ -53,7 +53,7 @@ public sealed partial class NameTableTests
     private static string[] Split() => Names.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
 
     private static IEnumerable<(string Name, string Title, string File)> Rows() => Row()
-        .Matches(File.ReadAllText(Path.Combine(Root(), "docs/fencing-names.md")))
+        .Matches(File.ReadAllText(Path.Combine(Root(), "docs/fencing/pacemaker.md")))
         .Select(row => (row.Groups["name"].Value, row.Groups["title"].Value, row.Groups["file"].Value));
 
     private static string[] TitlesIn(string file) => [.. Test().Matches(File.ReadAllText(file)).Select(test => test.Groups["title"].Value)];

@@ -5,7 +5,7 @@ using Cluster.Api.Server.Tests.Support;
 
 namespace Cluster.Api.Server.Tests.Operations;
 
-/// <summary>The examples of docs/api.md, run by real curl.</summary>
+/// <summary>The examples of docs/developing/api.md, run by real curl.</summary>
 [Tier(Tier.Default)]
 public sealed partial class ApiPageTests
 {
@@ -38,7 +38,7 @@ public sealed partial class ApiPageTests
     }
 
     private static Dictionary<string, string> Examples([CallerFilePath] string file = "") => Example()
-        .Matches(File.ReadAllText(Path.Combine(Path.GetDirectoryName(file)!, "../../../../docs/api.md")))
+        .Matches(File.ReadAllText(Path.Combine(Path.GetDirectoryName(file)!, "../../../../docs/developing/api.md")))
         .ToDictionary(match => match.Groups["name"].Value, match => match.Groups["script"].Value);
 
     [GeneratedRegex("<!-- example: (?<name>[a-z-]+) -->\\n```sh\\n(?<script>.*?)```", RegexOptions.Singleline)]

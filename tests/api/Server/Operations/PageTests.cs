@@ -31,7 +31,7 @@ public sealed class PageTests
         Assert.Equal(steady, told.Intersect(steady));
     }
 
-    /// <summary>The loop in docs/api.md begins so.</summary>
+    /// <summary>The loop in docs/developing/api.md begins so.</summary>
     [Theory]
     [InlineData("/v1/fencing/operations")]
     [InlineData("/v1/locks/disks/waits")]

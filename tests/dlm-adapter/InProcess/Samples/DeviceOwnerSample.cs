@@ -1,4 +1,4 @@
-// docs/locks.md shows what stands between the marks; a test compares the two and runs it.
+// docs/developing/locks.md shows what stands between the marks; a test compares the two and runs it.
 // <sample>
 using Cluster.Locks;
 using Cluster.Locks.Contract;

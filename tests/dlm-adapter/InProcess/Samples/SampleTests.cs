@@ -4,13 +4,13 @@ using Example;
 
 namespace Cluster.Locks.InProcess.Tests.Samples;
 
-/// <summary>The samples of docs/locks.md are the files of this folder: compiled with the tests, run here.</summary>
+/// <summary>The samples of docs/developing/locks.md are the files of this folder: compiled with the tests, run here.</summary>
 public sealed class SampleTests
 {
     [Fact]
     public void The_page_shows_the_samples_as_they_are_compiled()
     {
-        string page = Path.GetFullPath(Path.Combine(Folder(), "../../../../docs/locks.md"));
+        string page = Path.GetFullPath(Path.Combine(Folder(), "../../../../docs/developing/locks.md"));
         Assert.Null(SamplePage.Check(page, Folder(), "CachedFileSample", "DeviceOwnerSample", "ReplicatedCacheSample"));
     }
 

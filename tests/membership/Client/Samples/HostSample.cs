@@ -1,4 +1,4 @@
-// docs/client.md shows what stands between the marks; a test compares the two and runs it.
+// docs/developing/client.md shows what stands between the marks; a test compares the two and runs it.
 // <sample>
 using Cluster.Client;
 using Cluster.Client.Hosting;

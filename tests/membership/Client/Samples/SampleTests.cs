@@ -6,7 +6,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Cluster.Client.Tests.Samples;
 
-/// <summary>The samples of docs/client.md are the files of this folder: compiled with the tests, run here.</summary>
+/// <summary>The samples of docs/developing/client.md are the files of this folder: compiled with the tests, run here.</summary>
 public sealed class SampleTests
 {
     [Fact]
@@ -14,7 +14,7 @@ public sealed class SampleTests
     {
         string root = Root();
         string samples = Path.Combine(root, "tests", "membership", "Client", "Samples");
-        Assert.Null(SamplePage.Check(Path.Combine(root, "docs", "client.md"), samples, "LockManagerSample", "HostSample"));
+        Assert.Null(SamplePage.Check(Path.Combine(root, "docs", "developing", "client.md"), samples, "LockManagerSample", "HostSample"));
     }
 
     [Fact]

@@ -1,0 +1,19 @@
+#!/usr/bin/env bash
+# Installs the manual as the Debian package holds it: packaging/docs.sh DIR
+set -euo pipefail
+[ $# -eq 1 ] || { echo "usage: packaging/docs.sh DIR" >&2; exit 2; }
+mkdir -p "$1"
+out=$(realpath "$1")
+cd "$(dirname "${BASH_SOURCE[0]}")/.."
+
+tar -C docs --exclude=bin --exclude=obj -cf - . | tar -C "$out" --no-same-owner -xf -
+
+# The source tree is not installed, so a link that leaves docs/ keeps only its text.
+sed -i -E 's|\[([^]]*)\]\(\.\./[^)]*\)|\1|g' "$out"/*.md
+sed -i -E 's|\[([^]]*)\]\(\.\./\.\./[^)]*\)|\1|g' "$out"/*/*.md
+sed 's|](docs/|](|g' CHANGELOG.md >"$out/changelog.md"
+
+grep -v '^#' packaging/moved-pages | while read -r old new; do
+  mkdir -p "$(dirname "$out/$old")"
+  echo "This page has moved to [$new]($(realpath --relative-to="$(dirname "$out/$old")" "$out/$new"))." >"$out/$old"
+done
