@@ -95,7 +95,7 @@ fencing:
   windowMax: 10               # ... so many nodes are fenced by the cluster's own decision; the next one waits
   tries: 1                    # how often an action is tried within one attempt, where the device does not say
   probeEvery: 60s             # how often each member probes each way to a node
-  # plugIns: /etc/cluster/plugins  # fencing plug-ins of others, a folder each (docs/fencing/devices.md)
+  # plugIns: /etc/cluster/plugins  # third-party fencing plug-ins, a folder each (docs/developing/plug-ins.md)
   # identities: [...]         # what this machine is called by its management controller (UUID, serial numbers); read from the firmware if left out
   # Devices of this daemon's own file. They count for nodes that no device of the cluster names ('clusterctl device add', docs/fencing/devices.md).
   devices:

@@ -75,7 +75,7 @@ public sealed partial class MutantTests
 
     private static (string Name, string Promise, string Rule)[] Rows()
     {
-        string page = File.ReadAllText(Path.Combine(Root(), "docs", "internals", "correctness.md"));
+        string page = File.ReadAllText(Path.Combine(Root(), "docs", "internals", "mutants.md"));
         (string Name, string Promise, string Rule)[] rows =
             [.. Row().Matches(page).Select(row => (row.Groups["name"].Value, row.Groups["promise"].Value, row.Groups["rule"].Value))];
         Assert.NotEmpty(rows);
