@@ -16,9 +16,8 @@ namespace Cluster.Api.Cli;
 /// <summary>The command line as a whole.</summary>
 internal static class CommandLine
 {
-    public static async Task<int> RunAsync(string[] args, CliConsole console)
+    public static RootCommand Build(CommonOptions common, CliConsole console)
     {
-        var common = new CommonOptions();
         var switches = new SwitchCommand(common, console);
         var root = new RootCommand(
             "clusterctl: see and steer a cluster.\n\n"
@@ -58,6 +57,13 @@ internal static class CommandLine
             new CompletionCommand(console).Build(),
         };
         common.AddTo(root);
+        return root;
+    }
+
+    public static async Task<int> RunAsync(string[] args, CliConsole console)
+    {
+        var common = new CommonOptions();
+        RootCommand root = Build(common, console);
         new NodeNames(common, console).AddTo(root);
         if (Flags.IsQuestion(args))
         {

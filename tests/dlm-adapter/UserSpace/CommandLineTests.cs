@@ -8,6 +8,9 @@ public sealed class CommandLineTests
     public void All_that_is_needed_suffices_and_spaces_may_be_several() =>
         Assert.Empty(Server.Program.Command().Parse([.. Needed, "--space", "b", "--log-level", "Debug", "--evidence", "ObservedOff"]).Errors);
 
+    [Fact]
+    public void The_page_of_lockd_shows_its_command_line() => Assert.Null(CommandPage.Check("lockd", Server.Program.Command()));
+
     [Theory]
     [InlineData("--membership-socket")]
     [InlineData("--client-socket")]

@@ -59,7 +59,8 @@ public sealed partial class SurfaceTests
         const string File = "metrics.txt";
         string[] recorded = await RecordedNames.ReadAsync(
             File, release => Task.FromResult(MetricNames.OnPage(release.MetricsPage)));
-        RecordedNames.AssertKept(File, recorded, MetricNames.OnPage(Path.Combine(RepositoryLayout.Root, "docs", "reference", "metrics.md")));
+        string page = Path.Combine(RepositoryLayout.Root, "docs", "reference", "metrics.md");
+        RecordedNames.AssertKept(File, recorded, MetricNames.OnPage(page));
     }
 
     private static async Task<IEnumerable<string>> AskDaemonAsync(ProgramSet programs, Func<Node, Task<IEnumerable<string>>> ask)

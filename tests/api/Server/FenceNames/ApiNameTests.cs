@@ -4,7 +4,7 @@ using Cluster.Api.Server.Tests.Support;
 
 namespace Cluster.Api.Server.Tests.FenceNames;
 
-/// <summary>Fencing by requests. The last words of a title are a name of the list in docs/fencing/pacemaker.md.</summary>
+/// <summary>Fencing by requests. The last words of a title are a name of Pacemaker's list (NameTableTests).</summary>
 [Tier(Tier.Full)]
 public sealed class ApiNameTests : IDisposable
 {

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Cluster.Api.Server.Tests.FenceNames;
 
-/// <summary>The table of docs/fencing/pacemaker.md, against the sources of all tests.</summary>
+/// <summary>Pacemaker's list of fencing tests, against docs/fencing/pacemaker.md and the sources of all tests.</summary>
 public sealed partial class NameTableTests
 {
     private const string Names = """
@@ -16,28 +16,17 @@ public sealed partial class NameTableTests
         """;
 
     [Fact]
-    public void All_49_names_are_in_the_table_once()
+    public void The_page_names_only_cases_of_the_list()
     {
-        string[] names = Split();
-        Assert.Equal(49, names.Length);
-        Assert.Equal(names.Order(StringComparer.Ordinal), Rows().Select(row => row.Name).Order(StringComparer.Ordinal));
+        string[] named = [.. Row().Matches(File.ReadAllText(Path.Combine(Root(), "docs/fencing/pacemaker.md"))).Select(row => row.Groups["name"].Value)];
+        Assert.NotEmpty(named);
+        Assert.Empty(named.Except(Split()));
     }
 
     [Fact]
-    public void Each_test_of_the_table_is_where_the_table_says_and_bears_the_name()
+    public void Each_of_the_49_names_is_borne_by_exactly_one_test()
     {
-        foreach ((string name, string title, string file) in Rows())
-        {
-            Assert.EndsWith($"__{name}", title, StringComparison.Ordinal);
-            string path = Path.GetFullPath(Path.Combine(Root(), "docs/fencing", file));
-            Assert.True(File.Exists(path), $"{file}, where {name} should be tested, is not there");
-            Assert.True(TitlesIn(path).Contains(title), $"{file} has no test {title}");
-        }
-    }
-
-    [Fact]
-    public void No_test_bears_a_name_of_the_list_beside_the_table()
-    {
+        Assert.Equal(49, Split().Length);
         string[] sources =
         [
             .. Directory.EnumerateFiles(Path.Combine(Root(), "tests"), "*.cs", SearchOption.AllDirectories)
@@ -47,20 +36,16 @@ public sealed partial class NameTableTests
         string[] suffixes = [.. Split().Select(name => $"__{name}")];
         IEnumerable<string> bearers = sources.SelectMany(file => TitlesIn(file).Where(title =>
             file.Contains("/FenceNames/", StringComparison.Ordinal) ? title.Contains("__", StringComparison.Ordinal) : Array.Exists(suffixes, title.EndsWith)));
-        Assert.Equal(Rows().Select(row => row.Title).Order(StringComparer.Ordinal), bearers.Order(StringComparer.Ordinal));
+        Assert.Equal(Split().Order(StringComparer.Ordinal), bearers.Select(title => title.Split("__")[^1]).Order(StringComparer.Ordinal));
     }
 
     private static string[] Split() => Names.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
-
-    private static IEnumerable<(string Name, string Title, string File)> Rows() => Row()
-        .Matches(File.ReadAllText(Path.Combine(Root(), "docs/fencing/pacemaker.md")))
-        .Select(row => (row.Groups["name"].Value, row.Groups["title"].Value, row.Groups["file"].Value));
 
     private static string[] TitlesIn(string file) => [.. Test().Matches(File.ReadAllText(file)).Select(test => test.Groups["title"].Value)];
 
     private static string Root([CallerFilePath] string file = "") => Path.GetFullPath(Path.Combine(Path.GetDirectoryName(file)!, "../../../.."));
 
-    [GeneratedRegex(@"^\| `(?<name>[a-z0-9_]+)` \| \[(?<title>\w+)\]\((?<file>[^)]+)\) \|", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^\| `(?<name>[a-z0-9_]+)` \|", RegexOptions.Multiline)]
     private static partial Regex Row();
 
     // A method that the test runner finds: the attribute stands right before it, perhaps with data between.

@@ -1,6 +1,6 @@
 namespace Cluster.Fencing.Exec.Tests.FenceNames;
 
-/// <summary>What agents can do and what becomes of one that can't. The last words of a title are a name of the list in docs/fencing/pacemaker.md.</summary>
+/// <summary>What agents can do and what becomes of one that can't. The last words of a title are a name of Pacemaker's list (NameTableTests).</summary>
 public sealed class AgentNameTests : IAsyncDisposable
 {
     private readonly AgentRack _rack = new();

@@ -1,6 +1,6 @@
 namespace Cluster.Fencing.Exec.Tests.FenceNames;
 
-/// <summary>What agents say of themselves, and what devices are checked against. The last words of a title are a name of the list in docs/fencing/pacemaker.md.</summary>
+/// <summary>What agents say of themselves, and what devices are checked against. The last words of a title are a name of Pacemaker's list (NameTableTests).</summary>
 public sealed class MetadataNameTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Cluster.Fencing.Exec.Tests.FenceNames;
 
-/// <summary>What is known of a device before it is needed. The last words of a title are a name of the list in docs/fencing/pacemaker.md.</summary>
+/// <summary>What is known of a device before it is needed. The last words of a title are a name of Pacemaker's list (NameTableTests).</summary>
 [Tier(Tier.Default)]
 public sealed class MonitorNameTests : IAsyncDisposable
 {

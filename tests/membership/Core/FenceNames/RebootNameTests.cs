@@ -2,7 +2,7 @@ using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership.Tests.FenceNames;
 
-/// <summary>A reboot is off at every device of a level, observed, then on at every one. The last words of a title are a name of the list in docs/fencing/pacemaker.md.</summary>
+/// <summary>A reboot is off at every device of a level, observed, then on at every one. The last words of a title are a name of Pacemaker's list (NameTableTests).</summary>
 public class RebootNameTests
 {
     private readonly DeviceRack _rack = new();

@@ -3,7 +3,7 @@ using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership.Tests.FenceNames;
 
-/// <summary>Requests that are the same are one operation, and what was done stays known. The last words of a title are a name of the list in docs/fencing/pacemaker.md.</summary>
+/// <summary>Requests that are the same are one operation, and what was done stays known. The last words of a title are a name of Pacemaker's list (NameTableTests).</summary>
 public class RequestNameTests
 {
     private readonly DeviceRack _rack = new();

@@ -3,7 +3,7 @@ using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership.Tests.FenceNames;
 
-/// <summary>How long an operation may take at most. The last words of a title are a name of the list in docs/fencing/pacemaker.md.</summary>
+/// <summary>How long an operation may take at most. The last words of a title are a name of Pacemaker's list (NameTableTests).</summary>
 public class TimeNameTests
 {
     [Fact]

@@ -2,7 +2,7 @@ using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership.Tests.FenceNames;
 
-/// <summary>Which devices are asked, in which order, and when that is enough. The last words of a title are a name of the list in docs/fencing/pacemaker.md.</summary>
+/// <summary>Which devices are asked, in which order, and when that is enough. The last words of a title are a name of Pacemaker's list (NameTableTests).</summary>
 public class TopologyNameTests
 {
     private readonly DeviceRack _rack = new();

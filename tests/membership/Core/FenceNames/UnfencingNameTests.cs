@@ -2,7 +2,7 @@ using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership.Tests.FenceNames;
 
-/// <summary>Letting a node in that devices cut off. The last words of a title are a name of the list in docs/fencing/pacemaker.md.</summary>
+/// <summary>Letting a node in that devices cut off. The last words of a title are a name of Pacemaker's list (NameTableTests).</summary>
 public class UnfencingNameTests
 {
     private readonly DeviceRack _rack = new();
