@@ -7,7 +7,7 @@ using Cluster.Tests.Support;
 
 namespace Cluster.Integration.Tests;
 
-/// <summary>The operations guide's way out of a cluster: drain, then leave.</summary>
+/// <summary>The manual's way out of a cluster: drain, then leave.</summary>
 public class DrainTests
 {
     [Fact]
