@@ -20,9 +20,9 @@ internal static class CommandLine
     {
         var switches = new SwitchCommand(common, console);
         var root = new RootCommand(
-            "clusterctl: see and steer a cluster.\n\n"
-            + "Exit codes: 0 done; 1 refused, or what was waited for did not succeed; 2 wrong usage; 3 the daemon can't be reached; "
-            + "4 status, doctor, readiness, quorum: something is not as it should be.")
+            "clusterctl: inspect and manage a cluster.\n\n"
+            + "Exit codes: 0 success; 1 refused, or the awaited operation did not succeed; 2 usage error; "
+            + "3 the daemon is unreachable; 4 status, doctor, readiness or quorum found a problem.")
         {
             new StatusCommand(common, console).Build(),
             new WatchCommand(common, console).Build(),

@@ -8,42 +8,42 @@ internal sealed class CommonOptions
 {
     public Option<string?> EndpointOption { get; } = new("--endpoint", "-e")
     {
-        Description = $"Where the daemon is: a URL or unix:PATH. Otherwise {Endpoint.Variable}, otherwise {Endpoint.Default}.",
+        Description = $"The daemon's address: a URL or unix:PATH. Default: {Endpoint.Variable} if set, else {Endpoint.Default}.",
         HelpName = "URL|unix:PATH",
         Recursive = true,
     };
 
     public Option<string?> TokenFile { get; } = new("--token-file")
     {
-        Description = $"A file with your access token. Otherwise {Access.TokenFileVariable} names it, or {Access.TokenVariable} holds the token. The Unix socket takes none.",
+        Description = $"File with your access token. Default: the file named by {Access.TokenFileVariable}, or the token in {Access.TokenVariable}. The Unix socket needs no token.",
         HelpName = "FILE",
         Recursive = true,
     };
 
     public Option<string?> Certificate { get; } = new("--cert")
     {
-        Description = $"Your certificate for https, in place of a token; its key lies beside it as .key. Otherwise {Access.CertificateVariable}. 'clusterctl pki user' makes one.",
+        Description = $"Your client certificate for HTTPS, instead of a token; its key is the .key file next to it. Default: {Access.CertificateVariable}. Create one with 'clusterctl pki user'.",
         HelpName = "FILE",
         Recursive = true,
     };
 
     public Option<string?> Authority { get; } = new("--cacert")
     {
-        Description = $"The certificate of the CA that a daemon's https certificate comes from, as a rule the cluster's ca.crt. Otherwise {Access.AuthorityVariable}, otherwise the system's.",
+        Description = $"CA certificate that verifies the daemon's HTTPS certificate, usually the cluster's ca.crt. Default: {Access.AuthorityVariable} if set, else the system's trust store.",
         HelpName = "FILE",
         Recursive = true,
     };
 
     public Option<bool> Json { get; } = new("--json")
     {
-        Description = "Print the API's documents as they are, for programs.",
+        Description = "Print the API's JSON documents unchanged, for scripts.",
         Recursive = true,
     };
 
     /// <summary>The option of commands that change something. A fresh one each time: an option belongs to one command.</summary>
     public static Option<string?> WhoOption() => new("--who")
     {
-        Description = "Your name; it is kept with the change. Otherwise CLUSTER_WHO, otherwise the user that runs this.",
+        Description = "Your name, recorded with the change. Default: CLUSTER_WHO if set, else the current user.",
         HelpName = "NAME",
     };
 

@@ -8,10 +8,10 @@ internal sealed class CompletionCommand(CliConsole console)
 {
     public Command Build()
     {
-        Argument<string> shell = new("shell") { Description = "bash, zsh or fish.", HelpName = "SHELL" };
+        Argument<string> shell = new("shell") { Description = "The shell: bash, zsh or fish.", HelpName = "SHELL" };
         shell.AcceptOnlyFromAmong([.. ShellScripts.Shells]);
         var command = new Command(
-            "completion", "Print a script that completes commands, options and node names in your shell. For bash: source <(clusterctl completion bash)") { shell };
+            "completion", "Print a shell completion script for commands, options and node names. For bash: source <(clusterctl completion bash)") { shell };
         command.SetAction(async (result, _) =>
         {
             await console.Out.WriteAsync(ShellScripts.Of(result.GetRequiredValue(shell))).ConfigureAwait(false);

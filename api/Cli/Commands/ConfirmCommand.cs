@@ -11,18 +11,18 @@ internal sealed class ConfirmCommand(CommonOptions common, CliConsole console)
 
     private readonly Option<string> _who = new("--who")
     {
-        Description = "Your name; it stays in the ledger.",
+        Description = "Your name, recorded in the ledger.",
         Required = true,
         HelpName = "NAME",
     };
 
-    private readonly Option<string?> _note = new("--note", "-n") { Description = "How you know.", HelpName = "TEXT" };
+    private readonly Option<string?> _note = new("--note", "-n") { Description = "How you verified that the node is off.", HelpName = "TEXT" };
 
-    private readonly Option<bool> _yes = new("--yes", "-y") { Description = "Do not ask." };
+    private readonly Option<bool> _yes = new("--yes", "-y") { Description = "Do not ask for confirmation." };
 
     public Command Build()
     {
-        var command = new Command("confirm", "Give your word that a node that is down is off, when no fence device can prove it. Of two nodes, the one that has lost the other goes on alone on it.")
+        var command = new Command("confirm", "Confirm manually that a down node is powered off, when no fence device can prove it. In a two-node cluster, the node that lost its peer then continues alone.")
         {
             _node,
             _who,

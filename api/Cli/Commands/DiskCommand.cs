@@ -12,45 +12,45 @@ internal sealed class DiskCommand(CommonOptions common, CliConsole console)
 {
     private static readonly string[] s_actions = ["test", "reset", "off"];
 
-    private readonly Argument<string[]> _devices = new("DEVICE") { Description = "The devices, all of one set.", Arity = ArgumentArity.OneOrMore };
+    private readonly Argument<string[]> _devices = new("DEVICE") { Description = "All devices of one set.", Arity = ArgumentArity.OneOrMore };
 
     private readonly Argument<string> _device = new("DEVICE") { Description = "A poison-pill device." };
 
-    private readonly Option<string> _cluster = new("--cluster") { Description = "The cluster's id, as in its configuration.", Required = true };
+    private readonly Option<string> _cluster = new("--cluster") { Description = "The cluster's id, as in clusterd.yaml.", Required = true };
 
     private readonly Option<int> _slots = new("--slots")
     {
-        Description = "For how many nodes: those with numbers from 1 to this.",
+        Description = "Number of slots, one for each node id from 1 to this value.",
         DefaultValueFactory = static _ => PillDisk.DefaultSlots,
     };
 
     private readonly Option<int> _readTimeout = new("--read-timeout")
     {
-        Description = "For how many seconds a node may go on that reads no majority of the devices.",
+        Description = "Seconds that a node may keep running while it can't read a majority of the devices.",
         DefaultValueFactory = static _ => (int)PillDisk.DefaultReadTimeout.TotalSeconds,
         HelpName = "SECONDS",
     };
 
-    private readonly Option<bool> _force = new("--force") { Description = "Erase devices that are in use as poison-pill devices." };
+    private readonly Option<bool> _force = new("--force") { Description = "Erase the devices even if they are in use as poison-pill devices." };
 
-    private readonly Option<string> _node = new("--node") { Description = "The node that the message is for.", Required = true };
+    private readonly Option<string> _node = new("--node") { Description = "The node to send the message to.", Required = true };
 
-    private readonly Option<string> _action = new("--action") { Description = "test (it only notes that it read it), reset or off.", DefaultValueFactory = static _ => "test" };
+    private readonly Option<string> _action = new("--action") { Description = "test (the node only records that it read the message), reset or off.", DefaultValueFactory = static _ => "test" };
 
-    private readonly Option<string> _confirm = new("--yes") { Description = "With reset and off: the node's name again.", HelpName = "NODE" };
+    private readonly Option<string> _confirm = new("--yes") { Description = "With reset and off: repeat the node's name to confirm.", HelpName = "NODE" };
 
     public Command Build()
     {
-        var init = new Command("init", "Make devices ready, all of one set at once. ERASES what is on them.") { _devices, _cluster, _slots, _readTimeout, _force };
+        var init = new Command("init", "Initialize all devices of one set together. ERASES their contents.") { _devices, _cluster, _slots, _readTimeout, _force };
         init.SetAction(result => Guard(() => Init(result)));
-        var list = new Command("list", "Show which nodes look at a device, and what messages stand there.") { _device };
+        var list = new Command("list", "Show which nodes monitor a device, and the messages on it.") { _device };
         list.SetAction(result => Guard(() => List(result, all: false)));
-        var dump = new Command("dump", "Show every slot of a device, damaged and empty ones too.") { _device };
+        var dump = new Command("dump", "Show every slot of a device, including damaged and empty ones.") { _device };
         dump.SetAction(result => Guard(() => List(result, all: true)));
         _action.AcceptOnlyFromAmong(s_actions);
-        var message = new Command("message", "Leave a message for the present life of a node on all devices of a set.") { _devices, _node, _action, _confirm };
+        var message = new Command("message", "Write a message for a node's current incarnation to all devices of a set.") { _devices, _node, _action, _confirm };
         message.SetAction((result, _) => MessageAsync(result));
-        return new Command("disk", "Poison-pill devices: offline; list and dump change nothing.") { init, list, dump, message };
+        return new Command("disk", "Manage poison-pill devices, offline. 'list' and 'dump' are read-only.") { init, list, dump, message };
     }
 
     private int Init(ParseResult result)

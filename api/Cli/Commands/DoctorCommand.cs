@@ -12,7 +12,7 @@ internal sealed class DoctorCommand(CommonOptions common, CliConsole console)
     public Command Build()
     {
         var command = new Command(
-            "doctor", "Look for what is wrong or soon will be, on every node whose API is reached from here, and say what to do. Ends with 4 when anything is serious or a warning.");
+            "doctor", "Check every node whose API is reachable from here for current and upcoming problems, and suggest fixes. Exits with 4 on any serious finding or warning.");
         command.SetAction(RunAsync);
         return command;
     }

@@ -10,7 +10,7 @@ namespace Cluster.Api.Cli.Commands;
 internal sealed class DryRunOption : Option<bool>
 {
     public DryRunOption()
-        : base("--dry-run") => Description = "Change nothing: show what the daemon would answer, or why it would refuse.";
+        : base("--dry-run") => Description = "Change nothing; show the daemon's response, or why it would refuse.";
 
     public static bool IsGiven(ParseResult result) =>
         result.CommandResult.Children.OfType<OptionResult>().Any(each => each.Option is DryRunOption && each.GetValueOrDefault<bool>());

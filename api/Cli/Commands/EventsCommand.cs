@@ -14,15 +14,15 @@ internal sealed class EventsCommand(CommonOptions common, CliConsole console)
 
     private readonly Option<string?> _after = new("--after", "-a")
     {
-        Description = "Only events after this position; 'now' for those still to come. Otherwise all that are retained.",
+        Description = "Only events after this position; 'now' for future events only. Default: all retained events.",
         HelpName = "POSITION",
     };
 
-    private readonly Option<bool> _follow = new("--follow", "-f") { Description = "Go on with events as they come; end with Ctrl-C." };
+    private readonly Option<bool> _follow = new("--follow", "-f") { Description = "Keep printing new events; stop with Ctrl-C." };
 
     public Command Build()
     {
-        var command = new Command("events", "Show the cluster's events, in the order that is the same on every node.") { _after, _follow };
+        var command = new Command("events", "Show the cluster's events. Their order is the same on every node.") { _after, _follow };
         command.SetAction(RunAsync);
         return command;
     }

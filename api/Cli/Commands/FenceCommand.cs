@@ -12,33 +12,33 @@ internal sealed class FenceCommand(CommonOptions common, CliConsole console)
 {
     private readonly Argument<string> _node = new("node") { Description = "The node's name.", HelpName = "NODE" };
 
-    private readonly Option<string?> _reason = new("--reason", "-r") { Description = "Why; it stays in the ledger. Required, except with --plan or --drill.", HelpName = "TEXT" };
+    private readonly Option<string?> _reason = new("--reason", "-r") { Description = "The reason, recorded in the ledger. Required, except with --plan or --drill.", HelpName = "TEXT" };
 
-    private readonly Option<bool> _plan = new("--plan") { Description = "Do nothing: show exactly what would be done. Ends with 1 when nothing could be." };
+    private readonly Option<bool> _plan = new("--plan") { Description = "Change nothing; show the exact fencing plan. Exits with 1 if nothing could be tried." };
 
     private readonly Option<string> _kind = new("--kind")
     {
-        Description = "reboot: off, observe off, on. off: leave it off.",
+        Description = "reboot: power off, verify, power on. off: leave the node powered off.",
         DefaultValueFactory = _ => "reboot",
     };
 
     private readonly Option<string?> _key = new("--idempotency-key")
     {
-        Description = "Names this request: the same key never fences twice. Otherwise a fresh one.",
+        Description = "Identifies this request: the same key never fences twice. Default: a new key.",
         HelpName = "KEY",
     };
 
     private readonly Option<ulong?> _tolerate = new("--tolerate-since")
     {
-        Description = "Be content with a fencing of this life of the node that ended at this log index or later, and do nothing then.",
+        Description = "Skip if this incarnation was already fenced at or after log index INDEX.",
         HelpName = "INDEX",
     };
 
     private readonly Option<string?> _who = CommonOptions.WhoOption();
 
-    private readonly Option<bool> _yes = new("--yes", "-y") { Description = "Do not ask." };
+    private readonly Option<bool> _yes = new("--yes", "-y") { Description = "Do not ask for confirmation." };
 
-    private readonly Option<bool> _wait = new("--wait", "-w") { Description = "Wait until the operation is over; ends with 1 unless the node is fenced." };
+    private readonly Option<bool> _wait = new("--wait", "-w") { Description = "Wait for the operation to finish. Exits with 1 unless the node is fenced." };
 
     private readonly Option<int> _timeout = NodeOptions.Timeout();
 
@@ -47,7 +47,7 @@ internal sealed class FenceCommand(CommonOptions common, CliConsole console)
     public Command Build()
     {
         _kind.AcceptOnlyFromAmong("off", "reboot");
-        var command = new Command("fence", "Fence a node: switch it off by its fence devices, and observe that it is off.")
+        var command = new Command("fence", "Fence a node: power it off through its fence devices, and verify that it is off.")
         {
             _node,
             _reason,

@@ -10,23 +10,23 @@ namespace Cluster.Api.Cli.Commands;
 /// <summary><c>clusterctl history</c>: what happened, the newest first.</summary>
 internal sealed class HistoryCommand(CommonOptions common, CliConsole console)
 {
-    private readonly Option<string?> _node = new("--node") { Description = "Only what names this node: its life, its fencing, what it fenced, groups with members on it.", HelpName = "NODE" };
+    private readonly Option<string?> _node = new("--node") { Description = "Only entries about this node: its membership, its fencing, nodes that it fenced, and groups with members on it.", HelpName = "NODE" };
 
-    private readonly Option<string?> _since = new("--since") { Description = "Only what is newer: how long ago (90s, 30m, 2h, 7d), or a time in UTC.", HelpName = "2h|TIME" };
+    private readonly Option<string?> _since = new("--since") { Description = "Only newer entries: an age (90s, 30m, 2h, 7d) or a time in UTC.", HelpName = "2h|TIME" };
 
-    private readonly Option<string?> _who = new("--who") { Description = "Only what somebody with this in the name asked for, changed or confirmed.", HelpName = "NAME" };
+    private readonly Option<string?> _who = new("--who") { Description = "Only entries requested, changed or confirmed by a user whose name contains this text.", HelpName = "NAME" };
 
-    private readonly Option<string?> _text = new("--text") { Description = "Only lines with this text in them, in capitals or not.", HelpName = "TEXT" };
+    private readonly Option<string?> _text = new("--text") { Description = "Only lines that contain this text, ignoring case.", HelpName = "TEXT" };
 
-    private readonly Option<string?> _kind = new("--kind") { Description = "Only one kind: node, fence, group, settings, or history (what the archive says of itself).", HelpName = "KIND" };
+    private readonly Option<string?> _kind = new("--kind") { Description = "Only one kind: node, fence, group, settings, or history (the archive's own entries).", HelpName = "KIND" };
 
-    private readonly Option<string?> _operation = new("--operation") { Description = "Only what belongs to this fence operation.", HelpName = "ID" };
+    private readonly Option<string?> _operation = new("--operation") { Description = "Only entries of this fence operation.", HelpName = "ID" };
 
-    private readonly Option<string?> _evidence = new("--evidence") { Description = "Only what tells of this evidence, e.g. observed-off or confirmed-by-human.", HelpName = "EVIDENCE" };
+    private readonly Option<string?> _evidence = new("--evidence") { Description = "Only entries with this evidence, e.g. observed-off or confirmed-by-human.", HelpName = "EVIDENCE" };
 
-    private readonly Option<string?> _until = new("--until") { Description = "Only what is older: how long ago, or a time in UTC.", HelpName = "2h|TIME" };
+    private readonly Option<string?> _until = new("--until") { Description = "Only older entries: an age or a time in UTC.", HelpName = "2h|TIME" };
 
-    private readonly Option<int> _limit = new("--limit", "-n") { Description = "How many at most.", DefaultValueFactory = _ => 50, HelpName = "COUNT" };
+    private readonly Option<int> _limit = new("--limit", "-n") { Description = "Maximum number of entries.", DefaultValueFactory = _ => 50, HelpName = "COUNT" };
 
     public Command Build()
     {
@@ -39,7 +39,7 @@ internal sealed class HistoryCommand(CommonOptions common, CliConsole console)
                 result.AddError($"--limit: '{result.Tokens[0].Value}' is no number of lines. Write 1 or more.");
             }
         });
-        var command = new Command("history", "Show what happened, newest first: events and fence operations, from the archive if there is one, else as far as they are retained.")
+        var command = new Command("history", "Show events and fence operations, newest first: from the archive if there is one, else those that the cluster retains.")
         {
             _node, _operation, _evidence, _since, _until, _who, _text, _kind, _limit,
         };

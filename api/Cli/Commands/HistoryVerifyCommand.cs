@@ -15,13 +15,13 @@ internal sealed class HistoryVerifyCommand(CommonOptions common, CliConsole cons
 
     private readonly Option<string?> _accept = new("--accept")
     {
-        Description = "A break of the chain whose reason you know, as the check has named it: it and those before it do not count as bad.",
+        Description = "Accept a break in the hash chain whose cause you know, as the check reported it. It and earlier breaks are not treated as errors.",
         HelpName = "ROW-HASH",
     };
 
     public Command Build()
     {
-        var command = new Command("verify", "Check that no row of the archive was changed, removed or put in; says which is the first bad one, and ends with 1 then.") { _accept };
+        var command = new Command("verify", "Verify that no archive row was changed, removed or inserted. Reports the first bad row and exits with 1 if there is one.") { _accept };
         command.SetAction(RunAsync);
         return command;
     }

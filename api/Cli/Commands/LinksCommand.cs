@@ -10,7 +10,7 @@ internal sealed class LinksCommand(CommonOptions common, CliConsole console)
 {
     public Command Build()
     {
-        var command = new Command("links", "Show the ways from the answering node to the others. Ask every node: a way may fail in one direction only.");
+        var command = new Command("links", "Show the network paths from the answering node to its peers. Check every node: a path can fail in one direction only.");
         command.SetAction(async (result, cancellation) =>
         {
             using ApiClient api = common.Connect(result, console);

@@ -13,10 +13,10 @@ internal sealed class LogLevelCommand(CommonOptions common, CliConsole console)
 
     public Command Build()
     {
-        var level = new Argument<string?>("level") { Description = "What is to be logged at least; nothing: show what is.", Arity = ArgumentArity.ZeroOrOne };
+        var level = new Argument<string?>("level") { Description = "Minimum log level. Omit to show the current level.", Arity = ArgumentArity.ZeroOrOne };
         level.AcceptOnlyFromAmong(s_levels);
-        var minutes = new Option<int?>("--minutes") { Description = "Afterwards the configured level holds again. Otherwise until the daemon is started anew.", HelpName = "N" };
-        var command = new Command("log-level", "Show or change what the answering node logs, without a restart. Each node has a level of its own.") { level, minutes };
+        var minutes = new Option<int?>("--minutes") { Description = "Revert to the configured level after this many minutes. Default: when the daemon restarts.", HelpName = "N" };
+        var command = new Command("log-level", "Show or change the answering node's log level, without a restart. Each node has its own level.") { level, minutes };
         command.SetAction(async (result, cancellation) =>
         {
             using ApiClient api = common.Connect(result, console);

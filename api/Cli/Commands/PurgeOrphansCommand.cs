@@ -9,13 +9,13 @@ namespace Cluster.Api.Cli.Commands;
 internal sealed class PurgeOrphansCommand(CommonOptions common, CliConsole console)
 {
     private readonly Argument<string> _space = new("space") { Description = "The lock space.", HelpName = "SPACE" };
-    private readonly Option<string?> _resource = new("--resource") { Description = "Those on this resource.", HelpName = "NAME" };
-    private readonly Option<string?> _node = new("--node") { Description = "Those that the lockd of this node keeps.", HelpName = "NODE" };
-    private readonly Option<int?> _process = new("--process") { Description = "Those that this process left.", HelpName = "PID" };
+    private readonly Option<string?> _resource = new("--resource") { Description = "Only orphans on this resource.", HelpName = "NAME" };
+    private readonly Option<string?> _node = new("--node") { Description = "Only orphans kept by this node's lockd.", HelpName = "NODE" };
+    private readonly Option<int?> _process = new("--process") { Description = "Only orphans left by this process.", HelpName = "PID" };
 
     public Command Build()
     {
-        var command = new Command("purge-orphans", "Give up persistent locks whose owner is gone, so that others get the resources.")
+        var command = new Command("purge-orphans", "Release persistent locks whose owner is gone, so that others can lock the resources.")
         {
             _space, _resource, _node, _process, new DryRunOption(),
         };

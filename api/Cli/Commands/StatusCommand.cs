@@ -10,7 +10,7 @@ internal sealed class StatusCommand(CommonOptions common, CliConsole console)
 {
     public Command Build()
     {
-        var command = new Command("status", "Show nodes, quorum, fencing and groups, and what to do. Ends with 4 when the cluster is not healthy.");
+        var command = new Command("status", "Show nodes, quorum, fencing, groups and suggested actions. Exits with 4 if the cluster is not healthy.");
         command.SetAction(RunAsync);
         return command;
     }

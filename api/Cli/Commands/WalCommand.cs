@@ -8,26 +8,26 @@ namespace Cluster.Api.Cli.Commands;
 /// <summary><c>clusterctl wal check|dump DIR</c>: looks at a data folder without a daemon, and changes nothing in it.</summary>
 internal sealed class WalCommand(CommonOptions common, CliConsole console)
 {
-    private const string Codes = "Ends with 0 when the log is sound, with 1 when it is damaged, with 2 when there is no log or it can't be read.";
+    private const string Codes = "Exits with 0 if the log is intact, 1 if it is damaged, and 2 if it is missing or unreadable.";
 
     private readonly Argument<string> _directory = new("DIR") { Description = "A daemon's data folder, or the log folder in it." };
 
-    private readonly Option<ulong?> _from = new("--from") { Description = "Only records about this index and later ones.", HelpName = "INDEX" };
+    private readonly Option<ulong?> _from = new("--from") { Description = "Only records at or after this index.", HelpName = "INDEX" };
 
-    private readonly Option<ulong?> _to = new("--to") { Description = "Only records about this index and earlier ones.", HelpName = "INDEX" };
+    private readonly Option<ulong?> _to = new("--to") { Description = "Only records at or before this index.", HelpName = "INDEX" };
 
     public Command Build()
     {
-        var check = new Command("check", $"Tell what is in a log, what is wrong with it and what to do. {Codes}") { _directory };
+        var check = new Command("check", $"Summarize a log, and report any damage and how to fix it. {Codes}") { _directory };
         check.SetAction(result => Guard(() => Check(result)));
-        var dump = new Command("dump", $"Show the records of a log in the order in which they were written, damage between them. {Codes}")
+        var dump = new Command("dump", $"Print a log's records in write order, with any damage between them. {Codes}")
         {
             _directory,
             _from,
             _to,
         };
         dump.SetAction(result => Guard(() => Dump(result)));
-        return new Command("wal", "Look at the log in a data folder: offline, read-only, also while a daemon has it open.") { check, dump };
+        return new Command("wal", "Inspect the log in a data folder. Offline and read-only; also works while a daemon has the log open.") { check, dump };
     }
 
     private int Check(ParseResult result)

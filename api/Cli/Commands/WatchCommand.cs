@@ -15,7 +15,7 @@ internal sealed class WatchCommand(CommonOptions common, CliConsole console)
 
     private readonly Option<double> _interval = new("--interval")
     {
-        Description = "Look at least this often, in seconds.",
+        Description = "Maximum time between refreshes, in seconds.",
         DefaultValueFactory = _ => 2,
         HelpName = "SECONDS",
     };
@@ -36,7 +36,7 @@ internal sealed class WatchCommand(CommonOptions common, CliConsole console)
                 result.AddError($"--interval: '{result.Tokens[0].Value}' is no such time. Write seconds, 0.1 to {MostSeconds}.");
             }
         });
-        var command = new Command("watch", "Show the status and keep it up to date; end with Ctrl-C. Without a terminal, print it anew on each change.") { _interval };
+        var command = new Command("watch", "Show the status and keep it up to date; stop with Ctrl-C. Without a terminal, print it again on each change.") { _interval };
         command.SetAction(RunAsync);
         return command;
     }

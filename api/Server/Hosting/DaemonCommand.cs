@@ -18,10 +18,10 @@ internal static class DaemonCommand
     public static RootCommand Build()
     {
         var config = new Option<string>("--config", "-c") { Description = "The configuration file (YAML).", Required = true, HelpName = "FILE" };
-        var level = new Option<string?>("--log-level") { Description = "What is logged at least; goes before the file's logLevel." };
+        var level = new Option<string?>("--log-level") { Description = "Minimum log level. Overrides logLevel in the file." };
         level.AcceptOnlyFromAmong([.. ConfigurationFile.LogLevelWords.Keys]);
-        var check = new Option<bool>("--check") { Description = "Check the configuration and end." };
-        var root = new RootCommand("clusterd: the cluster's daemon on one node. Prints 'ready' when it serves; SIGTERM or SIGINT ends it in order.")
+        var check = new Option<bool>("--check") { Description = "Validate the configuration and exit." };
+        var root = new RootCommand("clusterd: the cluster daemon of one node. Prints 'ready' once it is serving; SIGTERM or SIGINT stops it gracefully.")
         {
             config,
             level,

@@ -29,7 +29,7 @@ public sealed class UsageTests
     {
         var terminal = new Terminal("http://127.0.0.1:1");
         Assert.Equal(0, await terminal.RunAsync("--help"));
-        foreach (string word in new[] { "status", "fence", "confirm", "events", "Exit codes: 0 done" })
+        foreach (string word in new[] { "status", "fence", "confirm", "events", "Exit codes: 0 success" })
         {
             Assert.Contains(word, terminal.Out, StringComparison.Ordinal);
         }

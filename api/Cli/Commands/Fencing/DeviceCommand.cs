@@ -12,8 +12,8 @@ internal sealed class DeviceCommand(CommonOptions common, CliConsole console)
 
     public Command Build() => new("device", "Show and change the cluster's fence devices.")
     {
-        Change("add", "Add a fence device, checked against what its agent says it takes. No device is reached.", isNew: true),
-        Change("set", "Change a fence device; what is not given stays as it is.", isNew: false),
+        Change("add", "Add a fence device, validated against its agent's metadata. The device is not contacted.", isNew: true),
+        Change("set", "Change a fence device. Omitted options keep their values.", isNew: false),
         Remove(),
         List(),
         Show(),
@@ -26,7 +26,7 @@ internal sealed class DeviceCommand(CommonOptions common, CliConsole console)
     {
         Argument<string> name = Name();
         var options = new DeviceOptions();
-        Option<bool> dry = new("--dry-run", "-n") { Description = "Change nothing: say what would be wrong." };
+        Option<bool> dry = new("--dry-run", "-n") { Description = "Change nothing; only validate and report problems." };
         Option<string?> who = CommonOptions.WhoOption();
         var command = new Command(verb, description) { name, dry, who };
         options.AddTo(command);
@@ -63,8 +63,8 @@ internal sealed class DeviceCommand(CommonOptions common, CliConsole console)
     {
         Argument<string> name = Name();
         Option<string?> who = CommonOptions.WhoOption();
-        Option<bool> yes = new("--yes", "-y") { Description = "Do not ask." };
-        var command = new Command("remove", "Remove a fence device. It must not stand in the topology.") { name, who, yes, new DryRunOption() };
+        Option<bool> yes = new("--yes", "-y") { Description = "Do not ask for confirmation." };
+        var command = new Command("remove", "Remove a fence device. The topology must not refer to it.") { name, who, yes, new DryRunOption() };
         command.SetAction(async (result, cancellation) =>
         {
             string device = result.GetRequiredValue(name);
@@ -82,7 +82,7 @@ internal sealed class DeviceCommand(CommonOptions common, CliConsole console)
 
     private Command List()
     {
-        var command = new Command("list", "List the fence devices, and for whom each is used.");
+        var command = new Command("list", "List the fence devices and the nodes that each is used for.");
         command.SetAction(async (result, cancellation) =>
         {
             using ApiClient api = common.Connect(result, console);
@@ -96,7 +96,7 @@ internal sealed class DeviceCommand(CommonOptions common, CliConsole console)
     private Command Show()
     {
         Argument<string> name = Name();
-        var command = new Command("show", "Show one fence device. Secrets are shown as the references that were given.") { name };
+        var command = new Command("show", "Show one fence device. Secrets are shown as their references.") { name };
         command.SetAction(async (result, cancellation) =>
         {
             using ApiClient api = common.Connect(result, console);
@@ -111,8 +111,8 @@ internal sealed class DeviceCommand(CommonOptions common, CliConsole console)
     private Command Probe()
     {
         Argument<string> name = Name();
-        Option<string?> target = new("--target", "-t") { Description = "Only the way to this node.", HelpName = "NODE" };
-        var command = new Command("probe", "Probe a fence device at once, from the node that answers, without effect on any target. Ends with 1 when a way is broken.") { name, target };
+        Option<string?> target = new("--target", "-t") { Description = "Probe only the path to this node.", HelpName = "NODE" };
+        var command = new Command("probe", "Probe a fence device now, from the answering node, without affecting any target. Exits with 1 if a path is broken.") { name, target };
         command.SetAction(async (result, cancellation) =>
         {
             using ApiClient api = common.Connect(result, console);
@@ -128,7 +128,7 @@ internal sealed class DeviceCommand(CommonOptions common, CliConsole console)
     private Command ListTargets()
     {
         Argument<string> name = Name();
-        var command = new Command("list-targets", "Ask a fence device, from the node that answers, which targets it has.") { name };
+        var command = new Command("list-targets", "Query a fence device for its targets, from the answering node.") { name };
         command.SetAction(async (result, cancellation) =>
         {
             using ApiClient api = common.Connect(result, console);
@@ -144,11 +144,11 @@ internal sealed class DeviceCommand(CommonOptions common, CliConsole console)
     {
         Argument<string?> agent = new("agent")
         {
-            Description = "A fencing plug-in, or a program of a family: ipmi, exec:fence_apc. Without it all plug-ins are listed.",
+            Description = "A fencing plug-in, or one program of a plug-in: ipmi, exec:fence_apc. Omit to list all plug-ins.",
             HelpName = "AGENT",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        var command = new Command("metadata", "Show what a fencing plug-in takes and can do.") { agent };
+        var command = new Command("metadata", "Show a fencing plug-in's parameters and capabilities.") { agent };
         command.SetAction(async (result, cancellation) =>
         {
             using ApiClient api = common.Connect(result, console);

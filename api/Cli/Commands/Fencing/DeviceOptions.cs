@@ -10,7 +10,7 @@ internal sealed class DeviceOptions
 {
     private static readonly (string Unit, double Milliseconds)[] s_units = [("ms", 1), ("s", 1000), ("m", 60_000), ("h", 3_600_000)];
 
-    private readonly Option<string?> _agent = new("--agent", "-a") { Description = "The fencing plug-in, e.g. ipmi, exec:fence_apc; 'clusterctl device metadata' tells of each.", HelpName = "AGENT" };
+    private readonly Option<string?> _agent = new("--agent", "-a") { Description = "The fencing plug-in, e.g. ipmi or exec:fence_apc; 'clusterctl device metadata' describes each.", HelpName = "AGENT" };
 
     private readonly Option<string[]> _targets = new("--targets", "-t")
     {
@@ -19,36 +19,36 @@ internal sealed class DeviceOptions
         AllowMultipleArgumentsPerToken = true,
     };
 
-    private readonly Option<string?> _pattern = new("--target-pattern") { Description = "Nodes whose whole name matches are targets too.", HelpName = "REGEX" };
-    private readonly Option<string[]> _labels = new("--target-label") { Description = "Nodes that bear all of these labels are targets too; may be repeated.", HelpName = "KEY=VALUE" };
-    private readonly Option<bool?> _listed = new("--list-from-device") { Description = "Nodes that the device itself lists are targets too." };
+    private readonly Option<string?> _pattern = new("--target-pattern") { Description = "Also target nodes whose whole name matches this pattern.", HelpName = "REGEX" };
+    private readonly Option<string[]> _labels = new("--target-label") { Description = "Also target nodes that have all of these labels; may be repeated.", HelpName = "KEY=VALUE" };
+    private readonly Option<bool?> _listed = new("--list-from-device") { Description = "Also target the nodes that the device itself lists." };
 
     private readonly Option<string[]> _parameters = new("--param", "-p")
     {
-        Description = "What the agent needs; may be repeated. Secrets are references: file:PATH, env:NAME, credential:NAME.",
+        Description = "An agent parameter; may be repeated. Give secrets as references: file:PATH, env:NAME, credential:NAME.",
         HelpName = "NAME=VALUE",
     };
 
-    private readonly Option<string[]> _unset = new("--unset") { Description = "A parameter that is not to be set any more; may be repeated.", HelpName = "NAME" };
-    private readonly Option<string[]> _plugs = new("--plug") { Description = "What a target is called at the device: n1=3, or n1=3,4 for two supplies; n1= for its own name again. May be repeated for other nodes.", HelpName = "NODE=PLUGS" };
-    private readonly Option<int?> _level = new("--level", "-l") { Description = "The level that it makes of targets that the topology does not name, 1 to 9.", HelpName = "LEVEL" };
-    private readonly Option<string?> _delay = new("--delay") { Description = "How long to wait before its first action of an operation, e.g. 5s.", HelpName = "TIME" };
+    private readonly Option<string[]> _unset = new("--unset") { Description = "Remove a parameter; may be repeated.", HelpName = "NAME" };
+    private readonly Option<string[]> _plugs = new("--plug") { Description = "A target's name at the device: n1=3, or n1=3,4 for two power supplies; n1= resets it to the node's name. May be repeated for other nodes.", HelpName = "NODE=PLUGS" };
+    private readonly Option<int?> _level = new("--level", "-l") { Description = "The device's fencing level, 1 to 9, for targets that the topology does not list.", HelpName = "LEVEL" };
+    private readonly Option<string?> _delay = new("--delay") { Description = "Delay before the device's first action in an operation, e.g. 5s.", HelpName = "TIME" };
 
     private readonly Option<string[]> _delayOf = new("--delay-of")
     {
-        Description = "The same for one target in place of --delay: n2=5s, or n2= for --delay again. May be repeated.",
+        Description = "Override --delay for one target: n2=5s; n2= removes the override. May be repeated.",
         HelpName = "NODE=TIME",
     };
 
-    private readonly Option<string?> _delayMax = new("--delay-max") { Description = "What the delay and the random part added to it come to at most.", HelpName = "TIME" };
-    private readonly Option<string?> _off = new("--off-timeout") { Description = "How long switching off may take, all tries included.", HelpName = "TIME" };
-    private readonly Option<string?> _on = new("--on-timeout") { Description = "How long switching on may take.", HelpName = "TIME" };
-    private readonly Option<string?> _status = new("--status-timeout") { Description = "How long a probe may take.", HelpName = "TIME" };
-    private readonly Option<int?> _tries = new("--tries") { Description = "How often an action other than switching on is tried within its time.", HelpName = "COUNT" };
-    private readonly Option<int?> _concurrency = new("--concurrency") { Description = "How many actions it can carry out at once.", HelpName = "COUNT" };
-    private readonly Option<string?> _probe = new("--probe-every") { Description = "How often each of its ways is probed by each node.", HelpName = "TIME" };
-    private readonly Option<bool> _disable = new("--disable") { Description = "Neither use nor probe it; a level that needs it is not used either." };
-    private readonly Option<bool> _enable = new("--enable") { Description = "Use it again." };
+    private readonly Option<string?> _delayMax = new("--delay-max") { Description = "Upper bound on the delay plus its random part.", HelpName = "TIME" };
+    private readonly Option<string?> _off = new("--off-timeout") { Description = "Timeout for powering off, including all tries.", HelpName = "TIME" };
+    private readonly Option<string?> _on = new("--on-timeout") { Description = "Timeout for powering on.", HelpName = "TIME" };
+    private readonly Option<string?> _status = new("--status-timeout") { Description = "Timeout for a probe; values above 10s have no effect.", HelpName = "TIME" };
+    private readonly Option<int?> _tries = new("--tries") { Description = "Number of tries within an action's timeout. Does not apply to powering on.", HelpName = "COUNT" };
+    private readonly Option<int?> _concurrency = new("--concurrency") { Description = "Maximum number of concurrent actions on the device.", HelpName = "COUNT" };
+    private readonly Option<string?> _probe = new("--probe-every") { Description = "Interval at which each node probes each of the device's paths.", HelpName = "TIME" };
+    private readonly Option<bool> _disable = new("--disable") { Description = "Stop using and probing the device. Levels that need it are skipped too." };
+    private readonly Option<bool> _enable = new("--enable") { Description = "Enable a disabled device." };
 
     public void AddTo(Command command)
     {

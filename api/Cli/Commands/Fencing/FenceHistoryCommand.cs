@@ -13,11 +13,11 @@ internal sealed class FenceHistoryCommand(CommonOptions common, CliConsole conso
 
     public Command Build()
     {
-        Argument<string?> node = new("node") { Description = "Only what was done to this node, also one that was removed.", HelpName = "NODE", Arity = ArgumentArity.ZeroOrOne };
-        Option<int> limit = new("--limit", "-n") { Description = $"How many operations, 1 to {Most}.", DefaultValueFactory = _ => 20, HelpName = "COUNT" };
+        Argument<string?> node = new("node") { Description = "Only operations on this node, which may be a removed one.", HelpName = "NODE", Arity = ArgumentArity.ZeroOrOne };
+        Option<int> limit = new("--limit", "-n") { Description = $"Maximum number of operations, 1 to {Most}.", DefaultValueFactory = _ => 20, HelpName = "COUNT" };
         Option<ulong?> before = new("--before") { Description = "Only operations before this one.", HelpName = "OPERATION" };
-        Option<bool> open = new("--open") { Description = "Only operations that are not over." };
-        var command = new Command("history", "Show what was done to which node, who asked, every attempt, and what it observed.") { node, limit, before, open };
+        Option<bool> open = new("--open") { Description = "Only open operations." };
+        var command = new Command("history", "Show fence operations: target, requester, and every attempt with what it observed.") { node, limit, before, open };
         command.SetAction(async (result, cancellation) =>
         {
             using ApiClient api = common.Connect(result, console);

@@ -10,11 +10,11 @@ internal sealed class FenceOverrideCommand(CommonOptions common, CliConsole cons
 {
     public Command Build()
     {
-        Argument<string> operation = new("operation") { Description = "The operation's id, as 'clusterctl status' shows it.", HelpName = "OPERATION" };
-        Option<string> reason = new("--reason", "-r") { Description = "Why it may go on; it stays in the ledger.", Required = true, HelpName = "TEXT" };
+        Argument<string> operation = new("operation") { Description = "The operation's id, as shown by 'clusterctl status'.", HelpName = "OPERATION" };
+        Option<string> reason = new("--reason", "-r") { Description = "The reason for the override, recorded in the ledger.", Required = true, HelpName = "TEXT" };
         Option<string?> who = CommonOptions.WhoOption();
-        Option<bool> yes = new("--yes", "-y") { Description = "Do not ask." };
-        var command = new Command("override", "Let a fence operation go on that is held back, this once.") { operation, reason, who, yes, new DryRunOption() };
+        Option<bool> yes = new("--yes", "-y") { Description = "Do not ask for confirmation." };
+        var command = new Command("override", "Allow a held fence operation to proceed, once.") { operation, reason, who, yes, new DryRunOption() };
         command.SetAction(async (result, cancellation) =>
         {
             using ApiClient api = common.Connect(result, console);

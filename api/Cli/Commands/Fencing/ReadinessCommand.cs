@@ -12,8 +12,8 @@ internal sealed class ReadinessCommand(CommonOptions common, CliConsole console)
 {
     public Command Build()
     {
-        Argument<string?> node = new("node") { Description = "Only this node, with every way to it.", HelpName = "NODE", Arity = ArgumentArity.ZeroOrOne };
-        var command = new Command("readiness", "Show whether each node could be fenced now, and why not. Ends with 4 when one could not, or has no device.") { node };
+        Argument<string?> node = new("node") { Description = "Only this node, with all of its fence paths.", HelpName = "NODE", Arity = ArgumentArity.ZeroOrOne };
+        var command = new Command("readiness", "Show whether each node could be fenced now, and if not, why. Exits with 4 if a node could not be fenced or has no device.") { node };
         command.SetAction(async (result, cancellation) =>
         {
             using ApiClient api = common.Connect(result, console);

@@ -11,7 +11,7 @@ internal sealed class TopologyCommand(CommonOptions common, CliConsole console)
 {
     private const string Path = "/v1/fencing/topology";
 
-    public Command Build() => new("topology", "Show and change which fence devices make which level of which node.")
+    public Command Build() => new("topology", "Show and change the fence devices in each node's fencing levels.")
     {
         Show(),
         Set(),
@@ -20,7 +20,7 @@ internal sealed class TopologyCommand(CommonOptions common, CliConsole console)
 
     private Command Show()
     {
-        var command = new Command("show", "Show what was said, and the levels of each node that follow.");
+        var command = new Command("show", "Show the configured topology and each node's resulting levels.");
         command.SetAction(async (result, cancellation) =>
         {
             using ApiClient api = common.Connect(result, console);
@@ -41,7 +41,7 @@ internal sealed class TopologyCommand(CommonOptions common, CliConsole console)
             Arity = ArgumentArity.OneOrMore,
         };
         Option<string?> who = CommonOptions.WhoOption();
-        var command = new Command("set", "Say the levels of some nodes, instead of what was said of them before.") { targets, levels, who, new DryRunOption() };
+        var command = new Command("set", "Replace the fencing levels of the given nodes.") { targets, levels, who, new DryRunOption() };
         command.SetAction((result, cancellation) => ChangeAsync(
             result,
             result.GetRequiredValue(targets),
@@ -55,7 +55,7 @@ internal sealed class TopologyCommand(CommonOptions common, CliConsole console)
     {
         Argument<string> targets = Targets();
         Option<string?> who = CommonOptions.WhoOption();
-        var command = new Command("clear", "Say nothing of some nodes any more: the levels that their devices carry count.") { targets, who, new DryRunOption() };
+        var command = new Command("clear", "Remove the given nodes' topology entry, so that their devices' own levels apply.") { targets, who, new DryRunOption() };
         command.SetAction((result, cancellation) => ChangeAsync(result, result.GetRequiredValue(targets), [], who, cancellation));
         return command;
     }
@@ -126,7 +126,7 @@ internal sealed class TopologyCommand(CommonOptions common, CliConsole console)
 
     private static Argument<string> Targets() => new("targets")
     {
-        Description = "Which nodes: n1,n2 by name, /REGEX/ by pattern, label:rack=7,room=a by labels. Names count before patterns, patterns before labels.",
+        Description = "The nodes: n1,n2 by name, /REGEX/ by pattern, label:rack=7,room=a by labels. Names take precedence over patterns, and patterns over labels.",
         HelpName = "NODES",
     };
 }

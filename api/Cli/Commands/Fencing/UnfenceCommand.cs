@@ -10,9 +10,9 @@ internal sealed class UnfenceCommand(CommonOptions common, CliConsole console)
     public Command Build()
     {
         Argument<string> node = new("node") { Description = "The node's name.", HelpName = "NODE" };
-        Option<string> reason = new("--reason", "-r") { Description = "Why; it stays in the ledger.", Required = true, HelpName = "TEXT" };
-        Option<string?> key = new("--idempotency-key") { Description = "Names this request. Otherwise a fresh one.", HelpName = "KEY" };
-        var command = new Command("unfence", "Have a node's fence devices let it in again, or switch it on. It proves nothing about the node.") { node, reason, key, new DryRunOption() };
+        Option<string> reason = new("--reason", "-r") { Description = "The reason, recorded in the ledger.", Required = true, HelpName = "TEXT" };
+        Option<string?> key = new("--idempotency-key") { Description = "Identifies this request. Default: a new key.", HelpName = "KEY" };
+        var command = new Command("unfence", "Unfence a node or power it on, through its fence devices. This proves nothing about the node.") { node, reason, key, new DryRunOption() };
         command.SetAction(async (result, cancellation) =>
         {
             using ApiClient api = common.Connect(result, console);

@@ -15,20 +15,20 @@ internal sealed class JoinCommand(CommonOptions common, CliConsole console)
 
     private readonly Option<string> _server = new("--server")
     {
-        Description = "A daemon of the cluster: a URL or unix:PATH.",
+        Description = "Any daemon of the cluster: a URL or unix:PATH.",
         Required = true,
         HelpName = "URL|unix:PATH",
     };
 
     private readonly Option<string?> _token = new("--token")
     {
-        Description = $"The file with the join token, or env:NAME; otherwise the variable {TokenVariable}. Never the token itself: others can see arguments.",
+        Description = $"File with the join token, or env:NAME. Default: the variable {TokenVariable}. Never pass the token itself: other users can see arguments.",
         HelpName = "FILE|env:NAME",
     };
 
     private readonly Option<string?> _certificate = new("--certificate")
     {
-        Description = "Instead of a token: this node's certificate, which 'clusterctl pki issue' made; its key and ca.crt lie beside it.",
+        Description = "Instead of a token: this node's certificate from 'clusterctl pki issue', with its key and ca.crt next to it.",
         HelpName = "FILE",
     };
 
@@ -40,25 +40,25 @@ internal sealed class JoinCommand(CommonOptions common, CliConsole console)
 
     private readonly Option<string[]> _labels = NodeOptions.Labels();
 
-    private readonly Option<string> _data = new("--data") { Description = "The folder for this node's log.", Required = true, HelpName = "DIR" };
+    private readonly Option<string> _data = new("--data") { Description = "The data folder for this node's log.", Required = true, HelpName = "DIR" };
 
     private readonly Option<string> _out = new("--config-out")
     {
-        Description = "The configuration to write; nothing is overwritten. Certificates go to the folder 'pki' beside it.",
+        Description = "The configuration file to write; nothing is overwritten. Certificates go to the folder 'pki' next to it.",
         Required = true,
         HelpName = "FILE",
     };
 
     private readonly Option<string> _listen = new("--api-listen")
     {
-        Description = "Where this node's API will listen.",
+        Description = "Listen address of this node's API.",
         DefaultValueFactory = _ => "127.0.0.1:7200",
         HelpName = "IP:PORT",
     };
 
     private readonly Option<string> _run = new("--run-dir")
     {
-        Description = "The folder for its Unix sockets.",
+        Description = "The folder for this node's Unix sockets.",
         DefaultValueFactory = _ => "/run/cluster",
         HelpName = "DIR",
     };
@@ -67,7 +67,7 @@ internal sealed class JoinCommand(CommonOptions common, CliConsole console)
 
     public Command Build()
     {
-        var command = new Command("join", "Make this machine a node of a cluster that exists: ask to be admitted, and write clusterd's configuration.")
+        var command = new Command("join", "Add this machine to an existing cluster: request admission and write clusterd's configuration.")
         {
             _server, _token, _certificate, _name, _addresses, _arbiter, _labels, _data, _out, _listen, _run,
         };

@@ -9,25 +9,25 @@ internal sealed class LocalFencingOptions
 {
     private const int LongestTimeoutSeconds = 600;
 
-    private readonly Option<string?> _plugIns = new("--plug-ins") { Description = "The folder of fencing plug-ins of others.", HelpName = "DIR" };
+    private readonly Option<string?> _plugIns = new("--plug-ins") { Description = "The folder of third-party fencing plug-ins.", HelpName = "DIR" };
 
     private readonly Option<string[]> _identities = new("--machine-id")
     {
-        Description = "What this machine's management controller calls it (UUID, serial number), where its firmware does not say; may be repeated.",
+        Description = "This machine's identity at its management controller (UUID, serial number), if the firmware does not report it; may be repeated.",
         HelpName = "TEXT",
     };
 
     private readonly Option<string?> _watchdog = new("--watchdog")
     {
-        Description = "The watchdog that resets this machine when the node may not live on, e.g. /dev/watchdog. Without it none is armed.",
+        Description = "The watchdog that resets this machine when the node must self-fence, e.g. /dev/watchdog. By default none is armed.",
         HelpName = "DEVICE",
     };
 
-    private readonly Option<int?> _timeout = new("--watchdog-timeout") { Description = "Its timeout; 5 if not said.", HelpName = "SECONDS" };
+    private readonly Option<int?> _timeout = new("--watchdog-timeout") { Description = "The watchdog's timeout. Default: 5.", HelpName = "SECONDS" };
 
     private readonly Option<string[]> _pills = new("--poison-pill")
     {
-        Description = "A shared block device on which others leave this machine a poison pill, the same on every node; up to three, and only with --watchdog.",
+        Description = "A shared block device on which other nodes write this machine's poison pill, the same on every node. Up to three; requires --watchdog.",
         HelpName = "DEVICE",
     };
 

@@ -13,20 +13,20 @@ internal static class NodeOptions
 
     public static Option<string[]> Addresses(bool required) => new("--address")
     {
-        Description = "Where the other nodes reach it; the preferred address first when it is repeated.",
+        Description = "The node's peer address; may be repeated, with the preferred address first.",
         Required = required,
         HelpName = "HOST:PORT",
     };
 
-    public static Option<string[]> Labels() => new("--label") { Description = "A note about it; may be repeated.", HelpName = "KEY=VALUE" };
+    public static Option<string[]> Labels() => new("--label") { Description = "A label for the node; may be repeated.", HelpName = "KEY=VALUE" };
 
-    public static Option<bool> Arbiter() => new("--arbiter") { Description = "It votes and holds no lock manager." };
+    public static Option<bool> Arbiter() => new("--arbiter") { Description = "Make the node an arbiter: it votes but runs no lock manager." };
 
-    public static Option<bool> Yes() => new("--yes", "-y") { Description = "Do not ask." };
+    public static Option<bool> Yes() => new("--yes", "-y") { Description = "Do not ask for confirmation." };
 
     public static Option<int> Timeout() => new("--timeout")
     {
-        Description = "With --wait: how many seconds at most.",
+        Description = "With --wait: the timeout in seconds.",
         DefaultValueFactory = _ => 120,
         HelpName = "SECONDS",
         Validators =

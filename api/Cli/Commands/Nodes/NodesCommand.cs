@@ -11,7 +11,7 @@ internal sealed class NodesCommand(CommonOptions common, CliConsole console)
 {
     public Command Build()
     {
-        var command = new Command("nodes", "Show the nodes; admit, change, replace and remove them.")
+        var command = new Command("nodes", "List, add, change, replace and remove nodes.")
         {
             Show(),
             Add(),
@@ -40,7 +40,7 @@ internal sealed class NodesCommand(CommonOptions common, CliConsole console)
     private Command Show()
     {
         Argument<string> name = NodeOptions.Name();
-        var command = new Command("show", "Show all that is known of one node.") { name };
+        var command = new Command("show", "Show the details of one node.") { name };
         command.SetAction(async (result, cancellation) =>
         {
             using ApiClient api = common.Connect(result, console);
@@ -66,10 +66,10 @@ internal sealed class NodesCommand(CommonOptions common, CliConsole console)
         Option<string[]> addresses = NodeOptions.Addresses(required: true);
         Option<string[]> labels = NodeOptions.Labels();
         Option<bool> arbiter = NodeOptions.Arbiter();
-        Option<uint?> votes = new("--votes") { Description = "What its vote counts once it votes; otherwise 1.", HelpName = "N" };
-        Option<uint?> id = new("--id") { Description = "Its number, never used before; otherwise the next that is free.", HelpName = "N" };
+        Option<uint?> votes = new("--votes") { Description = "The node's vote weight once it is a voter. Default: 1.", HelpName = "N" };
+        Option<uint?> id = new("--id") { Description = "The node's id, which must never have been used. Default: the next free id.", HelpName = "N" };
         Option<string?> who = CommonOptions.WhoOption();
-        var command = new Command("add", "Admit a node. Its daemon joins when it is started; 'join' does both ends with a token.")
+        var command = new Command("add", "Add a node. Its daemon joins when it starts. 'clusterctl join' adds and configures a node in one step, with a token.")
         {
             name, addresses, labels, arbiter, votes, id, who, new DryRunOption(),
         };
@@ -97,12 +97,12 @@ internal sealed class NodesCommand(CommonOptions common, CliConsole console)
         Argument<string> name = NodeOptions.Name();
         Option<string[]> addresses = NodeOptions.Addresses(required: false);
         Option<string[]> labels = NodeOptions.Labels();
-        Option<bool> unlabel = new("--no-labels") { Description = "Take all labels away." };
-        Option<uint?> votes = new("--votes") { Description = "What its vote counts while it votes.", HelpName = "N" };
-        Option<bool?> arbiter = new("--arbiter") { Description = "Whether it votes and holds no lock manager; its lock managers must have left.", HelpName = "true|false" };
-        Option<string?> basedOn = new("--based-on") { Description = "Refuse if another version than this is in force; 'nodes show' tells it.", HelpName = "VERSION" };
+        Option<bool> unlabel = new("--no-labels") { Description = "Remove all labels." };
+        Option<uint?> votes = new("--votes") { Description = "The node's vote weight while it is a voter.", HelpName = "N" };
+        Option<bool?> arbiter = new("--arbiter") { Description = "Whether the node is an arbiter, which votes but runs no lock manager. Its lock managers must have left.", HelpName = "true|false" };
+        Option<string?> basedOn = new("--based-on") { Description = "Refuse unless this is the node's current version, as shown by 'nodes show'.", HelpName = "VERSION" };
         Option<string?> who = CommonOptions.WhoOption();
-        var command = new Command("set", "Change a node's addresses, votes, arbitership or labels; each option is the whole new value.")
+        var command = new Command("set", "Change a node's addresses, votes, arbiter role or labels. Each option replaces the whole value.")
         {
             name, addresses, labels, unlabel, votes, arbiter, basedOn, who, new DryRunOption(),
         };
@@ -143,7 +143,7 @@ internal sealed class NodesCommand(CommonOptions common, CliConsole console)
         Option<string?> who = CommonOptions.WhoOption();
         var command = new Command(
             "replace",
-            "Put a new machine in the place of one that is gone for good: the old number is removed, and the name is admitted under a new one.")
+            "Replace a permanently lost machine: remove the old node id, and add the same name under a new id.")
         {
             name, addresses, yes, who, new DryRunOption(),
         };
@@ -197,7 +197,7 @@ internal sealed class NodesCommand(CommonOptions common, CliConsole console)
         Argument<string> name = NodeOptions.Name();
         Option<bool> yes = NodeOptions.Yes();
         Option<string?> who = CommonOptions.WhoOption();
-        var command = new Command("remove", "Take a node off the list that has left, is fenced or never came. Its number is never used again.") { name, yes, who, new DryRunOption() };
+        var command = new Command("remove", "Remove a node that has left, is fenced or never joined. Its id is never reused.") { name, yes, who, new DryRunOption() };
         command.SetAction(async (result, cancellation) =>
         {
             string node = result.GetRequiredValue(name);

@@ -12,11 +12,11 @@ internal sealed class SwitchCommand(CommonOptions common, CliConsole console)
 
     public Command Drain()
     {
-        Option<bool> wait = new("--wait", "-w") { Description = "Wait until no lock manager on it is in a group; ends with 1, and says who is still there, when that does not come about." };
+        Option<bool> wait = new("--wait", "-w") { Description = "Wait until no lock manager on the node is in a group. On timeout, lists the remaining ones and exits with 1." };
         Option<int> timeout = NodeOptions.Timeout();
         return Build(
             "drain",
-            "Ask the lock managers on a node to leave their groups, and let none join.",
+            "Ask a node's lock managers to leave their groups, and refuse new joins.",
             on: "{0} is being drained: its lock managers are asked to leave. 'clusterctl status' shows which lock spaces they are still in.",
             off: "{0} is drained no more: lock managers may join on it.",
             wait,
@@ -25,7 +25,7 @@ internal sealed class SwitchCommand(CommonOptions common, CliConsole console)
 
     public Command Maintenance() => Build(
         "maintenance",
-        "Keep the cluster from switching a node off by its own decision, e.g. while it is worked on.",
+        "Put a node into maintenance: the cluster does not power it off automatically.",
         on: "{0} is in maintenance: it is not fenced by itself. What it holds still waits for proof when it is down.",
         off: "{0} is in maintenance no more.",
         null,
@@ -35,9 +35,9 @@ internal sealed class SwitchCommand(CommonOptions common, CliConsole console)
     {
         Argument<string> name = NodeOptions.Name();
         Option<string?> who = CommonOptions.WhoOption();
-        Option<bool> force = new("--force") { Description = "Even if those who stay have no quorum without it, as when the whole cluster is to be stopped." };
+        Option<bool> force = new("--force") { Description = "Leave even if the remaining nodes lose quorum, e.g. to stop the whole cluster." };
         var command = new Command(
-            "leave", "Let a node leave the cluster in order and end its daemon: ask that daemon itself. Nobody fences it; it joins again when it is started.")
+            "leave", "Make a node leave gracefully and stop its daemon. Send this to that node's own daemon. The node is not fenced, and rejoins when it restarts.")
         {
             name, who, force, new DryRunOption(),
         };
@@ -64,7 +64,7 @@ internal sealed class SwitchCommand(CommonOptions common, CliConsole console)
     private Command Build(string verb, string description, string on, string off, Option<bool>? wait, Option<int>? timeout)
     {
         Argument<string> name = NodeOptions.Name();
-        Option<bool> end = new("--end") { Description = "End it." };
+        Option<bool> end = new("--end") { Description = "End it: return the node to normal operation." };
         Option<string?> who = CommonOptions.WhoOption();
         var command = new Command(verb, description) { name, end, who, new DryRunOption() };
         if (wait is not null && timeout is not null)

@@ -9,17 +9,17 @@ namespace Cluster.Api.Cli.Commands.Nodes;
 /// <summary><c>clusterctl token issue|list|revoke</c>: join tokens and access tokens.</summary>
 internal sealed class TokenCommand(CommonOptions common, CliConsole console)
 {
-    public Command Build() => new("token", "Join tokens, whose bearers may add nodes, and access tokens, whose bearers may use the API.") { Issue(), List(), Revoke() };
+    public Command Build() => new("token", "Manage join tokens, which add nodes, and access tokens, which grant API access.") { Issue(), List(), Revoke() };
 
     private Command Issue()
     {
-        Option<int?> minutes = new("--minutes") { Description = "For how many minutes it is good; otherwise 60.", HelpName = "N" };
-        Option<uint?> uses = new("--uses") { Description = "How many nodes may be added with it, 0 for any number; otherwise 1.", HelpName = "N" };
-        Option<string?> role = new("--role") { Description = "Issue an access token for this role: viewer, operator, admin. Otherwise it is a join token.", HelpName = "ROLE" };
+        Option<int?> minutes = new("--minutes") { Description = "Validity in minutes. Default: 60.", HelpName = "N" };
+        Option<uint?> uses = new("--uses") { Description = "Number of nodes that may join with the token; 0 for unlimited. Default: 1.", HelpName = "N" };
+        Option<string?> role = new("--role") { Description = "Issue an access token with this role: viewer, operator or admin. Omit to issue a join token.", HelpName = "ROLE" };
         role.AcceptOnlyFromAmong("viewer", "operator", "admin");
-        Option<string?> name = new("--name") { Description = "Whose access token it is; kept with every change that its bearer makes. Required with --role.", HelpName = "NAME" };
+        Option<string?> name = new("--name") { Description = "The access token's owner, recorded with every change made with it. Required with --role.", HelpName = "NAME" };
         Option<string?> who = CommonOptions.WhoOption();
-        var command = new Command("issue", "Issue a token. It is shown this once: the cluster keeps only a hash of its secret.") { role, name, minutes, uses, who, new DryRunOption() };
+        var command = new Command("issue", "Issue a token. It is shown only once: the cluster stores only a hash of its secret.") { role, name, minutes, uses, who, new DryRunOption() };
         command.SetAction(async (result, cancellation) =>
         {
             using ApiClient api = common.Connect(result, console);
@@ -54,7 +54,7 @@ internal sealed class TokenCommand(CommonOptions common, CliConsole console)
 
     private Command List()
     {
-        var command = new Command("list", "Show the tokens, without their secrets.");
+        var command = new Command("list", "List the tokens, without their secrets.");
         command.SetAction(async (result, cancellation) =>
         {
             using ApiClient api = common.Connect(result, console);
@@ -84,9 +84,9 @@ internal sealed class TokenCommand(CommonOptions common, CliConsole console)
 
     private Command Revoke()
     {
-        Argument<string> id = new("token") { Description = "The token's id: what stands before its first dot.", HelpName = "ID" };
+        Argument<string> id = new("token") { Description = "The token's id: the part before its first dot.", HelpName = "ID" };
         Option<string?> who = CommonOptions.WhoOption();
-        var command = new Command("revoke", "Withdraw a token. Nodes that were added with it stay.") { id, who, new DryRunOption() };
+        var command = new Command("revoke", "Revoke a token. Nodes that joined with it remain members.") { id, who, new DryRunOption() };
         command.SetAction(async (result, cancellation) =>
         {
             using ApiClient api = common.Connect(result, console);

@@ -17,20 +17,20 @@ internal sealed class PkiCommand(CommonOptions common, CliConsole console)
 
     private readonly Option<string> _ca = new("--ca")
     {
-        Description = "The folder that 'pki init' made.",
+        Description = "The folder created by 'pki init'.",
         Required = true,
         HelpName = "DIR",
     };
 
     private readonly Option<string[]> _hosts = new("--host")
     {
-        Description = "A host name or address of the node, for other software; may be repeated. The daemons look at the node's name only.",
+        Description = "A host name or address of the node, for other software; may be repeated. The daemons check only the node's name.",
         HelpName = "NAME|ADDRESS",
     };
 
-    private readonly Argument<string> _file = new("file") { Description = "A certificate in PEM.", HelpName = "FILE" };
+    private readonly Argument<string> _file = new("file") { Description = "A certificate in PEM format.", HelpName = "FILE" };
 
-    public Command Build() => new("pki", "Make and show the certificates with which the daemons of a cluster know each other.")
+    public Command Build() => new("pki", "Create and inspect the certificates with which a cluster's daemons authenticate each other.")
     {
         Init(),
         Issue(),
@@ -43,7 +43,7 @@ internal sealed class PkiCommand(CommonOptions common, CliConsole console)
     {
         Option<string> folder = Folder();
         Option<int> days = Days(CertificateAuthority.DefaultDays);
-        var command = new Command("init", "Make the cluster's CA: ca.crt for every node, ca.key to be kept apart from them.")
+        var command = new Command("init", "Create the cluster's CA: ca.crt goes to every node; store ca.key away from the nodes.")
         {
             _clusterId,
             folder,
@@ -66,7 +66,7 @@ internal sealed class PkiCommand(CommonOptions common, CliConsole console)
     {
         Option<string> folder = Folder();
         Option<int> days = Days(CertificateAuthority.DefaultNodeDays);
-        var command = new Command("issue", "Make a node's certificate and key, and put the CA's certificate beside them.")
+        var command = new Command("issue", "Create a node's certificate and key, with a copy of the CA's certificate next to them.")
         {
             _node,
             _ca,
@@ -97,7 +97,7 @@ internal sealed class PkiCommand(CommonOptions common, CliConsole console)
     {
         Option<string> folder = Folder();
         Option<int> days = Days(CertificateAuthority.DefaultNodeDays);
-        var command = new Command("renew", "Make a new certificate and key for the node of an old certificate, with the same hosts.") { _file, _ca, folder, days };
+        var command = new Command("renew", "Create a new certificate and key with the node and hosts of an existing certificate.") { _file, _ca, folder, days };
         command.SetAction(result => Done(() =>
         {
             string file = result.GetRequiredValue(_file);
@@ -116,12 +116,12 @@ internal sealed class PkiCommand(CommonOptions common, CliConsole console)
 
     private Command User()
     {
-        Argument<string> name = new("name") { Description = "Their name: it is kept with every change that they make.", HelpName = "NAME" };
-        Option<string> role = new("--role") { Description = "What they may do: viewer, operator, admin.", Required = true, HelpName = "ROLE" };
+        Argument<string> name = new("name") { Description = "The user's name, recorded with every change that they make.", HelpName = "NAME" };
+        Option<string> role = new("--role") { Description = "The user's role: viewer, operator or admin.", Required = true, HelpName = "ROLE" };
         role.AcceptOnlyFromAmong("viewer", "operator", "admin");
         Option<string> folder = Folder();
         Option<int> days = Days(CertificateAuthority.DefaultUserDays);
-        var command = new Command("user", "Make the certificate and key of somebody who uses the API over TLS. It ends by itself; nothing else ends it but a new CA.")
+        var command = new Command("user", "Create a user's certificate and key for the API over TLS. It is valid until it expires; only replacing the CA revokes it.")
         {
             name, role, _ca, folder, days,
         };
@@ -136,7 +136,7 @@ internal sealed class PkiCommand(CommonOptions common, CliConsole console)
 
     private Command Show()
     {
-        var command = new Command("show", "Show what a certificate says.") { _file };
+        var command = new Command("show", "Show a certificate's contents.") { _file };
         command.SetAction(result => Done(() =>
         {
             IReadOnlyList<CertificateSummary> certificates = CertificateSummary.OfFile(result.GetRequiredValue(_file));
@@ -164,14 +164,14 @@ internal sealed class PkiCommand(CommonOptions common, CliConsole console)
 
     private static Option<string> Folder() => new("--out", "-o")
     {
-        Description = "The folder for the new files; made when missing. Nothing is overwritten.",
+        Description = "The output folder, created if missing. Nothing is overwritten.",
         Required = true,
         HelpName = "DIR",
     };
 
     private static Option<int> Days(int otherwise) => new("--days")
     {
-        Description = "For how many days it is good.",
+        Description = "Validity in days.",
         DefaultValueFactory = _ => otherwise,
         HelpName = "N",
     };

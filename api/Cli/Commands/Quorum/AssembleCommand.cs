@@ -9,10 +9,10 @@ internal sealed class AssembleCommand(CommonOptions common, CliConsole console)
 {
     public Command Build()
     {
-        Option<bool> force = new("--force") { Description = "Go on without the nodes that were not seen. Required: nothing else can be assembled." };
-        Option<bool> yes = new("--yes", "-y") { Description = "Do not ask." };
+        Option<bool> force = new("--force") { Description = "Continue without the unseen nodes. Required: the command has no other mode." };
+        Option<bool> yes = new("--yes", "-y") { Description = "Do not ask for confirmation." };
         Option<string?> who = CommonOptions.WhoOption();
-        var command = new Command("assemble", "After a start of the whole cluster: go on without the nodes that it waits for (wait-for-all). Ask the leader.")
+        var command = new Command("assemble", "End wait-for-all after a cold start: continue without the missing nodes. Send this to the leader.")
         {
             force, yes, who, new DryRunOption(),
         };

@@ -10,7 +10,7 @@ internal sealed class QuorumCommand(CommonOptions common, CliConsole console)
 {
     public Command Build()
     {
-        var command = new Command("quorum", "Show quorum: votes, leader, lease. Ends with 4 when there is none.")
+        var command = new Command("quorum", "Show quorum: votes, leader and lease. Exits with 4 without quorum.")
         {
             new AssembleCommand(common, console).Build(),
             new SimulateCommand(common, console).Build(),

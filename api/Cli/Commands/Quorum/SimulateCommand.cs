@@ -12,38 +12,38 @@ internal sealed class SimulateCommand(CommonOptions common, CliConsole console)
 {
     private readonly Option<string?> _nodes = new("--nodes")
     {
-        Description = "The nodes of a cluster that might be: NAME[=VOTES][:arbiter|:learner][:unfenced], separated by commas. No daemon is asked.",
+        Description = "The nodes of a hypothetical cluster: NAME[=VOTES][:arbiter|:learner][:unfenced], separated by commas. No daemon is contacted.",
         HelpName = "n1=2,n2,q:arbiter",
     };
 
     private readonly Option<bool> _fromCluster = new("--from-cluster")
     {
-        Description = "The nodes and settings of the running cluster; so it is when --nodes is not given.",
+        Description = "Use the running cluster's nodes and settings. This is the default without --nodes.",
     };
 
     private readonly Option<string?> _fail = new("--fail")
     {
-        Description = "What becomes of it when these nodes fail, at once and in this order.",
+        Description = "Show the outcome if these nodes fail, both simultaneously and in this order.",
         HelpName = "n1,n2",
     };
 
     private readonly Option<string?> _partition = new("--partition")
     {
-        Description = "Who goes on when these sides do not reach each other; nodes on no side have failed.",
+        Description = "Show which side continues after this partition. Nodes on no side count as failed.",
         HelpName = "n1,n2/n3",
     };
 
-    private readonly Option<bool> _twoNode = new("--two-node") { Description = "With two-node mode: whoever has fenced the other goes on alone." };
+    private readonly Option<bool> _twoNode = new("--two-node") { Description = "Enable two-node mode: the node that fences its peer continues alone." };
 
-    private readonly Option<string?> _favoured = new("--favoured") { Description = "In two-node mode, the node that begins; otherwise the first.", HelpName = "NODE" };
+    private readonly Option<string?> _favoured = new("--favoured") { Description = "In two-node mode, the node that fences first. Default: the first node.", HelpName = "NODE" };
 
-    private readonly Option<bool> _lastMan = new("--last-man-standing") { Description = "A voter that is fenced and stays away ceases to vote." };
+    private readonly Option<bool> _lastMan = new("--last-man-standing") { Description = "Enable last man standing: a fenced voter that stays down loses its vote." };
 
-    private readonly Option<bool> _waitForAll = new("--wait-for-all") { Description = "After a cold start nothing is done until all were seen." };
+    private readonly Option<bool> _waitForAll = new("--wait-for-all") { Description = "Enable wait-for-all: after a cold start, nothing is done until all nodes have been seen." };
 
     public Command Build()
     {
-        var command = new Command("simulate", "Tell which failures a cluster survives: the running one, or one that might be.")
+        var command = new Command("simulate", "Show which failures the running cluster, or a hypothetical one, survives.")
         {
             _nodes,
             _fromCluster,

@@ -12,16 +12,16 @@ namespace Cluster.Api.Cli.Commands.Recovery;
 /// <summary><c>clusterctl backup FILE</c>: the cluster's state as a file; <c>--check</c> tells offline what is in one.</summary>
 internal sealed class BackupCommand(CommonOptions common, CliConsole console)
 {
-    private readonly Argument<string> _file = new("FILE") { Description = "The backup. One of the same name is replaced when the new one is whole." };
+    private readonly Argument<string> _file = new("FILE") { Description = "The backup file. An existing file is replaced only when the new backup is complete." };
 
-    private readonly Option<bool> _check = new("--check") { Description = "Write nothing: tell whether FILE is whole, and what is in it. Needs no daemon." };
+    private readonly Option<bool> _check = new("--check") { Description = "Write nothing; verify FILE and summarize its contents. Needs no daemon." };
 
-    private readonly Option<bool> _stale = new("--stale") { Description = "Take what the node has although it belongs to no majority: that may be old, or nothing at all." };
+    private readonly Option<bool> _stale = new("--stale") { Description = "Back up even from a node without quorum. Its state may be stale or empty." };
 
     public Command Build()
     {
         var command = new Command(
-            "backup", "Write the cluster's state to a file: nodes, settings, fence devices, tokens (hashes only), ledger, groups, events. Any node with a quorum will do; it takes an admin.")
+            "backup", "Write the cluster's state to a file: nodes, settings, fence devices, tokens (hashes only), ledger, groups and events. Works on any node with quorum; requires the admin role.")
         {
             _file,
             _check,

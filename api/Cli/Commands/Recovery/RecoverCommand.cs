@@ -10,35 +10,35 @@ namespace Cluster.Api.Cli.Commands.Recovery;
 /// <summary><c>clusterctl recover DIR</c>: the majority is lost for good, and the cluster goes on from the data folder of one survivor.</summary>
 internal sealed class RecoverCommand(CommonOptions common, CliConsole console)
 {
-    private readonly Argument<string> _directory = new("DIR") { Description = "The data folder of the survivor that knows most. Its daemon must not run." };
+    private readonly Argument<string> _directory = new("DIR") { Description = "The data folder of the most up-to-date survivor. Its daemon must be stopped." };
 
     private readonly Option<string[]> _compare = new("--compare")
     {
-        Description = "The data folder of another survivor, or a copy of it: refuse if it knows more. May be repeated.",
+        Description = "Another survivor's data folder, or a copy of it: refuse if that one is more up to date. May be repeated.",
         HelpName = "DIR",
     };
 
-    private readonly Option<bool> _check = new("--check", "--dry-run") { Description = "Change nothing: tell what is there, and what other survivors are to be compared by." };
+    private readonly Option<bool> _check = new("--check", "--dry-run") { Description = "Change nothing; show the folder's contents and the values to compare with other survivors." };
 
-    private readonly Option<bool> _force = new("--force") { Description = "Go on although the daemon of another node answers." };
+    private readonly Option<bool> _force = new("--force") { Description = "Continue even if another node's daemon responds." };
 
     private readonly Option<ulong> _after = new("--after")
     {
         Description =
-            "The last founding of the cluster that ran, by the number that 'restore' or 'recover' told. "
-            + "Needed when it was recovered or restored since the folder was in use: otherwise numbers and tokens repeat.",
+            "The founding number that the cluster's last 'restore' or 'recover' printed. Required if it was recovered or "
+            + "restored since this folder was in use; otherwise numbers and tokens repeat.",
         HelpName = "FOUNDING",
     };
 
     private readonly Option<string?> _who = CommonOptions.WhoOption();
 
-    private readonly Option<string?> _yes = new("--yes") { Description = "The cluster's name: do not ask.", HelpName = "CLUSTER" };
+    private readonly Option<string?> _yes = new("--yes") { Description = "Confirm with the cluster's name instead of a prompt.", HelpName = "CLUSTER" };
 
     public Command Build()
     {
         var command = new Command(
             "recover",
-            "Offline: go on from one survivor when the majority of the voters is lost for good. It becomes the only voter; what the lost ones held is given away only when they are proven stopped.")
+            "Offline: recover from one survivor after a majority of the voters is permanently lost. It becomes the only voter. What the lost nodes held is released only when they are proven stopped.")
         {
             _directory, _compare, _check, _force, _after, _who, _yes,
         };

@@ -10,47 +10,47 @@ namespace Cluster.Api.Cli.Commands.Recovery;
 /// <summary><c>clusterctl restore FILE --data-dir DIR --node NAME</c>: makes the data folder of a founder of a cluster that is gone altogether.</summary>
 internal sealed class RestoreCommand(CommonOptions common, CliConsole console)
 {
-    private readonly Argument<string> _file = new("FILE") { Description = "The backup; the same on every founder." };
+    private readonly Argument<string> _file = new("FILE") { Description = "The backup file, the same on every initial member." };
 
     private readonly Option<string> _directory = new("--data-dir")
     {
-        Description = "The folder that 'dataDirectory' in clusterd.yaml names. It must be empty.",
+        Description = "The folder named by 'dataDirectory' in clusterd.yaml. It must be empty.",
         Required = true,
         HelpName = "DIR",
     };
 
-    private readonly Option<string> _node = new("--node") { Description = "The node that the folder is for.", Required = true, HelpName = "NAME" };
+    private readonly Option<string> _node = new("--node") { Description = "The node that will use the folder.", Required = true, HelpName = "NAME" };
 
-    private readonly Option<string[]> _founders = Names("--founders", "The nodes that begin, all of them with such a folder. Otherwise those that voted when the backup was made.");
+    private readonly Option<string[]> _founders = Names("--founders", "The initial members, each of which needs a restored folder. Default: the voters at the time of the backup.");
 
     private readonly Option<string[]> _stopped = Names(
-        "--stopped", "Nodes that were switched off or booted anew since the cluster ended, by your word. All others count as running until they are fenced or confirmed.");
+        "--stopped", "Nodes that you confirm were powered off or rebooted since the cluster stopped. All others count as running until they are fenced or confirmed.");
 
     private readonly Option<ulong> _after = new("--after")
     {
         Description =
-            "The last founding of the cluster that ran, by the number that 'restore' or 'recover' told. "
-            + "Needed when it was restored since the backup was made: otherwise numbers and tokens repeat.",
+            "The founding number that the cluster's last 'restore' or 'recover' printed. Required if it was restored since "
+            + "this backup was made; otherwise numbers and tokens repeat.",
         HelpName = "FOUNDING",
     };
 
-    private readonly Option<string?> _rename = new("--as") { Description = "Another name for the cluster that begins, as for a trial. Its fence devices are disabled then.", HelpName = "CLUSTER" };
+    private readonly Option<string?> _rename = new("--as") { Description = "Restore under another cluster name, e.g. for a test. This disables its fence devices.", HelpName = "CLUSTER" };
 
     private readonly Option<string?> _engine = new Option<string?>("--engine")
     {
         Description =
-            "Check that this consensus engine can run the backup, and make the folder for it. "
-            + "Otherwise 'consensus.engine' in clusterd.yaml decides at the first start.",
+            "Check that this consensus engine can run the backup, and create the folder for it. Default: 'consensus.engine' "
+            + "in clusterd.yaml decides at the first start.",
     }.AcceptOnlyFromAmong([.. EngineTraits.All.Select(engine => engine.Word)]);
 
     private readonly Option<string?> _who = CommonOptions.WhoOption();
 
-    private readonly Option<string?> _yes = new("--yes") { Description = "The cluster's name, as it stands in the backup: do not ask.", HelpName = "CLUSTER" };
+    private readonly Option<string?> _yes = new("--yes") { Description = "Confirm with the cluster's name, as in the backup, instead of a prompt.", HelpName = "CLUSTER" };
 
     public Command Build()
     {
         var command = new Command(
-            "restore", "Offline: found a cluster anew from a backup, when nothing else is left of it. Run it for each founder, with the same options but --node and --data-dir.")
+            "restore", "Offline: bootstrap a cluster from a backup, when nothing else is left of it. Run it for each initial member, with the same options except --node and --data-dir.")
         {
             _file, _directory, _node, _founders, _stopped, _after, _rename, _engine, _who, _yes,
         };

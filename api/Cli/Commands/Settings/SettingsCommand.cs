@@ -11,8 +11,8 @@ internal sealed class SettingsCommand(CommonOptions common, CliConsole console)
 {
     public Command Build()
     {
-        Command show = Show("show", "Show what is in force, and what was said.");
-        var command = Show("settings", "Show and change the settings of the whole cluster.");
+        Command show = Show("show", "Show the effective settings, and which are set explicitly.");
+        var command = Show("settings", "Show and change the cluster-wide settings.");
         command.Add(show);
         command.Add(Set());
         command.Add(History());
@@ -44,19 +44,19 @@ internal sealed class SettingsCommand(CommonOptions common, CliConsole console)
     {
         Argument<string[]> changes = new("change")
         {
-            Description = "What is to be said from now on, as 'settings show' names it: timing.profile=fast quorum.twoNode=true. Durations may be written 700ms, 1.5s, 2m.",
+            Description = "Values to set, named as in 'settings show': timing.profile=fast quorum.twoNode=true. Durations may be written as 700ms, 1.5s or 2m.",
             HelpName = "KEY=VALUE",
             Arity = ArgumentArity.ZeroOrMore,
         };
         Option<string[]> reset = new("--reset")
         {
-            Description = "A key, or a section such as timing, that is to be as the profile or the release has it; may be repeated.",
+            Description = "Reset a key, or a section such as timing, to the profile's or the release's default; may be repeated.",
             HelpName = "KEY",
         };
-        Option<bool> dry = new("--dry-run", "-n") { Description = "Change nothing: show what would change, or why it can't be." };
-        Option<ulong?> basedOn = new("--based-on") { Description = "Refuse if another version than this is in force.", HelpName = "VERSION" };
+        Option<bool> dry = new("--dry-run", "-n") { Description = "Change nothing; show what would change, or why it would be refused." };
+        Option<ulong?> basedOn = new("--based-on") { Description = "Refuse unless this is the current version of the settings.", HelpName = "VERSION" };
         Option<string?> who = CommonOptions.WhoOption();
-        var command = new Command("set", "Change settings on all nodes at once, without a restart. All that is in force afterwards is checked together.")
+        var command = new Command("set", "Change settings on all nodes at once, without a restart. The resulting settings are validated as a whole.")
         {
             changes, reset, dry, basedOn, who,
         };
@@ -98,7 +98,7 @@ internal sealed class SettingsCommand(CommonOptions common, CliConsole console)
 
     private Command History()
     {
-        var command = new Command("history", "Show who changed what when, as far as events are retained.");
+        var command = new Command("history", "Show who changed which settings and when, as far back as events are retained.");
         command.SetAction(async (result, cancellation) =>
         {
             using ApiClient api = common.Connect(result, console);
