@@ -1,24 +1,24 @@
-# The configuration of one node, with every key. Relative paths are taken from this file's folder. An unknown key is an error.
-# `clusterd --config FILE --check` checks a file without starting anything.
+# The configuration of one node, with every key. Relative paths start at this file's folder. An unknown key is an error.
+# `clusterd --config FILE --check` validates a file without starting anything.
 #
-# One setting is not here: the environment variable CLUSTER_BOOT_ID stands for the machine's boot id where processes stand for
-# machines (a test or demonstration that runs several nodes on one kernel). Each "power on" must bring a new value; whoever sets
-# it vouches that nothing of the node's former life still runs. On real machines leave it alone.
+# One setting is not in this file: the environment variable CLUSTER_BOOT_ID replaces the machine's boot id where processes
+# simulate machines (a test or demo with several nodes on one kernel). Each "power on" needs a new value, and setting it asserts
+# that nothing of the node's previous incarnation is still running. Do not set it on real machines.
 
 cluster: demo                 # the cluster's id, the same on every node
 node: n1                      # this node, as in `nodes`
 
-# The initial voters, the same list on every node. `address` is where the other nodes reach it;
-# with several networks write `addresses: [...]`, the preferred one first. `arbiter: true`, the same on every node too, makes one that votes and
-# holds no lock manager; it counts when the cluster forms, later 'clusterctl nodes set NODE --arbiter true|false' does.
-# The cluster begins once all of them run and have said that their data folders are empty. One that is not there yet can be marked `absent: true`, on every
-# node; it is brought in when it comes, and the mark is to be taken away then.
+# The initial members, the same list on every node. `address` is where the other nodes reach it; with several networks write
+# `addresses: [...]`, the preferred one first. `arbiter: true`, also the same on every node, makes a node that votes but runs no
+# lock manager. It applies only at bootstrap; later use 'clusterctl nodes set NODE --arbiter true|false'.
+# The cluster bootstraps once all of them run and have reported empty data folders. Mark a node that is not available yet with
+# `absent: true` on every node. It is added when it starts; remove the mark then.
 nodes:
   - { id: 1, name: n1, address: "10.0.0.1:7101" }
   - { id: 2, name: n2, address: "10.0.0.2:7101" }
   - { id: 3, name: n3, address: "10.0.0.3:7101" }
 
-# joined: true                # on a node that joined later ('clusterctl join' writes it): the other nodes above are the founders, this one is none
+# joined: true                # on a node that joined later ('clusterctl join' writes it): only the other nodes above are initial members
 
 dataDirectory: /var/lib/cluster   # this node's log; no other node may use it
 
@@ -26,34 +26,34 @@ dataDirectory: /var/lib/cluster   # this node's log; no other node may use it
 consensus:
   engine: built-in            # default; or dotnext: at most 7 nodes, each with one vote; no twoNode, no lastManStanding
 
-# How links to the other nodes are secured: mutual TLS with certificates of the cluster's own CA, which 'clusterctl pki' makes; changed
-# files are read without a restart. Or, where whoever reaches the peer port may speak as any node: `peerTls: plain`. There is no default.
+# Security of the peer links: mutual TLS with certificates from the cluster's own CA, created by 'clusterctl pki'. Changed files are
+# reloaded without a restart. With `peerTls: plain`, any host that reaches the peer port can impersonate any node. There is no default.
 peerTls:
   ca: /etc/cluster/pki/ca.crt
   certificate: /etc/cluster/pki/n1.crt   # must name this cluster and this node
   key: /etc/cluster/pki/n1.key           # mode 600
-  # caKey: /etc/cluster/pki/ca.key       # only on a node that is to sign the certificates of nodes that join by token; keep it elsewhere otherwise
+  # caKey: /etc/cluster/pki/ca.key       # only on a node that signs certificates for nodes that join by token; otherwise store it elsewhere
 
 api:
-  listen: 127.0.0.1:7200            # default; beyond loopback it takes `tls`
-  # tls:                            # HTTPS; the node's own certificate will do. Changed files are read without a restart
+  listen: 127.0.0.1:7200            # default; a non-loopback address requires `tls`
+  # tls:                            # HTTPS; the node's own certificate works. Changed files are reloaded without a restart
   #   certificate: /etc/cluster/pki/n1.crt
   #   key: /etc/cluster/pki/n1.key
-  #   clients: /etc/cluster/pki/ca.crt  # callers may show a certificate of this CA instead of a token: 'clusterctl pki user'
-  allowPlainRemote: false           # true: beyond loopback without TLS. Whoever listens on the way learns the tokens: only on a closed network
-  anonymous: viewer                 # what callers by TCP may do without a token: none, viewer, operator, admin. Default: viewer on loopback, none beyond
-  maxConnections: 20000             # default, and the most. By TCP; one address gets at most three quarters. Where memory is limited, see docs/operating/access.md
+  #   clients: /etc/cluster/pki/ca.crt  # callers may present a certificate from this CA instead of a token: 'clusterctl pki user'
+  allowPlainRemote: false           # true: allow plain HTTP beyond loopback. Eavesdroppers can read the tokens: use only on a closed network
+  anonymous: viewer                 # the role of TCP callers without a token: none, viewer, operator, admin. Default: viewer on loopback, else none
+  maxConnections: 20000             # default and maximum, for TCP; one address gets at most three quarters. If memory is limited, see docs/operating/access.md
   advertise: "http://127.0.0.1:7200"  # where others reach it; default: http:// or https:// and `listen`
-  socket: /run/cluster/api.sock     # default; owner and group may connect, and may do everything
+  socket: /run/cluster/api.sock     # default; its owner and group may connect, with full access
 
 members:
   socket: /run/cluster/members.sock # default; lock managers of this node connect here
 
-# How the cluster begins: timing, quorum, fencing (but for its devices), groups and limits, the same on every founder. When all nodes run a release
-# that knows of settings, the leader's file becomes version 1 of the cluster's settings; from then on 'clusterctl settings' changes them on all nodes at
-# once, and what stands here is not looked at any more. A node that joins later says nothing of them.
+# The initial settings: timing, quorum, fencing (except its devices), groups and limits, the same on every initial member. Once all
+# nodes run a release that supports settings, the leader's file becomes version 1 of the cluster's settings. From then on these keys
+# are ignored, and 'clusterctl settings' changes them on all nodes at once. A node that joins later omits them.
 #
-# lan (default), fast, wan, or single settings over a profile.
+# The profile is lan (default), fast or wan. Individual keys override it.
 timing:
   profile: lan
   heartbeatInterval: 50ms
@@ -65,24 +65,24 @@ timing:
   startupGrace: 10s
 
 quorum:
-  votersWanted: 7             # up to how many nodes vote by themselves; further ones are learners, and take the seat of a voter that is gone
-  waitForAll: false           # after a start of the whole cluster nothing is granted until all nodes were seen
-  startupFencing: fence-unseen # or ask-operator: what becomes of nodes that nobody has heard since the cluster started
-  lastManStanding: false      # a fenced voter that stays away ceases to vote even if no learner can take its seat
+  votersWanted: 7             # maximum number of automatic voters; further nodes are learners, which replace a lost voter
+  waitForAll: false           # after a cold start nothing is granted until all nodes have been seen
+  startupFencing: fence-unseen # or ask-operator: what happens to nodes not seen since the cluster started
+  lastManStanding: false      # a fenced voter that stays down loses its vote, even if no learner can replace it
   lastManStandingWindow: 10s
-  twoNode: false              # of two voters, the one that has proven the other off goes on alone; waitForAll is on then
-  twoNodeDelay: 10s           # how long the side that is not favoured waits
-  # twoNodePriority: weight   # the label whose number says which of the two counts more: that one does not wait
-  # twoNodeFavoured: n1       # of two that count alike; otherwise the one with the lower number
-  noQuorum: freeze            # or stop: lock managers give up everything after noQuorumStopAfter
+  twoNode: false              # with two voters, the one that has proven its peer off continues alone; implies waitForAll
+  twoNodeDelay: 10s           # how long the node that is not favoured waits before it fences its peer
+  # twoNodePriority: weight   # the node label whose numeric value is a node's priority; the higher one does not wait
+  # twoNodeFavoured: n1       # breaks a tie in priority; default: the node with the lower id
+  noQuorum: freeze            # or stop: lock managers release everything after noQuorumStopAfter
   noQuorumStopAfter: 10s
 
 groups:
-  ackDeadline: 60s            # how long a member may take to acknowledge a generation, if its group names nothing else
-  lateMember: expel           # or fence: what becomes of one that takes longer
+  ackDeadline: 60s            # how long a member may take to acknowledge a generation, unless its group sets its own deadline
+  lateMember: expel           # or fence: what happens to a member that takes longer
 
 limits:
-  eventsRetained: 65536       # fewer when they take more than 256 bytes each, and 16 MB together
+  eventsRetained: 65536       # fewer if they average over 256 bytes and exceed 16 MB in total
   operationsRetained: 10000
 
 fencing:
@@ -90,14 +90,14 @@ fencing:
   attemptDeadline: 20s        # how long one attempt may take
   retryMin: 1s                # the pause after the first failed attempt; it doubles ...
   retryMax: 30s               # ... up to this
-  # attemptsMax: 20           # after so many failed attempts an operation waits for an operator; never if left out
-  window: 10m                 # within this, at most ...
-  windowMax: 10               # ... so many nodes are fenced by the cluster's own decision; the next one waits
-  tries: 1                    # how often an action is tried within one attempt, where the device does not say
-  probeEvery: 60s             # how often each member probes each way to a node
+  # attemptsMax: 20           # after this many failed attempts an operation waits for an operator; default: no limit
+  window: 10m                 # within this period, at most ...
+  windowMax: 10               # ... this many nodes are fenced automatically; the next one waits
+  tries: 1                    # tries for an action within one attempt, unless the device sets it
+  probeEvery: 60s             # the interval at which each member probes each fence path to a node
   # plugIns: /etc/cluster/plugins  # third-party fencing plug-ins, a folder each (docs/developing/plug-ins.md)
-  # identities: [...]         # what this machine is called by its management controller (UUID, serial numbers); read from the firmware if left out
-  # Devices of this daemon's own file. They count for nodes that no device of the cluster names ('clusterctl device add', docs/fencing/devices.md).
+  # identities: [...]         # this machine's identity at its management controller (UUID, serial numbers); default: read from the firmware
+  # Devices local to this file. They apply to nodes that no cluster-wide device targets ('clusterctl device add', docs/fencing/devices.md).
   devices:
     # Levels are tried in ascending order. Secrets are references: file:PATH (mode 600), env:NAME or credential:NAME (systemd).
     - name: bmc-n2
@@ -105,48 +105,48 @@ fencing:
       targets: [n2]
       level: 1
       parameters: { address: 10.0.1.2, user: fencer, password: "file:/etc/cluster/secrets/bmc-n2", cipherSuite: "17" }
-    # Any agent of the fence_* kind.
+    # Any fence_* agent.
     - name: pdu
       agent: exec
       targets: [n1, n2, n3]
       level: 2
       parameters: { agent: fence_apc_snmp, ip: 10.0.1.9, username: fencer, password: "file:/etc/cluster/secrets/pdu" }
 
-# How the replicated log is kept on this node. A snapshot of the cluster's state takes the place of what is older.
+# Storage of the replicated log on this node. A snapshot of the cluster's state replaces older entries.
 log:
-  segmentKib: 16384           # the size of its files; one is made ahead, so twice this much disk is the least it takes
+  segmentKib: 16384           # the size of a log file; one is preallocated, so the log needs at least twice this much disk
   snapshotAfterEntries: 100000
   snapshotAfterKib: 8192      # or twice the size of the state, whichever is more
 
-# Executables that are run for events, in sub-folders named after the kind of event (docs/operating/hooks.md). Without a directory there are none.
+# Executables to run on events, in sub-folders named after the kind of event (docs/operating/hooks.md). Without a directory, none run.
 hooks:
   directory: /etc/cluster/hooks
-  timeout: 30s                # then it is ended with all that it started
-  atOnce: 4                   # how many run at once
+  timeout: 30s                # after this the hook is killed, with every process that it started
+  atOnce: 4                   # maximum number of concurrent hooks
 
-# What resets this machine when the node may not live on (docs/fencing/watchdog.md). Without the section nothing is armed. `kill -9` of clusterd
-# then resets the machine, and with the watchdog alone so does the loss of the cluster's quorum.
+# The watchdog that resets this machine when the node must self-fence (docs/fencing/watchdog.md). Without this section none is armed.
+# With it, `kill -9` of clusterd resets the machine; with a watchdog alone, so does the loss of the cluster's quorum.
 # watchdog:
 #   device: /dev/watchdog
 #   timeout: 5s               # whole seconds
 
-# Shared block devices, made ready by 'clusterctl disk init', on which other nodes leave this one a poison pill. Needs `watchdog`.
+# Shared block devices, initialized by 'clusterctl disk init', on which other nodes write this node's poison pill. Requires `watchdog`.
 # poisonPill:
 #   devices: [/dev/disk/by-id/a, /dev/disk/by-id/b, /dev/disk/by-id/c]
 
-# The history of the cluster in PostgreSQL, for years (docs/operating/archive.md). The same on every node: the leader writes. Without the section there is none.
+# Long-term history in PostgreSQL (docs/operating/archive.md). The same on every node, because the leader writes it. Omit for no archive.
 # archive:
 #   connection: Host=db.example;Database=cluster;Username=cluster;SSL Mode=VerifyFull
-#   password: file:/etc/cluster/secrets/archive   # as for fence devices
+#   password: file:/etc/cluster/secrets/archive   # a secret reference, as for fence devices
 #   schema: cluster_archive   # each cluster has its own
-#   retentionMonths: 24       # how many whole months are kept at least; all if left out
+#   retentionMonths: 24       # minimum number of whole months to keep; default: keep everything
 
 logLevel: information         # trace, debug, information, warning, error, critical; 'clusterctl log-level' changes it while the daemon runs
-logFormat: text               # or json: one object a line, with the event's number and its values
+logFormat: text               # or json: one object per line, with the event's id and its values
 
-# Where traces and logs are sent, by OpenTelemetry's protocol over HTTP (docs/operating/logs.md). Without the section nothing is sent.
+# Export of traces and logs by OTLP over HTTP (docs/operating/logs.md). Without this section nothing is sent.
 # telemetry:
 #   endpoint: http://127.0.0.1:4318
 #   traces: true
 #   logs: true
-#   authorization: "file:/etc/cluster/secrets/collector"   # the whole value of the header Authorization
+#   authorization: "file:/etc/cluster/secrets/collector"   # the whole value of the Authorization header
