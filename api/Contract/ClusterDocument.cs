@@ -1,8 +1,8 @@
 namespace Cluster.Api.Contract;
 
 /// <summary>
-/// The whole cluster as the answering node knows it, read at one moment: a subscriber that starts here goes on with the events after
-/// <see cref="Position"/> and misses nothing.
+/// A consistent snapshot of the answering node's view of the cluster. A subscriber that continues with the events after
+/// <c>position</c> misses nothing.
 /// </summary>
 public sealed record ClusterDocument
 {
@@ -15,13 +15,13 @@ public sealed record ClusterDocument
     /// <summary>The version of the daemon that answered.</summary>
     public required string Version { get; init; }
 
-    /// <summary>What builds of different age may use together: the level that the cluster has reached; it never falls.</summary>
+    /// <summary>The feature level that the cluster has reached, which decides what mixed releases may use. It never decreases.</summary>
     public uint FeatureLevel { get; init; } = 1;
 
     /// <summary>The consensus engine, the same on every node.</summary>
     public EngineKind Engine { get; init; }
 
-    /// <summary>True when there is quorum, every node is up or has left by its own wish, nothing is being fenced and every group is ready or empty.</summary>
+    /// <summary>True if there is quorum, every node is up or has left gracefully, nothing is being fenced and every group is ready or empty.</summary>
     public required bool Healthy { get; init; }
 
     /// <summary>Counts the changes of the set of nodes that are up.</summary>
@@ -36,7 +36,7 @@ public sealed record ClusterDocument
     /// <summary>The watchdog of the node that answered; absent when it has none.</summary>
     public WatchdogDocument? Watchdog { get; init; }
 
-    /// <summary>All configured nodes, by number.</summary>
+    /// <summary>All configured nodes, ordered by id.</summary>
     public required IReadOnlyList<NodeDocument> Nodes { get; init; }
 
     /// <summary>The fence operations that are not closed, oldest first.</summary>
@@ -45,6 +45,6 @@ public sealed record ClusterDocument
     /// <summary>All groups, by name.</summary>
     public required IReadOnlyList<GroupDocument> Groups { get; init; }
 
-    /// <summary>What needs a look, most urgent first, each with what to do. Empty when the cluster is healthy.</summary>
+    /// <summary>What needs attention, most urgent first, each with a remedy. Empty when the cluster is healthy.</summary>
     public required IReadOnlyList<AttentionDocument> Attention { get; init; }
 }

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Cluster.Api.Contract;
 
-/// <summary>What shows that a node is stopped, in ascending strength.</summary>
+/// <summary>Evidence that a node is stopped, in ascending strength.</summary>
 [JsonConverter(typeof(KebabCaseConverter<Evidence>))]
 public enum Evidence
 {

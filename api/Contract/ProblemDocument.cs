@@ -2,13 +2,13 @@ using System.Text.Json.Serialization;
 
 namespace Cluster.Api.Contract;
 
-/// <summary>An error, as RFC 9457 has it.</summary>
+/// <summary>An error, as defined by RFC 9457.</summary>
 public sealed record ProblemDocument
 {
-    /// <summary>What kind of problem it is: one of <see cref="ProblemTypes"/>. Programs decide by this, not by the words.</summary>
+    /// <summary>The kind of problem, as <c>urn:cluster:problem:NAME</c>. Programs should branch on this, not on the text.</summary>
     public required string Type { get; init; }
 
-    /// <summary>The same in a few words.</summary>
+    /// <summary>A short summary of the type.</summary>
     public required string Title { get; init; }
 
     /// <summary>The HTTP status.</summary>
@@ -17,14 +17,14 @@ public sealed record ProblemDocument
     /// <summary>What was asked, what is wrong and what to do.</summary>
     public required string Detail { get; init; }
 
-    /// <summary>The path that was asked for.</summary>
+    /// <summary>The requested path.</summary>
     public string? Instance { get; init; }
 
-    /// <summary>With <see cref="ProblemTypes.EventsTrimmed"/>: events up to this position are gone; read <c>/v1/cluster</c> and go on from there.</summary>
+    /// <summary>With <c>events-trimmed</c>: events up to this position are gone; read <c>/v1/cluster</c> and continue from there.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? TrimmedThrough { get; init; }
 
-    /// <summary>With <see cref="ProblemTypes.Internal"/>: finds the fault in the daemon's log.</summary>
+    /// <summary>With <c>internal</c>: identifies the error in the daemon's log.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Trace { get; init; }
 }

@@ -14,50 +14,53 @@ public sealed record QuorumDocument
     /// <summary>The consensus term.</summary>
     public required ulong Term { get; init; }
 
-    /// <summary>The part that the answering node plays.</summary>
+    /// <summary>The answering node's consensus role.</summary>
     public required ConsensusRole Role { get; init; }
 
-    /// <summary>What all votes count together.</summary>
+    /// <summary>The total weight of all votes.</summary>
     public required int Votes { get; init; }
 
     /// <summary>How many votes make a majority: more than half.</summary>
     public required int Majority { get; init; }
 
-    /// <summary>What the votes of voters that are up count together.</summary>
+    /// <summary>The total vote weight of the voters that are up.</summary>
     public int VotesUp { get; init; }
 
     /// <summary>How many voters are up.</summary>
     public required int VotersUp { get; init; }
 
-    /// <summary>The nodes that vote, by number; while that is being changed, those that stay or come.</summary>
+    /// <summary>The voters, ordered by id; during a change of voters, those of the new configuration.</summary>
     public IReadOnlyList<string> Voters { get; init; } = [];
 
-    /// <summary>While it is being changed who votes: those that voted before, whose majority is needed too. Empty otherwise.</summary>
+    /// <summary>During a change of voters: the previous voters, whose majority is also required. Empty otherwise.</summary>
     public IReadOnlyList<string> Outgoing { get; init; } = [];
 
-    /// <summary>The nodes that get everything and do not vote.</summary>
+    /// <summary>The nodes that replicate everything and do not vote.</summary>
     public IReadOnlyList<string> Learners { get; init; } = [];
 
     /// <summary>
-    /// Wait-for-all: the nodes that were not seen since the whole cluster started, without which nothing is granted. Only the leader knows; empty when nobody is waited for.
+    /// Wait-for-all: the nodes not seen since the cold start, without which nothing is granted. Known only to the leader; empty
+    /// if no node is awaited.
     /// </summary>
     public IReadOnlyList<string> Missing { get; init; } = [];
 
     /// <summary>
-    /// The nodes of which nobody has heard since the cluster was last assembled, and which the settings leave to an operator. Only the leader knows.
+    /// The nodes not seen since the cluster last assembled, which the settings leave to an operator. Known only to the leader.
     /// </summary>
     public IReadOnlyList<string> LeftToOperator { get; init; } = [];
 
-    /// <summary>Why who votes could not be changed as it should be; absent when nothing is held up. Only the leader knows.</summary>
+    /// <summary>Why a pending change of voters is blocked; absent if none is. Known only to the leader.</summary>
     public string? VotersHeldUp { get; init; }
 
     /// <summary>
-    /// Why the answering node takes no part in the cluster yet: its data folder is empty, and may be that of a voter that has lost it. Absent when it takes part.
+    /// Why the answering node does not participate yet: its data folder is empty, and it may be a voter that lost its data.
+    /// Absent once it participates.
     /// </summary>
     public string? WaitsToTakePart { get; init; }
 
     /// <summary>
-    /// The voters that have come back with an empty data folder: their votes count for nothing until they have been brought in anew. Only the leader knows.
+    /// The voters that came back with an empty data folder: their votes do not count until they have been brought in again.
+    /// Known only to the leader.
     /// </summary>
     public IReadOnlyList<string> VotersWithoutLog { get; init; } = [];
 
@@ -78,11 +81,11 @@ public sealed record QuorumDocument
 }
 
 /// <summary>A node's right to act as a member. It ends by that node's own clock.</summary>
-/// <param name="Held">Whether it runs at this moment.</param>
+/// <param name="Held">Whether it is valid at this moment.</param>
 /// <param name="RemainingMs">Milliseconds until it ends; 0 when it is not held.</param>
 public sealed record LeaseDocument(bool Held, long RemainingMs);
 
-/// <summary>A node's part in the replicated log.</summary>
+/// <summary>A node's role in the replicated log.</summary>
 [JsonConverter(typeof(KebabCaseConverter<ConsensusRole>))]
 public enum ConsensusRole
 {

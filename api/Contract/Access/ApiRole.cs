@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Cluster.Api.Contract;
 
-/// <summary>What somebody may do through the API. Each may do what those before it may.</summary>
+/// <summary>A caller's role in the API. Each role includes the ones before it.</summary>
 [JsonConverter(typeof(KebabCaseConverter<ApiRole>))]
 public enum ApiRole
 {

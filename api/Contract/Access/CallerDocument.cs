@@ -1,6 +1,6 @@
 namespace Cluster.Api.Contract;
 
-/// <summary>Who asks, as the API knows it.</summary>
-/// <param name="Name">The name of the token's or the certificate's bearer; absent when nothing proves one.</param>
-/// <param name="Role">What the caller may do.</param>
+/// <summary>The caller's identity.</summary>
+/// <param name="Name">The name in the caller's token or certificate; absent for a caller without one.</param>
+/// <param name="Role">The caller's role.</param>
 public sealed record CallerDocument(string? Name, ApiRole Role);

@@ -18,7 +18,7 @@ public sealed record CloudEvent
     /// <summary>What it happened to, e.g. <c>nodes/n3</c>.</summary>
     public required string Subject { get; init; }
 
-    /// <summary>Wall clock of the node that proposed it (UTC), for people: the order is given by the id.</summary>
+    /// <summary>Wall-clock time (UTC) of the node that proposed it, for display only: the id defines the order.</summary>
     public required DateTime Time { get; init; }
 
     /// <summary>Always <c>application/json</c>.</summary>

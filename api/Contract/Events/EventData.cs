@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Cluster.Api.Contract;
 
-/// <summary>What happened, in detail. The <c>kind</c> says which of the documents it is.</summary>
+/// <summary>The event's details. <c>kind</c> selects the schema.</summary>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "kind")]
 [JsonDerivedType(typeof(NodeUpData), "node-up")]
 [JsonDerivedType(typeof(NodeDownData), "node-down")]

@@ -2,37 +2,37 @@ using System.Text.Json.Serialization;
 
 namespace Cluster.Api.Contract;
 
-/// <summary>A fencing plug-in, or a program of a family, as it describes itself.</summary>
+/// <summary>The metadata of a fencing plug-in, or of one of its programs.</summary>
 public sealed record FenceAgentDocument
 {
-    /// <summary>The word that devices use for it.</summary>
+    /// <summary>The name by which devices refer to it.</summary>
     public required string Agent { get; init; }
 
-    /// <summary>Where this document is found.</summary>
+    /// <summary>This document's URL.</summary>
     public required string Url { get; init; }
 
     /// <summary>One sentence.</summary>
     public required string Summary { get; init; }
 
-    /// <summary>By what means it stops its targets.</summary>
+    /// <summary>How it stops its targets.</summary>
     public required FenceAgentMeans Means { get; init; }
 
-    /// <summary>What it can be asked for: off, on, status, monitor.</summary>
+    /// <summary>The actions that it supports: off, on, status, monitor.</summary>
     public required IReadOnlyList<string> Actions { get; init; }
 
-    /// <summary>What a device sets, in the order in which people should read it.</summary>
+    /// <summary>Its device parameters, in display order.</summary>
     public required IReadOnlyList<FenceParameterDocument> Parameters { get; init; }
 
-    /// <summary>Whether a device may set parameters that are not listed, because each member of a family brings its own: ask for the member.</summary>
+    /// <summary>Whether a device may set unlisted parameters, because each of the plug-in's programs has its own: query the program.</summary>
     public bool AcceptsOtherParameters { get; init; }
 
-    /// <summary>Whether it can name the targets that its device knows.</summary>
+    /// <summary>Whether it can list its device's targets.</summary>
     public bool CanList { get; init; }
 
-    /// <summary>Whether a joining node must be let in again before it may hold anything.</summary>
+    /// <summary>Whether a joining node must be unfenced before it may hold anything.</summary>
     public bool UnfencesAtJoin { get; init; }
 
-    /// <summary>Whether letting in must be carried out by the target itself.</summary>
+    /// <summary>Whether unfencing must run on the target itself.</summary>
     public bool OnRunsOnTarget { get; init; }
 }
 
@@ -42,7 +42,7 @@ public sealed record FenceParameterDocument
     /// <summary>Its name.</summary>
     public required string Name { get; init; }
 
-    /// <summary>What its values look like.</summary>
+    /// <summary>The format of its values.</summary>
     public required FenceParameterForm Form { get; init; }
 
     /// <summary>One sentence.</summary>
@@ -57,17 +57,17 @@ public sealed record FenceParameterDocument
     /// <summary>The value when it is not set; absent for none.</summary>
     public string? Default { get; init; }
 
-    /// <summary>The words that it may be; empty when it is no choice.</summary>
+    /// <summary>The allowed values; empty if it is not a choice.</summary>
     public IReadOnlyList<string> Choices { get; init; } = [];
 
     /// <summary>Whether it is kept for old configurations only.</summary>
     public bool Deprecated { get; init; }
 
-    /// <summary>What to write instead; absent for nothing.</summary>
+    /// <summary>The parameter that replaces it; absent if there is none.</summary>
     public string? ReplacedBy { get; init; }
 }
 
-/// <summary>What the values of a parameter look like.</summary>
+/// <summary>The format of a parameter's values.</summary>
 [JsonConverter(typeof(KebabCaseConverter<FenceParameterForm>))]
 public enum FenceParameterForm
 {
@@ -87,7 +87,7 @@ public enum FenceParameterForm
     Choice,
 }
 
-/// <summary>By what means an agent stops its targets.</summary>
+/// <summary>How an agent stops its targets.</summary>
 [JsonConverter(typeof(KebabCaseConverter<FenceAgentMeans>))]
 public enum FenceAgentMeans
 {
@@ -108,5 +108,5 @@ public enum FenceAgentMeans
 }
 
 /// <summary>The fencing plug-ins of the answering node's daemon.</summary>
-/// <param name="Agents">By word.</param>
+/// <param name="Agents">Ordered by name.</param>
 public sealed record FenceAgentList(IReadOnlyList<FenceAgentDocument> Agents);

@@ -14,29 +14,29 @@ public sealed record FenceAttemptDocument
     /// <summary>The fencing level.</summary>
     public required int Level { get; init; }
 
-    /// <summary>What was ordered.</summary>
+    /// <summary>The action ordered.</summary>
     public required FenceAttemptAction Action { get; init; }
 
-    /// <summary>The devices that were ordered, all of them; empty for a level of the executor's own file.</summary>
+    /// <summary>All devices that were ordered to act; empty for a level from the executor's configuration file.</summary>
     public IReadOnlyList<string> Devices { get; init; } = [];
 
-    /// <summary>How long the executor waited before anything was done, in milliseconds, as the leader drew it.</summary>
+    /// <summary>The executor's delay before the action, in milliseconds, as the leader chose it.</summary>
     public long DelayMs { get; init; }
 
-    /// <summary>Where it stands.</summary>
+    /// <summary>Its state.</summary>
     public required FenceAttemptState State { get; init; }
 
     /// <summary>What it observed.</summary>
     public required Evidence Evidence { get; init; }
 
     /// <summary>
-    /// A stable word for the failure: <c>unreachable</c>, <c>authentication</c>, <c>privilege</c>, <c>still-on</c>, <c>timed-out</c>,
-    /// <c>configuration</c>, <c>device</c>, <c>wrong-target</c>, <c>needs-human</c>, <c>plug-in-fault</c> (the plug-in broke down) or <c>unknown</c> (nobody was left to report); absent when it did
-    /// not fail.
+    /// A stable failure code: <c>unreachable</c>, <c>authentication</c>, <c>privilege</c>, <c>still-on</c>, <c>timed-out</c>,
+    /// <c>configuration</c>, <c>device</c>, <c>wrong-target</c>, <c>needs-human</c>, <c>plug-in-fault</c> (the plug-in itself
+    /// failed) or <c>unknown</c> (no node was left to report); absent if it did not fail.
     /// </summary>
     public string? Failure { get; init; }
 
-    /// <summary>One sentence for people; absent while it runs.</summary>
+    /// <summary>A human-readable sentence; absent while it runs.</summary>
     public string? Detail { get; init; }
 
     /// <summary>The devices used; absent while it runs.</summary>
@@ -49,7 +49,7 @@ public sealed record FenceAttemptDocument
     public long? TookMs { get; init; }
 }
 
-/// <summary>What a fence attempt orders.</summary>
+/// <summary>The action of a fence attempt.</summary>
 [JsonConverter(typeof(KebabCaseConverter<FenceAttemptAction>))]
 public enum FenceAttemptAction
 {
@@ -60,7 +60,7 @@ public enum FenceAttemptAction
     On,
 }
 
-/// <summary>Where a fence attempt stands.</summary>
+/// <summary>The state of a fence attempt.</summary>
 [JsonConverter(typeof(KebabCaseConverter<FenceAttemptState>))]
 public enum FenceAttemptState
 {

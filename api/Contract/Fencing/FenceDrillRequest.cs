@@ -6,10 +6,10 @@ namespace Cluster.Api.Contract;
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 public sealed record FenceDrillRequest
 {
-    /// <summary>The level to prove, 1 to 9; the node's first level if left out.</summary>
+    /// <summary>The level to prove, 1 to 9. Default: the node's first level.</summary>
     public int? Level { get; init; }
 
-    /// <summary>Why; it stays in the ledger. At most 400 characters.</summary>
+    /// <summary>The reason, recorded in the ledger. At most 400 characters.</summary>
     public string? Reason { get; init; }
 
     /// <summary>Who asks.</summary>
@@ -18,9 +18,9 @@ public sealed record FenceDrillRequest
     /// <summary>The incarnation that is meant; refused if the node has restarted since.</summary>
     public ulong? Incarnation { get; init; }
 
-    /// <summary>How long lock managers may take to leave the node, 1 to 86400; 120 if left out.</summary>
+    /// <summary>How long lock managers may take to leave the node, 1 to 86400. Default: 120.</summary>
     public int? DrainTimeoutSeconds { get; init; }
 
-    /// <summary>How long the fenced node may take to rejoin, 1 to 86400; 900 if left out.</summary>
+    /// <summary>How long the fenced node may take to rejoin, 1 to 86400. Default: 900.</summary>
     public int? BootTimeoutSeconds { get; init; }
 }

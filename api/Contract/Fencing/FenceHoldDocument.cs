@@ -2,12 +2,12 @@ using System.Text.Json.Serialization;
 
 namespace Cluster.Api.Contract;
 
-/// <summary>Why a fence operation does not go on by itself.</summary>
-/// <param name="Cause">In one word.</param>
-/// <param name="Detail">In a sentence.</param>
+/// <summary>Why a fence operation is held.</summary>
+/// <param name="Cause">The cause, as a code.</param>
+/// <param name="Detail">A human-readable sentence.</param>
 public sealed record FenceHoldDocument(FenceHoldCause Cause, string Detail);
 
-/// <summary>Why a fence operation does not go on by itself.</summary>
+/// <summary>Why a fence operation is held.</summary>
 [JsonConverter(typeof(KebabCaseConverter<FenceHoldCause>))]
 public enum FenceHoldCause
 {

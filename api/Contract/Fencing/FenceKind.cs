@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Cluster.Api.Contract;
 
-/// <summary>What a fence operation is to do.</summary>
+/// <summary>The kind of a fence operation.</summary>
 [JsonConverter(typeof(KebabCaseConverter<FenceKind>))]
 public enum FenceKind
 {

@@ -6,16 +6,16 @@ public sealed record FenceOperationDocument
     /// <summary>The log index that opened it.</summary>
     public required ulong Id { get; init; }
 
-    /// <summary>Where this document is found.</summary>
+    /// <summary>This document's URL.</summary>
     public required string Url { get; init; }
 
     /// <summary>The target's name.</summary>
     public required string Node { get; init; }
 
-    /// <summary>The life of the target that is to end.</summary>
+    /// <summary>The target's incarnation to fence.</summary>
     public required ulong Incarnation { get; init; }
 
-    /// <summary>What it is to do.</summary>
+    /// <summary>The kind of operation.</summary>
     public required FenceKind Kind { get; init; }
 
     /// <summary>Why.</summary>
@@ -24,7 +24,7 @@ public sealed record FenceOperationDocument
     /// <summary>Who asked: <c>cluster</c>, or an operator.</summary>
     public required string Requester { get; init; }
 
-    /// <summary>Where it stands.</summary>
+    /// <summary>Its current phase.</summary>
     public required FenceOperationPhase Phase { get; init; }
 
     /// <summary>
@@ -32,13 +32,13 @@ public sealed record FenceOperationDocument
     /// </summary>
     public string? Result { get; init; }
 
-    /// <summary>Why it does not go on by itself; absent when it does.</summary>
+    /// <summary>Why it is held; absent if it is not.</summary>
     public FenceHoldDocument? Held { get; init; }
 
-    /// <summary>Who let it go on when it was held back; absent when nobody did.</summary>
+    /// <summary>Who overrode a hold; absent without an override.</summary>
     public string? OverriddenBy { get; init; }
 
-    /// <summary>Why; absent when nobody did.</summary>
+    /// <summary>The reason for the override; absent without one.</summary>
     public string? OverrideReason { get; init; }
 
     /// <summary>The strongest evidence gathered.</summary>

@@ -1,6 +1,6 @@
 namespace Cluster.Api.Contract;
 
 /// <summary>Fence operations, oldest first.</summary>
-/// <param name="Operations">At most as many as were asked for.</param>
-/// <param name="Next">Give this as <c>cursor</c> for those that follow; absent at the end.</param>
+/// <param name="Operations">At most the requested number.</param>
+/// <param name="Next">Pass this as <c>cursor</c> for the next page; absent on the last page.</param>
 public sealed record FenceOperationPage(IReadOnlyList<FenceOperationDocument> Operations, string? Next);

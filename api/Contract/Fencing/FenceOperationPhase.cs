@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Cluster.Api.Contract;
 
-/// <summary>Where a fence operation stands.</summary>
+/// <summary>The phase of a fence operation.</summary>
 [JsonConverter(typeof(KebabCaseConverter<FenceOperationPhase>))]
 public enum FenceOperationPhase
 {

@@ -2,13 +2,13 @@ using System.Text.Json.Serialization;
 
 namespace Cluster.Api.Contract;
 
-/// <summary>Lets a fence operation go on that is held back, this once.</summary>
+/// <summary>Allows a held fence operation to proceed, once.</summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 public sealed record FenceOverrideRequest
 {
-    /// <summary>Who does it; it stays in the ledger. Required, at most 128 characters.</summary>
+    /// <summary>Who overrides the hold, recorded in the ledger. Required, at most 128 characters.</summary>
     public string? Who { get; init; }
 
-    /// <summary>Why; it stays in the ledger. Required, at most 512 characters.</summary>
+    /// <summary>The reason, recorded in the ledger. Required, at most 512 characters.</summary>
     public string? Reason { get; init; }
 }

@@ -1,6 +1,6 @@
 namespace Cluster.Api.Contract;
 
-/// <summary>Exactly what would be done if a node were fenced now, as the answering node sees the cluster. Nothing is done.</summary>
+/// <summary>The exact plan for fencing a node now, as the answering node sees the cluster. Nothing is changed.</summary>
 public sealed record FencePlanDocument
 {
     /// <summary>The node.</summary>
@@ -12,48 +12,49 @@ public sealed record FencePlanDocument
     /// <summary>Whether anything would be tried at all.</summary>
     public required bool Possible { get; init; }
 
-    /// <summary>Why nothing would be tried, or what it would wait for first; empty when nothing stands in the way.</summary>
+    /// <summary>Why nothing would be tried, or what the operation would wait for first; empty if there is no obstacle.</summary>
     public required IReadOnlyList<string> Obstacles { get; init; }
 
-    /// <summary>The attempts of one round, in order: the next one follows only if the one before failed. After the last one the round begins anew after a pause.</summary>
+    /// <summary>The attempts of one round, in order; each runs only if the previous one failed. After the last, the round restarts after a pause.</summary>
     public required IReadOnlyList<FencePlanStep> Steps { get; init; }
 
-    /// <summary>For each of the steps, what follows if it is the one that succeeds: switching on by the same devices; empty when nothing does.</summary>
+    /// <summary>For each step, what follows if it succeeds: powering on through the same devices; empty if nothing follows.</summary>
     public required IReadOnlyList<FencePlanStep> Then { get; init; }
 
-    /// <summary>The node leads now: one of these leads before anything is done to it. Empty when another one leads already.</summary>
+    /// <summary>If the node is the leader: leadership moves to one of these before it is fenced. Empty if another node is the leader.</summary>
     public IReadOnlyList<string> NextLeaders { get; init; } = [];
 
-    /// <summary>In two-node mode: what the other of the two does by itself once it hears nothing more of the node; absent otherwise.</summary>
+    /// <summary>In two-node mode, the fence race: what the peer does automatically once it loses contact with the node; absent otherwise.</summary>
     public FenceStandoffPlan? Standoff { get; init; }
 
     /// <summary>
-    /// How long the first attempt waits at most before its delay, in milliseconds: the node's lease must be over before anything is done to it, and another one must have been elected if it leads.
+    /// The maximum wait before the first attempt's delay, in milliseconds: the node's lease must expire first, and if it is the
+    /// leader, another must be elected.
     /// </summary>
     public long WaitBeforeMs { get; init; }
 
-    /// <summary>The longest that one whole round can take until the node is proven stopped or every level has failed, in milliseconds.</summary>
+    /// <summary>The maximum duration of one round, until the node is proven stopped or every level has failed, in milliseconds.</summary>
     public required long WorstCaseMs { get; init; }
 
     /// <summary>The pause before the second round, in milliseconds.</summary>
     public required long PauseMs { get; init; }
 
-    /// <summary>Whether the node could be fenced, as the probes say.</summary>
+    /// <summary>Whether the node could be fenced, according to the probes.</summary>
     public required FenceReadiness Readiness { get; init; }
 
-    /// <summary>What the probes say is wrong; absent when nothing is.</summary>
+    /// <summary>The problem that the probes found; absent if there is none.</summary>
     public string? Because { get; init; }
 }
 
 /// <summary>One attempt of a plan.</summary>
 /// <param name="Action">What would be ordered.</param>
 /// <param name="Level">The fencing level.</param>
-/// <param name="Devices">All at the same time; all must succeed. For a level of the daemons' own files: the answering node's.</param>
+/// <param name="Devices">Used in parallel; all must succeed. For a level from the daemons' configuration files: the answering node's devices.</param>
 /// <param name="Executor">The member that would run the agents; absent when no member could.</param>
-/// <param name="DelayMinMs">The least delay before anything is done.</param>
-/// <param name="DelayMaxMs">The greatest; the leader draws one in between.</param>
+/// <param name="DelayMinMs">The minimum delay before the action.</param>
+/// <param name="DelayMaxMs">The maximum delay; the leader picks a random value between the two.</param>
 /// <param name="DeadlineMs">How long the devices may take, tries included.</param>
-/// <param name="Sound">Whether the executor found all paths sound; absent when it has not probed them.</param>
+/// <param name="Sound">Whether the executor found all paths healthy; absent if it has not probed them.</param>
 public sealed record FencePlanStep(
     FenceAttemptAction Action,
     int Level,
@@ -64,18 +65,19 @@ public sealed record FencePlanStep(
     long DeadlineMs,
     bool? Sound)
 {
-    /// <summary>Who runs them in place of the executor if another than the first of the next leaders leads then.</summary>
+    /// <summary>Who runs the agents instead if the new leader is not the first of the next leaders.</summary>
     public IReadOnlyList<string> OtherExecutors { get; init; } = [];
 }
 
 /// <summary>
-/// What one of two nodes does by itself when it hears nothing more of the other: because the link is cut, because the other hangs, or because it was just switched off and nobody is left to
-/// record that with. With the proof it goes on alone.
+/// The fence race of two nodes: what one does automatically when it loses contact with its peer, because the link is cut, the
+/// peer hangs, or the peer was just powered off and no majority is left to record that. With proof that the peer is stopped, it
+/// continues alone.
 /// </summary>
 /// <param name="By">The node that does it.</param>
 /// <param name="FirstTurn">Whether it has the first turn; else it waits for the other side's.</param>
-/// <param name="SilenceMs">For how long it hears nothing before, in milliseconds.</param>
+/// <param name="SilenceMs">How long the peer must be silent first, in milliseconds.</param>
 /// <param name="TurnDelayMs">How long it then waits for the other side's turn.</param>
 /// <param name="Steps">Its attempts, in order.</param>
-/// <param name="WorstCaseMs">The longest from the last sign of life until the other is proven stopped or every level has failed.</param>
+/// <param name="WorstCaseMs">The maximum time from the last contact until the peer is proven stopped or every level has failed.</param>
 public sealed record FenceStandoffPlan(string By, bool FirstTurn, long SilenceMs, long TurnDelayMs, IReadOnlyList<FencePlanStep> Steps, long WorstCaseMs);

@@ -4,9 +4,9 @@ namespace Cluster.Api.Contract;
 
 /// <summary>Whether a node could be fenced now.</summary>
 /// <param name="Node">Its name.</param>
-/// <param name="Readiness">In one word.</param>
-/// <param name="Because">In a sentence; absent when it is ready.</param>
-/// <param name="Paths">What each member found when it last probed each way, by device and member; of devices in daemons' own files only what the answering node found.</param>
+/// <param name="Readiness">Its readiness.</param>
+/// <param name="Because">Why it is not ready; absent if it is ready.</param>
+/// <param name="Paths">Each member's last probe of each path, by device and member. For devices from configuration files, only the answering node's probes.</param>
 public sealed record FenceReadinessDocument(string Node, FenceReadiness Readiness, string? Because, IReadOnlyList<FencePathDocument> Paths)
 {
     /// <summary>Its fencing levels, and when a drill last proved each; absent from a daemon that knows no drills.</summary>
@@ -33,7 +33,7 @@ public enum FenceReadiness
     NotReady,
 }
 
-/// <summary>What a member found when it probed a way to a node.</summary>
+/// <summary>The result of one member's probe of a fence path to a node.</summary>
 public sealed record FencePathDocument
 {
     /// <summary>The node that would be fenced.</summary>
@@ -45,16 +45,16 @@ public sealed record FencePathDocument
     /// <summary>The member that probed.</summary>
     public required string From { get; init; }
 
-    /// <summary>Whether it would work.</summary>
+    /// <summary>Whether the path is healthy, so that fencing would work.</summary>
     public required bool Sound { get; init; }
 
-    /// <summary>A stable word for what is wrong, as in a fence attempt; absent when nothing is.</summary>
+    /// <summary>A stable failure code, as in a fence attempt; absent if nothing is wrong.</summary>
     public string? Failure { get; init; }
 
-    /// <summary>One sentence; absent when there is nothing to say.</summary>
+    /// <summary>A human-readable sentence; absent if there is nothing to report.</summary>
     public string? Detail { get; init; }
 
-    /// <summary>What the device says it belongs to; absent when it does not say.</summary>
+    /// <summary>The machine identity that the device reports; absent if it reports none.</summary>
     public string? SeenIdentity { get; init; }
 
     /// <summary>When it was found (UTC).</summary>
@@ -68,22 +68,22 @@ public sealed record FencePathDocument
 }
 
 /// <summary>Whether the nodes could be fenced now.</summary>
-/// <param name="Nodes">All of them, by number.</param>
+/// <param name="Nodes">All nodes, ordered by id.</param>
 public sealed record FenceReadinessList(IReadOnlyList<FenceReadinessDocument> Nodes);
 
-/// <summary>What the answering node found when it probed a device just now.</summary>
+/// <summary>The result of a probe that the answering node just ran.</summary>
 /// <param name="Device">Its name.</param>
-/// <param name="Paths">One for each target that was asked about; empty when an action or a probe was at the device at that moment.</param>
+/// <param name="Paths">One for each requested target; empty if the device was busy with an action or another probe.</param>
 public sealed record FenceProbeDocument(string Device, IReadOnlyList<FencePathDocument> Paths);
 
-/// <summary>The targets that a device says it has.</summary>
+/// <summary>The targets that a device reports.</summary>
 /// <param name="Device">Its name.</param>
 /// <param name="Targets">In the device's order.</param>
 public sealed record FenceTargetListDocument(string Device, IReadOnlyList<FenceListedTarget> Targets);
 
 /// <summary>A target as its device knows it.</summary>
-/// <param name="Plug">What it is called at the device.</param>
+/// <param name="Plug">Its name at the device.</param>
 /// <param name="Alias">Another name that the device knows it by; absent for none.</param>
-/// <param name="Node">The node that it is taken for; absent for none.</param>
-/// <param name="PoweredOn">Whether it is on; absent when the device does not say.</param>
+/// <param name="Node">The node that it maps to; absent if there is none.</param>
+/// <param name="PoweredOn">Whether it is powered on; absent if the device does not report that.</param>
 public sealed record FenceListedTarget(string Plug, string? Alias, string? Node, bool? PoweredOn);

@@ -5,7 +5,7 @@ namespace Cluster.Api.Contract;
 /// <summary>The watchdog of the answering node's machine.</summary>
 public sealed record WatchdogDocument
 {
-    /// <summary>What its driver says it is.</summary>
+    /// <summary>The identity that its driver reports.</summary>
     public required string Identity { get; init; }
 
     /// <summary>After how many milliseconds without being petted it resets the machine.</summary>
@@ -14,7 +14,7 @@ public sealed record WatchdogDocument
     /// <summary>How many milliseconds ago it was petted.</summary>
     public required long SincePetMs { get; init; }
 
-    /// <summary>How many milliseconds are left before it resets the machine if nobody pets it.</summary>
+    /// <summary>The milliseconds left until it resets the machine, unless it is petted.</summary>
     public required long MarginMs { get; init; }
 
     /// <summary>Whether it is being petted.</summary>
@@ -26,7 +26,7 @@ public sealed record WatchdogDocument
     /// <summary>How many poison-pill devices are configured; absent for none.</summary>
     public int? PillDevices { get; init; }
 
-    /// <summary>How many of them were read lately; absent when there are none.</summary>
+    /// <summary>How many of them were read recently; absent if there are none.</summary>
     public int? PillDevicesRead { get; init; }
 }
 

@@ -8,22 +8,22 @@ public sealed record GroupDocument
     /// <summary>Its name.</summary>
     public required string Name { get; init; }
 
-    /// <summary>Where this document is found.</summary>
+    /// <summary>This document's URL.</summary>
     public required string Url { get; init; }
 
-    /// <summary>Where it stands.</summary>
+    /// <summary>Its state.</summary>
     public required GroupState State { get; init; }
 
-    /// <summary>The newest generation that was started; it never goes back.</summary>
+    /// <summary>The newest generation that was started; it never decreases.</summary>
     public required ulong Generation { get; init; }
 
-    /// <summary>The weakest evidence that lets it go on without a member's node.</summary>
+    /// <summary>The weakest evidence that lets it continue without a member's node.</summary>
     public required Evidence RequiredEvidence { get; init; }
 
     /// <summary>How long a member may take to acknowledge a generation, in milliseconds: the group's own, or the cluster's setting.</summary>
     public long AckDeadlineMs { get; init; }
 
-    /// <summary>What becomes of a member that takes longer: <c>expel</c> or <c>fence</c>.</summary>
+    /// <summary>What happens to a member that takes longer: <c>expel</c> or <c>fence</c>.</summary>
     public string LateMember { get; init; } = "expel";
 
     /// <summary>The members, by slot.</summary>
@@ -36,7 +36,7 @@ public sealed record GroupDocument
     public required IReadOnlyList<string> WaitsFor { get; init; }
 }
 
-/// <summary>Where a group stands.</summary>
+/// <summary>The state of a group.</summary>
 [JsonConverter(typeof(KebabCaseConverter<GroupState>))]
 public enum GroupState
 {

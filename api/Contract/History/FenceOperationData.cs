@@ -1,7 +1,7 @@
 namespace Cluster.Api.Contract;
 
 /// <summary>
-/// An operation of the fence ledger as one entry of the history, where events do not tell it. What is to be done is called <c>fenceKind</c>, as in events of fencing.
+/// A fence operation as one history entry, where no events cover it. Its kind is in <c>fenceKind</c>, as in fencing events.
 /// </summary>
 public sealed record FenceOperationData : HistoryEntryData
 {
@@ -11,10 +11,10 @@ public sealed record FenceOperationData : HistoryEntryData
     /// <summary>The target's name.</summary>
     public required string Node { get; init; }
 
-    /// <summary>The life of the target that is to end.</summary>
+    /// <summary>The target's incarnation to fence.</summary>
     public required ulong Incarnation { get; init; }
 
-    /// <summary>What it is to do.</summary>
+    /// <summary>The kind of operation.</summary>
     public required FenceKind FenceKind { get; init; }
 
     /// <summary>Why.</summary>
@@ -23,19 +23,19 @@ public sealed record FenceOperationData : HistoryEntryData
     /// <summary>Who asked: <c>cluster</c>, or an operator.</summary>
     public required string Requester { get; init; }
 
-    /// <summary>Where it stands.</summary>
+    /// <summary>Its current phase.</summary>
     public required FenceOperationPhase Phase { get; init; }
 
     /// <summary>How it ended; absent while it is open.</summary>
     public string? Result { get; init; }
 
-    /// <summary>Why it does not go on by itself; absent when it does.</summary>
+    /// <summary>Why it is held; absent if it is not.</summary>
     public FenceHoldDocument? Held { get; init; }
 
-    /// <summary>Who let it go on when it was held back; absent when nobody did.</summary>
+    /// <summary>Who overrode a hold; absent without an override.</summary>
     public string? OverriddenBy { get; init; }
 
-    /// <summary>Why; absent when nobody did.</summary>
+    /// <summary>The reason for the override; absent without one.</summary>
     public string? OverrideReason { get; init; }
 
     /// <summary>The strongest evidence gathered.</summary>

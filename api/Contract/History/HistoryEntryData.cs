@@ -1,4 +1,4 @@
 namespace Cluster.Api.Contract;
 
-/// <summary>What only the history tells: no event of the cluster's order, so streams and hooks never see it.</summary>
+/// <summary>An entry that exists only in the history. It is not a cluster event, so streams and hooks never see it.</summary>
 public abstract record HistoryEntryData : EventData;

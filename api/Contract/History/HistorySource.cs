@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Cluster.Api.Contract;
 
-/// <summary>Who tells the history.</summary>
+/// <summary>Where history entries come from.</summary>
 [JsonConverter(typeof(KebabCaseConverter<HistorySource>))]
 public enum HistorySource
 {

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Cluster.Api.Contract;
 
-/// <summary>All that a machine needs to become a node: it was admitted, and its daemon may be started with this.</summary>
+/// <summary>Everything that an admitted machine needs to start its daemon.</summary>
 public sealed record JoinDocument
 {
     /// <summary>The cluster's id.</summary>
@@ -11,10 +11,10 @@ public sealed record JoinDocument
     /// <summary>The node as it was admitted.</summary>
     public required NodeDocument Node { get; init; }
 
-    /// <summary>The nodes that the cluster began with, all of them, removed ones too: every node begins with the same.</summary>
+    /// <summary>All of the cluster's initial members, including removed ones: every node starts from the same list.</summary>
     public required IReadOnlyList<JoinPeer> Founders { get; init; }
 
-    /// <summary>The nodes that there are now.</summary>
+    /// <summary>The current nodes.</summary>
     public required IReadOnlyList<JoinPeer> Peers { get; init; }
 
     /// <summary>Whether the links between nodes are secured.</summary>
@@ -29,14 +29,14 @@ public sealed record JoinDocument
     /// <summary>The node's certificate in PEM, when one was asked for and the answering node holds the CA's key.</summary>
     public string? Certificate { get; init; }
 
-    /// <summary>What the machine needs so that its daemon can fence others, and be fenced; absent from daemons that do not say.</summary>
+    /// <summary>What the machine needs to fence other nodes and to be fenced; absent from daemons that do not report it.</summary>
     public JoinFencing? Fencing { get; init; }
 }
 
-/// <summary>A node as another one needs to know it.</summary>
-/// <param name="Id">Its number.</param>
+/// <summary>A peer's identity and addresses.</summary>
+/// <param name="Id">Its node id.</param>
 /// <param name="Name">Its name.</param>
-/// <param name="Addresses">Where it is reached, the preferred one first; empty when nobody knows any more.</param>
+/// <param name="Addresses">Its addresses, the preferred one first; empty if they are no longer known.</param>
 public sealed record JoinPeer(uint Id, string Name, IReadOnlyList<string> Addresses);
 
 /// <summary>How the links between nodes are secured.</summary>

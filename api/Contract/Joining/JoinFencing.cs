@@ -1,18 +1,18 @@
 namespace Cluster.Api.Contract;
 
-/// <summary>What is not the cluster's but each machine's own, as the node has it that answered. Nothing of it is copied by itself: a watchdog that is armed by surprise resets machines.</summary>
+/// <summary>The answering node's machine-specific fencing configuration. It is never copied automatically: an unexpectedly armed watchdog resets machines.</summary>
 public sealed record JoinFencing
 {
     /// <summary>The node that answered.</summary>
     public required string From { get; init; }
 
-    /// <summary>The cluster's fence devices that name the new node; empty: nothing could stop it.</summary>
+    /// <summary>The cluster's fence devices that target the new node; if empty, nothing could fence it.</summary>
     public required IReadOnlyList<string> Devices { get; init; }
 
     /// <summary>References to secrets that the cluster's fence devices need on every member, never the secrets.</summary>
     public required IReadOnlyList<string> Secrets { get; init; }
 
-    /// <summary>Nodes that are fenced only by devices of that daemon's own file; where another daemon leads, its own file counts.</summary>
+    /// <summary>Nodes that only devices in that daemon's configuration file can fence. If another daemon is the leader, its own file applies.</summary>
     public required IReadOnlyList<string> FileTargets { get; init; }
 
     /// <summary>The folder from which that daemon loads fencing plug-ins; absent when it loads none.</summary>

@@ -3,8 +3,8 @@ using System.Text.Json.Serialization;
 namespace Cluster.Api.Contract;
 
 /// <summary>
-/// Asks to be admitted as a node, with a join token or with a certificate that the cluster's CA has signed. Asked twice alike it is answered alike,
-/// and a token is used up once.
+/// Requests admission as a node, with a join token or a certificate signed by the cluster's CA. An identical request gets the
+/// same response, and uses the token only once.
 /// </summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 public sealed record JoinRequest
@@ -15,10 +15,13 @@ public sealed record JoinRequest
     /// <summary>Instead of a token: the node's certificate, in PEM.</summary>
     public string? Certificate { get; init; }
 
-    /// <summary>With <see cref="Certificate"/>: when it was signed, in Unix seconds.</summary>
+    /// <summary>With <c>certificate</c>: when it was signed, in Unix seconds.</summary>
     public long? SignedAt { get; init; }
 
-    /// <summary>With <see cref="Certificate"/>: <c>SignedText()</c> signed with the certificate's key (ECDSA with SHA-256), in base64.</summary>
+    /// <summary>
+    /// With <c>certificate</c>: a signature by its key (ECDSA with SHA-256), in base64. It covers five lines, joined by line feeds:
+    /// <c>cluster join</c>, the name, the addresses joined by commas, <c>arbiter</c> or an empty line, and <c>signedAt</c>.
+    /// </summary>
     public string? Signature { get; init; }
 
     /// <summary>The node's name. Required; 1 to 63 of a-z 0-9 -, beginning with a letter or digit.</summary>
@@ -27,10 +30,10 @@ public sealed record JoinRequest
     /// <summary>Where the other nodes reach it, <c>host:port</c>, the preferred one first. Required, at most 8.</summary>
     public IReadOnlyList<string>? Addresses { get; init; }
 
-    /// <summary>Whether it votes and holds no lock manager. Left out: false.</summary>
+    /// <summary>Whether it votes but runs no lock manager. Default: false.</summary>
     public bool? Arbiter { get; init; }
 
-    /// <summary>What is to be noted about it, by key.</summary>
+    /// <summary>Its labels, by key.</summary>
     public IReadOnlyDictionary<string, string>? Labels { get; init; }
 
     /// <summary>A certificate signing request (PKCS #10) in PEM, to be signed if the answering node holds the CA's key.</summary>

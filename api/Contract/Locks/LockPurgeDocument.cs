@@ -1,11 +1,11 @@
 namespace Cluster.Api.Contract;
 
-/// <summary>What became of an order to give up orphans.</summary>
+/// <summary>The result of releasing orphaned locks.</summary>
 public sealed record LockPurgeDocument
 {
-    /// <summary>How many locks were given up, over all members that were asked.</summary>
+    /// <summary>The number of locks released, over all members that were asked.</summary>
     public required int Purged { get; init; }
 
-    /// <summary>Members that did not answer, and why: they may have done it all the same, so look again. Absent when all did.</summary>
+    /// <summary>Members that did not respond, and why. They may still have released locks, so check again. Absent if all responded.</summary>
     public IReadOnlyList<string>? Missing { get; init; }
 }

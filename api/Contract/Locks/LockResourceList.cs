@@ -3,10 +3,10 @@ namespace Cluster.Api.Contract;
 /// <summary>Resources of a lock space with their locks.</summary>
 public sealed record LockResourceList
 {
-    /// <summary>Ordered by master, and at each as it has them.</summary>
+    /// <summary>Ordered by master, then in each master's own order.</summary>
     public required IReadOnlyList<LockResourceDocument> Resources { get; init; }
 
-    /// <summary>Give this as <c>cursor</c> for those that follow; absent at the end.</summary>
+    /// <summary>Pass this as <c>cursor</c> for the next page; absent on the last page.</summary>
     public string? Next { get; init; }
 
     /// <summary>Members that did not answer, and why: what they master is missing. Absent when all did.</summary>

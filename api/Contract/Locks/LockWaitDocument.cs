@@ -1,7 +1,7 @@
 namespace Cluster.Api.Contract;
 
 /// <summary>A lock that waits, and one that it waits for.</summary>
-/// <param name="Resource">What both are on.</param>
+/// <param name="Resource">The resource of both locks.</param>
 /// <param name="Waiter">The lock that waits.</param>
 /// <param name="WaiterNode">The node of its user; empty when that has left the group.</param>
 /// <param name="Wants">The mode it waits for.</param>

@@ -1,15 +1,15 @@
 namespace Cluster.Api.Contract;
 
-/// <summary>Who waits for whom in a lock space: the edges of its wait-for graph.</summary>
+/// <summary>The edges of a lock space's wait-for graph.</summary>
 public sealed record LockWaitList
 {
     /// <summary>The waits.</summary>
     public required IReadOnlyList<LockWaitDocument> Waits { get; init; }
 
-    /// <summary>Give this as <c>cursor</c> for those that follow; absent at the end.</summary>
+    /// <summary>Pass this as <c>cursor</c> for the next page; absent on the last page.</summary>
     public string? Next { get; init; }
 
-    /// <summary>True when so many wait on one resource that not all are told; absent when all are, on this page and those that follow.</summary>
+    /// <summary>True if a resource has too many waiters to list them all; absent if this page and the following ones are complete.</summary>
     public bool? Incomplete { get; init; }
 
     /// <summary>Members that did not answer, and why: waits on what they master are missing. Absent when all did.</summary>

@@ -1,8 +1,8 @@
 namespace Cluster.Api.Contract;
 
-/// <summary>What one node's daemon logs at least.</summary>
-/// <param name="Node">The node that answers: the level is its own.</param>
-/// <param name="Level">What holds now.</param>
-/// <param name="Configured">What its configuration says; it holds again when the daemon is started anew.</param>
-/// <param name="Until">When the configured level holds again by itself; absent: not before the next start.</param>
+/// <summary>The log level of one node's daemon.</summary>
+/// <param name="Node">The answering node; the level applies only to it.</param>
+/// <param name="Level">The current level.</param>
+/// <param name="Configured">The configured level, which applies again when the daemon restarts.</param>
+/// <param name="Until">When it reverts to the configured level; if absent, at the next restart.</param>
 public sealed record LogLevelDocument(string Node, LogThreshold Level, LogThreshold Configured, DateTime? Until = null);

@@ -1,11 +1,11 @@
 namespace Cluster.Api.Contract;
 
-/// <summary>A change of what one node's daemon logs.</summary>
+/// <summary>Changes the log level of one node's daemon.</summary>
 public sealed record LogLevelRequest
 {
-    /// <summary>What is to be logged at least.</summary>
+    /// <summary>The minimum log level.</summary>
     public LogThreshold? Level { get; init; }
 
-    /// <summary>For how many minutes, 1 to 1440; then the configured level holds again. Absent: until the daemon is started anew.</summary>
+    /// <summary>Revert to the configured level after this many minutes, 1 to 1440. Default: when the daemon restarts.</summary>
     public int? Minutes { get; init; }
 }

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Cluster.Api.Contract;
 
-/// <summary>How grave an event must be for its line in the log.</summary>
+/// <summary>The minimum severity of the events that are logged.</summary>
 [JsonConverter(typeof(KebabCaseConverter<LogThreshold>))]
 public enum LogThreshold
 {

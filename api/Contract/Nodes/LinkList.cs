@@ -1,5 +1,5 @@
 namespace Cluster.Api.Contract;
 
-/// <summary>The ways from the answering node to the others.</summary>
-/// <param name="Links">One for each other node, ordered by number.</param>
+/// <summary>The links from the answering node to its peers.</summary>
+/// <param name="Links">One for each peer, ordered by node id.</param>
 public sealed record LinkList(IReadOnlyList<LinkDocument> Links);

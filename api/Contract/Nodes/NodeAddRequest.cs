@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Cluster.Api.Contract;
 
-/// <summary>Admits a node by an operator's word. Its daemon then joins as any other.</summary>
+/// <summary>Adds a node as an operator. Its daemon then joins like any other.</summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 public sealed record NodeAddRequest
 {
@@ -15,15 +15,15 @@ public sealed record NodeAddRequest
     /// <summary>Where the other nodes reach it, <c>host:port</c>, the preferred one first. Required, at most 8.</summary>
     public IReadOnlyList<string>? Addresses { get; init; }
 
-    /// <summary>Its number, never used before. Left out: the next that is free.</summary>
+    /// <summary>Its node id, which must never have been used. Default: the next free id.</summary>
     public uint? Id { get; init; }
 
-    /// <summary>What its vote counts once it votes, 1 to 1000. Left out: 1.</summary>
+    /// <summary>Its vote weight once it is a voter, 1 to 1000. Default: 1.</summary>
     public uint? Votes { get; init; }
 
-    /// <summary>Whether it votes and holds no lock manager. Left out: false.</summary>
+    /// <summary>Whether it votes but runs no lock manager. Default: false.</summary>
     public bool? Arbiter { get; init; }
 
-    /// <summary>What is to be noted about it, by key.</summary>
+    /// <summary>Its labels, by key.</summary>
     public IReadOnlyDictionary<string, string>? Labels { get; init; }
 }

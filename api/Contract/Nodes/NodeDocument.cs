@@ -2,76 +2,78 @@ using System.Collections.ObjectModel;
 
 namespace Cluster.Api.Contract;
 
-/// <summary>A node of the cluster and its newest life.</summary>
+/// <summary>A node of the cluster and its latest incarnation.</summary>
 public sealed record NodeDocument
 {
-    /// <summary>Its number.</summary>
+    /// <summary>Its node id.</summary>
     public required uint Id { get; init; }
 
     /// <summary>Its name.</summary>
     public required string Name { get; init; }
 
-    /// <summary>Where this document is found.</summary>
+    /// <summary>This document's URL.</summary>
     public required string Url { get; init; }
 
-    /// <summary>Where its newest life stands.</summary>
+    /// <summary>The state of its latest incarnation.</summary>
     public required NodeState State { get; init; }
 
-    /// <summary>Its newest life: the log index of its join. 0 before the first.</summary>
+    /// <summary>Its latest incarnation: the log index of its join. 0 before the first join.</summary>
     public required ulong Incarnation { get; init; }
 
-    /// <summary>Whether it leads.</summary>
+    /// <summary>Whether it is the leader.</summary>
     public required bool Leader { get; init; }
 
-    /// <summary>Whether it votes. A node that does not is a learner: it gets everything and counts for nothing.</summary>
+    /// <summary>Whether it votes. A node that does not is a learner: it replicates everything but does not count towards quorum.</summary>
     public bool Voting { get; init; } = true;
 
-    /// <summary>What its vote counts while it votes.</summary>
+    /// <summary>Its vote weight while it is a voter.</summary>
     public int Votes { get; init; } = 1;
 
-    /// <summary>Whether it votes and holds no lock manager.</summary>
+    /// <summary>Whether it votes but runs no lock manager.</summary>
     public bool Arbiter { get; init; }
 
-    /// <summary>Whether it is one of the nodes that the cluster began with.</summary>
+    /// <summary>Whether it is one of the cluster's initial members.</summary>
     public bool Founder { get; init; }
 
     /// <summary>Where the other nodes reach it, <c>host:port</c>, the preferred one first.</summary>
     public IReadOnlyList<string> Addresses { get; init; } = [];
 
-    /// <summary>Whether it is in maintenance: the cluster does not switch it off by its own decision.</summary>
+    /// <summary>Whether it is in maintenance: the cluster does not power it off automatically.</summary>
     public bool Maintenance { get; init; }
 
     /// <summary>Whether it is being drained: lock managers on it are asked to leave their groups, and none may join.</summary>
     public bool Draining { get; init; }
 
-    /// <summary>What operators noted about it, by key.</summary>
+    /// <summary>Its labels, by key.</summary>
     public IReadOnlyDictionary<string, string> Labels { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
     /// <summary>
-    /// The version of what can be changed of it: addresses, votes, labels, maintenance, draining, arbitership. The ETag of this document, and what If-Match takes. It says nothing of its life.
+    /// The version of its editable properties: addresses, votes, labels, maintenance, draining and arbiter role. It is this
+    /// document's ETag and the value for If-Match, and does not cover the incarnation.
     /// </summary>
     public string Version { get; init; } = "";
 
-    /// <summary>The highest feature level that the daemon of this life understands.</summary>
+    /// <summary>The highest feature level that this incarnation's daemon supports.</summary>
     public uint FeatureLevel { get; init; } = 1;
 
-    /// <summary>The strongest evidence that this life is stopped.</summary>
+    /// <summary>The strongest evidence that this incarnation is stopped.</summary>
     public required Evidence Evidence { get; init; }
 
-    /// <summary>The levels of the fence devices that can fence it, in the order in which they are tried. Empty: only a human's word can.</summary>
+    /// <summary>The levels of the devices that can fence it, in the order in which they are tried. If empty, only a manual confirmation can.</summary>
     public required IReadOnlyList<int> FenceLevels { get; init; }
 
-    /// <summary>Whether it could be fenced now, as the members' probes say.</summary>
+    /// <summary>Whether it could be fenced now, according to the members' probes.</summary>
     public FenceReadiness Readiness { get; init; }
 
     /// <summary>Why it is not ready to be fenced; absent when it is, or when nothing is known.</summary>
     public string? ReadinessBecause { get; init; }
 
-    /// <summary>Whether a fence device must let it in before it may hold anything.</summary>
+    /// <summary>Whether a fence device must unfence it before it may hold anything.</summary>
     public bool AwaitsUnfencing { get; init; }
 
     /// <summary>
-    /// Within how many milliseconds after the end of its last lease its machine has been reset by its own watchdog, as this life said itself; absent when it said nothing of one.
+    /// The time after its last lease expires, in milliseconds, within which its watchdog resets the machine, as this
+    /// incarnation reported; absent if it reported no watchdog.
     /// </summary>
     public long? SelfFencingMs { get; init; }
 
@@ -81,10 +83,10 @@ public sealed record NodeDocument
     /// <summary>Why it was declared down; absent while it is up.</summary>
     public string? DownReason { get; init; }
 
-    /// <summary>Who gave a human's word that it is stopped; absent otherwise.</summary>
+    /// <summary>Who confirmed manually that it is stopped; absent otherwise.</summary>
     public string? ConfirmedBy { get; init; }
 
-    /// <summary>From where that word came; absent otherwise.</summary>
+    /// <summary>Where that confirmation came from; absent otherwise.</summary>
     public string? ConfirmedFrom { get; init; }
 
     /// <summary>When its state last changed (UTC); absent before the first join.</summary>

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Cluster.Api.Contract;
 
-/// <summary>Where a node's newest life stands.</summary>
+/// <summary>The state of a node's latest incarnation.</summary>
 [JsonConverter(typeof(KebabCaseConverter<NodeState>))]
 public enum NodeState
 {

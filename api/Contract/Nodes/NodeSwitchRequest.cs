@@ -2,13 +2,13 @@ using System.Text.Json.Serialization;
 
 namespace Cluster.Api.Contract;
 
-/// <summary>Begins or ends something on a node.</summary>
+/// <summary>Starts or ends a node's draining or maintenance.</summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 public sealed record NodeSwitchRequest
 {
     /// <summary>Who asks. Required, at most 128 characters.</summary>
     public string? Who { get; init; }
 
-    /// <summary>True begins it, false ends it. Left out: true.</summary>
+    /// <summary>True starts it, false ends it. Default: true.</summary>
     public bool? On { get; init; }
 }

@@ -2,19 +2,19 @@ using System.Text.Json.Serialization;
 
 namespace Cluster.Api.Contract;
 
-/// <summary>What a cluster survives.</summary>
+/// <summary>The failures that a cluster survives.</summary>
 public sealed record QuorumSimulationDocument
 {
-    /// <summary>The nodes that the answer is about.</summary>
+    /// <summary>The simulated nodes.</summary>
     public required IReadOnlyList<SimulatedNode> Nodes { get; init; }
 
-    /// <summary>Whether two-node mode was taken to be on.</summary>
+    /// <summary>Whether two-node mode was assumed.</summary>
     public required bool TwoNode { get; init; }
 
-    /// <summary>Whether last man standing was taken to be on.</summary>
+    /// <summary>Whether last man standing was assumed.</summary>
     public required bool LastManStanding { get; init; }
 
-    /// <summary>Whether wait-for-all was taken to be on.</summary>
+    /// <summary>Whether wait-for-all was assumed.</summary>
     public required bool WaitForAll { get; init; }
 
     /// <summary>How many nodes vote.</summary>
@@ -30,50 +30,50 @@ public sealed record QuorumSimulationDocument
     public required FailureCountDocument Simultaneous { get; init; }
 
     /// <summary>
-    /// How many voters may fail one after another, each when all that follows from the one before is over; absent when there are too many kinds of
-    /// voters to tell.
+    /// How many voters may fail one after another, each after the cluster has fully handled the previous failure; absent if
+    /// there are too many kinds of voters to compute it.
     /// </summary>
     public FailureCountDocument? Successive { get; init; }
 
     /// <summary>Every set of voters whose failure at once is survived, small ones first; absent with more than 10 voters.</summary>
     public IReadOnlyList<IReadOnlyList<string>>? Survived { get; init; }
 
-    /// <summary>The least sets of voters whose failure at once is not survived; absent with more than 10 voters.</summary>
+    /// <summary>The minimal sets of voters whose simultaneous failure is not survived; absent with more than 10 voters.</summary>
     public IReadOnlyList<IReadOnlyList<string>>? Fatal { get; init; }
 
     /// <summary>The nodes whose failure alone does harm.</summary>
     public required IReadOnlyList<SinglePointDocument> SinglePointsOfFailure { get; init; }
 
-    /// <summary>How a start of the whole cluster goes, by the number of voters that do not come; up to the first number that never starts.</summary>
+    /// <summary>The outcome of a cold start, by the number of missing voters, up to the first number with which the cluster never starts.</summary>
     public required IReadOnlyList<ColdStartDocument> ColdStarts { get; init; }
 
     /// <summary>Every split of the voters into two sides; absent with more than 10 voters.</summary>
     public IReadOnlyList<PartitionDocument>? Partitions { get; init; }
 
-    /// <summary>When nodes were named: what becomes of the cluster when they fail at once.</summary>
+    /// <summary>If nodes were given: the outcome when they fail simultaneously.</summary>
     public FailureDocument? AtOnce { get; init; }
 
-    /// <summary>When nodes were named: what becomes of it when they fail one after another, up to the one that stops it.</summary>
+    /// <summary>If nodes were given: the outcome when they fail one after another, up to the failure that stops the cluster.</summary>
     public IReadOnlyList<FailureDocument>? InTurn { get; init; }
 
-    /// <summary>When sides were named: which of them goes on.</summary>
+    /// <summary>If sides were given: which of them continues.</summary>
     public PartitionDocument? Partition { get; init; }
 
-    /// <summary>What is worth knowing about this design, in sentences.</summary>
+    /// <summary>Human-readable remarks on this design.</summary>
     public required IReadOnlyList<string> Remarks { get; init; }
 }
 
 /// <summary>How many failures are survived.</summary>
-/// <param name="Guaranteed">This many, whichever they are.</param>
-/// <param name="Possible">At most this many, if the right ones fail.</param>
+/// <param name="Guaranteed">This many, whichever nodes fail.</param>
+/// <param name="Possible">This many, in the best case.</param>
 public sealed record FailureCountDocument(int Guaranteed, int Possible);
 
 /// <summary>A node whose failure alone does harm.</summary>
 /// <param name="Node">Its name.</param>
-/// <param name="Harm">What harm.</param>
+/// <param name="Harm">The effect of its failure.</param>
 public sealed record SinglePointDocument(string Node, SinglePointHarm Harm);
 
-/// <summary>What harm the failure of one node does.</summary>
+/// <summary>The effect of one node's failure.</summary>
 [JsonConverter(typeof(KebabCaseConverter<SinglePointHarm>))]
 public enum SinglePointHarm
 {
@@ -87,13 +87,13 @@ public enum SinglePointHarm
     NeedsHuman,
 }
 
-/// <summary>A start of the whole cluster without some voters.</summary>
-/// <param name="Missing">How many do not come.</param>
+/// <summary>A cold start without some voters.</summary>
+/// <param name="Missing">The number of missing voters.</param>
 /// <param name="Worst">When those with the most votes are missing.</param>
 /// <param name="Best">When those with the fewest are.</param>
 public sealed record ColdStartDocument(int Missing, ColdStartOutcome Worst, ColdStartOutcome Best);
 
-/// <summary>How a start of the whole cluster goes.</summary>
+/// <summary>The outcome of a cold start.</summary>
 [JsonConverter(typeof(KebabCaseConverter<ColdStartOutcome>))]
 public enum ColdStartOutcome
 {
@@ -107,25 +107,25 @@ public enum ColdStartOutcome
     NoQuorum,
 }
 
-/// <summary>What becomes of a cluster after failures.</summary>
+/// <summary>The outcome of failures.</summary>
 /// <param name="Failed">The nodes that failed.</param>
-/// <param name="Survived">Whether lock managers go on being served.</param>
+/// <param name="Survived">Whether lock managers are still served.</param>
 /// <param name="Verdict">Why.</param>
 /// <param name="Votes">The votes that are left.</param>
 /// <param name="Needed">The votes that a majority needs.</param>
-/// <param name="NeedHuman">Failed nodes that no device can prove stopped: what they held waits for a human's word.</param>
+/// <param name="NeedHuman">Failed nodes that no device can prove stopped: what they held waits for a manual confirmation.</param>
 public sealed record FailureDocument(
     IReadOnlyList<string> Failed, bool Survived, QuorumOutcome Verdict, int Votes, int Needed, IReadOnlyList<string> NeedHuman);
 
-/// <summary>What becomes of a cluster that is split.</summary>
+/// <summary>The outcome of a partition.</summary>
 /// <param name="Sides">The sides.</param>
-/// <param name="GoesOn">The side that goes on; absent when none does.</param>
+/// <param name="GoesOn">The side that continues; absent if none does.</param>
 /// <param name="Verdict">Why.</param>
-/// <param name="NeedHuman">Nodes elsewhere that no device can prove stopped: what they held waits for a human's word.</param>
+/// <param name="NeedHuman">Nodes on other sides that no device can prove stopped: what they held waits for a manual confirmation.</param>
 public sealed record PartitionDocument(
     IReadOnlyList<IReadOnlyList<string>> Sides, IReadOnlyList<string>? GoesOn, QuorumOutcome Verdict, IReadOnlyList<string> NeedHuman);
 
-/// <summary>Why a cluster goes on, or does not.</summary>
+/// <summary>Why a cluster continues or stops.</summary>
 [JsonConverter(typeof(KebabCaseConverter<QuorumOutcome>))]
 public enum QuorumOutcome
 {

@@ -3,8 +3,8 @@ using System.Text.Json.Serialization;
 namespace Cluster.Api.Contract;
 
 /// <summary>
-/// Settings of the whole cluster. What is left out is not said: in a change it stays as it is; among what was given, the profile or the release gives it. Durations are in
-/// milliseconds.
+/// The cluster-wide settings. In a change, an omitted value stays as it is; among the explicitly set values, it has the
+/// profile's or the release's default. Durations are in milliseconds.
 /// </summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 public sealed record SettingsValues
@@ -15,10 +15,10 @@ public sealed record SettingsValues
     /// <summary>Who votes, and what is done when votes are missing.</summary>
     public QuorumValues? Quorum { get; init; }
 
-    /// <summary>How fence operations are driven.</summary>
+    /// <summary>How fence operations are run.</summary>
     public FencingValues? Fencing { get; init; }
 
-    /// <summary>What becomes of group members that do not acknowledge.</summary>
+    /// <summary>What happens to group members that do not acknowledge.</summary>
     public GroupValues? Groups { get; init; }
 
     /// <summary>How much history each node keeps.</summary>
@@ -29,16 +29,16 @@ public sealed record SettingsValues
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 public sealed record TimingValues
 {
-    /// <summary><c>lan</c>, <c>fast</c> or <c>wan</c>: gives what is not said here.</summary>
+    /// <summary><c>lan</c>, <c>fast</c> or <c>wan</c>: supplies the values that are not set here.</summary>
     public string? Profile { get; init; }
 
-    /// <summary>Between heartbeats, lease requests and probes.</summary>
+    /// <summary>The interval between heartbeats, lease requests and probes.</summary>
     public uint? HeartbeatIntervalMs { get; init; }
 
-    /// <summary>Least silence of the leader before an election.</summary>
+    /// <summary>Minimum election timeout: the shortest silence of the leader before an election.</summary>
     public uint? ElectionTimeoutMinMs { get; init; }
 
-    /// <summary>Greatest silence of the leader before an election.</summary>
+    /// <summary>Maximum election timeout: the longest silence of the leader before an election.</summary>
     public uint? ElectionTimeoutMaxMs { get; init; }
 
     /// <summary>How long a granted lease lasts.</summary>
@@ -47,10 +47,10 @@ public sealed record TimingValues
     /// <summary>The greatest ratio between the rates of two clocks, 1 to 2.</summary>
     public double? ClockRateBound { get; init; }
 
-    /// <summary>A daemon that was not run for longer than this drops what it believed about the others.</summary>
+    /// <summary>A daemon that stalls for longer than this discards what it knew about the other nodes.</summary>
     public uint? StallThresholdMs { get; init; }
 
-    /// <summary>After a start: how long nodes never heard since are not taken for dead.</summary>
+    /// <summary>After a start: how long nodes that have not been seen yet are not presumed dead.</summary>
     public uint? StartupGraceMs { get; init; }
 }
 
@@ -58,41 +58,41 @@ public sealed record TimingValues
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 public sealed record QuorumValues
 {
-    /// <summary>Up to how many nodes vote by themselves; further ones are learners.</summary>
+    /// <summary>The maximum number of nodes that become voters automatically; further nodes are learners.</summary>
     public uint? VotersWanted { get; init; }
 
-    /// <summary>A cluster that starts waits until all nodes were seen, or an operator says to go on. Always on in two-node mode.</summary>
+    /// <summary>A starting cluster waits until all nodes have been seen, or an operator ends the wait. Always on in two-node mode.</summary>
     public bool? WaitForAll { get; init; }
 
-    /// <summary>What becomes of nodes that nobody has heard since the cluster started: <c>fence-unseen</c> or <c>ask-operator</c>.</summary>
+    /// <summary>What happens to nodes that have not been seen since the cluster started: <c>fence-unseen</c> or <c>ask-operator</c>.</summary>
     public string? StartupFencing { get; init; }
 
-    /// <summary>A fenced voter that stays away for longer than the window ceases to vote.</summary>
+    /// <summary>A fenced voter that stays down for longer than the window loses its vote.</summary>
     public bool? LastManStanding { get; init; }
 
-    /// <summary>For how long it stays away before.</summary>
+    /// <summary>How long a fenced voter must stay down before it loses its vote.</summary>
     public uint? LastManStandingWindowMs { get; init; }
 
-    /// <summary>Of two voters, the one that has proven the other off goes on alone.</summary>
+    /// <summary>With two voters, the one that has proven its peer off continues alone.</summary>
     public bool? TwoNode { get; init; }
 
-    /// <summary>How long the side that is not favoured waits before it has the other switched off.</summary>
+    /// <summary>How long the node that is not favoured waits before it fences its peer.</summary>
     public uint? TwoNodeDelayMs { get; init; }
 
-    /// <summary>The label of nodes whose number says how much each counts: of two that lose each other the one that counts more does not wait. Absent: both count alike.</summary>
+    /// <summary>The node label whose numeric value is a node's priority: when two nodes lose contact, the one with the higher priority does not wait. Absent: equal priority.</summary>
     public string? TwoNodePriority { get; init; }
 
-    /// <summary>Of two that count alike, the name of the favoured node; empty: the one with the lower number.</summary>
+    /// <summary>The favoured node's name, for equal priorities; empty: the node with the lower id.</summary>
     public string? TwoNodeFavoured { get; init; }
 
     /// <summary>What lock managers do without quorum: <c>freeze</c> or <c>stop</c>.</summary>
     public string? NoQuorum { get; init; }
 
-    /// <summary>With <c>stop</c>: how long without quorum until they give up everything.</summary>
+    /// <summary>With <c>stop</c>: how long without quorum until they release everything.</summary>
     public uint? NoQuorumStopAfterMs { get; init; }
 }
 
-/// <summary>How fence operations are driven.</summary>
+/// <summary>How fence operations are run.</summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 public sealed record FencingValues
 {
@@ -105,33 +105,33 @@ public sealed record FencingValues
     /// <summary>The pause after the first failed attempt; it doubles.</summary>
     public uint? RetryMinMs { get; init; }
 
-    /// <summary>The greatest pause between attempts.</summary>
+    /// <summary>The maximum pause between attempts.</summary>
     public uint? RetryMaxMs { get; init; }
 
-    /// <summary>After how many failed attempts an operation waits for an operator; absent: never, which is the default.</summary>
+    /// <summary>The number of failed attempts after which an operation waits for an operator; absent: no limit, which is the default.</summary>
     public uint? AttemptsMax { get; init; }
 
-    /// <summary>Within how long at most <c>windowMax</c> operations that the cluster opened by itself begin to act.</summary>
+    /// <summary>The period within which at most <c>windowMax</c> automatic fence operations start to act.</summary>
     public uint? WindowMs { get; init; }
 
-    /// <summary>How many operations that the cluster opened by itself begin to act within the window; the next one waits for it to pass, or for an operator.</summary>
+    /// <summary>The maximum number of automatic fence operations that start to act within the window; the next one waits for the window to pass, or for an operator.</summary>
     public uint? WindowMax { get; init; }
 
-    /// <summary>How often an action is tried within one attempt, where the device does not say.</summary>
+    /// <summary>Number of tries for an action within one attempt, unless the device sets it.</summary>
     public uint? Tries { get; init; }
 
-    /// <summary>How often each member probes each way to a node, where the device does not say.</summary>
+    /// <summary>The interval at which each member probes each fence path to a node, unless the device sets it.</summary>
     public uint? ProbeEveryMs { get; init; }
 }
 
-/// <summary>What becomes of group members that do not acknowledge; for groups that name nothing of their own.</summary>
+/// <summary>What happens to group members that do not acknowledge; the defaults for groups that do not set their own.</summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 public sealed record GroupValues
 {
     /// <summary>How long a member may take to acknowledge a generation.</summary>
     public uint? AckDeadlineMs { get; init; }
 
-    /// <summary>What becomes of one that takes longer: <c>expel</c> or <c>fence</c>.</summary>
+    /// <summary>What happens to a member that takes longer: <c>expel</c> or <c>fence</c>.</summary>
     public string? LateMember { get; init; }
 }
 

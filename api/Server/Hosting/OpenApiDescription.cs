@@ -24,8 +24,9 @@ internal static class OpenApiDescription
             {
                 Title = "cluster",
                 Version = "v1",
-                Description = "Cluster membership, fencing and quorum. Every node serves the same API; reads show what the answering node knows, "
-                    + "writes reach the leader from any node. Errors are RFC 9457 documents: decide by their type.",
+                Description = "Cluster membership, fencing and quorum. Every node serves the same API: reads return the "
+                    + "answering node's view, and writes are forwarded to the leader. Errors are RFC 9457 documents; branch on "
+                    + "their type.",
                 License = new OpenApiLicense { Name = "Apache-2.0", Identifier = "Apache-2.0" },
             };
             document.Components ??= new OpenApiComponents();
@@ -35,7 +36,7 @@ internal static class OpenApiDescription
                 {
                     Type = SecuritySchemeType.Http,
                     Scheme = "bearer",
-                    Description = "An access token (ID.SECRET), as 'clusterctl token issue --role' shows it once. The Unix socket takes none.",
+                    Description = "An access token (ID.SECRET), as printed once by 'clusterctl token issue --role'. The Unix socket needs no token.",
                 },
             };
             document.Servers = [new OpenApiServer { Url = "/", Description = "The node that answers." }];
@@ -47,7 +48,7 @@ internal static class OpenApiDescription
             // The type's own words are found only where a property must have a value.
             if (context.JsonTypeInfo.Type == typeof(ApiRole?) || context.JsonTypeInfo.Type == typeof(ApiRole))
             {
-                schema.Description ??= "What somebody may do through the API. Each may do what those before it may.";
+                schema.Description ??= "A caller's role in the API. Each role includes the ones before it.";
             }
 
             // What has no value is left out of documents, so nobody may count on finding it.
@@ -75,7 +76,7 @@ internal static class OpenApiDescription
     {
         if (RoleNeeded.Of(metadata, method) is { } role)
         {
-            operation.Description = $"{operation.Description} Takes the role {role.ToString().ToLowerInvariant()}.".TrimStart();
+            operation.Description = $"{operation.Description} Requires the role {role.ToString().ToLowerInvariant()}.".TrimStart();
             operation.Security = [new OpenApiSecurityRequirement { [new OpenApiSecuritySchemeReference(BearerScheme, context.Document)] = [] }];
         }
     }
@@ -94,7 +95,7 @@ internal static class OpenApiDescription
             {
                 Name = DryRun.Parameter,
                 In = ParameterLocation.Query,
-                Description = "true: everything is checked and nothing is changed. The answer is what the real one would be, with the header Dry-Run.",
+                Description = "true: run all checks and change nothing. The response is the one that the real request would get, with the header Dry-Run.",
             });
         }
         else if (IsRead(method, path))
@@ -103,8 +104,8 @@ internal static class OpenApiDescription
             {
                 Name = ReadConsistency.Parameter,
                 In = ParameterLocation.Query,
-                Description = "linearizable: the answer holds everything that was acknowledged to anybody before the request, which takes a majority. "
-                    + "local, if left out: what the answering node knows, with or without one.",
+                Description = "linearizable: the response reflects everything acknowledged to any client before the request; "
+                    + "this needs a majority. local (default): the answering node's view, with or without a majority.",
             });
         }
 
@@ -131,9 +132,9 @@ internal static class OpenApiDescription
 
             response.Headers = DryRun.IsWrite(method) ? Headers((DryRun.Header, "true after a dry run: nothing was changed."))
                 : IsRead(method, path) ? Headers(
-                    (ReadConsistency.AppliedHeader, "The log index up to which everything is in the answer."),
-                    (ReadConsistency.ContactHeader, "How many milliseconds ago the node last knew that its leader led a majority; absent when it has not since it started."),
-                    (ReadConsistency.StaleHeader, "true when the node belongs to no majority: others may know better."))
+                    (ReadConsistency.AppliedHeader, "The log index up to which the response is complete."),
+                    (ReadConsistency.ContactHeader, "Milliseconds since the node last knew that its leader had a majority; absent if it never has since it started."),
+                    (ReadConsistency.StaleHeader, "true if the node is not part of a majority, so the response may be stale."))
                 : response.Headers;
         }
     }

@@ -10,11 +10,11 @@ internal sealed class PageQuery
     public const int Most = 1000;
 
     [FromQuery(Name = "limit")]
-    [Description("At most so many items: 1 to 1000; 1000 if left out.")]
+    [Description("Maximum number of items, 1 to 1000. Default: 1000.")]
     public string? Limit { get; init; }
 
     [FromQuery(Name = "cursor")]
-    [Description("The 'next' of the page before; left out for the first page. What came or went since is not missed and not told twice.")]
+    [Description("The 'next' of the previous page; omit for the first page. Items added or removed in between cause no other item to be skipped or repeated.")]
     public string? Cursor { get; init; }
 
     /// <summary>Cuts the page out of the whole list.</summary>

@@ -56,7 +56,7 @@ internal sealed partial class ProblemMiddleware(RequestDelegate next, ILogger<Pr
                 return ProblemWriter.WriteAsync(context, new ProblemDocument
                 {
                     Type = ProblemTypes.Internal,
-                    Title = "A fault of the daemon",
+                    Title = ProblemKinds.Internal.Title,
                     Status = 500,
                     Detail = $"The daemon could not answer because of a fault of its own. Its log says more under '{trace}'. Please report it.",
                     Instance = Problems.Shown(context.Request.Path.Value ?? "/"),

@@ -13,9 +13,11 @@ internal static class BackupEndpoints
     public static void MapBackup(this IEndpointRouteBuilder routes) => routes.MapGet("/v1/backup", GetBackupAsync)
         .WithName("getBackup").WithTags("cluster")
         .Takes(ApiRole.Admin)
-        .WithSummary("The whole replicated state as a file")
-        .WithDescription("Nodes, settings, fence devices and topology, tokens as hashes, the fence ledger, groups and events, as the answering node knows them at one moment; a node without quorum gives "
-            + "what it has. The last 32 bytes are a checksum of the others: 'clusterctl backup' checks it, and 'clusterctl restore' makes a cluster of it.")
+        .WithSummary("Download the whole replicated state as a file")
+        .WithDescription("A consistent snapshot of the answering node's state: nodes, settings, fence devices and topology, "
+            + "token hashes, the fence ledger, groups and events. A node without quorum returns the state that it has. The last "
+            + "32 bytes are a checksum of the rest. 'clusterctl backup' verifies the file, and 'clusterctl restore' creates a "
+            + "cluster from it.")
         .Produces<byte[]>(200, MediaTypeNames.Application.Octet);
 
     private static async Task<IResult> GetBackupAsync(ICluster cluster, CancellationToken cancellation)

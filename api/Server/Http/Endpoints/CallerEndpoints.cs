@@ -9,8 +9,8 @@ internal static class CallerEndpoints
 {
     public static void MapCaller(this IEndpointRouteBuilder routes) => routes.MapGet("/v1/me", GetAsync)
         .WithName("getCaller").WithTags("access")
-        .WithSummary("Who asks, and what they may do")
-        .WithDescription("Shows whether a token or a certificate is good, and which operations it is good for.");
+        .WithSummary("The caller's identity and role")
+        .WithDescription("Shows whether a token or certificate is valid, and which operations it permits.");
 
     private static async Task<Ok<CallerDocument>> GetAsync(HttpContext context, CallerReader callers)
     {

@@ -13,11 +13,12 @@ internal static class ClusterEndpoints
     {
         routes.MapGet("/v1/cluster", GetClusterAsync)
             .WithName("getCluster").WithTags("cluster")
-            .WithSummary("The whole cluster at one moment")
-            .WithDescription("As the answering node knows it: quorum, nodes, open fence operations, groups, and what needs attention. "
-                + "Its position is where to resume the events. With If-None-Match it is answered 304 while nothing but times and log indexes has changed.")
+            .WithSummary("A snapshot of the whole cluster")
+            .WithDescription("The answering node's view: quorum, nodes, open fence operations, groups, and what needs "
+                + "attention. Resume the events from its position. With If-None-Match it returns 304 as long as only times and "
+                + "log indexes have changed.")
             .Produces(StatusCodes.Status304NotModified)
-            .WithMetadata(new RequestHeaderMetadata("If-None-Match", "The ETag of the answer before."));
+            .WithMetadata(new RequestHeaderMetadata("If-None-Match", "The ETag of the previous response."));
         routes.MapGet("/v1/groups", GetGroupsAsync)
             .WithName("listGroups").WithTags("groups")
             .WithSummary("All groups")
@@ -30,7 +31,7 @@ internal static class ClusterEndpoints
         routes.MapGet("/v1/groups/{name}/members", GetMembersAsync)
             .WithName("listGroupMembers").WithTags("groups")
             .WithSummary("The members of one group")
-            .WithDescription("By slot, a page at a time, for groups with very many.")
+            .WithDescription("Ordered by slot and paginated, for very large groups.")
             .AnswersProblems(ProblemKinds.UnknownGroup);
     }
 

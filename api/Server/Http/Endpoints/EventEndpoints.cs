@@ -18,13 +18,15 @@ internal static class EventEndpoints
         routes.MapGet("/v1/events", GetAsync)
             .WithName("getEvents").WithTags("events")
             .WithSummary("The events, in order")
-            .WithDescription("With Accept: text/event-stream a stream that never ends: each event is a CloudEvents document, its id the position; "
-                + "a stream that broke is resumed with Last-Event-ID. Otherwise one page as JSON. The order is the same on every node, so a "
-                + "reader may go on at another one. Events that are no longer retained: the stream sends 'event: reset', a page is answered 410. "
-                + "A reader that is too slow is sent 'event: behind', and the stream ends: it reads again from where it stands. It also ends soon after its token or certificate.")
+            .WithDescription("With Accept: text/event-stream, an endless stream: each event is a CloudEvents document whose id "
+                + "is its position. Resume a broken stream with Last-Event-ID. Otherwise returns one page as JSON. The order is "
+                + "the same on every node, so a reader may resume on another node. For events that are no longer retained, a "
+                + "stream sends 'event: reset' and a page returns 410. A reader that is too slow gets 'event: behind' and the "
+                + "stream ends; it should reconnect from its last position. A stream also ends soon after its token or "
+                + "certificate becomes invalid.")
             .Produces<EventPage>(200, "application/json", EventStream.MediaType)
             .AnswersProblems(ProblemKinds.EventsTrimmed, ProblemKinds.TooManyStreams)
-            .WithMetadata(new RequestHeaderMetadata("Last-Event-ID", "The position of the last event that was seen; goes before 'after'."));
+            .WithMetadata(new RequestHeaderMetadata("Last-Event-ID", "The position of the last event received. Overrides 'after'."));
     }
 
     private static async Task<IResult> GetAsync(
@@ -35,9 +37,9 @@ internal static class EventEndpoints
         EventHub hub,
         ApiLimits limits,
         IHostApplicationLifetime lifetime,
-        [Description("Only events after this position; 'now' for those still to come. Left out: all that are retained.")] string? after,
-        [Description("How many at most on a page, 1 to 1000; 100 if left out.")] string? limit,
-        [Description("How long to wait for the first event, e.g. 30s or 500ms, at most 30s; 0s if left out.")] string? wait,
+        [Description("Only events after this position; 'now' for future events only. Default: all retained events.")] string? after,
+        [Description("Maximum number of events on a page, 1 to 1000. Default: 100.")] string? limit,
+        [Description("How long to wait for the first event, e.g. 500ms; at most 30s. Default: 0s.")] string? wait,
         CancellationToken cancellation)
     {
         bool stream = EventStream.IsAskedFor(request);

@@ -19,7 +19,7 @@ internal static class FenceDeviceEndpoints
         routes.MapGet("/v1/fencing/devices", ListAsync)
             .WithName("listFenceDevices").WithTags("fencing")
             .WithSummary("All fence devices")
-            .WithDescription("Those of the cluster, the same on all nodes, then those of the answering node's own file. Secrets are shown as the references that were given.");
+            .WithDescription("The cluster's devices, which are the same on all nodes, then those in the answering node's configuration file. Secrets are shown as their references.");
         routes.MapGet("/v1/fencing/devices/{name}", GetAsync)
             .WithName("getFenceDevice").WithTags("fencing")
             .WithSummary("One fence device")
@@ -27,19 +27,20 @@ internal static class FenceDeviceEndpoints
             .AnswersProblems(ProblemKinds.UnknownDevice);
         routes.MapPut("/v1/fencing/devices/{name}", PutAsync)
             .WithName("putFenceDevice").WithTags("fencing")
-            .WithSummary("Put a fence device in place, or see what would be wrong with it")
-            .WithDescription("New, or instead of the one of that name. It is checked against what its agent says it takes, with errors that name the parameter; no device is "
-                + "reached. If-None-Match: * refuses to replace one; If-Match or 'basedOn' refuses when another change came first. All nodes use it at once.")
+            .WithSummary("Create, replace or validate a fence device")
+            .WithDescription("Creates the device, or replaces the one with that name. It is validated against its agent's "
+                + "metadata, and errors name the parameter; the device is not contacted. If-None-Match: * refuses to replace a "
+                + "device; If-Match or 'basedOn' refuses if another change came first. All nodes use it immediately.")
             .Accepts<FenceDeviceRequest>("application/json")
             .Submits(ProblemKinds.InvalidDevice, ProblemKinds.ChangedMeanwhile)
-            .WithMetadata(new RequestHeaderMetadata("If-Match", "The version, in quotes, that the change is made from; * for any."))
-            .WithMetadata(new RequestHeaderMetadata("If-None-Match", "*: it must be new."));
+            .WithMetadata(new RequestHeaderMetadata("If-Match", "The expected current version, in quotes; * for any."))
+            .WithMetadata(new RequestHeaderMetadata("If-None-Match", "*: the device must not exist yet."));
         routes.MapDelete("/v1/fencing/devices/{name}", RemoveAsync)
             .WithName("removeFenceDevice").WithTags("fencing")
             .WithSummary("Remove a fence device")
-            .WithDescription("It must not stand in the topology. An attempt under way runs to its end.")
+            .WithDescription("The topology must not refer to it. An attempt in progress runs to completion.")
             .Submits(ProblemKinds.UnknownDevice, ProblemKinds.DeviceInFile, ProblemKinds.ChangedMeanwhile)
-            .WithMetadata(new RequestHeaderMetadata("If-Match", "The version, in quotes, that is to be removed; * for any."));
+            .WithMetadata(new RequestHeaderMetadata("If-Match", "The expected current version, in quotes; * for any."));
     }
 
     private static async Task<Ok<FenceDeviceList>> ListAsync(ICluster cluster, FenceEngine engine, [AsParameters] PageQuery page, CancellationToken cancellation)
@@ -105,7 +106,7 @@ internal static class FenceDeviceEndpoints
         ICluster cluster,
         FenceEngine engine,
         ClusterWriter writer,
-        [Description("Who does it; it is kept with the change.")] string? who,
+        [Description("Who makes the change; recorded with it.")] string? who,
         CancellationToken cancellation)
     {
         string by = RequestBody.Who(who);

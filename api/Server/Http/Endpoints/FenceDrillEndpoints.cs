@@ -26,8 +26,8 @@ internal static class FenceDrillEndpoints
             .Takes(ApiRole.Operator)
             .WithSummary("Prove a fencing level by rebooting the node through it")
             .WithDescription("Drains the node, fences it through one level, checks that no other node fell silent and that it "
-                + "came back on a new boot, and records the date. Refused when the cluster can't spare the node. The answer "
-                + "comes when the drill has begun; follow it at the Location, on any node.")
+                + "came back on a new boot, and records the date. Refused if the cluster can't spare the node. Returns when the "
+                + "drill has started; follow it at the Location, on any node.")
             .Accepts<FenceDrillRequest>("application/json")
             .Submits(
                 ProblemKinds.UnknownNode,
@@ -37,7 +37,7 @@ internal static class FenceDrillEndpoints
                 ProblemKinds.Conflict,
                 ProblemKinds.IdempotencyKeyReused)
             .WithMetadata(new RequestHeaderMetadata(
-                "Idempotency-Key", "1 to 128 visible ASCII characters that name this request; a fresh UUID is best."));
+                "Idempotency-Key", "1 to 128 visible ASCII characters that identify this request, preferably a new UUID."));
         routes.MapGet("/v1/fencing/drills/{id}", GetAsync)
             .WithName("getFenceDrill").WithTags("fencing")
             .WithSummary("One fencing drill")

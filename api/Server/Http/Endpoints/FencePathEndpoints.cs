@@ -17,30 +17,30 @@ internal static class FencePathEndpoints
         routes.MapGet("/v1/fencing/agents", ListAgentsAsync)
             .WithName("listFenceAgents").WithTags("fencing")
             .WithSummary("The fencing plug-ins")
-            .WithDescription("Those of the answering node's daemon, each with what a device sets.");
+            .WithDescription("The plug-ins of the answering node's daemon, each with its device parameters.");
         routes.MapGet("/v1/fencing/agents/{agent}", GetAgentAsync)
             .WithName("getFenceAgent").WithTags("fencing")
 
             // The daemon runs the program that is named, with its own rights: whoever may name one could as well configure it for a device.
             .Takes(ApiRole.Viewer, adminWhen: request => Word((string)request.RouteValues["agent"]!).Contains(':', StringComparison.Ordinal))
-            .WithSummary("What one fencing plug-in, or one program of a family, takes and can do")
-            .WithDescription("E.g. ipmi, or exec:fence_apc, which runs the program to ask it and therefore takes the role admin. A slash in the name is written %2F. Reaches no device.")
+            .WithSummary("Parameters and capabilities of a fencing plug-in, or of one of its programs")
+            .WithDescription("E.g. ipmi, or exec:fence_apc, which runs the program to query it and therefore requires the admin role. Encode a slash in the name as %2F. No device is contacted.")
             .AnswersProblems(ProblemKinds.UnknownAgent);
         routes.MapGet("/v1/fencing/readiness", ReadinessAsync)
             .WithName("getFenceReadiness").WithTags("fencing")
             .WithSummary("Whether each node could be fenced now")
-            .WithDescription("As the members' continuous probes say, with every path from every member, and when a drill last proved each level.");
+            .WithDescription("Based on the members' continuous probes. Includes every path from every member, and when a drill last proved each level.");
         routes.MapPost("/v1/fencing/devices/{name}/probe", ProbeAsync)
             .WithName("probeFenceDevice").WithTags("fencing")
             .Takes(ApiRole.Operator)
-            .WithSummary("Probe a device at once, from this node")
-            .WithDescription("Without effect on any target: reach, credentials, privilege, identity.")
+            .WithSummary("Probe a device now, from this node")
+            .WithDescription("Checks reachability, credentials, privilege and identity, without affecting any target.")
             .AnswersProblems(ProblemKinds.UnknownDevice);
         routes.MapGet("/v1/fencing/devices/{name}/targets", TargetsAsync)
             .WithName("listFenceDeviceTargets").WithTags("fencing")
             .Takes(ApiRole.Operator)
-            .WithSummary("Ask a device, from this node, which targets it has")
-            .WithDescription("Only agents that can tell. The daemon logs in to the device for it, as for a probe.")
+            .WithSummary("Query a device for its targets, from this node")
+            .WithDescription("Only for agents that can list targets. The daemon logs in to the device, as for a probe.")
             .AnswersProblems(ProblemKinds.UnknownDevice, ProblemKinds.DeviceTrouble);
     }
 
@@ -56,7 +56,7 @@ internal static class FencePathEndpoints
     }
 
     private static async Task<Ok<FenceAgentDocument>> GetAgentAsync(
-        [Description("The plug-in's word, or with a program of its family.")] string agent, FenceEngine engine, CancellationToken cancellation)
+        [Description("The plug-in's name, optionally with one of its programs.")] string agent, FenceEngine engine, CancellationToken cancellation)
     {
         string word = Word(agent);
         try
@@ -103,7 +103,7 @@ internal static class FencePathEndpoints
         ICluster cluster,
         FenceEngine engine,
         ClusterWriter writer,
-        [Description("Only the way to this node; otherwise to all that it is used for.")] string? target,
+        [Description("Probe only the path to this node. Default: all nodes that the device is used for.")] string? target,
         CancellationToken cancellation)
     {
         FencingView view = await cluster.ReadFencingAsync(cancellation).ConfigureAwait(false);

@@ -16,16 +16,16 @@ internal static class FenceTopologyEndpoints
     {
         routes.MapGet("/v1/fencing/topology", GetAsync)
             .WithName("getFenceTopology").WithTags("fencing")
-            .WithSummary("Which devices make which level of which target")
-            .WithDescription("What was said, and what follows from it and from the devices for each node. The ETag is the version.");
+            .WithSummary("The fence devices in each target's fencing levels")
+            .WithDescription("The configured topology, and each node's levels as they result from it and from the devices. The ETag is the version.");
         routes.MapPut("/v1/fencing/topology", PutAsync)
             .WithName("putFenceTopology").WithTags("fencing")
             .WithSummary("Replace the topology")
-            .WithDescription("As a whole. A target that it names uses these levels only; any other one the levels that its devices carry. With If-Match or 'basedOn' it is "
-                + "refused when another change came first.")
+            .WithDescription("Replaces all entries. A listed target uses only these levels; any other target uses its devices' "
+                + "own levels. With If-Match or 'basedOn' it is refused if another change came first.")
             .Accepts<FenceTopologyRequest>("application/json")
             .Submits(ProblemKinds.ChangedMeanwhile)
-            .WithMetadata(new RequestHeaderMetadata("If-Match", "The version, in quotes, that the change is made from; * for any."));
+            .WithMetadata(new RequestHeaderMetadata("If-Match", "The expected current version, in quotes; * for any."));
     }
 
     private static async Task<Ok<FenceTopologyDocument>> GetAsync(HttpResponse response, ICluster cluster, FenceEngine engine, CancellationToken cancellation)

@@ -17,22 +17,22 @@ internal static class FenceWishEndpoints
     {
         routes.MapGet("/v1/nodes/{name}/fence-plan", PlanAsync)
             .WithName("planFence").WithTags("nodes", "fencing")
-            .WithSummary("Exactly what would be done if a node were fenced now")
-            .WithDescription("Levels, devices, executors, delays, worst-case time, and what stands in the way. Nothing is done.")
+            .WithSummary("The exact plan for fencing a node now")
+            .WithDescription("Levels, devices, executors, delays, worst-case time and obstacles. Changes nothing.")
             .AnswersProblems(ProblemKinds.UnknownNode);
         routes.MapPost("/v1/nodes/{name}/unfence", UnfenceAsync)
             .WithName("unfenceNode").WithTags("nodes", "fencing")
             .Takes(ApiRole.Operator)
-            .WithSummary("Let a node in again, or switch it on")
-            .WithDescription("Opens an operation that has the node's devices let it in, or switch it on. It proves nothing about the node.")
+            .WithSummary("Unfence a node, or power it on")
+            .WithDescription("Opens an operation in which the node's devices unfence it or power it on. This proves nothing about the node.")
             .Accepts<UnfenceRequest>("application/json")
             .Submits(ProblemKinds.UnknownNode, ProblemKinds.UnknownOperation, ProblemKinds.Conflict, ProblemKinds.IdempotencyKeyReused)
-            .WithMetadata(new RequestHeaderMetadata("Idempotency-Key", "1 to 128 visible ASCII characters that name this request; a fresh UUID is best."));
+            .WithMetadata(new RequestHeaderMetadata("Idempotency-Key", "1 to 128 visible ASCII characters that identify this request, preferably a new UUID."));
         routes.MapPost("/v1/fencing/operations/{id}/override", OverrideAsync)
             .WithName("overrideFence").WithTags("fencing")
             .Takes(ApiRole.Operator)
-            .WithSummary("Let a fence operation go on that is held back")
-            .WithDescription("One that the window holds back, or that has used up its attempts: this once, not for what comes later. What waits for a majority can't be let go on.")
+            .WithSummary("Allow a held fence operation to proceed")
+            .WithDescription("For an operation that the rate limit's window holds, or that has used up its attempts. Applies once, not to later holds. An operation that waits for a majority can't be overridden.")
             .Accepts<FenceOverrideRequest>("application/json")
             .Submits(ProblemKinds.UnknownOperation, ProblemKinds.WouldLoseQuorum);
     }
@@ -40,7 +40,7 @@ internal static class FenceWishEndpoints
     private static async Task<Ok<FencePlanDocument>> PlanAsync(
         [Description("The node's name.")] string name,
         ICluster cluster,
-        [Description("off, reboot or on; reboot if left out.")] string? kind,
+        [Description("off, reboot or on. Default: reboot.")] string? kind,
         CancellationToken cancellation)
     {
         FenceKind what = kind switch

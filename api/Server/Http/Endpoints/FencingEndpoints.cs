@@ -16,22 +16,22 @@ internal static class FencingEndpoints
         routes.MapGet("/v1/fencing/operations", GetOperationsAsync)
             .WithName("listFenceOperations").WithTags("fencing")
             .WithSummary("The fence ledger")
-            .WithDescription("What was done to which node, who asked, every attempt and what it observed; a page at a time. The ledger survives a restart of the whole cluster.");
+            .WithDescription("Fence operations with their target, requester, and every attempt and what it observed; paginated. The ledger survives a restart of the whole cluster.");
         routes.MapGet("/v1/fencing/operations/{id}", GetOperationAsync)
             .WithName("getFenceOperation").WithTags("fencing")
             .WithSummary("One fence operation")
-            .WithDescription("With all its attempts: who ran them, on which device, what was observed.")
+            .WithDescription("Includes all attempts: their executor, device and observation.")
             .AnswersProblems(ProblemKinds.UnknownOperation);
     }
 
     private static async Task<Ok<FenceOperationPage>> GetOperationsAsync(
         ICluster cluster,
-        [Description("The 'next' of the page before; left out for the first page.")] string? cursor,
-        [Description("What cursor was called before; still heeded where that is left out.")] string? after,
-        [Description("How many at most, 1 to 500; 100 if left out.")] string? limit,
-        [Description("true: only operations that are not closed.")] string? open,
-        [Description("Only operations on the node of this name, also one that was removed.")] string? node,
-        [Description("true: the newest first; otherwise the oldest.")] string? newest,
+        [Description("The 'next' of the previous page; omit for the first page.")] string? cursor,
+        [Description("An older name for 'cursor'; used if 'cursor' is omitted.")] string? after,
+        [Description("Maximum number of operations, 1 to 500. Default: 100.")] string? limit,
+        [Description("true: only open operations.")] string? open,
+        [Description("Only operations on the node with this name, which may be a removed one.")] string? node,
+        [Description("true: newest first. Default: oldest first.")] string? newest,
         CancellationToken cancellation)
     {
         ulong from = 0;

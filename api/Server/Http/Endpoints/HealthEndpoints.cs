@@ -15,12 +15,12 @@ internal static class HealthEndpoints
             .WithName("isLive").WithTags("health")
             .IsOpen()
             .WithSummary("Whether the daemon is alive")
-            .WithDescription("Its loop answers. When this fails for long, restart the daemon.");
+            .WithDescription("Succeeds if the daemon's main loop responds. If it keeps failing, restart the daemon.");
         routes.MapGet("/healthz/ready", GetReadyAsync)
             .WithName("isReady").WithTags("health")
             .IsOpen()
             .WithSummary("Whether this node is a member with a lease")
-            .WithDescription("Only then do its lock managers grant anything.")
+            .WithDescription("The node's lock managers grant locks only while this holds.")
             .AnswersProblems(ProblemKinds.NotReady);
         routes.MapGet("/metrics", GetMetricsAsync)
             .WithName("getMetrics").WithTags("health")

@@ -23,27 +23,27 @@ internal static class HistoryEndpoints
     {
         routes.MapGet("/v1/history", GetAsync)
             .WithName("getHistory").WithTags("history")
-            .WithSummary("What happened, newest first")
-            .WithDescription("Events, and fence operations whose events are gone. From the archive in PostgreSQL where there is one that answers, else as far as the cluster itself remembers: 'source' says which.")
+            .WithSummary("The history, newest first")
+            .WithDescription("Events, and fence operations whose events are no longer retained. Read from the PostgreSQL archive if there is one and it responds, else from what the cluster retains; 'source' shows which.")
             .AnswersProblems(ProblemKinds.InvalidParameter, ProblemKinds.ArchiveUnreachable);
         routes.MapGet("/v1/history/check", CheckAsync)
             .WithName("checkHistory").WithTags("history")
-            .WithSummary("Check that the archive is as it was written")
-            .WithDescription("Goes along the chain of hashes, some rows at a time, and tells the first one that was changed, removed or put in.")
+            .WithSummary("Verify the archive's integrity")
+            .WithDescription("Follows the hash chain, a batch of rows at a time, and reports the first row that was changed, removed or inserted.")
             .AnswersProblems(ProblemKinds.InvalidParameter, ProblemKinds.NoArchive, ProblemKinds.ArchiveUnreachable);
     }
 
     private static async Task<Ok<HistoryPage>> GetAsync(
         HistoryBook history,
-        [Description("Only what is older: the 'next' of the page before.")] string? cursor,
-        [Description("What cursor was called before; still heeded where that is left out.")] string? after,
-        [Description("How many at most, 1 to 1000; 100 if left out.")] string? limit,
-        [Description("Only what names this node.")] string? node,
-        [Description("Only what belongs to the fence operation of this id.")] string? operation,
-        [Description("Only what tells of this evidence, e.g. observed-off.")] string? evidence,
-        [Description("Only what somebody with this in the name asked for, changed or confirmed.")] string? who,
-        [Description("Only what has this text in one of its values, in capitals or not.")] string? text,
-        [Description("Only one kind: node, fence, group, settings, or history for what the archive says of itself.")] string? kind,
+        [Description("Only older entries: the 'next' of the previous page.")] string? cursor,
+        [Description("An older name for 'cursor'; used if 'cursor' is omitted.")] string? after,
+        [Description("Maximum number of entries, 1 to 1000. Default: 100.")] string? limit,
+        [Description("Only entries about this node.")] string? node,
+        [Description("Only entries of the fence operation with this id.")] string? operation,
+        [Description("Only entries with this evidence, e.g. observed-off.")] string? evidence,
+        [Description("Only entries requested, changed or confirmed by a user whose name contains this text.")] string? who,
+        [Description("Only entries with this text in one of their values, ignoring case.")] string? text,
+        [Description("Only one kind: node, fence, group, settings, or history for the archive's own entries.")] string? kind,
         [Description("Nothing older than this time, e.g. 2026-05-01T14:30:00Z.")] string? from,
         [Description("Nothing newer than this time.")] string? to,
         CancellationToken cancellation)
@@ -70,10 +70,10 @@ internal static class HistoryEndpoints
 
     private static async Task<Ok<HistoryCheckDocument>> CheckAsync(
         HistoryBook history,
-        [Description("Go on from here: the 'next' of the answer before.")] string? cursor,
-        [Description("What cursor was called before; still heeded where that is left out.")] string? after,
-        [Description("How many rows at most, 1 to 10000; 2000 if left out.")] string? limit,
-        [Description("A break of the chain whose reason is known, as the check has named it: it and those before it are not told as bad.")] string? accept,
+        [Description("Where to continue: the 'next' of the previous response.")] string? cursor,
+        [Description("An older name for 'cursor'; used if 'cursor' is omitted.")] string? after,
+        [Description("Maximum number of rows, 1 to 10000. Default: 2000.")] string? limit,
+        [Description("Accept a break in the hash chain whose cause is known, as the check reported it. It and earlier breaks are not reported as errors.")] string? accept,
         CancellationToken cancellation)
     {
         ChainPlace? place = Given(cursor ?? after) is { } text ? ChainPlace.Parse(text) ?? throw NoPlace(cursor, after) : null;

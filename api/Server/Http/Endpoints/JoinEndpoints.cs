@@ -21,9 +21,10 @@ internal static class JoinEndpoints
     public static void MapJoining(this IEndpointRouteBuilder routes) => routes.MapPost("/v1/join", JoinAsync)
         .WithName("join").WithTags("joining")
         .IsOpen()
-        .WithSummary("Admit a node by token or certificate, and tell all that its daemon needs")
-        .WithDescription("The cluster's id, the node's number, the founders, the nodes there are, and with secured links the CA's certificates; a certificate "
-            + "too, if one is asked for and this node holds the CA's key; and what fencing needs on its machine. 'clusterctl join' asks this and writes the configuration.")
+        .WithSummary("Admit a node by token or certificate, and return what its daemon needs")
+        .WithDescription("Returns the cluster's id, the node's id, the initial members, the current nodes, and what fencing "
+            + "needs on the machine. With TLS links it also returns the CA's certificates, and a node certificate if one is "
+            + "requested and this node holds the CA's key. 'clusterctl join' calls this and writes the configuration.")
         .Accepts<JoinRequest>("application/json")
         .Submits(ProblemKinds.NotAdmitted, ProblemKinds.TooManyTries, ProblemKinds.Conflict, ProblemKinds.UnknownNode, ProblemKinds.EngineLimit);
 

@@ -9,9 +9,9 @@ internal static class LinkEndpoints
 {
     public static void MapLinks(this IEndpointRouteBuilder routes) => routes.MapGet("/v1/links", GetLinks)
         .WithName("listLinks").WithTags("nodes")
-        .WithSummary("The ways from the answering node to the others")
-        .WithDescription("For each other node each path, one for each of its addresses: whether it is connected and used, when it was last known to work, "
-            + "how long the way is. Ask every node: a path may fail in one direction only.");
+        .WithSummary("The network paths from the answering node to its peers")
+        .WithDescription("One path for each address of each peer: whether it is connected and in use, when it last worked, and "
+            + "its round-trip time. Check every node: a path can fail in one direction only.");
 
     private static Ok<LinkList> GetLinks(ICluster cluster) => TypedResults.Ok(new LinkList(cluster.Links));
 }

@@ -16,31 +16,33 @@ internal static class LockEndpoints
                 TypedResults.Ok(await locks.ReadSpacesAsync(page, cancellation).ConfigureAwait(false)))
             .WithName("listLockSpaces").WithTags("locks")
             .WithSummary("All lock spaces")
-            .WithDescription("Each with its group, what it waits for, and what every member tells of itself: state, locks held and mastered. "
-                + "The members are asked, wherever they run; one that does not answer within two seconds is told as such.");
+            .WithDescription("Each with its group, what it waits for, and every member's report: state, locks held and locks "
+                + "mastered. Members on all nodes are queried; one that does not respond within two seconds is marked as such.");
         routes.MapGet("/v1/locks/{space}", async ([Description("The space's name.")] string space, LockInspector locks, CancellationToken cancellation) =>
                 TypedResults.Ok(await locks.ReadSpaceAsync(space, cancellation).ConfigureAwait(false)))
             .WithName("getLockSpace").WithTags("locks")
             .WithSummary("One lock space")
-            .WithDescription("Its group, what it waits for, and what every member tells of itself.")
+            .WithDescription("Its group, what it waits for, and every member's report.")
             .AnswersProblems(ProblemKinds.UnknownGroup);
         routes.MapGet("/v1/locks/{space}/resources", GetResourcesAsync)
             .WithName("listLockResources").WithTags("locks")
             .WithSummary("Resources with their locks")
-            .WithDescription("Holders and waiters of each resource as its master sees them, with what each wait waits for. Read while locks come and go: "
-                + "one page is a view of one moment of each master, several pages are not, and a resource may then be told twice.")
+            .WithDescription("Holders and waiters of each resource as its master sees them, with what blocks each waiter. "
+                + "Locking continues during the read: one page is a consistent view of each master, but several pages are not, "
+                + "and may list a resource twice.")
             .AnswersProblems(ProblemKinds.UnknownGroup);
         routes.MapGet("/v1/locks/{space}/waits", GetWaitsAsync)
             .WithName("listLockWaits").WithTags("locks")
-            .WithSummary("Who waits for whom")
+            .WithSummary("The wait-for graph of a lock space")
             .WithDescription("The edges of the wait-for graph over all resources of the space.")
             .AnswersProblems(ProblemKinds.UnknownGroup);
         routes.MapDelete("/v1/locks/{space}/orphans", PurgeOrphansAsync)
             .WithName("purgeLockOrphans").WithTags("locks")
             .Takes(ApiRole.Operator)
-            .WithSummary("Give up orphans")
-            .WithDescription("Releases persistent locks whose owner is gone, so that others get the resources. Whatever their owner left half done is "
-                + "seen by the next holder: a value block that it could write is not valid then. At least one of the parameters says which ones.")
+            .WithSummary("Release orphaned locks")
+            .WithDescription("Releases persistent locks whose owner is gone, so that others can lock the resources. The next "
+                + "holder sees whatever the owner left half done: a value block that the owner could write becomes invalid. "
+                + "Select the locks with at least one parameter.")
             .AnswersProblems(ProblemKinds.UnknownGroup);
     }
 
@@ -49,9 +51,9 @@ internal static class LockEndpoints
         LockInspector locks,
         ClusterWriter writer,
         CancellationToken cancellation,
-        [Description("Only those on the resource of this name.")] string? name = null,
-        [Description("Only those that the lockd of this node keeps.")] string? node = null,
-        [Description("Only those that this process left: its number.")] string? process = null)
+        [Description("Only orphans on the resource with this name.")] string? name = null,
+        [Description("Only orphans kept by this node's lockd.")] string? node = null,
+        [Description("Only orphans left by the process with this id.")] string? process = null)
     {
         if (name is null && node is null && process is null)
         {
@@ -71,8 +73,8 @@ internal static class LockEndpoints
         [Description("The space's name.")] string space,
         LockInspector locks,
         CancellationToken cancellation,
-        [Description("The 'next' of the page before; left out for the first page.")] string? cursor = null,
-        [Description("The waits on at most so many resources of each master: 1 to 500, 500 by default.")] string? limit = null) =>
+        [Description("The 'next' of the previous page; omit for the first page.")] string? cursor = null,
+        [Description("Maximum number of resources of each master whose waits are returned, 1 to 500. Default: 500.")] string? limit = null) =>
         TypedResults.Ok(await locks.ReadWaitsAsync(
             space, QueryValues.Number(limit, "limit", LockInspector.MostResources, 1, LockInspector.MostResources), cursor, cancellation).ConfigureAwait(false));
 
@@ -80,12 +82,12 @@ internal static class LockEndpoints
         [Description("The space's name.")] string space,
         LockInspector locks,
         CancellationToken cancellation,
-        [Description("Only the resource of this name.")] string? name = null,
-        [Description("used (default): all that have locks; contended: those on which somebody waits; orphaned: those with locks whose owner is gone.")]
+        [Description("Only the resource with this name.")] string? name = null,
+        [Description("used (default): all resources with locks; contended: those with waiters; orphaned: those with locks whose owner is gone.")]
         string? only = null,
-        [Description("The 'next' of the page before; left out for the first page.")] string? cursor = null,
-        [Description("What cursor was called before; still heeded where that is left out.")] string? after = null,
-        [Description("At most so many: 1 to 500, 100 by default.")] string? limit = null)
+        [Description("The 'next' of the previous page; omit for the first page.")] string? cursor = null,
+        [Description("An older name for 'cursor'; used if 'cursor' is omitted.")] string? after = null,
+        [Description("Maximum number of resources, 1 to 500. Default: 100.")] string? limit = null)
     {
         var question = new LockQuestion
         {

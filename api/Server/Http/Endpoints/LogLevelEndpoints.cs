@@ -15,13 +15,13 @@ internal static class LogLevelEndpoints
     {
         routes.MapGet("/v1/log-level", GetAsync)
             .WithName("getLogLevel").WithTags("logs")
-            .WithSummary("What the answering node logs at least")
-            .WithDescription("Each node has a level of its own: ask the node that you mean.");
+            .WithSummary("The answering node's log level")
+            .WithDescription("Each node has its own level: send the request to the node in question.");
         routes.MapPut("/v1/log-level", ChangeAsync)
             .WithName("changeLogLevel").WithTags("logs")
             .Takes(ApiRole.Operator)
-            .WithSummary("Change what the answering node logs, at once")
-            .WithDescription("Without a restart, and without the cluster: it works without a quorum too. With 'minutes' the configured level comes back by itself.")
+            .WithSummary("Change the answering node's log level")
+            .WithDescription("Takes effect immediately, without a restart, and also works without quorum. With 'minutes' it reverts to the configured level automatically.")
             .Accepts<LogLevelRequest>("application/json")
             .AnswersProblems(ProblemKinds.InvalidBody);
     }

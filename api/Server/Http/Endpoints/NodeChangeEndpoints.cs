@@ -14,22 +14,23 @@ internal static class NodeChangeEndpoints
 {
     private const string WhoExample = """{"who":"your name"}""";
 
-    private static readonly RequestHeaderMetadata s_ifMatch = new("If-Match", "The version, in quotes, that the change is made from: the node's ETag. * for any.");
+    private static readonly RequestHeaderMetadata s_ifMatch = new("If-Match", "The expected current version, in quotes: the node's ETag. * for any.");
 
     public static void MapNodeChanges(this IEndpointRouteBuilder routes)
     {
         routes.MapPost("/v1/nodes", AddAsync)
             .WithName("addNode").WithTags("nodes")
-            .WithSummary("Admit a node by an operator's word")
-            .WithDescription("The node is listed as absent until its daemon joins. It begins as a learner and votes by itself when it has caught up, while "
-                + "fewer nodes vote than the settings want. Repeated alike it is answered alike. POST /v1/join admits by token and tells the rest.")
+            .WithSummary("Add a node as an operator")
+            .WithDescription("The node is listed as absent until its daemon joins. It starts as a learner, and becomes a voter "
+                + "once it has caught up if there are fewer voters than the settings ask for. An identical request gets the "
+                + "same response. POST /v1/join admits by token and also returns the node's configuration.")
             .Accepts<NodeAddRequest>("application/json")
             .Submits(ProblemKinds.Conflict, ProblemKinds.EngineLimit);
         routes.MapPatch("/v1/nodes/{name}", ChangeAsync)
             .WithName("changeNode").WithTags("nodes")
-            .WithSummary("Change what is kept of a node")
-            .WithDescription("Addresses, votes, labels, maintenance, draining, arbitership; what is left out stays. Name and number can't be changed. With If-Match it is refused when "
-                + "another change came first.")
+            .WithSummary("Change a node's properties")
+            .WithDescription("Addresses, votes, labels, maintenance, draining and arbiter role; omitted fields keep their "
+                + "values. Name and id can't be changed. With If-Match it is refused if another change came first.")
             .Accepts<NodeChangeRequest>("application/json")
             .Submits(ProblemKinds.UnknownNode, ProblemKinds.Conflict, ProblemKinds.ChangedMeanwhile, ProblemKinds.EngineLimit)
             .WithMetadata(s_ifMatch);
@@ -37,8 +38,8 @@ internal static class NodeChangeEndpoints
                 SwitchAsync(name, "Draining", (change, on) => change.Draining = on, request, cluster, writer, cancellation))
             .WithName("drainNode").WithTags("nodes")
             .Takes(ApiRole.Operator)
-            .WithSummary("Drain a node, or end it")
-            .WithDescription("Lock managers on it are asked to leave their groups, and none may join. GET /v1/groups shows who is still there.")
+            .WithSummary("Start or stop draining a node")
+            .WithDescription("The node's lock managers are asked to leave their groups, and new joins are refused. GET /v1/groups shows the remaining members.")
             .Accepts<NodeSwitchRequest>("application/json")
             .Submits(ProblemKinds.UnknownNode, ProblemKinds.ChangedMeanwhile)
             .WithMetadata(s_ifMatch);
@@ -46,24 +47,27 @@ internal static class NodeChangeEndpoints
                 SwitchAsync(name, "Maintenance of", (change, on) => change.Maintenance = on, request, cluster, writer, cancellation))
             .WithName("maintainNode").WithTags("nodes")
             .Takes(ApiRole.Operator)
-            .WithSummary("Take a node into maintenance, or end it")
-            .WithDescription("The cluster does not switch it off by its own decision. What it holds still waits for proof when it is down.")
+            .WithSummary("Start or end a node's maintenance")
+            .WithDescription("The cluster does not power the node off automatically. If it goes down, what it holds is still released only on proof that it is stopped.")
             .Accepts<NodeSwitchRequest>("application/json")
             .Submits(ProblemKinds.UnknownNode, ProblemKinds.ChangedMeanwhile)
             .WithMetadata(s_ifMatch);
         routes.MapPost("/v1/nodes/{name}/leave", LeaveAsync)
             .WithName("leaveNode").WithTags("nodes")
             .Takes(ApiRole.Operator)
-            .WithSummary("Let this node leave and end its daemon")
-            .WithDescription("It says farewell, so nobody fences it. It must be asked of the node itself, and is refused while lock managers on it are in their groups (drain it first) or there is no "
-                + "quorum, and, without 'force', when those who stay would have none. It stays listed, and joins again when its daemon is started; DELETE takes it off the list.")
+            .WithSummary("Leave gracefully and stop this node's daemon")
+            .WithDescription("The node leaves gracefully, so it is not fenced. Send the request to the node itself. It is "
+                + "refused while the node's lock managers are in groups (drain it first), without quorum, and, unless 'force' "
+                + "is set, if the remaining nodes would lose quorum. The node stays listed and rejoins when its daemon "
+                + "restarts; DELETE removes it.")
             .Accepts<NodeLeaveRequest>("application/json")
             .Submits(ProblemKinds.UnknownNode, ProblemKinds.WrongNode, ProblemKinds.WouldLoseQuorum, ProblemKinds.Stale);
         routes.MapDelete("/v1/nodes/{name}", RemoveAsync)
             .WithName("removeNode").WithTags("nodes")
-            .WithSummary("Take a node off the list")
-            .WithDescription("It has left, is fenced or never came, and nobody waits for proof about it. It can't come back under its number; its name may be "
-                + "given to another. With If-Match it is refused when the node was changed meanwhile.")
+            .WithSummary("Remove a node")
+            .WithDescription("The node must have left, be fenced or never have joined, and nothing may be waiting for proof "
+                + "that it is stopped. It can't rejoin under its id; its name may be reused. With If-Match it is refused if the "
+                + "node has changed.")
             .Submits(ProblemKinds.UnknownNode, ProblemKinds.ChangedMeanwhile)
             .WithMetadata(s_ifMatch);
     }
@@ -253,7 +257,7 @@ internal static class NodeChangeEndpoints
     private static async Task<Ok<NodeDocument>> RemoveAsync(
         [Description("The node's name.")] string name,
         [Description("Who removes it. Required.")] string? who,
-        [Description("The node's name once more, as a confirmation. Required.")] string? confirm,
+        [Description("The node's name again, as a confirmation. Required.")] string? confirm,
         HttpRequest request, ICluster cluster, ClusterWriter writer, CancellationToken cancellation)
     {
         NodeDocument node = await NodeEndpoints.FindAsync(name, cluster, cancellation).ConfigureAwait(false);

@@ -20,30 +20,32 @@ internal static class NodeEndpoints
         routes.MapGet("/v1/nodes", GetNodesAsync)
             .WithName("listNodes").WithTags("nodes")
             .WithSummary("All nodes")
-            .WithDescription("By number, each with its newest life.");
+            .WithDescription("Ordered by id, each with its latest incarnation.");
         routes.MapGet("/v1/nodes/{name}", GetNodeAsync)
             .WithName("getNode").WithTags("nodes")
             .WithSummary("One node")
-            .WithDescription("Its newest life, and what shows that it is stopped if it is. The ETag is the version of what can be changed of it; it says nothing of its life.")
+            .WithDescription("Its latest incarnation, and any evidence that it is stopped. The ETag is the version of its editable properties, and does not cover its incarnation.")
             .AnswersProblems(ProblemKinds.UnknownNode);
         routes.MapPost("/v1/nodes/{name}/fence", FenceAsync)
             .WithName("fenceNode").WithTags("nodes", "fencing")
             .Takes(ApiRole.Operator)
             .WithSummary("Fence a node")
-            .WithDescription("Opens a fence operation, or finds the one that is under way for this node. The answer comes when the intent is "
-                + "committed; follow the operation at the Location. Repeat a request whose answer was lost with the same Idempotency-Key.")
+            .WithDescription("Opens a fence operation, or returns the one in progress for this node. Returns once the intent is "
+                + "committed; follow the operation at the Location. If a response is lost, repeat the request with the same "
+                + "Idempotency-Key.")
             .Accepts<FenceRequest>("application/json")
             .Submits(
                 ProblemKinds.UnknownNode, ProblemKinds.UnknownOperation, ProblemKinds.WouldLoseQuorum, ProblemKinds.Stale, ProblemKinds.Conflict, ProblemKinds.IdempotencyKeyReused)
             .WithMetadata(new RequestHeaderMetadata(
-                "Idempotency-Key", "1 to 128 visible ASCII characters that name this request; a fresh UUID is best."));
+                "Idempotency-Key", "1 to 128 visible ASCII characters that identify this request, preferably a new UUID."));
         routes.MapPost("/v1/nodes/{name}/confirm-fenced", ConfirmAsync)
             .WithName("confirmFenced").WithTags("nodes", "fencing")
             .Takes(ApiRole.Operator)
-            .WithSummary("Give a human's word that a node is stopped")
-            .WithDescription("For a node that is down and can't be fenced by a device. It is recorded with the name, and what the node held is "
-                + "given away on it: if the node still runs, data is destroyed. Go and look first. Where two nodes vote, and this one has lost the other, it goes on alone on the word; "
-                + "not if its daemon was started since the two last met.")
+            .WithSummary("Confirm manually that a node is stopped")
+            .WithDescription("For a node that is down and can't be fenced by a device. The confirmation is recorded with your "
+                + "name and releases what the node held: if the node is still running, data is destroyed. Check the machine "
+                + "first. With two voters, a node that has lost its peer then continues alone, unless its daemon was started "
+                + "after the two were last in contact.")
             .Accepts<ConfirmFencedRequest>("application/json")
             .Submits(ProblemKinds.UnknownNode, ProblemKinds.Stale);
     }

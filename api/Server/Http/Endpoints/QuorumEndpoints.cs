@@ -18,17 +18,18 @@ internal static class QuorumEndpoints
         routes.MapPost("/v1/quorum/assemble", AssembleAsync)
             .WithName("assembleCluster").WithTags("quorum")
             .Takes(ApiRole.Operator)
-            .WithSummary("Go on without the nodes that the cluster waits for since it started")
-            .WithDescription("Wait-for-all holds a cluster that was wholly down until every node was seen. This is an operator's word that the missing ones do not run. "
-                + "A majority is needed all the same.")
+            .WithSummary("End wait-for-all: continue without the missing nodes")
+            .WithDescription("After a cold start, wait-for-all blocks the cluster until every node has been seen. With this "
+                + "request an operator confirms that the missing nodes are not running. A majority is still required.")
             .Accepts<AssembleRequest>("application/json")
             .Submits(ProblemKinds.Stale);
         routes.MapPost("/v1/quorum/simulate", SimulateAsync)
             .WithName("simulateQuorum").WithTags("quorum")
             .Takes(ApiRole.Viewer)
-            .WithSummary("What the cluster, or one that is described, survives")
-            .WithDescription("Which sets of failures are survived, which failures one after another, which nodes are single points of failure, how a "
-                + "cold start goes when some do not come, and who goes on after each split. It changes nothing. An empty object asks about this cluster.")
+            .WithSummary("Which failures this cluster, or a hypothetical one, survives")
+            .WithDescription("Reports the simultaneous and successive failures that are survived, the single points of failure, "
+                + "the outcome of a cold start with missing nodes, and the side that continues after each partition. Changes "
+                + "nothing. An empty object means this cluster.")
             .Accepts<QuorumSimulationRequest>("application/json")
             .AnswersProblems(ProblemKinds.InvalidBody);
     }

@@ -16,20 +16,21 @@ internal static class SettingsEndpoints
     {
         routes.MapGet("/v1/settings", GetAsync)
             .WithName("getSettings").WithTags("settings")
-            .WithSummary("The settings of the whole cluster")
-            .WithDescription("What is in force, what was said, which version, by whom and when. The ETag is the version.");
+            .WithSummary("The cluster-wide settings")
+            .WithDescription("The effective and the explicitly set values, with their version, author and time. The ETag is the version.");
         routes.MapPatch("/v1/settings", ChangeAsync)
             .WithName("changeSettings").WithTags("settings")
-            .WithSummary("Change the settings, or see what a change would do")
-            .WithDescription("What is in force afterwards is checked as a whole, with the arithmetic in the answer, and comes into force on all nodes at once, "
-                + "without a restart. With If-Match or 'basedOn' it is refused when another change came first.")
+            .WithSummary("Change the settings, or preview a change")
+            .WithDescription("The resulting settings are validated as a whole, and the response shows the arithmetic. They "
+                + "apply on all nodes at once, without a restart. With If-Match or 'basedOn' it is refused if another change "
+                + "came first.")
             .Accepts<SettingsChangeRequest>("application/json")
             .Submits(ProblemKinds.InvalidSettings, ProblemKinds.ChangedMeanwhile, ProblemKinds.EngineLimit)
-            .WithMetadata(new RequestHeaderMetadata("If-Match", "The version, in quotes, that the change is made from."));
+            .WithMetadata(new RequestHeaderMetadata("If-Match", "The expected current version, in quotes."));
         routes.MapGet("/v1/settings/history", HistoryAsync)
             .WithName("getSettingsHistory").WithTags("settings")
-            .WithSummary("The changes of settings that are retained")
-            .WithDescription("Oldest first: who, when, and which values became others.");
+            .WithSummary("The retained changes of settings")
+            .WithDescription("Oldest first: who changed which values, and when.");
     }
 
     private static async Task<Ok<SettingsDocument>> GetAsync(HttpResponse response, ICluster cluster, CancellationToken cancellation)

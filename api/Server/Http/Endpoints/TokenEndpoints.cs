@@ -25,21 +25,21 @@ internal static class TokenEndpoints
         routes.MapPost("/v1/tokens", IssueAsync)
             .WithName("issueToken").WithTags("joining")
             .WithSummary("Issue a join token or an access token")
-            .WithDescription("The answer is the only place where the token itself is ever told: the cluster keeps a hash of its secret.")
+            .WithDescription("The token appears only in this response: the cluster stores a hash of its secret.")
             .Accepts<TokenRequest>("application/json")
             .Submits(ProblemKinds.Conflict, ProblemKinds.IdempotencyKeyReused)
             .WithMetadata(new RequestHeaderMetadata(
                 "Idempotency-Key",
-                "1 to 128 visible ASCII characters that name this request. Of a join token there is one for each key; its secret is told once, so a repetition is refused and names it."));
+                "1 to 128 visible ASCII characters that identify this request. Each key yields one join token. Its secret is returned only once, so a repeated request is refused with the token's id."));
         routes.MapGet("/v1/tokens", ListAsync)
             .WithName("listTokens").WithTags("joining")
             .Takes(ApiRole.Admin)
             .WithSummary("All tokens, without their secrets")
-            .WithDescription("By id. Tokens that are good for nothing are forgotten when there are very many.");
+            .WithDescription("Ordered by id. Unusable tokens are dropped when there are very many.");
         routes.MapDelete("/v1/tokens/{id}", RevokeAsync)
             .WithName("revokeToken").WithTags("joining")
-            .WithSummary("Withdraw a token")
-            .WithDescription("Nodes that were added with it stay.")
+            .WithSummary("Revoke a token")
+            .WithDescription("Nodes that joined with it remain members.")
             .Submits(ProblemKinds.UnknownToken);
     }
 
@@ -135,7 +135,7 @@ internal static class TokenEndpoints
 
     private static async Task<Ok<TokenDocument>> RevokeAsync(
         [Description("The token's id.")] string id,
-        [Description("Who withdraws it. Required.")] string? who,
+        [Description("Who revokes it. Required.")] string? who,
         ICluster cluster, ClusterWriter writer, CancellationToken cancellation)
     {
         string revoker = RequestBody.Who(who);
