@@ -41,7 +41,7 @@ internal sealed class WrongMachineCheck(PathProber paths)
 
         try
         {
-            return await paths.ProbeAsync(device, attempt.Target, limit).ConfigureAwait(false) ?? known;
+            return await paths.ProbeAsync(device, attempt.Target, waits: false, limit).ConfigureAwait(false) ?? known;
         }
         catch (OperationCanceledException)
         {

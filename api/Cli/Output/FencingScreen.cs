@@ -54,7 +54,7 @@ internal static class FencingScreen
     {
         if (probe.Paths.Count == 0)
         {
-            console.MarkupLine(Screen.Text($"{probe.Device} is used for nobody, or an action or a probe is at it at this moment."));
+            console.MarkupLine(Screen.Text($"{probe.Device} is used for no node, or a fence action is running on it."));
         }
 
         foreach (FencePathDocument path in probe.Paths)

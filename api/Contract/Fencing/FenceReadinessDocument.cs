@@ -73,7 +73,7 @@ public sealed record FenceReadinessList(IReadOnlyList<FenceReadinessDocument> No
 
 /// <summary>The result of a probe that the answering node just ran.</summary>
 /// <param name="Device">Its name.</param>
-/// <param name="Paths">One for each requested target; empty if the device was busy with an action or another probe.</param>
+/// <param name="Paths">One for each requested target; empty if the device was busy with an action.</param>
 public sealed record FenceProbeDocument(string Device, IReadOnlyList<FencePathDocument> Paths);
 
 /// <summary>The targets that a device reports.</summary>

@@ -82,6 +82,26 @@ internal sealed class DeviceGate(int concurrency)
         }
     }
 
+    /// <summary>As <see cref="TryBeginProbe"/>, but waits for other probes to end. It does not wait for an action.</summary>
+    public async Task<CancellationTokenSource?> BeginProbeInTurnAsync(CancellationToken cancellation)
+    {
+        while (true)
+        {
+            Task other;
+            lock (_lock)
+            {
+                if (_actions > 0 || _probeEnded is null)
+                {
+                    return TryBeginProbe(cancellation);
+                }
+
+                other = _probeEnded.Task;
+            }
+
+            await other.WaitAsync(cancellation).ConfigureAwait(false);
+        }
+    }
+
     public void EndProbe()
     {
         CancellationTokenSource? probe;

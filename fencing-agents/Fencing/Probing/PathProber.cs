@@ -193,17 +193,26 @@ public sealed class PathProber
         }
     }
 
-    /// <summary>Probes one path at once and remembers the answer.</summary>
+    /// <summary>Probes one path, after the probe that is under way at its device, and remembers the answer.</summary>
     /// <param name="device">The device's name.</param>
     /// <param name="target">The node's name.</param>
     /// <param name="cancellation">Gives up.</param>
-    /// <returns>What is known now; null when there is no such device, or an action or another probe is at it.</returns>
+    /// <returns>What is known now; null when there is no such device, or an action is at it.</returns>
     public Task<PathFinding?> ProbeAsync(string device, string target, CancellationToken cancellation) =>
-        _devices.Find(device) is { } known ? ProbeAsync(new FencePath(device, known.Version, target), cancellation) : Task.FromResult<PathFinding?>(null);
+        ProbeAsync(device, target, waits: true, cancellation);
+
+    /// <summary>Unless it waits, the answer is null while another probe is at the device.</summary>
+    internal Task<PathFinding?> ProbeAsync(string device, string target, bool waits, CancellationToken cancellation) =>
+        _devices.Find(device) is { } known
+            ? ProbeAsync(new FencePath(device, known.Version, target), waits, cancellation)
+            : Task.FromResult<PathFinding?>(null);
 
     /// <summary>Asks a device which targets it has.</summary>
-    /// <returns>Its answer; null when there is no such device, or an action or a probe is at it.</returns>
-    public async Task<FenceTargetList?> ListAsync(string device, CancellationToken cancellation)
+    /// <returns>Its answer; null when there is no such device, or an action is at it.</returns>
+    public Task<FenceTargetList?> ListAsync(string device, CancellationToken cancellation) =>
+        ListAsync(device, waits: true, cancellation);
+
+    private async Task<FenceTargetList?> ListAsync(string device, bool waits, CancellationToken cancellation)
     {
         if (_devices.Configured(device) is not { } found)
         {
@@ -220,6 +229,7 @@ public sealed class PathProber
         var list = await ProbeRun.GuardedAsync(
             configured,
             deadline + s_grace,
+            waits,
             (agent, token) => agent.ListAsync(deadline, token),
             (failure, detail) => new FenceTargetList([], failure, detail),
             cancellation).ConfigureAwait(false);
@@ -252,7 +262,7 @@ public sealed class PathProber
 
             if (!fresh)
             {
-                asked |= await ListAsync(device.Name, cancellation).ConfigureAwait(false) is not null;
+                asked |= await ListAsync(device.Name, waits: false, cancellation).ConfigureAwait(false) is not null;
             }
         }
 
@@ -278,7 +288,7 @@ public sealed class PathProber
         PathFinding? finding = null;
         try
         {
-            finding = await ProbeAsync(path, cancellation).ConfigureAwait(false);
+            finding = await ProbeAsync(path, waits: false, cancellation).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {
@@ -304,7 +314,7 @@ public sealed class PathProber
         _changed = NewChange();
     }
 
-    private async Task<PathFinding?> ProbeAsync(FencePath path, CancellationToken cancellation)
+    private async Task<PathFinding?> ProbeAsync(FencePath path, bool waits, CancellationToken cancellation)
     {
         if (_devices.Configured(path.Device) is not { } found)
         {
@@ -334,6 +344,7 @@ public sealed class PathProber
             var answer = await ProbeRun.GuardedAsync(
                 configured,
                 deadline + s_grace,
+                waits,
                 (agent, token) => readsPower ? PowerProbe.RunAsync(agent, request, token) : agent.ProbeAsync(request, token),
                 ProbeRun.Failed,
                 cancellation).ConfigureAwait(false);

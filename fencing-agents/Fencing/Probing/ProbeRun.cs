@@ -3,16 +3,20 @@ namespace Cluster.Fencing;
 /// <summary>One question to a device's probing agent: bounded in time, ended by an action that comes, and never an exception of a stranger's plug-in.</summary>
 internal static class ProbeRun
 {
-    /// <returns>The answer; null when an action was, or came, at the device.</returns>
+    /// <returns>The answer; null when an action was, or came, at the device; unless it waits, also when a probe was.</returns>
     public static async Task<T?> GuardedAsync<T>(
         ConfiguredDevice device,
         TimeSpan limit,
+        bool waits,
         Func<IFenceAgent, CancellationToken, Task<T>> ask,
         Func<FenceFailure, string, T> failed,
         CancellationToken cancellation)
         where T : class
     {
-        if (device.Gate.TryBeginProbe(cancellation) is not { } token)
+        var token = waits
+            ? await device.Gate.BeginProbeInTurnAsync(cancellation).ConfigureAwait(false)
+            : device.Gate.TryBeginProbe(cancellation);
+        if (token is null)
         {
             return null;
         }

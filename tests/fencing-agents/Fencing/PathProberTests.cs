@@ -131,6 +131,25 @@ public sealed class PathProberTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task An_operators_probe_and_list_wait_for_the_probe_under_way()
+    {
+        var agent = Add("bmc-1", "n1");
+        var release = new TaskCompletionSource<FenceProbe>();
+        agent.Probe = (_, _) => release.Task;
+        Know();
+        var first = _prober.ProbeAsync("bmc-1", "n1", CancellationToken.None);
+        await Eventually.Holds(() => agent.Probes == 1, "the probe to begin");
+        var second = _prober.ProbeAsync("bmc-1", "n1", CancellationToken.None);
+        var list = _prober.ListAsync("bmc-1", CancellationToken.None);
+        Assert.Null(await _prober.ProbeAsync("bmc-1", "n1", waits: false, CancellationToken.None));
+
+        release.SetResult(Good());
+        Assert.All(await Task.WhenAll(first, second).WaitAsync(Plenty), finding => Assert.True(finding?.IsSound));
+        Assert.NotNull(await list.WaitAsync(Plenty));
+        Assert.Equal(2, agent.Probes);
+    }
+
+    [Fact]
     public async Task A_probe_that_obeys_nobody_is_in_no_actions_way()
     {
         var agent = Add("bmc-1", "n1");

@@ -141,7 +141,7 @@ internal static class FencePathEndpoints
         FenceTargetList? list = await prober.ListAsync(name, cancellation).ConfigureAwait(false);
         if (list is not { Failure: FenceFailure.None })
         {
-            throw Problems.DeviceTrouble(name, list?.Detail ?? "It is busy with an action or a probe at this moment. Ask again.");
+            throw Problems.DeviceTrouble(name, list?.Detail ?? "It is busy with an action at this moment. Ask again.");
         }
 
         FenceNode[] nodes = [.. view.Targets.Select(target => target.Node)];
