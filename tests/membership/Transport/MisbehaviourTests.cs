@@ -182,11 +182,13 @@ public sealed class MisbehaviourTests
     {
         // The second is ended by the third while it still waits for the first, whose receiver is busy.
         using var gate = new ManualResetEventSlim();
+        using var entered = new ManualResetEventSlim();
         var receiver = new Receiver();
         receiver.OnFrame = (_, body) =>
         {
             if (body.Length == 4)
             {
+                entered.Set();
                 gate.Wait(Eventually.Deadline);
             }
         };
@@ -195,10 +197,11 @@ public sealed class MisbehaviourTests
         (Socket first, FrameConnection busy) = await GreetAsync(listener, 11);
         busy.Buffer(Ends.Frame("slow"));
         await busy.FlushAsync(default);
-        await Eventually.Holds(() => receiver.Connects.Count == 1, "the first connection");
+        await Eventually.Holds(() => entered.IsSet, "the first connection's frame");
         Task<(Socket, FrameConnection)> second = GreetAsync(listener, 11);
         await Task.Delay(50);
         Task<(Socket Socket, FrameConnection Connection)> third = GreetAsync(listener, 11);
+        await Eventually.Holds(() => second.IsCompleted, "the second being ended");
         await Task.Delay(100);
         Assert.False(third.IsCompleted, "the third was accepted while the first still handed a frame over");
         gate.Set();
