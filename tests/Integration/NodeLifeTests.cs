@@ -93,7 +93,7 @@ public class NodeLifeTests
         }
 
         ulong life = (await cluster.UntilAsync("all three vote", later, seen => seen.Quorum.Voters.Count == 3)).Nodes[0].Incarnation;
-        await cluster.ProbeAsync(founder);
+        await RunningCluster.CtlAsync(later[0], "device", "probe", $"bmc-{founder.Name}");
         founder.Power.Kill();
         Directory.Delete(Path.Combine(founder.Folder, "data"), recursive: true);
         await cluster.UntilAsync("n1 is fenced", later, seen => seen.Nodes[0] is { State: NodeState.Fenced, Evidence: Evidence.ObservedOff });
