@@ -32,8 +32,36 @@ public sealed record GroupJoinOptions(string Group, string Endpoint, Evidence Re
     /// </summary>
     public Func<string, string>? Inspect { get; init; }
 
+    /// <summary>
+    /// Identifies this member's key, in at most 128 characters. From feature level 11 on, the other members get it through the
+    /// replicated log as <see cref="Membership.GroupMember.KeyFingerprint"/>.
+    /// </summary>
+    public string KeyFingerprint { get; init; } = "";
+
+    /// <summary>
+    /// A question of at most 4,096 characters that the daemon puts to <see cref="Inspect"/> of each present member before the
+    /// join. An answer that is not empty refuses the join, and the group is not disturbed. No answer within 3 s is no objection.
+    /// </summary>
+    public string? Admission { get; init; }
+
+    /// <summary>The member calls <see cref="IGroupMembership.Report"/> once a second. After 5 s without, it counts as hung.</summary>
+    public bool ReportsHealth { get; init; }
+
+    /// <summary>
+    /// For a process that holds something for other processes and names them by <see cref="IGroupMembership.AddHolderAsync"/>.
+    /// With a daemon that tracks holders it replaces <see cref="GraceAfterExit"/>.
+    /// </summary>
+    public HolderPolicy? Holders { get; init; }
+
     internal void Validate()
     {
+        if (Holders is { } holders
+            && (!Enum.IsDefined(holders.Action) || holders.Timeout < TimeSpan.Zero || holders.Timeout > TimeSpan.FromDays(1)))
+        {
+            throw new ArgumentOutOfRangeException(
+                nameof(Holders), holders, $"group {Group} can't be joined with this holder policy: give a timeout of at most a day");
+        }
+
         if (AcknowledgeWithin is { } within && (within.TotalMilliseconds < 1 || within.TotalMilliseconds > uint.MaxValue))
         {
             throw new ArgumentOutOfRangeException(

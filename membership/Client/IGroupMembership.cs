@@ -30,4 +30,26 @@ public interface IGroupMembership : IAsyncDisposable
     /// tells the daemon the same, which then need not wait for the end of this process before the node can be a member again.
     /// </summary>
     Task LeaveAsync(CancellationToken cancellation);
+
+    /// <summary>
+    /// Whether the daemon waits for this member's holders. False without <see cref="GroupJoinOptions.Holders"/>, and with a daemon
+    /// of release 0.6.
+    /// </summary>
+    bool TracksHolders => false;
+
+    /// <summary>Reports whom this member waits for; see <see cref="GroupJoinOptions.ReportsHealth"/>. Never blocks.</summary>
+    void Report(MemberReport report)
+    {
+    }
+
+    /// <summary>
+    /// Names a process before it is granted anything. From then on nothing of this member is given away, even if the member leaves
+    /// or ends, until that process is released (<see cref="IMembershipClient.ReleaseHolderAsync"/>) or has ended, or the node is
+    /// fenced. Does nothing unless <see cref="TracksHolders"/>.
+    /// </summary>
+    /// <exception cref="MembershipException">The daemon could not record it, or the membership has ended: grant nothing.</exception>
+    Task AddHolderAsync(HolderProcess holder, CancellationToken cancellation) => Task.CompletedTask;
+
+    /// <summary>Starts the timeout of <see cref="GroupJoinOptions.Holders"/> for a holder that was asked to let go.</summary>
+    Task EvictHolderAsync(HolderProcess holder, CancellationToken cancellation) => Task.CompletedTask;
 }

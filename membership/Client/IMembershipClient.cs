@@ -40,4 +40,11 @@ public interface IMembershipClient : IAsyncDisposable
     /// </summary>
     /// <exception cref="MembershipException">The daemon refused; the message says why and what to do.</exception>
     Task<IGroupMembership> JoinGroupAsync(GroupJoinOptions options, CancellationToken cancellation);
+
+    /// <summary>
+    /// Reports that a process holds nothing of a member any more. The member may be of another process of the same user, also one
+    /// that has ended; the node need not be a member. May be repeated.
+    /// </summary>
+    /// <exception cref="MembershipException">The member belongs to another user.</exception>
+    Task ReleaseHolderAsync(MemberId member, HolderProcess holder, CancellationToken cancellation) => Task.CompletedTask;
 }

@@ -92,6 +92,13 @@ public sealed class MembershipClient : IMembershipClient
     public async Task<IGroupMembership> JoinGroupAsync(GroupJoinOptions options, CancellationToken cancellation) =>
         await _session.JoinAsync(options, cancellation).ConfigureAwait(false);
 
+    /// <inheritdoc/>
+    public async Task ReleaseHolderAsync(MemberId member, HolderProcess holder, CancellationToken cancellation)
+    {
+        await _session.FirstWelcome.WaitAsync(cancellation).ConfigureAwait(false);
+        await _session.ChangeHolderAsync(member, Protocol.ChangeHolder.Types.Change.Release, holder, cancellation).ConfigureAwait(false);
+    }
+
     /// <summary>Leaves all groups, within bounded time, and closes the connection.</summary>
     public async ValueTask DisposeAsync()
     {

@@ -50,6 +50,7 @@ internal sealed partial class ClientSession
 
     private void TakeWelcome(Welcome welcome)
     {
+        _tracksHolders = welcome.TracksHolders;
         EventPosition after = welcome.EventsAfter.ToPosition();
         bool isFirst = Current.Version == 0;
         bool isFresh = isFirst || after > Current.Position;
@@ -162,7 +163,11 @@ internal sealed partial class ClientSession
 
         if (pending is PendingJoin join && result.Accepted)
         {
-            var stay = new GroupStay(this, join.Group, new MemberId(result.Member), new Incarnation(result.Incarnation)) { Inspect = join.Inspect };
+            var stay = new GroupStay(this, join.Group, new MemberId(result.Member), new Incarnation(result.Incarnation))
+            {
+                Inspect = join.Inspect,
+                TracksHolders = join.HasHolders && _tracksHolders,
+            };
             join.Stay = stay;
             _stays.Add(stay);
             foreach (ClusterEvent clusterEvent in join.Events)

@@ -23,6 +23,7 @@ internal sealed partial class ClientSession : IDisposable
     private bool _closing;
     private bool _connected;
     private bool _watchingLease;
+    private volatile bool _tracksHolders;
 
     public ClientSession() => _lapse = new Timer(_ => LookAtLease());
 
@@ -91,6 +92,36 @@ internal sealed partial class ClientSession : IDisposable
         }
     }
 
+    /// <summary>Sends a message that is not answered; it is lost while there is no connection.</summary>
+    public void Post(ClientMessage message) => _send(MemberFrames.Encode(message));
+
+    /// <summary>Does nothing with a daemon that would not answer.</summary>
+    public async Task ChangeHolderAsync(MemberId member, ChangeHolder.Types.Change change, HolderProcess holder, CancellationToken cancellation)
+    {
+        if (!_tracksHolders)
+        {
+            return;
+        }
+
+        RequestResult result = await RequestAsync(
+            request => new ClientMessage
+            {
+                ChangeHolder = new ChangeHolder
+                {
+                    Request = request,
+                    Member = member.Value,
+                    Change = change,
+                    ProcessId = holder.Id,
+                    ProcessStart = holder.StartTicks,
+                },
+            },
+            cancellation).ConfigureAwait(false);
+        if (!result.Accepted)
+        {
+            throw new MembershipException(result.Detail);
+        }
+    }
+
     /// <summary>Joins a group.</summary>
     public async Task<GroupStay> JoinAsync(GroupJoinOptions options, CancellationToken cancellation)
     {
@@ -110,6 +141,12 @@ internal sealed partial class ClientSession : IDisposable
                 AckDeadlineMs = options.AcknowledgeWithinMs,
                 LateMember = options.LateMember,
                 GraceAfterExitMs = (uint)options.GraceAfterExit.TotalMilliseconds,
+                KeyFingerprint = options.KeyFingerprint,
+                Admission = options.Admission ?? "",
+                Reports = options.ReportsHealth,
+                Holders = options.Holders is { } holders
+                    ? new HolderRules { Action = (uint)holders.Action, TimeoutMs = (uint)holders.Timeout.TotalMilliseconds }
+                    : null,
             };
             join = new PendingJoin(new ClientMessage { JoinGroup = message }, options);
             _pending.Add(number, join);

@@ -42,6 +42,28 @@ internal sealed class GroupStay(ClientSession session, string group, MemberId id
     public bool OutlivedIncarnation { get; private set; }
 
     /// <inheritdoc/>
+    public bool TracksHolders { get; init; }
+
+    /// <inheritdoc/>
+    public void Report(MemberReport report) => session.Post(new ClientMessage
+    {
+        Report = new Report
+        {
+            Member = id.Value,
+            Unreachable = { report.Unreachable.Select(member => member.Value) },
+            Awaited = { report.Awaited.Select(member => member.Value) },
+        },
+    });
+
+    /// <inheritdoc/>
+    public Task AddHolderAsync(HolderProcess holder, CancellationToken cancellation) =>
+        TracksHolders ? session.ChangeHolderAsync(id, ChangeHolder.Types.Change.Add, holder, cancellation) : Task.CompletedTask;
+
+    /// <inheritdoc/>
+    public Task EvictHolderAsync(HolderProcess holder, CancellationToken cancellation) =>
+        session.ChangeHolderAsync(id, ChangeHolder.Types.Change.Evict, holder, cancellation);
+
+    /// <inheritdoc/>
     public async Task AcknowledgeAsync(Generation generation, CancellationToken cancellation)
     {
         RequestResult result = await session.RequestAsync(

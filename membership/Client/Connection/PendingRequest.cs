@@ -21,6 +21,8 @@ internal sealed class PendingJoin(ClientMessage message, GroupJoinOptions option
 
     public Func<string, string>? Inspect => options.Inspect;
 
+    public bool HasHolders => options.Holders is not null;
+
     /// <summary>The group's events since the request was made.</summary>
     public List<ClusterEvent> Events { get; } = [];
 

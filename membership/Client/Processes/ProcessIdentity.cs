@@ -11,6 +11,7 @@ namespace Cluster.Client.Processes;
 internal readonly partial record struct ProcessIdentity(int Id, ulong StartTicks)
 {
     private const int NoSuchProcess = 3; // ESRCH
+    private const int SigKill = 9;
     private static readonly int[] s_pausesMs = [1, 2, 5, 10, 20];
 
     /// <summary>Reads the identity of a running process.</summary>
@@ -38,6 +39,9 @@ internal readonly partial record struct ProcessIdentity(int Id, ulong StartTicks
             await Task.Delay(pause, cancellation).ConfigureAwait(false);
         }
     }
+
+    /// <summary>Sends SIGKILL, unless it has ended; false if that is not permitted.</summary>
+    public bool TryKill() => HasEnded() || Kill(Id, SigKill) == 0 || Marshal.GetLastPInvokeError() == NoSuchProcess;
 
     /// <inheritdoc/>
     public override string ToString() => $"process {Id} (started at tick {StartTicks})";

@@ -51,7 +51,10 @@ internal static class ProtocolMapping
         new NodeId(member.Node),
         member.NodeName,
         new Incarnation(member.Incarnation),
-        member.Endpoint);
+        member.Endpoint)
+    {
+        KeyFingerprint = member.KeyFingerprint,
+    };
 
     private static NodeSnapshot ToNode(Node node) => new(new NodeId(node.Id), node.Name, new Incarnation(node.Incarnation), (NodeLifeState)node.State)
     {

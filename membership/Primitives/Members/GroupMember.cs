@@ -15,4 +15,11 @@ public sealed record GroupMember(
     NodeId Node,
     string NodeName,
     Incarnation Incarnation,
-    string Endpoint);
+    string Endpoint)
+{
+    /// <summary>
+    /// Identifies the key with which it proves itself to the other members; its daemon vouches for it. Empty if it has published
+    /// none. It can be set once in a later generation, when the cluster reaches feature level 11, and never changes after that.
+    /// </summary>
+    public string KeyFingerprint { get; init; } = "";
+}
