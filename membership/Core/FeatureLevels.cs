@@ -70,6 +70,12 @@ public static class FeatureLevels
     /// </summary>
     public const uint EarnedEvidence = 11;
 
+    /// <summary>
+    /// Group members publish their keys and report whom they wait for, and a group waits for the holders of a member that is gone.
+    /// Came with the same release.
+    /// </summary>
+    public const uint MemberHealth = EarnedEvidence;
+
     /// <summary>The highest level that this build understands.</summary>
     public const uint Understood = EarnedEvidence;
 
@@ -86,6 +92,9 @@ public static class FeatureLevels
         Command.KindOneofCase.ArchiveMark => Archive,
         Command.KindOneofCase.DrillOpen or Command.KindOneofCase.DrillStep => EarnedEvidence,
         Command.KindOneofCase.DeviceReport or Command.KindOneofCase.NodeCopied => EarnedEvidence,
+        Command.KindOneofCase.GroupReport => MemberHealth,
+        Command.KindOneofCase.GroupExpel when command.GroupExpel.IsBlamed => MemberHealth,
+        Command.KindOneofCase.GroupLeave when command.GroupLeave.Holders.Count > 0 => MemberHealth,
         Command.KindOneofCase.NodeRemove when command.NodeRemove.BasedOn != 0 => Preconditions,
         Command.KindOneofCase.TokenIssue when command.TokenIssue.Role != AccessRole.None => Access,
         Command.KindOneofCase.SettingsChange when UsesFencing(command.SettingsChange.Settings) => Fencing,

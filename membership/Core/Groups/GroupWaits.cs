@@ -8,13 +8,24 @@ internal static class GroupWaits
     public static List<string> Of(GroupRecord group, ClusterState state)
     {
         List<string> reasons = [];
+        if (group.Stall is { Cause: not GroupStallCause.Holder } stall)
+        {
+            reasons.Add($"a member: {stall.Detail}");
+        }
+
         string? lastNode = null;
         foreach (DepartedMember departed in group.Departed)
         {
-            if (IsExpelled(departed, state))
+            if (IsExpelled(departed, state) && departed.Holders.Count > 0)
             {
                 reasons.Add(
-                    $"end of process {departed.ProcessId} on {departed.Member.NodeName} ({departed.Member.Id}, expelled: it did not acknowledge in time) "
+                    $"end of {GroupBlame.Describe(departed)} (holding locks of {departed.Member.Id}) or fencing of {departed.Member.NodeName}");
+            }
+            else if (IsExpelled(departed, state))
+            {
+                string cause = departed.Cause.Length > 0 ? departed.Cause : "it did not acknowledge in time";
+                reasons.Add(
+                    $"end of process {departed.ProcessId} on {departed.Member.NodeName} ({departed.Member.Id}, expelled: {cause}) "
                     + $"or fencing of {departed.Member.NodeName}");
             }
             else if (!departed.Clean && departed.Member.NodeName != lastNode)

@@ -47,6 +47,7 @@ public sealed partial class ClusterNode
         _features.Tick(now, _wallClockMs);
         _assembly.Tick(now, _wallClockMs, _grantor);
         _acks.Tick(now, _wallClockMs);
+        _members.Tick(now, SubmitInternal);
         _voters.Tick(now);
         _handovers.Tick(now, Incarnation, Effects.Messages);
         _settingsSteward.Tick(now, _wallClockMs);
@@ -188,6 +189,7 @@ public sealed partial class ClusterNode
         }
 
         _witness.Answered(request);
+        _members.Answered(request);
         (bool found, bool isInternal) = _requests.Complete(request);
         if (found && !isInternal)
         {

@@ -22,6 +22,7 @@ public sealed partial class ClusterNode
     private readonly FenceSupervisor _supervisor;
     private readonly FeatureSteward _features;
     private readonly AckWatch _acks;
+    private readonly MemberWatch _members;
     private readonly NoQuorumStop _stop;
     private readonly VoterSteward _voters;
     private readonly HandoverSteward _handovers;
@@ -90,6 +91,7 @@ public sealed partial class ClusterNode
         };
         _features = new FeatureSteward(options, _settings, State, duties, _grantor);
         _acks = new AckWatch(options.Self, State, _settings, duties, _grantor, options.Mutations);
+        _members = new MemberWatch(State);
         _voters = new VoterSteward(options.Self, _settings, State, duties, _grantor, guard, options.Mutations);
         _handovers = new HandoverSteward(options.Self, _settings, State, duties, _contacts, _grantor);
         _settingsSteward = new SettingsSteward(options, State, _settings, duties, _grantor);
@@ -278,6 +280,13 @@ public sealed partial class ClusterNode
         Advance(now);
     }
 
+    /// <summary>Takes the report of a group member on this node. It has its effect with a later tick.</summary>
+    public void MemberReported(LocalMemberReport report, MonotonicTime now)
+    {
+        Begin(now);
+        _members.Reported(report, now);
+    }
+
     /// <summary>Reports that <see cref="NodeEffects.TimingToStore"/> is on disk: it is used from now on.</summary>
     public void TimingStored(StoredTiming stored, MonotonicTime now)
     {
@@ -348,6 +357,7 @@ public sealed partial class ClusterNode
         _standoff.Forgive(now);
         _listener.Forgive(now);
         _acks.Reset();
+        _members.Stalled(gap, now);
         _stop.Stalled(now);
         if (gap >= _settings.Timing.ElectionTimeoutMin)
         {

@@ -102,6 +102,7 @@ public sealed partial class ClusterState
         Command.KindOneofCase.GroupLeave => ApplyGroupLeave(command.GroupLeave),
         Command.KindOneofCase.GroupAck => ApplyGroupAck(command.GroupAck),
         Command.KindOneofCase.GroupExpel when FeatureLevel >= FeatureLevels.Membership => ApplyGroupExpel(command.GroupExpel),
+        Command.KindOneofCase.GroupReport => ApplyGroupReport(command.GroupReport),
         Command.KindOneofCase.FeatureRaise => ApplyFeatureRaise(command.FeatureRaise),
         Command.KindOneofCase.SettingsChange => ApplySettingsChange(command.SettingsChange),
         Command.KindOneofCase.ClusterAssemble => ApplyAssemble(command.ClusterAssemble),
@@ -135,6 +136,7 @@ public sealed partial class ClusterState
         Command.KindOneofCase.ArchiveMark => FeatureLevels.Archive,
         Command.KindOneofCase.DrillOpen or Command.KindOneofCase.DrillStep => FeatureLevels.EarnedEvidence,
         Command.KindOneofCase.DeviceReport or Command.KindOneofCase.NodeCopied => FeatureLevels.EarnedEvidence,
+        Command.KindOneofCase.GroupReport => FeatureLevels.MemberHealth,
         _ => FeatureLevels.First,
     };
 

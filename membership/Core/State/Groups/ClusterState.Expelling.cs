@@ -2,7 +2,7 @@ using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership;
 
-/// <content>Members that do not acknowledge.</content>
+/// <content>Members that hold their group up.</content>
 public sealed partial class ClusterState
 {
     /// <summary>
@@ -13,6 +13,11 @@ public sealed partial class ClusterState
     private CommandOutcome ApplyGroupExpel(GroupExpel expel)
     {
         MemberId id = new(expel.Member);
+        if (expel.IsBlamed)
+        {
+            return ExpelBlamed(expel.Group, id);
+        }
+
         if (FindGroup(expel.Group) is not { Phase: GroupPhase.Starting } group
             || group.Generation.Value != expel.Generation
             || !group.MemberMap.TryGetValue(id, out GroupMemberRecord? record)
@@ -30,11 +35,43 @@ public sealed partial class ClusterState
         return Accepted();
     }
 
+    /// <summary>The reports may have changed since the leader proposed it: those of this moment count.</summary>
+    private CommandOutcome ExpelBlamed(string name, MemberId id)
+    {
+        if (FindGroup(name) is not { Stall: { Cause: not GroupStallCause.Holder } stall } group || stall.Member.Id != id)
+        {
+            return Refused(OutcomeCode.Stale, $"{id} does not hold up group {name}");
+        }
+
+        Depart(group, group.MemberMap[id], clean: false);
+        group.DepartedMap[id] = group.DepartedMap[id] with { Cause = stall.Cause == GroupStallCause.Hung ? "it hung" : "it was cut off" };
+        Stop(group, [id], $"expelled: {stall.Detail}");
+        return Accepted();
+    }
+
+    private CommandOutcome ApplyGroupReport(GroupReport report)
+    {
+        if (FindGroup(report.Group) is not { } group || !group.MemberMap.TryGetValue(new MemberId(report.Member), out GroupMemberRecord? record))
+        {
+            return Refused(OutcomeCode.NotFound, $"m{report.Member} is not in group {report.Group}");
+        }
+
+        record.Health = report.Reports ? new MemberHealth(report.Hung, [.. report.Unreachable], [.. report.Awaited]) : null;
+        if (record.Member.KeyFingerprint.Length == 0 && report.KeyFingerprint.Length > 0)
+        {
+            record.Member = record.Member with { KeyFingerprint = report.KeyFingerprint };
+            Stop(group, [], $"the member on {record.Member.NodeName} publishes its key");
+            TryStart(group);
+        }
+
+        return Accepted();
+    }
+
     /// <summary>
     /// An expelled member gives up by itself, or its daemon saw its process end. Only the life of the node in which it was a member may say so: once
     /// that is down, its fencing is what counts.
     /// </summary>
-    private CommandOutcome? ApplyFarewell(GroupRecord group, MemberId id)
+    private CommandOutcome? ApplyFarewell(GroupRecord group, MemberId id, int[] holders)
     {
         if (!group.DepartedMap.TryGetValue(id, out DepartedMember? departed)
             || departed.Clean
@@ -43,7 +80,7 @@ public sealed partial class ClusterState
             return null;
         }
 
-        group.DepartedMap[id] = departed with { Clean = true };
+        group.DepartedMap[id] = departed with { Clean = holders.Length == 0, Holders = holders };
         TryStart(group);
         return Accepted();
     }

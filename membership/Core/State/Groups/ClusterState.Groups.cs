@@ -82,9 +82,15 @@ public sealed partial class ClusterState
                 + $"not {Words.Deadline(AckDeadlineOf(join), LateMemberOf(join))}; name the same at all members");
         }
 
+        bool isWatched = FeatureLevel >= FeatureLevels.MemberHealth;
         GroupMember member = new(
-            new MemberId(_applying.Value), LowestFreeSlot(group), node.Id, node.Name, node.Incarnation, join.Endpoint);
-        group.MemberMap.Add(member.Id, new GroupMemberRecord(member, join.Nonce, join.ProcessId, join.ProcessStart));
+            new MemberId(_applying.Value), LowestFreeSlot(group), node.Id, node.Name, node.Incarnation, join.Endpoint)
+        {
+            KeyFingerprint = isWatched ? join.KeyFingerprint : "",
+        };
+        group.MemberMap.Add(
+            member.Id,
+            new GroupMemberRecord(member, join.Nonce, join.ProcessId, join.ProcessStart) { Health = isWatched && join.Reports ? MemberHealth.Well : null });
         Stop(group, [], $"a member joins on {node.Name}");
         TryStart(group);
         return Accepted(member.Id.Value);
@@ -96,10 +102,11 @@ public sealed partial class ClusterState
         GroupRecord? group = FindGroup(leave.Group);
         if (group is null || !group.MemberMap.TryGetValue(id, out GroupMemberRecord? record))
         {
-            return (group is null ? null : ApplyFarewell(group, id)) ?? Refused(OutcomeCode.NotFound, $"{id} is not in group {leave.Group}");
+            return (group is null ? null : ApplyFarewell(group, id, [.. leave.Holders])) ?? Refused(OutcomeCode.NotFound, $"{id} is not in group {leave.Group}");
         }
 
-        Depart(group, record, clean: true);
+        Depart(group, record, clean: leave.Holders.Count == 0);
+        group.DepartedMap[id] = group.DepartedMap[id] with { Holders = [.. leave.Holders] };
         string how = leave.Evidence == Evidence.ProcessExited ? "ended" : "left";
         Stop(group, [id], $"the member on {record.Member.NodeName} {how}");
         TryStart(group);
@@ -152,6 +159,12 @@ public sealed partial class ClusterState
             foreach (MemberId id in departed)
             {
                 Depart(group, group.MemberMap[id], clean: false);
+            }
+
+            // From here on only the node's fencing counts.
+            foreach (DepartedMember held in group.DepartedMap.Values.Where(each => each.Member.Node == node.Id && each.Holders.Count > 0).ToArray())
+            {
+                group.DepartedMap[held.Member.Id] = held with { Holders = [] };
             }
 
             if (departed.Count > 0)

@@ -35,6 +35,9 @@ public sealed class GroupRecord
     /// <summary>Members that are gone since the newest start.</summary>
     public IReadOnlyCollection<DepartedMember> Departed => DepartedMap.Values;
 
+    /// <summary>What holds it up, by the reports of its members and their daemons; null if they know of nothing.</summary>
+    public GroupStall? Stall => GroupBlame.StallOf(this);
+
     internal SortedDictionary<MemberId, GroupMemberRecord> MemberMap { get; } = [];
 
     internal SortedDictionary<MemberId, DepartedMember> DepartedMap { get; } = [];
@@ -52,7 +55,10 @@ public sealed class GroupMemberRecord
     }
 
     /// <summary>What the others need to know.</summary>
-    public GroupMember Member { get; }
+    public GroupMember Member { get; internal set; }
+
+    /// <summary>What its daemon last reported; null for a member that does not report.</summary>
+    internal MemberHealth? Health { get; set; }
 
     /// <summary>Drawn by the joining process.</summary>
     public ulong Nonce { get; }
@@ -75,4 +81,11 @@ public sealed class GroupMemberRecord
 /// </param>
 /// <param name="ProcessId">Its process on its node.</param>
 /// <param name="ProcessStart">That process's start time in clock ticks since boot.</param>
-public sealed record DepartedMember(GroupMember Member, bool Clean, int ProcessId, ulong ProcessStart);
+public sealed record DepartedMember(GroupMember Member, bool Clean, int ProcessId, ulong ProcessStart)
+{
+    /// <summary>Processes on its node that still hold something of it, although the member itself has left or ended.</summary>
+    public IReadOnlyList<int> Holders { get; init; } = [];
+
+    /// <summary>Why it was expelled, if not for a late acknowledgement; otherwise empty.</summary>
+    public string Cause { get; init; } = "";
+}

@@ -159,6 +159,10 @@ internal static class SavedForms
                 ProcessId = member.ProcessId,
                 ProcessStart = member.ProcessStart,
                 Acknowledged = member.Acknowledged.Value,
+                Reports = member.Health is not null,
+                Hung = member.Health is { IsHung: true },
+                Unreachable = { member.Health?.Unreachable ?? [] },
+                Awaited = { member.Health?.Awaited ?? [] },
             });
         }
 
@@ -170,6 +174,8 @@ internal static class SavedForms
                 Clean = departed.Clean,
                 ProcessId = departed.ProcessId,
                 ProcessStart = departed.ProcessStart,
+                Holders = { departed.Holders },
+                Cause = departed.Cause,
             });
         }
 
@@ -190,13 +196,18 @@ internal static class SavedForms
             GroupMemberRecord record = new(ToMember(member.Member), member.Nonce, member.ProcessId, member.ProcessStart)
             {
                 Acknowledged = new Generation(member.Acknowledged),
+                Health = member.Reports ? new MemberHealth(member.Hung, [.. member.Unreachable], [.. member.Awaited]) : null,
             };
             group.MemberMap.Add(record.Member.Id, record);
         }
 
         foreach (SavedDeparted departed in saved.Departed)
         {
-            DepartedMember record = new(ToMember(departed.Member), departed.Clean, departed.ProcessId, departed.ProcessStart);
+            DepartedMember record = new(ToMember(departed.Member), departed.Clean, departed.ProcessId, departed.ProcessStart)
+            {
+                Holders = [.. departed.Holders],
+                Cause = departed.Cause,
+            };
             group.DepartedMap.Add(record.Member.Id, record);
         }
 
@@ -211,6 +222,7 @@ internal static class SavedForms
         NodeName = member.NodeName,
         Incarnation = member.Incarnation.Value,
         Endpoint = member.Endpoint,
+        KeyFingerprint = member.KeyFingerprint,
     };
 
     public static SavedOutcome Of(ulong request, CommandOutcome outcome) => new()
@@ -229,5 +241,8 @@ internal static class SavedForms
     public static EventPosition ToPosition(SavedPosition? saved) => saved is null ? default : new EventPosition(saved.Index, saved.Ordinal);
 
     private static GroupMember ToMember(GroupMemberInfo saved) => new(
-        new MemberId(saved.Member), saved.Slot, new NodeId(saved.Node), saved.NodeName, new Incarnation(saved.Incarnation), saved.Endpoint);
+        new MemberId(saved.Member), saved.Slot, new NodeId(saved.Node), saved.NodeName, new Incarnation(saved.Incarnation), saved.Endpoint)
+        {
+            KeyFingerprint = saved.KeyFingerprint,
+        };
 }

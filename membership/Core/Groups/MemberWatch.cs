@@ -1,0 +1,85 @@
+using Cluster.Consensus;
+using Cluster.Membership.Protocol;
+
+namespace Cluster.Membership;
+
+/// <summary>
+/// Keeps the replicated record of this node's group members equal to what they report, and finds those that have stopped reporting
+/// (L4). While all is well it proposes nothing.
+/// </summary>
+internal sealed class MemberWatch(ClusterState state)
+{
+    /// <summary>Five reports: a garbage collection or a busy machine costs no log entry.</summary>
+    public static readonly TimeSpan HungAfter = TimeSpan.FromSeconds(5);
+
+    private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(100);
+    private readonly List<(LocalMemberReport Report, MonotonicTime At)> _members = [];
+    private MonotonicTime _lookAt = MonotonicTime.DistantPast;
+    private ulong _request;
+
+    public void Reported(LocalMemberReport report, MonotonicTime now)
+    {
+        _members.RemoveAll(known => known.Report.Member == report.Member);
+        _members.Add((report, now));
+    }
+
+    /// <summary>This process was stalled, and could not read reports. A member that was hung before stays so.</summary>
+    public void Stalled(TimeSpan gap, MonotonicTime now)
+    {
+        for (int i = 0; i < _members.Count; i++)
+        {
+            if (now - _members[i].At - gap <= HungAfter)
+            {
+                _members[i] = (_members[i].Report, _members[i].At + gap);
+            }
+        }
+    }
+
+    /// <summary>A request of this node is decided.</summary>
+    public void Answered(ulong request) => _request = request == _request ? 0 : _request;
+
+    public void Tick(MonotonicTime now, Func<Command, ulong> submit)
+    {
+        if (_members.Count == 0 || now < _lookAt)
+        {
+            return;
+        }
+
+        _lookAt = now + s_interval;
+        for (int i = _members.Count - 1; i >= 0; i--)
+        {
+            (LocalMemberReport report, MonotonicTime at) = _members[i];
+            if (state.FindGroup(report.Group)?.MemberMap.GetValueOrDefault(report.Member) is not { } record)
+            {
+                _members.RemoveAt(i);
+                continue;
+            }
+
+            MemberHealth? health = !report.Reports ? null
+                : now - at > HungAfter ? MemberHealth.Hung
+                : new MemberHealth(false, report.Unreachable, report.Awaited);
+            bool isKnown = MemberHealth.AreSame(health, record.Health) && record.Member.KeyFingerprint == report.KeyFingerprint;
+
+            // One at a time, so that an older report never overtakes a newer one.
+            if (!isKnown && _request == 0 && state.FeatureLevel >= FeatureLevels.MemberHealth)
+            {
+                _request = submit(CommandOf(report, health));
+            }
+        }
+    }
+
+    private static Command CommandOf(LocalMemberReport report, MemberHealth? health) => new()
+    {
+        RequiredLevel = FeatureLevels.MemberHealth,
+        GroupReport = new GroupReport
+        {
+            Group = report.Group,
+            Member = report.Member.Value,
+            KeyFingerprint = report.KeyFingerprint,
+            Reports = health is not null,
+            Hung = health is { IsHung: true },
+            Unreachable = { health?.Unreachable ?? [] },
+            Awaited = { health?.Awaited ?? [] },
+        },
+    };
+}
