@@ -56,7 +56,7 @@ internal static class NodeFactory
             Name = options.Own.Name,
             ApiUrl = options.ApiUrl,
             Nonce = nonce,
-            BootId = options.BootId ?? File.ReadAllText(BootIdPath).Trim(),
+            BootId = BootIdOf(options),
             Identities = options.Identities,
             Timing = options.Timing,
             StoredTiming = stored,
@@ -72,4 +72,7 @@ internal static class NodeFactory
         };
         return new ClusterNode(membership, EngineFactory.Make(options.Engine, raft, recovered, now, inbox), now, wallClockMs);
     }
+
+    /// <summary>Identifies this boot of the machine.</summary>
+    public static string BootIdOf(NodeRuntimeOptions options) => options.BootId ?? File.ReadAllText(BootIdPath).Trim();
 }

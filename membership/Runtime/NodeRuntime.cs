@@ -44,6 +44,7 @@ public sealed partial class NodeRuntime : IAsyncDisposable
     private readonly SnapshotBoard _board = new();
     private readonly PeerLinks _links;
     private readonly FenceRunner _fences;
+    private readonly HolderRegistry _holders;
     private readonly ExitProver _exits;
     private readonly TimingStore _timings;
     private readonly EffectCarrier _effects;
@@ -77,7 +78,8 @@ public sealed partial class NodeRuntime : IAsyncDisposable
             _logThread = new LogThread(
                 _log, Inbox.PostPersisted, LogSynced, e => Fail("the log on disk", e));
             _snapshots = new SnapshotThread(_log.Snapshots, SnapshotSaved, SnapshotNotSaved, e => Fail("the snapshots on disk", e), _logger);
-            _exits = new ExitProver(member => Inbox.Post(new MemberExitedCall(member)), _logger);
+            _holders = new HolderRegistry(new HolderFiles(options.DataDirectory, NodeFactory.BootIdOf(options)), FenceSelfAsync, _logger);
+            _exits = new ExitProver(member => Inbox.Post(new MemberExitedCall(member)), _logger, _holders);
             _fences = new FenceRunner(driver, Report, _logger);
             _links = new PeerLinks(options, nonce, Inbox, _stalls, _logger);
             _timings = new TimingStore(options.DataDirectory, stored => Inbox.Post(new TimingStoredCall(stored)), _logger);

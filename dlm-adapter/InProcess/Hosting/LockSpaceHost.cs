@@ -86,6 +86,7 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
         {
             Inspect = question => host?.Inspect(question) ?? throw new InvalidOperationException("it is only just joining; ask again"),
             GraceAfterExit = options.GraceAfterExit,
+            Holders = options.Holders,
         };
         IGroupMembership group = await membership.JoinGroupAsync(join, cancellation).ConfigureAwait(false);
         try

@@ -30,6 +30,9 @@ internal sealed record LockSpaceHostOptions
     /// <summary>See <see cref="GroupJoinOptions.GraceAfterExit"/>.</summary>
     public TimeSpan GraceAfterExit { get; init; }
 
+    /// <summary>See <see cref="GroupJoinOptions.Holders"/>.</summary>
+    public HolderPolicy? Holders { get; init; }
+
     /// <summary>How long a request waits before it searches for a deadlock; <see cref="WaitTerms.Never"/>: it does not.</summary>
     public TimeSpan DeadlockInterval { get; init; } = TimeSpan.FromSeconds(1);
 

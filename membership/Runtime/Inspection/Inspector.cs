@@ -17,6 +17,8 @@ internal sealed class Inspector(NodeId self, PeerLinks links, MemberSocketServer
     /// <summary>How long a member may think about a question that another daemon passed on: whoever asked has given up by then.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(10);
 
+    private static readonly TimeSpan s_admissionTimeout = TimeSpan.FromSeconds(3);
+
     private const int MostServed = 64;
 
     private readonly ConcurrentDictionary<ulong, TaskCompletionSource<string>> _open = new();
@@ -33,6 +35,29 @@ internal sealed class Inspector(NodeId self, PeerLinks links, MemberSocketServer
     /// <exception cref="OperationCanceledException">The token was signalled before the answer came.</exception>
     public Task<string> AskAsync(NodeId node, MemberId member, string question, CancellationToken cancellation) =>
         node == self ? members.InspectAsync(member, question, cancellation) : AskPeerAsync(node, member, question, cancellation);
+
+    /// <summary>Puts a joiner's question to members; see <see cref="Client.GroupJoinOptions.Admission"/>.</summary>
+    /// <returns>The first answer that is not empty, and whose it is; null if there is none.</returns>
+    public async Task<string?> FindObjectionAsync(IEnumerable<GroupMember> asked, string question, CancellationToken cancellation)
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        deadline.CancelAfter(s_admissionTimeout);
+        string?[] objections = await Task.WhenAll(asked.Select(async member =>
+        {
+            try
+            {
+                string answer = await AskAsync(member.Node, member.Id, question, deadline.Token).ConfigureAwait(false);
+                return answer.Length == 0 ? null : $"the member on {member.NodeName} ({member.Id}) objects: {answer}";
+            }
+            catch (Exception e) when (e is InspectionException or OperationCanceledException)
+            {
+                // A member that is hung, or of an earlier release, must not keep others out.
+                return null;
+            }
+        })).ConfigureAwait(false);
+        cancellation.ThrowIfCancellationRequested();
+        return objections.FirstOrDefault(objection => objection is not null);
+    }
 
     /// <summary>Takes what another daemon asks or answers; never waits.</summary>
     public void Take(NodeId from, PeerEnvelope envelope)

@@ -172,6 +172,12 @@ internal sealed class MemberExitedCall(MemberId member) : NodeCall
     public override void Run(NodeLoop loop, MonotonicTime now) => loop.Node.MembersExited([member], now);
 }
 
+/// <summary>A group member on this node has reported.</summary>
+internal sealed class MemberReportedCall(LocalMemberReport report) : NodeCall
+{
+    public override void Run(NodeLoop loop, MonotonicTime now) => loop.Node.MemberReported(report, now);
+}
+
 /// <summary>A snapshot is a file, or could not be made one.</summary>
 internal sealed class SnapshotFinishedCall(SnapshotMeta snapshot, bool saved) : NodeCall
 {

@@ -4,6 +4,7 @@ using Cluster.Membership.Protocol;
 using Cluster.Membership;
 using Cluster.Runtime.Feed;
 using Cluster.Runtime.Loop;
+using Cluster.Runtime.Processes;
 
 namespace Cluster.Runtime.MemberSocket;
 
@@ -30,6 +31,16 @@ internal interface IMemberHost
     /// <param name="cancellation">Ends the waiting; the command may still take effect.</param>
     /// <param name="unwanted">Withdraws the command, and ends the waiting, if it has not left this node when it is signalled; otherwise nothing happens.</param>
     Task<CommandOutcome> SubmitAsync(Command command, CancellationToken cancellation, CancellationToken unwanted = default);
+
+    /// <summary>The processes for which local members hold something.</summary>
+    HolderRegistry Holders { get; }
+
+    /// <summary>Passes a member's report to the core.</summary>
+    void Report(LocalMemberReport report);
+
+    /// <summary>Puts a joiner's question to the members of its group.</summary>
+    /// <returns>Why one of them objects; null if none does.</returns>
+    Task<string?> FindObjectionAsync(JoinGroup join, CancellationToken cancellation);
 
     /// <summary>A process says that its member holds nothing any more.</summary>
     void DeclareExit(MemberId member, ProcessIdentity process);

@@ -67,6 +67,7 @@ internal sealed class MemberHandshake(IMemberHost host)
             Node = host.Self.Id.Value,
             Name = host.Self.Name,
             Snapshot = snapshot,
+            TracksHolders = true,
             EventsAfter = new Position { Index = after.Index, Ordinal = after.Ordinal },
         };
         await connection.WelcomeAsync(welcome, endsTold, cancellation).ConfigureAwait(false);

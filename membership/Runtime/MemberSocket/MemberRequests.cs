@@ -1,6 +1,9 @@
+using Cluster.Client;
+using Cluster.Client.Processes;
 using Cluster.Client.Protocol;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
+using Cluster.Runtime.Processes;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Runtime.MemberSocket;
@@ -9,6 +12,9 @@ namespace Cluster.Runtime.MemberSocket;
 internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, ILogger logger)
 {
     private const int MaxEndpointLength = 512;
+    private const int MaxFingerprintLength = 128;
+    private const int MaxAdmissionLength = 4096;
+    private const int MaxReported = 1024;
     private const uint MaxGraceMs = 60_000;
 
     /// <summary>
@@ -29,6 +35,15 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
                 + "evidence and the fate of late members are such that this release knows");
         }
 
+        if (join.KeyFingerprint.Length > MaxFingerprintLength || join.Admission.Length > MaxAdmissionLength
+            || !Enum.IsDefined((LateHolder)(join.Holders?.Action ?? 0)))
+        {
+            return Refused(
+                join.Request,
+                $"group {join.Group} can't be joined like this: a key's fingerprint has at most {MaxFingerprintLength} characters, an "
+                + $"admission question {MaxAdmissionLength}, and the action for late holders is one that this release knows");
+        }
+
         session.BeginJoin();
         MemberSession.Stay? stay = null;
         try
@@ -36,8 +51,9 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
             (CommandOutcome outcome, Incarnation incarnation) = await SubmitJoinAsync(session, join, stopping).ConfigureAwait(false);
             if (outcome.Accepted)
             {
-                TimeSpan grace = TimeSpan.FromMilliseconds(Math.Min(join.GraceAfterExitMs, MaxGraceMs));
-                stay = new MemberSession.Stay(join.Group, new MemberId(outcome.Id), incarnation, grace);
+                TimeSpan grace = TimeSpan.FromMilliseconds(join.Holders is null ? Math.Min(join.GraceAfterExitMs, MaxGraceMs) : 0);
+                stay = new MemberSession.Stay(join.Group, new MemberId(outcome.Id), incarnation, grace) { Join = join };
+                host.Report(new LocalMemberReport(join.Group, stay.Member, join.KeyFingerprint, join.Reports, [], []));
                 RuntimeLog.MemberJoined(logger, session.Process.Id, join.Group, stay.Member.ToString());
             }
 
@@ -84,12 +100,56 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
         };
     }
 
+    /// <summary>Passes on whom a member waits for.</summary>
+    public void Report(MemberSession session, Report report)
+    {
+        if (FindLive(session, report.Member) is { Join.Reports: true } stay)
+        {
+            host.Report(new LocalMemberReport(
+                stay.Group, stay.Member, stay.Join.KeyFingerprint, Reports: true, Sorted(report.Unreachable), Sorted(report.Awaited)));
+        }
+
+        static ulong[] Sorted(IEnumerable<ulong> members) => [.. members.Distinct().Order().Take(MaxReported)];
+    }
+
+    /// <summary>Adds, releases or evicts a holder. Done at once, so in the order of the client's messages.</summary>
+    public RequestResult ChangeHolder(MemberSession session, uint user, ChangeHolder change)
+    {
+        var member = new MemberId(change.Member);
+        var process = new ProcessIdentity(change.ProcessId, change.ProcessStart);
+        string foreign = $"{member} belongs to another user; only that user or root may change its holders";
+        string ended = $"{member} can't take a holder: it joined without a holder policy, or its membership has ended";
+        string? refusal = change.Change switch
+        {
+            Client.Protocol.ChangeHolder.Types.Change.Add => session.WhileStaying(member, Add, ended),
+            Client.Protocol.ChangeHolder.Types.Change.Release => host.Holders.TryRelease(member, process, user) ? null : foreign,
+            Client.Protocol.ChangeHolder.Types.Change.Evict => host.Holders.TryEvict(member, process, user) ? null : foreign,
+            _ => "this daemon does not know that change of a holder; upgrade it",
+        };
+        return new RequestResult { Request = change.Request, Accepted = refusal is null, Detail = refusal ?? "" };
+
+        string? Add(MemberSession.Stay stay) => stay.Join.Holders is { } rules && stay.Incarnation == host.Lease.Current.Incarnation
+            ? host.Holders.Add(new Holder(member, process, user, new HolderPolicy((LateHolder)rules.Action, TimeSpan.FromMilliseconds((long)Math.Min(rules.TimeoutMs, int.MaxValue)))))
+            : ended;
+    }
+
     /// <summary>Leaves a group; a stay that is over already is left too.</summary>
     public async Task<RequestResult> LeaveAsync(MemberSession session, LeaveGroup leave, CancellationToken cancellation)
     {
         var member = new MemberId(leave.Member);
         if (FindLive(session, leave.Member) is { } stay)
         {
+            session.BeginLeave(member);
+            if (host.Holders.Living(member).Length > 0)
+            {
+                session.Remove(member);
+                sessions.TakeOutLater(stay);
+
+                // Should the incarnation end first, only the holders are left to be waited for.
+                host.DeclareExit(member, session.Process);
+                return new RequestResult { Request = leave.Request, Accepted = true };
+            }
+
             var command = new Command { GroupLeave = new GroupLeave { Group = stay.Group, Member = leave.Member } };
             CommandOutcome outcome = await host.SubmitAsync(command, cancellation).ConfigureAwait(false);
             session.Remove(member);
@@ -117,6 +177,11 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
         while (true)
         {
             Incarnation incarnation = await host.Lease.WaitForIncarnationAsync(wanted.Token).ConfigureAwait(false);
+            if (join.Admission.Length > 0 && await host.FindObjectionAsync(join, wanted.Token).ConfigureAwait(false) is { } objection)
+            {
+                return (new CommandOutcome(OutcomeCode.Conflict, 0, 0, $"group {join.Group} can't be joined: {objection}"), incarnation);
+            }
+
             var command = new GroupJoin
             {
                 Group = join.Group,
@@ -127,6 +192,8 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
                 RequiredEvidence = join.RequiredEvidence,
                 AckDeadlineMs = join.AckDeadlineMs,
                 LateMember = join.LateMember,
+                KeyFingerprint = join.KeyFingerprint,
+                Reports = join.Reports,
                 ProcessId = session.Process.Id,
                 ProcessStart = session.Process.StartTicks,
             };

@@ -11,6 +11,7 @@ internal sealed class MemberSession(ulong number, ProcessIdentity process, Cance
 {
     private readonly Lock _gate = new();
     private readonly SortedDictionary<MemberId, Stay> _stays = [];
+    private readonly HashSet<MemberId> _leaving = [];
     private MemberConnection? _connection;
     private int _joining;
     private bool _ended;
@@ -132,12 +133,31 @@ internal sealed class MemberSession(ulong number, ProcessIdentity process, Cance
         }
     }
 
+    /// <summary>Runs something for a stay unless it is being left, so that no holder is added after its holders were counted.</summary>
+    public string? WhileStaying(MemberId member, Func<Stay, string?> action, string otherwise)
+    {
+        lock (_gate)
+        {
+            return !_ended && !_leaving.Contains(member) && _stays.TryGetValue(member, out Stay? stay) ? action(stay) : otherwise;
+        }
+    }
+
+    /// <summary>The client has asked to leave.</summary>
+    public void BeginLeave(MemberId member)
+    {
+        lock (_gate)
+        {
+            _leaving.Add(member);
+        }
+    }
+
     /// <summary>A stay was left.</summary>
     public void Remove(MemberId member)
     {
         lock (_gate)
         {
             _stays.Remove(member);
+            _leaving.Remove(member);
         }
     }
 
@@ -188,5 +208,9 @@ internal sealed class MemberSession(ulong number, ProcessIdentity process, Cance
     /// <param name="Member">Its number.</param>
     /// <param name="Incarnation">The life of the node that it belongs to.</param>
     /// <param name="GraceAfterExit">How long after the end of the process others may act on what it held.</param>
-    public sealed record Stay(string Group, MemberId Member, Incarnation Incarnation, TimeSpan GraceAfterExit);
+    public sealed record Stay(string Group, MemberId Member, Incarnation Incarnation, TimeSpan GraceAfterExit)
+    {
+        /// <summary>What the client asked for.</summary>
+        public required Client.Protocol.JoinGroup Join { get; init; }
+    }
 }

@@ -17,6 +17,7 @@ internal sealed class MemberSessions(IMemberHost host, ILogger logger) : IAsyncD
 
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _stop = new();
+    private readonly OwnedTasks _departures = new(logger);
     private readonly Dictionary<ulong, (MemberSession Session, Task Watch, ChangeNotifier Detached)> _sessions = [];
 
     /// <summary>Finds or makes the session of a client, and attaches a connection to it.</summary>
@@ -101,20 +102,32 @@ internal sealed class MemberSessions(IMemberHost host, ILogger logger) : IAsyncD
         }
     }
 
-    /// <summary>Takes a stay out of its group because its process has ended; for whom it held something, has some time to notice that.</summary>
-    public async Task TakeOutAsync(MemberSession.Stay stay)
+    /// <summary>Takes a stay out of its group because its process has ended, or has left; the group goes on when its holders have let go.</summary>
+    public async Task TakeOutAsync(MemberSession.Stay stay, Evidence evidence = Evidence.ProcessExited)
     {
-        var leave = new GroupLeave { Group = stay.Group, Member = stay.Member.Value, Evidence = Evidence.ProcessExited };
+        Task Submit(int[] holders) => host.SubmitAsync(
+            new Command
+            {
+                // Refused below that level, where the member then stays in its group for as long as it has holders.
+                RequiredLevel = holders.Length > 0 ? FeatureLevels.MemberHealth : 0,
+                GroupLeave = new GroupLeave { Group = stay.Group, Member = stay.Member.Value, Evidence = evidence, Holders = { holders } },
+            },
+            _stop.Token);
+
         try
         {
             await Task.Delay(stay.GraceAfterExit, _stop.Token).ConfigureAwait(false);
-            await host.SubmitAsync(new Command { GroupLeave = leave }, _stop.Token).ConfigureAwait(false);
+            await host.Holders.WaitAsync(stay.Member, Submit, _stop.Token).ConfigureAwait(false);
+            await Submit([]).ConfigureAwait(false);
         }
         catch (Exception e) when (e is OperationCanceledException or RuntimeStoppedException)
         {
             // The daemon stops; its next life is asked about the process.
         }
     }
+
+    /// <summary>Takes a stay out that has left before its holders let go; does not wait for them.</summary>
+    public void TakeOutLater(MemberSession.Stay stay) => _departures.Own(TakeOutAsync(stay, Evidence.None));
 
     /// <summary>Stops watching.</summary>
     public async ValueTask DisposeAsync()
@@ -127,6 +140,7 @@ internal sealed class MemberSessions(IMemberHost host, ILogger logger) : IAsyncD
         }
 
         await Task.WhenAll(watches).ConfigureAwait(false);
+        await _departures.AllAsync().ConfigureAwait(false);
         _stop.Dispose();
     }
 
@@ -171,7 +185,10 @@ internal sealed class MemberSessions(IMemberHost host, ILogger logger) : IAsyncD
             if (left.Count > 0)
             {
                 RuntimeLog.MemberProcessEnded(logger, session.Process.Id, Words(left));
-                await Task.WhenAll(left.Select(TakeOutAsync)).ConfigureAwait(false);
+                foreach (MemberSession.Stay stay in left)
+                {
+                    _departures.Own(TakeOutAsync(stay));
+                }
             }
         }
         catch (OperationCanceledException)

@@ -196,7 +196,7 @@ internal sealed class MemberSocketServer : IAsyncDisposable
                 end,
                 connection.SendEventsAsync(after, end.Token),
                 connection.SendControlAsync(end.Token),
-                ReceiveAsync(connection, session, end.Token)).ConfigureAwait(false);
+                ReceiveAsync(connection, session, credentials.User, end.Token)).ConfigureAwait(false);
         }
         finally
         {
@@ -221,7 +221,7 @@ internal sealed class MemberSocketServer : IAsyncDisposable
         await first.ConfigureAwait(false);
     }
 
-    private async Task ReceiveAsync(MemberConnection connection, MemberSession session, CancellationToken cancellation)
+    private async Task ReceiveAsync(MemberConnection connection, MemberSession session, uint user, CancellationToken cancellation)
     {
         while (await connection.Incoming.ReadAsync(cancellation).ConfigureAwait(false) is { } frame)
         {
@@ -229,6 +229,12 @@ internal sealed class MemberSocketServer : IAsyncDisposable
             if (message.KindCase == ClientMessage.KindOneofCase.Inspected)
             {
                 _inspections.Take(connection, message.Inspected);
+                continue;
+            }
+
+            if (message.KindCase == ClientMessage.KindOneofCase.Report)
+            {
+                _requests.Report(session, message.Report);
                 continue;
             }
 
@@ -243,6 +249,7 @@ internal sealed class MemberSocketServer : IAsyncDisposable
                 ClientMessage.KindOneofCase.JoinGroup => _requests.JoinAsync(session, message.JoinGroup, _stop.Token),
                 ClientMessage.KindOneofCase.Acknowledge => _requests.AcknowledgeAsync(session, message.Acknowledge, cancellation),
                 ClientMessage.KindOneofCase.LeaveGroup => _requests.LeaveAsync(session, message.LeaveGroup, cancellation),
+                ClientMessage.KindOneofCase.ChangeHolder => Task.FromResult(_requests.ChangeHolder(session, user, message.ChangeHolder)),
                 _ => null,
             };
             if (request is not null)

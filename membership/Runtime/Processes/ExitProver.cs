@@ -10,7 +10,8 @@ namespace Cluster.Runtime.Processes;
 /// </summary>
 /// <param name="answer">Takes the proven members.</param>
 /// <param name="logger">Says what is waited for.</param>
-internal sealed class ExitProver(Action<MemberId> answer, ILogger logger) : IAsyncDisposable
+/// <param name="holders">The processes that have to let go as well.</param>
+internal sealed class ExitProver(Action<MemberId> answer, ILogger logger, HolderRegistry? holders = null) : IAsyncDisposable
 {
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _stop = new();
@@ -88,6 +89,16 @@ internal sealed class ExitProver(Action<MemberId> answer, ILogger logger) : IAsy
         catch (OperationCanceledException)
         {
             // Declared by the process itself.
+        }
+
+        if (holders is not null)
+        {
+            Task released = holders.WaitAsync(member, static _ => Task.CompletedTask, _stop.Token);
+            await released.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!released.IsCompletedSuccessfully)
+            {
+                return;
+            }
         }
 
         answer(member);

@@ -23,6 +23,7 @@ internal sealed class FakeDaemon : IMemberHost, IAsyncDisposable
     public FakeDaemon(int capacity = EventFeed.DefaultCapacity)
     {
         Events = new EventFeed(capacity);
+        Holders = new(new(_folder, "boot"), (_, _) => Task.CompletedTask, NullLogger.Instance);
         Start();
     }
 
@@ -107,6 +108,14 @@ internal sealed class FakeDaemon : IMemberHost, IAsyncDisposable
         return Decide(command)!;
     }
 
+    public Runtime.Processes.HolderRegistry Holders { get; }
+
+    public void Report(LocalMemberReport report)
+    {
+    }
+
+    public Task<string?> FindObjectionAsync(JoinGroup join, CancellationToken cancellation) => Task.FromResult<string?>(null);
+
     public void DeclareExit(MemberId member, ProcessIdentity process) => Declared.Enqueue(member);
 
     public async ValueTask DisposeAsync()
@@ -116,6 +125,7 @@ internal sealed class FakeDaemon : IMemberHost, IAsyncDisposable
             await StopAsync();
         }
 
+        await Holders.DisposeAsync();
         Directory.Delete(_folder, recursive: true);
     }
 }

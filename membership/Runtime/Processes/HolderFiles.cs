@@ -1,0 +1,64 @@
+using System.Globalization;
+using Cluster.Client;
+using Cluster.Client.Processes;
+using Cluster.Membership;
+
+namespace Cluster.Runtime.Processes;
+
+/// <summary>
+/// The holders of this node's members, for the daemon's next start on the same boot. Each is one empty file, named
+/// <c>MEMBER-PID-START-USER-ACTION-TIMEOUT</c>, in a folder named after the boot. Nothing is synced: the end of a process loses no
+/// file, and whatever loses the page cache also ends the holders.
+/// </summary>
+internal sealed class HolderFiles(string dataDirectory, string bootId)
+{
+    private readonly string _root = Path.Combine(dataDirectory, "holders");
+    private readonly string _boot = "boot-" + Uri.EscapeDataString(bootId);
+
+    /// <summary>Returns the holders of this boot, and deletes those of others.</summary>
+    /// <exception cref="InvalidOperationException">A file's name makes no sense.</exception>
+    public List<Holder> Load()
+    {
+        List<Holder> holders = [];
+        foreach (string folder in Directory.Exists(_root) ? Directory.GetDirectories(_root) : [])
+        {
+            if (Path.GetFileName(folder) == _boot)
+            {
+                holders.AddRange(Directory.GetFiles(folder).Select(Parse));
+            }
+            else
+            {
+                Directory.Delete(folder, recursive: true);
+            }
+        }
+
+        return holders;
+    }
+
+    public void Write(Holder holder)
+    {
+        Directory.CreateDirectory(Path.Combine(_root, _boot));
+        File.WriteAllBytes(PathOf(holder), []);
+    }
+
+    public void Delete(Holder holder) => File.Delete(PathOf(holder));
+
+    private static Holder Parse(string path)
+    {
+        try
+        {
+            ulong[] parts = [.. Path.GetFileName(path).Split('-').Select(part => ulong.Parse(part, CultureInfo.InvariantCulture))];
+            var policy = new HolderPolicy((LateHolder)parts[4], TimeSpan.FromMilliseconds((long)parts[5]));
+            return new Holder(new MemberId(parts[0]), new ProcessIdentity((int)parts[1], parts[2]), (uint)parts[3], policy);
+        }
+        catch (Exception e) when (e is FormatException or OverflowException or IndexOutOfRangeException)
+        {
+            throw new InvalidOperationException($"{path} was not written by clusterd; move it out of the data folder", e);
+        }
+    }
+
+    private string PathOf(Holder holder) => Path.Combine(_root, _boot, string.Create(
+        CultureInfo.InvariantCulture,
+        $"{holder.Member.Value}-{holder.Process.Id}-{holder.Process.StartTicks}-{holder.User}-{(int)holder.Policy.Action}-"
+        + $"{(long)holder.Policy.Timeout.TotalMilliseconds}"));
+}

@@ -1,0 +1,232 @@
+using Cluster.Client;
+using Cluster.Client.Processes;
+using Cluster.Membership;
+using Cluster.Runtime.MemberSocket;
+using Microsoft.Extensions.Logging;
+
+namespace Cluster.Runtime.Processes;
+
+/// <summary>
+/// The processes that act on what this node's members hold. A member counts as stopped only when none of its holders is left (S3):
+/// each was released or is proven ended. No timeout stands in for that; a timeout only starts the policy that brings it about.
+/// </summary>
+internal sealed partial class HolderRegistry : IAsyncDisposable
+{
+    /// <summary>As many as a daemon can have clients; a bound on the files that one member can make it write.</summary>
+    private const int MaxPerMember = 65_536;
+
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan s_actAgain = TimeSpan.FromSeconds(5);
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<MemberId, Dictionary<ProcessIdentity, Entry>> _members = [];
+    private readonly CancellationTokenSource _stop = new();
+    private readonly HolderFiles _files;
+    private readonly Func<string, CancellationToken, Task> _fence;
+    private readonly ILogger _logger;
+    private readonly OwnedTasks _evictions;
+
+    /// <param name="files">Where the holders outlive this process.</param>
+    /// <param name="fence">Asks the cluster to fence this node, with a reason.</param>
+    /// <param name="logger">Where to log.</param>
+    public HolderRegistry(HolderFiles files, Func<string, CancellationToken, Task> fence, ILogger logger)
+    {
+        (_files, _fence, _logger, _evictions) = (files, fence, logger, new OwnedTasks(logger));
+        foreach (Holder holder in files.Load())
+        {
+            Enter(holder);
+            if (holder.Process.HasEnded())
+            {
+                Remove(holder);
+            }
+        }
+    }
+
+    /// <returns>Why it is refused; null if it is recorded.</returns>
+    public string? Add(Holder holder)
+    {
+        // Also keeps 0 and negative numbers, which name groups of processes, away from kill(2).
+        if (holder.Process.Id <= 0)
+        {
+            return $"{holder.Process.Id} is no process id";
+        }
+
+        lock (_gate)
+        {
+            if (Find(holder.Member, holder.Process) is not null)
+            {
+                return null;
+            }
+
+            if (_members.GetValueOrDefault(holder.Member)?.Count >= MaxPerMember)
+            {
+                return $"{holder.Member} has {MaxPerMember} holders already; release those that hold nothing";
+            }
+
+            try
+            {
+                _files.Write(holder);
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                return $"clusterd can't record process {holder.Process.Id} as a holder: {e.Message}; check its data folder";
+            }
+
+            Enter(holder);
+            return null;
+        }
+    }
+
+    /// <returns>False if the holder is of another user's member.</returns>
+    public bool TryRelease(MemberId member, ProcessIdentity process, uint user) =>
+        TryChange(member, process, user, entry => Remove(entry.Holder));
+
+    /// <summary>Starts a holder's timeout.</summary>
+    /// <returns>False if the holder is of another user's member.</returns>
+    public bool TryEvict(MemberId member, ProcessIdentity process, uint user) => TryChange(member, process, user, Evict);
+
+    /// <summary>The process ids of a member's holders that have not ended, in order.</summary>
+    public int[] Living(MemberId member)
+    {
+        lock (_gate)
+        {
+            foreach (Entry entry in EntriesOf(member).Where(entry => entry.Holder.Process.HasEnded()))
+            {
+                Remove(entry.Holder);
+            }
+
+            return [.. EntriesOf(member).Select(entry => entry.Holder.Process.Id).Order()];
+        }
+    }
+
+    /// <summary>The member itself is gone: starts the timeout of each of its holders, and waits until none is left.</summary>
+    /// <param name="member">The member.</param>
+    /// <param name="remaining">Takes those that are left, at first and after each change.</param>
+    /// <param name="cancellation">Gives up.</param>
+    public async Task WaitAsync(MemberId member, Func<int[], Task> remaining, CancellationToken cancellation)
+    {
+        lock (_gate)
+        {
+            Array.ForEach(EntriesOf(member), Evict);
+        }
+
+        int told = 0;
+        for (int round = 0; Living(member) is { Length: > 0 } living; round++)
+        {
+            if (living.Length != told)
+            {
+                told = living.Length;
+                string processes = string.Join(", ", living);
+                LogWaits(_logger, member, processes);
+                await remaining(living).ConfigureAwait(false);
+            }
+
+            await Task.Delay(round < 100 ? s_pause : 10 * s_pause, cancellation).ConfigureAwait(false);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync().ConfigureAwait(false);
+        await _evictions.AllAsync().ConfigureAwait(false);
+        _stop.Dispose();
+    }
+
+    [LoggerMessage(1080, LogLevel.Warning, "Member {Member} is gone; its locks stay blocked until these processes let go or end: {Ids}")]
+    private static partial void LogWaits(ILogger logger, MemberId member, string ids);
+
+    [LoggerMessage(1081, LogLevel.Warning, "Process {Id} has not let go of the locks of {Member}: {Action}")]
+    private static partial void LogLate(ILogger logger, int id, MemberId member, string action);
+
+    private bool TryChange(MemberId member, ProcessIdentity process, uint user, Action<Entry> change)
+    {
+        lock (_gate)
+        {
+            if (Find(member, process) is not { } entry)
+            {
+                return true;
+            }
+
+            if (user != 0 && user != entry.Holder.User)
+            {
+                return false;
+            }
+
+            change(entry);
+            return true;
+        }
+    }
+
+    private Entry? Find(MemberId member, ProcessIdentity process) => _members.GetValueOrDefault(member)?.GetValueOrDefault(process);
+
+    private Entry[] EntriesOf(MemberId member) => _members.TryGetValue(member, out var entries) ? [.. entries.Values] : [];
+
+    private void Enter(Holder holder)
+    {
+        _members.TryAdd(holder.Member, []);
+        _members[holder.Member][holder.Process] = new Entry(holder);
+    }
+
+    private void Remove(Holder holder)
+    {
+        Dictionary<ProcessIdentity, Entry> entries = _members[holder.Member];
+        entries.Remove(holder.Process);
+        if (entries.Count == 0)
+        {
+            _members.Remove(holder.Member);
+        }
+
+        try
+        {
+            _files.Delete(holder);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // A file too many only makes the daemon's next start wait for that process.
+        }
+    }
+
+    private void Evict(Entry entry)
+    {
+        if (!entry.IsEvicted && entry.Holder.Policy.Action != LateHolder.Wait && !_stop.IsCancellationRequested)
+        {
+            entry.IsEvicted = true;
+            _evictions.Own(Task.Run(() => EnforceAsync(entry)));
+        }
+    }
+
+    private async Task EnforceAsync(Entry entry)
+    {
+        Holder holder = entry.Holder;
+        for (TimeSpan pause = holder.Policy.Timeout; ; pause = s_actAgain)
+        {
+            await Task.Delay(pause, _stop.Token).ConfigureAwait(false);
+            lock (_gate)
+            {
+                // A process that let go and holds something again has another entry.
+                if (Find(holder.Member, holder.Process) != entry || holder.Process.HasEnded())
+                {
+                    return;
+                }
+
+                if (holder.Policy.Action == LateHolder.Kill)
+                {
+                    string action = holder.Process.TryKill() ? "killed it" : "clusterd may not kill it; end it yourself";
+                    LogLate(_logger, holder.Process.Id, holder.Member, action);
+                    return;
+                }
+            }
+
+            LogLate(_logger, holder.Process.Id, holder.Member, "asking for this node to be fenced");
+            await _fence($"process {holder.Process.Id} did not let go of the locks of {holder.Member}", _stop.Token)
+                .ConfigureAwait(false);
+        }
+    }
+
+    private sealed class Entry(Holder holder)
+    {
+        public Holder Holder => holder;
+
+        public bool IsEvicted { get; set; }
+    }
+}
