@@ -8,4 +8,9 @@ namespace Cluster.Membership;
 /// <param name="Unreachable">Members that do not answer on its links to them.</param>
 /// <param name="Awaited">Members whose part of a recovery it waits for.</param>
 public sealed record LocalMemberReport(
-    string Group, MemberId Member, string KeyFingerprint, bool Reports, IReadOnlyList<ulong> Unreachable, IReadOnlyList<ulong> Awaited);
+    string Group,
+    MemberId Member,
+    string KeyFingerprint,
+    bool Reports,
+    IReadOnlyList<ulong> Unreachable,
+    IReadOnlyList<ulong> Awaited);

@@ -4,8 +4,8 @@ using Cluster.Membership.Protocol;
 namespace Cluster.Membership;
 
 /// <summary>
-/// Keeps the replicated record of this node's group members equal to what they report, and finds those that have stopped reporting
-/// (L4). While all is well it proposes nothing.
+/// Keeps the replicated record of this node's group members equal to what they report, and finds those that have stopped
+/// reporting (L4). While all is well it proposes nothing.
 /// </summary>
 internal sealed class MemberWatch(ClusterState state)
 {

@@ -7,8 +7,8 @@ namespace Cluster.Runtime.Processes;
 
 /// <summary>
 /// The holders of this node's members, for the daemon's next start on the same boot. Each is one empty file, named
-/// <c>MEMBER-PID-START-USER-ACTION-TIMEOUT</c>, in a folder named after the boot. Nothing is synced: the end of a process loses no
-/// file, and whatever loses the page cache also ends the holders.
+/// <c>MEMBER-PID-START-USER-ACTION-TIMEOUT</c>, in a folder named after the boot. Nothing is synced: the end of a process loses
+/// no file, and whatever loses the page cache also ends the holders.
 /// </summary>
 internal sealed class HolderFiles(string dataDirectory, string bootId)
 {
@@ -47,7 +47,8 @@ internal sealed class HolderFiles(string dataDirectory, string bootId)
     {
         try
         {
-            ulong[] parts = [.. Path.GetFileName(path).Split('-').Select(part => ulong.Parse(part, CultureInfo.InvariantCulture))];
+            string name = Path.GetFileName(path);
+            ulong[] parts = [.. name.Split('-').Select(part => ulong.Parse(part, CultureInfo.InvariantCulture))];
             var policy = new HolderPolicy((LateHolder)parts[4], TimeSpan.FromMilliseconds((long)parts[5]));
             return new Holder(new MemberId(parts[0]), new ProcessIdentity((int)parts[1], parts[2]), (uint)parts[3], policy);
         }

@@ -7,12 +7,13 @@ using Microsoft.Extensions.Logging;
 namespace Cluster.Runtime.Processes;
 
 /// <summary>
-/// The processes that act on what this node's members hold. A member counts as stopped only when none of its holders is left (S3):
-/// each was released or is proven ended. No timeout stands in for that; a timeout only starts the policy that brings it about.
+/// The processes that act on what this node's members hold. A member counts as stopped only when none of its holders is left
+/// (S3): each was released or is proven ended. No timeout stands in for that; a timeout only starts the policy that brings it
+/// about.
 /// </summary>
 internal sealed partial class HolderRegistry : IAsyncDisposable
 {
-    /// <summary>As many as a daemon can have clients; a bound on the files that one member can make it write.</summary>
+    /// <summary>Bounds the files that one member can make the daemon write.</summary>
     private const int MaxPerMember = 65_536;
 
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(20);
@@ -132,7 +133,7 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
         _stop.Dispose();
     }
 
-    [LoggerMessage(1080, LogLevel.Warning, "Member {Member} is gone; its locks stay blocked until these processes let go or end: {Ids}")]
+    [LoggerMessage(1080, LogLevel.Warning, "{Member} is gone; its locks stay blocked until processes {Ids} let go or end")]
     private static partial void LogWaits(ILogger logger, MemberId member, string ids);
 
     [LoggerMessage(1081, LogLevel.Warning, "Process {Id} has not let go of the locks of {Member}: {Action}")]
@@ -157,7 +158,8 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
         }
     }
 
-    private Entry? Find(MemberId member, ProcessIdentity process) => _members.GetValueOrDefault(member)?.GetValueOrDefault(process);
+    private Entry? Find(MemberId member, ProcessIdentity process) =>
+        _members.GetValueOrDefault(member)?.GetValueOrDefault(process);
 
     private Entry[] EntriesOf(MemberId member) => _members.TryGetValue(member, out var entries) ? [.. entries.Values] : [];
 

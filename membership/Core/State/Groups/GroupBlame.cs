@@ -39,7 +39,8 @@ internal static class GroupBlame
         return null;
     }
 
-    // One end of each broken link has to go. The member with the most of them is the likeliest cause, and costs the fewest others.
+    // One end of each broken link has to go. The member with the most of them is the likeliest cause, and costs the fewest
+    // others.
     private static GroupStall? Unreachable(GroupRecord group)
     {
         SortedDictionary<MemberId, SortedSet<MemberId>>? broken = null;

@@ -12,5 +12,6 @@ internal sealed record MemberHealth(bool IsHung, IReadOnlyList<ulong> Unreachabl
 
     public static bool AreSame(MemberHealth? one, MemberHealth? other) => one is null || other is null
         ? ReferenceEquals(one, other)
-        : one.IsHung == other.IsHung && one.Unreachable.SequenceEqual(other.Unreachable) && one.Awaited.SequenceEqual(other.Awaited);
+        : one.IsHung == other.IsHung && one.Unreachable.SequenceEqual(other.Unreachable)
+            && one.Awaited.SequenceEqual(other.Awaited);
 }

@@ -31,6 +31,12 @@ internal sealed class Member
         return new Member(client, await Eventually.Ends(client.JoinGroupAsync(options, CancellationToken.None), $"the join at {node.Name}"), acknowledges);
     }
 
+    public static async Task<Member> JoinAsync(TestCluster cluster, TestNode node, GroupJoinOptions options)
+    {
+        MembershipClient client = await cluster.ConnectAsync(node);
+        return new Member(client, await Eventually.Ends(client.JoinGroupAsync(options, CancellationToken.None), $"the join at {node.Name}"), acknowledges: true);
+    }
+
     public IReadOnlyList<GroupChange> Changes()
     {
         lock (_changes)

@@ -1,0 +1,134 @@
+using System.Diagnostics;
+using Cluster.Client;
+using Cluster.Client.Processes;
+using Cluster.Membership;
+using Cluster.Runtime.Tests.Support;
+
+namespace Cluster.Runtime.Tests;
+
+/// <summary>S3 for a member that holds something for other processes, over real daemons.</summary>
+[Tier(Tier.Default)]
+public sealed class HolderTests : IDisposable
+{
+    private static readonly GroupJoinOptions s_options = new("g", "127.0.0.1:1");
+    private readonly Process _process = Process.Start("sleep", "120");
+
+    private HolderProcess Holder => new(_process.Id, ProcessIdentity.Of(_process.Id)!.Value.StartTicks);
+
+    public void Dispose()
+    {
+        _process.Kill();
+        _process.Dispose();
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_group_waits_until_the_holder_of_a_member_that_left_is_released_or_has_ended(bool released)
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync();
+        (Member other, Member server) = await BeginAsync(cluster, LateHolder.Wait);
+
+        await server.Stay.LeaveAsync(CancellationToken.None);
+
+        GroupStall stall = await Eventually.Gives(() => StallAtAsync(cluster[1]), "the other node to know of the holder");
+        Assert.Equal(GroupStallCause.Holder, stall.Cause);
+        Assert.Contains($"process {_process.Id} on n2", stall.Detail, StringComparison.Ordinal);
+        await Assert.ThrowsAsync<MembershipException>(() => server.Stay.AddHolderAsync(new(1, 1), CancellationToken.None));
+        Assert.Equal(2, other.Changes().OfType<GroupChange.Started>().Last().Members.Count);
+        if (released)
+        {
+            MembershipClient successor = await cluster.ConnectAsync(cluster[2]);
+            await successor.ReleaseHolderAsync(server.Stay.Id, Holder, CancellationToken.None);
+        }
+        else
+        {
+            _process.Kill();
+        }
+
+        await other.ReadyWithAsync(1);
+        string folder = Path.Combine(cluster[2].Options.DataDirectory, "holders");
+        Assert.Empty(Directory.GetFiles(folder, "*", SearchOption.AllDirectories));
+    }
+
+    [Fact]
+    public async Task A_restarted_daemon_still_waits_for_the_holder()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(withDevices: false);
+        (Member other, Member server) = await BeginAsync(cluster, LateHolder.Wait);
+
+        await cluster[2].KillAsync();
+        await cluster[2].StartDaemonAsync();
+        await Eventually.Ends(server.Following, "the member to learn of its end");
+        await server.Stay.LeaveAsync(CancellationToken.None);
+        await Eventually.Holds(
+            () => cluster[2].Log.Lines.Any(line => line.Contains("stay blocked", StringComparison.Ordinal)), "the wait");
+
+        Assert.Equal(Incarnation.None, cluster[2].Runtime.Status.Incarnation);
+        Assert.Equal(2, other.Changes().OfType<GroupChange.Started>().Last().Members.Count);
+        _process.Kill();
+        await cluster[2].WaitUntilUpAsync();
+    }
+
+    [Fact]
+    public async Task The_policy_kill_ends_the_holder_first()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync();
+        (Member other, Member server) = await BeginAsync(cluster, LateHolder.Kill);
+        var identity = new ProcessIdentity(Holder.Id, Holder.StartTicks);
+
+        await server.Stay.LeaveAsync(CancellationToken.None);
+        await other.ReadyWithAsync(1);
+
+        Assert.True(identity.HasEnded());
+        Assert.All(cluster.Nodes, node => Assert.Empty(node.Driver.Orders));
+    }
+
+    [Fact]
+    public async Task The_policy_fence_has_the_node_of_an_evicted_holder_fenced()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync();
+        (_, Member server) = await BeginAsync(cluster, LateHolder.Fence);
+
+        await server.Stay.EvictHolderAsync(Holder, CancellationToken.None);
+
+        await cluster[1].WaitForEventAsync(
+            each => each.FenceOpened is { Node: 2 } opened
+                && opened.Reason.StartsWith($"process {_process.Id} did not let go", StringComparison.Ordinal),
+            "an operation against n2");
+        await Eventually.Holds(() => cluster.Nodes.Any(node => !node.Driver.Orders.IsEmpty), "an order to its device");
+        Assert.False(_process.HasExited);
+    }
+
+    [Fact]
+    public async Task A_members_objection_refuses_a_join_and_leaves_the_group_alone()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync();
+        Member present = await Member.JoinAsync(
+            cluster, cluster[1], s_options with { Inspect = asked => asked == "bad" ? "no route" : "" });
+        await present.ReadyWithAsync(1);
+
+        MembershipException refusal = await Assert.ThrowsAsync<MembershipException>(
+            () => Member.JoinAsync(cluster, cluster[2], s_options with { Admission = "bad" }));
+
+        Assert.EndsWith("objects: no route", refusal.Message, StringComparison.Ordinal);
+        await Member.JoinAsync(cluster, cluster[2], s_options with { Admission = "good" });
+        Assert.Equal(2UL, (await present.ReadyWithAsync(2)).Generation.Value);
+    }
+
+    private static Task<GroupStall?> StallAtAsync(TestNode node) =>
+        node.Runtime.ReadAsync((core, _) => core.State.FindGroup("g")!.Stall, CancellationToken.None);
+
+    private async Task<(Member Other, Member Server)> BeginAsync(TestCluster cluster, LateHolder action)
+    {
+        await Eventually.Holds(
+            () => cluster.Nodes.All(node => node.Runtime.Status.FeatureLevel == FeatureLevels.Understood), "the newest level");
+        Member other = await Member.JoinAsync(cluster, cluster[1], s_options);
+        Member server = await Member.JoinAsync(
+            cluster, cluster[2], s_options with { Holders = new HolderPolicy(action, TimeSpan.FromMilliseconds(100)) });
+        await other.ReadyWithAsync(2);
+        Assert.True(server.Stay.TracksHolders);
+        await server.Stay.AddHolderAsync(Holder, CancellationToken.None);
+        return (other, server);
+    }
+}
