@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Cluster.Transport.Security;
 
 namespace Cluster.Transport;
 
@@ -8,15 +7,15 @@ namespace Cluster.Transport;
 internal sealed class InboundConnection(
     LinkListener listener, Socket socket, long number, LinkOptions options, ILinkReceiver receiver, CancellationToken disposal)
 {
-    // RFC 8446 section 6: a fatal alert, protocol_version, in a record of TLS 1.2's version.
-    private static readonly byte[] s_noTlsHere = [0x15, 3, 3, 0, 2, 2, 70];
-
     private readonly CancellationTokenSource _end = CancellationTokenSource.CreateLinkedTokenSource(disposal);
     private readonly TaskCompletionSource _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool _accepted;
+    private volatile bool _isPending = true;
     private volatile string? _endReason;
     private Task _before = Task.CompletedTask;
-    private bool _refused;
+
+    // It ends without frames, and the receiver is to hear nothing more of it: a refusal that was reported, or a probe.
+    private bool _isSettled;
     private bool _hasReader;
     private LinkIdentity _identity = options.Identity;
 
@@ -26,6 +25,12 @@ internal sealed class InboundConnection(
     /// <summary>Connections are numbered as they are accepted.</summary>
     public long Number => number;
 
+    /// <summary>The host that it comes from; null on a Unix socket.</summary>
+    public IPAddress? Host { get; } = (socket.RemoteEndPoint as IPEndPoint)?.Address;
+
+    /// <summary>True until its hello was decided about.</summary>
+    public bool IsPending => _isPending;
+
     /// <summary>True while frames may come.</summary>
     public bool IsAccepted => _accepted;
 
@@ -34,11 +39,14 @@ internal sealed class InboundConnection(
     /// </summary>
     public Task Completion => _completion.Task;
 
+    // A socket that was once used asynchronously wakes the framework's event thread for ever, so a reader's never is.
+    private bool GreetsOnThread => _hasReader || options.EvictsPendingHellos;
+
     /// <summary>Begins; to be called once.</summary>
     public void Start()
     {
-        _hasReader = listener.TryTakeReader();
-        _ = _hasReader ? OnThreadOfItsOwn(RunAsync).Unwrap() : Task.Run(RunAsync, CancellationToken.None);
+        _hasReader = !options.EvictsPendingHellos && listener.TryTakeReader();
+        _ = GreetsOnThread ? OnThreadOfItsOwn(RunAsync).Unwrap() : Task.Run(RunAsync, CancellationToken.None);
     }
 
     /// <summary>Ends it; only the first reason counts.</summary>
@@ -58,28 +66,26 @@ internal sealed class InboundConnection(
     private async Task RunAsync()
     {
         EndPoint? remote = null;
-        bool helloIsOver = false;
         string reason = "the listener was closed";
-        Stream stream = Stream.Null;
+        InboundHello? greeting = null;
         try
         {
             remote = socket.RemoteEndPoint;
             LinkSocket.Configure(socket, options);
-            var link = new LinkStream(socket, blocks: _hasReader);
-            stream = link;
+            var link = new LinkStream(socket, blocks: GreetsOnThread);
+            greeting = new InboundHello(link, options);
             FrameConnection? connection;
             using (var deadline = CancellationTokenSource.CreateLinkedTokenSource(_end.Token))
             {
                 deadline.CancelAfter(options.GreetingTimeout);
-                UpgradedStream upgraded = await UpgradeAsync(link, remote, deadline.Token).ConfigureAwait(false);
-                stream = upgraded.Stream;
-                connection = await GreetAsync(upgraded, remote, deadline.Token).ConfigureAwait(false);
-                listener.HelloIsOver();
-                helloIsOver = true;
+                connection = await GreetAsync(greeting, remote, deadline.Token).ConfigureAwait(false);
+                EndPending();
             }
 
             if (connection is not null)
             {
+                _hasReader = _hasReader || (options.EvictsPendingHellos && listener.TryTakeReader());
+                link.Blocks = _hasReader;
                 reason = await ReceiveAsync(connection).ConfigureAwait(false);
             }
         }
@@ -93,17 +99,13 @@ internal sealed class InboundConnection(
             reason = e.Message;
         }
 
-        if (!helloIsOver)
-        {
-            listener.HelloIsOver();
-        }
-
+        EndPending();
         if (_hasReader)
         {
             listener.ReturnReader();
         }
 
-        await LinkSocket.CloseAsync(stream, socket).ConfigureAwait(false);
+        await LinkSocket.CloseAsync(greeting?.Stream, socket).ConfigureAwait(false);
         Tell(remote, reason);
         listener.Forget(this);
 
@@ -113,32 +115,36 @@ internal sealed class InboundConnection(
         _end.Dispose();
     }
 
-    private async ValueTask<UpgradedStream> UpgradeAsync(LinkStream stream, EndPoint? remote, CancellationToken deadline)
+    private void EndPending()
     {
-        if (options.Upgrade is { } upgrade)
+        if (_isPending)
         {
-            return await upgrade(stream, new LinkUpgradeContext(IsDialer: false, remote, RemoteNode: null), deadline).ConfigureAwait(false);
+            _isPending = false;
+            listener.HelloIsOver();
         }
-
-        if (await PeerTls.SpeaksTlsAsync(stream, deadline).ConfigureAwait(false))
-        {
-            await stream.WriteAsync(s_noTlsHere, deadline).ConfigureAwait(false);
-            throw new IOException(
-                "the other end speaks TLS, and this node's links are plain: configure peerTls with certificates on every node");
-        }
-
-        return new UpgradedStream(stream);
     }
 
-    /// <summary>Reads the hello and answers it; null when it was refused.</summary>
-    private async ValueTask<FrameConnection?> GreetAsync(UpgradedStream upgraded, EndPoint? remote, CancellationToken deadline)
+    /// <summary>Reads the hello and answers it; null when no frames are to follow.</summary>
+    private async ValueTask<FrameConnection?> GreetAsync(InboundHello greeting, EndPoint? remote, CancellationToken deadline)
     {
-        var connection = new FrameConnection(upgraded.Stream, LinkHello.MaxBytes);
-        ReadOnlyMemory<byte>? frame = await connection.ReadAsync(deadline).ConfigureAwait(false);
-        LinkHello hello = (frame is { } bytes ? LinkHello.TryDecode(bytes.Span) : null)
-            ?? throw new FrameException(Farewell(frame) ?? "the connection did not begin with a hello of this kind");
-        var peer = new LinkPeer(hello.Sender.Node, hello.Sender.Session, hello.Priority, hello.Sender.FeatureLevel, hello.Sender.History);
-        string? refusal = upgraded.Disproof?.Invoke(peer.Node) ?? hello.Mismatch(options.Identity) ?? options.Admission?.Invoke(peer);
+        if (await greeting.ReadAsync(remote, deadline).ConfigureAwait(false) is not { } hello)
+        {
+            _isSettled = true;
+            return null;
+        }
+
+        LinkIdentity sender = hello.Sender;
+        var peer = new LinkPeer(sender.Node, sender.Session, hello.Priority, sender.FeatureLevel, sender.History)
+        {
+            Key = greeting.Key,
+        };
+        string? refusal = greeting.Mismatch(hello);
+        if (refusal is null && options.BeforeAdmission is { } wait)
+        {
+            await wait(peer, deadline).ConfigureAwait(false);
+        }
+
+        refusal ??= options.Admission?.Invoke(peer);
         if (refusal is null)
         {
             Peer = peer;
@@ -156,24 +162,20 @@ internal sealed class InboundConnection(
             }
         }
 
-        connection.Buffer(new LinkAnswer(options.Identity.Session, refusal).Encode());
-        await connection.FlushAsync(deadline).ConfigureAwait(false);
+        await greeting.AnswerAsync(refusal, deadline).ConfigureAwait(false);
         if (refusal is not null)
         {
-            _refused = true;
+            _isSettled = true;
             receiver.Refused(remote, $"node {peer.Node}: {refusal}");
             return null;
         }
 
+        FrameConnection connection = greeting.Connection;
         connection.MaxFrameBytes = options.MaxFrameBytes;
         connection.LendsFrames = options.LendsFrames;
         _accepted = true;
         return connection;
     }
-
-    /// <summary>What a dialer that refuses this node says in place of a hello.</summary>
-    private static string? Farewell(ReadOnlyMemory<byte>? frame) =>
-        frame is { } bytes && LinkAnswer.TryDecode(bytes.Span) is { Refusal: { } reason } ? $"the other end refused this node: {reason}" : null;
 
     private async Task<string> ReceiveAsync(FrameConnection connection)
     {
@@ -278,7 +280,7 @@ internal sealed class InboundConnection(
                 _accepted = false;
                 receiver.Disconnected(Peer!.Value, reason);
             }
-            else if (!_refused)
+            else if (!_isSettled)
             {
                 receiver.Refused(remote, reason);
             }

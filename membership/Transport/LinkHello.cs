@@ -6,7 +6,7 @@ namespace Cluster.Transport;
 /// <summary>
 /// The first frame of a connection, little-endian:
 /// <code>
-///  0  4 bytes  "CLNK"
+///  0  4 bytes  "CLNK"; "CLNS" and "CLNP" for the other kinds (<see cref="HelloKind"/>)
 ///  4  u8   version of this hello (4); a later one only adds bytes at the end, which an earlier reader skips
 ///  5  u8   priority
 ///  6  u16  protocol version
@@ -31,7 +31,24 @@ internal sealed record LinkHello(LinkIdentity Sender, uint Receiver, LinkPriorit
     private const byte FirstVersionWithAddresses = 3;
     private const byte FirstVersionWithHistory = 4;
 
-    private static ReadOnlySpan<byte> Magic => "CLNK"u8;
+    private static ReadOnlySpan<byte> Magic => "CLN"u8;
+
+    /// <summary>What follows it.</summary>
+    public HelloKind Kind { get; init; } = HelloKind.Frames;
+
+    /// <summary>Sends it and waits for the answer.</summary>
+    /// <returns>The listener's session.</returns>
+    /// <exception cref="LinkRefusedException">The listener refused it.</exception>
+    /// <exception cref="IOException">No answer came.</exception>
+    public async Task<ulong> SendAsync(FrameConnection connection, CancellationToken deadline)
+    {
+        connection.Buffer(Encode());
+        await connection.FlushAsync(deadline).ConfigureAwait(false);
+        ReadOnlyMemory<byte>? frame = await connection.ReadAsync(deadline).ConfigureAwait(false);
+        LinkAnswer answer = (frame is { } bytes ? LinkAnswer.TryDecode(bytes.Span) : null)
+            ?? throw new FrameException("the hello was not answered by a listener of this kind");
+        return answer.Refusal is null ? answer.Session : throw new LinkRefusedException($"refused: {answer.Refusal}");
+    }
 
     public byte[] Encode()
     {
@@ -40,6 +57,7 @@ internal sealed record LinkHello(LinkIdentity Sender, uint Receiver, LinkPriorit
             .Where(address => address.Length <= LinkIdentity.MaxAddressBytes).Take(LinkIdentity.MaxAddresses)];
         byte[] frame = new byte[FixedBytes + idBytes + sizeof(uint) + 1 + addresses.Sum(address => 1 + address.Length) + sizeof(ulong)];
         Magic.CopyTo(frame);
+        frame[3] = (byte)Kind;
         frame[4] = HelloVersion;
         frame[5] = (byte)Priority;
         BinaryPrimitives.WriteUInt16LittleEndian(frame.AsSpan(6), Sender.ProtocolVersion);
@@ -66,7 +84,8 @@ internal sealed record LinkHello(LinkIdentity Sender, uint Receiver, LinkPriorit
 
     public static LinkHello? TryDecode(ReadOnlySpan<byte> frame)
     {
-        if (frame.Length < FixedBytes || !frame.StartsWith(Magic) || frame[4] < FirstVersion)
+        if (frame.Length < FixedBytes || !frame.StartsWith(Magic) || frame[4] < FirstVersion
+            || !Enum.IsDefined((HelloKind)frame[3]))
         {
             return null;
         }
@@ -95,7 +114,10 @@ internal sealed record LinkHello(LinkIdentity Sender, uint Receiver, LinkPriorit
             Addresses = addresses,
             History = frame[4] >= FirstVersionWithHistory ? BinaryPrimitives.ReadUInt64LittleEndian(rest) : 0,
         };
-        return new LinkHello(sender, BinaryPrimitives.ReadUInt32LittleEndian(frame[12..]), priority);
+        return new LinkHello(sender, BinaryPrimitives.ReadUInt32LittleEndian(frame[12..]), priority)
+        {
+            Kind = (HelloKind)frame[3],
+        };
     }
 
     /// <summary>Reads the list of addresses, and leaves what follows it; null when it is damaged.</summary>

@@ -197,6 +197,23 @@ public sealed class LinkListener : IAsyncDisposable
         }
     }
 
+    /// <summary>Ends the oldest pending connection of the host that has the most, and waits until its place is free.</summary>
+    private async Task EvictPendingAsync()
+    {
+        InboundConnection? evicted;
+        lock (_gate)
+        {
+            evicted = _all.Where(connection => connection.IsPending).OrderBy(connection => connection.Number)
+                .GroupBy(connection => connection.Host).MaxBy(ofHost => ofHost.Count())?.First();
+        }
+
+        if (evicted is not null)
+        {
+            await evicted.EndAsync($"{_options.MaxPendingHellos} connections were waiting for admission").ConfigureAwait(false);
+            await evicted.Completion.WaitAsync(_disposal.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
     private async Task AcceptAsync()
     {
         long number = 0;
@@ -205,6 +222,11 @@ public sealed class LinkListener : IAsyncDisposable
             try
             {
                 Socket socket = await _socket.AcceptAsync(_disposal.Token).ConfigureAwait(false);
+                if (_options.EvictsPendingHellos && Volatile.Read(ref _pending) >= _options.MaxPendingHellos)
+                {
+                    await EvictPendingAsync().ConfigureAwait(false);
+                }
+
                 if (Interlocked.Increment(ref _pending) > _options.MaxPendingHellos)
                 {
                     Interlocked.Decrement(ref _pending);

@@ -46,6 +46,13 @@ public sealed record LinkOptions
     public int MaxPendingHellos { get; init; } = 256;
 
     /// <summary>
+    /// On a listener: connections that stay silent can't shut out or slow down others. Beyond <see cref="MaxPendingHellos"/> the
+    /// oldest one of the host with the most is closed, instead of the new one. Each has a thread until its hello is answered, and
+    /// only then takes one of <see cref="ReaderThreads"/>.
+    /// </summary>
+    public bool EvictsPendingHellos { get; init; }
+
+    /// <summary>
     /// On a listener: so many connections are read on a thread of their own, those beyond on the pool. It spares each arriving frame
     /// a change of threads, and keeps it apart from whatever else keeps the pool busy.
     /// </summary>
@@ -65,6 +72,15 @@ public sealed record LinkOptions
 
     /// <summary>Encrypts and authenticates; null for plain TCP.</summary>
     public StreamUpgrade? Upgrade { get; init; }
+
+    /// <summary>
+    /// On a listener: it also takes dialers whose hello asks for TLS (<see cref="Security.LinkKey.PinnedTo"/>), and answers
+    /// <see cref="LinkProbe"/>. <see cref="Admission"/> has to decide by <see cref="LinkPeer.Key"/>, also about plain dialers.
+    /// </summary>
+    public Security.LinkKey? Key { get; init; }
+
+    /// <summary>On a listener: awaited before <see cref="Admission"/> is asked, under the hello's deadline.</summary>
+    public Func<LinkPeer, CancellationToken, Task>? BeforeAdmission { get; init; }
 
     /// <summary>Says at each connect which history this end goes by; null: what <see cref="Identity"/> says.</summary>
     public Func<ulong>? History { get; init; }

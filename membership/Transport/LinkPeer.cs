@@ -7,4 +7,8 @@ namespace Cluster.Transport;
 /// <param name="FeatureLevel">What it understands of what is spoken.</param>
 /// <param name="History">Which history it went by when it connected.</param>
 public readonly record struct LinkPeer(
-    uint Node, ulong Session, LinkPriority Priority, uint FeatureLevel = LinkIdentity.FirstFeatureLevel, ulong History = 0);
+    uint Node, ulong Session, LinkPriority Priority, uint FeatureLevel = LinkIdentity.FirstFeatureLevel, ulong History = 0)
+{
+    /// <summary>The fingerprint of the <see cref="Security.LinkKey"/> that it has proven to hold; null without one.</summary>
+    public string? Key { get; init; }
+}

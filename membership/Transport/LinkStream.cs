@@ -9,20 +9,24 @@ namespace Cluster.Transport;
 /// </summary>
 internal sealed class LinkStream(Socket socket, bool blocks) : NetworkStream(socket, ownsSocket: true)
 {
+    /// <summary>May be cleared between two calls, but never set again.</summary>
+    public bool Blocks { get; set; } = blocks;
+
     /// <inheritdoc/>
-    public override int Read(Span<byte> buffer) => Receive(buffer, SocketFlags.None);
+    /// <remarks>SslStream reads zero bytes before each record. Waiting there too would double the system calls.</remarks>
+    public override int Read(Span<byte> buffer) => buffer.IsEmpty ? 0 : Receive(buffer, SocketFlags.None);
 
     /// <inheritdoc/>
     public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
 
     /// <inheritdoc/>
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
-        blocks ? ReceiveOrEnd(buffer, SocketFlags.None, cancellationToken) : base.ReadAsync(buffer, cancellationToken);
+        Blocks ? ReceiveOrEnd(buffer, SocketFlags.None, cancellationToken) : base.ReadAsync(buffer, cancellationToken);
 
     /// <inheritdoc/>
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        if (!blocks)
+        if (!Blocks)
         {
             return base.WriteAsync(buffer, cancellationToken);
         }
@@ -34,7 +38,7 @@ internal sealed class LinkStream(Socket socket, bool blocks) : NetworkStream(soc
     }
 
     /// <summary>Reads without taking.</summary>
-    public ValueTask<int> PeekAsync(Memory<byte> buffer, CancellationToken cancellation) => blocks
+    public ValueTask<int> PeekAsync(Memory<byte> buffer, CancellationToken cancellation) => Blocks
         ? ReceiveOrEnd(buffer, SocketFlags.Peek, cancellation)
         : Socket.ReceiveAsync(buffer, SocketFlags.Peek, cancellation);
 

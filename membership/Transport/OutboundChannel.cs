@@ -187,18 +187,10 @@ internal sealed class OutboundChannel : IAsyncDisposable
             }
 
             LinkIdentity identity = _options.History is { } history ? _options.Identity with { History = history() } : _options.Identity;
-            connection.Buffer(new LinkHello(identity, _remote, _priority).Encode());
-            await connection.FlushAsync(deadline.Token).ConfigureAwait(false);
-            ReadOnlyMemory<byte>? frame = await connection.ReadAsync(deadline.Token).ConfigureAwait(false);
-            LinkAnswer answer = (frame is { } bytes ? LinkAnswer.TryDecode(bytes.Span) : null)
-                ?? throw new FrameException("the hello was not answered by a listener of this kind");
-            if (answer.Refusal is not null)
-            {
-                throw new LinkRefusedException($"refused: {answer.Refusal}");
-            }
-
+            var hello = new LinkHello(identity, _remote, _priority);
+            ulong session = await hello.SendAsync(connection, deadline.Token).ConfigureAwait(false);
             connection.MaxFrameBytes = _options.MaxFrameBytes;
-            Volatile.Write(ref _remoteSession, answer.Session);
+            Volatile.Write(ref _remoteSession, session);
             Volatile.Write(ref _remoteEndPoint, socket.RemoteEndPoint as IPEndPoint);
             Volatile.Write(ref _localEndPoint, socket.LocalEndPoint as IPEndPoint);
             Volatile.Write(ref _socket, socket);
