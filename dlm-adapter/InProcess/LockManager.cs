@@ -1,3 +1,4 @@
+using System.Net;
 using Cluster.Client;
 using Cluster.Locks.Hosting;
 using Cluster.Locks.Mastering;
@@ -17,12 +18,16 @@ public static class LockManager
     /// <param name="membership">The connection to this node's daemon. It stays the caller's and must outlive the space.</param>
     /// <param name="settings">Which space, and how.</param>
     /// <param name="cancellation">Gives the join up.</param>
-    /// <exception cref="MembershipException">The daemon refused the join.</exception>
+    /// <exception cref="MembershipException">The daemon refused the join, or a member can't reach this process.</exception>
     /// <exception cref="IOException">The listening address cannot be used.</exception>
     public static async Task<LockSpace> JoinAsync(
         IMembershipClient membership, LockSpaceSettings settings, CancellationToken cancellation = default)
     {
-        MemberNetwork network = MemberNetwork.Listen(settings.ListenAddress, membership.Current.Self, settings.Logger);
+        MembershipSnapshot cluster = membership.Current;
+        IPEndPoint listen = settings.ListensAtNodeAddress
+            ? new(await NodeAddresses.ToListenAtAsync(cluster, settings.Logger, cancellation).ConfigureAwait(false), 0)
+            : settings.ListenAddress;
+        MemberNetwork network = MemberNetwork.Listen(listen, cluster.Self, settings.Logger);
         try
         {
             return await JoinAsync(membership, settings, network, static () => BootTime.Now, cancellation).ConfigureAwait(false);

@@ -12,11 +12,23 @@ public sealed record LockSpaceSettings
     /// <summary>The space's name; it is the group's too: 1 to 64 characters of <c>a-z 0-9 . _ -</c>.</summary>
     public required string Name { get; init; }
 
-    /// <summary>Where other members reach this process; port 0 takes a free one. Default: loopback, any free port.</summary>
-    public IPEndPoint ListenAddress { get; init; } = new(IPAddress.Loopback, 0);
+    /// <summary>
+    /// Where other members reach this process; port 0 takes a free one. Unless set, it reads as loopback with port 0, and the
+    /// process takes a free port on the first peer address of its node that it can bind, or on loopback if there is none.
+    /// </summary>
+    public IPEndPoint ListenAddress
+    {
+        get;
+        init
+        {
+            field = value;
+            IsListenAddressSet = true;
+        }
+    } = new(IPAddress.Loopback, 0);
 
     /// <summary>
-    /// What other members are told instead, as <c>address:port</c> or <c>name:port</c>; null: the listening address.
+    /// What other members are told instead, as <c>address:port</c> or <c>name:port</c>; null: the listening address, or for a
+    /// wildcard the node's peer address with the listening port.
     /// </summary>
     public string? Advertise { get; init; }
 
@@ -54,4 +66,9 @@ public sealed record LockSpaceSettings
 
     /// <summary>Where the space logs. Default: nowhere.</summary>
     public ILogger Logger { get; init; } = NullLogger.Instance;
+
+    /// <summary>True unless <see cref="ListenAddress"/> was set, or its default was changed in place.</summary>
+    internal bool ListensAtNodeAddress => !IsListenAddressSet && ListenAddress.Equals(new IPEndPoint(IPAddress.Loopback, 0));
+
+    private bool IsListenAddressSet { get; init; }
 }

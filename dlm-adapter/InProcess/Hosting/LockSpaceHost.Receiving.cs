@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Cluster.Locks.Mastering.Wire;
 using Cluster.Membership;
 using Microsoft.Extensions.Logging;
@@ -12,9 +13,12 @@ internal sealed partial class LockSpaceHost : IMemberPortReceiver
 
     // Read by this thread and not taken yet; all for one host, which is told of its end before another gets anything.
     [ThreadStatic]
-    private static List<(MemberId From, Mastering.LockMessage Message)>? t_arrived;
+    private static List<ArrivedMessage>? t_arrived;
 
-    void IMemberPortReceiver.Received(MemberId from, ReadOnlyMemory<byte> message)
+    private readonly EarlyMessages _early = new();
+    private readonly LogBudget _drops = new(TimeProvider.System);
+
+    void IMemberPortReceiver.Received(ClaimedSender from, ReadOnlyMemory<byte> message)
     {
         Mastering.LockMessage decoded;
         try
@@ -28,12 +32,16 @@ internal sealed partial class LockSpaceHost : IMemberPortReceiver
                 _counters.MessagesRefused++;
             }
 
-            LogBadMessage(e, Name, from);
+            if (_drops.TryTake(out string skipped))
+            {
+                LogBadMessage(e, Name, from.Member, skipped);
+            }
+
             return;
         }
 
-        List<(MemberId, Mastering.LockMessage)> arrived = t_arrived ??= new(MostAtOnce);
-        arrived.Add((from, decoded));
+        List<ArrivedMessage> arrived = t_arrived ??= new(MostAtOnce);
+        arrived.Add(new ArrivedMessage(from, decoded, message.Length));
         if (arrived.Count == MostAtOnce)
         {
             TakeArrived();
@@ -60,6 +68,8 @@ internal sealed partial class LockSpaceHost : IMemberPortReceiver
         }
     }
 
+    void IMemberPortReceiver.MembersChanged() => Take(_early.TakeAll());
+
     private void TakeArrived()
     {
         if (t_arrived is not { Count: > 0 } arrived)
@@ -70,30 +80,61 @@ internal sealed partial class LockSpaceHost : IMemberPortReceiver
         lock (_gate)
         {
             _receiving = true;
-            foreach ((MemberId from, Mastering.LockMessage message) in arrived)
-            {
-                if (_ended)
-                {
-                    break;
-                }
-
-                if (message.Body is Mastering.LockMessageBody.Request request)
-                {
-                    Observer?.OnRequest(request.Resource);
-                }
-
-                Step((Host: this, from, message), static (s, now) => s.Host._core.Receive(s.from, s.message, now));
-            }
-
+            Take(CollectionsMarshal.AsSpan(arrived));
             _receiving = false;
         }
 
         arrived.Clear();
     }
 
+    // Under the gate, like a start: no message is checked against one generation's members and taken in another's.
+    private void Take(ReadOnlySpan<ArrivedMessage> messages)
+    {
+        foreach (ref readonly ArrivedMessage arrived in messages)
+        {
+            if (_ended)
+            {
+                return;
+            }
+
+            SenderCheck check = _port.Check(arrived.Sender);
+            if (check != SenderCheck.Matches)
+            {
+                SetAside(arrived, check);
+                continue;
+            }
+
+            if (arrived.Message.Body is Mastering.LockMessageBody.Request request)
+            {
+                Observer?.OnRequest(request.Resource);
+            }
+
+            Step(
+                (Host: this, From: arrived.Sender.Member, arrived.Message),
+                static (s, now) => s.Host._core.Receive(s.From, s.Message, now));
+        }
+    }
+
+    private void SetAside(in ArrivedMessage arrived, SenderCheck check)
+    {
+        _counters.MessagesRefused += check == SenderCheck.TooEarly ? _early.Keep(arrived) : 1;
+        if (check == SenderCheck.Mismatch && _drops.TryTake(out string skipped))
+        {
+            ClaimedSender sender = arrived.Sender;
+            LogWrongSender(Name, sender.Member, sender.Key is null ? "plain" : "TLS", sender.Node, skipped);
+        }
+    }
+
+    [LoggerMessage(
+        EventId = 4104,
+        Level = LogLevel.Warning,
+        Message = "Lock space {Space}: dropped a message in the name of {From} from a {Protocol} connection of node {Node} "
+            + "that is not proven to be that member's{Skipped}")]
+    private partial void LogWrongSender(string space, MemberId from, string protocol, uint node, string skipped);
+
     [LoggerMessage(
         EventId = 4118,
         Level = LogLevel.Warning,
-        Message = "Lock space {Space}: dropped a message of {From} that cannot be read")]
-    private partial void LogBadMessage(Exception exception, string space, MemberId from);
+        Message = "Lock space {Space}: dropped a message of {From} that cannot be read{Skipped}")]
+    private partial void LogBadMessage(Exception exception, string space, MemberId from, string skipped);
 }

@@ -33,7 +33,9 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
     private bool _carryingOut;
     private bool _ended;
 
-    private LockSpaceHost(IMembershipClient membership, IGroupMembership group, MemberNetwork network, LockSpaceHostOptions options)
+    private LockSpaceHost(
+        IMembershipClient membership, IGroupMembership group, MemberNetwork network, string endpoint,
+        LockSpaceHostOptions options)
     {
         _options = options;
         _logger = options.Logger;
@@ -41,7 +43,7 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
         _lease = membership.Lease;
         _group = group;
         _network = network;
-        Endpoint = EndpointOf(network, options);
+        Endpoint = endpoint;
         _core = new LockSpaceCore(OptionsOfCore(options, group.Id));
         _port = network.Open(group.Id, this);
     }
@@ -82,16 +84,23 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
         // A core knows what it can't work with. Found after the join, that would hold up everybody: the others wait for a new member.
         _ = new LockSpaceCore(OptionsOfCore(options, new MemberId(1)));
         LockSpaceHost? host = null;
-        GroupJoinOptions join = new(options.Name, EndpointOf(network, options), options.RequiredEvidence)
+        string endpoint = options.Advertise ?? NodeAddresses.ToAdvertise(network.EndPoint, membership.Current);
+        GroupJoinOptions join = new(options.Name, endpoint, options.RequiredEvidence)
         {
-            Inspect = question => host?.Inspect(question) ?? throw new InvalidOperationException("it is only just joining; ask again"),
+            KeyFingerprint = network.KeyFingerprint,
+            Admission = JoinProbe.Of(network.Identity, endpoint).ToText(),
+
+            // The pool adds a thread for one that waits for a task, so the probe delays no grant.
+            Inspect = question => JoinProbe.TryParse(question) is { } probe
+                ? probe.ObjectionAsync(network.Identity).GetAwaiter().GetResult()
+                : host?.Inspect(question) ?? throw new InvalidOperationException("it is only just joining; ask again"),
             GraceAfterExit = options.GraceAfterExit,
             Holders = options.Holders,
         };
         IGroupMembership group = await membership.JoinGroupAsync(join, cancellation).ConfigureAwait(false);
         try
         {
-            host = new LockSpaceHost(membership, group, network, options);
+            host = new LockSpaceHost(membership, group, network, endpoint, options);
         }
         catch
         {
@@ -276,9 +285,6 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
         Weight = options.Weight,
         Moving = options.MovesTrees ? new MovingOptions() : MovingOptions.Off,
     };
-
-    private static string EndpointOf(MemberNetwork network, LockSpaceHostOptions options) =>
-        options.Advertise ?? network.EndPoint.ToString();
 
     private string WaitsFor()
     {

@@ -5,7 +5,6 @@ using Cluster.Consensus;
 using Cluster.Locks.Contract;
 using Cluster.Locks.Hosting;
 using Cluster.Locks.Mastering.Wire;
-using Cluster.Locks.Tests.Support;
 using Cluster.Membership;
 using Cluster.Transport;
 
@@ -77,14 +76,12 @@ public sealed class LinkTests
     [Fact]
     public async Task Frames_that_hold_no_message_or_are_for_nobody_are_counted_and_dropped()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(1);
-        CapturingLogger logger = new();
-        await using MemberNetwork network = MemberNetwork.Listen(new(System.Net.IPAddress.Loopback, 0), new NodeId(77), logger);
-        MemberPort port = network.Open(new MemberId(9999), new Silent());
+        await using TestCluster cluster = await TestCluster.StartAsync(2);
+        long before = cluster[0].Space.Status.Counters.MessagesRefused;
+        MemberPort port = cluster[1].Network.Open(new MemberId(9999), new SilentReceiver());
         MemberId target = cluster[0].Space.Member;
-        GroupMember Member(MemberId id) =>
-            new(id, 0, cluster[0].Node.Id, "n1", cluster[0].Node.Incarnation, cluster[0].EndPoint.ToString());
-        port.SetMembers([Member(target), Member(new MemberId(4711))]);
+        GroupMember known = cluster[0].AsMember();
+        port.SetMembers([cluster[1].AsMember() with { Id = port.Self }, known, known with { Id = new MemberId(4711) }]);
         byte[] bytes = new byte[40];
         BinaryPrimitives.WriteUInt64LittleEndian(bytes, ulong.MaxValue);
         EncodedMessage nonsense = new(bytes);
@@ -92,7 +89,7 @@ public sealed class LinkTests
         Assert.True(port.TryQueue(new MemberId(4711), nonsense));
         port.Flush(now: true);
         await Eventually.Holds(
-            () => cluster[0].Space.Status.Counters.MessagesRefused == 2, "both frames to be refused", cluster.Describe);
+            () => cluster[0].Space.Status.Counters.MessagesRefused == before + 2, "both frames to be refused", cluster.Describe);
         await Eventually.Holds(() => cluster[0].Logger.Count(4118) == 1, "one of them to be logged", cluster.Describe);
         await using HeldLock held = await cluster[0].Lock("r", LockMode.EX);
     }
@@ -127,20 +124,5 @@ public sealed class LinkTests
         public int Frames => Volatile.Read(ref _frames);
 
         public void Received(LinkPeer peer, ReadOnlyMemory<byte> body) => Interlocked.Increment(ref _frames);
-    }
-
-    private sealed class Silent : IMemberPortReceiver
-    {
-        public void Received(MemberId from, ReadOnlyMemory<byte> message)
-        {
-        }
-
-        public void CaughtUp()
-        {
-        }
-
-        public void Reconnected(MemberId member)
-        {
-        }
     }
 }

@@ -16,9 +16,10 @@ internal sealed class TestCluster : IAsyncDisposable
 
     public TestMember this[int index] => Members[index];
 
-    public static async Task<TestCluster> StartAsync(int members)
+    public static async Task<TestCluster> StartAsync(int members, bool publishesKeys = true)
     {
         TestCluster cluster = new();
+        cluster.Cluster.PublishesKeys = publishesKeys;
         for (int i = 0; i < members; i++)
         {
             await cluster.AddAsync();
@@ -28,9 +29,11 @@ internal sealed class TestCluster : IAsyncDisposable
         return cluster;
     }
 
-    public async Task<TestMember> AddAsync()
+    public async Task<TestMember> AddAsync(bool sendsKey = true)
     {
-        TestMember member = await TestMember.JoinAsync(Cluster, $"n{Members.Count + 1}");
+        FakeNode node = Cluster.AddNode($"n{Members.Count + 1}");
+        node.SendsKeys = sendsKey;
+        TestMember member = await TestMember.JoinAsync(Cluster, node);
         Members.Add(member);
         return member;
     }

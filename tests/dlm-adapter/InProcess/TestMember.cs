@@ -3,6 +3,7 @@ using Cluster.Consensus;
 using Cluster.Locks.Contract;
 using Cluster.Locks.Hosting;
 using Cluster.Locks.Tests.Support;
+using Cluster.Membership;
 
 namespace Cluster.Locks.InProcess.Tests;
 
@@ -36,12 +37,21 @@ internal sealed class TestMember : IAsyncDisposable
 
     public IPEndPoint EndPoint => _network.EndPoint;
 
-    public static async Task<TestMember> JoinAsync(FakeCluster cluster, string node, string space = "s", int valueBlockSize = 32)
+    public MemberNetwork Network => _network;
+
+    /// <summary>When set, new connections over <see cref="Wire"/> lead there.</summary>
+    public IPEndPoint? Detour { get; set; }
+
+    public static Task<TestMember> JoinAsync(FakeCluster cluster, string node, string space = "s", int valueBlockSize = 32) =>
+        JoinAsync(cluster, cluster.AddNode(node), space, valueBlockSize);
+
+    public static async Task<TestMember> JoinAsync(
+        FakeCluster cluster, FakeNode joined, string space = "s", int valueBlockSize = 32)
     {
-        FakeNode joined = cluster.AddNode(node);
         CapturingLogger logger = new();
         MemberNetwork network = MemberNetwork.Listen(new IPEndPoint(IPAddress.Loopback, 0), joined.Id, logger);
-        TcpCut wire = new(() => network.EndPoint);
+        TestMember? member = null;
+        TcpCut wire = new(() => Volatile.Read(ref member)?.Detour ?? network.EndPoint);
         LockSpaceSettings settings = new()
         {
             Name = space,
@@ -49,7 +59,6 @@ internal sealed class TestMember : IAsyncDisposable
             Advertise = wire.EndPoint.ToString(),
             ValueBlockSize = valueBlockSize,
         };
-        TestMember? member = null;
         LockSpace lockSpace = await LockManager.JoinAsync(
             cluster.Connect(joined),
             settings,
@@ -59,6 +68,12 @@ internal sealed class TestMember : IAsyncDisposable
         Volatile.Write(ref member, new TestMember(joined, network, wire, lockSpace, logger));
         return member;
     }
+
+    /// <summary>This member as the others know it, with its key.</summary>
+    public GroupMember AsMember() => new(Space.Member, 0, Node.Id, Node.Name, Node.Incarnation, Wire.EndPoint.ToString())
+    {
+        KeyFingerprint = _network.KeyFingerprint,
+    };
 
     /// <summary>Nothing leaves or reaches this member any more: its machine is dead. Its own side is only tidied up.</summary>
     public async Task DieAsync()

@@ -6,20 +6,25 @@ namespace Cluster.Locks.Hosting;
 
 /// <summary>
 /// A process to link to: the node it must be on and where it listens, as <c>address:port</c> or <c>name:port</c>.
+/// <c>Key</c> is the fingerprint of its key, or null where the plain protocol applies.
 /// </summary>
-internal readonly record struct LinkAddress(NodeId Node, string Endpoint)
+internal readonly record struct LinkAddress(NodeId Node, string Endpoint, string? Key = null)
 {
     /// <exception cref="FormatException">It is no endpoint.</exception>
-    public EndPoint ToEndPoint()
+    public EndPoint ToEndPoint() =>
+        TryParse(Endpoint) ?? throw new FormatException($"'{Endpoint}' is no endpoint: address:port or name:port is needed");
+
+    /// <summary>Null when it is no endpoint.</summary>
+    public static EndPoint? TryParse(string endpoint)
     {
-        if (IPEndPoint.TryParse(Endpoint, out IPEndPoint? address) && address.Port != 0)
+        if (IPEndPoint.TryParse(endpoint, out IPEndPoint? address) && address.Port != 0)
         {
             return address;
         }
 
-        int colon = Endpoint.LastIndexOf(':');
-        return colon > 0 && ushort.TryParse(Endpoint[(colon + 1)..], NumberStyles.None, CultureInfo.InvariantCulture, out ushort port) && port > 0
-            ? new DnsEndPoint(Endpoint[..colon], port)
-            : throw new FormatException($"'{Endpoint}' is no endpoint: address:port or name:port is needed");
+        int colon = endpoint.LastIndexOf(':');
+        return colon > 0 && ushort.TryParse(endpoint[(colon + 1)..], NumberStyles.None, CultureInfo.InvariantCulture, out ushort port) && port > 0
+            ? new DnsEndPoint(endpoint[..colon], port)
+            : null;
     }
 }

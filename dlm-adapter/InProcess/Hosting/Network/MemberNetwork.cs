@@ -6,6 +6,7 @@ using Cluster.Consensus;
 using Cluster.Locks.Contract;
 using Cluster.Membership;
 using Cluster.Transport;
+using Cluster.Transport.Security;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Locks.Hosting;
@@ -16,10 +17,17 @@ namespace Cluster.Locks.Hosting;
 /// positions in the cluster's log, so no two stays in any group share one, and a frame for a former user of an address finds
 /// nobody.
 /// </summary>
+/// <remarks>
+/// Each network has a key of its own, whose fingerprint its members publish through the log when they join.
+/// <see cref="PeerAdmission"/> decides about connections, and <see cref="MemberPort.Check"/> about the sender of each frame.
+/// </remarks>
 internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
 {
     /// <summary>Bytes in front of each message.</summary>
     public const int HeaderBytes = 16;
+
+    /// <summary>The most connections that are not admitted yet; each has a thread and about 200 KB.</summary>
+    public const int MaxPendingHellos = 64;
 
     private const ushort ProtocolVersion = 1;
     private const int MaxReaderThreads = 16;
@@ -29,6 +37,9 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
     private static MemberPort? t_reading;
 
     private readonly ConcurrentDictionary<MemberId, MemberPort> _ports = new();
+    private readonly LinkKey _key = new();
+    private readonly PeerAdmission _admission = new();
+    private readonly LogBudget _refusals = new(TimeProvider.System);
     private readonly ILogger _logger;
     private readonly LinkOptions _options;
     private readonly LinkListener _listener;
@@ -59,11 +70,28 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
             GathersFrames = true,
             LendsFrames = true,
         };
-        _listener = LinkListener.Start(_options, endPoint, this);
+        LinkOptions listening = _options with
+        {
+            Key = _key,
+            BeforeAdmission = _admission.WaitForStartAsync,
+            Admission = _admission.RefusalOf,
+            MaxPendingHellos = MaxPendingHellos,
+            EvictsPendingHellos = true,
+        };
+        _listener = LinkListener.Start(listening, endPoint, this);
     }
 
     /// <summary>Where this process listens.</summary>
     public IPEndPoint EndPoint => (IPEndPoint)_listener.EndPoint;
+
+    /// <summary>What this process sends in its hellos.</summary>
+    public LinkIdentity Identity => _options.Identity;
+
+    /// <summary>The fingerprint of this process's key.</summary>
+    public string KeyFingerprint => _key.Fingerprint;
+
+    /// <summary>The processes that are connected to this one.</summary>
+    public IReadOnlyList<LinkPeer> Peers => _listener.Peers;
 
     /// <summary>Frames that came for nobody here.</summary>
     public long Refused => Interlocked.Read(ref _refused);
@@ -108,7 +136,11 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
         if (body.Length < HeaderBytes)
         {
             Interlocked.Increment(ref _refused);
-            LogShortFrame(peer.Node, body.Length);
+            if (_refusals.TryTake(out string skipped))
+            {
+                LogShortFrame(peer.Node, body.Length, skipped);
+            }
+
             return;
         }
 
@@ -124,7 +156,7 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
 
             Completions.Keep();
 
-            port.Receive(from, body[HeaderBytes..]);
+            port.Receive(new ClaimedSender(from, peer.Node, peer.Key), body[HeaderBytes..]);
         }
         else
         {
@@ -140,14 +172,32 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
         return Completions.Take();
     }
 
-    void ILinkReceiver.Refused(EndPoint? remote, string reason) => LogRefused(remote, reason);
+    void ILinkReceiver.Connected(LinkPeer peer) => _admission.Connected(peer);
+
+    void ILinkReceiver.Disconnected(LinkPeer peer, string reason) => _admission.Disconnected(peer);
+
+    void ILinkReceiver.Refused(EndPoint? remote, string reason)
+    {
+        if (_refusals.TryTake(out string skipped))
+        {
+            LogRefused(remote, reason, skipped);
+        }
+    }
+
+    /// <summary>Replaces the processes that may connect for a port's sake, and ends connections that no port needs.</summary>
+    internal void Expect(MemberPort port, LinkAddress[] peers)
+    {
+        if (_admission.Expect(port.Self, peers))
+        {
+            _ = Task.Run(() => _listener.ReconsiderAsync().AsTask());
+        }
+    }
 
     internal void Remove(MemberPort port) => _ports.TryRemove(port.Self, out _);
 
     /// <summary>The link to a member's process, shared by all who talk to that process; null when there can be none.</summary>
-    internal SharedLink? Borrow(GroupMember member, MemberPort port)
+    internal SharedLink? Borrow(GroupMember member, LinkAddress address, MemberPort port)
     {
-        LinkAddress address = new(member.Node, member.Endpoint);
         lock (_gate)
         {
             if (_disposed)
@@ -159,7 +209,8 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
             {
                 try
                 {
-                    _links.Add(address, link = new SharedLink(_options, address, Reconnected));
+                    StreamUpgrade? tls = address.Key is { } key ? _key.PinnedTo(Identity, key) : null;
+                    _links.Add(address, link = new SharedLink(_options with { Upgrade = tls }, address, Reconnected));
                 }
                 catch (FormatException e)
                 {
@@ -212,11 +263,11 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
     [LoggerMessage(
         EventId = 4101,
         Level = LogLevel.Warning,
-        Message = "Node {Node} sent a frame of {Bytes} bytes, shorter than its header; dropped")]
-    private partial void LogShortFrame(uint node, int bytes);
+        Message = "Node {Node} sent a frame of {Bytes} bytes, shorter than its header; dropped{Skipped}")]
+    private partial void LogShortFrame(uint node, int bytes, string skipped);
 
-    [LoggerMessage(EventId = 4102, Level = LogLevel.Warning, Message = "Refused a connection from {Remote}: {Reason}")]
-    private partial void LogRefused(EndPoint? remote, string reason);
+    [LoggerMessage(EventId = 4102, Level = LogLevel.Warning, Message = "Refused a connection from {Remote}: {Reason}{Skipped}")]
+    private partial void LogRefused(EndPoint? remote, string reason, string skipped);
 
     [LoggerMessage(
         EventId = 4103,

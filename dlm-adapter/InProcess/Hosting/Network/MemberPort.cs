@@ -12,25 +12,57 @@ internal sealed class MemberPort(MemberNetwork network, MemberId self, IMemberPo
     // What was queued for them has still to be sent. There are few, mostly one.
     private readonly List<SharedLink> _unsent = [];
 
+    private Dictionary<MemberId, LinkAddress> _peers = [];
+
+    // Member numbers are log positions: a member that joins later has a greater one.
+    private ulong _newestMember;
+
     public MemberId Self { get; } = self;
 
-    /// <summary>Links to these members and to no others.</summary>
+    /// <summary>Links to these members and to no others: by TLS where both ends have a fingerprint, else plain.</summary>
     public void SetMembers(IReadOnlyList<GroupMember> members)
     {
-        List<MemberId> gone = [.. _links.Keys.Except(members.Select(m => m.Id))];
-        foreach (MemberId id in gone)
-        {
-            _links.Remove(id, out SharedLink? link);
-            network.Return(link!, this, id);
-        }
-
+        bool hasKey = members.Any(m => m.Id == Self && m.KeyFingerprint.Length > 0);
+        Dictionary<MemberId, LinkAddress> before = _peers;
+        SetPeers(members.Where(m => m.Id != Self).ToDictionary(
+            m => m.Id,
+            m => new LinkAddress(m.Node, m.Endpoint, hasKey && m.KeyFingerprint.Length > 0 ? m.KeyFingerprint : null)));
         foreach (GroupMember member in members)
         {
-            if (member.Id != Self && !_links.ContainsKey(member.Id) && network.Borrow(member, this) is { } link)
+            _newestMember = Math.Max(_newestMember, member.Id.Value);
+            if (_peers.TryGetValue(member.Id, out LinkAddress peer) && !_links.ContainsKey(member.Id)
+                && network.Borrow(member, peer, this) is { } link)
             {
                 _links.Add(member.Id, link);
             }
         }
+
+        foreach ((MemberId id, LinkAddress address) in _peers)
+        {
+            if (before.TryGetValue(id, out LinkAddress former) && former != address)
+            {
+                receiver.Reconnected(id);
+            }
+        }
+
+        receiver.MembersChanged();
+    }
+
+    /// <summary>Whether a frame's connection belongs to the member that the frame names.</summary>
+    public SenderCheck Check(in ClaimedSender sender)
+    {
+        if (!_peers.TryGetValue(sender.Member, out LinkAddress peer))
+        {
+            return sender.Member.Value > _newestMember ? SenderCheck.TooEarly : SenderCheck.Departed;
+        }
+
+        if (peer.Node.Value != sender.Node)
+        {
+            return SenderCheck.Mismatch;
+        }
+
+        // A later start may give a member a fingerprint, but never changes or removes one.
+        return peer.Key == sender.Key ? SenderCheck.Matches : peer.Key is null ? SenderCheck.TooEarly : SenderCheck.Mismatch;
     }
 
     /// <summary>
@@ -77,12 +109,25 @@ internal sealed class MemberPort(MemberNetwork network, MemberId self, IMemberPo
     public void Close()
     {
         network.Remove(this);
-        SetMembers([]);
+        SetPeers([]);
     }
 
     internal void CaughtUp() => receiver.CaughtUp();
 
-    internal void Receive(MemberId from, ReadOnlyMemory<byte> message) => receiver.Received(from, message);
+    internal void Receive(ClaimedSender from, ReadOnlyMemory<byte> message) => receiver.Received(from, message);
 
     internal void Reconnected(MemberId member) => receiver.Reconnected(member);
+
+    /// <summary>Returns the links that don't lead to these peers, and has the network admit exactly these.</summary>
+    private void SetPeers(Dictionary<MemberId, LinkAddress> peers)
+    {
+        _peers = peers;
+        foreach ((MemberId id, SharedLink link) in _links.Where(l => peers.GetValueOrDefault(l.Key) != l.Value.Address).ToList())
+        {
+            _links.Remove(id);
+            network.Return(link, this, id);
+        }
+
+        network.Expect(this, [.. peers.Values]);
+    }
 }

@@ -8,7 +8,7 @@ using Cluster.Locks.InProcess;
 
 namespace Cluster.Benchmarks.Locks;
 
-/// <summary>Locks on resources that another member masters, over TCP on loopback.</summary>
+/// <summary>Locks on resources that another member masters, over TLS on loopback.</summary>
 internal static class RemotePart
 {
     private const int Outstanding = 1024;

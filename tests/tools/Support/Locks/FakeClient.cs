@@ -34,10 +34,11 @@ public sealed class FakeClient(FakeCluster cluster, FakeNode node) : IMembership
         yield break;
     }
 
-    public Task<IGroupMembership> JoinGroupAsync(GroupJoinOptions options, CancellationToken cancellation)
+    public async Task<IGroupMembership> JoinGroupAsync(GroupJoinOptions options, CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();
-        return Task.FromResult<IGroupMembership>(cluster.Join(Node, options));
+        await cluster.AskAdmissionAsync(options).WaitAsync(cancellation);
+        return cluster.Join(Node, options);
     }
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;

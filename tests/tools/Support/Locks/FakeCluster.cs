@@ -16,6 +16,36 @@ public sealed class FakeCluster
     private readonly List<FakeNode> _nodes = [];
     private ulong _index;
 
+    /// <summary>False: below feature level 11, where no member has a fingerprint until <see cref="PublishKeys"/>.</summary>
+    public bool PublishesKeys { get; set; } = true;
+
+    /// <summary>True: members are asked the admission question, so a joiner must be reachable while it joins.</summary>
+    public bool AsksAdmission { get; set; }
+
+    /// <summary>The cluster reaches feature level 11: each group starts a generation with its members' fingerprints.</summary>
+    public void PublishKeys()
+    {
+        lock (_gate)
+        {
+            PublishesKeys = true;
+            foreach (FakeGroup group in _groups.Values)
+            {
+                group.Members.ForEach(member => member.Self = member.Self with { KeyFingerprint = member.KeyFingerprint });
+                group.Stop([], "the members' keys are published");
+                group.TryStart();
+            }
+        }
+    }
+
+    /// <summary>The present members of a group.</summary>
+    public IReadOnlyList<GroupMember> MembersOf(string group)
+    {
+        lock (_gate)
+        {
+            return [.. _groups.GetValueOrDefault(group)?.Members.Select(member => member.Self) ?? []];
+        }
+    }
+
     /// <summary>A new node, up, with a lease of an hour.</summary>
     public FakeNode AddNode(string name)
     {
@@ -162,7 +192,24 @@ public sealed class FakeCluster
                 EventPosition.AfterIndex(_index),
                 new Epoch(_index),
                 self.Id,
-                [.. _nodes.Select(n => new NodeSnapshot(n.Id, n.Name, n.Incarnation, n.State) { IsDraining = n.IsDraining })]);
+                [.. _nodes.Select(n => new NodeSnapshot(n.Id, n.Name, n.Incarnation, n.State)
+                {
+                    IsDraining = n.IsDraining,
+                    Addresses = n.Addresses,
+                })]);
+        }
+    }
+
+    /// <exception cref="MembershipException">A member objects.</exception>
+    internal async Task AskAdmissionAsync(GroupJoinOptions options)
+    {
+        if (AsksAdmission && options.Admission is { } question)
+        {
+            string[] answers = await Task.WhenAll(MembersOf(options.Group).Select(m => Task.Run(() => Inspect(m.Id, question))));
+            if (Array.Find(answers, answer => answer.Length > 0) is { } objection)
+            {
+                throw new MembershipException($"join of {options.Group}: {objection}");
+            }
         }
     }
 
@@ -185,9 +232,13 @@ public sealed class FakeCluster
                 _groups.Add(options.Group, group = new FakeGroup(options.Group));
             }
 
-            GroupMember self = new(
-                new MemberId(++_index), group.FreeSlot(), node.Id, node.Name, node.Incarnation, options.Endpoint);
-            FakeMembership member = new(this, node, self, options.Group);
+            string key = node.SendsKeys ? options.KeyFingerprint : "";
+            MemberId id = new(++_index);
+            GroupMember self = new(id, group.FreeSlot(), node.Id, node.Name, node.Incarnation, options.Endpoint)
+            {
+                KeyFingerprint = PublishesKeys ? key : "",
+            };
+            FakeMembership member = new(this, node, self, options.Group) { KeyFingerprint = key };
             _inspected[self.Id] = options.Inspect;
             group.Add(member);
             return member;

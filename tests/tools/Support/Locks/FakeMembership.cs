@@ -12,7 +12,10 @@ internal sealed class FakeMembership(FakeCluster cluster, FakeNode node, GroupMe
 
     public MemberId Id => Self.Id;
 
-    public GroupMember Self { get; } = self;
+    public GroupMember Self { get; set; } = self;
+
+    /// <summary>The fingerprint that it joined with, which <see cref="Self"/> has once it is published.</summary>
+    public string KeyFingerprint { get; init; } = "";
 
     public FakeNode Node { get; } = node;
 
@@ -21,14 +24,14 @@ internal sealed class FakeMembership(FakeCluster cluster, FakeNode node, GroupMe
     /// <summary>The greatest generation that this member has acknowledged.</summary>
     public Generation Acknowledged { get; set; }
 
-    public void Deliver(GroupChange change)
+    public void Deliver(GroupChange change) => Node.Deliver(() =>
     {
         _changes.Writer.TryWrite(change);
         if (change is GroupChange.Ended)
         {
             _changes.Writer.TryComplete();
         }
-    }
+    });
 
     public Task AcknowledgeAsync(Generation generation, CancellationToken cancellation)
     {

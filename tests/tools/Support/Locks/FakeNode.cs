@@ -6,6 +6,8 @@ namespace Cluster.Locks.Tests.Support;
 /// <summary>A node of the <see cref="FakeCluster"/>: one machine with its clock and its lease.</summary>
 public sealed class FakeNode
 {
+    private readonly Lock _gate = new();
+    private List<Action>? _heldBack;
     private int _acknowledgementsToFail;
     private TaskCompletionSource _drainingChanges = NewChange();
 
@@ -27,6 +29,46 @@ public sealed class FakeNode
     public FakeClock Clock { get; }
 
     public FakeLease Lease { get; }
+
+    /// <summary>Its peer addresses, as <c>host:port</c>.</summary>
+    public IReadOnlyList<string> Addresses { get; set; } = [];
+
+    /// <summary>False: members that join from here on have no fingerprint, like those of release 0.6.0.</summary>
+    public bool SendsKeys { get; set; } = true;
+
+    /// <summary>Its members see no group change until <see cref="ReleaseChanges"/>, as behind a slow daemon.</summary>
+    public void HoldBackChanges()
+    {
+        lock (_gate)
+        {
+            _heldBack ??= [];
+        }
+    }
+
+    /// <summary>Delivers what was held back, in order.</summary>
+    public void ReleaseChanges()
+    {
+        lock (_gate)
+        {
+            _heldBack?.ForEach(deliver => deliver());
+            _heldBack = null;
+        }
+    }
+
+    internal void Deliver(Action deliver)
+    {
+        lock (_gate)
+        {
+            if (_heldBack is null)
+            {
+                deliver();
+            }
+            else
+            {
+                _heldBack.Add(deliver);
+            }
+        }
+    }
 
     /// <summary>The next acknowledgements of this node's members fail, as without quorum.</summary>
     public void FailAcknowledgements(int count) => Interlocked.Exchange(ref _acknowledgementsToFail, count);

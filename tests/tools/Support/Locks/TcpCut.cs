@@ -32,6 +32,9 @@ public sealed class TcpCut : IAsyncDisposable
     /// <summary>Bytes that went through.</summary>
     public long Bytes => Interlocked.Read(ref _bytes);
 
+    /// <summary>Gets a copy of all bytes before they are passed on; called by several threads.</summary>
+    public Action<byte[]>? Tap { get; set; }
+
     public void Cut()
     {
         lock (_gate)
@@ -139,6 +142,7 @@ public sealed class TcpCut : IAsyncDisposable
                     return;
                 }
 
+                Tap?.Invoke(buffer[..read]);
                 int sent = 0;
                 while (sent < read)
                 {

@@ -5,7 +5,7 @@ using Cluster.Tests.Support;
 namespace Cluster.Benchmarks.Locks.Rig;
 
 /// <summary>
-/// A lock space over several members in this process: the product's members and their TCP links on loopback. Only the word of who is a member comes
+/// A lock space over several members in this process: the product's members and their TLS links on loopback. Only the word of who is a member comes
 /// from memory instead of a daemon.
 /// </summary>
 internal sealed class LockRig : IAsyncDisposable

@@ -1,0 +1,77 @@
+using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
+using Cluster.Consensus;
+using Cluster.Transport;
+
+namespace Cluster.Locks.Hosting;
+
+/// <summary>
+/// A joiner's admission question: can you reach me? Each member connects before the join is proposed, so a wrong address or a
+/// firewall refuses the joiner instead of stopping the group.
+/// </summary>
+/// <param name="Joiner">Its node, and the endpoint that it advertises.</param>
+/// <param name="Session">Its listener's session, which tells it from any other listener.</param>
+internal sealed record JoinProbe(LinkAddress Joiner, ulong Session)
+{
+    // Not JSON: the Inspect function of release 0.6.0 throws on it, which is no objection. Any answer would be one.
+    private const string Keyword = "reach";
+
+    // The daemon waits 3 s for an objection.
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(2);
+
+    /// <summary>The question of a joiner that advertises this endpoint.</summary>
+    public static JoinProbe Of(LinkIdentity joiner, string endpoint) =>
+        new(new LinkAddress(new NodeId(joiner.Node), endpoint), joiner.Session);
+
+    /// <summary>Reads a question; null when it is of another kind.</summary>
+    public static JoinProbe? TryParse(string question) =>
+        question.Split(' ', 4) is [Keyword, string nodeText, string sessionText, string endpoint]
+        && uint.TryParse(nodeText, CultureInfo.InvariantCulture, out uint node)
+        && ulong.TryParse(sessionText, CultureInfo.InvariantCulture, out ulong session)
+            ? new JoinProbe(new LinkAddress(new NodeId(node), endpoint), session)
+            : null;
+
+    /// <summary>The question as it goes to the members.</summary>
+    public string ToText() =>
+        string.Create(CultureInfo.InvariantCulture, $"{Keyword} {Joiner.Node.Value} {Session} {Joiner.Endpoint}");
+
+    /// <summary>Connects to the joiner.</summary>
+    /// <returns>What is wrong and what to do; empty when the joiner answered.</returns>
+    public async Task<string> ObjectionAsync(LinkIdentity self)
+    {
+        if (await ProblemAsync(self).ConfigureAwait(false) is not { } problem)
+        {
+            return "";
+        }
+
+        return $"node {self.Node} can't reach the joining lock manager at {Joiner.Endpoint}: {problem}. Give it an address that "
+            + "all nodes reach (lockd: --listen or --advertise; in-process: ListenAddress or Advertise), and open its TCP port";
+    }
+
+    private async Task<string?> ProblemAsync(LinkIdentity self)
+    {
+        using CancellationTokenSource deadline = new(s_timeout);
+        try
+        {
+            EndPoint endPoint = Joiner.ToEndPoint();
+
+            // Not every name lookup can be cancelled.
+            ulong session = await LinkProbe.SessionAtAsync(self, Joiner.Node.Value, endPoint, deadline.Token)
+                .WaitAsync(deadline.Token).ConfigureAwait(false);
+            return session == Session ? null : "another lock manager answers there";
+        }
+        catch (OperationCanceledException)
+        {
+            return $"no answer within {s_timeout.TotalSeconds:0} s";
+        }
+        catch (IOException e)
+        {
+            return $"something else answers there ({e.Message})";
+        }
+        catch (Exception e) when (e is SocketException or FormatException or ArgumentException)
+        {
+            return e.Message;
+        }
+    }
+}

@@ -1,0 +1,107 @@
+using System.Net;
+using System.Net.Sockets;
+using Cluster.Client;
+using Microsoft.Extensions.Logging;
+
+namespace Cluster.Locks.Hosting;
+
+/// <summary>Derives a lock manager's address from its node's peer addresses, which the other nodes are known to reach.</summary>
+internal static partial class NodeAddresses
+{
+    private static readonly TimeSpan s_lookupTimeout = TimeSpan.FromSeconds(5);
+
+    /// <summary>The default: the first of the node's addresses that this process can bind, else loopback.</summary>
+    public static async Task<IPAddress> ToListenAtAsync(
+        MembershipSnapshot cluster, ILogger logger, CancellationToken cancellation)
+    {
+        EndPoint[] own = [.. Own(cluster)];
+        foreach (EndPoint endPoint in own)
+        {
+            if (Array.Find(await ResolveAsync(endPoint, cancellation).ConfigureAwait(false), IsLocal) is { } address)
+            {
+                return address;
+            }
+        }
+
+        if (own.Length > 0)
+        {
+            LogNotLocal(logger, string.Join(", ", cluster.Find(cluster.Self)!.Addresses));
+        }
+
+        return IPAddress.Loopback;
+    }
+
+    /// <summary>
+    /// What to advertise for a listener: its endpoint, or for a wildcard the node's address with the listener's port. That
+    /// address need not be local, as behind a container's published port.
+    /// </summary>
+    public static string ToAdvertise(IPEndPoint listener, MembershipSnapshot cluster)
+    {
+        if (!IsWildcard(listener.Address))
+        {
+            return listener.ToString();
+        }
+
+        foreach (EndPoint endPoint in Own(cluster))
+        {
+            switch (endPoint)
+            {
+                case DnsEndPoint name:
+                    return $"{name.Host}:{listener.Port}";
+
+                // [::] takes IPv4 too, but 0.0.0.0 takes no IPv6.
+                case IPEndPoint ip when ip.AddressFamily == AddressFamily.InterNetwork || listener.Address.Equals(IPAddress.IPv6Any):
+                    return new IPEndPoint(ip.Address, listener.Port).ToString();
+            }
+        }
+
+        return new IPEndPoint(IPAddress.Loopback, listener.Port).ToString();
+    }
+
+    private static IEnumerable<EndPoint> Own(MembershipSnapshot cluster) =>
+        (cluster.Find(cluster.Self)?.Addresses ?? [])
+            .Select(LinkAddress.TryParse)
+            .OfType<EndPoint>()
+            .Where(endPoint => endPoint is not IPEndPoint ip || !IsWildcard(ip.Address));
+
+    private static bool IsWildcard(IPAddress address) => address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
+
+    private static async Task<IPAddress[]> ResolveAsync(EndPoint endPoint, CancellationToken cancellation)
+    {
+        if (endPoint is IPEndPoint ip)
+        {
+            return [ip.Address];
+        }
+
+        try
+        {
+            return await Dns.GetHostAddressesAsync(((DnsEndPoint)endPoint).Host, cancellation)
+                .WaitAsync(s_lookupTimeout, cancellation).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is SocketException or TimeoutException or ArgumentException)
+        {
+            return [];
+        }
+    }
+
+    private static bool IsLocal(IPAddress address)
+    {
+        try
+        {
+            using Socket socket = new(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+            socket.Bind(new IPEndPoint(address, 0));
+            return true;
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
+    }
+
+    [LoggerMessage(
+        EventId = 4105,
+        Level = LogLevel.Warning,
+        Message = "This process can't listen on an address of its node ({Addresses}) and uses loopback. "
+            + "Set ListenAddress for a lock space that spans machines")]
+    private static partial void LogNotLocal(ILogger logger, string addresses);
+}

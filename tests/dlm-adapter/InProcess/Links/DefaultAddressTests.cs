@@ -1,0 +1,65 @@
+using System.Net;
+using Cluster.Locks.Hosting;
+using Cluster.Locks.Tests.Support;
+
+namespace Cluster.Locks.InProcess.Tests;
+
+// 192.0.2.0/24 and 2001:db8::/32 are for documentation (RFC 5737, RFC 3849): no machine has them, and nothing is sent to them.
+public sealed class DefaultAddressTests
+{
+    [Theory]
+    [InlineData("127.0.0.2:7100 127.0.0.3:7100", "127.0.0.2", 0)]
+    [InlineData("192.0.2.1:7100 [2001:db8::1]:7100 127.0.0.3:7100", "127.0.0.3", 0)]
+    [InlineData("192.0.2.1:7100", "127.0.0.1", 1)]
+    [InlineData("0.0.0.0:7100", "127.0.0.1", 0)]
+    [InlineData("", "127.0.0.1", 0)]
+    public async Task The_default_is_the_first_local_address_of_the_node(string addresses, string used, int warnings)
+    {
+        CapturingLogger logger = new();
+        Assert.Equal(IPAddress.Parse(used), await JoinAsync(addresses, new LockSpaceSettings { Name = "s", Logger = logger }));
+        Assert.Equal(warnings, logger.Count(4105));
+    }
+
+    [Fact]
+    public async Task A_name_is_looked_up()
+    {
+        CapturingLogger logger = new();
+        IPAddress used = await JoinAsync("localhost:7100 127.0.0.3:7100", new LockSpaceSettings { Name = "s", Logger = logger });
+        Assert.Contains(used, await Dns.GetHostAddressesAsync("localhost"));
+    }
+
+    [Fact]
+    public async Task An_address_that_the_user_chose_is_kept()
+    {
+        LockSpaceSettings unset = new() { Name = "s" };
+        Assert.Equal(new IPEndPoint(IPAddress.Loopback, 0), unset.ListenAddress);
+        LockSpaceSettings chosen = unset with { ListenAddress = new IPEndPoint(IPAddress.Loopback, 0) };
+        Assert.Equal(IPAddress.Loopback, await JoinAsync("127.0.0.2:7100", chosen with { Weight = 2 }));
+        Assert.Equal(IPAddress.Parse("127.0.0.2"), await JoinAsync("127.0.0.2:7100", unset with { Weight = 2 }));
+    }
+
+    [Theory]
+    [InlineData("0.0.0.0:7300", "192.0.2.1:7100", "192.0.2.1:7300")]
+    [InlineData("0.0.0.0:7300", "n1.example:7100", "n1.example:7300")]
+    [InlineData("0.0.0.0:7300", "[2001:db8::1]:7100 192.0.2.1:7100", "192.0.2.1:7300")]
+    [InlineData("[::]:7300", "[2001:db8::1]:7100 192.0.2.1:7100", "[2001:db8::1]:7300")]
+    [InlineData("[::]:7300", "192.0.2.1:7100", "192.0.2.1:7300")]
+    [InlineData("0.0.0.0:7300", "", "127.0.0.1:7300")]
+    [InlineData("192.0.2.9:7300", "192.0.2.1:7100", "192.0.2.9:7300")]
+    public void A_wildcard_is_advertised_as_the_address_of_the_node(string listener, string addresses, string advertised) =>
+        Assert.Equal(advertised, NodeAddresses.ToAdvertise(IPEndPoint.Parse(listener), Connect(new(), addresses).Current));
+
+    private static FakeClient Connect(FakeCluster cluster, string addresses)
+    {
+        FakeNode node = cluster.AddNode("n1");
+        node.Addresses = addresses.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        return cluster.Connect(node);
+    }
+
+    private static async Task<IPAddress> JoinAsync(string addresses, LockSpaceSettings settings)
+    {
+        FakeCluster cluster = new();
+        await using LockSpace space = await LockManager.JoinAsync(Connect(cluster, addresses), settings);
+        return IPEndPoint.Parse(Assert.Single(cluster.MembersOf("s")).Endpoint).Address;
+    }
+}
