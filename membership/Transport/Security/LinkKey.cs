@@ -15,6 +15,7 @@ public sealed class LinkKey
 {
     // RFC 5280 section 4.1.2.5: a certificate without an expiration date.
     private static readonly DateTimeOffset s_never = new(9999, 12, 31, 23, 59, 59, TimeSpan.Zero);
+    private static readonly Lock s_environment = new();
 
     private readonly SslStreamCertificateContext _context;
 
@@ -25,7 +26,7 @@ public sealed class LinkKey
         var request = new CertificateRequest("CN=cluster link", key, HashAlgorithmName.SHA256);
         X509Certificate2 certificate = request.CreateSelfSigned(DateTimeOffset.UnixEpoch, s_never);
         Fingerprint = FingerprintOf(certificate);
-        _context = SslStreamCertificateContext.Create(certificate, additionalCertificates: null, offline: true);
+        _context = ContextOf(certificate);
     }
 
     /// <summary>The SHA-256 hash of the certificate, as 64 hexadecimal digits.</summary>
@@ -114,6 +115,33 @@ public sealed class LinkKey
 
             throw new IOException($"the TLS handshake failed: {Printable.Of(e.GetBaseException().Message)}", e);
         }
+    }
+
+    // The framework looks for certificate stores in the user's home directory, and throws for a user who has none. It keeps the
+    // first directory that it finds, so such a process needs a stand-in only once. No store is used or written.
+    private static SslStreamCertificateContext ContextOf(X509Certificate2 certificate)
+    {
+        lock (s_environment)
+        {
+            try
+            {
+                return Create();
+            }
+            catch (InvalidOperationException) when (Environment.GetEnvironmentVariable("HOME") is (null or "") and var home)
+            {
+                Environment.SetEnvironmentVariable("HOME", "/nonexistent");
+                try
+                {
+                    return Create();
+                }
+                finally
+                {
+                    Environment.SetEnvironmentVariable("HOME", home);
+                }
+            }
+        }
+
+        SslStreamCertificateContext Create() => SslStreamCertificateContext.Create(certificate, null, offline: true);
     }
 
     private static string FingerprintOf(X509Certificate certificate) => certificate.GetCertHashString(HashAlgorithmName.SHA256);
