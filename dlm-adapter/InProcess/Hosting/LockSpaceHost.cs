@@ -89,10 +89,8 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
         {
             KeyFingerprint = network.KeyFingerprint,
             Admission = JoinProbe.Of(network.Identity, endpoint).ToText(),
-
-            // The pool adds a thread for one that waits for a task, so the probe delays no grant.
             Inspect = question => JoinProbe.TryParse(question) is { } probe
-                ? probe.ObjectionAsync(network.Identity).GetAwaiter().GetResult()
+                ? network.Answer(probe)
                 : host?.Inspect(question) ?? throw new InvalidOperationException("it is only just joining; ask again"),
             GraceAfterExit = options.GraceAfterExit,
             Holders = options.Holders,

@@ -45,6 +45,16 @@ public sealed class LinkKey
         return new UpgradedStream(await DialAsync(stream, fingerprint, cancellation).ConfigureAwait(false));
     };
 
+    /// <summary>
+    /// Does ahead of a handshake what would delay it: building any chain makes the framework reload the system's CA certificates
+    /// once its copy is some minutes old, though they do not count here.
+    /// </summary>
+    public void PrepareHandshakes()
+    {
+        using var chain = new X509Chain { ChainPolicy = OfflinePolicy() };
+        _ = chain.Build(_context.TargetCertificate);
+    }
+
     /// <summary>Runs the listener's handshake. Any key passes: the caller decides by the fingerprint.</summary>
     /// <exception cref="IOException">The handshake failed.</exception>
     internal async Task<(Stream Stream, string Fingerprint)> AcceptAsync(Stream stream, CancellationToken cancellation)

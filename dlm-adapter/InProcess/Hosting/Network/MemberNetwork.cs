@@ -115,6 +115,17 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
         return port;
     }
 
+    /// <summary>Answers a joiner's admission question, and prepares for its links while the group still grants. Blocks.</summary>
+    /// <returns>The objection; empty when there is none.</returns>
+    public string Answer(JoinProbe probe)
+    {
+        Task<string> objection = probe.ObjectionAsync(Identity);
+        _key.PrepareHandshakes();
+
+        // The pool adds a thread for one that waits for a task, so this delays no grant.
+        return objection.GetAwaiter().GetResult();
+    }
+
     /// <summary>Cuts all links; what waits is dropped.</summary>
     public async ValueTask DisposeAsync()
     {

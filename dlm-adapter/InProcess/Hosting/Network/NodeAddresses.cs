@@ -50,7 +50,8 @@ internal static partial class NodeAddresses
                     return $"{name.Host}:{listener.Port}";
 
                 // [::] takes IPv4 too, but 0.0.0.0 takes no IPv6.
-                case IPEndPoint ip when ip.AddressFamily == AddressFamily.InterNetwork || listener.Address.Equals(IPAddress.IPv6Any):
+                case IPEndPoint ip when ip.AddressFamily == AddressFamily.InterNetwork
+                    || listener.AddressFamily == AddressFamily.InterNetworkV6:
                     return new IPEndPoint(ip.Address, listener.Port).ToString();
             }
         }
