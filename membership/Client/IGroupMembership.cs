@@ -45,7 +45,7 @@ public interface IGroupMembership : IAsyncDisposable
     /// <summary>
     /// Names a process before it is granted anything. From then on nothing of this member is given away, even if the member leaves
     /// or ends, until that process is released (<see cref="IMembershipClient.ReleaseHolderAsync"/>) or has ended, or the node is
-    /// fenced. Does nothing unless <see cref="TracksHolders"/>.
+    /// fenced. Naming it again ends its eviction. Does nothing unless <see cref="TracksHolders"/>.
     /// </summary>
     /// <exception cref="MembershipException">The daemon could not record it, or the membership has ended: grant nothing.</exception>
     Task AddHolderAsync(HolderProcess holder, CancellationToken cancellation) => Task.CompletedTask;

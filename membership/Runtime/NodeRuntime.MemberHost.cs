@@ -1,3 +1,4 @@
+using Cluster.Client;
 using Cluster.Client.Processes;
 using Cluster.Client.Protocol;
 using Cluster.Membership.Protocol;
@@ -12,11 +13,30 @@ namespace Cluster.Runtime;
 /// <content>What the member socket is given of the node.</content>
 public sealed partial class NodeRuntime
 {
-    private async Task FenceSelfAsync(string reason, CancellationToken cancellation)
+    private static Incarnation? UnprovenIncarnation(ClusterState state, MemberId member) => state.Groups
+        .SelectMany(group => group.Members.Select(each => each.Member).Concat(group.Departed.Where(each => !each.Clean).Select(each => each.Member)))
+        .FirstOrDefault(each => each.Id == member)?.Incarnation;
+
+    /// <summary>A request that lay here until a quorum came back would fence a node whose holder has long let go, so none is left waiting.</summary>
+    private async Task<bool> FenceSelfAsync(MemberId member, string reason, CancellationToken cancellation)
     {
-        FenceKind kind = await ReadAsync(static (node, _) => node.Settings.Fencing.OnDown, cancellation).ConfigureAwait(false);
-        var open = new FenceOpen { Node = _options.Self.Value, Kind = kind, Reason = reason, Requester = FenceOperation.ByCluster };
-        await SubmitAsync(new Command { FenceOpen = open }, cancellation).ConfigureAwait(false);
+        (FenceKind kind, Incarnation? incarnation) = await ReadAsync(
+            (node, _) => (node.Settings.Fencing.OnDown, UnprovenIncarnation(node.State, member)), cancellation).ConfigureAwait(false);
+        if (incarnation is { } meant && BootTime.Now < LeaseDeadline)
+        {
+            var open = new FenceOpen { Node = _options.Self.Value, Incarnation = meant.Value, Kind = kind, Reason = reason, Requester = FenceOperation.ByCluster };
+            using var unwanted = new CancellationTokenSource(TimeSpan.FromSeconds(1));
+            try
+            {
+                await SubmitAsync(new Command { FenceOpen = open }, cancellation, unwanted.Token).ConfigureAwait(false);
+            }
+            catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+            {
+                // Withdrawn; it is asked for again if the holder is still there.
+            }
+        }
+
+        return incarnation is not null;
     }
 
     private sealed class MemberHost(NodeRuntime runtime) : IMemberHost
@@ -34,6 +54,8 @@ public sealed partial class NodeRuntime
 
         public Task<CommandOutcome> SubmitAsync(Command command, CancellationToken cancellation, CancellationToken unwanted) =>
             runtime.SubmitAsync(command, cancellation, unwanted);
+
+        public uint FeatureLevel => runtime.Status.FeatureLevel;
 
         public HolderRegistry Holders => runtime._holders;
 

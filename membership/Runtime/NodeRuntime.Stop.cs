@@ -213,6 +213,13 @@ public sealed partial class NodeRuntime
                     members.Add($"{group.Name}/{record.Member.Id} of process {record.ProcessId}");
                 }
             }
+
+            foreach (DepartedMember departed in group.Departed.Where(each => !each.Clean && each.Member.Incarnation == node.Incarnation))
+            {
+                members.Add(departed.Holders.Count > 0
+                    ? $"holders of {group.Name}/{departed.Member.Id}: {string.Join(", ", departed.Holders)}"
+                    : $"{group.Name}/{departed.Member.Id} of process {departed.ProcessId}");
+            }
         }
 
         return string.Join(", ", members);

@@ -74,7 +74,11 @@ internal sealed partial class ClientSession : IDisposable
             farewell = message.KindCase == ClientMessage.KindOneofCase.LeaveGroup;
             pending = new PendingRequest(message);
             _pending.Add(number, pending);
-            _send(pending.Frame);
+            if (_connected)
+            {
+                // Otherwise the welcome sends it, behind the older requests.
+                _send(pending.Frame);
+            }
         }
 
         try

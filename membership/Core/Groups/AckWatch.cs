@@ -130,13 +130,14 @@ internal sealed class AckWatch(
             member => !wait.LastWaited.TryGetValue(member.Member.Id, out MonotonicTime last) || now - last > deadline);
         if (owing.Exists(member => GroupBlame.Waits(group, member)))
         {
+            // One that does not report may be waiting too.
+            GroupMemberRecord lastResort = late.Count > 0 ? late[^1] : owing[^1];
             late.RemoveAll(member => !GroupBlame.IsAwaited(group, member));
-        }
-
-        if (late.Count == 0 && waited > 2 * deadline && owing.Count > 0 && owing.TrueForAll(member => GroupBlame.Waits(group, member)))
-        {
-            // They wait for each other, and only a new generation ends that.
-            return [Expel(group, owing[^1], waited)];
+            if (late.Count == 0 && waited > 2 * deadline)
+            {
+                // No report names a cause, as when members wait for each other. Only a new generation ends that.
+                return [Expel(group, lastResort, waited)];
+            }
         }
 
         string how = $"of group {group.Name} did not acknowledge generation {group.Generation} within {(long)waited.TotalMilliseconds} ms";

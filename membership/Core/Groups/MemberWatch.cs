@@ -58,7 +58,8 @@ internal sealed class MemberWatch(ClusterState state)
             MemberHealth? health = !report.Reports ? null
                 : now - at > HungAfter ? MemberHealth.Hung
                 : new MemberHealth(false, report.Unreachable, report.Awaited);
-            bool isKnown = MemberHealth.AreSame(health, record.Health) && record.Member.KeyFingerprint == report.KeyFingerprint;
+            bool isKnown = MemberHealth.AreSame(health, record.Health)
+                && (record.Member.KeyFingerprint.Length > 0 || report.KeyFingerprint.Length == 0);
 
             // One at a time, so that an older report never overtakes a newer one.
             if (!isKnown && _request == 0 && state.FeatureLevel >= FeatureLevels.MemberHealth)

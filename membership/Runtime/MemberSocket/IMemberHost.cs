@@ -32,6 +32,9 @@ internal interface IMemberHost
     /// <param name="unwanted">Withdraws the command, and ends the waiting, if it has not left this node when it is signalled; otherwise nothing happens.</param>
     Task<CommandOutcome> SubmitAsync(Command command, CancellationToken cancellation, CancellationToken unwanted = default);
 
+    /// <summary>The level that the cluster runs at.</summary>
+    uint FeatureLevel { get; }
+
     /// <summary>The processes for which local members hold something.</summary>
     HolderRegistry Holders { get; }
 

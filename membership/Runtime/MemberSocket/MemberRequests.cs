@@ -112,25 +112,37 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
         static ulong[] Sorted(IEnumerable<ulong> members) => [.. members.Distinct().Order().Take(MaxReported)];
     }
 
-    /// <summary>Adds, releases or evicts a holder. Done at once, so in the order of the client's messages.</summary>
-    public RequestResult ChangeHolder(MemberSession session, uint user, ChangeHolder change)
+    /// <summary>Adds, releases or evicts a holder. May wait for the disk.</summary>
+    public RequestResult ChangeHolder(MemberSession session, PeerCredentials client, ChangeHolder change)
     {
+        uint user = client.User;
         var member = new MemberId(change.Member);
         var process = new ProcessIdentity(change.ProcessId, change.ProcessStart);
         string foreign = $"{member} belongs to another user; only that user or root may change its holders";
         string ended = $"{member} can't take a holder: it joined without a holder policy, or its membership has ended";
         string? refusal = change.Change switch
         {
-            Client.Protocol.ChangeHolder.Types.Change.Add => session.WhileStaying(member, Add, ended),
+            Client.Protocol.ChangeHolder.Types.Change.Add => Add(),
             Client.Protocol.ChangeHolder.Types.Change.Release => host.Holders.TryRelease(member, process, user) ? null : foreign,
             Client.Protocol.ChangeHolder.Types.Change.Evict => host.Holders.TryEvict(member, process, user) ? null : foreign,
             _ => "this daemon does not know that change of a holder; upgrade it",
         };
         return new RequestResult { Request = change.Request, Accepted = refusal is null, Detail = refusal ?? "" };
 
-        string? Add(MemberSession.Stay stay) => stay.Join.Holders is { } rules && stay.Incarnation == host.Lease.Current.Incarnation
-            ? host.Holders.Add(new Holder(member, process, user, new HolderPolicy((LateHolder)rules.Action, TimeSpan.FromMilliseconds((long)Math.Min(rules.TimeoutMs, int.MaxValue)))))
-            : ended;
+        string? Add()
+        {
+            if (Rules() is not { } rules)
+            {
+                return ended;
+            }
+
+            var policy = new HolderPolicy((LateHolder)rules.Action, TimeSpan.FromMilliseconds((long)Math.Min(rules.TimeoutMs, int.MaxValue)));
+
+            // If the stay ended meanwhile, its holders may have been counted without this one.
+            return host.Holders.Add(new Holder(member, process, user, client.Group, policy)) ?? (Rules() is null ? ended : null);
+        }
+
+        HolderRules? Rules() => session.FindStaying(member) is { } stay && stay.Incarnation == host.Lease.Current.Incarnation ? stay.Join.Holders : null;
     }
 
     /// <summary>Leaves a group; a stay that is over already is left too.</summary>

@@ -13,6 +13,7 @@ internal sealed class MemberSession(ulong number, ProcessIdentity process, Cance
     private readonly SortedDictionary<MemberId, Stay> _stays = [];
     private readonly HashSet<MemberId> _leaving = [];
     private MemberConnection? _connection;
+    private Task _lastBegun = Task.CompletedTask;
     private int _joining;
     private bool _ended;
     private ulong _endsTold;
@@ -133,12 +134,31 @@ internal sealed class MemberSession(ulong number, ProcessIdentity process, Cance
         }
     }
 
-    /// <summary>Runs something for a stay unless it is being left, so that no holder is added after its holders were counted.</summary>
-    public string? WhileStaying(MemberId member, Func<Stay, string?> action, string otherwise)
+    /// <summary>A stay that has not begun to leave, while the process lives; otherwise null.</summary>
+    public Stay? FindStaying(MemberId member)
     {
         lock (_gate)
         {
-            return !_ended && !_leaving.Contains(member) && _stays.TryGetValue(member, out Stay? stay) ? action(stay) : otherwise;
+            return _ended || _leaving.Contains(member) ? null : _stays.GetValueOrDefault(member);
+        }
+    }
+
+    /// <summary>
+    /// Begins a request on the pool, after those before it have begun: a slow disk must not keep the connection's reports unread.
+    /// </summary>
+    /// <returns>Null if the connection has been replaced. The client repeats the request then, and this one could overtake later ones.</returns>
+    public Task<T>? InOrder<T>(MemberConnection from, Func<Task<T>> request)
+    {
+        lock (_gate)
+        {
+            if (_connection != from)
+            {
+                return null;
+            }
+
+            Task<Task<T>> begun = _lastBegun.ContinueWith(_ => request(), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
+            _lastBegun = begun;
+            return begun.Unwrap();
         }
     }
 

@@ -105,20 +105,17 @@ internal sealed class MemberSessions(IMemberHost host, ILogger logger) : IAsyncD
     /// <summary>Takes a stay out of its group because its process has ended, or has left; the group goes on when its holders have let go.</summary>
     public async Task TakeOutAsync(MemberSession.Stay stay, Evidence evidence = Evidence.ProcessExited)
     {
-        Task Submit(int[] holders) => host.SubmitAsync(
-            new Command
-            {
-                // Refused below that level, where the member then stays in its group for as long as it has holders.
-                RequiredLevel = holders.Length > 0 ? FeatureLevels.MemberHealth : 0,
-                GroupLeave = new GroupLeave { Group = stay.Group, Member = stay.Member.Value, Evidence = evidence, Holders = { holders } },
-            },
-            _stop.Token);
+        if (stay.Join.Reports && (stay.GraceAfterExit > TimeSpan.Zero || host.FeatureLevel < FeatureLevels.MemberHealth))
+        {
+            // It stays in its group for a while, and is not hung but gone.
+            host.Report(new LocalMemberReport(stay.Group, stay.Member, "", Reports: false, [], []));
+        }
 
         try
         {
             await Task.Delay(stay.GraceAfterExit, _stop.Token).ConfigureAwait(false);
-            await host.Holders.WaitAsync(stay.Member, Submit, _stop.Token).ConfigureAwait(false);
-            await Submit([]).ConfigureAwait(false);
+            await host.Holders.WaitAsync(stay.Member, holders => NameHoldersAsync(stay, evidence, holders), _stop.Token).ConfigureAwait(false);
+            await SubmitLeaveAsync(stay, evidence, []).ConfigureAwait(false);
         }
         catch (Exception e) when (e is OperationCanceledException or RuntimeStoppedException)
         {
@@ -142,6 +139,35 @@ internal sealed class MemberSessions(IMemberHost host, ILogger logger) : IAsyncD
         await Task.WhenAll(watches).ConfigureAwait(false);
         await _departures.AllAsync().ConfigureAwait(false);
         _stop.Dispose();
+    }
+
+    private Task<CommandOutcome> SubmitLeaveAsync(MemberSession.Stay stay, Evidence evidence, int[] holders) => host.SubmitAsync(
+        new Command
+        {
+            RequiredLevel = holders.Length > 0 ? FeatureLevels.MemberHealth : 0,
+            GroupLeave = new GroupLeave { Group = stay.Group, Member = stay.Member.Value, Evidence = evidence, Holders = { holders } },
+        },
+        _stop.Token);
+
+    /// <returns>False while the cluster's feature level has no record of holders.</returns>
+    private async Task<bool> NameHoldersAsync(MemberSession.Stay stay, Evidence evidence, int[] holders)
+    {
+        if (host.FeatureLevel >= FeatureLevels.MemberHealth)
+        {
+            await SubmitLeaveAsync(stay, evidence, holders).ConfigureAwait(false);
+            return true;
+        }
+
+        // The others would wait for its part of a new generation, and be taken for late. Earlier releases know one way out of a
+        // group that gives nothing away: expulsion.
+        Client.Protocol.Snapshot snapshot = await host.SnapshotAsync(_stop.Token).ConfigureAwait(false);
+        if (snapshot.Groups.FirstOrDefault(group => group.Name == stay.Group) is { Phase: (uint)GroupPhase.Starting } starting)
+        {
+            var expel = new GroupExpel { Group = stay.Group, Generation = starting.Generation, Member = stay.Member.Value };
+            await host.SubmitAsync(new Command { RequiredLevel = FeatureLevels.Membership, GroupExpel = expel }, _stop.Token).ConfigureAwait(false);
+        }
+
+        return false;
     }
 
     private async Task WatchAsync(MemberSession session, ChangeNotifier detached, CancellationTokenSource end)

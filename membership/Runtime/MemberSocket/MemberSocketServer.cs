@@ -196,7 +196,7 @@ internal sealed class MemberSocketServer : IAsyncDisposable
                 end,
                 connection.SendEventsAsync(after, end.Token),
                 connection.SendControlAsync(end.Token),
-                ReceiveAsync(connection, session, credentials.User, end.Token)).ConfigureAwait(false);
+                ReceiveAsync(connection, session, credentials, end.Token)).ConfigureAwait(false);
         }
         finally
         {
@@ -221,7 +221,7 @@ internal sealed class MemberSocketServer : IAsyncDisposable
         await first.ConfigureAwait(false);
     }
 
-    private async Task ReceiveAsync(MemberConnection connection, MemberSession session, uint user, CancellationToken cancellation)
+    private async Task ReceiveAsync(MemberConnection connection, MemberSession session, PeerCredentials client, CancellationToken cancellation)
     {
         while (await connection.Incoming.ReadAsync(cancellation).ConfigureAwait(false) is { } frame)
         {
@@ -248,8 +248,9 @@ internal sealed class MemberSocketServer : IAsyncDisposable
                 }),
                 ClientMessage.KindOneofCase.JoinGroup => _requests.JoinAsync(session, message.JoinGroup, _stop.Token),
                 ClientMessage.KindOneofCase.Acknowledge => _requests.AcknowledgeAsync(session, message.Acknowledge, cancellation),
-                ClientMessage.KindOneofCase.LeaveGroup => _requests.LeaveAsync(session, message.LeaveGroup, cancellation),
-                ClientMessage.KindOneofCase.ChangeHolder => Task.FromResult(_requests.ChangeHolder(session, user, message.ChangeHolder)),
+                ClientMessage.KindOneofCase.LeaveGroup => session.InOrder(connection, () => _requests.LeaveAsync(session, message.LeaveGroup, cancellation)),
+                ClientMessage.KindOneofCase.ChangeHolder =>
+                    session.InOrder(connection, () => Task.FromResult(_requests.ChangeHolder(session, client, message.ChangeHolder))),
                 _ => null,
             };
             if (request is not null)

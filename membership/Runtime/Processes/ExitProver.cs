@@ -93,7 +93,7 @@ internal sealed class ExitProver(Action<MemberId> answer, ILogger logger, Holder
 
         if (holders is not null)
         {
-            Task released = holders.WaitAsync(member, static _ => Task.CompletedTask, _stop.Token);
+            Task released = holders.WaitAsync(member, static _ => Task.FromResult(true), _stop.Token);
             await released.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!released.IsCompletedSuccessfully)
             {

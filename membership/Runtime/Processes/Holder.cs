@@ -8,5 +8,35 @@ namespace Cluster.Runtime.Processes;
 /// <param name="Member">The member.</param>
 /// <param name="Process">The process.</param>
 /// <param name="User">The member's user, who may release it.</param>
+/// <param name="Group">The member's group. Only processes of that user or group are killed on the member's word.</param>
 /// <param name="Policy">What becomes of it if it does not let go.</param>
-internal sealed record Holder(MemberId Member, ProcessIdentity Process, uint User, HolderPolicy Policy);
+internal sealed record Holder(MemberId Member, ProcessIdentity Process, uint User, uint Group, HolderPolicy Policy)
+{
+    /// <summary>
+    /// Whether the daemon may kill it. The member only claims that it is its client, so this goes no further than the processes
+    /// that could be: those of its user or its group. A member that runs as root could kill any itself.
+    /// </summary>
+    public bool MayBeKilled()
+    {
+        try
+        {
+            return Process.Id != Environment.ProcessId && MayBeKilled(File.ReadAllLines($"/proc/{Process.Id}/status"));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Decides by the lines of /proc/PID/status (proc(5)).</summary>
+    internal bool MayBeKilled(string[] status)
+    {
+        string[] Field(string name) => Array.Find(status, line => line.StartsWith(name, StringComparison.Ordinal)) is { } found
+            ? found[name.Length..].Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries)
+            : [];
+
+        // A signal to a thread's number ends its whole process.
+        return Field("Tgid:").Contains($"{Process.Id}")
+            && (User == 0 || Field("Uid:").Contains($"{User}") || Field("Gid:").Concat(Field("Groups:")).Contains($"{Group}"));
+    }
+}

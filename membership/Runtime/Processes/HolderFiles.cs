@@ -7,7 +7,7 @@ namespace Cluster.Runtime.Processes;
 
 /// <summary>
 /// The holders of this node's members, for the daemon's next start on the same boot. Each is one empty file, named
-/// <c>MEMBER-PID-START-USER-ACTION-TIMEOUT</c>, in a folder named after the boot. Nothing is synced: the end of a process loses
+/// <c>MEMBER-PID-START-UID-GID-ACTION-TIMEOUT</c>, in a folder named after the boot. Nothing is synced: the end of a process loses
 /// no file, and whatever loses the page cache also ends the holders.
 /// </summary>
 internal sealed class HolderFiles(string dataDirectory, string bootId)
@@ -49,8 +49,9 @@ internal sealed class HolderFiles(string dataDirectory, string bootId)
         {
             string name = Path.GetFileName(path);
             ulong[] parts = [.. name.Split('-').Select(part => ulong.Parse(part, CultureInfo.InvariantCulture))];
-            var policy = new HolderPolicy((LateHolder)parts[4], TimeSpan.FromMilliseconds((long)parts[5]));
-            return new Holder(new MemberId(parts[0]), new ProcessIdentity((int)parts[1], parts[2]), (uint)parts[3], policy);
+            var policy = new HolderPolicy((LateHolder)parts[5], TimeSpan.FromMilliseconds((long)parts[6]));
+            var process = new ProcessIdentity((int)parts[1], parts[2]);
+            return new Holder(new MemberId(parts[0]), process, (uint)parts[3], (uint)parts[4], policy);
         }
         catch (Exception e) when (e is FormatException or OverflowException or IndexOutOfRangeException)
         {
@@ -60,6 +61,6 @@ internal sealed class HolderFiles(string dataDirectory, string bootId)
 
     private string PathOf(Holder holder) => Path.Combine(_root, _boot, string.Create(
         CultureInfo.InvariantCulture,
-        $"{holder.Member.Value}-{holder.Process.Id}-{holder.Process.StartTicks}-{holder.User}-{(int)holder.Policy.Action}-"
-        + $"{(long)holder.Policy.Timeout.TotalMilliseconds}"));
+        $"{holder.Member.Value}-{holder.Process.Id}-{holder.Process.StartTicks}-{holder.User}-{holder.Group}-"
+        + $"{(int)holder.Policy.Action}-{(long)holder.Policy.Timeout.TotalMilliseconds}"));
 }

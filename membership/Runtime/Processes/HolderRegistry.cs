@@ -16,6 +16,8 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
     /// <summary>Bounds the files that one member can make the daemon write.</summary>
     private const int MaxPerMember = 65_536;
 
+    private const int SweepEvery = 256;
+
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan s_actAgain = TimeSpan.FromSeconds(5);
 
@@ -23,14 +25,14 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
     private readonly Dictionary<MemberId, Dictionary<ProcessIdentity, Entry>> _members = [];
     private readonly CancellationTokenSource _stop = new();
     private readonly HolderFiles _files;
-    private readonly Func<string, CancellationToken, Task> _fence;
+    private readonly FenceRequest _fence;
     private readonly ILogger _logger;
     private readonly OwnedTasks _evictions;
 
     /// <param name="files">Where the holders outlive this process.</param>
     /// <param name="fence">Asks the cluster to fence this node, with a reason.</param>
     /// <param name="logger">Where to log.</param>
-    public HolderRegistry(HolderFiles files, Func<string, CancellationToken, Task> fence, ILogger logger)
+    public HolderRegistry(HolderFiles files, FenceRequest fence, ILogger logger)
     {
         (_files, _fence, _logger, _evictions) = (files, fence, logger, new OwnedTasks(logger));
         foreach (Holder holder in files.Load())
@@ -43,6 +45,10 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
         }
     }
 
+    /// <summary>Asks the cluster to fence this node for a member's sake.</summary>
+    /// <returns>False if the member's group does not wait for this node any more.</returns>
+    public delegate Task<bool> FenceRequest(MemberId member, string reason, CancellationToken cancellation);
+
     /// <returns>Why it is refused; null if it is recorded.</returns>
     public string? Add(Holder holder)
     {
@@ -54,12 +60,15 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
 
         lock (_gate)
         {
-            if (Find(holder.Member, holder.Process) is not null)
+            if (Find(holder.Member, holder.Process) is { } known)
             {
+                // A new entry ends its eviction.
+                Enter(known.Holder);
                 return null;
             }
 
-            if (_members.GetValueOrDefault(holder.Member)?.Count >= MaxPerMember)
+            int count = _members.GetValueOrDefault(holder.Member)?.Count ?? 0;
+            if (count % SweepEvery == 0 && Living(holder.Member).Length >= MaxPerMember)
             {
                 return $"{holder.Member} has {MaxPerMember} holders already; release those that hold nothing";
             }
@@ -102,24 +111,28 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
 
     /// <summary>The member itself is gone: starts the timeout of each of its holders, and waits until none is left.</summary>
     /// <param name="member">The member.</param>
-    /// <param name="remaining">Takes those that are left, at first and after each change.</param>
+    /// <param name="remaining">Takes those that are left, at first and after each change, until it returns true.</param>
     /// <param name="cancellation">Gives up.</param>
-    public async Task WaitAsync(MemberId member, Func<int[], Task> remaining, CancellationToken cancellation)
+    public async Task WaitAsync(MemberId member, Func<int[], Task<bool>> remaining, CancellationToken cancellation)
     {
         lock (_gate)
         {
             Array.ForEach(EntriesOf(member), Evict);
         }
 
-        int told = 0;
+        (int logged, int told) = (0, 0);
         for (int round = 0; Living(member) is { Length: > 0 } living; round++)
         {
-            if (living.Length != told)
+            if (living.Length != logged)
             {
-                told = living.Length;
+                logged = living.Length;
                 string processes = string.Join(", ", living);
                 LogWaits(_logger, member, processes);
-                await remaining(living).ConfigureAwait(false);
+            }
+
+            if (living.Length != told && await remaining(living).ConfigureAwait(false))
+            {
+                told = living.Length;
             }
 
             await Task.Delay(round < 100 ? s_pause : 10 * s_pause, cancellation).ConfigureAwait(false);
@@ -213,15 +226,20 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
 
                 if (holder.Policy.Action == LateHolder.Kill)
                 {
-                    string action = holder.Process.TryKill() ? "killed it" : "clusterd may not kill it; end it yourself";
+                    string action = holder.MayBeKilled() && holder.Process.TryKill()
+                        ? "killed it"
+                        : "clusterd may not kill it, as when it has neither the member's user nor its group; end it yourself";
                     LogLate(_logger, holder.Process.Id, holder.Member, action);
                     return;
                 }
             }
 
             LogLate(_logger, holder.Process.Id, holder.Member, "asking for this node to be fenced");
-            await _fence($"process {holder.Process.Id} did not let go of the locks of {holder.Member}", _stop.Token)
-                .ConfigureAwait(false);
+            string reason = $"process {holder.Process.Id} did not let go of the locks of {holder.Member}";
+            if (!await _fence(holder.Member, reason, _stop.Token).ConfigureAwait(false))
+            {
+                return;
+            }
         }
     }
 

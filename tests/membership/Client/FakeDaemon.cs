@@ -23,7 +23,7 @@ internal sealed class FakeDaemon : IMemberHost, IAsyncDisposable
     public FakeDaemon(int capacity = EventFeed.DefaultCapacity)
     {
         Events = new EventFeed(capacity);
-        Holders = new(new(_folder, "boot"), (_, _) => Task.CompletedTask, NullLogger.Instance);
+        Holders = new(new(_folder, "boot"), (_, _, _) => Task.FromResult(true), NullLogger.Instance);
         Start();
     }
 
@@ -107,6 +107,8 @@ internal sealed class FakeDaemon : IMemberHost, IAsyncDisposable
         await Release.Task.WaitAsync(cancellation);
         return Decide(command)!;
     }
+
+    public uint FeatureLevel { get; set; } = FeatureLevels.Understood;
 
     public Runtime.Processes.HolderRegistry Holders { get; }
 

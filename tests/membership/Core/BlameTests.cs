@@ -93,6 +93,17 @@ public sealed class BlameTests
     }
 
     [Fact]
+    public void An_end_that_does_not_notice_its_broken_link_goes_although_it_is_older()
+    {
+        Begin(LateMember.Expel, acknowledged: true);
+        Report(3, unreachable: [1]);
+
+        Run(s_deadline + s_moment);
+
+        Assert.Equal(["n1"], Expelled);
+    }
+
+    [Fact]
     public void A_chain_of_waits_is_blamed_on_its_end()
     {
         Begin(LateMember.Fence);
@@ -131,6 +142,19 @@ public sealed class BlameTests
         Run(3 * s_deadline);
 
         Assert.Equal(["n3"], Expelled);
+        Assert.Empty(Fenced);
+    }
+
+    [Fact]
+    public void A_late_member_that_no_report_names_is_not_waited_for_without_end()
+    {
+        Begin(LateMember.Fence);
+        Acknowledge(2);
+        Report(3, awaited: [2]);
+
+        Run(3 * s_deadline);
+
+        Assert.Equal(["n1"], Expelled);
         Assert.Empty(Fenced);
     }
 

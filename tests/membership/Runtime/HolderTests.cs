@@ -85,6 +85,54 @@ public sealed class HolderTests : IDisposable
     }
 
     [Fact]
+    public async Task A_daemon_that_stops_waits_for_a_holder_that_is_about_to_end_and_leaves_gracefully()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync();
+        (_, Member server) = await BeginAsync(cluster, LateHolder.Wait);
+        await server.Stay.LeaveAsync(CancellationToken.None);
+        await Eventually.Gives(() => StallAtAsync(cluster[2]), "the holder to be recorded");
+
+        Task<bool> stopping = cluster[2].StopAsync();
+        await Eventually.Holds(() => cluster[2].Log.Lines.Any(line => line.Contains("g/m", StringComparison.Ordinal)
+            && line.Contains("holders", StringComparison.Ordinal)), "the daemon to wait");
+        _process.Kill();
+
+        Assert.True(await stopping);
+    }
+
+    [Fact]
+    public async Task Below_level_11_a_member_with_holders_is_expelled_so_that_no_other_waits_for_it()
+    {
+        await using var daemon = new Client.Tests.FakeDaemon { FeatureLevel = FeatureLevels.Renewal };
+        daemon.Decide = _ => new CommandOutcome(OutcomeCode.Accepted, 1, 7, "");
+        daemon.Grant(5, TimeSpan.FromMinutes(1));
+        daemon.State.Groups.Add(new Client.Protocol.Group { Name = "g", Generation = 3, Phase = (uint)GroupPhase.Starting });
+        await using MembershipClient client = await MembershipClient.ConnectAsync(daemon.SocketPath, CancellationToken.None);
+        IGroupMembership stay = await client.JoinGroupAsync(
+            s_options with { Holders = new HolderPolicy(LateHolder.Wait, TimeSpan.Zero) }, CancellationToken.None);
+        await stay.AddHolderAsync(Holder, CancellationToken.None);
+
+        await stay.LeaveAsync(CancellationToken.None);
+
+        await Eventually.Holds(() => daemon.Commands.Any(each => each.GroupExpel is { Member: 7, Generation: 3 }), "its expulsion");
+        Assert.DoesNotContain(daemon.Commands, each => each.GroupLeave is not null);
+        _process.Kill();
+        await Eventually.Holds(() => daemon.Commands.Any(each => each.GroupLeave is { Member: 7, Holders.Count: 0 }), "its leave");
+    }
+
+    [Theory]
+    [InlineData("Tgid:\t50", "Uid:\t990\t990\t990\t990", "Groups:\t", true)]
+    [InlineData("Tgid:\t50", "Uid:\t1000\t1000\t1000\t1000", "Groups:\t27 991 ", true)]
+    [InlineData("Tgid:\t50", "Uid:\t0\t0\t0\t0", "Groups:\t9910 ", false)]
+    [InlineData("Tgid:\t49", "Uid:\t990\t990\t990\t990", "Groups:\t", false)]
+    public void Only_a_process_of_the_members_user_or_group_may_be_killed(string tgid, string uid, string groups, bool may)
+    {
+        var holder = new Processes.Holder(new MemberId(7), new(50, 1), 990, 991, new HolderPolicy(LateHolder.Kill, TimeSpan.Zero));
+
+        Assert.Equal(may, holder.MayBeKilled([tgid, uid, "Gid:\t5\t5\t5\t5", groups]));
+    }
+
+    [Fact]
     public async Task The_policy_fence_has_the_node_of_an_evicted_holder_fenced()
     {
         await using TestCluster cluster = await TestCluster.StartAsync();

@@ -63,11 +63,10 @@ internal static class GroupBlame
             return null;
         }
 
-        // On a tie: one that does not report, as it may be hung; one that complains of fewer; the newest.
+        // On a tie: a cut makes both ends complain, so one that does not is out of order itself; otherwise the newest.
         GroupMemberRecord blamed = broken.Keys.Select(id => group.MemberMap[id]).MaxBy(member => (
             broken[member.Member.Id].Count,
-            member.Health is null,
-            -(member.Health?.Unreachable.Count ?? 0),
+            member.Health?.Unreachable.Any(other => group.MemberMap.ContainsKey(new MemberId(other))) != true,
             member.Member.Id.Value))!;
         string others = string.Join(", ", broken[blamed.Member.Id].Select(id => group.MemberMap[id].Member.NodeName));
         return new GroupStall(
