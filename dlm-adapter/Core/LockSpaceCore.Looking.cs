@@ -1,10 +1,35 @@
+using Cluster.Consensus;
+using Cluster.Membership;
+
 namespace Cluster.Locks.Mastering;
 
-/// <content>What this member masters, for people to look at.</content>
+/// <content>What this member masters and waits for, for people to look at.</content>
 public sealed partial class LockSpaceCore
 {
+    /// <summary>Numbers for status and metrics.</summary>
+    public LockSpaceCounters Counters => new(
+        _requester.LockCount,
+        _table.ResourceCount,
+        _table.LockCount,
+        _directory.Count,
+        _master.DeferredCount,
+        _table.Grants,
+        _channel.MessagesSent,
+        _channel.MessagesReceived,
+        _search.Searches,
+        _search.Deadlocks,
+        _mover.TreesGiven,
+        _mover.TreesTaken,
+        _mover.TreesMoving);
+
     /// <summary>How many of the resources mastered here have somebody waiting for them.</summary>
     public int ContendedCount => _table.ContendedCount;
+
+    /// <summary>
+    /// The locks on a resource that this member masters: granted, converting, waiting, each in the order of its queue. Empty where it
+    /// is not the master.
+    /// </summary>
+    public IReadOnlyList<(LockId Id, TableLockView View)> LocksOn(ResourceName resource) => _table.LocksOn(resource);
 
     /// <inheritdoc cref="LockTable.LookAt(ResourceName, int, List{ResourceView})"/>
     public void LookAt(ResourceName root, int limit, List<ResourceView> into) => _table.LookAt(root, limit, into);
@@ -15,4 +40,14 @@ public sealed partial class LockSpaceCore
 
     /// <summary>Adds the locks that must change before one that waits can be granted.</summary>
     public void CopyBlockers(LockId waiter, List<LockId> into) => _table.CopyBlockers(waiter, into);
+
+    /// <summary>For people: what stands between now and granting; empty when nothing does.</summary>
+    public string WaitsFor(MonotonicTime now) => State switch
+    {
+        LockSpaceState.Ended => $"nothing: this stay is over ({EndReason})",
+        LockSpaceState.Stopped when Generation == Generation.Zero => "the first start of the group",
+        LockSpaceState.Stopped => $"the start of the generation after {Generation}{_recovery.DescribeDeparted()}",
+        LockSpaceState.Recovering => _recovery.DescribeBarrier(),
+        _ => _view.HoldsLease(now) ? _channel.DescribeSilent(now) : "a new lease for this node (without one nothing is granted)",
+    };
 }

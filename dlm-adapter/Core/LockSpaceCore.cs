@@ -16,126 +16,85 @@ namespace Cluster.Locks.Mastering;
 /// </remarks>
 public sealed partial class LockSpaceCore
 {
-    private readonly LockSpaceOptions _options;
+    private readonly LockSpaceView _view;
     private readonly LockTable _table;
-    private MonotonicTime _now = MonotonicTime.DistantPast;
-    private MonotonicTime _leaseDeadline = MonotonicTime.DistantPast;
-    private MonotonicTime? _nextTick;
-    private string _endReason = string.Empty;
-
-    // Why this member can't be one, found while an input is taken.
-    private string? _unfit;
+    private readonly ReliableChannel _channel;
+    private readonly ResourceDirectory _directory;
+    private readonly RouteCache _routes;
+    private readonly AnswerReceiver _answers;
+    private readonly ResourceMaster _master;
+    private readonly IdleResources _idle;
+    private readonly OperationSender _sender;
+    private readonly Requester _requester;
+    private readonly TreeMover _mover;
+    private readonly DeadlockSearch _search;
+    private readonly LockSpaceRecovery _recovery;
+    private readonly LockMessageRouter _router;
 
     /// <summary>Makes a member that waits for its first start.</summary>
     /// <exception cref="ArgumentException">An option is out of its bounds.</exception>
     public LockSpaceCore(LockSpaceOptions options)
     {
-        if (options.Self == MemberId.None)
-        {
-            throw new ArgumentException(
-                "a lock space member needs the identity the group gave it; Self is none", nameof(options));
-        }
-
-        if (options.BatchSize is < 1 or > Wire.LockMessageCodec.MaxBatch)
-        {
-            throw new ArgumentException(
-                $"BatchSize is {options.BatchSize}, but one message carries 1 to {Wire.LockMessageCodec.MaxBatch} entries",
-                nameof(options));
-        }
-
-        if (options.IdleResource <= TimeSpan.Zero
-            || options.RetransmitAfter <= TimeSpan.Zero
-            || options.AcknowledgeAfter <= TimeSpan.Zero)
-        {
-            throw new ArgumentException(
-                "IdleResource, RetransmitAfter and AcknowledgeAfter must be greater than zero", nameof(options));
-        }
-
-        if (options.MaxUnacknowledged < 1)
-        {
-            throw new ArgumentException($"MaxUnacknowledged is {options.MaxUnacknowledged}, but it must be at least 1", nameof(options));
-        }
-
-        if (options.Weight is < 0 or > LockSpaceOptions.MaxWeight)
-        {
-            throw new ArgumentException($"Weight is {options.Weight}, but one is 0 to {LockSpaceOptions.MaxWeight}", nameof(options));
-        }
-
-        if (options.LocksAtHand < 0)
-        {
-            throw new ArgumentException($"LocksAtHand is {options.LocksAtHand}, but it cannot be negative", nameof(options));
-        }
-
-        WaitTerms.CheckInterval(options.DeadlockInterval);
-
-        _options = options;
-        _locks = new LocalLocks(options.LocksAtHand);
-        bool trustsTheDead = Mutated(LockSpaceMutations.TrustDeadWriters);
+        LockSpaceOptions.Check(options);
+        _view = new LockSpaceView(options);
+        bool trustsTheDead = _view.Mutated(LockSpaceMutations.TrustDeadWriters);
         _table = new LockTable(new LockTableOptions
         {
             ValueBlockSize = options.ValueBlockSize,
             Mutations = trustsTheDead ? LockTableMutations.ValidAfterDeath : LockTableMutations.None,
         });
+
+        // Each part calls only parts that are made before it, except that the master hands a move's messages to the mover.
+        var locks = new LocalLocks(options.LocksAtHand);
+        var waits = new PendingWaits(_view);
+        _channel = new ReliableChannel(_view);
+        _directory = new ResourceDirectory(_view, _channel);
+        _routes = new RouteCache(_view, locks);
+        _answers = new AnswerReceiver(_view, locks, _routes, waits);
+        var usage = new TreeUsage(_view, _table, _directory);
+        _master = new ResourceMaster(_view, _table, _channel, _directory, _answers, usage);
+        _idle = new IdleResources(_view, _table, _directory, _routes);
+        _sender = new OperationSender(_view, locks, _routes, _channel, _directory, _master);
+        _requester = new Requester(_view, locks, _routes, waits, _answers, _sender, _table.MaxDepth);
+
+        var unsettled = new UnsettledTrees(_view, _table, _channel, _directory);
+        var paused = new PausedTrees(_view, locks, _routes, waits, _channel, _sender);
+        _mover = new TreeMover(_view, _table, _channel, _directory, _routes, _master, _sender, usage, paused, unsettled);
+        _master.Connect(_mover);
+        _search = new DeadlockSearch(_view, _table, locks, waits, _channel, _master, _mover);
+
+        var peers = new RecoveryPeers(_view);
+        var remastering = new Remastering(_view, _table, locks, _routes, _channel, _directory, peers, unsettled);
+        _recovery = new LockSpaceRecovery(_view, _table, _channel, _directory, _master, _sender, peers, unsettled, remastering);
+        _router = new LockMessageRouter(_view, _channel, _answers, _master, _sender, paused, _mover, _search, _recovery);
     }
 
     /// <summary>What the shell has to do. Filled by every input; cleared by the shell.</summary>
-    public LockSpaceEffects Effects { get; } = new();
+    public LockSpaceEffects Effects => _view.Effects;
 
     /// <summary>Where this member stands.</summary>
-    public LockSpaceState State { get; private set; }
+    public LockSpaceState State => _view.State;
 
     /// <summary>Why the stay is over; empty before.</summary>
-    public string EndReason => _endReason;
+    public string EndReason { get; private set; } = string.Empty;
 
     /// <summary>The newest generation that has started here.</summary>
-    public Generation Generation { get; private set; }
+    public Generation Generation => _view.Generation;
 
     /// <summary>The newest generation that was recovered in full here.</summary>
-    public Generation LastCompleted { get; private set; }
+    public Generation LastCompleted => _view.LastCompleted;
 
     /// <summary>This member's stay.</summary>
-    public MemberId Self => _options.Self;
+    public MemberId Self => _view.Self;
 
     /// <summary>The members of <see cref="Generation"/>, ordered by slot.</summary>
-    public IReadOnlyList<GroupMember> Members { get; private set; } = [];
-
-    /// <summary>Numbers for status and metrics.</summary>
-    public LockSpaceCounters Counters => new(
-        _locks.Count,
-        _table.ResourceCount,
-        _table.LockCount,
-        _directory.Count,
-        _deferred.Count,
-        _table.Grants,
-        _messagesSent,
-        _messagesReceived,
-        _searches,
-        _deadlocks,
-        _treesGiven,
-        _treesTaken,
-        _moves.Count);
+    public IReadOnlyList<GroupMember> Members => _view.Members;
 
     /// <summary>
     /// The earliest moment at which <see cref="Tick"/> has something to do, or null: until then, calls are harmless and useless.
     /// Ask again after each input.
     /// </summary>
-    public MonotonicTime? NextTick => State == LockSpaceState.Ended ? null : _nextTick;
-
-    /// <summary>
-    /// The locks on a resource that this member masters: granted, converting, waiting, each in the order of its queue. Empty where it
-    /// is not the master.
-    /// </summary>
-    public IReadOnlyList<(LockId Id, TableLockView View)> LocksOn(ResourceName resource) => _table.LocksOn(resource);
-
-    /// <summary>For people: what stands between now and granting; empty when nothing does.</summary>
-    public string WaitsFor(MonotonicTime now) => State switch
-    {
-        LockSpaceState.Ended => $"nothing: this stay is over ({_endReason})",
-        LockSpaceState.Stopped when Generation == Generation.Zero => "the first start of the group",
-        LockSpaceState.Stopped => $"the start of the generation after {Generation}{DescribeDeparted()}",
-        LockSpaceState.Recovering => DescribeBarrier(),
-        _ => HoldsLease(now) ? DescribeSilent(now) : "a new lease for this node (without one nothing is granted)",
-    };
+    public MonotonicTime? NextTick => State == LockSpaceState.Ended ? null : _view.NextTick;
 
     /// <summary>
     /// The generation is over. Who was departed keeps what it held, and what it mastered has no master, until the next start has been recovered.
@@ -152,16 +111,16 @@ public sealed partial class LockSpaceCore
         }
 
         Enter(now);
-        _departed = [.. departed];
-        if (Mutated(LockSpaceMutations.RecoverAtStop) && State == LockSpaceState.Granting)
+        _recovery.NoteDeparted(departed);
+        if (_view.Mutated(LockSpaceMutations.RecoverAtStop) && State == LockSpaceState.Granting)
         {
             _table.PurgeOwners(member => departed.Contains(member));
             _table.GrantAfterRecovery();
-            DrainTable();
+            _master.DrainTable();
             return;
         }
 
-        State = LockSpaceState.Stopped;
+        _view.Stop();
     }
 
     /// <summary>
@@ -181,9 +140,19 @@ public sealed partial class LockSpaceCore
             return;
         }
 
-        State = LockSpaceState.Stopped;
+        _view.Stop();
         Enter(now);
-        BeginRecovery(generation, members);
+        _view.BeginGeneration(generation, members);
+        _channel.BeginGeneration();
+        _recovery.BeginGeneration();
+        _master.BeginGeneration();
+        _mover.BeginGeneration();
+        _routes.BeginGeneration();
+        _directory.BeginGeneration();
+        _answers.BeginGeneration();
+        _search.BeginGeneration();
+        _router.DispatchEarly();
+        _recovery.PassBarriers();
         EndIfUnfit();
     }
 
@@ -192,7 +161,7 @@ public sealed partial class LockSpaceCore
     /// </summary>
     public void SetLease(MonotonicTime deadline, MonotonicTime now)
     {
-        _leaseDeadline = MonotonicTime.Max(_leaseDeadline, deadline);
+        _view.ExtendLease(deadline);
         Enter(now);
     }
 
@@ -204,15 +173,14 @@ public sealed partial class LockSpaceCore
             return;
         }
 
-        _nextTick = null;
+        _view.Disarm();
         Enter(now);
-        LookAtWaits();
-        FollowOwnProbes();
-        GiveUpSlowMoves();
-        WeighActivity();
-        TickLinks();
-        RetryRefused();
-        ForgetIdle();
+        _search.Tick();
+        _mover.Tick();
+        _channel.Tick();
+        _sender.AskAgain(_answers.TakeRefused());
+        _idle.GiveBack();
+        _routes.ForgetIdle();
     }
 
     /// <summary>
@@ -226,7 +194,7 @@ public sealed partial class LockSpaceCore
         }
 
         Enter(now);
-        TakeMessage(from, message);
+        _router.Receive(from, message);
         EndIfUnfit();
     }
 
@@ -242,7 +210,7 @@ public sealed partial class LockSpaceCore
         }
 
         Enter(now);
-        Resend(peer, int.MaxValue);
+        _channel.ResendAll(peer);
     }
 
     /// <summary>
@@ -256,56 +224,37 @@ public sealed partial class LockSpaceCore
             return;
         }
 
-        State = LockSpaceState.Ended;
-        _endReason = reason;
-        LoseAllLocks();
-        _deferred.Clear();
+        _view.End();
+        EndReason = reason;
+        _answers.LoseAllLocks();
+        _master.Clear();
         _directory.Clear();
-        _links.Clear();
-        _undelivered.Clear();
-        _table.DropAll();
+        _channel.Clear();
     }
 
     private void EndIfUnfit()
     {
-        if (_unfit is not null)
+        if (_recovery.Unfit is { } reason)
         {
-            End(_unfit);
+            End(reason);
         }
     }
-
-    private bool Mutated(LockSpaceMutations mutation) => (_options.Mutations & mutation) != 0;
-
-    private bool HoldsLease(MonotonicTime now) => now < _leaseDeadline || Mutated(LockSpaceMutations.IgnoreLease);
-
-    // The generation is recovered here. It goes on after its end: nobody serves in the next one before all have begun it.
-    private bool IsServing => State == LockSpaceState.Granting || (State == LockSpaceState.Stopped && LastCompleted == Generation && Generation != Generation.Zero);
-
-    // A master may serve: its generation is recovered and its node holds the lease at this very moment (S2).
-    private bool MayServe => IsServing && HoldsLease(_now);
 
     // Every input begins here: the time moves on, and what was kept back is let go if it may be.
     private void Enter(MonotonicTime now)
     {
-        _now = MonotonicTime.Max(_now, now);
-        _table.Now = _now;
-        if (State == LockSpaceState.Ended || !HoldsLease(_now))
+        LockSpaceView view = _view;
+        view.Advance(now);
+        _table.Now = view.Now;
+        if (view.State == LockSpaceState.Ended || !view.HoldsLease(view.Now))
         {
             return;
         }
 
-        DeliverHeldBack();
-        if (IsServing)
+        _answers.DeliverHeldBack();
+        if (view.IsServing)
         {
-            ServeDeferred();
-        }
-    }
-
-    private void Arm(MonotonicTime at)
-    {
-        if (_nextTick is not MonotonicTime armed || at < armed)
-        {
-            _nextTick = at;
+            _master.ServeDeferred();
         }
     }
 }

@@ -69,4 +69,46 @@ public sealed record LockSpaceOptions
 
     /// <summary>Deliberate faults, for canaries only.</summary>
     public LockSpaceMutations Mutations { get; init; }
+
+    /// <exception cref="ArgumentException">An option is out of its bounds.</exception>
+    internal static void Check(LockSpaceOptions options)
+    {
+        if (options.Self == MemberId.None)
+        {
+            throw new ArgumentException(
+                "a lock space member needs the identity the group gave it; Self is none", nameof(options));
+        }
+
+        if (options.BatchSize is < 1 or > Wire.LockMessageCodec.MaxBatch)
+        {
+            throw new ArgumentException(
+                $"BatchSize is {options.BatchSize}, but one message carries 1 to {Wire.LockMessageCodec.MaxBatch} entries",
+                nameof(options));
+        }
+
+        if (options.IdleResource <= TimeSpan.Zero
+            || options.RetransmitAfter <= TimeSpan.Zero
+            || options.AcknowledgeAfter <= TimeSpan.Zero)
+        {
+            throw new ArgumentException(
+                "IdleResource, RetransmitAfter and AcknowledgeAfter must be greater than zero", nameof(options));
+        }
+
+        if (options.MaxUnacknowledged < 1)
+        {
+            throw new ArgumentException($"MaxUnacknowledged is {options.MaxUnacknowledged}, but it must be at least 1", nameof(options));
+        }
+
+        if (options.Weight is < 0 or > MaxWeight)
+        {
+            throw new ArgumentException($"Weight is {options.Weight}, but one is 0 to {MaxWeight}", nameof(options));
+        }
+
+        if (options.LocksAtHand < 0)
+        {
+            throw new ArgumentException($"LocksAtHand is {options.LocksAtHand}, but it cannot be negative", nameof(options));
+        }
+
+        WaitTerms.CheckInterval(options.DeadlockInterval);
+    }
 }

@@ -1,9 +1,8 @@
-using Cluster.Consensus;
 using Cluster.Membership;
 
 namespace Cluster.Locks.Mastering;
 
-/// <content>
+/// <summary>
 /// Deadlocks across resources and masters, by edge-chasing. An operation that has waited for its interval sends a probe along the
 /// wait-for graph: the master of its resource says which held locks keep it waiting; the member that a lock belongs to says what
 /// the lock's owner waits for; and so on. When a probe comes back to where it started it has followed a cycle.
@@ -17,40 +16,66 @@ namespace Cluster.Locks.Mastering;
 /// Nothing is kept of a search but that it came by, and a lost or wasted one costs an interval: the next one starts anew. A
 /// search belongs to one generation; members drop what comes from another.
 /// </para>
-/// </content>
-public sealed partial class LockSpaceCore
+/// </summary>
+internal sealed class DeadlockSearch(
+    LockSpaceView view,
+    LockTable table,
+    LocalLocks locks,
+    PendingWaits waits,
+    ReliableChannel channel,
+    ResourceMaster master,
+    TreeMover mover)
 {
     // From this member to itself. A queue: following an edge must not change what is being walked.
     private readonly Queue<LockMessageBody> _ownProbes = new();
     private ulong _lastSearch;
-    private long _searches;
-    private long _deadlocks;
-    private MonotonicTime _grantingSince;
 
-    // While the one that is refused for it is told.
-    private IReadOnlyList<WaitEdge>? _breaking;
+    /// <summary>Searches that waits of this member's users began.</summary>
+    public long Searches { get; private set; }
 
-    private void StartSearch(PendingWait wait)
+    /// <summary>Waits that this member ended as master.</summary>
+    public long Deadlocks { get; private set; }
+
+    public void BeginGeneration()
     {
-        if (!IsServing || !IsWaiting(wait))
+        _ownProbes.Clear();
+        waits.ForgetSearches();
+    }
+
+    public void Tick()
+    {
+        waits.StartDueSearches(this);
+        FollowOwnProbes();
+    }
+
+    /// <summary>Takes another member's probe or confirmation.</summary>
+    public void Receive(LockMessageBody body)
+    {
+        Follow(body);
+        FollowOwnProbes();
+    }
+
+    public void Start(PendingWait wait)
+    {
+        if (!view.IsServing || !IsWaiting(wait))
         {
             return;
         }
 
-        _searches++;
+        Searches++;
         wait.Search = ++_lastSearch;
         SendProbe(wait.Lock!.SentTo, new LockMessageBody.Probe(wait.Search, [EdgeOf(wait)], []));
     }
 
     private void SendProbe(MemberId to, LockMessageBody probe)
     {
-        if (to == Self)
+        if (to == view.Self)
         {
             _ownProbes.Enqueue(probe);
         }
         else
         {
-            Send(to, probe);
+            channel.Send(to, probe);
         }
     }
 
@@ -64,7 +89,7 @@ public sealed partial class LockSpaceCore
 
     private void Follow(LockMessageBody body)
     {
-        if (!IsServing)
+        if (!view.IsServing)
         {
             return;
         }
@@ -74,7 +99,7 @@ public sealed partial class LockSpaceCore
             case LockMessageBody.Probe { Blockers.Count: > 0 } probe:
                 AskOwners(probe);
                 break;
-            case LockMessageBody.Probe probe when MayServe:
+            case LockMessageBody.Probe probe when view.MayServe:
                 AskTable(probe);
                 break;
             case LockMessageBody.Confirm { Role: ConfirmingRole.Waiter } confirm:
@@ -83,7 +108,7 @@ public sealed partial class LockSpaceCore
             case LockMessageBody.Confirm { Role: ConfirmingRole.Predecessor } confirm:
                 ConfirmPredecessor(confirm);
                 break;
-            case LockMessageBody.Confirm confirm when MayServe:
+            case LockMessageBody.Confirm confirm when view.MayServe:
                 ConfirmEdge(confirm);
                 break;
         }
@@ -93,9 +118,9 @@ public sealed partial class LockSpaceCore
     private void AskTable(LockMessageBody.Probe probe)
     {
         WaitEdge last = probe.Edges[^1];
-        foreach (IGrouping<MemberId, LockBlocker> ofOne in _table.BlockersOf(last.Waiter, last.Operation).GroupBy(b => b.Id.Owner))
+        foreach (IGrouping<MemberId, LockBlocker> ofOne in table.BlockersOf(last.Waiter, last.Operation).GroupBy(b => b.Id.Owner))
         {
-            foreach (LockBlocker[] batch in ofOne.Chunk(_options.BatchSize))
+            foreach (LockBlocker[] batch in ofOne.Chunk(view.Options.BatchSize))
             {
                 SendProbe(ofOne.Key, probe with { Blockers = batch });
             }
@@ -112,8 +137,7 @@ public sealed partial class LockSpaceCore
                 continue;
             }
 
-            PendingWait? wait = local!.Owner is null ? local.Wait : _waitsOfOwners.GetValueOrDefault(local.Owner);
-            for (; wait is not null; wait = wait.NextOfOwner)
+            for (PendingWait? wait = waits.FirstOfOwner(local!); wait is not null; wait = wait.NextOfOwner)
             {
                 FollowWait(probe, blocker, wait);
             }
@@ -149,14 +173,14 @@ public sealed partial class LockSpaceCore
         int victim = 0;
         for (int i = 1; i < cycle.Length; i++)
         {
-            if (cycle[i].IsRatherVictimThan(cycle[victim]) != Mutated(LockSpaceMutations.WrongVictim))
+            if (cycle[i].IsRatherVictimThan(cycle[victim]) != view.Mutated(LockSpaceMutations.WrongVictim))
             {
                 victim = i;
             }
         }
 
         WaitEdge[] ordered = [.. cycle.Skip(victim + 1), .. cycle.Take(victim + 1)];
-        int start = Mutated(LockSpaceMutations.BreakUnconfirmed) ? ordered.Length - 1 : 0;
+        int start = view.Mutated(LockSpaceMutations.BreakUnconfirmed) ? ordered.Length - 1 : 0;
         SendProbe(ordered[start].Waiter.Owner, new LockMessageBody.Confirm(ordered, start, ConfirmingRole.Waiter));
     }
 
@@ -197,8 +221,8 @@ public sealed partial class LockSpaceCore
     private void ConfirmEdge(LockMessageBody.Confirm confirm)
     {
         WaitEdge edge = confirm.Cycle[confirm.Step];
-        bool stands = _table.BlockersOf(edge.Waiter, edge.Operation).Contains(edge.Blocker!.Value);
-        if (IsMoving(edge.Waiter) || (!stands && !Mutated(LockSpaceMutations.BreakUnconfirmed)))
+        bool stands = table.BlockersOf(edge.Waiter, edge.Operation).Contains(edge.Blocker!.Value);
+        if (mover.IsMoving(edge.Waiter) || (!stands && !view.Mutated(LockSpaceMutations.BreakUnconfirmed)))
         {
             return;
         }
@@ -208,20 +232,17 @@ public sealed partial class LockSpaceCore
         {
             SendProbe(confirm.Cycle[next].Waiter.Owner, new LockMessageBody.Confirm(confirm.Cycle, next, ConfirmingRole.Waiter));
         }
-        else if (_table.BreakDeadlock(edge.Waiter, edge.Operation) == LockCallResult.Accepted)
+        else if (master.TryBreakDeadlock(confirm.Cycle))
         {
-            _deadlocks++;
-            _breaking = Mutated(LockSpaceMutations.HideCycles) ? null : confirm.Cycle;
-            DrainTable();
-            _breaking = null;
+            Deadlocks++;
         }
     }
 
     private bool TryGetWaiter(LockId id, uint operation, out LocalLock? waiter)
     {
         waiter = null;
-        return id.Owner == Self
-            && _locks.TryGetValue(id.Number, out waiter)
+        return id.Owner == view.Self
+            && locks.TryGetValue(id.Number, out waiter)
             && waiter.Operation == operation
             && waiter.Wait is { } wait
             && IsWaiting(wait);
@@ -231,8 +252,8 @@ public sealed partial class LockSpaceCore
     private bool TryGetBlocker(LockBlocker blocker, out LocalLock? local)
     {
         local = null;
-        return blocker.Id.Owner == Self
-            && _locks.TryGetValue(blocker.Id.Number, out local)
+        return blocker.Id.Owner == view.Self
+            && locks.TryGetValue(blocker.Id.Number, out local)
             && local.State != LocalLockState.Releasing
             && local.SentOperation == blocker.Operation;
     }
@@ -244,7 +265,7 @@ public sealed partial class LockSpaceCore
         return local.SentTo != MemberId.None && !local.CancelWanted && (local.Flags & LockFlags.NoDlckWt) == 0;
     }
 
-    private LockId IdOf(PendingWait wait) => new(Self, wait.Lock!.Number);
+    private LockId IdOf(PendingWait wait) => new(view.Self, wait.Lock!.Number);
 
     private WaitEdge EdgeOf(PendingWait wait)
     {
@@ -256,6 +277,6 @@ public sealed partial class LockSpaceCore
             local.Requested,
             local.Owner,
             wait.Priority,
-            wait.Since - _grantingSince);
+            wait.Since - view.CompletedAt);
     }
 }

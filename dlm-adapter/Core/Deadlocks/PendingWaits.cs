@@ -1,12 +1,13 @@
 using Cluster.Consensus;
+using Cluster.Membership;
 
 namespace Cluster.Locks.Mastering;
 
-/// <content>
+/// <summary>
 /// Operations of this member's users that wait, and when each has waited long enough for a search. What is granted in the call
 /// that asks for it never comes here.
-/// </content>
-public sealed partial class LockSpaceCore
+/// </summary>
+internal sealed class PendingWaits(LockSpaceView view)
 {
     // Waits are looked at in steps of this part of the shortest interval among them.
     private const int LooksInInterval = 16;
@@ -16,7 +17,7 @@ public sealed partial class LockSpaceCore
     private PendingWait? _firstWait;
     private MonotonicTime _nextLook = MonotonicTime.DistantFuture;
 
-    private void WaitIfAsking(LocalLock asking, in WaitTerms terms)
+    public void BeginIfAsking(LocalLock asking, in WaitTerms terms)
     {
         if (asking.State != LocalLockState.Asking || asking.Wait is not null)
         {
@@ -26,9 +27,9 @@ public sealed partial class LockSpaceCore
         PendingWait wait = _waitPool.Count > 0 ? _waitPool.Pop() : new PendingWait();
         wait.Lock = asking;
         wait.Priority = terms.Priority;
-        wait.Interval = terms.Interval ?? _options.DeadlockInterval;
-        wait.Since = _now;
-        wait.SearchAt = wait.Interval == WaitTerms.Never ? MonotonicTime.DistantFuture : _now + wait.Interval;
+        wait.Interval = terms.Interval ?? view.Options.DeadlockInterval;
+        wait.Since = view.Now;
+        wait.SearchAt = wait.Interval == WaitTerms.Never ? MonotonicTime.DistantFuture : view.Now + wait.Interval;
         asking.Wait = wait;
         wait.Next = _firstWait;
         _firstWait?.Previous = wait;
@@ -47,11 +48,11 @@ public sealed partial class LockSpaceCore
         if (wait.SearchAt < _nextLook && MaySearch(wait))
         {
             _nextLook = wait.SearchAt;
-            Arm(_nextLook);
+            view.Arm(_nextLook);
         }
     }
 
-    private void EndWait(LocalLock ended)
+    public void End(LocalLock ended)
     {
         if (ended.Wait is not { } wait)
         {
@@ -90,16 +91,39 @@ public sealed partial class LockSpaceCore
         _waitPool.Push(wait);
     }
 
+    public void Clear()
+    {
+        _firstWait = null;
+        _waitsOfOwners.Clear();
+    }
+
+    /// <summary>The first wait of the lock's owner; <see cref="PendingWait.NextOfOwner"/> leads to the others.</summary>
+    public PendingWait? FirstOfOwner(LocalLock local) =>
+        local.Owner is null ? local.Wait : _waitsOfOwners.GetValueOrDefault(local.Owner);
+
+    /// <summary>A tree has moved: the operations that were sent to its old master wait at the new one.</summary>
+    public void Redirect(Route route, MemberId master)
+    {
+        for (PendingWait? wait = _firstWait; wait is not null; wait = wait.Next)
+        {
+            if (wait.Lock!.Route == route && wait.Lock.SentTo != MemberId.None)
+            {
+                wait.Lock.SentTo = master;
+            }
+        }
+    }
+
     // A new lock that stands for itself holds nothing: whoever waits for it in a deadlock searches.
     private static bool MaySearch(PendingWait wait) => wait.Lock!.Owner is not null || wait.Lock.IsHeld;
 
-    private void LookAtWaits()
+    /// <summary>Starts a search for each wait whose interval is over.</summary>
+    public void StartDueSearches(DeadlockSearch search)
     {
-        if (_now < _nextLook)
+        if (view.Now < _nextLook)
         {
             if (_nextLook != MonotonicTime.DistantFuture)
             {
-                Arm(_nextLook);
+                view.Arm(_nextLook);
             }
 
             return;
@@ -114,10 +138,12 @@ public sealed partial class LockSpaceCore
                 continue;
             }
 
-            if (wait.SearchAt <= _now)
+            if (wait.SearchAt <= view.Now)
             {
-                StartSearch(wait);
-                wait.SearchAt = Mutated(LockSpaceMutations.SearchOnce) ? MonotonicTime.DistantFuture : _now + wait.Interval;
+                search.Start(wait);
+                wait.SearchAt = view.Mutated(LockSpaceMutations.SearchOnce)
+                    ? MonotonicTime.DistantFuture
+                    : view.Now + wait.Interval;
             }
 
             earliest = MonotonicTime.Min(earliest, wait.SearchAt);
@@ -127,15 +153,14 @@ public sealed partial class LockSpaceCore
         _nextLook = earliest;
         if (earliest != MonotonicTime.DistantFuture)
         {
-            _nextLook = MonotonicTime.Max(earliest, _now + (shortest / LooksInInterval));
-            Arm(_nextLook);
+            _nextLook = MonotonicTime.Max(earliest, view.Now + (shortest / LooksInInterval));
+            view.Arm(_nextLook);
         }
     }
 
-    // Of the generation that is over. What is still under way of them is not looked at any more.
-    private void ForgetSearches()
+    /// <summary>Of the generation that is over. What is still under way of them is not looked at any more.</summary>
+    public void ForgetSearches()
     {
-        _ownProbes.Clear();
         for (PendingWait? wait = _firstWait; wait is not null; wait = wait.Next)
         {
             wait.ForgetSearches();

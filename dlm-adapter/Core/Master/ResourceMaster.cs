@@ -1,48 +1,194 @@
-using Cluster.Consensus;
 using Cluster.Membership;
 
 namespace Cluster.Locks.Mastering;
 
-/// <content>
-/// This member as master, and as its share of the directory. What may not be served now (no lease, no recovered generation) is
-/// kept in order and served later.
-/// </content>
-public sealed partial class LockSpaceCore
+/// <summary>
+/// This member as master: operations go into its table, and what that decides goes to the holders. What may not be served now (no
+/// lease, no recovered generation) is kept in order and served later; so is what is asked of its share of the directory.
+/// </summary>
+internal sealed class ResourceMaster(
+    LockSpaceView view,
+    LockTable table,
+    ReliableChannel channel,
+    ResourceDirectory directory,
+    AnswerReceiver answers,
+    TreeUsage usage)
 {
-    private readonly Queue<DeferredOperation> _deferred = new();
-
-    private readonly MasterDirectory _directory = new();
-
-    // How far the tokens of masters have counted that gave up a resource of this directory: the next master of any of them counts
-    // on from here.
-    private ulong _forgottenTokens;
+    private readonly Queue<(MemberId From, LockMessageBody Body)> _deferred = new();
+    private TreeMover _mover = null!;
     private bool _passDue;
     private bool _draining;
 
-    private void ServeOrDefer(MemberId from, Generation generation, LockMessageBody body)
+    // While the one that is refused for it is told.
+    private IReadOnlyList<WaitEdge>? _breaking;
+
+    public int DeferredCount => _deferred.Count;
+
+    /// <summary>Called once, before any input: a move is served in order with all other operations, and makes new ones.</summary>
+    public void Connect(TreeMover mover) => _mover = mover;
+
+    /// <summary>The directory is built anew, so what concerns the old one is void; so is what departed members asked.</summary>
+    public void BeginGeneration()
     {
-        if (MayServe)
+        for (int left = _deferred.Count; left > 0; left--)
+        {
+            (MemberId from, LockMessageBody body) = _deferred.Dequeue();
+            bool concernsDirectory =
+                body is LockMessageBody.Lookup or LockMessageBody.Forget or LockMessageBody.Paused or LockMessageBody.TakeOver;
+            if (view.IsMember(from) && !concernsDirectory)
+            {
+                _deferred.Enqueue((from, body));
+            }
+        }
+    }
+
+    /// <summary>Grants what the recovery has set free, at once or with the next lease.</summary>
+    public void GrantAfterRecovery()
+    {
+        _passDue = true;
+        if (view.HoldsLease(view.Now))
+        {
+            ServeDeferred();
+        }
+    }
+
+    public void Clear()
+    {
+        _deferred.Clear();
+        table.DropAll();
+    }
+
+    /// <summary>Gives an operation of this member to a master or directory member, which may be this one.</summary>
+    public void Submit(MemberId to, LockMessageBody body)
+    {
+        if (to == view.Self)
+        {
+            ServeOrDefer(to, body);
+        }
+        else
+        {
+            channel.Send(to, body);
+        }
+    }
+
+    public void ServeOrDefer(MemberId from, LockMessageBody body)
+    {
+        if (view.MayServe)
         {
             Serve(from, body);
         }
         else
         {
-            _deferred.Enqueue(new DeferredOperation(from, generation, body));
+            _deferred.Enqueue((from, body));
         }
     }
 
-    private void ServeDeferred()
+    public void ServeDeferred()
     {
         if (_passDue)
         {
             _passDue = false;
-            _table.GrantAfterRecovery();
+            table.GrantAfterRecovery();
             DrainTable();
         }
 
-        while (_deferred.TryDequeue(out DeferredOperation deferred))
+        while (_deferred.TryDequeue(out (MemberId From, LockMessageBody Body) deferred))
         {
             Serve(deferred.From, deferred.Body);
+        }
+    }
+
+    /// <summary>Serves the request or conversion of one of this member's users, while this member may serve.</summary>
+    public void ServeOwn(LocalLock asking)
+    {
+        usage.CountOwnUse(asking.Route.Name);
+        if (asking.IsHeld)
+        {
+            ValueContents written = asking.Value?.Writing ?? default;
+            table.Convert(new LockId(view.Self, asking.Number), asking.Requested, asking.Flags, asking.Operation, written.Span);
+            DrainTable();
+        }
+        else
+        {
+            ServeRequest(view.Self, asking.ToRequest());
+        }
+    }
+
+    /// <summary>The directory has made this member the master. False when the resource came as a tree that moved here.</summary>
+    public bool TryAddResource(ResourceName resource, ulong tokenFloor)
+    {
+        table.RaiseTokenCounter(tokenFloor);
+        if (_mover.TryTakeTree(resource))
+        {
+            return false;
+        }
+
+        table.AddResource(resource);
+        DrainTable();
+        return true;
+    }
+
+    /// <inheritdoc cref="LockSpaceCore.CountTokens"/>
+    public void CountTokens(FencingToken last)
+    {
+        if (last.Generation == table.Generation)
+        {
+            table.RaiseTokenCounter(last.Counter);
+        }
+    }
+
+    /// <summary>Ends the last wait of a cycle. False when that operation does not wait here.</summary>
+    public bool TryBreakDeadlock(IReadOnlyList<WaitEdge> cycle)
+    {
+        if (table.BreakDeadlock(cycle[^1].Waiter, cycle[^1].Operation) != LockCallResult.Accepted)
+        {
+            return false;
+        }
+
+        _breaking = view.Mutated(LockSpaceMutations.HideCycles) ? null : cycle;
+        DrainTable();
+        _breaking = null;
+        return true;
+    }
+
+    /// <summary>
+    /// What the table decided goes to the holders. A completion for a lock that is gone makes its holder unlock it again, here
+    /// and now when the holder is this member: that only adds to the lists being walked.
+    /// </summary>
+    public void DrainTable()
+    {
+        if (_draining)
+        {
+            return;
+        }
+
+        _draining = true;
+        for (int completed = 0, noticed = 0; completed < table.Completions.Count || noticed < table.Notices.Count;)
+        {
+            if (completed < table.Completions.Count)
+            {
+                LockCompletion completion = table.Completions[completed++];
+                Complete(completion, ValueContents.Copy(table.ValueOf(completion)));
+                continue;
+            }
+
+            BlockingNotice notice = table.Notices[noticed++];
+            if (notice.Id.Owner == view.Self)
+            {
+                answers.OnBlocking(notice.Id.Number, notice.BlockedMode);
+            }
+            else
+            {
+                channel.Send(notice.Id.Owner, new LockMessageBody.Blocking(notice.Id.Number, notice.BlockedMode));
+            }
+        }
+
+        table.Completions.Clear();
+        table.Notices.Clear();
+        _draining = false;
+        if (table.TryGetLongestIdle(out _, out var since))
+        {
+            view.Arm(since + view.Options.IdleResource);
         }
     }
 
@@ -52,33 +198,32 @@ public sealed partial class LockSpaceCore
         {
             case LockMessageBody.Request request:
                 ServeRequest(from, request);
-                CountRemoteUse(from, new LockId(from, request.Number));
+                usage.CountRemoteUse(from, new LockId(from, request.Number));
                 break;
             case LockMessageBody.Convert convert:
-                CountRemoteUse(from, new LockId(from, convert.Number));
-                _table.Convert(
+                usage.CountRemoteUse(from, new LockId(from, convert.Number));
+                table.Convert(
                     new LockId(from, convert.Number), convert.Mode, convert.Flags, convert.Operation, convert.Value.Span);
                 DrainTable();
                 break;
             case LockMessageBody.Cancel cancel:
-                _table.Cancel(new LockId(from, cancel.Number), cancel.Operation);
+                table.Cancel(new LockId(from, cancel.Number), cancel.Operation);
                 DrainTable();
                 break;
             case LockMessageBody.Unlock unlock:
                 ServeUnlock(new LockId(from, unlock.Number), unlock.Flags, unlock.Value);
                 break;
             case LockMessageBody.Lookup lookup:
-                MemberId master = _directory.FindOrAdd(lookup.Resource, from);
-                Send(from, new LockMessageBody.MasterIs(lookup.Resource, master, _forgottenTokens));
+                directory.ServeLookup(from, lookup.Resource);
                 break;
             case LockMessageBody.Forget forget:
-                Forget(from, forget.Resource, forget.TokenFloor);
+                directory.ServeForget(from, forget.Resource, forget.TokenFloor);
                 break;
             case LockMessageBody.Paused paused:
-                ServePaused(from, paused);
+                _mover.ServePaused(from, paused);
                 break;
             case LockMessageBody.TakeOver taken:
-                ServeTakeOver(from, taken);
+                _mover.ServeTakeOver(from, taken);
                 break;
             default:
                 Invariant.Check(false, "only operations on the master and the directory are deferred");
@@ -90,7 +235,7 @@ public sealed partial class LockSpaceCore
     {
         (ulong number, uint operation) = (request.Number, request.Operation);
         var id = new LockId(from, number);
-        if (_table.TryGetLock(id, out TableLockView known))
+        if (table.TryGetLock(id, out TableLockView known))
         {
             // Asked again after a recovery in which the holder could not know whether the request had arrived.
             if (known.State == TableLockState.Granted && known.Operation == operation)
@@ -100,149 +245,94 @@ public sealed partial class LockSpaceCore
         }
         else if (request.Parent != 0)
         {
-            ServeSubRequest(from, request);
+            // When the parent is gone, so is the wish.
+            table.Request(request.Resource, id, request.Mode, request.Flags, operation, new LockId(from, request.Parent));
+            DrainTable();
         }
-        else if (!Masters(request.Resource) || IsPausedFor(from, request.Resource))
+        else if (Masters(request.Resource) && !_mover.IsPausedFor(from, request.Resource))
         {
-            if (from == Self)
-            {
-                OnNotMaster(from, number, operation);
-            }
-            else
-            {
-                Send(from, new LockMessageBody.NotMaster(number, operation));
-            }
+            table.Request(request.Resource, id, request.Mode, request.Flags, operation);
+            DrainTable();
+        }
+        else if (from == view.Self)
+        {
+            answers.OnNotMaster(from, number, operation);
         }
         else
         {
-            _table.Request(request.Resource, id, request.Mode, request.Flags, operation);
-            DrainTable();
+            channel.Send(from, new LockMessageBody.NotMaster(number, operation));
         }
     }
-
-    // Who was not told of the move of a tree asks the next master.
-    private bool IsPausedFor(MemberId from, ResourceName root) =>
-        _moves.Count > 0 && _moves.TryGetValue(root, out TreeMove? move) && (move.IsQuiet || !move.Unheard.Contains(from));
 
     private bool Masters(ResourceName resource) =>
-        _options.Policy == MasteringPolicy.LowestSlot ? Server == Self : _table.Contains(resource);
+        view.Options.Policy == MasteringPolicy.LowestSlot ? view.Server == view.Self : table.Contains(resource);
 
-    // What the table decided goes to the holders. A completion for a lock that is gone makes its holder unlock it again, here and
-    // now when the holder is this member: that only adds to the lists being walked.
-    private void DrainTable()
+    // What is still below it was given up before it, and that is on its way.
+    private void ServeUnlock(LockId id, LockFlags flags, ValueContents value)
     {
-        if (_draining)
+        if (table.Unlock(id, LockFlags.ForceUnlock | flags, value.Span) == LockCallResult.HasSubLocks)
         {
-            return;
+            table.UnlockSubLocks(id);
+            table.Unlock(id, LockFlags.ForceUnlock | flags, value.Span);
         }
 
-        _draining = true;
-        for (int completed = 0, noticed = 0; completed < _table.Completions.Count || noticed < _table.Notices.Count;)
-        {
-            if (completed < _table.Completions.Count)
-            {
-                LockCompletion completion = _table.Completions[completed++];
-                Complete(completion, ValueContents.Copy(_table.ValueOf(completion)));
-                continue;
-            }
-
-            BlockingNotice notice = _table.Notices[noticed++];
-            if (notice.Id.Owner == Self)
-            {
-                OnBlocking(notice.Id.Number, notice.BlockedMode);
-            }
-            else
-            {
-                Send(notice.Id.Owner, new LockMessageBody.Blocking(notice.Id.Number, notice.BlockedMode));
-            }
-        }
-
-        _table.Completions.Clear();
-        _table.Notices.Clear();
-        _draining = false;
-        if (_table.TryGetLongestIdle(out _, out var since))
-        {
-            Arm(since + _options.IdleResource);
-        }
+        DrainTable();
     }
 
-    private void Complete(LockCompletion completion, ValueContents value)
+    private void Complete(in LockCompletion completion, ValueContents value)
     {
         IReadOnlyList<WaitEdge>? deadlock = completion.Status == LockStatus.Deadlock ? _breaking : null;
-        if (completion.Id.Owner == Self)
+        if (completion.Id.Owner != view.Self)
         {
-            OnCompleted(Self, Generation, completion, value, deadlock);
+            channel.Send(
+                completion.Id.Owner,
+                new LockMessageBody.Completed(
+                    completion.Id.Number,
+                    completion.Operation,
+                    completion.Status,
+                    completion.Mode,
+                    completion.Token,
+                    completion.Demoted,
+                    deadlock)
+                {
+                    Value = value,
+                    ValueSequence = completion.ValueSequence,
+                    ValueNotValid = completion.ValueNotValid,
+                });
+        }
+        else if (!answers.TryComplete(view.Self, view.Generation, completion, value, deadlock))
+        {
+            TakeBack(completion.Id.Number);
+        }
+    }
+
+    // A grant that its user on this member has given up.
+    private void TakeBack(ulong number)
+    {
+        var body = new LockMessageBody.Unlock(number);
+        if (_deferred.Count > 0)
+        {
+            // The user's own release may be among what is being caught up with, and it may have something for the value block.
+            _deferred.Enqueue((view.Self, body));
+        }
+        else
+        {
+            ServeOrDefer(view.Self, body);
+        }
+    }
+
+    // A member that asked before a recovery, and could not know whether it was heard, is answered once more.
+    private void CompleteAgain(LockId id, in TableLockView known)
+    {
+        var completion = new LockCompletion(id, known.Operation, LockStatus.Granted, known.Granted, known.Token, known.Demoted);
+        if ((known.Attributes & LockAttributes.UsesValue) == 0)
+        {
+            Complete(completion, default);
             return;
         }
 
-        Send(
-            completion.Id.Owner,
-            new LockMessageBody.Completed(
-                completion.Id.Number,
-                completion.Operation,
-                completion.Status,
-                completion.Mode,
-                completion.Token,
-                completion.Demoted,
-                deadlock)
-            {
-                Value = value,
-                ValueSequence = completion.ValueSequence,
-                ValueNotValid = completion.ValueNotValid,
-            });
+        Span<byte> contents = stackalloc byte[view.Options.ValueBlockSize];
+        table.TryReadValue(id, contents, out ulong sequence, out bool isValid);
+        Complete(completion with { ValueSequence = sequence, ValueNotValid = !isValid }, ValueContents.Copy(contents));
     }
-
-    private void Forget(MemberId master, ResourceName resource, ulong tokens)
-    {
-        if (_directory.Find(resource) == master)
-        {
-            _directory.Remove(resource);
-            _forgottenTokens = Math.Max(_forgottenTokens, tokens);
-        }
-    }
-
-    // A resource that nobody has locked for a while is given back, so that its next user masters it.
-    private void ForgetIdle()
-    {
-        while (MayServe
-            && _table.TryGetLongestIdle(out ResourceName resource, out var since)
-            && since + _options.IdleResource <= _now)
-        {
-            // The answer to a lookup under way may name this member as master: it would count for more than a Forget that the
-            // directory gets after it.
-            if (_locks.TryGetRoute(resource, out Route? route) && (route.LookupUnderWay || route.IsPaused))
-            {
-                break;
-            }
-
-            _table.RemoveIdle(resource);
-            if (_options.Policy == MasteringPolicy.LowestSlot)
-            {
-                continue;
-            }
-
-            if (route is not null && route.Master == Self)
-            {
-                route.Master = MemberId.None;
-            }
-
-            MemberId directory = DirectoryOf(resource);
-            if (directory == Self)
-            {
-                Forget(Self, resource, _table.TokenCounter);
-            }
-            else
-            {
-                Send(directory, new LockMessageBody.Forget(resource, _table.TokenCounter));
-            }
-        }
-
-        ForgetIdleRoutes();
-        if (_table.TryGetLongestIdle(out _, out var next))
-        {
-            Arm(MonotonicTime.Max(next + _options.IdleResource, _now + _options.AcknowledgeAfter));
-        }
-    }
-
-    private readonly record struct DeferredOperation(MemberId From, Generation Generation, LockMessageBody Body);
 }

@@ -38,20 +38,6 @@ internal sealed class PeerLink(MemberId peer)
     /// <summary>Since when the peer has taken nothing; counts while something is in <see cref="Outbox"/>.</summary>
     public MonotonicTime SilentSince;
 
-    // What the peer has told in the current generation.
-    public RecoveryPhase Done;
-    public Generation LastCompleted;
-    public Generation MasteringSince;
-
-    /// <summary>0 until the peer has told it.</summary>
-    public int ValueBlockSize;
-
-    /// <summary>True when this member has told the peer of itself.</summary>
-    public bool IsIntroduced;
-
-    /// <summary>See <see cref="LockSpaceOptions.Weight"/>; -1 until the peer has told it.</summary>
-    public int Weight = -1;
-
     /// <summary>Drops what the peer has taken; true when that was something.</summary>
     public bool Acknowledge(ulong sequence)
     {

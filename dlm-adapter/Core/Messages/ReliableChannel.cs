@@ -3,13 +3,11 @@ using Cluster.Membership;
 
 namespace Cluster.Locks.Mastering;
 
-/// <content>
-/// Messages to and from the other members. Which generation a message belongs to is looked at where it matters: what builds the
-/// directory, moves locks or names masters counts only in its own generation, and is dropped in any other. A user's operation and
-/// its answer stay valid across generations while both ends live: a master that survives keeps its locks. A message of a
-/// generation that has not started here waits for that start, with everything behind it.
-/// </content>
-public sealed partial class LockSpaceCore
+/// <summary>
+/// Carries messages to and from the other members, each once and in order, over connections that may break. A message of a
+/// generation that has not started here waits for that start, with everything behind it. It does not look into a message.
+/// </summary>
+internal sealed class ReliableChannel(LockSpaceView view)
 {
     // Senders that are not members yet: they learnt of a start before this member did.
     private const int MaxEarlySenders = 1024;
@@ -18,49 +16,219 @@ public sealed partial class LockSpaceCore
     private static readonly TimeSpan SilenceWorthTelling = TimeSpan.FromSeconds(1);
 
     private readonly SortedDictionary<MemberId, PeerLink> _links = [];
-    private long _messagesSent;
-    private long _messagesReceived;
 
-    private void Send(MemberId to, LockMessageBody body)
+    public long MessagesSent { get; private set; }
+
+    public long MessagesReceived { get; private set; }
+
+    /// <summary>Drops the links of departed members, and makes those of new ones.</summary>
+    public void BeginGeneration()
     {
-        Invariant.Check(to != Self, "a member does not send messages to itself");
+        foreach (PeerLink link in _links.Values.ToArray())
+        {
+            // Who has sent something of a later generation is no departed member but one that joins then.
+            bool joinsLater = link.Early.TryPeek(out LockMessage early) && early.Generation > view.Generation;
+            if (!view.IsMember(link.Peer) && !joinsLater)
+            {
+                _links.Remove(link.Peer);
+            }
+        }
+
+        foreach (MemberId peer in view.Peers)
+        {
+            if (_links.TryGetValue(peer, out PeerLink? link))
+            {
+                link.HeldBack.Clear(); // asked when the recovery is over
+            }
+            else
+            {
+                _links.Add(peer, new PeerLink(peer));
+            }
+        }
+    }
+
+    public void Clear() => _links.Clear();
+
+    public void Send(MemberId to, LockMessageBody body)
+    {
+        Invariant.Check(to != view.Self, "a member does not send messages to itself");
         if (!_links.TryGetValue(to, out PeerLink? link))
         {
             return; // it has departed: nothing is owed to it
         }
 
-        var sent = new PeerLink.Unacknowledged(++link.LastSent, Generation, body);
+        var sent = new PeerLink.Unacknowledged(++link.LastSent, view.Generation, body);
         if (link.Outbox.Count == 0)
         {
-            link.SilentSince = _now;
-            link.ResendAt = _now + _options.RetransmitAfter;
-            Arm(link.ResendAt);
+            link.SilentSince = view.Now;
+            link.ResendAt = view.Now + view.Options.RetransmitAfter;
+            view.Arm(link.ResendAt);
         }
 
         link.Outbox.Enqueue(sent);
         Emit(link, sent);
     }
 
+    public void SendToPeers(LockMessageBody body)
+    {
+        foreach (MemberId peer in view.Peers)
+        {
+            Send(peer, body);
+        }
+    }
+
+    /// <summary>Sends everything again that the peer has not acknowledged.</summary>
+    public void ResendAll(MemberId peer)
+    {
+        if (_links.TryGetValue(peer, out PeerLink? link))
+        {
+            Resend(link, int.MaxValue);
+        }
+    }
+
+    /// <summary>A member that is slower than its askers slows them down: true when the lock has to wait for its turn.</summary>
+    public bool TryHoldBack(MemberId to, ulong lockNumber)
+    {
+        if (!_links.TryGetValue(to, out PeerLink? link) || (link.HeldBack.Count == 0 && HasRoom(link)))
+        {
+            return false;
+        }
+
+        link.HeldBack.Enqueue(lockNumber);
+        return true;
+    }
+
+    /// <summary>The next lock that was held back, while the link has room for it.</summary>
+    public bool TryLetGo(PeerLink link, out ulong lockNumber)
+    {
+        lockNumber = 0;
+        return HasRoom(link) && link.HeldBack.TryDequeue(out lockNumber);
+    }
+
+    /// <summary>The link on which a message of this generation arrives; null when it is to be dropped.</summary>
+    public PeerLink? LinkFrom(MemberId from, Generation generation)
+    {
+        if (!_links.TryGetValue(from, out PeerLink? link))
+        {
+            if (generation <= view.Generation || _links.Count - view.Members.Count >= MaxEarlySenders)
+            {
+                return null; // a departed member's: too late
+            }
+
+            link = new PeerLink(from);
+            _links.Add(from, link);
+        }
+
+        return link;
+    }
+
+    /// <summary>True when the peer has acknowledged something new.</summary>
+    public bool TakeAcknowledgement(PeerLink link, ulong sequence)
+    {
+        if (!link.Acknowledge(sequence))
+        {
+            return false;
+        }
+
+        link.SilentSince = view.Now;
+        link.ResendAt = view.Now + view.Options.RetransmitAfter;
+        ResendNext(link);
+        return true;
+    }
+
+    /// <summary>
+    /// Takes a message with a body if it is the next one. An early one is kept for <see cref="TryTakeEarly"/>. The caller
+    /// dispatches any other, and calls <see cref="CountTaken"/> after both.
+    /// </summary>
+    public bool TryTake(PeerLink link, in LockMessage message, out bool isEarly)
+    {
+        MessagesReceived++;
+        link.AcknowledgeAt ??= view.Now + view.Options.AcknowledgeAfter;
+        view.Arm(link.AcknowledgeAt.Value);
+        isEarly = message.Generation > view.Generation || link.Early.Count > 0;
+        if (message.Sequence != link.LastTaken + 1 || (isEarly && link.Early.Count >= view.Options.MaxEarlyMessages))
+        {
+            return false; // a repeat, or one is missing before it: it comes again
+        }
+
+        link.LastTaken = message.Sequence;
+        if (isEarly)
+        {
+            link.Early.Enqueue(message);
+        }
+
+        return true;
+    }
+
+    /// <summary>Acknowledges at once when many messages were taken and no answer has carried the acknowledgement.</summary>
+    public void CountTaken(PeerLink link)
+    {
+        if (++link.TakenSinceAcknowledged >= PeerLink.AcknowledgeEvery)
+        {
+            Acknowledge(link);
+        }
+    }
+
+    /// <summary>The peer's next message that came early, once its generation has started here.</summary>
+    public bool TryTakeEarly(MemberId peer, out LockMessage message)
+    {
+        Queue<LockMessage> early = _links[peer].Early;
+        return early.TryPeek(out message) && message.Generation <= view.Generation && early.TryDequeue(out message);
+    }
+
+    public void Tick()
+    {
+        foreach (PeerLink link in _links.Values)
+        {
+            if (link.Outbox.Count > 0 && view.Now >= link.ResendAt)
+            {
+                Resend(link, PeerLink.ResendOnTimeout);
+            }
+
+            if (link.AcknowledgeAt is { } due && view.Now >= due)
+            {
+                Acknowledge(link);
+            }
+
+            if (link.Outbox.Count > 0)
+            {
+                view.Arm(link.ResendAt);
+            }
+
+            if (link.AcknowledgeAt is { } next)
+            {
+                view.Arm(next);
+            }
+        }
+    }
+
+    public string DescribeSilent(MonotonicTime now) => string.Join(
+        "; ",
+        view.Members.Where(member => _links.TryGetValue(member.Id, out PeerLink? link) && link.Outbox.Count > 0 && now - link.SilentSince >= SilenceWorthTelling)
+            .Select(member => $"an answer of {member.Id} on {member.NodeName}, which is silent for {(int)(now - _links[member.Id].SilentSince).TotalSeconds} s"));
+
+    private bool HasRoom(PeerLink link) => link.Outbox.Count < view.Options.MaxUnacknowledged;
+
     private void Emit(PeerLink link, PeerLink.Unacknowledged sent)
     {
-        Effects.Messages.Add(
+        view.Effects.Messages.Add(
             new OutgoingMessage(link.Peer, new LockMessage(sent.Generation, sent.Sequence, link.LastTaken, sent.Body)));
         link.AcknowledgeAt = null;
         link.TakenSinceAcknowledged = 0;
-        _messagesSent++;
+        MessagesSent++;
     }
 
     private void Acknowledge(PeerLink link)
     {
-        Effects.Messages.Add(new OutgoingMessage(link.Peer, new LockMessage(Generation, 0, link.LastTaken, null)));
+        view.Effects.Messages.Add(new OutgoingMessage(link.Peer, new LockMessage(view.Generation, 0, link.LastTaken, null)));
         link.AcknowledgeAt = null;
         link.TakenSinceAcknowledged = 0;
-        _messagesSent++;
+        MessagesSent++;
     }
 
-    private void Resend(MemberId peer, int most, ulong after = 0)
+    private void Resend(PeerLink link, int most, ulong after = 0)
     {
-        if (!_links.TryGetValue(peer, out PeerLink? link) || Mutated(LockSpaceMutations.NeverRetransmit))
+        if (view.Mutated(LockSpaceMutations.NeverRetransmit))
         {
             return;
         }
@@ -90,8 +258,8 @@ public sealed partial class LockSpaceCore
             return;
         }
 
-        link.ResendAt = _now + _options.RetransmitAfter;
-        Arm(link.ResendAt);
+        link.ResendAt = view.Now + view.Options.RetransmitAfter;
+        view.Arm(link.ResendAt);
     }
 
     // The peer refuses whatever comes behind a lost message, so all of that has to be sent again: the next part as soon as half of the last one has
@@ -109,179 +277,7 @@ public sealed partial class LockSpaceCore
         }
         else if (oldest.Sequence + (PeerLink.ResendOnTimeout / 2) > link.ResentTo)
         {
-            Resend(link.Peer, PeerLink.ResendOnTimeout, link.ResentTo);
-        }
-    }
-
-    private void TickLinks()
-    {
-        foreach (PeerLink link in _links.Values)
-        {
-            if (link.Outbox.Count > 0 && _now >= link.ResendAt)
-            {
-                Resend(link.Peer, PeerLink.ResendOnTimeout);
-            }
-
-            if (link.AcknowledgeAt is { } due && _now >= due)
-            {
-                Acknowledge(link);
-            }
-
-            if (link.Outbox.Count > 0)
-            {
-                Arm(link.ResendAt);
-            }
-
-            if (link.AcknowledgeAt is { } next)
-            {
-                Arm(next);
-            }
-        }
-    }
-
-    private string DescribeSilent(MonotonicTime now) => string.Join(
-        "; ",
-        Members.Where(member => _links.TryGetValue(member.Id, out PeerLink? link) && link.Outbox.Count > 0 && now - link.SilentSince >= SilenceWorthTelling)
-            .Select(member => $"an answer of {member.Id} on {member.NodeName}, which is silent for {(int)(now - _links[member.Id].SilentSince).TotalSeconds} s"));
-
-    private void TakeMessage(MemberId from, LockMessage message)
-    {
-        if (!_links.TryGetValue(from, out PeerLink? link))
-        {
-            if (message.Generation <= Generation || _links.Count - Members.Count >= MaxEarlySenders)
-            {
-                return; // a departed member's: too late
-            }
-
-            link = new PeerLink(from);
-            _links.Add(from, link);
-        }
-
-        if (link.Acknowledge(message.Acknowledged))
-        {
-            link.SilentSince = _now;
-            link.ResendAt = _now + _options.RetransmitAfter;
-            ResendNext(link);
-            LetGo(link);
-        }
-
-        if (message.Body is null)
-        {
-            return;
-        }
-
-        _messagesReceived++;
-        bool inOrder = message.Sequence == link.LastTaken + 1;
-        bool early = message.Generation > Generation || link.Early.Count > 0;
-        if (!inOrder || (early && link.Early.Count >= _options.MaxEarlyMessages))
-        {
-            AcknowledgeSoon(link); // a repeat, or one is missing before it: it comes again
-            return;
-        }
-
-        link.LastTaken = message.Sequence;
-        AcknowledgeSoon(link);
-        if (early)
-        {
-            link.Early.Enqueue(message);
-        }
-        else
-        {
-            Dispatch(from, message.Generation, message.Body);
-        }
-
-        if (++link.TakenSinceAcknowledged >= PeerLink.AcknowledgeEvery)
-        {
-            Acknowledge(link);
-        }
-    }
-
-    private void AcknowledgeSoon(PeerLink link)
-    {
-        link.AcknowledgeAt ??= _now + _options.AcknowledgeAfter;
-        Arm(link.AcknowledgeAt.Value);
-    }
-
-    private void TakeEarly(PeerLink link)
-    {
-        while (link.Early.TryPeek(out LockMessage message) && message.Generation <= Generation)
-        {
-            link.Early.Dequeue();
-            Dispatch(link.Peer, message.Generation, message.Body!);
-        }
-    }
-
-    private void Dispatch(MemberId from, Generation generation, LockMessageBody body)
-    {
-        bool current = generation == Generation;
-        switch (body)
-        {
-            case LockMessageBody.Completed completed:
-                OnCompleted(
-                    from,
-                    generation,
-                    new LockCompletion(
-                        new LockId(Self, completed.Number),
-                        completed.Operation,
-                        completed.Status,
-                        completed.Mode,
-                        completed.Token,
-                        completed.Demoted)
-                    {
-                        ValueSequence = completed.ValueSequence,
-                        ValueNotValid = completed.ValueNotValid,
-                    },
-                    completed.Value,
-                    completed.Deadlock);
-                break;
-            case LockMessageBody.Blocking blocking:
-                OnBlocking(blocking.Number, blocking.BlockedMode);
-                break;
-            case LockMessageBody.NotMaster refused:
-                OnNotMaster(from, refused.Number, refused.Operation);
-                break;
-            case LockMessageBody.MasterIs found when current:
-                OnMasterIs(found.Resource, found.Master, found.TokenFloor);
-                break;
-            case LockMessageBody.Mastered mastered when current:
-                OnMastered(from, mastered.Resources);
-                break;
-            case LockMessageBody.Holding holding when current:
-                OnHolding(from, holding.Locks);
-                break;
-            case LockMessageBody.PhaseDone done when current:
-                OnPhaseDone(from, done);
-                break;
-            case LockMessageBody.Request or LockMessageBody.Convert or LockMessageBody.Cancel or LockMessageBody.Unlock:
-                ServeOrDefer(from, generation, body);
-                break;
-            case LockMessageBody.Probe or LockMessageBody.Confirm when current:
-                Follow(body);
-                FollowOwnProbes();
-                break;
-            case LockMessageBody.Lookup or LockMessageBody.Forget or LockMessageBody.Paused or LockMessageBody.TakeOver when current:
-                ServeOrDefer(from, generation, body);
-                break;
-            case LockMessageBody.Pause pause when current:
-                OnPause(from, pause);
-                break;
-            case LockMessageBody.TreeBlock block when current:
-                OnTreeBlock(block);
-                break;
-            case LockMessageBody.TreeEnd end when current:
-                OnTreeEnd(from, end);
-                break;
-            case LockMessageBody.Moved moved when current:
-                OnMoved(from, moved.Resource);
-                break;
-            case LockMessageBody.Unsettled unsettled when current:
-                OnUnsettled(unsettled.Resources);
-                break;
-            case LockMessageBody.Introduction introduction:
-                OnIntroduction(from, introduction);
-                break;
-            default:
-                break; // of a generation that is over
+            Resend(link, PeerLink.ResendOnTimeout, link.ResentTo);
         }
     }
 }

@@ -2,20 +2,28 @@ using Cluster.Membership;
 
 namespace Cluster.Locks.Mastering;
 
-/// <content>The users' side of a tree that moves.</content>
-public sealed partial class LockSpaceCore
+/// <summary>The users' side of a tree that moves.</summary>
+internal sealed class PausedTrees(
+    LockSpaceView view,
+    LocalLocks locks,
+    RouteCache routes,
+    PendingWaits waits,
+    ReliableChannel channel,
+    OperationSender sender)
 {
-    private void OnPause(MemberId from, LockMessageBody.Pause pause)
+    private readonly List<Route> _paused = [];
+
+    public void OnPause(MemberId from, LockMessageBody.Pause pause)
     {
-        if (_locks.TryGetRoute(pause.Resource, out Route? route))
+        if (routes.Find(pause.Resource) is { } route)
         {
             Pause(route);
         }
 
-        Send(from, new LockMessageBody.Paused(pause.Resource, pause.Move));
+        channel.Send(from, new LockMessageBody.Paused(pause.Resource, pause.Move));
     }
 
-    private void Pause(Route route)
+    public void Pause(Route route)
     {
         if (!route.IsPaused)
         {
@@ -24,20 +32,12 @@ public sealed partial class LockSpaceCore
         }
     }
 
-    private void OnMoved(MemberId master, ResourceName root)
+    /// <summary>
+    /// What was asked before the move is in the new master's queues; what was kept back is asked now, in its order.
+    /// </summary>
+    public void Resume(ResourceName root, MemberId master)
     {
-        if (_moves.Remove(root))
-        {
-            _treesGiven++;
-        }
-
-        Resume(root, master);
-    }
-
-    // What was asked before the move is in the new master's queues; what was kept back is asked now, in its order.
-    private void Resume(ResourceName root, MemberId master)
-    {
-        if (!_locks.TryGetRoute(root, out Route? route) || !route.IsPaused)
+        if (routes.Find(root) is not { IsPaused: true } route)
         {
             return;
         }
@@ -45,26 +45,33 @@ public sealed partial class LockSpaceCore
         route.IsPaused = false;
         _paused.Remove(route);
         route.Master = master;
-        route.Since = Generation;
-        for (PendingWait? wait = _firstWait; wait is not null; wait = wait.Next)
-        {
-            if (wait.Lock!.Route == route && wait.Lock.SentTo != MemberId.None)
-            {
-                wait.Lock.SentTo = master;
-            }
-        }
+        route.Since = view.Generation;
+        waits.Redirect(route, master);
 
         ulong[] kept = [.. route.Waiting];
         route.Waiting.Clear();
         foreach (ulong number in kept)
         {
-            if (_locks.TryGetValue(number, out LocalLock? local))
+            if (locks.TryGetValue(number, out LocalLock? local))
             {
                 SendKept(local, master);
             }
         }
 
-        ListIfIdle(route);
+        routes.ListIfIdle(route);
+    }
+
+    /// <summary>Ends all pauses. Returns the trees in which this member has locks: it does not know their master.</summary>
+    public ResourceName[] EndAll()
+    {
+        ResourceName[] unsettled = [.. _paused.Where(route => route.Locks > 0).Select(route => route.Name)];
+        foreach (Route route in _paused)
+        {
+            route.IsPaused = false;
+        }
+
+        _paused.Clear();
+        return unsettled;
     }
 
     private void SendKept(LocalLock kept, MemberId master)
@@ -74,95 +81,18 @@ public sealed partial class LockSpaceCore
             kept.SentTo = master;
         }
 
-        if (!IsServing)
+        if (!view.IsServing)
         {
             return; // sent when the recovery is over
         }
 
         if (kept.State == LocalLockState.Releasing)
         {
-            SendRelease(kept);
+            sender.SendRelease(kept);
         }
-        else if (kept.State == LocalLockState.Asking && kept.SentTo == MemberId.None)
+        else
         {
-            Ask(kept);
-        }
-        else if (kept.State == LocalLockState.Asking && kept.CancelWanted)
-        {
-            SendCancel(kept);
-        }
-    }
-
-    // A new generation has begun. Whoever has locks in a tree and was not told how its move ended does not know its master.
-    private void EndMoves()
-    {
-        foreach (ResourceName root in _moves.Keys.Concat(_paused.Where(route => route.Locks > 0).Select(route => route.Name)))
-        {
-            _unsettled.Add(root);
-        }
-
-        foreach (Route route in _paused)
-        {
-            route.IsPaused = false;
-        }
-
-        _paused.Clear();
-        _moves.Clear();
-        _arriving.Clear();
-        _activity.Clear();
-        _watched.Clear();
-        foreach (ResourceName root in _unsettled)
-        {
-            _table.DropTree(root);
-        }
-    }
-
-    private void TellUnsettled()
-    {
-        if (Mutated(LockSpaceMutations.ForgetMoves))
-        {
-            return;
-        }
-
-        foreach (ResourceName[] batch in _unsettled.Chunk(_options.BatchSize))
-        {
-            foreach (MemberId member in _memberIds)
-            {
-                if (member != Self)
-                {
-                    Send(member, new LockMessageBody.Unsettled(batch));
-                }
-            }
-        }
-    }
-
-    private void OnUnsettled(IReadOnlyList<ResourceName> roots)
-    {
-        if (State != LockSpaceState.Recovering)
-        {
-            return;
-        }
-
-        foreach (ResourceName root in roots)
-        {
-            // Once: what is here afterwards comes from its holders.
-            if (_unsettled.Add(root))
-            {
-                _table.DropTree(root);
-                _directory.Remove(root);
-            }
-        }
-    }
-
-    // Its new master may hear of it from somebody else only after the first holder has told it what it holds.
-    private void TellNewMastersOfUnsettled()
-    {
-        foreach (ResourceName root in _unsettled)
-        {
-            if (DirectoryOf(root) is var directory && directory != Self)
-            {
-                Send(directory, new LockMessageBody.Unsettled([root]));
-            }
+            sender.SendKeptOperation(kept);
         }
     }
 }

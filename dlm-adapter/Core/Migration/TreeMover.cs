@@ -2,7 +2,7 @@ using Cluster.Membership;
 
 namespace Cluster.Locks.Mastering;
 
-/// <content>
+/// <summary>
 /// A tree moves to another master while its users go on:
 /// <list type="number">
 /// <item>The old master tells everybody who has locks in the tree, and the new master, to pause: to send nothing more about it. It serves
@@ -21,47 +21,75 @@ namespace Cluster.Locks.Mastering;
 /// recovery that the tree is not settled (<see cref="LockMessageBody.Unsettled"/>): its masters forget it, and its holders tell a new one what they
 /// hold, as if the old one had failed.
 /// </para>
-/// </content>
-public sealed partial class LockSpaceCore
+/// </summary>
+internal sealed class TreeMover(
+    LockSpaceView view,
+    LockTable table,
+    ReliableChannel channel,
+    ResourceDirectory directory,
+    RouteCache routes,
+    ResourceMaster ownMaster,
+    OperationSender sender,
+    TreeUsage usage,
+    PausedTrees pausedTrees,
+    UnsettledTrees unsettled)
 {
     private readonly SortedDictionary<ResourceName, TreeMove> _moves = [];
     private readonly Dictionary<ResourceName, ArrivingTree> _arriving = [];
-    private readonly List<Route> _paused = [];
-
-    // Until a recovery is completed: in one that was broken off, some may have heard of them and others not.
-    private readonly SortedSet<ResourceName> _unsettled = [];
     private readonly List<LockRecord> _copied = [];
     private ulong _lastMove;
-    private long _treesGiven;
-    private long _treesTaken;
 
-    private void BeginMove(ResourceName root, MemberId to)
+    public long TreesGiven { get; private set; }
+
+    public long TreesTaken { get; private set; }
+
+    public int TreesMoving => _moves.Count;
+
+    /// <summary>Cuts all moves short. A member that was not told how a move ended does not know the tree's master.</summary>
+    public void BeginGeneration()
+    {
+        unsettled.BeginGeneration(_moves.Keys.Concat(pausedTrees.EndAll()));
+        _moves.Clear();
+        _arriving.Clear();
+        usage.Clear();
+    }
+
+    public void Tick()
+    {
+        GiveUpSlowMoves();
+        usage.Weigh(this);
+    }
+
+    public void BeginMove(ResourceName root, MemberId to)
     {
         // After a stop some of those who would have to answer may be gone.
-        if (State != LockSpaceState.Granting || !MayServe || _moves.Count >= _options.Moving.MostAtOnce || _moves.ContainsKey(root))
+        if (view.State != LockSpaceState.Granting
+            || !view.MayServe
+            || _moves.Count >= view.Options.Moving.MostAtOnce
+            || _moves.ContainsKey(root))
         {
             return;
         }
 
         _copied.Clear();
-        bool isSmall = _table.TryCopyTree(root, _options.Moving.MostLocks, _copied);
-        Route route = UseRoute(root);
+        bool isSmall = table.TryCopyTree(root, view.Options.Moving.MostLocks, _copied);
+        Route route = routes.Use(root);
         if (!isSmall || route.LookupUnderWay || route.Keepers > 0)
         {
-            ListIfIdle(route);
+            routes.ListIfIdle(route);
             return;
         }
 
-        var move = new TreeMove(to, _now + _options.Moving.Patience);
+        var move = new TreeMove(to, view.Now + view.Options.Moving.Patience);
         move.Members.Add(to);
         move.Members.UnionWith(_copied.Select(held => held.Id.Owner));
-        move.Members.Remove(Self);
+        move.Members.Remove(view.Self);
         _moves.Add(root, move);
-        route.Master = Self;
-        Pause(route);
+        route.Master = view.Self;
+        pausedTrees.Pause(route);
         AskMembers(root, move);
-        Arm(move.GiveUpAt);
-        if (Mutated(LockSpaceMutations.MoveAtOnce))
+        view.Arm(move.GiveUpAt);
+        if (view.Mutated(LockSpaceMutations.MoveAtOnce))
         {
             SendTree(root, move);
         }
@@ -73,12 +101,14 @@ public sealed partial class LockSpaceCore
         move.Unheard.UnionWith(move.Members);
         foreach (MemberId member in move.Members)
         {
-            Send(member, new LockMessageBody.Pause(root, move.Number));
+            channel.Send(member, new LockMessageBody.Pause(root, move.Number));
         }
     }
 
-    // Whatever this member has said about the tree before is served by now: this came after it, and waited with it.
-    private void ServePaused(MemberId from, LockMessageBody.Paused paused)
+    /// <summary>
+    /// Whatever this member has said about the tree before is served by now: this came after it, and waited with it.
+    /// </summary>
+    public void ServePaused(MemberId from, LockMessageBody.Paused paused)
     {
         if (_moves.TryGetValue(paused.Resource, out TreeMove? move)
             && !move.IsSent
@@ -98,27 +128,33 @@ public sealed partial class LockSpaceCore
         }
     }
 
-    // Nothing is said any more of what is in it.
-    private bool IsMoving(LockId id) => _moves.Count > 0 && _table.TryGetRoot(id, out ResourceName root) && _moves.ContainsKey(root);
+    /// <summary>Nothing is said any more of what is in it.</summary>
+    public bool IsMoving(LockId id) =>
+        _moves.Count > 0 && table.TryGetRoot(id, out ResourceName root) && _moves.ContainsKey(root);
+
+    /// <summary>Who was not told of the move of a tree asks the next master.</summary>
+    public bool IsPausedFor(MemberId from, ResourceName root) =>
+        _moves.Count > 0 && _moves.TryGetValue(root, out TreeMove? move) && (move.IsQuiet || !move.Unheard.Contains(from));
 
     private void SendTree(ResourceName root, TreeMove move)
     {
         _copied.Clear();
-        _table.TryCopyTree(root, int.MaxValue, _copied);
-        for (int start = 0; start < _copied.Count; start += _options.BatchSize)
+        table.TryCopyTree(root, int.MaxValue, _copied);
+        for (int start = 0; start < _copied.Count; start += view.Options.BatchSize)
         {
-            var block = new MovedLock[Math.Min(_options.BatchSize, _copied.Count - start)];
+            var block = new MovedLock[Math.Min(view.Options.BatchSize, _copied.Count - start)];
             for (int i = 0; i < block.Length; i++)
             {
                 block[i] = WithValue(start + i);
             }
 
-            Send(move.To, new LockMessageBody.TreeBlock(root, block));
+            channel.Send(move.To, new LockMessageBody.TreeBlock(root, block));
         }
 
-        ulong tokens = Mutated(LockSpaceMutations.LeaveTokensBehind) ? 0 : _table.TokenCounter;
-        Send(move.To, new LockMessageBody.TreeEnd(root, tokens, [.. move.Members.Where(member => member != move.To), Self]));
-        _table.DropTree(root);
+        ulong tokens = view.Mutated(LockSpaceMutations.LeaveTokensBehind) ? 0 : table.TokenCounter;
+        MemberId[] paused = [.. move.Members.Where(member => member != move.To), view.Self];
+        channel.Send(move.To, new LockMessageBody.TreeEnd(root, tokens, paused));
+        table.DropTree(root);
         move.IsSent = true;
     }
 
@@ -126,13 +162,13 @@ public sealed partial class LockSpaceCore
     private MovedLock WithValue(int index)
     {
         LockRecord record = _copied[index];
-        if (index > 0 && _table.AreOnOneResource(_copied[index - 1].Id, record.Id))
+        if (index > 0 && table.AreOnOneResource(_copied[index - 1].Id, record.Id))
         {
             return new MovedLock(record);
         }
 
-        Span<byte> contents = stackalloc byte[ValueBlockSize];
-        _table.TryReadValue(record.Id, contents, out ulong sequence, out bool isValid);
+        Span<byte> contents = stackalloc byte[view.Options.ValueBlockSize];
+        table.TryReadValue(record.Id, contents, out ulong sequence, out bool isValid);
         return sequence == 0 && isValid
             ? new MovedLock(record)
             : new MovedLock(record) { Value = ValueContents.Copy(contents), ValueSequence = sequence, ValueNotValid = !isValid };
@@ -152,39 +188,40 @@ public sealed partial class LockSpaceCore
                 continue;
             }
 
-            if (_now < move.GiveUpAt)
+            if (view.Now < move.GiveUpAt)
             {
-                Arm(move.GiveUpAt);
+                view.Arm(move.GiveUpAt);
                 continue;
             }
 
             _moves.Remove(root);
             foreach (MemberId member in move.Members)
             {
-                Send(member, new LockMessageBody.Moved(root));
+                channel.Send(member, new LockMessageBody.Moved(root));
             }
 
-            Resume(root, Self);
+            pausedTrees.Resume(root, view.Self);
         }
     }
 
-    private void OnTreeBlock(LockMessageBody.TreeBlock block) => Arriving(block.Resource).Locks.AddRange(block.Locks);
+    public void OnTreeBlock(LockMessageBody.TreeBlock block) => Arriving(block.Resource).Locks.AddRange(block.Locks);
 
-    private void OnTreeEnd(MemberId from, LockMessageBody.TreeEnd end)
+    public void OnTreeEnd(MemberId from, LockMessageBody.TreeEnd end)
     {
         ArrivingTree tree = Arriving(end.Resource);
         tree.TokenCounter = end.TokenCounter;
         tree.Members = end.Members;
-        MemberId directory = DirectoryOf(end.Resource);
-        var body = new LockMessageBody.TakeOver(end.Resource, from);
-        if (directory == Self)
+        ownMaster.Submit(directory.MemberFor(end.Resource), new LockMessageBody.TakeOver(end.Resource, from));
+    }
+
+    public void OnMoved(MemberId master, ResourceName root)
+    {
+        if (_moves.Remove(root))
         {
-            ServeOrDefer(Self, Generation, body);
+            TreesGiven++;
         }
-        else
-        {
-            Send(directory, body);
-        }
+
+        pausedTrees.Resume(root, master);
     }
 
     private ArrivingTree Arriving(ResourceName root)
@@ -198,41 +235,47 @@ public sealed partial class LockSpaceCore
         return tree;
     }
 
-    // As the directory.
-    private void ServeTakeOver(MemberId master, LockMessageBody.TakeOver taken)
+    /// <summary>As the directory.</summary>
+    public void ServeTakeOver(MemberId master, LockMessageBody.TakeOver taken)
     {
-        Invariant.Check(_directory.Find(taken.Resource) == taken.Former, "only its master gives a tree away");
-        _directory.Change(taken.Resource, master);
-        if (master == Self)
+        directory.ChangeMaster(taken.Resource, taken.Former, master);
+        if (master == view.Self)
         {
-            OnMasterIs(taken.Resource, Self, _forgottenTokens);
+            sender.OnMasterIs(taken.Resource, view.Self, directory.TokenFloor);
         }
         else
         {
-            Send(master, new LockMessageBody.MasterIs(taken.Resource, master, _forgottenTokens));
+            channel.Send(master, new LockMessageBody.MasterIs(taken.Resource, master, directory.TokenFloor));
         }
     }
 
-    private void TakeTree(ResourceName root, ArrivingTree tree)
+    /// <summary>The directory has made this member the master of a resource. False when no such tree has arrived.</summary>
+    public bool TryTakeTree(ResourceName root)
     {
-        _table.RaiseTokenCounter(tree.TokenCounter);
+        if (!_arriving.Remove(root, out ArrivingTree? tree))
+        {
+            return false;
+        }
+
+        table.RaiseTokenCounter(tree.TokenCounter);
         foreach (MovedLock moved in tree.Locks)
         {
-            _table.Restore(moved.Record);
+            table.Restore(moved.Record);
             if (!moved.Value.IsNone)
             {
-                _table.RestoreValue(moved.Record.Id, moved.Value.Span, moved.ValueSequence, !moved.ValueNotValid);
+                table.RestoreValue(moved.Record.Id, moved.Value.Span, moved.ValueSequence, !moved.ValueNotValid);
             }
         }
 
-        _table.AddResource(root);
-        _treesTaken++;
+        table.AddResource(root);
+        TreesTaken++;
         foreach (MemberId member in tree.Members)
         {
-            Send(member, new LockMessageBody.Moved(root));
+            channel.Send(member, new LockMessageBody.Moved(root));
         }
 
-        Resume(root, Self);
-        DrainTable();
+        pausedTrees.Resume(root, view.Self);
+        ownMaster.DrainTable();
+        return true;
     }
 }

@@ -3,11 +3,11 @@ using Cluster.Membership;
 
 namespace Cluster.Locks.Mastering;
 
-/// <content>
+/// <summary>
 /// Who uses the trees that this member masters. One that somebody else uses clearly more goes there: the rule of the VMS lock manager, with
 /// its weights.
-/// </content>
-public sealed partial class LockSpaceCore
+/// </summary>
+internal sealed class TreeUsage(LockSpaceView view, LockTable table, ResourceDirectory directory)
 {
     // Of two members of equal weight the other one needs this much more activity than the master.
     private const double MasterBonus = 1.13;
@@ -18,7 +18,13 @@ public sealed partial class LockSpaceCore
     private readonly List<TreeActivity> _watched = [];
     private MonotonicTime _weighAt = MonotonicTime.DistantPast;
 
-    private bool MovesTrees => _options is { Policy: MasteringPolicy.Directory, Moving.MostAtOnce: > 0 };
+    private bool MovesTrees => view.Options is { Policy: MasteringPolicy.Directory, Moving.MostAtOnce: > 0 };
+
+    public void Clear()
+    {
+        _activity.Clear();
+        _watched.Clear();
+    }
 
     // What another member asks this one as master.
     private void CountUse(MemberId user, ResourceName root)
@@ -32,8 +38,8 @@ public sealed partial class LockSpaceCore
 
             if (_activity.Count == 0)
             {
-                _weighAt = _now + _options.Moving.Period;
-                Arm(_weighAt);
+                _weighAt = view.Now + view.Options.Moving.Period;
+                view.Arm(_weighAt);
             }
 
             activity = new TreeActivity(root);
@@ -44,48 +50,49 @@ public sealed partial class LockSpaceCore
         activity.Count(user);
     }
 
-    private void CountRemoteUse(MemberId user, LockId id)
+    public void CountRemoteUse(MemberId user, LockId id)
     {
-        if (user != Self && MovesTrees && _table.TryGetRoot(id, out ResourceName root))
+        if (user != view.Self && MovesTrees && table.TryGetRoot(id, out ResourceName root))
         {
             CountUse(user, root);
         }
     }
 
-    private void CountOwnUse(ResourceName root)
+    public void CountOwnUse(ResourceName root)
     {
         if (_activity.Count > 0 && _activity.TryGetValue(root, out TreeActivity? activity))
         {
-            activity.Count(Self);
+            activity.Count(view.Self);
         }
     }
 
-    private void WeighActivity()
+    /// <summary>Once a period: offers the mover each tree that another member should master.</summary>
+    public void Weigh(TreeMover mover)
     {
         if (_activity.Count == 0)
         {
             return;
         }
 
-        if (_now < _weighAt)
+        if (view.Now < _weighAt)
         {
-            Arm(_weighAt);
+            view.Arm(_weighAt);
             return;
         }
 
         foreach (TreeActivity activity in _watched)
         {
             activity.EndPeriod();
-            if (activity.IsUsed && _table.Contains(activity.Root) && IsOthersFor(activity) is { } other)
+            if (activity.IsUsed && table.Contains(activity.Root) && IsOthersFor(activity) is { } other)
             {
-                BeginMove(activity.Root, other);
+                mover.BeginMove(activity.Root, other);
             }
         }
 
         // With those that have moved away.
-        _watched.RemoveAll(activity => (!activity.IsUsed || !_table.Contains(activity.Root)) && _activity.Remove(activity.Root));
-        _weighAt = _now + _options.Moving.Period;
-        Arm(_weighAt);
+        _watched.RemoveAll(activity => (!activity.IsUsed || !table.Contains(activity.Root)) && _activity.Remove(activity.Root));
+        _weighAt = view.Now + view.Options.Moving.Period;
+        view.Arm(_weighAt);
     }
 
     // Null while it is where it should be.
@@ -95,24 +102,24 @@ public sealed partial class LockSpaceCore
         (int Weight, double Use) most = default;
         foreach (TreeActivity.Share share in activity.Shares)
         {
-            if (share.Member != Self
-                && _links.TryGetValue(share.Member, out PeerLink? link)
-                && IsAheadOfMaster(link.Weight, share.Smoothed, activity.Of(Self))
-                && (link.Weight, share.Smoothed).CompareTo(most) > 0)
+            if (share.Member != view.Self
+                && directory.WeightOf(share.Member) is { } weight
+                && IsAheadOfMaster(weight, share.Smoothed, activity.Of(view.Self))
+                && (weight, share.Smoothed).CompareTo(most) > 0)
             {
                 best = share.Member;
-                most = (link.Weight, share.Smoothed);
+                most = (weight, share.Smoothed);
             }
         }
 
         activity.PeriodsAhead = best == activity.Ahead ? activity.PeriodsAhead + 1 : 1;
         activity.Ahead = best;
-        return best != MemberId.None && activity.PeriodsAhead >= _options.Moving.PeriodsAhead ? best : null;
+        return best != MemberId.None && activity.PeriodsAhead >= view.Options.Moving.PeriodsAhead ? best : null;
     }
 
     private bool IsAheadOfMaster(int weight, double use, double ownUse) =>
         weight > 0
-        && weight >= _options.Weight
-        && use >= _options.Moving.LeastRate * _options.Moving.Period.TotalSeconds
-        && (weight > _options.Weight || use > ownUse * MasterBonus);
+        && weight >= view.Options.Weight
+        && use >= view.Options.Moving.LeastRate * view.Options.Moving.Period.TotalSeconds
+        && (weight > view.Options.Weight || use > ownUse * MasterBonus);
 }

@@ -2,7 +2,7 @@ using Cluster.Membership;
 
 namespace Cluster.Locks.Mastering;
 
-/// <content>
+/// <summary>
 /// What happens between a start and granting. Two phases, each ended by everybody telling everybody that it is done; links keep
 /// order, so whoever has heard that from all has also everything that was sent before it. Members that have not met yet introduce themselves
 /// before: the shares of the directory depend on all weights.
@@ -20,248 +20,185 @@ namespace Cluster.Locks.Mastering;
 /// now on. A request that is not granted holds nothing, so nothing of it has to be rebuilt: it is asked again, once, when the
 /// recovery is over.
 /// </para>
-/// </content>
-public sealed partial class LockSpaceCore
+/// </summary>
+internal sealed class LockSpaceRecovery(
+    LockSpaceView view,
+    LockTable table,
+    ReliableChannel channel,
+    ResourceDirectory directory,
+    ResourceMaster master,
+    OperationSender sender,
+    RecoveryPeers peers,
+    UnsettledTrees unsettled,
+    Remastering remastering)
 {
-    private readonly HashSet<MemberId> _memberSet = [];
     private RecoveryPhase _phase;
-    private Generation _masteringSince;
     private MemberId[] _departed = [];
 
-    private void BeginRecovery(Generation generation, IReadOnlyList<GroupMember> members)
+    /// <summary>Why this member can't be one; null while it can.</summary>
+    public string? Unfit { get; private set; }
+
+    private bool IsRecovering => view.State == LockSpaceState.Recovering;
+
+    public void NoteDeparted(IReadOnlyList<MemberId> departed) => _departed = [.. departed];
+
+    /// <summary>Greets new members, and drops from the table what the new generation must not find there.</summary>
+    public void BeginGeneration()
     {
-        Generation = generation;
-        Members = [.. members.OrderBy(member => member.Slot)];
-        _memberIds = [.. Members.Select(member => member.Id).Order()];
-        _memberSet.Clear();
-        _memberSet.UnionWith(_memberIds);
-        Invariant.Check(_memberSet.Contains(Self), "who is told of a start is a member of that generation");
         _departed = [];
-        State = LockSpaceState.Recovering;
         _phase = RecoveryPhase.Introduction;
-
-        RenewLinks();
-        KeepDeferredOfMembers();
-        RenewTable();
-        EndMoves();
-        RenewRoutes();
-        _directory.Clear();
-        _forgottenTokens = 0;
-        _refused.Clear();
-        ForgetSearches();
-        foreach (MemberId member in _memberIds)
+        foreach (MemberId newcomer in peers.BeginGeneration())
         {
-            if (_links.TryGetValue(member, out PeerLink? link))
-            {
-                TakeEarly(link);
-            }
+            channel.Send(newcomer, new LockMessageBody.Introduction(view.Options.Weight));
         }
 
-        PassBarriers();
-    }
-
-    private void RenewLinks()
-    {
-        foreach (PeerLink link in _links.Values.ToArray())
-        {
-            // Who has sent something of a later generation is no departed member but one that joins then.
-            bool joinsLater = link.Early.TryPeek(out LockMessage early) && early.Generation > Generation;
-            if (!_memberSet.Contains(link.Peer) && !joinsLater)
-            {
-                _links.Remove(link.Peer);
-            }
-        }
-
-        foreach (MemberId member in _memberIds)
-        {
-            if (member == Self)
-            {
-                continue;
-            }
-
-            if (!_links.TryGetValue(member, out PeerLink? link))
-            {
-                link = new PeerLink(member);
-                _links.Add(member, link);
-            }
-
-            link.Done = RecoveryPhase.None;
-            link.HeldBack.Clear(); // asked when this is over
-            if (!link.IsIntroduced)
-            {
-                link.IsIntroduced = true;
-                Send(member, new LockMessageBody.Introduction(_options.Weight));
-            }
-        }
-    }
-
-    private void OnIntroduction(MemberId from, LockMessageBody.Introduction introduction)
-    {
-        if (_links.TryGetValue(from, out PeerLink? link))
-        {
-            link.Weight = introduction.Weight;
-
-            // It listens only since its join was answered. What was sent to it before is lost, and it refuses everything behind that.
-            Resend(from, int.MaxValue);
-            PassBarriers();
-        }
-    }
-
-    // The directory is built anew, so what concerns the old one is void.
-    private void KeepDeferredOfMembers()
-    {
-        for (int left = _deferred.Count; left > 0; left--)
-        {
-            DeferredOperation deferred = _deferred.Dequeue();
-            if (_memberSet.Contains(deferred.From) && !ConcernsDirectory(deferred.Body))
-            {
-                _deferred.Enqueue(deferred);
-            }
-        }
-    }
-
-    private static bool ConcernsDirectory(LockMessageBody body) =>
-        body is LockMessageBody.Lookup or LockMessageBody.Forget or LockMessageBody.Paused or LockMessageBody.TakeOver;
-
-    private void RenewTable()
-    {
-        _table.StartGeneration(Mutated(LockSpaceMutations.ForgetGenerationInTokens) ? new Generation(1) : Generation);
-        if (_options.Policy == MasteringPolicy.LowestSlot && Server != Self)
+        table.StartGeneration(view.Mutated(LockSpaceMutations.ForgetGenerationInTokens) ? new Generation(1) : view.Generation);
+        if (view.Options.Policy == MasteringPolicy.LowestSlot && view.Server != view.Self)
         {
             // Somebody else serves. If this pass is broken off and it is this member's turn again, its locks would be out of
             // date.
-            _table.DropAll();
-            _masteringSince = Generation.Next;
+            table.DropAll();
+            peers.NoteOwnLocksDropped();
         }
 
-        if (!Mutated(LockSpaceMutations.KeepUnfinishedAdoptions))
+        if (!view.Mutated(LockSpaceMutations.KeepUnfinishedAdoptions))
         {
-            _table.DropAdoptedAfter(LastCompleted);
+            table.DropAdoptedAfter(view.LastCompleted);
         }
 
-        _table.PurgeOwners(owner => !_memberSet.Contains(owner));
-        _table.DropIdle();
+        table.PurgeOwners(owner => !view.IsMember(owner));
+        table.DropIdle();
     }
 
-    private void RenewRoutes()
+    public void OnIntroduction(MemberId from, LockMessageBody.Introduction introduction)
     {
-        DropIdleRoutes();
-        for (LocalLock? local = _locks.First; local is not null; local = local.Next)
+        directory.SetWeight(from, introduction.Weight);
+
+        // It listens only since its join was answered. What was sent to it before is lost, and it refuses everything behind that.
+        channel.ResendAll(from);
+        PassBarriers();
+    }
+
+    public void OnUnsettled(IReadOnlyList<ResourceName> roots)
+    {
+        if (IsRecovering)
         {
-            local.Route.LookupUnderWay = false;
-            local.Route.Waiting.Clear();
+            unsettled.Learn(roots);
         }
     }
 
-    private void TellDirectory()
+    public void OnMastered(MemberId from, IReadOnlyList<ResourceName> resources)
     {
-        if (_options.Policy == MasteringPolicy.LowestSlot)
-        {
-            return;
-        }
-
-        var batches = new SortedDictionary<MemberId, List<ResourceName>>();
-        foreach (ResourceName resource in _table.ResourceNames())
-        {
-            MemberId directory = DirectoryOf(resource);
-            if (directory == Self)
-            {
-                EnterInDirectory(resource, Self);
-            }
-            else
-            {
-                AddToBatch(batches, directory, resource, full => new LockMessageBody.Mastered(full));
-            }
-        }
-
-        SendBatches(batches, full => new LockMessageBody.Mastered(full));
-    }
-
-    private void OnMastered(MemberId from, IReadOnlyList<ResourceName> resources)
-    {
-        if (State != LockSpaceState.Recovering)
+        if (!IsRecovering)
         {
             return;
         }
 
         foreach (ResourceName resource in resources)
         {
-            if (!_unsettled.Contains(resource))
+            if (!unsettled.Contains(resource))
             {
-                EnterInDirectory(resource, from);
+                directory.Enter(resource, from);
             }
         }
     }
 
-    private void EnterInDirectory(ResourceName resource, MemberId master)
+    public void OnHolding(MemberId from, IReadOnlyList<AdoptedLock> locks)
     {
-        MemberId known = _directory.FindOrAdd(resource, master);
-        Invariant.Check(known == master, "a resource has one master");
-    }
-
-    private void TellAll(RecoveryPhase phase)
-    {
-        var done = new LockMessageBody.PhaseDone(phase, LastCompleted, _masteringSince, ValueBlockSize);
-        foreach (MemberId member in _memberIds)
+        if (!IsRecovering)
         {
-            if (member != Self)
-            {
-                Send(member, done);
-            }
+            return; // of a pass that is broken off here: it is all sent again in the next
+        }
+
+        foreach (AdoptedLock held in locks)
+        {
+            remastering.Adopt(from, held);
         }
     }
 
-    private void OnPhaseDone(MemberId from, LockMessageBody.PhaseDone done)
+    /// <summary>
+    /// All members of a lock space have value blocks of one size. Of those that differ the one that joined first is right: the others
+    /// end their stay. Nobody tells a new master what it holds before all have heard of each other, so no block of another size is
+    /// ever taken over.
+    /// </summary>
+    public void OnPhaseDone(MemberId from, LockMessageBody.PhaseDone done)
     {
-        if (State != LockSpaceState.Recovering || !_links.TryGetValue(from, out PeerLink? link))
-        {
-            return;
-        }
-
-        link.ValueBlockSize = done.ValueBlockSize;
-        if (!AgreesOnValues(from, done.ValueBlockSize))
+        if (!IsRecovering || !view.IsMember(from))
         {
             return;
         }
 
-        link.Done = done.Phase;
-        link.LastCompleted = done.LastCompleted;
-        link.MasteringSince = done.MasteringSince;
-        PassBarriers();
+        if (peers.TryRecord(from, done))
+        {
+            PassBarriers();
+        }
+        else if (from == view.MemberIds[0])
+        {
+            Unfit = $"its value blocks have {view.Options.ValueBlockSize} bytes, but those of this lock space have "
+                + $"{done.ValueBlockSize}; join again with the size that the other members have";
+        }
     }
 
-    private void PassBarriers()
+    public void PassBarriers()
     {
-        if (_phase == RecoveryPhase.Introduction && _memberIds.All(member => member == Self || _links[member].Weight >= 0))
+        if (_phase == RecoveryPhase.Introduction && AllHaveDone())
         {
             _phase = RecoveryPhase.Directory;
-            _shares = DirectoryShare.Of(_memberIds.Select(member => (member, member == Self ? _options.Weight : _links[member].Weight)));
-            TellUnsettled();
+            directory.Divide();
+            unsettled.TellPeers();
             TellDirectory();
-            TellAll(RecoveryPhase.Directory);
+            channel.SendToPeers(peers.OwnPhaseDone(_phase));
         }
 
-        if (_phase == RecoveryPhase.Directory && AllHaveDone(RecoveryPhase.Directory))
+        if (_phase == RecoveryPhase.Directory && AllHaveDone())
         {
             _phase = RecoveryPhase.Locks;
-            DropIdleRoutes(); // those that became idle since the start: nobody looks whether their masters still live
-            TellNewMastersOfUnsettled();
-            TellMasters();
-            TellAll(RecoveryPhase.Locks);
+            unsettled.TellNewMasters();
+            remastering.TellMasters();
+            channel.SendToPeers(peers.OwnPhaseDone(_phase));
         }
 
-        bool skip = Mutated(LockSpaceMutations.SkipLastBarrier);
-        if (_phase == RecoveryPhase.Locks && (skip || AllHaveDone(RecoveryPhase.Locks)))
+        bool skip = view.Mutated(LockSpaceMutations.SkipLastBarrier);
+        if (_phase == RecoveryPhase.Locks && (skip || AllHaveDone()))
         {
-            CompleteRecovery();
+            Complete();
         }
     }
 
-    private bool AllHaveDone(RecoveryPhase phase)
+    public string DescribeBarrier()
     {
-        foreach (MemberId member in _memberIds)
+        IEnumerable<GroupMember> missing = view.Members.Where(member => member.Id != view.Self && !HasDone(member.Id));
+        if (_phase == RecoveryPhase.Introduction)
         {
-            if (member != Self && _links[member].Done < phase)
+            return $"word from {string.Join(", ", missing.Select(Describe))} who they are";
+        }
+
+        string what = _phase == RecoveryPhase.Directory ? "what they master" : "what they hold";
+        return $"word from {string.Join(", ", missing.Select(DescribeMissing))} that they have told {what} "
+            + $"(recovery of {view.Generation})";
+    }
+
+    public string DescribeDeparted()
+    {
+        string[] gone = [.. view.Members.Where(member => _departed.Contains(member.Id)).Select(Describe)];
+        return gone.Length == 0 ? string.Empty : $" (departed: {string.Join(", ", gone)})";
+    }
+
+    private static string Describe(GroupMember member) => $"{member.Id} on {member.NodeName}";
+
+    private string DescribeMissing(GroupMember member) => peers.OtherValueBlockSize(member.Id) is { } size
+        ? $"{Describe(member)} (which has to leave: its value blocks have {size} bytes, not {view.Options.ValueBlockSize})"
+        : Describe(member);
+
+    // Its part of the current phase has arrived.
+    private bool HasDone(MemberId peer) =>
+        _phase == RecoveryPhase.Introduction ? directory.WeightOf(peer) is not null : peers.HasDone(peer, _phase);
+
+    private bool AllHaveDone()
+    {
+        foreach (MemberId peer in view.Peers)
+        {
+            if (!HasDone(peer))
             {
                 return false;
             }
@@ -270,22 +207,38 @@ public sealed partial class LockSpaceCore
         return true;
     }
 
-    private void CompleteRecovery()
+    private void TellDirectory()
     {
-        _phase = RecoveryPhase.None;
-        LastCompleted = Generation;
-        _unsettled.Clear();
-        _grantingSince = _now;
-        State = LockSpaceState.Granting;
-        Effects.Recovered.Clear();
-        Effects.Recovered.Add(Generation);
-        _passDue = true;
-        if (HoldsLease(_now))
+        if (view.Options.Policy == MasteringPolicy.LowestSlot)
         {
-            ServeDeferred();
+            return;
         }
 
-        SendWhatWasKept();
-        Arm(_now + _options.IdleResource);
+        var batches = new MessageBatches<ResourceName>(
+            channel, view.Options.BatchSize, static full => new LockMessageBody.Mastered(full));
+        foreach (ResourceName resource in table.ResourceNames())
+        {
+            MemberId member = directory.MemberFor(resource);
+            if (member == view.Self)
+            {
+                directory.Enter(resource, member);
+            }
+            else
+            {
+                batches.Add(member, resource);
+            }
+        }
+
+        batches.SendRest();
+    }
+
+    private void Complete()
+    {
+        _phase = RecoveryPhase.None;
+        unsettled.Clear();
+        view.CompleteGeneration();
+        master.GrantAfterRecovery();
+        sender.SendWhatWasKept();
+        view.Arm(view.Now + view.Options.IdleResource);
     }
 }

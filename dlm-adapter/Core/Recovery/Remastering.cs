@@ -2,14 +2,25 @@ using Cluster.Membership;
 
 namespace Cluster.Locks.Mastering;
 
-/// <content>Recovery, phase 2: locks whose master is gone find a new one.</content>
-public sealed partial class LockSpaceCore
+/// <summary>Recovery, phase 2: locks whose master is gone find a new one.</summary>
+internal sealed class Remastering(
+    LockSpaceView view,
+    LockTable table,
+    LocalLocks locks,
+    RouteCache routes,
+    ReliableChannel channel,
+    ResourceDirectory directory,
+    RecoveryPeers peers,
+    UnsettledTrees unsettled)
 {
-    private void TellMasters()
+    /// <summary>As holder: sends each lock that has lost its master to the new one.</summary>
+    public void TellMasters()
     {
-        var batches = new SortedDictionary<MemberId, List<AdoptedLock>>();
+        routes.DropIdle(); // those that became idle since the start: nobody looks whether their masters still live
+        var batches = new MessageBatches<AdoptedLock>(
+            channel, view.Options.BatchSize, static full => new LockMessageBody.Holding(full));
         TellMastersOfPacked(batches);
-        for (LocalLock? local = _locks.First; local is not null;)
+        for (LocalLock? local = locks.First; local is not null;)
         {
             LocalLock? next = local.Next;
             bool masterInOrder = CheckRoute(local.Route);
@@ -28,158 +39,21 @@ public sealed partial class LockSpaceCore
             local = next;
         }
 
-        SendBatches(batches, full => new LockMessageBody.Holding(full));
+        batches.SendRest();
     }
 
-    private void TellMastersOfPacked(SortedDictionary<MemberId, List<AdoptedLock>> batches)
-    {
-        // Most have been granted by few masters in few generations.
-        (MemberId Master, uint Since, bool HasKept) last = default;
-        for (int place = 0; place < _locks.PackedCount; place++)
-        {
-            ref PackedHold held = ref _locks.PackedAt(place);
-            if (held.Master != last.Master || held.Since != last.Since)
-            {
-                last = (held.Master, held.Since, HasKeptLocks(held.Master, new Generation(held.Since)));
-            }
-
-            if (!last.HasKept || IsUnsettled(held.Name))
-            {
-                held.Master = NewMasterOf(held.Name);
-                held.Since = (uint)Generation.Value;
-                TellMaster(
-                    held.Master,
-                    new AdoptedLock(held.Name, held.Number, held.Mode, held.Token, held.Operation, Requested: null, LockFlags.None),
-                    batches);
-            }
-        }
-    }
-
-    // Decided once for all locks of a resource: the answer must not change while they are moved.
-    private bool CheckRoute(Route route)
-    {
-        if (route.CheckedIn == Generation)
-        {
-            return route.IsValid;
-        }
-
-        route.CheckedIn = Generation;
-        route.IsValid = HasKeptLocks(route.Master, route.Since) && !IsUnsettled(route.Name);
-        if (!route.IsValid)
-        {
-            route.Master = MemberId.None;
-        }
-
-        return route.IsValid;
-    }
-
-    private bool IsUnsettled(ResourceName root) => _unsettled.Count > 0 && _unsettled.Contains(root);
-
-    // True when the master is in order and has what it granted, or adopted, in that generation.
-    private bool HasKeptLocks(MemberId master, Generation granted)
-    {
-        bool serves = _options.Policy == MasteringPolicy.Directory || master == Server;
-        Generation completed = LastCompleted;
-        Generation since = _masteringSince;
-        if (master != Self && _links.TryGetValue(master, out PeerLink? link))
-        {
-            completed = link.LastCompleted;
-            since = link.MasteringSince;
-        }
-
-        return _memberSet.Contains(master) && serves && since <= granted && granted <= completed;
-    }
-
-    private MemberId NewMasterOf(ResourceName root) => _options.Policy == MasteringPolicy.LowestSlot ? Server : DirectoryOf(root);
-
-    private void MoveToNewMaster(LocalLock local, SortedDictionary<MemberId, List<AdoptedLock>> batches)
-    {
-        Route route = local.Route;
-        MemberId master = NewMasterOf(route.Name);
-        route.Master = master;
-        route.Since = Generation;
-        local.SentOperation = local.Operation;
-        LockMode? requested = null;
-        LockFlags flags = LockFlags.None;
-        if (local.State == LocalLockState.Asking)
-        {
-            requested = local.Requested;
-            flags = local.Flags;
-            local.SentTo = master;
-        }
-
-        AdoptedLock adopted = WithValue(
-            new AdoptedLock(local.Resource, local.Number, local.Mode, local.Token, local.Operation, requested, flags)
-            {
-                Parent = Mutated(LockSpaceMutations.ForgetParents) ? 0 : local.Branch?.ParentNumber ?? 0,
-            },
-            local);
-        TellMaster(master, adopted, batches);
-    }
-
-    private void TellMaster(MemberId master, in AdoptedLock held, SortedDictionary<MemberId, List<AdoptedLock>> batches)
-    {
-        if (master == Self)
-        {
-            Adopt(Self, held);
-        }
-        else
-        {
-            AddToBatch(batches, master, held, static full => new LockMessageBody.Holding(full));
-        }
-    }
-
-    private void KeepOrAskAgain(LocalLock local, bool masterInOrder)
-    {
-        if (!_memberSet.Contains(local.Formerly))
-        {
-            local.Formerly = MemberId.None;
-        }
-
-        if (local.State == LocalLockState.Releasing)
-        {
-            if (!_memberSet.Contains(local.SentTo))
-            {
-                Unlink(local);
-            }
-
-            return;
-        }
-
-        if (local.SentTo == MemberId.None || (masterInOrder && local.SentTo == local.Route.Master))
-        {
-            return;
-        }
-
-        // It may have arrived, and may even be granted: a cancel has to reach whoever got it.
-        local.Formerly = _memberSet.Contains(local.SentTo) ? local.SentTo : MemberId.None;
-        local.SentTo = MemberId.None;
-    }
-
-    private void OnHolding(MemberId from, IReadOnlyList<AdoptedLock> locks)
-    {
-        if (State != LockSpaceState.Recovering)
-        {
-            return; // of a pass that is broken off here: it is all sent again in the next
-        }
-
-        foreach (AdoptedLock held in locks)
-        {
-            Adopt(from, held);
-        }
-    }
-
-    private void Adopt(MemberId owner, in AdoptedLock held)
+    /// <summary>As new master: takes a holder's lock into the table.</summary>
+    public void Adopt(MemberId owner, in AdoptedLock held)
     {
         Invariant.Check(
-            held.Token < FencingToken.Compose(Generation, 0) || _options.Mutations != LockSpaceMutations.None,
+            held.Token < FencingToken.Compose(view.Generation, 0) || view.Options.Mutations != LockSpaceMutations.None,
             "an adopted lock was granted in an earlier generation, so every later token is greater");
-        if (_options.Policy == MasteringPolicy.Directory && held.Parent == 0)
+        if (view.Options.Policy == MasteringPolicy.Directory && held.Parent == 0)
         {
-            EnterInDirectory(held.Resource, Self);
+            directory.Enter(held.Resource, view.Self);
         }
 
-        _table.Adopt(new LockClaim
+        table.Adopt(new LockClaim
         {
             Resource = held.Resource,
             Id = new LockId(owner, held.Number),
@@ -194,56 +68,110 @@ public sealed partial class LockSpaceCore
         });
     }
 
-    private void AddToBatch<T>(
-        SortedDictionary<MemberId, List<T>> batches, MemberId to, in T entry, Func<IReadOnlyList<T>, LockMessageBody> message)
+    private void TellMastersOfPacked(MessageBatches<AdoptedLock> batches)
     {
-        if (!batches.TryGetValue(to, out List<T>? batch))
+        // Most have been granted by few masters in few generations.
+        (MemberId Master, uint Since, bool HasKept) last = default;
+        for (int place = 0; place < locks.PackedCount; place++)
         {
-            batch = new List<T>(_options.BatchSize);
-            batches.Add(to, batch);
-        }
-
-        batch.Add(entry);
-        if (batch.Count == _options.BatchSize)
-        {
-            Send(to, message(batch));
-            batches[to] = new List<T>(_options.BatchSize);
-        }
-    }
-
-    private void SendBatches<T>(SortedDictionary<MemberId, List<T>> batches, Func<IReadOnlyList<T>, LockMessageBody> message)
-    {
-        foreach ((MemberId to, List<T> batch) in batches)
-        {
-            if (batch.Count > 0)
+            ref PackedHold held = ref locks.PackedAt(place);
+            if (held.Master != last.Master || held.Since != last.Since)
             {
-                Send(to, message(batch));
+                last = (held.Master, held.Since, peers.HasKeptLocks(held.Master, new Generation(held.Since)));
+            }
+
+            if (!last.HasKept || unsettled.Contains(held.Name))
+            {
+                held.Master = NewMasterOf(held.Name);
+                held.Since = (uint)view.Generation.Value;
+                TellMaster(
+                    held.Master,
+                    new AdoptedLock(held.Name, held.Number, held.Mode, held.Token, held.Operation, Requested: null, LockFlags.None),
+                    batches);
             }
         }
     }
 
-    private string DescribeBarrier()
+    // Decided once for all locks of a resource: the answer must not change while they are moved.
+    private bool CheckRoute(Route route)
     {
-        RecoveryPhase wanted = _phase;
-        if (wanted == RecoveryPhase.Introduction)
+        if (route.CheckedIn == view.Generation)
         {
-            return $"word from {string.Join(", ", Members.Where(member => member.Id != Self && _links[member.Id].Weight < 0).Select(Describe))} who they are";
+            return route.IsValid;
         }
 
-        var missing = Members.Where(member => member.Id != Self && _links[member.Id].Done < wanted).Select(DescribeMissing);
-        string what = wanted == RecoveryPhase.Directory ? "what they master" : "what they hold";
-        return $"word from {string.Join(", ", missing)} that they have told {what} (recovery of {Generation})";
+        route.CheckedIn = view.Generation;
+        route.IsValid = peers.HasKeptLocks(route.Master, route.Since) && !unsettled.Contains(route.Name);
+        if (!route.IsValid)
+        {
+            route.Master = MemberId.None;
+        }
+
+        return route.IsValid;
     }
 
-    private string DescribeMissing(GroupMember member) => _links[member.Id].ValueBlockSize is var size && size != 0 && size != ValueBlockSize
-        ? $"{Describe(member)} (which has to leave: its value blocks have {size} bytes, not {ValueBlockSize})"
-        : Describe(member);
+    private MemberId NewMasterOf(ResourceName root) =>
+        view.Options.Policy == MasteringPolicy.LowestSlot ? view.Server : directory.MemberFor(root);
 
-    private string DescribeDeparted()
+    private void MoveToNewMaster(LocalLock local, MessageBatches<AdoptedLock> batches)
     {
-        string[] gone = [.. Members.Where(member => _departed.Contains(member.Id)).Select(Describe)];
-        return gone.Length == 0 ? string.Empty : $" (departed: {string.Join(", ", gone)})";
+        Route route = local.Route;
+        MemberId master = NewMasterOf(route.Name);
+        route.Master = master;
+        route.Since = view.Generation;
+        local.SentOperation = local.Operation;
+        LockMode? requested = null;
+        LockFlags flags = LockFlags.None;
+        if (local.State == LocalLockState.Asking)
+        {
+            requested = local.Requested;
+            flags = local.Flags;
+            local.SentTo = master;
+        }
+
+        var claim = new AdoptedLock(local.Resource, local.Number, local.Mode, local.Token, local.Operation, requested, flags)
+        {
+            Parent = view.Mutated(LockSpaceMutations.ForgetParents) ? 0 : local.Branch?.ParentNumber ?? 0,
+        };
+        TellMaster(master, view.Mutated(LockSpaceMutations.LoseValues) ? claim : HolderValues.AddTo(claim, local), batches);
     }
 
-    private static string Describe(GroupMember member) => $"{member.Id} on {member.NodeName}";
+    private void TellMaster(MemberId master, in AdoptedLock held, MessageBatches<AdoptedLock> batches)
+    {
+        if (master == view.Self)
+        {
+            Adopt(master, held);
+        }
+        else
+        {
+            batches.Add(master, held);
+        }
+    }
+
+    private void KeepOrAskAgain(LocalLock local, bool masterInOrder)
+    {
+        if (!view.IsMember(local.Formerly))
+        {
+            local.Formerly = MemberId.None;
+        }
+
+        if (local.State == LocalLockState.Releasing)
+        {
+            if (!view.IsMember(local.SentTo))
+            {
+                routes.Unlink(local);
+            }
+
+            return;
+        }
+
+        if (local.SentTo == MemberId.None || (masterInOrder && local.SentTo == local.Route.Master))
+        {
+            return;
+        }
+
+        // It may have arrived, and may even be granted: a cancel has to reach whoever got it.
+        local.Formerly = view.IsMember(local.SentTo) ? local.SentTo : MemberId.None;
+        local.SentTo = MemberId.None;
+    }
 }

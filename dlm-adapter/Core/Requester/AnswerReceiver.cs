@@ -2,8 +2,8 @@ using Cluster.Membership;
 
 namespace Cluster.Locks.Mastering;
 
-/// <content>What masters tell this member about its users' locks.</content>
-public sealed partial class LockSpaceCore
+/// <summary>What masters tell this member about its users' locks, and what the users learn of it.</summary>
+internal sealed class AnswerReceiver(LockSpaceView view, LocalLocks locks, RouteCache routes, PendingWaits waits)
 {
     // Grants that the users have not been told of for want of a lease.
     private readonly Queue<ulong> _undelivered = new();
@@ -11,40 +11,41 @@ public sealed partial class LockSpaceCore
     // Requests that went to somebody who is no master: asked again after a moment, for the directory may not know yet either.
     private readonly List<ulong> _refused = [];
 
-    private void OnCompleted(
+    /// <summary>Refused requests are sent again with all others when the recovery is over.</summary>
+    public void BeginGeneration() => _refused.Clear();
+
+    /// <summary>
+    /// An operation has ended. False for a grant that the user gave up before it came: the master may have taken the lock for
+    /// wanted, so the caller unlocks it.
+    /// </summary>
+    public bool TryComplete(
         MemberId from,
         Generation generation,
-        LockCompletion completion,
+        in LockCompletion completion,
         ValueContents value,
         IReadOnlyList<WaitEdge>? deadlock)
     {
-        ulong number = completion.Id.Number;
-        if (!_locks.TryGetValue(number, out LocalLock? local))
+        if (!locks.TryGetValue(completion.Id.Number, out LocalLock? local))
         {
-            if (completion.Status == LockStatus.Granted)
-            {
-                GiveBack(from, number);
-            }
-
-            return;
+            return completion.Status != LockStatus.Granted;
         }
 
         // An answer to an older operation, or from somebody who is no longer asked.
         if (local.State != LocalLockState.Asking || local.Operation != completion.Operation || local.SentTo != from)
         {
-            return;
+            return true;
         }
 
         if (deadlock is not null)
         {
-            Effects.Deadlocks.Add(new BrokenDeadlock(completion.Id, completion.Operation, deadlock));
+            view.Effects.Deadlocks.Add(new BrokenDeadlock(completion.Id, completion.Operation, deadlock));
         }
 
-        EndWait(local);
+        waits.End(local);
         local.State = LocalLockState.Held;
         local.CancelWanted = false;
         local.Formerly = MemberId.None;
-        local.Demoted = completion.Demoted && !Mutated(LockSpaceMutations.HideDemotions);
+        local.Demoted = completion.Demoted && !view.Mutated(LockSpaceMutations.HideDemotions);
         if (completion.Status != LockStatus.Granted)
         {
             if (local.IsHeld)
@@ -55,62 +56,35 @@ public sealed partial class LockSpaceCore
             else
             {
                 Report(local, completion.Status);
-                Unlink(local);
+                routes.Unlink(local);
             }
 
-            return;
+            return true;
         }
 
-        LearnValue(local, completion, value);
+        HolderValues.Learn(local, completion, value, view.Options.ValueBlockSize);
         local.IsHeld = true;
         local.Mode = completion.Mode;
         local.Token = completion.Token;
         local.HeldNotices = default;
         Prove(local.Route, from, generation);
 
-        if (HoldsLease(_now))
+        if (view.HoldsLease(view.Now))
         {
             Report(local, LockStatus.Granted);
         }
         else
         {
             local.Undelivered = true;
-            _undelivered.Enqueue(number);
+            _undelivered.Enqueue(local.Number);
         }
+
+        return true;
     }
 
-    // Whoever grants is the master, even if it denied that a moment before: it may have become it in between.
-    private static void Prove(Route route, MemberId master, Generation generation)
+    public void OnBlocking(ulong number, LockMode blocked)
     {
-        route.Master = master;
-        if (generation > route.Since)
-        {
-            route.Since = generation;
-        }
-    }
-
-    // The user gave up before the grant came; the master may have taken the lock for wanted.
-    private void GiveBack(MemberId master, ulong number)
-    {
-        var body = new LockMessageBody.Unlock(number);
-        if (master != Self)
-        {
-            Send(master, body);
-        }
-        else if (_deferred.Count > 0)
-        {
-            // The user's own release may be among what is being caught up with, and it may have something for the value block.
-            _deferred.Enqueue(new DeferredOperation(Self, Generation, body));
-        }
-        else
-        {
-            ServeOrDefer(Self, Generation, body);
-        }
-    }
-
-    private void OnBlocking(ulong number, LockMode blocked)
-    {
-        if (!_locks.TryGetValue(number, out LocalLock? local)
+        if (!locks.TryGetValue(number, out LocalLock? local)
             || local.State == LocalLockState.Releasing
             || !local.IsHeld
             || LockCompatibility.AreCompatible(local.Mode, blocked))
@@ -124,13 +98,13 @@ public sealed partial class LockSpaceCore
         }
         else
         {
-            Effects.BlockingNotices.Add(new BlockingNotice(new LockId(Self, number), blocked));
+            view.Effects.BlockingNotices.Add(new BlockingNotice(new LockId(view.Self, number), blocked));
         }
     }
 
-    private void OnNotMaster(MemberId from, ulong number, uint operation)
+    public void OnNotMaster(MemberId from, ulong number, uint operation)
     {
-        if (!_locks.TryGetValue(number, out LocalLock? local)
+        if (!locks.TryGetValue(number, out LocalLock? local)
             || local.State != LocalLockState.Asking
             || local.IsHeld
             || local.Operation != operation
@@ -146,35 +120,28 @@ public sealed partial class LockSpaceCore
         }
 
         _refused.Add(number);
-        Arm(_now + _options.AcknowledgeAfter);
+        view.Arm(view.Now + view.Options.AcknowledgeAfter);
     }
 
-    private void RetryRefused()
+    /// <summary>The locks, by number, whose requests are to be asked again now.</summary>
+    public ulong[] TakeRefused()
     {
-        if (!IsServing || _refused.Count == 0)
+        if (!view.IsServing || _refused.Count == 0)
         {
-            return;
+            return [];
         }
 
         ulong[] again = [.. _refused];
         _refused.Clear();
-        foreach (ulong number in again)
-        {
-            if (_locks.TryGetValue(number, out LocalLock? local)
-                && local.State == LocalLockState.Asking
-                && local.SentTo == MemberId.None
-                && !local.Route.Waiting.Contains(number))
-            {
-                Ask(local);
-            }
-        }
+        return again;
     }
 
-    private void DeliverHeldBack()
+    /// <summary>The lease is held: reports the grants that came without one.</summary>
+    public void DeliverHeldBack()
     {
         while (_undelivered.TryDequeue(out ulong number))
         {
-            if (!_locks.TryGetValue(number, out LocalLock? local) || !local.Undelivered)
+            if (!locks.TryGetValue(number, out LocalLock? local) || !local.Undelivered)
             {
                 continue; // canceled meanwhile
             }
@@ -188,13 +155,14 @@ public sealed partial class LockSpaceCore
         }
     }
 
-    private void Report(LocalLock local, LockStatus status)
+    /// <summary>Notifies the user that the lock's operation has ended.</summary>
+    public void Report(LocalLock local, LockStatus status)
     {
         LockMode mode = local.IsHeld ? local.Mode : LockMode.NL;
         FencingToken token = local.IsHeld ? local.Token : FencingToken.None;
         bool usesValue = status == LockStatus.Granted && (local.Flags & LockFlags.ValBlk) != 0;
-        Effects.Completions.Add(
-            new LockCompletion(new LockId(Self, local.Number), local.Operation, status, mode, token, local.Demoted)
+        view.Effects.Completions.Add(
+            new LockCompletion(new LockId(view.Self, local.Number), local.Operation, status, mode, token, local.Demoted)
             {
                 AltMode = status == LockStatus.Granted && mode != local.Requested,
                 ValueNotValid = usesValue && local.Value is not { IsValid: true },
@@ -202,16 +170,17 @@ public sealed partial class LockSpaceCore
             });
     }
 
-    private void LoseAllLocks()
+    public void LoseAllLocks()
     {
-        for (int place = 0; place < _locks.PackedCount; place++)
+        for (int place = 0; place < locks.PackedCount; place++)
         {
-            ref PackedHold packed = ref _locks.PackedAt(place);
-            Effects.Completions.Add(
-                new LockCompletion(new LockId(Self, packed.Number), packed.Operation, LockStatus.Lost, LockMode.NL, FencingToken.None));
+            ref PackedHold packed = ref locks.PackedAt(place);
+            var id = new LockId(view.Self, packed.Number);
+            view.Effects.Completions.Add(
+                new LockCompletion(id, packed.Operation, LockStatus.Lost, LockMode.NL, FencingToken.None));
         }
 
-        for (LocalLock? local = _locks.First; local is not null; local = local.Next)
+        for (LocalLock? local = locks.First; local is not null; local = local.Next)
         {
             if (local.State != LocalLockState.Releasing)
             {
@@ -220,9 +189,19 @@ public sealed partial class LockSpaceCore
             }
         }
 
-        _locks.Clear();
-        _firstWait = null;
-        _waitsOfOwners.Clear();
-        _idleRoutes.Clear();
+        locks.Clear();
+        waits.Clear();
+        routes.Clear();
+        _undelivered.Clear();
+    }
+
+    // Whoever grants is the master, even if it denied that a moment before: it may have become it in between.
+    private static void Prove(Route route, MemberId master, Generation generation)
+    {
+        route.Master = master;
+        if (generation > route.Since)
+        {
+            route.Since = generation;
+        }
     }
 }

@@ -67,4 +67,27 @@ internal sealed class LocalLock(ulong number, Route route, string? owner)
     // Its neighbours: see LocalLocks.
     public LocalLock? Previous;
     public LocalLock? Next;
+
+    /// <summary>An operation is under way, and no master has been sent it.</summary>
+    public bool IsUnsent => State == LocalLockState.Asking && SentTo == MemberId.None;
+
+    public LockMessageBody.Request ToRequest() =>
+        new(Resource, Number, Operation, Requested, Flags) { Parent = Branch?.ParentNumber ?? 0 };
+
+    /// <summary>Makes it a sub-lock, on the resource of this name below the parent's.</summary>
+    public void Attach(ResourceName resource, LocalLock parent)
+    {
+        Branch = new LocalBranch(resource, parent);
+        parent.SubLocks++;
+    }
+
+    /// <summary>Its user does not want it any more, so it does not keep its parent from being unlocked.</summary>
+    public void Detach()
+    {
+        if (Branch is { Parent: { } parent })
+        {
+            parent.SubLocks--;
+            Branch.Parent = null;
+        }
+    }
 }

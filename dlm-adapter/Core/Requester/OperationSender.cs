@@ -2,13 +2,22 @@ using Cluster.Membership;
 
 namespace Cluster.Locks.Mastering;
 
-/// <content>Users' operations on their way to the master: at once when it is this member, else as messages.</content>
-public sealed partial class LockSpaceCore
+/// <summary>
+/// Users' operations on their way to the master: at once when it is this member, else as messages. Asks the directory when the
+/// master is not known.
+/// </summary>
+internal sealed class OperationSender(
+    LockSpaceView view,
+    LocalLocks locks,
+    RouteCache routes,
+    ReliableChannel channel,
+    ResourceDirectory directory,
+    ResourceMaster ownMaster)
 {
     private bool _lettingGo;
 
-    // Sends the operation under way to the master, or finds out first who that is.
-    private void Ask(LocalLock asking)
+    /// <summary>Sends the operation under way to the master, or finds out first who that is.</summary>
+    public void Ask(LocalLock asking)
     {
         Route route = asking.Route;
         if (route.IsPaused)
@@ -17,7 +26,7 @@ public sealed partial class LockSpaceCore
             return;
         }
 
-        MemberId master = _options.Policy == MasteringPolicy.LowestSlot ? Server : route.Master;
+        MemberId master = view.Options.Policy == MasteringPolicy.LowestSlot ? view.Server : route.Master;
         if (master == MemberId.None)
         {
             route.Waiting.Add(asking.Number);
@@ -26,27 +35,16 @@ public sealed partial class LockSpaceCore
         }
 
         route.Master = master;
-        if (IsHeldBack(asking, master))
+        if (master != view.Self && !_lettingGo && channel.TryHoldBack(master, asking.Number))
         {
             return;
         }
 
         asking.SentTo = master;
         asking.SentOperation = asking.Operation;
-        if (master == Self && MayServe)
+        if (master == view.Self && view.MayServe)
         {
-            CountOwnUse(route.Name);
-            if (asking.IsHeld)
-            {
-                ValueContents written = asking.Value?.Writing ?? default;
-                _table.Convert(new LockId(Self, asking.Number), asking.Requested, asking.Flags, asking.Operation, written.Span);
-                DrainTable();
-            }
-            else
-            {
-                ServeRequest(Self, RequestOf(asking));
-            }
-
+            ownMaster.ServeOwn(asking);
             return;
         }
 
@@ -55,55 +53,57 @@ public sealed partial class LockSpaceCore
             {
                 Value = asking.Value?.Writing ?? default,
             }
-            : RequestOf(asking);
-        if (master == Self)
-        {
-            _deferred.Enqueue(new DeferredOperation(Self, Generation, body));
-        }
-        else
-        {
-            Send(master, body);
-        }
+            : asking.ToRequest();
+        ownMaster.Submit(master, body);
     }
 
-    // A member that is slower than its askers slows them down.
-    private bool IsHeldBack(LocalLock asking, MemberId master)
+    public void SendRelease(LocalLock released)
     {
-        if (_lettingGo || !_links.TryGetValue(master, out PeerLink? link)
-            || (link.HeldBack.Count == 0 && link.Outbox.Count < _options.MaxUnacknowledged))
+        var body = new LockMessageBody.Unlock(released.Number)
         {
-            return false;
-        }
-
-        link.HeldBack.Enqueue(asking.Number);
-        return true;
-    }
-
-    private void LetGo(PeerLink link)
-    {
-        _lettingGo = true;
-        while (IsServing && link.Outbox.Count < _options.MaxUnacknowledged && link.HeldBack.TryDequeue(out ulong number))
-        {
-            if (_locks.TryGetValue(number, out LocalLock? local) && local.State == LocalLockState.Asking && local.SentTo == MemberId.None)
-            {
-                Ask(local);
-            }
-        }
-
-        _lettingGo = false;
-    }
-
-    private static LockMessageBody.Request RequestOf(LocalLock asking) =>
-        new(asking.Resource, asking.Number, asking.Operation, asking.Requested, asking.Flags)
-        {
-            Parent = asking.Branch?.ParentNumber ?? 0,
+            Flags = released.Flags,
+            Value = released.Value?.Writing ?? default,
         };
+        routes.Unlink(released);
+        ownMaster.Submit(released.SentTo, body);
+    }
 
-    // After a recovery: everything that was given up meanwhile, sub-locks before their parents; then what was asked, in the order in
-    // which the locks were first asked for.
-    private void SendWhatWasKept()
+    public void SendCancel(LocalLock canceled)
     {
-        for (LocalLock? local = _locks.Last; local is not null;)
+        if (!view.IsServing)
+        {
+            return; // told when the recovery is over
+        }
+
+        if (canceled.Route.IsPaused)
+        {
+            canceled.Route.Waiting.Add(canceled.Number);
+            return;
+        }
+
+        ownMaster.Submit(canceled.SentTo, new LockMessageBody.Cancel(canceled.Number, canceled.Operation));
+    }
+
+    /// <summary>Sends the request, conversion or cancel that a lock has kept back, if it has one.</summary>
+    public void SendKeptOperation(LocalLock kept)
+    {
+        if (kept.IsUnsent)
+        {
+            Ask(kept);
+        }
+        else if (kept.State == LocalLockState.Asking && kept.CancelWanted)
+        {
+            SendCancel(kept);
+        }
+    }
+
+    /// <summary>
+    /// After a recovery: everything that was given up meanwhile, sub-locks before their parents; then what was asked, in the
+    /// order in which the locks were first asked for.
+    /// </summary>
+    public void SendWhatWasKept()
+    {
+        for (LocalLock? local = locks.Last; local is not null;)
         {
             LocalLock? previous = local.Previous;
             if (local.State == LocalLockState.Releasing)
@@ -115,7 +115,7 @@ public sealed partial class LockSpaceCore
         }
 
         var kept = new List<ulong>();
-        for (LocalLock? local = _locks.First; local is not null; local = local.Next)
+        for (LocalLock? local = locks.First; local is not null; local = local.Next)
         {
             if (local.State != LocalLockState.Held)
             {
@@ -125,62 +125,93 @@ public sealed partial class LockSpaceCore
 
         foreach (ulong number in kept)
         {
-            if (!_locks.TryGetValue(number, out LocalLock? local))
+            // One before it may have ended it.
+            if (locks.TryGetValue(number, out LocalLock? local))
             {
-                continue; // ended by one before it
+                SendKeptOperation(local);
             }
+        }
+    }
 
-            if (local.State == LocalLockState.Asking && local.SentTo == MemberId.None)
+    /// <summary>The peer has acknowledged messages: sends the operations that waited for room on its link.</summary>
+    public void LetGo(PeerLink link)
+    {
+        _lettingGo = true;
+        while (view.IsServing && channel.TryLetGo(link, out ulong number))
+        {
+            if (locks.TryGetValue(number, out LocalLock? local) && local.IsUnsent)
             {
                 Ask(local);
             }
-            else if (local.State == LocalLockState.Asking && local.CancelWanted)
+        }
+
+        _lettingGo = false;
+    }
+
+    /// <summary>Repeats requests that went to a member that is not their master.</summary>
+    public void AskAgain(ulong[] refused)
+    {
+        foreach (ulong number in refused)
+        {
+            if (locks.TryGetValue(number, out LocalLock? local) && local.IsUnsent && !local.Route.Waiting.Contains(number))
             {
-                SendCancel(local);
+                Ask(local);
             }
         }
     }
 
-    private void SendRelease(LocalLock released)
+    /// <summary>The directory's answer.</summary>
+    public void OnMasterIs(ResourceName resource, MemberId master, ulong tokenFloor)
     {
-        MemberId master = released.SentTo;
-        var body = new LockMessageBody.Unlock(released.Number)
+        // The directory counts on it, whether or not anybody here still wants the resource.
+        if (master == view.Self && !ownMaster.TryAddResource(resource, tokenFloor))
         {
-            Flags = released.Flags,
-            Value = released.Value?.Writing ?? default,
-        };
-        Unlink(released);
-        if (master == Self)
-        {
-            ServeOrDefer(Self, Generation, body);
-        }
-        else
-        {
-            Send(master, body);
-        }
-    }
-
-    private void SendCancel(LocalLock canceled)
-    {
-        if (!IsServing)
-        {
-            return; // told when the recovery is over
+            return; // it answers a move; a lookup that is under way is answered by itself
         }
 
-        if (canceled.Route.IsPaused)
+        if (routes.Find(resource) is not { } route)
         {
-            canceled.Route.Waiting.Add(canceled.Number);
             return;
         }
 
-        var body = new LockMessageBody.Cancel(canceled.Number, canceled.Operation);
-        if (canceled.SentTo == Self)
+        route.LookupUnderWay = false;
+        if (route.Master == MemberId.None && view.IsMember(master))
         {
-            ServeOrDefer(Self, Generation, body);
+            route.Master = master;
+            route.Since = view.Generation;
         }
-        else
+
+        ulong[] waiting = [.. route.Waiting];
+        route.Waiting.Clear();
+        if (!view.IsServing)
         {
-            Send(canceled.SentTo, body);
+            return; // asked when the recovery is over
         }
+
+        foreach (ulong number in waiting)
+        {
+            if (locks.TryGetValue(number, out LocalLock? local) && local.IsUnsent)
+            {
+                Ask(local);
+            }
+        }
+    }
+
+    private void LookUp(Route route)
+    {
+        if (route.LookupUnderWay)
+        {
+            return;
+        }
+
+        MemberId member = directory.MemberFor(route.Name);
+        if (member == view.Self)
+        {
+            OnMasterIs(route.Name, directory.FindOrAdd(route.Name, view.Self), directory.TokenFloor);
+            return;
+        }
+
+        route.LookupUnderWay = true;
+        channel.Send(member, new LockMessageBody.Lookup(route.Name));
     }
 }

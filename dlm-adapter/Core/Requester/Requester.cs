@@ -1,102 +1,63 @@
-using Cluster.Consensus;
 using Cluster.Membership;
 
 namespace Cluster.Locks.Mastering;
 
-/// <content>What this member's users ask for.</content>
-public sealed partial class LockSpaceCore
+/// <summary>
+/// What this member's users ask for; <see cref="LockSpaceCore"/> documents each call. A sub-lock goes to the master of the root's
+/// resource, which has its parent, and moves to a new master behind it.
+/// </summary>
+internal sealed class Requester(
+    LockSpaceView view,
+    LocalLocks locks,
+    RouteCache routes,
+    PendingWaits waits,
+    AnswerReceiver answers,
+    OperationSender sender,
+    int maxDepth)
 {
-    /// <summary>
-    /// A user asks for a new lock. Its completion (<see cref="LockCompletion.Operation"/> 1) may be in <see cref="Effects"/> at
-    /// once.
-    /// </summary>
-    /// <exception cref="ArgumentException">
-    /// The mode is none of the six, the name is empty, the flags do not fit a new request, the terms are out of their bounds, or
-    /// the parent is not held by this member or too deep in its tree.
-    /// </exception>
-    /// <exception cref="InvalidOperationException">The stay is over.</exception>
-    /// <param name="resource">What to lock; with a parent the name below the parent's resource.</param>
-    /// <param name="mode">The mode wanted.</param>
-    /// <param name="flags">How to treat it.</param>
-    /// <param name="now">The time.</param>
-    /// <param name="terms">What happens when it is part of a deadlock.</param>
-    /// <param name="parent">A lock that this member's user holds: the new one becomes its sub-lock.</param>
-    public LockId Request(
-        ResourceName resource,
-        LockMode mode,
-        LockFlags flags,
-        MonotonicTime now,
-        in WaitTerms terms = default,
-        LockId parent = default)
+    private ulong _lastNumber;
+
+    public int LockCount => locks.Count;
+
+    /// <summary>True when a message can carry these flags.</summary>
+    public static bool IsCarried(LockFlags flags) => (flags & ~Wire.BodyReader.CarriedFlags) == 0;
+
+    public LockId Request(ResourceName resource, LockMode mode, LockFlags flags, in WaitTerms terms, LockId parent)
     {
-        if (State == LockSpaceState.Ended)
-        {
-            throw new InvalidOperationException(
-                $"a lock on {resource} was asked for, but this stay in the lock space is over ({_endReason}); join again");
-        }
-
-        if (resource == default)
-        {
-            throw new ArgumentException("a lock was asked for without the name of a resource", nameof(resource));
-        }
-
-        if (!LockFlagRules.FitRequest(mode, flags) || !IsCarried(flags))
-        {
-            throw new ArgumentException($"a new lock in mode {mode} cannot be asked for with the flags {flags}", nameof(flags));
-        }
-
-        terms.Check();
-        Enter(now);
         LocalLock? above = FindParent(parent, resource);
-        Route route = above?.Route ?? UseRoute(resource);
+        Route route = above?.Route ?? routes.Use(resource);
         var asked = new LocalLock(++_lastNumber, route, terms.Owner) { Requested = mode, Flags = flags };
         if (above is not null)
         {
-            Attach(asked, resource, above);
+            asked.Attach(resource, above);
         }
 
-        _locks.Add(asked);
-        if (IsServing)
+        locks.Add(asked);
+        if (view.IsServing)
         {
-            Ask(asked);
+            sender.Ask(asked);
         }
 
-        WaitIfAsking(asked, terms);
-        return new LockId(Self, asked.Number);
+        waits.BeginIfAsking(asked, terms);
+        return new LockId(view.Self, asked.Number);
     }
 
-    /// <summary>
-    /// A user asks for another mode of a granted lock. Completes like a request, with the next <see
-    /// cref="LockCompletion.Operation"/>; until then rely only on <see cref="LockCompatibility.WhileConverting"/> (with <see
-    /// cref="LockFlags.ConvDeadlk"/>: on nothing; with an alternate mode: on what is left of both).
-    /// </summary>
-    /// <exception cref="ArgumentException">The terms are out of their bounds.</exception>
-    /// <param name="id">The lock.</param>
-    /// <param name="mode">The mode wanted.</param>
-    /// <param name="flags">How to treat it.</param>
-    /// <param name="now">The time.</param>
-    /// <param name="terms">What happens when it is part of a deadlock; its owner is that of the lock.</param>
-    /// <param name="value">What to leave in the value block: see <see cref="LockTable.Convert"/>.</param>
-    public LockCallResult Convert(
-        LockId id, LockMode mode, LockFlags flags, MonotonicTime now, in WaitTerms terms = default, ValueContents value = default)
+    public LockCallResult Convert(LockId id, LockMode mode, LockFlags flags, in WaitTerms terms, ValueContents value)
     {
-        terms.Check();
-        Enter(now);
-        LockCallResult found = Find(id, out LocalLock? converted);
-        if (found != LockCallResult.Accepted)
+        if (Find(id) is not { } converted)
         {
-            return found;
+            return LockCallResult.NotFound;
         }
 
-        if (converted!.State != LocalLockState.Held || converted.Undelivered)
+        if (converted.State != LocalLockState.Held || converted.Undelivered)
         {
             return LockCallResult.Busy;
         }
 
-        bool writes = Writes(ValueBlockRules.OnGrant(converted.Mode, mode), flags);
+        bool writes = HolderValues.Writes(ValueBlockRules.OnGrant(converted.Mode, mode), flags);
         if (!LockFlagRules.FitConversion(converted.Mode, mode, flags)
             || !IsCarried(flags)
-            || (writes && value.Length != ValueBlockSize))
+            || (writes && value.Length != view.Options.ValueBlockSize))
         {
             return LockCallResult.InvalidArgument;
         }
@@ -106,36 +67,24 @@ public sealed partial class LockSpaceCore
         converted.Requested = mode;
         converted.Flags = flags;
         converted.SentTo = MemberId.None;
-        SetWriting(converted, writes ? value : default);
-        if (IsServing)
+        HolderValues.SetWriting(converted, writes ? value : default);
+        if (view.IsServing)
         {
-            Ask(converted);
+            sender.Ask(converted);
         }
 
-        WaitIfAsking(converted, terms);
-
+        waits.BeginIfAsking(converted, terms);
         return LockCallResult.Accepted;
     }
 
-    /// <summary>
-    /// A user gives up a granted lock. Done for the user at once: no completion follows. Busy while an operation is under way, unless
-    /// <see cref="LockFlags.ForceUnlock"/> gives that up too. HasSubLocks while there are any: they go first.
-    /// </summary>
-    /// <param name="id">The lock.</param>
-    /// <param name="now">The time.</param>
-    /// <param name="flags">As for <see cref="LockTable.Unlock"/>.</param>
-    /// <param name="value">What to leave in the value block: see <see cref="LockTable.Unlock"/>.</param>
-    public LockCallResult Unlock(
-        LockId id, MonotonicTime now, LockFlags flags = LockFlags.None, ValueContents value = default)
+    public LockCallResult Unlock(LockId id, LockFlags flags, ValueContents value)
     {
-        Enter(now);
-        LockCallResult found = Find(id, out LocalLock? released);
-        if (found != LockCallResult.Accepted)
+        if (Find(id) is not { } released)
         {
-            return found;
+            return LockCallResult.NotFound;
         }
 
-        bool isIdle = released!.State == LocalLockState.Held && !released.Undelivered;
+        bool isIdle = released.State == LocalLockState.Held && !released.Undelivered;
         if (!isIdle && (flags & LockFlags.ForceUnlock) == 0)
         {
             return LockCallResult.Busy;
@@ -147,8 +96,8 @@ public sealed partial class LockSpaceCore
         }
 
         // Its master may have granted a conversion under way to what writes.
-        bool writes = Writes(isIdle ? ValueBlockRules.OnUnlock(released.Mode) : ValueTransfer.Written, flags);
-        if (!LockFlagRules.FitUnlock(flags) || (writes && value.Length != ValueBlockSize))
+        bool writes = HolderValues.Writes(isIdle ? ValueBlockRules.OnUnlock(released.Mode) : ValueTransfer.Written, flags);
+        if (!LockFlagRules.FitUnlock(flags) || (writes && value.Length != view.Options.ValueBlockSize))
         {
             return LockCallResult.InvalidArgument;
         }
@@ -160,25 +109,19 @@ public sealed partial class LockSpaceCore
         }
 
         released.Undelivered = false;
-        SetWriting(released, writes ? value : default);
+        HolderValues.SetWriting(released, writes ? value : default);
         Release(released, released.Route.Master, flags & ~LockFlags.ForceUnlock);
         return LockCallResult.Accepted;
     }
 
-    /// <summary>
-    /// A user no longer wants what it waits for. A new request completes as Canceled at once; a conversion completes as Canceled,
-    /// or as Granted when that came first. Busy when nothing is under way.
-    /// </summary>
-    public LockCallResult Cancel(LockId id, MonotonicTime now)
+    public LockCallResult Cancel(LockId id)
     {
-        Enter(now);
-        LockCallResult found = Find(id, out LocalLock? canceled);
-        if (found != LockCallResult.Accepted)
+        if (Find(id) is not { } canceled)
         {
-            return found;
+            return LockCallResult.NotFound;
         }
 
-        if (canceled!.State == LocalLockState.Held && !canceled.Undelivered)
+        if (canceled.State == LocalLockState.Held && !canceled.Undelivered)
         {
             return LockCallResult.Busy;
         }
@@ -194,16 +137,40 @@ public sealed partial class LockSpaceCore
         else if (canceled.SentTo == MemberId.None)
         {
             canceled.State = LocalLockState.Held;
-            EndWait(canceled);
-            Report(canceled, LockStatus.Canceled);
+            waits.End(canceled);
+            answers.Report(canceled, LockStatus.Canceled);
         }
         else
         {
             canceled.CancelWanted = true;
-            SendCancel(canceled);
+            sender.SendCancel(canceled);
         }
 
         return LockCallResult.Accepted;
+    }
+
+    public ValueContents ValueOf(LockId id, out bool isValid)
+    {
+        HolderValue? known = id.Owner == view.Self && locks.TryGetValue(id.Number, out LocalLock? local) ? local.Value : null;
+        isValid = known is { IsValid: true, Contents.IsNone: false };
+        return known?.Contents ?? default;
+    }
+
+    /// <summary>Keeps the lock's tree with its master until the lock is given up. False while the tree moves.</summary>
+    public bool TryKeepTree(LockId id)
+    {
+        if (!locks.TryGetValue(id.Number, out LocalLock? local) || local.Route.IsPaused)
+        {
+            return false;
+        }
+
+        if (!local.KeepsTree)
+        {
+            local.KeepsTree = true;
+            local.Route.Keepers++;
+        }
+
+        return true;
     }
 
     // Whatever the master does with the request from now on, the user does not get the lock: so it is over for the user at once,
@@ -218,15 +185,15 @@ public sealed partial class LockSpaceCore
 
         canceled.Undelivered = false;
         canceled.IsHeld = false;
-        EndWait(canceled);
+        waits.End(canceled);
         if (isReported)
         {
-            Report(canceled, LockStatus.Canceled);
+            answers.Report(canceled, LockStatus.Canceled);
         }
 
         if (whoMayKnow == MemberId.None)
         {
-            Unlink(canceled);
+            routes.Unlink(canceled);
         }
         else
         {
@@ -236,8 +203,8 @@ public sealed partial class LockSpaceCore
 
     private void Release(LocalLock released, MemberId master, LockFlags flags)
     {
-        Detach(released);
-        EndWait(released);
+        released.Detach();
+        waits.End(released);
         released.Flags = flags;
         released.State = LocalLockState.Releasing;
         released.SentTo = master;
@@ -245,19 +212,34 @@ public sealed partial class LockSpaceCore
         {
             released.Route.Waiting.Add(released.Number);
         }
-        else if (IsServing)
+        else if (view.IsServing)
         {
-            SendRelease(released);
+            sender.SendRelease(released);
         }
     }
 
-    private static bool IsCarried(LockFlags flags) => (flags & ~Wire.BodyReader.CarriedFlags) == 0;
+    private LocalLock? Find(LockId id) =>
+        id.Owner == view.Self && locks.TryGetValue(id.Number, out LocalLock? found) && found.State != LocalLockState.Releasing
+            ? found
+            : null;
 
-    private LockCallResult Find(LockId id, out LocalLock? found)
+    // Null for a lock without a parent.
+    private LocalLock? FindParent(LockId parent, ResourceName resource)
     {
-        found = null;
-        return id.Owner == Self && _locks.TryGetValue(id.Number, out found) && found.State != LocalLockState.Releasing
-            ? LockCallResult.Accepted
-            : LockCallResult.NotFound;
+        if (parent == default)
+        {
+            return null;
+        }
+
+        // Its user must have been told of its first grant.
+        if (Find(parent) is not { IsHeld: true } found || found is { Undelivered: true, Operation: 1 })
+        {
+            throw new ArgumentException(
+                $"a lock on {resource} below the lock {parent} was asked for, but this member does not hold that");
+        }
+
+        int depth = (found.Branch?.Depth ?? 1) + 1;
+        return depth <= maxDepth ? found : throw new ArgumentException(
+            $"a lock on {resource} would be on level {depth} of its tree of resources, but there are {maxDepth} at most");
     }
 }

@@ -1,147 +1,96 @@
-using Cluster.Membership;
-
 namespace Cluster.Locks.Mastering;
 
-/// <content>Finding the master of a resource, and remembering who it is.</content>
-public sealed partial class LockSpaceCore
+/// <summary>Remembers who masters a resource while it has local locks, and for a while after the last one.</summary>
+internal sealed class RouteCache(LockSpaceView view, LocalLocks locks)
 {
     // Without locks, in the order in which they became so.
-    private readonly LinkedList<Route> _idleRoutes = [];
-    private MemberId[] _memberIds = [];
-    private DirectoryShare[] _shares = [];
+    private readonly LinkedList<Route> _idle = [];
 
-    // The member with the lowest slot.
-    private MemberId Server => Members.Count == 0 ? MemberId.None : Members[0].Id;
-
-    private MemberId DirectoryOf(ResourceName resource) => Rendezvous.Choose(resource, _shares);
-
-    private Route UseRoute(ResourceName resource)
+    /// <summary>Lookups count only in their own generation.</summary>
+    public void BeginGeneration()
     {
-        if (!_locks.TryGetRoute(resource, out Route? route))
+        DropIdle();
+        for (LocalLock? local = locks.First; local is not null; local = local.Next)
+        {
+            local.Route.LookupUnderWay = false;
+            local.Route.Waiting.Clear();
+        }
+    }
+
+    public void Clear() => _idle.Clear();
+
+    public Route? Find(ResourceName resource) => locks.TryGetRoute(resource, out Route? route) ? route : null;
+
+    /// <summary>The route of a resource, made if there is none; kept until <see cref="ListIfIdle"/> finds it unused.</summary>
+    public Route Use(ResourceName resource)
+    {
+        if (!locks.TryGetRoute(resource, out Route? route))
         {
             route = new Route(resource);
-            _locks.AddRoute(route);
+            locks.AddRoute(route);
         }
 
         if (route.IdleNode is { List: not null } idle)
         {
-            _idleRoutes.Remove(idle);
+            _idle.Remove(idle);
         }
 
         return route;
     }
 
-    private void LeaveRoute(Route route)
+    /// <summary>Removes a lock that has ended; its route may become idle.</summary>
+    public void Unlink(LocalLock removed)
     {
-        route.Locks--;
-        ListIfIdle(route);
+        removed.Detach();
+        locks.Remove(removed);
+        removed.Route.Keepers -= removed.KeepsTree ? 1 : 0;
+        removed.Route.Locks--;
+        ListIfIdle(removed.Route);
     }
 
-    private void ListIfIdle(Route route)
+    public void ListIfIdle(Route route)
     {
         if (route.Locks > 0 || route.IdleNode is { List: not null })
         {
             return;
         }
 
-        route.IdleSince = _now;
+        route.IdleSince = view.Now;
         route.IdleNode ??= new LinkedListNode<Route>(route);
-        _idleRoutes.AddLast(route.IdleNode);
-        Arm(_now + _options.IdleResource);
+        _idle.AddLast(route.IdleNode);
+        view.Arm(view.Now + view.Options.IdleResource);
     }
 
-    private void ForgetIdleRoutes()
+    /// <summary>Drops the routes that have been idle for long enough.</summary>
+    public void ForgetIdle()
     {
-        while (_idleRoutes.First is { } oldest && oldest.Value.IdleSince + _options.IdleResource <= _now)
+        while (_idle.First is { } oldest && oldest.Value.IdleSince + view.Options.IdleResource <= view.Now)
         {
-            _idleRoutes.Remove(oldest);
+            _idle.Remove(oldest);
             if (oldest.Value.LookupUnderWay || oldest.Value.IsPaused)
             {
-                oldest.Value.IdleSince = _now; // the answer concerns this one: see ForgetIdle
-                _idleRoutes.AddLast(oldest);
+                oldest.Value.IdleSince = view.Now; // the answer concerns this one: see IdleResources
+                _idle.AddLast(oldest);
                 continue;
             }
 
-            _locks.RemoveRoute(oldest.Value);
+            locks.RemoveRoute(oldest.Value);
         }
 
-        if (_idleRoutes.First is { } next)
+        if (_idle.First is { } next)
         {
-            Arm(next.Value.IdleSince + _options.IdleResource);
+            view.Arm(next.Value.IdleSince + view.Options.IdleResource);
         }
     }
 
-    private void DropIdleRoutes()
+    /// <summary>Drops all idle routes.</summary>
+    public void DropIdle()
     {
-        foreach (Route unused in _idleRoutes)
+        foreach (Route unused in _idle)
         {
-            _locks.RemoveRoute(unused);
+            locks.RemoveRoute(unused);
         }
 
-        _idleRoutes.Clear();
-    }
-
-    private void LookUp(Route route)
-    {
-        if (route.LookupUnderWay)
-        {
-            return;
-        }
-
-        MemberId directory = DirectoryOf(route.Name);
-        if (directory == Self)
-        {
-            OnMasterIs(route.Name, _directory.FindOrAdd(route.Name, Self), _forgottenTokens);
-            return;
-        }
-
-        route.LookupUnderWay = true;
-        Send(directory, new LockMessageBody.Lookup(route.Name));
-    }
-
-    private void OnMasterIs(ResourceName resource, MemberId master, ulong tokenFloor)
-    {
-        if (master == Self)
-        {
-            // The directory counts on it, whether or not anybody here still wants the resource.
-            _table.RaiseTokenCounter(tokenFloor);
-            if (_arriving.Remove(resource, out ArrivingTree? tree))
-            {
-                TakeTree(resource, tree);
-                return; // a lookup that is under way is answered by itself
-            }
-
-            _table.AddResource(resource);
-            DrainTable();
-        }
-
-        if (!_locks.TryGetRoute(resource, out Route? route))
-        {
-            return;
-        }
-
-        route.LookupUnderWay = false;
-        if (route.Master == MemberId.None && _memberSet.Contains(master))
-        {
-            route.Master = master;
-            route.Since = Generation;
-        }
-
-        ulong[] waiting = [.. route.Waiting];
-        route.Waiting.Clear();
-        if (!IsServing)
-        {
-            return; // asked when the recovery is over
-        }
-
-        foreach (ulong number in waiting)
-        {
-            if (_locks.TryGetValue(number, out LocalLock? local)
-                && local.State == LocalLockState.Asking
-                && local.SentTo == MemberId.None)
-            {
-                Ask(local);
-            }
-        }
+        _idle.Clear();
     }
 }

@@ -1,0 +1,88 @@
+using Cluster.Membership;
+
+namespace Cluster.Locks.Mastering;
+
+/// <summary>
+/// Which member is the directory of a resource, and this member's share of the directory. Each generation builds it again.
+/// </summary>
+internal sealed class ResourceDirectory(LockSpaceView view, ReliableChannel channel)
+{
+    private readonly MasterDirectory _entries = new();
+    private readonly SortedDictionary<MemberId, int> _weights = new() { [view.Self] = view.Options.Weight };
+    private DirectoryShare[] _shares = [];
+
+    public int Count => _entries.Count;
+
+    /// <summary>
+    /// How far the tokens of masters have counted that gave up a resource of this share: the next master of any of them counts on
+    /// from here.
+    /// </summary>
+    public ulong TokenFloor { get; private set; }
+
+    public void BeginGeneration()
+    {
+        _entries.Clear();
+        TokenFloor = 0;
+        foreach (MemberId departed in _weights.Keys.Where(member => !view.IsMember(member)).ToArray())
+        {
+            _weights.Remove(departed);
+        }
+    }
+
+    public void Clear() => _entries.Clear();
+
+    /// <summary>See <see cref="LockSpaceOptions.Weight"/>; null until the member has introduced itself.</summary>
+    public int? WeightOf(MemberId member) => _weights.TryGetValue(member, out int weight) ? weight : null;
+
+    public void SetWeight(MemberId member, int weight) => _weights[member] = weight;
+
+    /// <summary>Divides the directory among the members, once all their weights are known.</summary>
+    public void Divide() => _shares = DirectoryShare.Of(view.MemberIds.Select(member => (member, _weights[member])));
+
+    /// <summary>The member whose share has the resource.</summary>
+    public MemberId MemberFor(ResourceName resource) => Rendezvous.Choose(resource, _shares);
+
+    /// <summary>The master of a resource of this share; if it has none, <paramref name="asker"/> becomes it.</summary>
+    public MemberId FindOrAdd(ResourceName resource, MemberId asker) => _entries.FindOrAdd(resource, asker);
+
+    /// <summary>In a recovery: a member says that it masters a resource of this share.</summary>
+    public void Enter(ResourceName resource, MemberId master)
+    {
+        MemberId known = _entries.FindOrAdd(resource, master);
+        Invariant.Check(known == master, "a resource has one master");
+    }
+
+    public void Remove(ResourceName resource) => _entries.Remove(resource);
+
+    public void ChangeMaster(ResourceName resource, MemberId former, MemberId master)
+    {
+        Invariant.Check(_entries.Find(resource) == former, "only its master gives a tree away");
+        _entries.Change(resource, master);
+    }
+
+    public void ServeLookup(MemberId from, ResourceName resource) =>
+        channel.Send(from, new LockMessageBody.MasterIs(resource, _entries.FindOrAdd(resource, from), TokenFloor));
+
+    public void ServeForget(MemberId master, ResourceName resource, ulong tokens)
+    {
+        if (_entries.Find(resource) == master)
+        {
+            _entries.Remove(resource);
+            TokenFloor = Math.Max(TokenFloor, tokens);
+        }
+    }
+
+    /// <summary>This member has stopped mastering a resource, and its tokens have counted to <paramref name="tokens"/>.</summary>
+    public void GiveBack(ResourceName resource, ulong tokens)
+    {
+        MemberId member = MemberFor(resource);
+        if (member == view.Self)
+        {
+            ServeForget(view.Self, resource, tokens);
+        }
+        else
+        {
+            channel.Send(member, new LockMessageBody.Forget(resource, tokens));
+        }
+    }
+}

@@ -1,0 +1,131 @@
+using Cluster.Membership;
+
+namespace Cluster.Locks.Mastering;
+
+/// <summary>
+/// Hands each message that the channel takes to the part that it concerns. What builds the directory, moves locks or names
+/// masters counts only in its own generation, and is dropped in any other. A user's operation and its answer stay valid across
+/// generations while both ends live: a master that survives keeps its locks.
+/// </summary>
+internal sealed class LockMessageRouter(
+    LockSpaceView view,
+    ReliableChannel channel,
+    AnswerReceiver answers,
+    ResourceMaster master,
+    OperationSender sender,
+    PausedTrees paused,
+    TreeMover mover,
+    DeadlockSearch search,
+    LockSpaceRecovery recovery)
+{
+    public void Receive(MemberId from, in LockMessage message)
+    {
+        if (channel.LinkFrom(from, message.Generation) is not { } link)
+        {
+            return;
+        }
+
+        if (channel.TakeAcknowledgement(link, message.Acknowledged))
+        {
+            sender.LetGo(link);
+        }
+
+        if (message.Body is null || !channel.TryTake(link, message, out bool isEarly))
+        {
+            return;
+        }
+
+        if (!isEarly)
+        {
+            Dispatch(from, message.Generation, message.Body);
+        }
+
+        channel.CountTaken(link);
+    }
+
+    /// <summary>Dispatches the messages that have waited for the start of this generation.</summary>
+    public void DispatchEarly()
+    {
+        foreach (MemberId peer in view.Peers)
+        {
+            while (channel.TryTakeEarly(peer, out LockMessage message))
+            {
+                Dispatch(peer, message.Generation, message.Body!);
+            }
+        }
+    }
+
+    private void Dispatch(MemberId from, Generation generation, LockMessageBody body)
+    {
+        bool current = generation == view.Generation;
+        switch (body)
+        {
+            case LockMessageBody.Completed completed:
+                OnCompleted(from, generation, completed);
+                break;
+            case LockMessageBody.Blocking blocking:
+                answers.OnBlocking(blocking.Number, blocking.BlockedMode);
+                break;
+            case LockMessageBody.NotMaster refused:
+                answers.OnNotMaster(from, refused.Number, refused.Operation);
+                break;
+            case LockMessageBody.MasterIs found when current:
+                sender.OnMasterIs(found.Resource, found.Master, found.TokenFloor);
+                break;
+            case LockMessageBody.Mastered mastered when current:
+                recovery.OnMastered(from, mastered.Resources);
+                break;
+            case LockMessageBody.Holding holding when current:
+                recovery.OnHolding(from, holding.Locks);
+                break;
+            case LockMessageBody.PhaseDone done when current:
+                recovery.OnPhaseDone(from, done);
+                break;
+            case LockMessageBody.Request or LockMessageBody.Convert or LockMessageBody.Cancel or LockMessageBody.Unlock:
+                master.ServeOrDefer(from, body);
+                break;
+            case LockMessageBody.Probe or LockMessageBody.Confirm when current:
+                search.Receive(body);
+                break;
+            case LockMessageBody.Lookup or LockMessageBody.Forget or LockMessageBody.Paused or LockMessageBody.TakeOver
+                when current:
+                master.ServeOrDefer(from, body);
+                break;
+            case LockMessageBody.Pause pause when current:
+                paused.OnPause(from, pause);
+                break;
+            case LockMessageBody.TreeBlock block when current:
+                mover.OnTreeBlock(block);
+                break;
+            case LockMessageBody.TreeEnd end when current:
+                mover.OnTreeEnd(from, end);
+                break;
+            case LockMessageBody.Moved moved when current:
+                mover.OnMoved(from, moved.Resource);
+                break;
+            case LockMessageBody.Unsettled unsettled when current:
+                recovery.OnUnsettled(unsettled.Resources);
+                break;
+            case LockMessageBody.Introduction introduction:
+                recovery.OnIntroduction(from, introduction);
+                break;
+            default:
+                break; // of a generation that is over
+        }
+    }
+
+    private void OnCompleted(MemberId from, Generation generation, LockMessageBody.Completed completed)
+    {
+        var id = new LockId(view.Self, completed.Number);
+        var completion = new LockCompletion(
+            id, completed.Operation, completed.Status, completed.Mode, completed.Token, completed.Demoted)
+        {
+            ValueSequence = completed.ValueSequence,
+            ValueNotValid = completed.ValueNotValid,
+        };
+        if (!answers.TryComplete(from, generation, completion, completed.Value, completed.Deadlock))
+        {
+            channel.Send(from, new LockMessageBody.Unlock(completed.Number));
+        }
+    }
+}

@@ -1,0 +1,90 @@
+using Cluster.Membership;
+
+namespace Cluster.Locks.Mastering;
+
+/// <summary>What members report after each phase of a recovery, and which masters have therefore kept their locks.</summary>
+internal sealed class RecoveryPeers(LockSpaceView view)
+{
+    private readonly SortedDictionary<MemberId, Progress> _peers = [];
+
+    // The generation since which this member has not dropped what it masters.
+    private Generation _masteringSince;
+
+    /// <summary>No peer has done a phase of the new generation. Returns the peers that this member has not met before.</summary>
+    public List<MemberId> BeginGeneration()
+    {
+        foreach (MemberId departed in _peers.Keys.Where(peer => !view.IsMember(peer)).ToArray())
+        {
+            _peers.Remove(departed);
+        }
+
+        List<MemberId> newcomers = [];
+        foreach (MemberId peer in view.Peers)
+        {
+            if (_peers.TryGetValue(peer, out Progress? known))
+            {
+                known.Done = RecoveryPhase.None;
+            }
+            else
+            {
+                _peers.Add(peer, new Progress());
+                newcomers.Add(peer);
+            }
+        }
+
+        return newcomers;
+    }
+
+    /// <summary>This member masters nothing that was granted up to the current generation.</summary>
+    public void NoteOwnLocksDropped() => _masteringSince = view.Generation.Next;
+
+    public LockMessageBody.PhaseDone OwnPhaseDone(RecoveryPhase phase) =>
+        new(phase, view.LastCompleted, _masteringSince, view.Options.ValueBlockSize);
+
+    /// <summary>False when the peer's value blocks have another size: then its phase does not count as done.</summary>
+    public bool TryRecord(MemberId peer, LockMessageBody.PhaseDone done)
+    {
+        Progress progress = _peers[peer];
+        progress.ValueBlockSize = done.ValueBlockSize;
+        if (done.ValueBlockSize != view.Options.ValueBlockSize)
+        {
+            return false;
+        }
+
+        progress.Done = done.Phase;
+        progress.LastCompleted = done.LastCompleted;
+        progress.MasteringSince = done.MasteringSince;
+        return true;
+    }
+
+    public bool HasDone(MemberId peer, RecoveryPhase phase) => _peers[peer].Done >= phase;
+
+    /// <summary>The size of the peer's value blocks, if it is known to differ from this member's.</summary>
+    public int? OtherValueBlockSize(MemberId peer) =>
+        _peers[peer].ValueBlockSize is var size && size != 0 && size != view.Options.ValueBlockSize ? size : null;
+
+    /// <summary>True when the master is in order and has what it granted, or adopted, in that generation.</summary>
+    public bool HasKeptLocks(MemberId master, Generation granted)
+    {
+        bool serves = view.Options.Policy == MasteringPolicy.Directory || master == view.Server;
+        Generation completed = view.LastCompleted;
+        Generation since = _masteringSince;
+        if (_peers.TryGetValue(master, out Progress? peer))
+        {
+            completed = peer.LastCompleted;
+            since = peer.MasteringSince;
+        }
+
+        return view.IsMember(master) && serves && since <= granted && granted <= completed;
+    }
+
+    private sealed class Progress
+    {
+        public RecoveryPhase Done;
+        public Generation LastCompleted;
+        public Generation MasteringSince;
+
+        /// <summary>0 until the peer has reported it.</summary>
+        public int ValueBlockSize;
+    }
+}

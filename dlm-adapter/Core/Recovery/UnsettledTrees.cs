@@ -1,0 +1,64 @@
+namespace Cluster.Locks.Mastering;
+
+/// <summary>
+/// Trees whose move a new generation has cut short, so that no member can say who masters them. Every master drops them, and
+/// their holders rebuild them. They are kept until a recovery is completed: in one that was broken off, some members may have
+/// heard of them and others not.
+/// </summary>
+internal sealed class UnsettledTrees(LockSpaceView view, LockTable table, ReliableChannel channel, ResourceDirectory directory)
+{
+    private readonly SortedSet<ResourceName> _roots = [];
+
+    public bool Contains(ResourceName root) => _roots.Count > 0 && _roots.Contains(root);
+
+    public void Clear() => _roots.Clear();
+
+    /// <summary>Adds the moves that this member knows of, and drops all unsettled trees from the table.</summary>
+    public void BeginGeneration(IEnumerable<ResourceName> moving)
+    {
+        _roots.UnionWith(moving);
+        foreach (ResourceName root in _roots)
+        {
+            table.DropTree(root);
+        }
+    }
+
+    /// <summary>Adds the moves that another member knows of.</summary>
+    public void Learn(IReadOnlyList<ResourceName> roots)
+    {
+        foreach (ResourceName root in roots)
+        {
+            // Once: what is here afterwards comes from its holders.
+            if (_roots.Add(root))
+            {
+                table.DropTree(root);
+                directory.Remove(root);
+            }
+        }
+    }
+
+    public void TellPeers()
+    {
+        if (view.Mutated(LockSpaceMutations.ForgetMoves))
+        {
+            return;
+        }
+
+        foreach (ResourceName[] batch in _roots.Chunk(view.Options.BatchSize))
+        {
+            channel.SendToPeers(new LockMessageBody.Unsettled(batch));
+        }
+    }
+
+    /// <summary>A tree's new master may hear of it from a third member only after the first holder has sent its locks.</summary>
+    public void TellNewMasters()
+    {
+        foreach (ResourceName root in _roots)
+        {
+            if (directory.MemberFor(root) is var master && master != view.Self)
+            {
+                channel.Send(master, new LockMessageBody.Unsettled([root]));
+            }
+        }
+    }
+}
