@@ -41,6 +41,13 @@ public sealed partial class LockSpaceCore
     /// <summary>Adds the locks that must change before one that waits can be granted.</summary>
     public void CopyBlockers(LockId waiter, List<LockId> into) => _table.CopyBlockers(waiter, into);
 
+    /// <summary>
+    /// The members that hold this one up, as of the latest input. Departed members are never named, and none is after the end.
+    /// Time counts only while <see cref="Tick"/> is called when <see cref="NextTick"/> is due: a gap of more than 1 s between two
+    /// ticks restarts every count.
+    /// </summary>
+    public StalledPeers FindStalledPeers() => State == LockSpaceState.Ended ? StalledPeers.None : _watch.FindStalled();
+
     /// <summary>For people: what stands between now and granting; empty when nothing does.</summary>
     public string WaitsFor(MonotonicTime now) => State switch
     {

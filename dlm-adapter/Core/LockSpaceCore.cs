@@ -30,6 +30,7 @@ public sealed partial class LockSpaceCore
     private readonly DeadlockSearch _search;
     private readonly LockSpaceRecovery _recovery;
     private readonly LockMessageRouter _router;
+    private readonly PeerWatch _watch;
 
     /// <summary>Makes a member that waits for its first start.</summary>
     /// <exception cref="ArgumentException">An option is out of its bounds.</exception>
@@ -67,6 +68,7 @@ public sealed partial class LockSpaceCore
         var remastering = new Remastering(_view, _table, locks, _routes, _channel, _directory, peers, unsettled);
         _recovery = new LockSpaceRecovery(_view, _table, _channel, _directory, _master, _sender, peers, unsettled, remastering);
         _router = new LockMessageRouter(_view, _channel, _answers, _master, _sender, paused, _mover, _search, _recovery);
+        _watch = new PeerWatch(_view, _channel, _recovery);
     }
 
     /// <summary>What the shell has to do. Filled by every input; cleared by the shell.</summary>
@@ -101,7 +103,7 @@ public sealed partial class LockSpaceCore
     /// Everything else goes on, unless this generation itself was not recovered yet.
     /// </summary>
     /// <param name="generation">The generation that ends; one that is already over is ignored.</param>
-    /// <param name="departed">Who is gone or leaving; for <see cref="WaitsFor"/>.</param>
+    /// <param name="departed">Who is gone or leaving; for <see cref="WaitsFor"/> and <see cref="FindStalledPeers"/>.</param>
     /// <param name="now">The time.</param>
     public void Stop(Generation generation, IReadOnlyList<MemberId> departed, MonotonicTime now)
     {
@@ -112,6 +114,7 @@ public sealed partial class LockSpaceCore
 
         Enter(now);
         _recovery.NoteDeparted(departed);
+        _watch.NoteDeparted(departed);
         if (_view.Mutated(LockSpaceMutations.RecoverAtStop) && State == LockSpaceState.Granting)
         {
             _table.PurgeOwners(member => departed.Contains(member));
@@ -151,6 +154,7 @@ public sealed partial class LockSpaceCore
         _directory.BeginGeneration();
         _answers.BeginGeneration();
         _search.BeginGeneration();
+        _watch.BeginGeneration();
         _router.DispatchEarly();
         _recovery.PassBarriers();
         EndIfUnfit();
@@ -165,7 +169,10 @@ public sealed partial class LockSpaceCore
         Enter(now);
     }
 
-    /// <summary>Time passes: acknowledgements, repeats, unused resources, searches for deadlocks, and what a renewed lease set free.</summary>
+    /// <summary>
+    /// Time passes: acknowledgements, repeats, heartbeats, unused resources, searches for deadlocks, and what a renewed lease set
+    /// free.
+    /// </summary>
     public void Tick(MonotonicTime now)
     {
         if (State == LockSpaceState.Ended)
@@ -177,6 +184,7 @@ public sealed partial class LockSpaceCore
         Enter(now);
         _search.Tick();
         _mover.Tick();
+        _watch.Tick();
         _channel.Tick();
         _sender.AskAgain(_answers.TakeRefused());
         _idle.GiveBack();

@@ -61,4 +61,13 @@ public enum LockSpaceMutations
 
     /// <summary>Do not tell a new master which locks are sub-locks.</summary>
     ForgetParents = 1 << 18,
+
+    /// <summary>Count this member's own pause as the others' silence (L3).</summary>
+    CountOwnPause = 1 << 19,
+
+    /// <summary>Report members that have departed as unreachable (L3).</summary>
+    WatchDeparted = 1 << 20,
+
+    /// <summary>Send no heartbeat on an idle link (L4).</summary>
+    NoHeartbeats = 1 << 21,
 }

@@ -112,7 +112,10 @@ public abstract record LockMessageBody
     /// <summary>To who has paused: I am the master now, or still.</summary>
     public sealed record Moved(ResourceName Resource) : LockMessageBody;
 
-    /// <summary>Recovery, to a member that does not know the sender: who it is. See <see cref="LockSpaceOptions.Weight"/>.</summary>
+    /// <summary>
+    /// Recovery, to a member that does not know the sender: who it is. See <see cref="LockSpaceOptions.Weight"/>. Repeated as the
+    /// heartbeat of an idle link.
+    /// </summary>
     public sealed record Introduction(int Weight) : LockMessageBody;
 
     /// <summary>

@@ -35,7 +35,7 @@ internal sealed class PeerLink(MemberId peer)
     /// <summary>After a timeout: the last message that was sent again while others behind it wait for their turn; 0 when none do.</summary>
     public ulong ResentTo;
 
-    /// <summary>Since when the peer has taken nothing; counts while something is in <see cref="Outbox"/>.</summary>
+    /// <summary>When the peer last acknowledged something, or, if that is later, when <see cref="Outbox"/> began to fill.</summary>
     public MonotonicTime SilentSince;
 
     /// <summary>Drops what the peer has taken; true when that was something.</summary>

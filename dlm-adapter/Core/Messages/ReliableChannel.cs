@@ -202,9 +202,17 @@ internal sealed class ReliableChannel(LockSpaceView view)
         }
     }
 
+    /// <summary>Since when the peer owes an acknowledgement and has sent none; null while it owes none.</summary>
+    public MonotonicTime? SilentSince(MemberId peer) =>
+        _links.TryGetValue(peer, out PeerLink? link) && link.Outbox.Count > 0 ? link.SilentSince : null;
+
+    /// <summary>When the peer acknowledged the last message that it was sent; null while it owes an acknowledgement.</summary>
+    public MonotonicTime? IdleSince(MemberId peer) =>
+        _links.TryGetValue(peer, out PeerLink? link) && link.Outbox.Count == 0 ? link.SilentSince : null;
+
     public string DescribeSilent(MonotonicTime now) => string.Join(
         "; ",
-        view.Members.Where(member => _links.TryGetValue(member.Id, out PeerLink? link) && link.Outbox.Count > 0 && now - link.SilentSince >= SilenceWorthTelling)
+        view.Members.Where(member => now - SilentSince(member.Id) >= SilenceWorthTelling)
             .Select(member => $"an answer of {member.Id} on {member.NodeName}, which is silent for {(int)(now - _links[member.Id].SilentSince).TotalSeconds} s"));
 
     private bool HasRoom(PeerLink link) => link.Outbox.Count < view.Options.MaxUnacknowledged;

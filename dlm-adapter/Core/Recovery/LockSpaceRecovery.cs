@@ -1,3 +1,4 @@
+using Cluster.Consensus;
 using Cluster.Membership;
 
 namespace Cluster.Locks.Mastering;
@@ -33,6 +34,7 @@ internal sealed class LockSpaceRecovery(
     Remastering remastering)
 {
     private RecoveryPhase _phase;
+    private MonotonicTime _phaseSince;
     private MemberId[] _departed = [];
 
     /// <summary>Why this member can't be one; null while it can.</summary>
@@ -46,7 +48,7 @@ internal sealed class LockSpaceRecovery(
     public void BeginGeneration()
     {
         _departed = [];
-        _phase = RecoveryPhase.Introduction;
+        BeginPhase(RecoveryPhase.Introduction);
         foreach (MemberId newcomer in peers.BeginGeneration())
         {
             channel.Send(newcomer, new LockMessageBody.Introduction(view.Options.Weight));
@@ -72,6 +74,11 @@ internal sealed class LockSpaceRecovery(
 
     public void OnIntroduction(MemberId from, LockMessageBody.Introduction introduction)
     {
+        if (directory.WeightOf(from) is not null)
+        {
+            return; // a heartbeat, which the channel acknowledges
+        }
+
         directory.SetWeight(from, introduction.Weight);
 
         // It listens only since its join was answered. What was sent to it before is lost, and it refuses everything behind that.
@@ -143,7 +150,7 @@ internal sealed class LockSpaceRecovery(
     {
         if (_phase == RecoveryPhase.Introduction && AllHaveDone())
         {
-            _phase = RecoveryPhase.Directory;
+            BeginPhase(RecoveryPhase.Directory);
             directory.Divide();
             unsettled.TellPeers();
             TellDirectory();
@@ -152,7 +159,7 @@ internal sealed class LockSpaceRecovery(
 
         if (_phase == RecoveryPhase.Directory && AllHaveDone())
         {
-            _phase = RecoveryPhase.Locks;
+            BeginPhase(RecoveryPhase.Locks);
             unsettled.TellNewMasters();
             remastering.TellMasters();
             channel.SendToPeers(peers.OwnPhaseDone(_phase));
@@ -164,6 +171,9 @@ internal sealed class LockSpaceRecovery(
             Complete();
         }
     }
+
+    /// <summary>Since when the current phase waits for the peer's part; null when it does not.</summary>
+    public MonotonicTime? AwaitedSince(MemberId peer) => IsRecovering && !HasDone(peer) ? _phaseSince : null;
 
     public string DescribeBarrier()
     {
@@ -189,6 +199,12 @@ internal sealed class LockSpaceRecovery(
     private string DescribeMissing(GroupMember member) => peers.OtherValueBlockSize(member.Id) is { } size
         ? $"{Describe(member)} (which has to leave: its value blocks have {size} bytes, not {view.Options.ValueBlockSize})"
         : Describe(member);
+
+    private void BeginPhase(RecoveryPhase phase)
+    {
+        _phase = phase;
+        _phaseSince = view.Now;
+    }
 
     // Its part of the current phase has arrived.
     private bool HasDone(MemberId peer) =>

@@ -35,6 +35,8 @@ internal sealed class LockSpaceDriver
     /// <summary>Messages with a body, in the order in which they were sent.</summary>
     public List<(ulong From, ulong To, LockMessageBody Body)> Sent { get; } = [];
 
+    public IEnumerable<ulong> Members => _cores.Keys;
+
     public LockSpaceCore this[ulong member] => _cores[member];
 
     public static GroupMember MemberOf(ulong id, int slot) =>
