@@ -89,6 +89,7 @@ internal sealed partial class SimulatedSpace
         _members.RemoveAll(m => m.IsDeclaredDown);
         _linkList.RemoveAll(link => link.Low.IsDeclaredDown || link.High.IsDeclaredDown);
         _generation = _generation.Next;
+        Stalls.GenerationStarted(_now);
         _isStopped = false;
         _current = next;
         _log.Add(new GroupEntry(_generation, [.. next.Select(m => m.Member)], [.. departed.Select(m => m.Member)]));
