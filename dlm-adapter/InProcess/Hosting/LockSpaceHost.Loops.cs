@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Cluster.Client;
 using Cluster.Membership;
 using Microsoft.Extensions.Logging;
@@ -11,12 +12,14 @@ internal sealed partial class LockSpaceHost
 {
     // Short against the cores' own times (an acknowledgement waits 20 ms); a renewed lease is seen this much later at most.
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan AcknowledgeTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan AcknowledgePause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LeaveTimeout = TimeSpan.FromSeconds(10);
 
     private readonly CancellationTokenSource _stop = new();
     private readonly TaskCompletionSource _unused = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _outOfGroup = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task _loops = Task.CompletedTask;
     private int _disposed;
 
@@ -37,7 +40,7 @@ internal sealed partial class LockSpaceHost
         {
             // Leaves unless that was done; after the end of an incarnation it tells the daemon that nothing acts for the old one
             // any more.
-            await _group.DisposeAsync().AsTask().WaitAsync(LeaveTimeout).ConfigureAwait(false);
+            await DisposeGroupAsync().WaitAsync(LeaveTimeout).ConfigureAwait(false);
         }
         catch (Exception e)
         {
@@ -47,12 +50,35 @@ internal sealed partial class LockSpaceHost
         _stop.Dispose();
     }
 
-    private void Start() => _loops = Task.WhenAll(
-        Task.Run(() => GuardAsync(FollowGroupAsync)),
-        Task.Run(() => GuardAsync(AcknowledgeAsync)),
-        Task.Run(() => GuardAsync(LeaveWhenUnfitAsync)),
-        Task.Run(() => GuardAsync(FollowNodeAsync)),
-        Task.Run(() => GuardAsync(TickAsync)));
+    private async Task DisposeGroupAsync()
+    {
+        try
+        {
+            await _group.DisposeAsync().ConfigureAwait(false);
+        }
+        finally
+        {
+            _outOfGroup.TrySetResult();
+        }
+    }
+
+    private void Start()
+    {
+        Task ticking = Task.Run(() => GuardAsync(TickAsync));
+        _loops = Task.WhenAll(
+            Task.Run(() => GuardAsync(FollowGroupAsync)),
+            Task.Run(() => GuardAsync(AcknowledgeAsync)),
+            Task.Run(() => GuardAsync(async stop =>
+            {
+                await LeaveWhenUnfitAsync(stop).ConfigureAwait(false);
+                _outOfGroup.TrySetResult();
+            })),
+            Task.Run(() => GuardAsync(FollowNodeAsync)),
+            ticking);
+
+        // Not one of the loops: they are stopped before the member leaves, and leaving may have to wait for quorum.
+        _ = ReportUntilLeftAsync(ticking);
+    }
 
     private async Task GuardAsync(Func<CancellationToken, Task> loop)
     {
@@ -150,6 +176,7 @@ internal sealed partial class LockSpaceHost
     private async Task TickAsync(CancellationToken stop)
     {
         using PeriodicTimer timer = new(TickInterval);
+        long reportedAt = Stopwatch.GetTimestamp();
         while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false))
         {
             lock (_gate)
@@ -169,7 +196,36 @@ internal sealed partial class LockSpaceHost
                 });
                 _port.Flush(now: false); // of messages whose connection ended before it was told that it had caught up
             }
+
+            if (Stopwatch.GetElapsedTime(reportedAt) >= ReportInterval)
+            {
+                reportedAt = Stopwatch.GetTimestamp();
+                ReportHealth();
+            }
         }
+    }
+
+    // A member whose space has ended is not hung, though it stays in the group until its users have given up their locks.
+    private async Task ReportUntilLeftAsync(Task ticking)
+    {
+        await ticking.ConfigureAwait(false);
+        while (!_outOfGroup.Task.IsCompleted)
+        {
+            ReportHealth();
+            await _outOfGroup.Task.WaitAsync(ReportInterval).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    // Needs the gate, so that a member whose gate is stuck stops reporting and its daemon records it as hung.
+    private void ReportHealth()
+    {
+        Mastering.StalledPeers stalled;
+        lock (_gate)
+        {
+            stalled = _ended ? Mastering.StalledPeers.None : _core.FindStalledPeers();
+        }
+
+        _group.Report(new MemberReport(stalled.Unreachable, stalled.Awaited));
     }
 
     [LoggerMessage(
