@@ -15,7 +15,9 @@ internal sealed class ReliableChannel(LockSpaceView view)
     // Members acknowledge what they get within milliseconds.
     private static readonly TimeSpan SilenceWorthTelling = TimeSpan.FromSeconds(1);
 
-    private readonly SortedDictionary<MemberId, PeerLink> _links = [];
+    // Every message looks its link up in the first. The second has the same links ordered by peer, for going through them.
+    private readonly Dictionary<MemberId, PeerLink> _links = [];
+    private readonly List<PeerLink> _ordered = [];
 
     public long MessagesSent { get; private set; }
 
@@ -24,13 +26,14 @@ internal sealed class ReliableChannel(LockSpaceView view)
     /// <summary>Drops the links of departed members, and makes those of new ones.</summary>
     public void BeginGeneration()
     {
-        foreach (PeerLink link in _links.Values.ToArray())
+        foreach (PeerLink link in _ordered.ToArray())
         {
             // Who has sent something of a later generation is no departed member but one that joins then.
             bool joinsLater = link.Early.TryPeek(out LockMessage early) && early.Generation > view.Generation;
             if (!view.IsMember(link.Peer) && !joinsLater)
             {
                 _links.Remove(link.Peer);
+                _ordered.Remove(link);
             }
         }
 
@@ -42,12 +45,16 @@ internal sealed class ReliableChannel(LockSpaceView view)
             }
             else
             {
-                _links.Add(peer, new PeerLink(peer));
+                AddLink(peer);
             }
         }
     }
 
-    public void Clear() => _links.Clear();
+    public void Clear()
+    {
+        _links.Clear();
+        _ordered.Clear();
+    }
 
     public void Send(MemberId to, LockMessageBody body)
     {
@@ -115,8 +122,7 @@ internal sealed class ReliableChannel(LockSpaceView view)
                 return null; // a departed member's: too late
             }
 
-            link = new PeerLink(from);
-            _links.Add(from, link);
+            link = AddLink(from);
         }
 
         return link;
@@ -178,7 +184,7 @@ internal sealed class ReliableChannel(LockSpaceView view)
 
     public void Tick()
     {
-        foreach (PeerLink link in _links.Values)
+        foreach (PeerLink link in _ordered)
         {
             if (link.Outbox.Count > 0 && view.Now >= link.ResendAt)
             {
@@ -214,6 +220,14 @@ internal sealed class ReliableChannel(LockSpaceView view)
         "; ",
         view.Members.Where(member => now - SilentSince(member.Id) >= SilenceWorthTelling)
             .Select(member => $"an answer of {member.Id} on {member.NodeName}, which is silent for {(int)(now - _links[member.Id].SilentSince).TotalSeconds} s"));
+
+    private PeerLink AddLink(MemberId peer)
+    {
+        var link = new PeerLink(peer);
+        _links.Add(peer, link);
+        _ordered.Insert(_ordered.FindLastIndex(other => other.Peer < peer) + 1, link);
+        return link;
+    }
 
     private bool HasRoom(PeerLink link) => link.Outbox.Count < view.Options.MaxUnacknowledged;
 
