@@ -7,8 +7,8 @@ namespace Cluster.Locks.Contract;
 /// threads.
 /// </summary>
 /// <remarks>
-/// Through lockd the first two have a limit: when that server ends and its clients live on, they have a short time to stop (<see cref="Lost"/>). Others
-/// get their locks after it even if a client was stopped meanwhile and has not noticed; then only the token tells.
+/// Through lockd the holder is the client process: when that server ends, others get the locks only after the client has disposed
+/// them, its process has ended, or its node is fenced.
 /// </remarks>
 public interface ILockSpace : IAsyncDisposable
 {
@@ -20,8 +20,8 @@ public interface ILockSpace : IAsyncDisposable
 
     /// <summary>
     /// Signalled once, when everything held through this object is lost: the node's incarnation ended or the connection to the
-    /// lock server broke. The holder must stop to act on its locks and dispose them: others get them then, if the node is not fenced before. Who holds
-    /// them through lockd has 2 s for that, unless lockd is set otherwise. To go on, dispose this object too, and join again. <see cref="LostReason"/>
+    /// lock server broke. The holder must stop to act on its locks and dispose them: others get them then, if the node is not fenced before. lockd's
+    /// option --late-holder may limit the time for that. To go on, dispose this object too, and join again. <see cref="LostReason"/>
     /// says why it is over.
     /// </summary>
     CancellationToken Lost { get; }
@@ -56,6 +56,7 @@ public interface ILockSpace : IAsyncDisposable
     /// It waited for somebody who waits for a lock with the same <see cref="LockRequestOptions.Owner"/>.
     /// </exception>
     /// <exception cref="OrphanNotFoundException">Asked with <see cref="LockFlags.Orphan"/>, and there is none.</exception>
+    /// <exception cref="LockRefusedException">lockd has reached a limit, or could not register this process.</exception>
     /// <exception cref="LockLostException">The space is over.</exception>
     /// <exception cref="OperationCanceledException">Given up.</exception>
     ValueTask<HeldLock> LockAsync(

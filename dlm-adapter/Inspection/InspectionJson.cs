@@ -13,4 +13,6 @@ namespace Cluster.Locks.Inspection;
 [JsonSerializable(typeof(LockMemberReport))]
 [JsonSerializable(typeof(ResourcePage))]
 [JsonSerializable(typeof(PurgeReport))]
+[JsonSerializable(typeof(LockProcessReport))]
+[JsonSerializable(typeof(EndedSessionsReport))]
 public sealed partial class InspectionJson : JsonSerializerContext;

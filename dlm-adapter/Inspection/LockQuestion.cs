@@ -8,14 +8,23 @@ public sealed record LockQuestion
     /// <summary>The most resources in one answer.</summary>
     public const int MostResources = 500;
 
+    /// <summary>The most <see cref="Locks"/> in one question.</summary>
+    public const int MaxLocks = 2000;
+
     /// <summary>What is asked for.</summary>
     public required LockTopic Topic { get; init; }
 
     /// <summary>Only the resource of this name.</summary>
     public string? Name { get; init; }
 
-    /// <summary>For <see cref="LockTopic.PurgeOrphans"/> and <see cref="LockTopic.CountOrphans"/>: only what was this process's; null: anybody's.</summary>
+    /// <summary>For orders about orphans and sessions: only those of this process. Null: all orphans, but no session.</summary>
     public int? Process { get; init; }
+
+    /// <summary>For orders about sessions: only the session with this number; null: all sessions of the process.</summary>
+    public ulong? Session { get; init; }
+
+    /// <summary>For <see cref="LockTopic.Processes"/>: the ids of the locks.</summary>
+    public IReadOnlyList<string>? Locks { get; init; }
 
     /// <summary>For <see cref="LockTopic.Resources"/>: which of them.</summary>
     public ResourceFilter Filter { get; init; }

@@ -9,6 +9,12 @@ public sealed record LockReport
     /// <summary>The member whose user holds or wants it.</summary>
     public required ulong Member { get; init; }
 
+    /// <summary>The node of that member; absent if the member has left the group.</summary>
+    public string? Node { get; init; }
+
+    /// <summary>The process that holds or wants it; absent if its member did not name one, as release 0.6.0 does not.</summary>
+    public LockProcess? Process { get; init; }
+
     /// <summary><c>granted</c>, <c>converting</c> or <c>waiting</c>.</summary>
     public required string State { get; init; }
 

@@ -14,4 +14,13 @@ public enum LockTopic
 
     /// <summary>How many orphans such an order would give up. Answered by a <see cref="PurgeReport"/>.</summary>
     CountOrphans,
+
+    /// <summary>The processes behind some of its own locks. Answered by a <see cref="LockProcessReport"/>.</summary>
+    Processes,
+
+    /// <summary>An order: end sessions of a client process. Answered by an <see cref="EndedSessionsReport"/>.</summary>
+    EndSessions,
+
+    /// <summary>Which sessions such an order would end. Answered by an <see cref="EndedSessionsReport"/>.</summary>
+    CountSessions,
 }

@@ -8,4 +8,5 @@ internal enum LockFailure
     Deadlock,
     Invalid,
     NotFound,
+    Refused,
 }

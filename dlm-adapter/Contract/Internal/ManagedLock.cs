@@ -277,6 +277,7 @@ internal abstract partial class ManagedLock : HeldLock
         LockFailure.Deadlock => new LockDeadlockException(
             $"conversion to {operation.Mode} on '{Resource}': another holder waits for the mode held here; "
             + "release or convert down, then try again"),
+        LockFailure.Refused => new LockRefusedException($"{operation.Mode} on '{Resource}' was refused: {text}"),
         LockFailure.Invalid => new ArgumentException($"{operation.Mode} on '{Resource}': {text}"),
         _ => new LockReleasedException($"{operation.Mode} on '{Resource}': the manager does not know the lock{Suffix(text)}"),
     };

@@ -1,4 +1,5 @@
 using Cluster.Locks.Contract;
+using Cluster.Locks.Inspection;
 
 namespace Cluster.Locks.Hosting;
 
@@ -31,6 +32,10 @@ internal abstract class HostedLock
 
     /// <summary>Its sub-locks, unless there never were any; the host's.</summary>
     internal HashSet<HostedLock>? SubLocks { get; set; }
+
+    /// <summary>The process behind the lock, for operators. Called without the gate.</summary>
+    internal virtual LockProcess DescribeProcess() =>
+        new() { Id = Environment.ProcessId, Command = AppDomain.CurrentDomain.FriendlyName };
 
     /// <summary>A request or conversion was granted.</summary>
     protected internal abstract void OnGranted(LockGrant held);

@@ -1,4 +1,5 @@
 using Cluster.Locks.Contract;
+using Cluster.Locks.Inspection;
 
 namespace Cluster.Locks.Hosting;
 
@@ -7,6 +8,8 @@ internal sealed class HostedOrphan(int formerProcess) : HostedLock
 {
     /// <summary>The process whose lock it was.</summary>
     public int FormerProcess { get; } = formerProcess;
+
+    internal override LockProcess DescribeProcess() => new() { Id = FormerProcess, Gone = true };
 
     protected internal override void OnGranted(LockGrant held)
     {

@@ -21,6 +21,9 @@ internal sealed partial class LockSpaceHost
             LockTopic.Member => JsonSerializer.Serialize(ReportMember(), InspectionJson.Default.LockMemberReport),
             LockTopic.PurgeOrphans => JsonSerializer.Serialize(new PurgeReport(PurgeOrphans(question.Name, question.Process)), InspectionJson.Default.PurgeReport),
             LockTopic.CountOrphans => JsonSerializer.Serialize(new PurgeReport(CountOrphans(question.Name, question.Process)), InspectionJson.Default.PurgeReport),
+            LockTopic.Processes => JsonSerializer.Serialize(ReportProcesses(question.Locks ?? []), InspectionJson.Default.LockProcessReport),
+            LockTopic.EndSessions or LockTopic.CountSessions => JsonSerializer.Serialize(
+                EndSessions?.Invoke(question) ?? new EndedSessionsReport { Ended = 0, Held = 0 }, InspectionJson.Default.EndedSessionsReport),
             _ => JsonSerializer.Serialize(ReportResources(question), InspectionJson.Default.ResourcePage),
         };
     }

@@ -7,8 +7,8 @@ namespace Cluster.Locks.UserSpace.Client;
 
 /// <summary>
 /// One session with the lockd of this node in one lock space. When the connection breaks, all that was held is lost (<see
-/// cref="Lost"/>); lockd keeps it from others until this process has ended or its user disposed the client in order. When lockd itself ends, it does so for
-/// a short time only. There is no way back into a broken session: dispose the client and connect again.
+/// cref="Lost"/>). Others get it only when its user has disposed the locks or the client, or this process has ended; that holds
+/// when lockd itself ends, too. There is no way back into a broken session: dispose the client and connect again.
 /// </summary>
 public sealed partial class LockdClient : ILockSpace
 {
@@ -21,13 +21,20 @@ public sealed partial class LockdClient : ILockSpace
     private readonly NoticeDispatcher _notices;
     private readonly Task _reading;
     private long _lastNumber;
-    private int _disposed;
 
     private LockdClient(
-        string space, int valueBlockSize, Socket socket, MessageConnection<ClientMessage, ServerMessage> connection, LockdClientOptions options)
+        string socketPath,
+        string space,
+        Welcome welcome,
+        Socket socket,
+        MessageConnection<ClientMessage, ServerMessage> connection,
+        LockdClientOptions options)
     {
         Name = space;
-        ValueBlockSize = valueBlockSize;
+        ValueBlockSize = (int)welcome.ValueBlockSize;
+        _socketPath = socketPath;
+        _session = welcome.Session;
+        _release = HolderRelease.Open(welcome);
         _socket = socket;
         _connection = connection;
         Owner = options.Owner;
@@ -71,7 +78,8 @@ public sealed partial class LockdClient : ILockSpace
             await socket.ConnectAsync(new UnixDomainSocketEndPoint(socketPath), deadline.Token).ConfigureAwait(false);
             connection = new MessageConnection<ClientMessage, ServerMessage>(
                 new NetworkStream(socket, ownsSocket: true), ServerMessage.Parser);
-            connection.TrySend(new ClientMessage { Hello = new Hello { Version = LockdProtocol.Version, Space = space } });
+            Hello hello = new() { Version = LockdProtocol.Version, Space = space, ConfirmGoodbye = true };
+            connection.TrySend(new ClientMessage { Hello = hello });
             ServerMessage answer = await connection.ReceiveAsync(deadline.Token).ConfigureAwait(false);
             if (answer.KindCase != ServerMessage.KindOneofCase.Welcome)
             {
@@ -80,7 +88,7 @@ public sealed partial class LockdClient : ILockSpace
             }
 
             connected = true;
-            return new LockdClient(space, (int)answer.Welcome.ValueBlockSize, socket, connection, options);
+            return new LockdClient(socketPath, space, answer.Welcome, socket, connection, options);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
@@ -124,6 +132,7 @@ public sealed partial class LockdClient : ILockSpace
     {
         ulong number = NextNumber();
         RemoteLock taken = new(this, number, name.ToString(), parent, options, _loss, _notices);
+        _hasRequested = true;
         _locks[number] = taken;
         ValueTask<HeldLock> result;
         try
@@ -167,25 +176,6 @@ public sealed partial class LockdClient : ILockSpace
         }
     }
 
-    /// <summary>
-    /// Says goodbye: lockd releases what this session holds, but for persistent locks, which stay as orphans.
-    /// Whatever is still in flight ends with <see cref="LockLostException"/>.
-    /// </summary>
-    public async ValueTask DisposeAsync()
-    {
-        if (Interlocked.Exchange(ref _disposed, 1) != 0)
-        {
-            return;
-        }
-
-        // First the users lose their locks, then the server may give them away.
-        End("the client was disposed");
-        Send(new ClientMessage { Goodbye = new Goodbye() });
-        await _connection.CloseAsync().ConfigureAwait(false);
-        await _reading.ConfigureAwait(false);
-        await _notices.DisposeAsync().ConfigureAwait(false);
-    }
-
     /// <summary>See <see cref="LockdClientOptions.Owner"/>.</summary>
     internal string? Owner { get; }
 
@@ -198,7 +188,7 @@ public sealed partial class LockdClient : ILockSpace
     {
         if (_locks.TryRemove(number, out _) && _loss.IsLost)
         {
-            TakeLeaveIfUnused();
+            CloseIfUnused();
         }
     }
 
@@ -206,9 +196,11 @@ public sealed partial class LockdClient : ILockSpace
 
     private async Task ReadAsync()
     {
-        string reason = await _connection.ReadAllAsync(Handle).ConfigureAwait(false);
+        string reason = await _connection.ReadAllAsync(message => new ValueTask<bool>(Handle(message))).ConfigureAwait(false);
         End($"the connection to lockd ended: {reason}");
         await _connection.DisposeAsync().ConfigureAwait(false);
+        Interlocked.Exchange(ref _disconnected, 1);
+        CloseIfUnused();
     }
 
     private bool Handle(ServerMessage message)
@@ -224,7 +216,8 @@ public sealed partial class LockdClient : ILockSpace
                     Forget(message.Failed.Lock);
                 }
 
-                failed.OnFailed(message.Failed.Failure.ToLockFailure(), message.Failed.Text, message.Failed.Held?.ToGrant());
+                LockFailure failure = message.Failed.IsRefused ? LockFailure.Refused : message.Failed.Failure.ToLockFailure();
+                failed.OnFailed(failure, message.Failed.Text, message.Failed.Held?.ToGrant());
                 break;
             case ServerMessage.KindOneofCase.Blocking when _locks.TryGetValue(message.Blocking.Lock, out RemoteLock? blocking):
                 blocking.OnBlocking(message.Blocking.Mode.ToLockMode());
@@ -240,7 +233,10 @@ public sealed partial class LockdClient : ILockSpace
                 break;
             case ServerMessage.KindOneofCase.Ended:
                 End(message.Ended.Reason);
-                TakeLeaveIfUnused();
+                CloseIfUnused();
+                break;
+            case ServerMessage.KindOneofCase.HolderReleased:
+                _isGoodbyeConfirmed = message.HolderReleased.IsDone;
                 break;
             default:
                 break; // An answer to something given up meanwhile, or a kind from a later version.
@@ -272,15 +268,6 @@ public sealed partial class LockdClient : ILockSpace
         foreach (OrphanRequest asked in _orphanRequests.Values)
         {
             asked.Answer.TrySetException(_loss.ToException(Name));
-        }
-    }
-
-    // A lockd that ends waits for this, for a while: until then somebody here may act on what was held.
-    private void TakeLeaveIfUnused()
-    {
-        if (_locks.IsEmpty)
-        {
-            Send(new ClientMessage { Goodbye = new Goodbye() });
         }
     }
 

@@ -56,7 +56,7 @@ internal sealed class RemoteLock(
 
     protected override void SendRelease(LockFlags flags, ValueContents value)
     {
-        client.Forget(number);
         client.Send(new ClientMessage { ReleaseLock = new ReleaseLock { Lock = number, Flags = (uint)flags, Value = value.ToWire() } });
+        client.Forget(number); // Second: it may say goodbye, after which lockd reads nothing.
     }
 }

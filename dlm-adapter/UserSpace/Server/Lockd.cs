@@ -9,8 +9,13 @@ namespace Cluster.Locks.UserSpace.Server;
 /// <summary>One lock server: a member of each of its lock spaces, and the sessions of its node's clients.</summary>
 public sealed class Lockd : IAsyncDisposable
 {
+    private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(2);
+
     private readonly MemberNetwork _network;
-    private readonly SortedDictionary<string, LockSpaceHost> _spaces;
+    private readonly SortedDictionary<string, ServedSpace> _spaces = new(StringComparer.Ordinal);
+    private readonly TaskCompletionSource<IReadOnlyDictionary<string, ServedSpace>> _joined =
+        new(TaskCreationOptions.RunContinuationsAsynchronously);
+
     private readonly TaskCompletionSource<string> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _drained = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly List<CancellationTokenRegistration> _watches = [];
@@ -18,13 +23,13 @@ public sealed class Lockd : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly ILogger _logger;
     private SessionListener? _sessions;
-    private Task _departing = Task.CompletedTask;
+    private LockSpaceHost[] _hosts = [];
+    private Task _loops = Task.CompletedTask;
     private int _disposed;
 
-    private Lockd(MemberNetwork network, SortedDictionary<string, LockSpaceHost> spaces, ILogger logger)
+    private Lockd(MemberNetwork network, ILogger logger)
     {
         _network = network;
-        _spaces = spaces;
         _logger = logger;
     }
 
@@ -38,12 +43,12 @@ public sealed class Lockd : IAsyncDisposable
     public Task Drained => _drained.Task;
 
     /// <summary>True when it has ended because its settings are not those of the other members: a new lockd with the same ones would fare no better.</summary>
-    public bool IsMisconfigured => _spaces.Values.Any(space => space.IsMisconfigured);
+    public bool IsMisconfigured => _hosts.Any(space => space.IsMisconfigured);
 
     /// <summary>Where other members reach this one.</summary>
     public IPEndPoint MemberEndPoint => _network.EndPoint;
 
-    /// <summary>Listens, joins the lock spaces, then lets clients in.</summary>
+    /// <summary>Listens, joins the lock spaces, then opens sessions.</summary>
     /// <param name="membership">The connection to this node's daemon; stays the caller's.</param>
     /// <param name="settings">What to serve.</param>
     /// <param name="logger">Where to log.</param>
@@ -62,17 +67,23 @@ public sealed class Lockd : IAsyncDisposable
         SessionListener.SocketFileAt(settings.ClientSocket).Prepare();
         Lockd lockd = new(
             MemberNetwork.Listen(settings.Listen, membership.Current.Self, logger),
-            new SortedDictionary<string, LockSpaceHost>(StringComparer.Ordinal),
             logger);
         try
         {
+            // Before the joins, which may wait until the clients of a former lockd have released their locks through this one.
+            ClientLimits limits = new(settings, lockd.CountLocks, logger);
+            HolderReleases releases = new(membership, lockd._open, logger);
+            Reception reception = new(lockd._joined.Task, lockd._open, limits, releases, logger);
+            lockd._sessions = new SessionListener(settings.ClientSocket, reception, settings.FarewellTimeout, logger);
             foreach (string space in settings.Spaces.Distinct(StringComparer.Ordinal))
             {
                 await lockd.JoinAsync(membership, settings, space, cancellation).ConfigureAwait(false);
             }
 
-            lockd._sessions = new SessionListener(settings.ClientSocket, lockd._spaces, lockd._open, settings.FarewellTimeout, logger);
-            lockd._departing = Task.Run(lockd.DepartAsync, CancellationToken.None);
+            lockd._joined.SetResult(lockd._spaces);
+            lockd._loops = Task.WhenAll(
+                Task.Run(lockd.DepartAsync, CancellationToken.None),
+                new SessionWatch(lockd._open, lockd._spaces.Values, logger).RunAsync(lockd._stop.Token));
             return lockd;
         }
         catch
@@ -83,11 +94,11 @@ public sealed class Lockd : IAsyncDisposable
     }
 
     /// <summary>Where a space stands at this member; null for one it does not serve.</summary>
-    public Contract.LockSpaceStatus? GetStatus(string space) => _spaces.GetValueOrDefault(space)?.GetStatus();
+    public Contract.LockSpaceStatus? GetStatus(string space) => _spaces.GetValueOrDefault(space)?.Host.GetStatus();
 
     /// <summary>
     /// Leaves in order: the clients are told that what they hold is lost, and have <see cref="LockdSettings.FarewellTimeout"/> to finish; then the spaces
-    /// are left, and others may have the locks.
+    /// are left. Others get the locks once the daemon knows that no client uses them.
     /// </summary>
     public async ValueTask DisposeAsync()
     {
@@ -97,13 +108,14 @@ public sealed class Lockd : IAsyncDisposable
         }
 
         await _stop.CancelAsync().ConfigureAwait(false);
-        await _departing.ConfigureAwait(false);
+        _joined.TrySetCanceled();
+        await _loops.ConfigureAwait(false);
         foreach (CancellationTokenRegistration watch in _watches)
         {
             watch.Unregister();
         }
 
-        foreach (LockSpaceHost space in _spaces.Values)
+        foreach (LockSpaceHost space in _hosts)
         {
             space.End("lockd leaves");
         }
@@ -113,7 +125,9 @@ public sealed class Lockd : IAsyncDisposable
             await _sessions.DisposeAsync().ConfigureAwait(false);
         }
 
-        foreach (LockSpaceHost space in _spaces.Values)
+        await Task.WhenAll(_spaces.Values.Select(space => space.Holders.RetryReleases()))
+            .WaitAsync(ReleaseTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        foreach (LockSpaceHost space in _hosts)
         {
             await space.DisposeAsync().ConfigureAwait(false);
         }
@@ -122,11 +136,22 @@ public sealed class Lockd : IAsyncDisposable
         _stop.Dispose();
     }
 
+    private long CountLocks()
+    {
+        long locks = 0;
+        foreach (LockSpaceHost space in _hosts)
+        {
+            locks += space.LockCount;
+        }
+
+        return locks;
+    }
+
     private async Task DepartAsync()
     {
         try
         {
-            await new Departure(_spaces.Values, _open, _logger).WaitAsync(_stop.Token).ConfigureAwait(false);
+            await new Departure(_hosts, _open, _logger).WaitAsync(_stop.Token).ConfigureAwait(false);
             _drained.TrySetResult();
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)
@@ -152,11 +177,14 @@ public sealed class Lockd : IAsyncDisposable
             KeepsOrphans = true,
             DeadlockInterval = settings.DeadlockInterval,
             GraceAfterExit = settings.FarewellTimeout,
+            Holders = settings.Holders,
             Logger = _logger,
         };
         LockSpaceHost host = await LockSpaceHost.JoinAsync(membership, _network, options, cancellation).ConfigureAwait(false);
         host.DescribeUsers = () => _open.Describe(host);
-        _spaces.Add(space, host);
+        host.EndSessions = order => _open.End(host, order, _logger);
+        _spaces.Add(space, new ServedSpace(host, new HolderRegistry(membership, host.GroupMembership, _logger, host.Loss.Token)));
+        _hosts = [.. _hosts, host];
         _watches.Add(host.Loss.Token.Register(() =>
         {
             Log.SpaceEnded(_logger, space, host.Loss.Reason!);

@@ -1,4 +1,6 @@
 using System.Net;
+using Cluster.Client;
+using Cluster.Locks.UserSpace.Protocol;
 using Cluster.Membership.Protocol;
 
 namespace Cluster.Locks.UserSpace.Server;
@@ -33,8 +35,23 @@ public sealed record LockdSettings
     public TimeSpan DeadlockInterval { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// How long clients may go on acting on their locks after the end of lockd: when it leaves, from when they are told, unless all have given up theirs
-    /// before; when it is killed, from when their connections break. At most a minute. Default 2 s.
+    /// How long a stopping lockd waits for its clients' goodbyes; then it leaves the waiting to the daemon. A daemon that does not
+    /// track holders gives their locks to others then, or this long after lockd was killed. At most a minute. Default 2 s.
     /// </summary>
     public TimeSpan FarewellTimeout { get; init; } = TimeSpan.FromSeconds(2);
+
+    /// <summary>What the daemon does about a client process that does not release lost locks. Default: it waits.</summary>
+    public HolderPolicy Holders { get; init; } = new(LateHolder.Wait, TimeSpan.FromSeconds(30));
+
+    /// <summary>How many locks one process may hold or wait for, in all lock spaces together.</summary>
+    public int MaxLocksPerProcess { get; init; } = 1_000_000;
+
+    /// <summary>How many sessions one process may have, including broken ones that still hold locks.</summary>
+    public int MaxSessionsPerProcess { get; init; } = 1024;
+
+    /// <summary>The memory budget for all clients; <see cref="ClientLimits"/> divides it.</summary>
+    public long MaxMemoryBytes { get; init; } = 4096L * 1024 * 1024;
+
+    /// <summary>How much may wait for a client that does not read, before its session is ended.</summary>
+    public long MaxQueuedBytes { get; init; } = QueueBudget.DefaultBytesEach;
 }

@@ -21,7 +21,7 @@ internal static partial class Log
         EventId = 4203,
         Level = LogLevel.Warning,
         Message = "Session {Session} of process {ProcessId} lost its connection ({Reason}) and holds {Locks} locks; they are "
-            + "released when the process has ended")]
+            + "released when the process gives them up or has ended")]
     public static partial void SessionBroken(ILogger logger, ulong session, int processId, string reason, int locks);
 
     [LoggerMessage(
@@ -70,8 +70,41 @@ internal static partial class Log
     [LoggerMessage(
         EventId = 4215,
         Level = LogLevel.Warning,
-        Message = "Process {ProcessId} has not given up its locks in lock space {Space} within {Seconds} s of being told that they are lost; others may get them now")]
-    public static partial void NotGivenUp(ILogger logger, int processId, string space, double seconds);
+        Message = "Process {ProcessId} has not released its lost locks in lock space {Space}; this clusterd does not track "
+            + "holders, so others may get them")]
+    public static partial void NotGivenUp(ILogger logger, int processId, string space);
+
+    [LoggerMessage(
+        EventId = 4216,
+        Level = LogLevel.Warning,
+        Message = "Process {ProcessId} has not released its lost locks in lock space {Space}; the lock space waits until it "
+            + "exits, or releases them through the next lockd")]
+    public static partial void HolderRemains(ILogger logger, int processId, string space);
+
+    [LoggerMessage(
+        EventId = 4217,
+        Level = LogLevel.Warning,
+        Message = "Failed to {Verb} process {ProcessId} as a holder in lock space {Space}: {Problem}")]
+    public static partial void HolderCallFailed(ILogger logger, string verb, int processId, string space, string problem);
+
+    [LoggerMessage(
+        EventId = 4218,
+        Level = LogLevel.Information,
+        Message = "Process {ProcessId} has released the locks that it held through the former member {Member}")]
+    public static partial void FormerHolderReleased(ILogger logger, int processId, ulong member);
+
+    [LoggerMessage(
+        EventId = 4219,
+        Level = LogLevel.Warning,
+        Message = "Refused a lock to process {ProcessId}: {Reason}; such refusals are logged every 10 s at most")]
+    public static partial void LimitReached(ILogger logger, int processId, string reason);
+
+    [LoggerMessage(
+        EventId = 4220,
+        Level = LogLevel.Warning,
+        Message = "An operator has ended session {Session} of process {ProcessId} in lock space {Space}; its {Locks} locks are "
+            + "released when the process gives them up or has ended")]
+    public static partial void SessionEndedByOperator(ILogger logger, ulong session, int processId, string space, int locks);
 
     [LoggerMessage(EventId = 4211, Level = LogLevel.Information, Message = "Connecting to the daemon at {Socket}")]
     public static partial void Connecting(ILogger logger, string socket);

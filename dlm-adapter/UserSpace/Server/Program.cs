@@ -37,12 +37,12 @@ internal static class Program
         };
         Option<string> clientSocket = new("--client-socket")
         {
-            Description = "The Unix socket on which clients are served; its folder must exist.",
+            Description = "The Unix socket for clients; its folder must exist.",
             Required = true,
         };
         Option<IPEndPoint> listen = new("--listen")
         {
-            Description = "ADDRESS:PORT at which the lockds of other nodes reach this one; port 0 takes a free one.",
+            Description = "ADDRESS:PORT to listen on for the lockds of other nodes; port 0 picks a free port.",
             Required = true,
             CustomParser = result =>
             {
@@ -57,21 +57,21 @@ internal static class Program
         };
         Option<string?> advertise = new("--advertise")
         {
-            Description = "What other nodes are told instead of --listen (address:port or name:port).",
+            Description = "ADDRESS:PORT or NAME:PORT that other nodes connect to, if it differs from --listen.",
         };
         Option<string[]> space = new("--space")
         {
-            Description = "A lock space to serve; may be given several times.",
+            Description = "A lock space to serve; repeat it for several.",
             Required = true,
         };
         Option<Evidence> evidence = new("--evidence")
         {
-            Description = "The weakest evidence on which a lock space goes on without a member's node; the same on all nodes.",
+            Description = "The weakest fencing evidence on which a failed node's locks are released; the same on all nodes.",
             DefaultValueFactory = _ => Evidence.ConfirmedByHuman,
         };
         Option<int> valueBlockSize = new("--value-block-size")
         {
-            Description = "How many bytes a value block has: a multiple of 8, from 8 to 256; the same on all nodes.",
+            Description = "Size of a value block in bytes: a multiple of 8, from 8 to 256; the same on all nodes.",
             DefaultValueFactory = _ => 32,
         };
         valueBlockSize.Validators.Add(result =>
@@ -84,7 +84,7 @@ internal static class Program
         });
         Option<double> deadlockInterval = new("--deadlock-interval")
         {
-            Description = "How long a request waits before a search whether it is part of a deadlock, in seconds; 0: no search.",
+            Description = "Seconds that a request waits before each deadlock search; 0 disables the search.",
             DefaultValueFactory = _ => 1,
         };
         deadlockInterval.Validators.Add(result =>
@@ -96,13 +96,15 @@ internal static class Program
         });
         Option<LogLevel> logLevel = new("--log-level")
         {
-            Description = "The least level that is logged, on standard error.",
+            Description = "Minimum log level. The log goes to standard error.",
             DefaultValueFactory = _ => LogLevel.Information,
         };
-        RootCommand root = new("lockd, the user-space lock server: one on each node; the member with the lowest slot serves each lock space.")
+        RootCommand root = new("lockd, the user-space lock server. One runs on each node; the member with the lowest slot masters a lock space's resources.")
         {
             membershipSocket, clientSocket, listen, advertise, space, evidence, valueBlockSize, deadlockInterval, logLevel,
         };
+        ClientOptions clients = new();
+        clients.AddTo(root);
         root.SetAction(async (parsed, cancellation) =>
         {
             LockdSettings settings = new()
@@ -117,6 +119,7 @@ internal static class Program
                     ? TimeSpan.FromSeconds(seconds)
                     : Timeout.InfiniteTimeSpan,
             };
+            settings = clients.Apply(parsed, settings);
             return await RunAsync(parsed.GetRequiredValue(membershipSocket), settings, parsed.GetValue(logLevel), cancellation)
                 .ConfigureAwait(false);
         });

@@ -32,6 +32,39 @@ public sealed class CommandLineTests
     }
 
     [Theory]
+    [InlineData("--late-holder", "panic")]
+    [InlineData("--holder-timeout", "0")]
+    [InlineData("--holder-timeout", "86401")]
+    [InlineData("--max-locks-per-process", "-1")]
+    [InlineData("--max-sessions-per-process", "0")]
+    [InlineData("--max-memory", "4G")]
+    [InlineData("--max-queued", "0")]
+    public void A_policy_or_limit_that_makes_no_sense_is_refused(string option, string value) =>
+        Assert.NotEmpty(Server.Program.Command().Parse([.. Needed, option, value]).Errors);
+
+    [Fact]
+    public void The_policy_and_the_limits_reach_the_settings()
+    {
+        System.CommandLine.RootCommand root = [];
+        Server.ClientOptions options = new();
+        options.AddTo(root);
+        Server.LockdSettings defaults = new() { ClientSocket = "/c", Listen = new(System.Net.IPAddress.Loopback, 0), Spaces = ["a"] };
+        Assert.Equal(defaults, options.Apply(root.Parse(""), defaults));
+        Assert.Equal(
+            defaults with
+            {
+                Holders = new(global::Cluster.Client.LateHolder.Kill, TimeSpan.FromSeconds(5)),
+                MaxLocksPerProcess = 6,
+                MaxSessionsPerProcess = 7,
+                MaxMemoryBytes = 8 << 20,
+                MaxQueuedBytes = 9 << 20,
+            },
+            options.Apply(
+                root.Parse("--late-holder kill --holder-timeout 5 --max-locks-per-process 6 --max-sessions-per-process 7 --max-memory 8 --max-queued 9"),
+                defaults));
+    }
+
+    [Theory]
     [InlineData("8", true)]
     [InlineData("256", true)]
     [InlineData("7", false)]

@@ -38,6 +38,9 @@ internal sealed class HolderProcess : IAsyncDisposable
 
     public async Task<string?> NextLineAsync(string what) => await Eventually.Ends(_process.StandardOutput.ReadLineAsync(), what);
 
+    /// <summary>What the process and its children print until all have ended.</summary>
+    public Task<string> RestAsync() => Eventually.Ends(_process.StandardOutput.ReadToEndAsync(), "the end of the output");
+
     public async ValueTask DisposeAsync()
     {
         if (!_process.HasExited)

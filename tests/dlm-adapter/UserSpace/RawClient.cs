@@ -17,12 +17,18 @@ internal sealed class RawClient : IAsyncDisposable
         _connection = new MessageConnection<ClientMessage, ServerMessage>(new NetworkStream(_socket, ownsSocket: true), ServerMessage.Parser);
     }
 
+    public Welcome Welcome { get; private set; } = new();
+
+    public int Descriptor => (int)_socket.Handle;
+
     /// <summary>A message as it goes over the socket.</summary>
-    public static byte[] Frame(ClientMessage message)
+    public static byte[] Frame(ClientMessage message) => Frame(message.ToByteArray());
+
+    public static byte[] Frame(byte[] body)
     {
         using MemoryStream stream = new();
         FrameConnection frames = new(stream, LockdProtocol.MaxMessageBytes);
-        frames.Buffer(message.ToByteArray());
+        frames.Buffer(body);
         frames.FlushAsync(CancellationToken.None).AsTask().GetAwaiter().GetResult();
         return stream.ToArray();
     }
@@ -31,7 +37,8 @@ internal sealed class RawClient : IAsyncDisposable
     {
         RawClient client = new(path);
         client.Send(new ClientMessage { Hello = new Hello { Version = 1, Space = "s" } });
-        Assert.Equal(ServerMessage.KindOneofCase.Welcome, (await client.ReceiveAsync()).KindCase);
+        client.Welcome = (await client.ReceiveAsync()).Welcome;
+        Assert.NotNull(client.Welcome);
         return client;
     }
 

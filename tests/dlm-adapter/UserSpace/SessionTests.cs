@@ -112,16 +112,19 @@ public sealed class SessionTests
             new() { Hello = new Hello { Version = 1, Space = "s" } },
             new(),
         ];
+        string[] reasons = ["no lock mode 42", "lock number 1 is in use", "kind Hello", "kind None"];
         for (int i = 0; i < wrong.Length; i++)
         {
             await using RawClient rude = await RawClient.GreetedAsync(cluster[0].Socket);
             await rude.TakeAsync(1, $"mine{i}", Mode.Ex);
             rude.Send(wrong[i]);
+            Assert.Contains(reasons[i], (await rude.ReceiveAsync()).Ended.Reason, StringComparison.Ordinal);
             await rude.UntilClosedAsync();
         }
 
         await using RawClient garbled = await RawClient.GreetedAsync(cluster[0].Socket);
         garbled.SendBytes([4, 0, 0, 0, 1, 2, 3, 4, 5, 6, 7, 8]);
+        Assert.Contains("failed its check", (await garbled.ReceiveAsync()).Ended.Reason, StringComparison.Ordinal);
         await garbled.UntilClosedAsync();
         await Eventually.Holds(() => cluster[0].Logger.Count(SessionBroken) == wrong.Length + 1, "all to be logged", cluster.Describe);
         await using HeldLock held = await Eventually.Ends(polite.LockAsync("r", LockMode.EX).AsTask(), "another session's lock");

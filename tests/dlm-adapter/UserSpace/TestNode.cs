@@ -43,6 +43,7 @@ internal sealed class TestNode : IAsyncDisposable
             Advertise = wire.EndPoint.ToString(),
             Spaces = spaces.Length == 0 ? ["s"] : spaces,
             FarewellTimeout = TimeSpan.FromMilliseconds(300), // some clients live on and never give up anything
+            MaxQueuedBytes = 1024 * 1024,
         };
         lockd = await Lockd.StartAsync(cluster.Connect(node), settings, logger, CancellationToken.None);
         return new TestNode(node, lockd, settings.ClientSocket, logger, wire);

@@ -74,7 +74,9 @@ internal static class LockdProtocol
     public static TimeSpan? ToInterval(this DeadlockTerms? terms) =>
         terms is { HasIntervalMs: true } ? TimeSpan.FromMilliseconds(Math.Clamp(terms.IntervalMs, -1, 1 + (long)TimeSpan.FromDays(1).TotalMilliseconds)) : null;
 
-    public static Failure ToWire(this LockFailure failure) => (Failure)((int)failure + 1);
+    // A released client hangs up on a failure that it does not know, so a refusal travels as one that it does.
+    public static Failure ToWire(this LockFailure failure) =>
+        failure == LockFailure.Refused ? Failure.NotAvailable : (Failure)((int)failure + 1);
 
     /// <exception cref="InvalidDataException">No such failure.</exception>
     public static LockFailure ToLockFailure(this Failure failure) =>

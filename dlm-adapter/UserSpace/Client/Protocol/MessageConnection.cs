@@ -5,30 +5,33 @@ using Google.Protobuf;
 namespace Cluster.Locks.UserSpace.Protocol;
 
 /// <summary>
-/// Messages over a stream, one a frame. Sending never waits: messages are queued, and an end that lets more than
-/// <see cref="MaxQueuedBytes"/> pile up is cut off.
+/// Messages over a stream, one a frame. Sending never waits: messages are queued, and an end that lets more pile up than
+/// the <see cref="QueueBudget"/> allows is cut off.
 /// </summary>
 internal sealed class MessageConnection<TSend, TReceive> : IAsyncDisposable
     where TSend : IMessage<TSend>
     where TReceive : IMessage<TReceive>
 {
-    public const int MaxQueuedBytes = 4 * 1024 * 1024;
-
+    // What an array and its place in the queue take beyond the message.
+    private const int OverheadBytes = 40;
     private const int CoalesceBytes = 64 * 1024;
     private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(2);
 
     private readonly FrameConnection _frames;
     private readonly MessageParser<TReceive> _parser;
+    private readonly QueueBudget _budget;
     private readonly Channel<byte[]> _queue = Channel.CreateUnbounded<byte[]>(new UnboundedChannelOptions { SingleReader = true });
     private readonly CancellationTokenSource _life = new();
+    private readonly CancellationTokenSource _reading = new();
     private readonly Task _writing;
     private string? _abortReason;
-    private int _queuedBytes;
+    private long _queuedBytes;
 
-    public MessageConnection(Stream stream, MessageParser<TReceive> parser)
+    public MessageConnection(Stream stream, MessageParser<TReceive> parser, QueueBudget? budget = null)
     {
         _frames = new FrameConnection(stream, LockdProtocol.MaxMessageBytes);
         _parser = parser;
+        _budget = budget ?? new QueueBudget(QueueBudget.DefaultBytesEach);
         _writing = Task.Run(WriteAsync);
     }
 
@@ -46,14 +49,17 @@ internal sealed class MessageConnection<TSend, TReceive> : IAsyncDisposable
             return false;
         }
 
-        if (Interlocked.Add(ref _queuedBytes, body.Length) > MaxQueuedBytes)
+        long queued = Volatile.Read(ref _queuedBytes);
+        if (!_budget.Allows(queued + body.Length))
         {
-            Abort($"the other end does not read: more than {MaxQueuedBytes} bytes wait for it");
-            return false;
+            StopReading($"the other end does not read: {queued} bytes wait for it, which is the limit");
         }
 
-        return _queue.Writer.TryWrite(body);
+        return !_reading.IsCancellationRequested && TryQueue(body);
     }
+
+    /// <summary>Queues the one short message that says why the connection ends, even after it was cut off.</summary>
+    public void SendLast(TSend message) => TryQueue(message.ToByteArray());
 
     /// <summary>The next message.</summary>
     /// <exception cref="IOException">The connection ended, or what arrived is no frame.</exception>
@@ -61,7 +67,7 @@ internal sealed class MessageConnection<TSend, TReceive> : IAsyncDisposable
     /// <exception cref="OperationCanceledException">Given up.</exception>
     public async Task<TReceive> ReceiveAsync(CancellationToken cancellation)
     {
-        using CancellationTokenSource linked = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _life.Token);
+        using CancellationTokenSource linked = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _reading.Token);
         return await ReadAsync(linked.Token).ConfigureAwait(false)
             ?? throw new EndOfStreamException("the other end closed the connection");
     }
@@ -70,13 +76,13 @@ internal sealed class MessageConnection<TSend, TReceive> : IAsyncDisposable
     /// Hands all messages to <paramref name="handle"/>, until it answers false or throws <see cref="InvalidDataException"/>, or
     /// the connection ends. Returns why it ended.
     /// </summary>
-    public async Task<string> ReadAllAsync(Func<TReceive, bool> handle)
+    public async Task<string> ReadAllAsync(Func<TReceive, ValueTask<bool>> handle)
     {
         try
         {
-            while (await ReadAsync(_life.Token).ConfigureAwait(false) is { } message)
+            while (await ReadAsync(_reading.Token).ConfigureAwait(false) is { } message)
             {
-                if (!handle(message))
+                if (!await handle(message).ConfigureAwait(false))
                 {
                     return "closed in order";
                 }
@@ -93,7 +99,7 @@ internal sealed class MessageConnection<TSend, TReceive> : IAsyncDisposable
     /// <summary>Ends reading and writing at once; what is queued is dropped.</summary>
     public void Abort(string reason)
     {
-        Interlocked.CompareExchange(ref _abortReason, reason, null);
+        StopReading(reason);
         _queue.Writer.TryComplete();
         _life.Cancel();
     }
@@ -122,6 +128,30 @@ internal sealed class MessageConnection<TSend, TReceive> : IAsyncDisposable
         await _frames.DisposeAsync().ConfigureAwait(false);
     }
 
+    private void StopReading(string reason)
+    {
+        Interlocked.CompareExchange(ref _abortReason, reason, null);
+        _reading.Cancel();
+    }
+
+    private bool TryQueue(byte[] body)
+    {
+        Count(body.Length + OverheadBytes);
+        if (_queue.Writer.TryWrite(body))
+        {
+            return true;
+        }
+
+        Count(-body.Length - OverheadBytes);
+        return false;
+    }
+
+    private void Count(long bytes)
+    {
+        Interlocked.Add(ref _queuedBytes, bytes);
+        _budget.Add(bytes);
+    }
+
     private async Task<TReceive?> ReadAsync(CancellationToken cancellation)
     {
         if (await _frames.ReadAsync(cancellation).ConfigureAwait(false) is not { } body)
@@ -145,15 +175,13 @@ internal sealed class MessageConnection<TSend, TReceive> : IAsyncDisposable
         {
             while (await _queue.Reader.WaitToReadAsync(_life.Token).ConfigureAwait(false))
             {
-                int taken = 0;
                 while (_frames.BufferedBytes < CoalesceBytes && _queue.Reader.TryRead(out byte[]? body))
                 {
                     _frames.Buffer(body);
-                    taken += body.Length;
+                    Count(-body.Length - OverheadBytes);
                 }
 
                 await _frames.FlushAsync(_life.Token).ConfigureAwait(false);
-                Interlocked.Add(ref _queuedBytes, -taken);
             }
         }
         catch (Exception e) when (e is IOException or OperationCanceledException or ObjectDisposedException)
@@ -161,6 +189,10 @@ internal sealed class MessageConnection<TSend, TReceive> : IAsyncDisposable
             // Nothing more can be sent. The reader goes on: what the other end said before it hung up (goodbye, perhaps) must be
             // heard.
             _queue.Writer.TryComplete();
+            while (_queue.Reader.TryRead(out byte[]? dropped))
+            {
+                Count(-dropped.Length - OverheadBytes);
+            }
         }
     }
 }

@@ -1,4 +1,6 @@
 using Cluster.Locks.Hosting;
+using Cluster.Locks.Inspection;
+using Microsoft.Extensions.Logging;
 
 namespace Cluster.Locks.UserSpace.Server;
 
@@ -38,6 +40,27 @@ internal sealed class OpenSessions
         }
     }
 
+    /// <summary>The sessions in one space.</summary>
+    public IEnumerable<Session> In(LockSpaceHost space) => All().Where(session => session.Space == space);
+
+    /// <summary>Carries out an operator's order to end sessions, or only counts them.</summary>
+    public EndedSessionsReport End(LockSpaceHost space, LockQuestion order, ILogger logger)
+    {
+        Session[] chosen =
+            [.. In(space).Where(session => session.Process.Id == order.Process && session.Number == (order.Session ?? session.Number))];
+        if (order.Topic == LockTopic.EndSessions)
+        {
+            foreach (Session session in chosen)
+            {
+                session.End("an operator has ended this session");
+                session.Evict();
+                Log.SessionEndedByOperator(logger, session.Number, session.Process.Id, space.Name, session.Locks);
+            }
+        }
+
+        return new EndedSessionsReport { Ended = chosen.Length, Held = chosen.Sum(session => session.Held) };
+    }
+
     /// <summary>Lets nobody in any more, if everybody was sent away and <paramref name="nothingElse"/> holds.</summary>
     public bool TryClose(Func<bool> nothingElse)
     {
@@ -53,7 +76,7 @@ internal sealed class OpenSessions
     {
         string[] processes =
         [
-            .. All().Where(session => session.Space == space && session.Locks > 0)
+            .. In(space).Where(session => session.Locks > 0)
                 .GroupBy(session => session.Process.Id)
                 .Select(its => $"process {its.Key} (locks: {its.Sum(session => session.Locks)})"),
         ];

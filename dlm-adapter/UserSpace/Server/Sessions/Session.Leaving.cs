@@ -2,14 +2,24 @@ using Cluster.Locks.UserSpace.Protocol;
 
 namespace Cluster.Locks.UserSpace.Server;
 
-/// <content>What becomes of a session when lockd is to leave.</content>
+/// <content>How lockd ends a session. That takes no lock from the client: it may not have noticed yet.</content>
 internal sealed partial class Session
 {
     private volatile bool _isDismissed; // changes under the space's gate
+    private volatile bool _isEnded; // changes under the space's gate
     private bool _isAsked;
 
     /// <summary>The session was ended by <see cref="TryDismiss"/>: it holds nothing and gets nothing any more.</summary>
     public bool IsDismissed => _isDismissed;
+
+    /// <summary>The client was sent <see cref="Ended"/>, and is granted nothing any more.</summary>
+    public bool IsEnded => _isEnded;
+
+    /// <summary>Set when the process reports, on another connection, that it has stopped using this session's locks.</summary>
+    public TaskCompletionSource ClientReleased { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Set when the session's locks are released.</summary>
+    public TaskCompletionSource Closed { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Tells the client that it is to finish and go, or that it may stay after all; once. For one caller.</summary>
     public void AskToLeave(bool isWanted)
@@ -31,25 +41,27 @@ internal sealed partial class Session
     {
         lock (Space.Gate)
         {
-            if (_isDismissed)
+            if (!HoldsAny)
             {
-                return true;
+                _isDismissed = true;
+                End(reason);
             }
 
-            if (HoldsAny)
-            {
-                return false;
-            }
+            return _isDismissed;
+        }
+    }
 
-            _isDismissed = true;
-            foreach (SessionLock asked in _locks.Values)
+    /// <summary>Notifies the client, once, that its locks are lost, and gives up its waiting requests.</summary>
+    public void End(string reason)
+    {
+        lock (Space.Gate)
+        {
+            if (!_isEnded)
             {
-                Space.Release(asked); // One may be granted because another is given up.
+                _isEnded = true;
+                GiveUpRequests();
+                connection.SendLast(new ServerMessage { Ended = new Ended { Reason = LockdProtocol.Cut(reason) } });
             }
-
-            _locks.Clear();
-            Send(new ServerMessage { Ended = new Ended { Reason = LockdProtocol.Cut(reason) } });
-            return true;
         }
     }
 }

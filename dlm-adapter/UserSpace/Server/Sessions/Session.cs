@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net.Sockets;
 using Cluster.Client.Processes;
 using Cluster.Locks.Contract;
 using Cluster.Locks.Hosting;
@@ -12,7 +13,12 @@ namespace Cluster.Locks.UserSpace.Server;
 /// under the space's gate and never block it.
 /// </summary>
 internal sealed partial class Session(
-    ulong number, ProcessIdentity process, LockSpaceHost space, MessageConnection<ServerMessage, ClientMessage> connection)
+    ulong number,
+    ClientProcess client,
+    ServedSpace space,
+    ClientLimits limits,
+    Socket socket,
+    MessageConnection<ServerMessage, ClientMessage> connection)
 {
     // Written by the reading loop, and by the space when a request ends ungranted.
     private readonly ConcurrentDictionary<ulong, SessionLock> _locks = new();
@@ -20,52 +26,67 @@ internal sealed partial class Session(
 
     public ulong Number { get; } = number;
 
-    public ProcessIdentity Process { get; } = process;
+    public ClientProcess Client => client;
 
-    public LockSpaceHost Space { get; } = space;
+    public ProcessIdentity Process => client.Identity;
+
+    public LockSpaceHost Space => space.Host;
+
+    /// <summary>What a child that has inherited the connection is told.</summary>
+    public string ProcessEnded => $"process {Process.Id}, which opened this session, has ended; a child must open its own";
 
     /// <summary>Locks held and requests in flight.</summary>
     public int Locks => _locks.Count;
 
     /// <summary>Whether the client has any lock, and not only asks for some.</summary>
-    public bool HoldsAny => _locks.Values.Any(IsHeld);
+    public bool HoldsAny => _locks.Any(each => IsHeld(each.Value));
+
+    /// <summary>Locks held.</summary>
+    public int Held => _locks.Count(each => IsHeld(each.Value));
 
     public static ServerMessage ToFailed(ulong number, LockFailure failure, string text, LockGrant? held = null) => new()
     {
-        Failed = new Failed { Lock = number, Failure = failure.ToWire(), Text = LockdProtocol.Cut(text), Held = held?.ToWire() },
+        Failed = new Failed
+        {
+            Lock = number,
+            Failure = failure.ToWire(),
+            IsRefused = failure == LockFailure.Refused,
+            Text = LockdProtocol.Cut(text),
+            Held = held?.ToWire(),
+        },
     };
 
     /// <summary>Serves the client until the connection ends.</summary>
     public async Task<SessionEnd> RunAsync()
     {
-        string reason = await connection.ReadAllAsync(Handle).ConfigureAwait(false);
+        string reason = await connection.ReadAllAsync(
+            message => message.TakeLock is { } take ? TakeAsync(take) : new ValueTask<bool>(Handle(message))).ConfigureAwait(false);
         return new SessionEnd(_goodbye || IsDismissed, _goodbye ? "goodbye" : IsDismissed ? "dismissed" : reason);
     }
 
     public void Send(ServerMessage message) => connection.TrySend(message);
 
-    public void Forget(ulong lockNumber) => _locks.TryRemove(lockNumber, out _);
-
-    /// <summary>
-    /// The connection is gone but the process may live: nobody can be told of a grant any more, so what waits is given up. What
-    /// is held stays, in the mode held: a conversion that waits would hold up all who come after it.
-    /// </summary>
-    public void GiveUpRequests()
+    /// <summary>Ends <see cref="RunAsync"/> after the messages that have arrived: the last ones may release locks.</summary>
+    public void StopReceiving()
     {
-        lock (Space.Gate)
+        try
         {
-            // Looked at before anything is given up, which may grant another of them: the client would not know that it has it.
-            foreach ((ulong lockNumber, SessionLock asked) in _locks.Where(each => !IsHeld(each.Value)).ToArray())
-            {
-                Space.Release(asked);
-                Forget(lockNumber);
-            }
-
-            foreach (SessionLock held in _locks.Values)
-            {
-                Space.Cancel(held);
-            }
+            socket.Shutdown(SocketShutdown.Receive);
         }
+        catch (Exception e) when (e is SocketException or ObjectDisposedException)
+        {
+            // The connection is closed already.
+        }
+    }
+
+    public SessionLock? Forget(ulong lockNumber)
+    {
+        if (_locks.TryRemove(lockNumber, out SessionLock? removed))
+        {
+            client.CountLocks(-1);
+        }
+
+        return removed;
     }
 
     /// <summary>The client acts on nothing any more: others may have what it held, unless it was to outlive the client.</summary>
@@ -75,16 +96,35 @@ internal sealed partial class Session(
         int orphans = 0;
         lock (Space.Gate)
         {
+            _isEnded = true;
             GiveUpRequests();
-            foreach (SessionLock held in _locks.Values)
+            foreach ((ulong lockNumber, SessionLock held) in _locks)
             {
                 orphans += Space.Abandon(held, Process.Id) ? 1 : 0;
+                Forget(lockNumber);
             }
-
-            _locks.Clear();
         }
 
         return orphans;
+    }
+
+    /// <summary>
+    /// The session has ended but the process may live, so what waits is given up. What is held stays, in the mode held: a
+    /// conversion that waits would hold up all who come after it. Under the gate.
+    /// </summary>
+    private void GiveUpRequests()
+    {
+        // Looked at before anything is given up, which may grant another of them: the client would not know that it has it.
+        foreach ((ulong lockNumber, SessionLock asked) in _locks.Where(each => !IsHeld(each.Value)).ToArray())
+        {
+            Space.Release(asked);
+            Forget(lockNumber);
+        }
+
+        foreach (SessionLock held in _locks.Values)
+        {
+            Space.Cancel(held);
+        }
     }
 
     private static bool IsHeld(SessionLock each) => each.State is HostedLockState.Held or HostedLockState.Converting;
@@ -95,9 +135,6 @@ internal sealed partial class Session(
     {
         switch (message.KindCase)
         {
-            case ClientMessage.KindOneofCase.TakeLock:
-                HandleTake(message.TakeLock);
-                return true;
             case ClientMessage.KindOneofCase.ConvertLock:
                 HandleConvert(message.ConvertLock);
                 return true;
@@ -146,6 +183,7 @@ internal sealed partial class Session(
         }
     }
 
+    // Under the gate, with a ticket.
     private void HandleTake(TakeLock request)
     {
         LockMode mode = request.Mode.ToLockMode();
@@ -162,21 +200,24 @@ internal sealed partial class Session(
             return;
         }
 
+        if (limits.RefusalOfLock(client, isAdoption: ((LockFlags)request.Flags & LockFlags.Orphan) != 0) is { } refusal
+            && !_locks.ContainsKey(request.Lock))
+        {
+            Send(ToFailed(request.Lock, LockFailure.Refused, refusal));
+            return;
+        }
+
         SessionLock added = new(this, request.Lock);
         if (!_locks.TryAdd(request.Lock, added))
         {
             throw new InvalidDataException($"lock number {request.Lock} is in use in this session; each lock needs a number of its own");
         }
 
+        client.CountLocks(1);
+
         // Two sessions may give their owners the same names.
         string? owner = request.Owner.Length == 0 ? null : $"{request.Owner} (process {Process.Id}, session {Number})";
-        lock (Space.Gate)
-        {
-            if (!IsDismissed)
-            {
-                Space.Request(added, resource, mode, (LockFlags)request.Flags, TermsOf(request.Deadlock, owner), parent);
-            }
-        }
+        Space.Request(added, resource, mode, (LockFlags)request.Flags, TermsOf(request.Deadlock, owner), parent);
     }
 
     private void HandleRelease(ReleaseLock request)
@@ -187,9 +228,14 @@ internal sealed partial class Session(
         {
             lock (Space.Gate) // At no moment is it neither this session's nor an orphan: lockd could leave.
             {
-                if (_locks.TryRemove(request.Lock, out SessionLock? left))
+                if (ForgetForRelease(request.Lock) is { } left)
                 {
+                    bool isParent = left.SubLocks is not null;
                     Space.Abandon(left, Process.Id);
+                    if (isParent)
+                    {
+                        ForgetReleased();
+                    }
                 }
             }
 
@@ -204,7 +250,7 @@ internal sealed partial class Session(
 
         lock (Space.Gate) // As above: the value block must be written before lockd may leave.
         {
-            if (_locks.TryRemove(request.Lock, out SessionLock? released))
+            if (ForgetForRelease(request.Lock) is { } released)
             {
                 bool isParent = released.SubLocks is not null;
                 Space.Release(released, flags, value);
@@ -215,6 +261,10 @@ internal sealed partial class Session(
             }
         }
     }
+
+    // After the loss a client lets its user release a parent before the sub-locks, which the user may still act on.
+    private SessionLock? ForgetForRelease(ulong lockNumber) =>
+        _isEnded && _locks.GetValueOrDefault(lockNumber)?.SubLocks is { Count: > 0 } ? null : Forget(lockNumber);
 
     // Sub-locks went with their parent.
     private void ForgetReleased()
@@ -233,13 +283,21 @@ internal sealed partial class Session(
     private void HandleConvert(ConvertLock request)
     {
         LockMode mode = request.Mode.ToLockMode();
-        if (!_locks.TryGetValue(request.Lock, out SessionLock? held))
+        lock (Space.Gate)
         {
-            Send(ToFailed(request.Lock, LockFailure.NotFound, "this session holds no such lock"));
-        }
-        else if (!Space.Convert(held, mode, (LockFlags)request.Flags, TermsOf(request.Deadlock, owner: null), ValueOf(request.Value)))
-        {
-            throw new InvalidDataException($"lock {request.Lock} was to be converted while something is in flight on it; one operation at a time");
+            if (_isEnded)
+            {
+                return;
+            }
+
+            if (!_locks.TryGetValue(request.Lock, out SessionLock? held))
+            {
+                Send(ToFailed(request.Lock, LockFailure.NotFound, "this session holds no such lock"));
+            }
+            else if (!Space.Convert(held, mode, (LockFlags)request.Flags, TermsOf(request.Deadlock, owner: null), ValueOf(request.Value)))
+            {
+                throw new InvalidDataException($"lock {request.Lock} was to be converted while something is in flight on it; one operation at a time");
+            }
         }
     }
 }

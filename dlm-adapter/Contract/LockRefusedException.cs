@@ -1,0 +1,7 @@
+namespace Cluster.Locks.Contract;
+
+/// <summary>
+/// lockd did not accept the request: a limit is reached, or its daemon did not register this process as a holder. The message
+/// names the cause. The request does not exist; the session and its other locks are unaffected.
+/// </summary>
+public sealed class LockRefusedException(string message) : LockException(message);

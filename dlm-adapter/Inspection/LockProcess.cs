@@ -1,0 +1,20 @@
+namespace Cluster.Locks.Inspection;
+
+/// <summary>The process that holds or waits for a lock, on the node of the lock's member.</summary>
+public sealed record LockProcess
+{
+    /// <summary>The process id. For an orphan, that of the process that left it.</summary>
+    public required int Id { get; init; }
+
+    /// <summary>The name of its program; absent if unknown.</summary>
+    public string? Command { get; init; }
+
+    /// <summary>The number of its session with lockd; absent for the in-process manager and for orphans.</summary>
+    public ulong? Session { get; init; }
+
+    /// <summary>True if the session has ended and the process has not released the lock yet; absent otherwise.</summary>
+    public bool? SessionEnded { get; init; }
+
+    /// <summary>True if the lock is an orphan; absent otherwise.</summary>
+    public bool? Gone { get; init; }
+}

@@ -1,0 +1,132 @@
+using System.Net.Sockets;
+using Cluster.Locks.UserSpace.Protocol;
+
+namespace Cluster.Locks.UserSpace.Client;
+
+/// <summary>
+/// All sessions of this process with one member of a lock space. The daemon keeps that member's locks from others while this
+/// process is registered as their holder. If a session ends without a confirmed goodbye, this class reports to the lockd at the
+/// same path, in the background and until it succeeds, that the session's locks are not used any more.
+/// </summary>
+internal sealed class HolderRelease
+{
+    private const int MaxSessionsPerMessage = 1000;
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PauseAfterRefusal = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(15);
+
+    // Static because the daemon knows only processes: one client must not speak for another that still holds a lock.
+    private static readonly Lock s_gate = new();
+    private static readonly Dictionary<ulong, HolderRelease> s_scopes = [];
+
+    private readonly ulong _scope;
+    private readonly ulong _member;
+    private readonly List<ulong> _unconfirmed = [];
+    private int _open;
+
+    private HolderRelease(ulong scope, ulong member)
+    {
+        _scope = scope;
+        _member = member;
+    }
+
+    /// <summary>Counts a new session, before its first request. Null: this lockd does not register holders.</summary>
+    public static HolderRelease? Open(Welcome welcome)
+    {
+        if (welcome.HolderScope == 0)
+        {
+            return null;
+        }
+
+        lock (s_gate)
+        {
+            if (!s_scopes.TryGetValue(welcome.HolderScope, out HolderRelease? known))
+            {
+                s_scopes.Add(welcome.HolderScope, known = new HolderRelease(welcome.HolderScope, welcome.Member));
+            }
+
+            known._open++;
+            return known;
+        }
+    }
+
+    /// <summary>The session's connection is over, and its user has disposed all its locks. Called once.</summary>
+    /// <param name="session">Its number.</param>
+    /// <param name="socketPath">Where its lockd, or a successor, listens.</param>
+    /// <param name="isConfirmed">lockd confirmed the goodbye, or the session never asked for a lock.</param>
+    public void Close(ulong session, string socketPath, bool isConfirmed)
+    {
+        lock (s_gate)
+        {
+            _open--;
+            if (!isConfirmed)
+            {
+                _unconfirmed.Add(session);
+                if (_unconfirmed.Count == 1)
+                {
+                    _ = Task.Run(() => ReportAsync(socketPath));
+                }
+            }
+
+            RemoveIfDone();
+        }
+    }
+
+    private async Task ReportAsync(string socketPath)
+    {
+        for (TimeSpan pause = FirstPause; ; pause = pause * 2 < LongestPause ? pause * 2 : LongestPause)
+        {
+            ReleaseHolder request = new() { Member = _member };
+            lock (s_gate)
+            {
+                request.Sessions.AddRange(_unconfirmed.Take(MaxSessionsPerMessage));
+                request.IsLast = _open == 0;
+            }
+
+            ServerMessage? answer = await TryAskAsync(socketPath, request).ConfigureAwait(false);
+            if (answer?.HolderReleased is { IsDone: true })
+            {
+                lock (s_gate)
+                {
+                    _unconfirmed.RemoveRange(0, request.Sessions.Count);
+                    if (_unconfirmed.Count == 0)
+                    {
+                        RemoveIfDone();
+                        return;
+                    }
+                }
+            }
+
+            await Task.Delay(answer?.Refused is null ? pause : PauseAfterRefusal).ConfigureAwait(false);
+        }
+    }
+
+    private void RemoveIfDone()
+    {
+        if (_open == 0 && _unconfirmed.Count == 0)
+        {
+            s_scopes.Remove(_scope);
+        }
+    }
+
+    private static async Task<ServerMessage?> TryAskAsync(string socketPath, ReleaseHolder request)
+    {
+        try
+        {
+            using CancellationTokenSource deadline = new(AnswerTimeout);
+            using Socket socket = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint(socketPath), deadline.Token).ConfigureAwait(false);
+            MessageConnection<ClientMessage, ServerMessage> connection = new(new NetworkStream(socket), ServerMessage.Parser);
+            await using (connection.ConfigureAwait(false))
+            {
+                connection.TrySend(new ClientMessage { ReleaseHolder = request });
+                return await connection.ReceiveAsync(deadline.Token).ConfigureAwait(false);
+            }
+        }
+        catch (Exception e) when (e is SocketException or IOException or InvalidDataException or OperationCanceledException)
+        {
+            return null; // No lockd runs at the moment.
+        }
+    }
+}

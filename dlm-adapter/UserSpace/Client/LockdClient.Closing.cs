@@ -1,0 +1,65 @@
+using Cluster.Locks.Contract;
+using Cluster.Locks.UserSpace.Protocol;
+
+namespace Cluster.Locks.UserSpace.Client;
+
+/// <content>
+/// The end of the session. lockd is notified that the locks may pass on only when the user has disposed each of them, or the
+/// client: until then the user may still act on them.
+/// </content>
+public sealed partial class LockdClient
+{
+    private static readonly TimeSpan GoodbyeTimeout = TimeSpan.FromSeconds(2);
+
+    private readonly string _socketPath;
+    private readonly ulong _session;
+    private HolderRelease? _release;
+    private volatile bool _hasRequested;
+    private volatile bool _isGoodbyeConfirmed;
+    private int _disconnected;
+    private int _disposed;
+
+    /// <summary>
+    /// Says goodbye: lockd releases what this session holds, except persistent locks, which stay as orphans. Stop using the
+    /// locks first. Operations in flight end with <see cref="LockLostException"/>. If lockd does not confirm the goodbye within
+    /// 2 s, it or its successor is notified in the background.
+    /// </summary>
+    public async ValueTask DisposeAsync()
+    {
+        if (Interlocked.Exchange(ref _disposed, 1) != 0)
+        {
+            return;
+        }
+
+        // First the users lose their locks, then the server may give them away.
+        End("the client was disposed");
+        Send(new ClientMessage { Goodbye = new Goodbye() });
+        if (_hasRequested && _release is not null)
+        {
+            await _reading.WaitAsync(GoodbyeTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        await _connection.CloseAsync().ConfigureAwait(false);
+        await _reading.ConfigureAwait(false);
+        CloseIfUnused();
+        await _notices.DisposeAsync().ConfigureAwait(false);
+    }
+
+    // After the loss; called whenever a condition may have become true.
+    private void CloseIfUnused()
+    {
+        if (Volatile.Read(ref _disposed) == 0 && !_locks.IsEmpty)
+        {
+            return;
+        }
+
+        if (Volatile.Read(ref _disconnected) == 0)
+        {
+            Send(new ClientMessage { Goodbye = new Goodbye() });
+        }
+        else
+        {
+            Interlocked.Exchange(ref _release, null)?.Close(_session, _socketPath, _isGoodbyeConfirmed || !_hasRequested);
+        }
+    }
+}

@@ -1,0 +1,85 @@
+using System.CommandLine;
+using Cluster.Client;
+
+namespace Cluster.Locks.UserSpace.Server;
+
+/// <summary>The command line's options that concern clients: the policy for late holders, and the limits.</summary>
+internal sealed class ClientOptions
+{
+    private const long Mib = 1024 * 1024;
+
+    private static readonly LockdSettings Defaults = new() { ClientSocket = "", Listen = new(0, 0), Spaces = [] };
+
+    private readonly Option<string> _lateHolder = new("--late-holder")
+    {
+        Description = "What clusterd does about a client process that has lost its locks and has not released them within "
+            + "--holder-timeout: wait for it, kill it, or fence this node.",
+        HelpName = "POLICY",
+        DefaultValueFactory = _ => "wait",
+    };
+
+    private readonly Option<int> _holderTimeout = Number(
+        "--holder-timeout",
+        "SECONDS",
+        "How long a client process may take to release lost locks before --late-holder applies.",
+        (long)Defaults.Holders.Timeout.TotalSeconds,
+        86_400);
+
+    private readonly Option<int> _maxLocks = Number(
+        "--max-locks-per-process",
+        "N",
+        "Maximum number of locks that one client process holds or waits for.",
+        Defaults.MaxLocksPerProcess);
+
+    private readonly Option<int> _maxSessions = Number(
+        "--max-sessions-per-process", "N", "Maximum number of sessions of one client process.", Defaults.MaxSessionsPerProcess);
+
+    private readonly Option<int> _maxMemory = Number(
+        "--max-memory",
+        "MIB",
+        "Memory budget for this node's clients: half for locks, a quarter each for connections and unread messages.",
+        Defaults.MaxMemoryBytes / Mib);
+
+    private readonly Option<int> _maxQueued = Number(
+        "--max-queued",
+        "MIB",
+        "Maximum size of the unread messages of one session; beyond it the session is ended.",
+        Defaults.MaxQueuedBytes / Mib);
+
+    public void AddTo(Command command)
+    {
+        _lateHolder.AcceptOnlyFromAmong("wait", "kill", "fence");
+        foreach (Option option in (Option[])[_lateHolder, _holderTimeout, _maxLocks, _maxSessions, _maxMemory, _maxQueued])
+        {
+            command.Options.Add(option);
+        }
+    }
+
+    public LockdSettings Apply(ParseResult parsed, LockdSettings settings) => settings with
+    {
+        Holders = new HolderPolicy(
+            Enum.Parse<LateHolder>(parsed.GetRequiredValue(_lateHolder), ignoreCase: true),
+            TimeSpan.FromSeconds(parsed.GetValue(_holderTimeout))),
+        MaxLocksPerProcess = parsed.GetValue(_maxLocks),
+        MaxSessionsPerProcess = parsed.GetValue(_maxSessions),
+        MaxMemoryBytes = parsed.GetValue(_maxMemory) * Mib,
+        MaxQueuedBytes = parsed.GetValue(_maxQueued) * Mib,
+    };
+
+    private static Option<int> Number(string name, string unit, string description, long otherwise, int max = int.MaxValue) =>
+        new(name)
+        {
+            Description = description,
+            HelpName = unit,
+            DefaultValueFactory = _ => (int)otherwise,
+            CustomParser = result =>
+            {
+                if (!int.TryParse(result.Tokens.Single().Value, out int value) || value < 1 || value > max)
+                {
+                    result.AddError($"{name} is a whole number from 1 to {max}");
+                }
+
+                return value;
+            },
+        };
+}

@@ -1,0 +1,120 @@
+using System.Diagnostics.CodeAnalysis;
+using Cluster.Client.Processes;
+using Cluster.Locks.UserSpace.Protocol;
+using Microsoft.Extensions.Logging;
+
+namespace Cluster.Locks.UserSpace.Server;
+
+/// <summary>
+/// Decides whether a client may have another connection, session or lock. Memory is budgeted, not measured, so a refusal does not
+/// depend on the garbage collector. Half of it is for locks, a quarter for connections and a quarter for queued messages: when
+/// one part is used up, clients can still connect, release locks and get answers.
+/// </summary>
+/// <param name="settings">The limits.</param>
+/// <param name="countLocks">The locks, waiting requests and orphans of all lock spaces.</param>
+/// <param name="logger">Where to log.</param>
+internal sealed class ClientLimits(LockdSettings settings, Func<long> countLocks, ILogger logger)
+{
+    /// <summary>Budgeted for one lock, with its name, owner and value block.</summary>
+    public const int LockBytes = 1024;
+
+    /// <summary>Budgeted for one connection, with its buffers.</summary>
+    public const int ConnectionBytes = 128 * 1024;
+
+    // A process at its session limit can still connect, to be refused or to release a broken session.
+    private const int SpareConnections = 16;
+    private const long LogPauseMs = 10_000;
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<ProcessIdentity, ClientProcess> _processes = [];
+    private long _connections;
+    private long _logAgainAt;
+
+    public QueueBudget Queues { get; } = new(settings.MaxQueuedBytes, settings.MaxMemoryBytes / 4);
+
+    /// <summary>Counts a connection until <see cref="Disconnect"/>.</summary>
+    public bool TryConnect(
+        ProcessIdentity identity, [NotNullWhen(true)] out ClientProcess? client, [NotNullWhen(false)] out string? refusal)
+    {
+        lock (_gate)
+        {
+            ClientProcess found = _processes.GetValueOrDefault(identity) ?? new ClientProcess(identity);
+            refusal = found.Connections - SpareConnections >= settings.MaxSessionsPerProcess ? TooManySessions(found)
+                : _connections >= settings.MaxMemoryBytes / 4 / ConnectionBytes ? OutOfMemory($"{_connections} connections")
+                : null;
+            if (refusal is not null)
+            {
+                client = null;
+                return false;
+            }
+
+            client = _processes[identity] = found;
+            found.Connections++;
+            _connections++;
+            return true;
+        }
+    }
+
+    public void Disconnect(ClientProcess client)
+    {
+        lock (_gate)
+        {
+            _connections--;
+            if (--client.Connections == 0)
+            {
+                _processes.Remove(client.Identity);
+            }
+        }
+    }
+
+    /// <summary>Counts a session until <see cref="CloseSession"/>.</summary>
+    /// <returns>Null, or why it is refused.</returns>
+    public string? TryOpenSession(ClientProcess client)
+    {
+        lock (_gate)
+        {
+            if (client.Sessions >= settings.MaxSessionsPerProcess)
+            {
+                return TooManySessions(client);
+            }
+
+            client.Sessions++;
+            return null;
+        }
+    }
+
+    public void CloseSession(ClientProcess client)
+    {
+        lock (_gate)
+        {
+            client.Sessions--;
+        }
+    }
+
+    /// <summary>Null, or why the process may not request another lock.</summary>
+    /// <param name="client">The process.</param>
+    /// <param name="isAdoption">Adopting an orphan takes no memory, and is how a client frees it.</param>
+    public string? RefusalOfLock(ClientProcess client, bool isAdoption)
+    {
+        string? refusal = client.Locks >= settings.MaxLocksPerProcess
+            ? $"process {client.Identity.Id} holds or waits for {client.Locks} locks, which is lockd's limit; "
+                + "release some, or raise --max-locks-per-process"
+            : !isAdoption && countLocks() is var locks && locks >= settings.MaxMemoryBytes / 2 / LockBytes
+            ? OutOfMemory($"{locks} locks")
+            : null;
+        if (refusal is not null && Environment.TickCount64 >= Volatile.Read(ref _logAgainAt))
+        {
+            Volatile.Write(ref _logAgainAt, Environment.TickCount64 + LogPauseMs);
+            Log.LimitReached(logger, client.Identity.Id, refusal);
+        }
+
+        return refusal;
+    }
+
+    private static string OutOfMemory(string use) =>
+        $"lockd has {use}, which is all that its memory limit allows; try again later, or raise --max-memory";
+
+    private string TooManySessions(ClientProcess client) =>
+        $"process {client.Identity.Id} has reached lockd's limit of {settings.MaxSessionsPerProcess} sessions; "
+        + "close some, or raise --max-sessions-per-process";
+}

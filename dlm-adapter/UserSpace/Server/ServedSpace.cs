@@ -1,0 +1,6 @@
+using Cluster.Locks.Hosting;
+
+namespace Cluster.Locks.UserSpace.Server;
+
+/// <summary>This lockd's member of one lock space, and the processes that hold locks through it.</summary>
+internal sealed record ServedSpace(LockSpaceHost Host, HolderRegistry Holders);

@@ -1,0 +1,133 @@
+using System.Net.Sockets;
+using Cluster.Client.Processes;
+using Cluster.Locks.UserSpace.Protocol;
+using Microsoft.Extensions.Logging;
+using Connection = Cluster.Locks.UserSpace.Protocol.MessageConnection<
+    Cluster.Locks.UserSpace.Protocol.ServerMessage, Cluster.Locks.UserSpace.Protocol.ClientMessage>;
+
+namespace Cluster.Locks.UserSpace.Server;
+
+/// <summary>
+/// Identifies the process behind a new connection and handles its first message. It works before lockd has joined its lock
+/// spaces, because the join may have to wait until the holders of a former lockd are released.
+/// </summary>
+/// <param name="spaces">The lock spaces by name, once all are joined.</param>
+/// <param name="sessions">The open sessions.</param>
+/// <param name="limits">What a client may use.</param>
+/// <param name="releases">Handles <see cref="ReleaseHolder"/>.</param>
+/// <param name="logger">Where to log.</param>
+internal sealed class Reception(
+    Task<IReadOnlyDictionary<string, ServedSpace>> spaces,
+    OpenSessions sessions,
+    ClientLimits limits,
+    HolderReleases releases,
+    ILogger logger)
+{
+    private static readonly TimeSpan GreetingTimeout = TimeSpan.FromSeconds(5);
+
+    // Shorter than a client's default connect timeout, so that the client gets the reason.
+    private static readonly TimeSpan JoinTimeout = TimeSpan.FromSeconds(4);
+
+    private ulong _lastSession;
+
+    /// <summary>Serves a connection, and the session that it opens, to the end.</summary>
+    public async Task ServeAsync(Socket socket, CancellationToken stop)
+    {
+        Connection connection = new(new NetworkStream(socket, ownsSocket: true), ClientMessage.Parser, limits.Queues);
+        await using (connection.ConfigureAwait(false))
+        {
+            int id = PeerCredentials.Of(socket).Process;
+            string? refusal = id <= 0
+                ? "lockd cannot see the client's process (another pid namespace?) and would miss its exit; run both in one"
+                : ProcessIdentity.Of(id) is not { } process
+                ? "lockd cannot see the client's process in /proc; if that is mounted with hidepid, run lockd as root"
+                : await AdmitAsync(process, socket, connection, stop).ConfigureAwait(false);
+            if (refusal is not null)
+            {
+                Log.ClientRefused(logger, id, refusal);
+                connection.TrySend(new ServerMessage { Refused = new Refused { Reason = LockdProtocol.Cut(refusal) } });
+            }
+
+            await connection.CloseAsync().ConfigureAwait(false);
+        }
+    }
+
+    // As the two below: null when the client was served, else why it is refused.
+    private async Task<string?> AdmitAsync(ProcessIdentity process, Socket socket, Connection connection, CancellationToken stop)
+    {
+        if (!limits.TryConnect(process, out ClientProcess? client, out string? refusal))
+        {
+            return refusal;
+        }
+
+        try
+        {
+            return await GreetAsync(client, socket, connection, stop).ConfigureAwait(false);
+        }
+        finally
+        {
+            limits.Disconnect(client);
+        }
+    }
+
+    private async Task<string?> GreetAsync(ClientProcess client, Socket socket, Connection connection, CancellationToken stop)
+    {
+        ClientMessage first;
+        try
+        {
+            using CancellationTokenSource deadline = CancellationTokenSource.CreateLinkedTokenSource(stop);
+            deadline.CancelAfter(GreetingTimeout);
+            first = await connection.ReceiveAsync(deadline.Token).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is OperationCanceledException or IOException or InvalidDataException)
+        {
+            return $"no greeting: {e.Message}";
+        }
+
+        if (first.ReleaseHolder is not { } request)
+        {
+            return first.Hello is { } hello
+                ? await OpenAsync(client, hello, socket, connection, stop).ConfigureAwait(false)
+                : $"the first message must be Hello or ReleaseHolder, not {first.KindCase}";
+        }
+
+        ServedSpace? own = spaces.IsCompletedSuccessfully
+            ? spaces.Result.Values.FirstOrDefault(space => space.Host.Id.Value == request.Member)
+            : null;
+        string? problem = await releases.HandleAsync(client, request, own, stop).ConfigureAwait(false);
+        HolderReleased answer = new() { IsDone = problem is null, Reason = LockdProtocol.Cut(problem ?? "") };
+        connection.TrySend(new ServerMessage { HolderReleased = answer });
+        return null;
+    }
+
+    private async Task<string?> OpenAsync(
+        ClientProcess client, Hello hello, Socket socket, Connection connection, CancellationToken stop)
+    {
+        if (hello.Version != LockdProtocol.Version)
+        {
+            return $"the client speaks version {hello.Version}, this lockd {LockdProtocol.Version}; upgrade the older one";
+        }
+
+        await ((Task)spaces).WaitAsync(JoinTimeout, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!spaces.IsCompletedSuccessfully)
+        {
+            return "lockd has not joined its lock spaces yet; try again, and see 'clusterctl status' if this lasts";
+        }
+
+        if (!spaces.Result.TryGetValue(hello.Space, out ServedSpace? space))
+        {
+            return $"this lockd does not serve lock space '{hello.Space}', only {string.Join(", ", spaces.Result.Keys)}; "
+                + "start it with --space";
+        }
+
+        string? refusal = space.Host.Leave.IsRequested ? Departure.Reason : limits.TryOpenSession(client);
+        if (refusal is null)
+        {
+            Session session = new(Interlocked.Increment(ref _lastSession), client, space, limits, socket, connection);
+            await new SessionRunner(sessions, limits, logger, stop)
+                .RunAsync(session, connection, hello.ConfirmGoodbye).ConfigureAwait(false);
+        }
+
+        return refusal;
+    }
+}

@@ -1,0 +1,103 @@
+using Cluster.Locks.Contract;
+using Cluster.Locks.UserSpace.Protocol;
+
+namespace Cluster.Locks.UserSpace.Server;
+
+/// <content>
+/// The session's share in its process's registration. A lock is requested only with a ticket, and the ticket is returned only
+/// without a lock; both are decided under the space's gate, so no grant can slip in between.
+/// </content>
+internal sealed partial class Session
+{
+    private volatile HolderTicket? _ticket; // changes under the space's gate; its registration has ended
+    private bool _wasUsed;
+
+    public HolderRegistry Holders => space.Holders;
+
+    /// <summary>Whether the session has requested locks recently, or holds some.</summary>
+    public bool HasTicket => _ticket is not null;
+
+    /// <summary>Returns the ticket if the session has no lock, and has ended or had none at the previous call either.</summary>
+    public void ReturnTicketIfIdle()
+    {
+        HolderTicket? idle = null;
+        lock (Space.Gate)
+        {
+            if (_locks.IsEmpty && (_isEnded || !_wasUsed))
+            {
+                (idle, _ticket) = (_ticket, null);
+            }
+
+            _wasUsed = !_locks.IsEmpty;
+        }
+
+        if (idle is not null)
+        {
+            Holders.Return(idle);
+        }
+    }
+
+    /// <summary>After <see cref="End"/>: if the session still holds locks, the lock space's holder timeout starts.</summary>
+    public void Evict()
+    {
+        lock (Space.Gate) // The ticket must not be returned in between.
+        {
+            if (_ticket is { } ticket && HoldsAny)
+            {
+                Holders.Evict(ticket);
+            }
+        }
+    }
+
+    private async ValueTask<bool> TakeAsync(TakeLock request)
+    {
+        while (!TryTake(request))
+        {
+            if (Process.HasEnded())
+            {
+                // A child has inherited the connection. The daemon could not protect its locks.
+                End(ProcessEnded);
+                StopReceiving();
+                break;
+            }
+
+            HolderTicket ticket = Holders.Take(Client.Holder);
+            await ticket.Registration.ConfigureAwait(false);
+            lock (Space.Gate)
+            {
+                (_ticket, _wasUsed) = (ticket, true);
+            }
+        }
+
+        return true;
+    }
+
+    // False: the session has no ticket.
+    private bool TryTake(TakeLock request)
+    {
+        lock (Space.Gate)
+        {
+            if (_isEnded || Space.Loss.IsLost)
+            {
+                return true; // Ended answers all open requests.
+            }
+
+            if (_ticket is not { } ticket)
+            {
+                return false;
+            }
+
+            if (ticket.Registration.Result is { } problem)
+            {
+                // Until the ticket is returned as idle, so that requests in a row do not each wait for the daemon.
+                string text = $"process {Process.Id} was not registered as a holder: {problem}";
+                Send(ToFailed(request.Lock, LockFailure.Refused, text));
+                return true;
+            }
+
+            _wasUsed = true;
+            HandleTake(request);
+            return true;
+        }
+    }
+}

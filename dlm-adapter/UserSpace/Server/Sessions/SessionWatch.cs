@@ -1,0 +1,52 @@
+using Microsoft.Extensions.Logging;
+
+namespace Cluster.Locks.UserSpace.Server;
+
+/// <summary>
+/// The periodic work for sessions that use locks. It releases idle processes, so that they do not hold up a recovery, and it
+/// finds processes that have ended while a child keeps their connection open.
+/// </summary>
+internal sealed class SessionWatch(OpenSessions sessions, IReadOnlyCollection<ServedSpace> spaces, ILogger logger)
+{
+    // A session is idle after one to two intervals without a lock.
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>Runs until <paramref name="stop"/>; never fails.</summary>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        while (!stop.IsCancellationRequested)
+        {
+            try
+            {
+                Check();
+            }
+            catch (Exception e)
+            {
+                Log.SessionFailed(logger, e);
+            }
+
+            await Task.Delay(Interval, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private void Check()
+    {
+        foreach (var its in sessions.All().Where(each => each.HasTicket).GroupBy(each => each.Client))
+        {
+            bool hasEnded = its.Key.Identity.HasEnded();
+            foreach (Session session in its)
+            {
+                session.ReturnTicketIfIdle();
+                if (hasEnded)
+                {
+                    session.StopReceiving();
+                }
+            }
+        }
+
+        foreach (ServedSpace space in spaces)
+        {
+            _ = space.Holders.RetryReleases();
+        }
+    }
+}
