@@ -36,6 +36,7 @@ namespace Cluster.Api.Contract;
 [JsonSerializable(typeof(LockResourceList))]
 [JsonSerializable(typeof(LockWaitList))]
 [JsonSerializable(typeof(LockPurgeDocument))]
+[JsonSerializable(typeof(LockSessionsEndedDocument))]
 [JsonSerializable(typeof(EventPage))]
 [JsonSerializable(typeof(EventReset))]
 [JsonSerializable(typeof(EventBehind))]

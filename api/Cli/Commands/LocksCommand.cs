@@ -21,7 +21,7 @@ internal sealed class LocksCommand(CommonOptions common, CliConsole console)
 
     public Command Build()
     {
-        var command = new Command("locks", "Show lock spaces: what they wait for, holders and waiters, and who waits for whom.")
+        var command = new Command("locks", "Show lock spaces: what they wait for, holders and waiters with their processes, and who waits for whom.")
         {
             _space, _resource, _resources, _contended, _orphaned, _waits, _limit, _after,
         };
@@ -38,6 +38,7 @@ internal sealed class LocksCommand(CommonOptions common, CliConsole console)
             }
         });
         command.SetAction(RunAsync);
+        command.Subcommands.Add(new EndSessionCommand(common, console).Build());
         return command;
     }
 

@@ -50,7 +50,7 @@ internal static class LocksScreen
 
     public static void Write(IAnsiConsole console, LockResourceList list)
     {
-        Table table = Screen.NewTable("resource", "master", "lock", "holds", "wants", "waits for", "token");
+        Table table = Screen.NewTable("resource", "master", "lock", "holds", "wants", "waits for", "token", "node", "process");
         foreach (LockResourceDocument each in list.Resources)
         {
             string name = each.Resource.ValueIsValid == false ? $"{each.Resource.Name} (value not valid)" : each.Resource.Name;
@@ -64,13 +64,15 @@ internal static class LocksScreen
                     held.Mode ?? "-",
                     held.Wants ?? "-",
                     held.WaitsFor is { Count: > 0 } waits ? Screen.Text(string.Join(' ', waits)) : "-",
-                    held.Token?.ToString(CultureInfo.InvariantCulture) ?? "-");
+                    held.Token?.ToString(CultureInfo.InvariantCulture) ?? "-",
+                    Screen.Text(held.Node ?? "?"),
+                    Screen.Text(Describe(held.Process)));
                 (name, master) = ("", "");
             }
 
             if (each.Resource.More is { } more)
             {
-                table.AddRow("", "", $"and {Number(more)} more", "", "", "", "");
+                table.AddRow("", "", $"and {Number(more)} more", "", "", "", "", "", "");
             }
         }
 
@@ -92,8 +94,12 @@ internal static class LocksScreen
         {
             Screen.Table(
                 console,
-                ["waiter", "node", "wants", "on", "waits for", "node", "which holds"],
-                list.Waits.Select(wait => new[] { wait.Waiter, wait.WaiterNode, wait.Wants, wait.Resource, wait.Holder, wait.HolderNode, wait.Holds ?? "nothing yet" }));
+                ["waiter", "node", "wants", "on", "waits for", "node", "which holds", "waiting process", "blocking process"],
+                list.Waits.Select(wait => new[]
+                {
+                    wait.Waiter, wait.WaiterNode, wait.Wants, wait.Resource, wait.Holder, wait.HolderNode, wait.Holds ?? "nothing yet",
+                    Describe(wait.WaiterProcess), Describe(wait.HolderProcess),
+                }));
         }
 
         Tell(console, list.Missing);
@@ -101,6 +107,23 @@ internal static class LocksScreen
         {
             Line(console, "There are more waits than these.");
         }
+    }
+
+    private static string Describe(LockProcess? process)
+    {
+        if (process is null)
+        {
+            return "?";
+        }
+
+        string?[] notes =
+        [
+            process.Command,
+            process.Session is { } session ? $"session {session}{(process.SessionEnded == true ? " ended" : "")}" : null,
+            process.Gone == true ? "orphan" : null,
+        ];
+        string text = string.Join(", ", notes.OfType<string>());
+        return text.Length == 0 ? $"process {process.Id}" : $"process {process.Id} ({text})";
     }
 
     private static void Tell(IAnsiConsole console, IReadOnlyList<string>? missing)

@@ -1,3 +1,5 @@
+using Cluster.Locks.Inspection;
+
 namespace Cluster.Api.Contract;
 
 /// <summary>A lock that waits, and one that it waits for.</summary>
@@ -9,4 +11,11 @@ namespace Cluster.Api.Contract;
 /// <param name="HolderNode">The node of its user; empty when that has left the group.</param>
 /// <param name="Holds">The mode that it holds; absent when it waits too and is before the waiter in the queue.</param>
 public sealed record LockWaitDocument(
-    string Resource, string Waiter, string WaiterNode, string Wants, string Holder, string HolderNode, string? Holds);
+    string Resource, string Waiter, string WaiterNode, string Wants, string Holder, string HolderNode, string? Holds)
+{
+    /// <summary>The process that waits; absent if its member did not name one.</summary>
+    public LockProcess? WaiterProcess { get; init; }
+
+    /// <summary>The process that it waits for; absent if its member did not name one.</summary>
+    public LockProcess? HolderProcess { get; init; }
+}

@@ -44,6 +44,7 @@ internal sealed class LockInspector(ICluster cluster)
         (int at, string? from) = PlaceOf(group, after);
         List<LockResourceDocument> found = [];
         List<string> missing = [];
+        List<GroupMemberDocument> silent = [];
         string? next = null;
         int asked = 0;
         while (at < group.Members.Count)
@@ -60,6 +61,7 @@ internal sealed class LockInspector(ICluster cluster)
             if (page is null)
             {
                 missing.Add($"{master.Node}: {problem}");
+                silent.Add(master);
             }
 
             // A master looks at a bounded number of resources at a time: it may have found nothing and not be at the end.
@@ -68,7 +70,13 @@ internal sealed class LockInspector(ICluster cluster)
             at += from is null ? 1 : 0;
         }
 
-        return new LockResourceList { Resources = found, Next = next, Missing = missing.Count == 0 ? null : missing };
+        LockProcessNames names = await NameAsync(now, group, found.Select(each => each.Resource), silent, cancellation).ConfigureAwait(false);
+        return new LockResourceList
+        {
+            Resources = [.. found.Select(each => each with { Resource = names.AddTo(each.Resource) })],
+            Next = next,
+            Missing = missing.Count == 0 ? null : missing,
+        };
     }
 
     /// <summary>Who waits for whom in a space. All masters are asked at the same time, so a page has resources of each that has more.</summary>
@@ -87,12 +95,13 @@ internal sealed class LockInspector(ICluster cluster)
             new LockQuestion { Topic = LockTopic.Resources, Filter = ResourceFilter.Contended, Limit = limit, After = places.Of(member) },
             InspectionJson.Default.ResourcePage,
             cancellation))).ConfigureAwait(false);
-        var nodes = group.Members.ToDictionary(member => member.Member, member => member.Node);
         string[] missing = [.. answers.Zip(masters).Where(each => each.First.Page is null).Select(each => $"{each.Second.Node}: {each.First.Problem}")];
         ResourceReport[] contended = [.. answers.SelectMany(answer => answer.Page?.Resources ?? [])];
+        LockProcessNames names = await NameAsync(
+            now, group, contended, masters.Where((_, at) => answers[at].Page is null), cancellation).ConfigureAwait(false);
         return new LockWaitList
         {
-            Waits = [.. contended.SelectMany(resource => WaitsOn(resource, nodes))],
+            Waits = [.. contended.SelectMany(resource => WaitsOn(names.AddTo(resource)))],
             Next = MasterPlaces.Write(masters.Zip(answers, (master, answer) => (master.Member, answer.Page?.Next))),
             Incomplete = contended.Any(resource => resource.More is not null) ? true : null,
             Missing = missing.Length == 0 ? null : missing,
@@ -106,20 +115,42 @@ internal sealed class LockInspector(ICluster cluster)
     /// <param name="cancellation">Gives it up.</param>
     public async Task<LockPurgeDocument> PurgeOrphansAsync(string name, LockQuestion unwanted, string? node, CancellationToken cancellation)
     {
+        (PurgeReport[] reports, string[]? missing) =
+            await OrderAsync(name, unwanted, node, InspectionJson.Default.PurgeReport, cancellation).ConfigureAwait(false);
+        return new LockPurgeDocument { Purged = reports.Sum(report => report.Purged), Missing = missing };
+    }
+
+    /// <summary>Has the members on a node end sessions of a client process.</summary>
+    public async Task<LockSessionsEndedDocument> EndSessionsAsync(string name, LockQuestion order, string node, CancellationToken cancellation)
+    {
+        (EndedSessionsReport[] reports, string[]? missing) =
+            await OrderAsync(name, order, node, InspectionJson.Default.EndedSessionsReport, cancellation).ConfigureAwait(false);
+        return new LockSessionsEndedDocument { Ended = reports.Sum(report => report.Ended), Held = reports.Sum(report => report.Held), Missing = missing };
+    }
+
+    private async Task<(T[] Reports, string[]? Missing)> OrderAsync<T>(
+        string name, LockQuestion order, string? node, JsonTypeInfo<T> kind, CancellationToken cancellation)
+        where T : class
+    {
         (ClusterDocument now, GroupDocument group) = await FindAsync(name, cancellation).ConfigureAwait(false);
-        GroupMemberDocument[] keepers = [.. group.Members.Where(member => node is null || member.Node == node)];
-        if (keepers.Length == 0)
+        GroupMemberDocument[] members = [.. group.Members.Where(member => node is null || member.Node == node)];
+        if (members.Length == 0)
         {
             throw Problems.InvalidParameter($"node={Problems.Shown(node!)} has no member in lock space '{name}'; GET /v1/locks/{name} lists them.");
         }
 
-        (PurgeReport? Report, string? Problem)[] answers = await Task.WhenAll(
-            keepers.Select(member => AskAsync(now, member, unwanted, InspectionJson.Default.PurgeReport, cancellation))).ConfigureAwait(false);
-        string[] missing = [.. answers.Zip(keepers).Where(each => each.First.Report is null).Select(each => $"{each.Second.Node}: {each.First.Problem}")];
-        return new LockPurgeDocument { Purged = answers.Sum(answer => answer.Report?.Purged ?? 0), Missing = missing.Length == 0 ? null : missing };
+        (T? Report, string? Problem)[] answers = await Task.WhenAll(
+            members.Select(member => AskAsync(now, member, order, kind, cancellation))).ConfigureAwait(false);
+        string[] missing = [.. answers.Zip(members).Where(each => each.First.Report is null).Select(each => $"{each.Second.Node}: {each.First.Problem}")];
+        return ([.. answers.Select(answer => answer.Report).OfType<T>()], missing.Length == 0 ? null : missing);
     }
 
-    private static IEnumerable<LockWaitDocument> WaitsOn(ResourceReport resource, Dictionary<ulong, string> nodes)
+    private Task<LockProcessNames> NameAsync(
+        ClusterDocument now, GroupDocument group, IEnumerable<ResourceReport> resources, IEnumerable<GroupMemberDocument> silent, CancellationToken cancellation) =>
+        LockProcessNames.ReadAsync(group, resources, silent, async (member, question) =>
+            (await AskAsync(now, member, question, InspectionJson.Default.LockProcessReport, cancellation).ConfigureAwait(false)).Answer);
+
+    private static IEnumerable<LockWaitDocument> WaitsOn(ResourceReport resource)
     {
         var locks = resource.Locks.ToDictionary(each => each.Id);
         foreach (LockReport waiter in resource.Locks)
@@ -127,14 +158,11 @@ internal sealed class LockInspector(ICluster cluster)
             foreach (string id in waiter.WaitsFor ?? [])
             {
                 LockReport? holder = locks.GetValueOrDefault(id);
-                yield return new LockWaitDocument(
-                    resource.Name,
-                    waiter.Id,
-                    nodes.GetValueOrDefault(waiter.Member, ""),
-                    waiter.Wants ?? "",
-                    id,
-                    holder is null ? "" : nodes.GetValueOrDefault(holder.Member, ""),
-                    holder?.Mode);
+                yield return new LockWaitDocument(resource.Name, waiter.Id, waiter.Node ?? "", waiter.Wants ?? "", id, holder?.Node ?? "", holder?.Mode)
+                {
+                    WaiterProcess = waiter.Process,
+                    HolderProcess = holder?.Process,
+                };
             }
         }
     }

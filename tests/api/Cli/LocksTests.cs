@@ -44,6 +44,26 @@ public sealed class LocksTests
         Assert.Equal(1, await new Terminal(api.Address.ToString()).RunAsync("purge-orphans", "disks", "--resource", "vol 1"));
     }
 
+    [Fact]
+    public async Task Processes_are_named_and_their_sessions_ended()
+    {
+        await using ApiFixture api = await ApiFixture.StartAsync();
+        api.Cluster.Groups = [LockAnswers.Group("disks")];
+        api.Cluster.OnInspect = LockAnswers.WithProcesses;
+        Assert.Matches(@"m12/4 .* n2 +process 4712 \(billing, session 3\)", await RunAsync(0, "disks", "--resources"));
+        Assert.Matches(@"process 4712 .* process 4711", await RunAsync(0, "disks", "--waits"));
+        Assert.Contains("Locks still held: 2", await RunAsync(0, "end-session", "disks", "--node", "n2", "--process", "4712"), StringComparison.Ordinal);
+        Assert.Contains("No session matches", await RunAsync(1, "end-session", "disks", "--node", "n1", "--process", "4712"), StringComparison.Ordinal);
+        Assert.Contains("Nothing was changed", await RunAsync(0, "end-session", "disks", "--node", "n2", "--process", "4712", "--dry-run"), StringComparison.Ordinal);
+
+        async Task<string> RunAsync(int code, params string[] args)
+        {
+            Terminal terminal = new(api.Address.ToString());
+            Assert.Equal(code, await terminal.RunAsync(["locks", .. args]));
+            return terminal.Out;
+        }
+    }
+
     [Theory]
     [InlineData("Say which ones", "purge-orphans", "disks")]
     [InlineData("different views", "locks", "disks", "--waits", "--contended")]

@@ -64,7 +64,7 @@ public sealed class LockTests
         }
 
         Assert.Equal(["n1:a0", "n1:a1", "n1:a2", "n2:a0", "n2:a1", "n2:a2"], seen);
-        Assert.All(asked, each => Assert.Equal(ResourceFilter.Contended, each.Question.Filter));
+        Assert.All(asked.Where(each => each.Question.Topic == LockTopic.Resources), each => Assert.Equal(ResourceFilter.Contended, each.Question.Filter));
     }
 
     [Fact]

@@ -27,7 +27,7 @@ internal static class LockEndpoints
         routes.MapGet("/v1/locks/{space}/resources", GetResourcesAsync)
             .WithName("listLockResources").WithTags("locks")
             .WithSummary("Resources with their locks")
-            .WithDescription("Holders and waiters of each resource as its master sees them, with what blocks each waiter. "
+            .WithDescription("Holders and waiters of each resource as its master sees them, with their processes and what blocks each waiter. "
                 + "Locking continues during the read: one page is a consistent view of each master, but several pages are not, "
                 + "and may list a resource twice.")
             .AnswersProblems(ProblemKinds.UnknownGroup);
@@ -44,6 +44,36 @@ internal static class LockEndpoints
                 + "holder sees whatever the owner left half done: a value block that the owner could write becomes invalid. "
                 + "Select the locks with at least one parameter.")
             .AnswersProblems(ProblemKinds.UnknownGroup);
+        routes.MapDelete("/v1/locks/{space}/sessions", EndSessionsAsync)
+            .WithName("endLockSessions").WithTags("locks")
+            .Takes(ApiRole.Operator)
+            .WithSummary("End a process's sessions with lockd")
+            .WithDescription("The client is notified that its locks are lost, and its waiting requests are given up. Its locks "
+                + "pass on only when it releases them or its process has ended; lockd's --late-holder policy applies if it does neither.")
+            .AnswersProblems(ProblemKinds.UnknownGroup);
+    }
+
+    private static async Task<Ok<LockSessionsEndedDocument>> EndSessionsAsync(
+        [Description("The space's name.")] string space,
+        LockInspector locks,
+        ClusterWriter writer,
+        CancellationToken cancellation,
+        [Description("The node on which the process runs. Required.")] string? node = null,
+        [Description("The id of the client process. Required.")] string? process = null,
+        [Description("Only the session with this number. Default: all sessions of the process.")] string? session = null)
+    {
+        if (node is null || process is null)
+        {
+            throw Problems.InvalidParameter("Name the client by node and process; GET /v1/locks/{space}/resources lists both for each lock.");
+        }
+
+        var order = new LockQuestion
+        {
+            Topic = writer.IsDry ? LockTopic.CountSessions : LockTopic.EndSessions,
+            Process = QueryValues.Number(process, "process", 0, 1, int.MaxValue),
+            Session = session is null ? null : (ulong)QueryValues.Number(session, "session", 0, 1, int.MaxValue),
+        };
+        return TypedResults.Ok(await locks.EndSessionsAsync(space, order, node, cancellation).ConfigureAwait(false));
     }
 
     private static async Task<Ok<LockPurgeDocument>> PurgeOrphansAsync(

@@ -1,4 +1,5 @@
 using Cluster.Api.Contract;
+using Cluster.Api.Server.Tests.Support;
 
 namespace Cluster.Api.Server.Tests.Operations;
 
@@ -31,8 +32,8 @@ internal static class OperationRows
         Read("/v1/groups/{name}/members", "/v1/groups/disks/members?limit=1", "?limit=1001"),
         Read("/v1/locks", bad: "?limit=x"),
         Read("/v1/locks/{space}", "/v1/locks/disks"),
-        Read("/v1/locks/{space}/resources", "/v1/locks/disks/resources?only=contended", "?only=some"),
-        Read("/v1/locks/{space}/waits", "/v1/locks/disks/waits", "?cursor=x"),
+        Read("/v1/locks/{space}/resources", "/v1/locks/disks/resources?only=contended", "?only=some") with { Before = NameProcesses },
+        Read("/v1/locks/{space}/waits", "/v1/locks/disks/waits", "?cursor=x") with { Before = NameProcesses },
         Read("/v1/events", "/v1/events?limit=2", "?after=yesterday"),
         Read("/v1/settings"),
         Read("/v1/settings/history", bad: "?limit=-1"),
@@ -74,6 +75,7 @@ internal static class OperationRows
             """{"who":"ada","levels":[{"targets":{"names":["n2"]},"level":1,"devices":["bmc-n2"]}]}""",
             """{"who":"ada","levels":[{"targets":{"names":["n2"]},"level":10,"devices":["bmc-n2"]}]}"""),
         new("DELETE /v1/locks/{space}/orphans", "/v1/locks/disks/orphans?name=a", 200) { BadQuery = "" },
+        new("DELETE /v1/locks/{space}/sessions", "/v1/locks/disks/sessions?node=n1&process=4711", 200) { BadQuery = "?node=n1", Before = NameProcesses },
         Write("POST /v1/quorum/assemble", "/v1/quorum/assemble", 200, """{"who":"ada","cluster":"test"}""", """{"who":"ada","cluster":"other"}""") with
         {
             Before = cluster =>
@@ -91,6 +93,8 @@ internal static class OperationRows
     ];
 
     public static OperationRow Of(string operation) => All.Single(row => row.Operation == operation);
+
+    private static void NameProcesses(FakeCluster cluster) => cluster.OnInspect = LockAnswers.WithProcesses;
 
     /// <summary>Every read takes <c>consistency</c>, so there is always something that can be wrong.</summary>
     private static OperationRow Read(string path, string? asked = null, string bad = "?consistency=perhaps") => new($"GET {path}", asked ?? path, 200) { BadQuery = bad };

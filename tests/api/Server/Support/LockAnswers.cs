@@ -48,6 +48,21 @@ internal static class LockAnswers
     public static string Contended(string name, string? next = null) => Page(
         [new ResourceReport { Name = name, Locks = [Holder, new LockReport { Id = "m12/4", Member = 12, State = "waiting", Wants = "EX", WaitsFor = ["m11/9"] }] }], next);
 
+    /// <summary>Answers for both members: the first masters a contended resource, and each names the processes of its own locks.</summary>
+    public static string WithProcesses(ulong member, string text)
+    {
+        LockQuestion question = LockQuestion.Parse(text);
+        LockProcess process = new() { Id = 4700 + (int)member, Command = "billing", Session = 3 };
+        return question.Topic switch
+        {
+            LockTopic.Resources => member == 11 ? Contended("accounts/17") : Resources([]),
+            LockTopic.Processes => JsonSerializer.Serialize(
+                new LockProcessReport { Processes = question.Locks!.ToDictionary(id => id, _ => process) }, InspectionJson.Default.LockProcessReport),
+            LockTopic.EndSessions or LockTopic.CountSessions => question.Process == process.Id ? """{"ended":1,"held":2}""" : """{"ended":0,"held":0}""",
+            _ => Member(),
+        };
+    }
+
     private static LockReport Holder => new() { Id = "m11/9", Member = 11, State = "granted", Mode = "PR", Token = 77 };
 
     private static string Page(IReadOnlyList<ResourceReport> resources, string? next) =>
