@@ -94,6 +94,7 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
                 : host?.Inspect(question) ?? throw new InvalidOperationException("it is only just joining; ask again"),
             GraceAfterExit = options.GraceAfterExit,
             Holders = options.Holders,
+            ReportsHealth = true,
         };
         IGroupMembership group = await membership.JoinGroupAsync(join, cancellation).ConfigureAwait(false);
         try
