@@ -28,7 +28,7 @@ internal static class ParameterSchemas
         "text" => Text(LongestPath),
         "from" or "to" => new OpenApiSchema { Type = JsonSchemaType.String, Format = "date-time", MinLength = 1, MaxLength = 64 },
         "limit" => Whole(1, operation is "listFenceOperations" or "listLockResources" or "listLockWaits" ? LockInspector.MostResources : PageQuery.Most),
-        "process" => Whole(1, int.MaxValue),
+        "process" or "session" => Whole(1, int.MaxValue),
         "dryRun" or "open" or "newest" => new OpenApiSchema { Type = JsonSchemaType.Boolean, Default = false },
         "consistency" => Words("local", "linearizable"),
         "kind" => Words("off", "reboot", "on"),

@@ -16,7 +16,7 @@ public sealed class RoleTests
     private static readonly string[] s_forOperators =
     [
         "POST /v1/nodes/{name}/fence", "POST /v1/nodes/{name}/confirm-fenced", "POST /v1/nodes/{name}/unfence", "POST /v1/nodes/{name}/drain", "POST /v1/nodes/{name}/maintenance",
-        "POST /v1/nodes/{name}/leave", "POST /v1/fencing/operations/{id}/override", "POST /v1/fencing/devices/{name}/probe", "POST /v1/quorum/assemble", "DELETE /v1/locks/{space}/orphans", "PUT /v1/log-level",
+        "POST /v1/nodes/{name}/leave", "POST /v1/fencing/operations/{id}/override", "POST /v1/fencing/devices/{name}/probe", "POST /v1/quorum/assemble", "DELETE /v1/locks/{space}/orphans", "DELETE /v1/locks/{space}/sessions", "PUT /v1/log-level",
         "GET /v1/fencing/devices/{name}/targets", "POST /v1/nodes/{name}/fence-drill",
     ];
 
