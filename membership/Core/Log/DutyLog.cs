@@ -36,6 +36,8 @@ internal sealed class DutyLog(IReplicatedLog log)
 
     public void Retime(RaftTiming timing, MonotonicTime now) => log.Retime(timing, now);
 
+    public void StepDown(MonotonicTime now) => log.Abdicate(now);
+
     /// <summary>Transfers leadership, or, where the engine can't choose the successor, steps down for an election.</summary>
     public void PassLeadership(NodeId successor, MonotonicTime now)
     {

@@ -57,6 +57,7 @@ public sealed partial class ClusterNode
             _joiner.Tick(now, Effects.ExitQuestions, SubmitInternal);
         }
 
+        _stalls.Tick(now, now < LeaseDeadline, _requests.Count > 0, Effects.StallMessages);
         Drain(now);
         _compactor.Tick(now, Effects);
         Drain(now);
@@ -91,6 +92,16 @@ public sealed partial class ClusterNode
         LogEffects effects = Log.Effects;
         while (!effects.IsEmpty)
         {
+            if (effects.Writes.Count > 0)
+            {
+                _stalls.Disk.Written(effects.Writes[^1].Ticket, now);
+            }
+
+            if (_stalls.IsStandingBack(now))
+            {
+                effects.Messages.RemoveAll(static message => message.Kind == RaftMessageKind.PreVoteRequest);
+            }
+
             Effects.Writes.AddRange(effects.Writes);
             Effects.RaftMessages.AddRange(effects.Messages);
             Effects.SnapshotSaves.AddRange(effects.SnapshotSaves);
@@ -189,6 +200,7 @@ public sealed partial class ClusterNode
         }
 
         _witness.Answered(request);
+        _stalls.RequestDecided();
         _members.Answered(request);
         (bool found, bool isInternal) = _requests.Complete(request);
         if (found && !isInternal)

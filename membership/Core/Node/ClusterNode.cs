@@ -39,6 +39,7 @@ public sealed partial class ClusterNode
     private readonly Unfencer _unfencer;
     private readonly DrillSteward _drills;
     private readonly CopyWatch _copies;
+    private readonly LogStallWatch _stalls;
     private MonotonicTime _lastSeen;
     private long _wallClockMs;
     private Term _leading;
@@ -104,6 +105,7 @@ public sealed partial class ClusterNode
         _unfencer = new Unfencer(options.Self, State, duties, _grantor, planner);
         _copies = new CopyWatch(options.Self, _settings, State, duties, _contacts, _grantor);
         _drills = new DrillSteward(options.Self, _settings, State, duties, _contacts, _grantor);
+        _stalls = new LogStallWatch(options.Self, _settings, State, duties);
         _compactor = new Compactor(options.Compaction, options.Nonce, State, duties);
         _stop = new NoQuorumStop(_settings, options.Mutations);
         _timekeeper = new Timekeeper(options.StoredTiming ?? StoredTiming.Configured(options.Timing), State, _settings, duties, now);
@@ -156,6 +158,9 @@ public sealed partial class ClusterNode
     /// <summary>On the leader: why the engine did not begin the last change of voters that was wanted; empty when it did, or none is.</summary>
     public string VotersHeldUp => _voters.Refusal;
 
+    /// <summary>Where and why the log does not advance, as far as this node knows; null while it does (L4).</summary>
+    public LogStall? Stall => _stalls.Current;
+
     /// <summary>When this node's lease ends, by its own clock; <see cref="MonotonicTime.DistantPast"/> when it has none.</summary>
     public MonotonicTime LeaseDeadline => _isMember ? _holder.Deadline : MonotonicTime.DistantPast;
 
@@ -205,6 +210,7 @@ public sealed partial class ClusterNode
                 _standoff.Heard(message.From, now);
             }
 
+            _stalls.Observe(message);
             Log.Receive(message, now);
             _leaderSpokeAt = message.Kind == RaftMessageKind.Heartbeat && message.From == Log.Status.Leader ? now : _leaderSpokeAt;
             AdvanceAfter(message.Kind is RaftMessageKind.Heartbeat or RaftMessageKind.HeartbeatResponse, now);
@@ -232,6 +238,7 @@ public sealed partial class ClusterNode
     public void Persisted(ulong ticket, MonotonicTime now)
     {
         Begin(now);
+        _stalls.Disk.Persisted(ticket, now);
         Log.Persisted(ticket, now);
         Advance(now);
     }
@@ -311,6 +318,11 @@ public sealed partial class ClusterNode
             reasons.Add("quorum");
         }
 
+        if (Stall is { CommitsStopped: true } && group.Phase is GroupPhase.Stopped or GroupPhase.Starting)
+        {
+            reasons.Add("commits, which have stopped (see clusterctl status)");
+        }
+
         if (StandoffState(now) is { Length: > 0 } standoff)
         {
             reasons.Add(standoff);
@@ -356,6 +368,7 @@ public sealed partial class ClusterNode
         _contacts.Forgive(now);
         _standoff.Forgive(now);
         _listener.Forgive(now);
+        _stalls.Forgive(now);
         _acks.Reset();
         _members.Stalled(gap, now);
         _stop.Stalled(now);
@@ -398,6 +411,7 @@ public sealed partial class ClusterNode
                 _handovers.Receive(answer, now);
                 break;
             default:
+                _stalls.Receive(message, now, Effects.StallMessages);
                 break;
         }
     }

@@ -16,6 +16,12 @@ public sealed class NodeEffects
     public List<PeerMessage> Messages { get; } = [];
 
     /// <summary>
+    /// Messages about a stall of the log, to be sent now. <see cref="LinkProbe"/> and <see cref="LinkProbeAnswer"/> must travel
+    /// as log entries do, the others as heartbeats do.
+    /// </summary>
+    public List<PeerMessage> StallMessages { get; } = [];
+
+    /// <summary>
     /// Snapshots to be saved as files, apart from the log's writes and without delaying them, then reported through
     /// <see cref="ClusterNode.SnapshotSaved"/> or <see cref="ClusterNode.SnapshotNotSaved"/>.
     /// </summary>
@@ -97,6 +103,7 @@ public sealed class NodeEffects
         Writes.Clear();
         RaftMessages.Clear();
         Messages.Clear();
+        StallMessages.Clear();
         Events.Clear();
         Outcomes.Clear();
         Reads.Clear();

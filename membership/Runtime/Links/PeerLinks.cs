@@ -231,7 +231,7 @@ internal sealed class PeerLinks : IAsyncDisposable
     {
         if (_table.TryFind(message.To.Value, out PeerLink? peer))
         {
-            Queue(peer, new EncodedFrame(PeerCodec.Encode(message)), Way.Pulse);
+            Queue(peer, new EncodedFrame(PeerCodec.Encode(message)), PeerCodec.IsBulk(message) ? Way.Bulk : Way.Pulse);
         }
     }
 

@@ -29,6 +29,7 @@ internal sealed class EffectCarrier(
 
     private NodeRuntimeStatus _status = new(default, Incarnation.None, MonotonicTime.DistantPast, false, 0, 0, FeatureLevels.First);
     private string? _refusal;
+    private LogStall? _stall;
     private string _waits = "";
     private MonotonicTime _waitsToldAt = MonotonicTime.DistantPast;
 
@@ -54,6 +55,11 @@ internal sealed class EffectCarrier(
         }
 
         foreach (PeerMessage message in effects.Messages)
+        {
+            links.Send(message);
+        }
+
+        foreach (PeerMessage message in effects.StallMessages)
         {
             links.Send(message);
         }
@@ -177,6 +183,25 @@ internal sealed class EffectCarrier(
         }
 
         TellOfWaiting(node, now);
+        LogChangeOf(node.Stall);
+    }
+
+    private void LogChangeOf(LogStall? stall)
+    {
+        if (ReferenceEquals(stall, _stall))
+        {
+            return;
+        }
+
+        _stall = stall;
+        if (stall is null)
+        {
+            RuntimeLog.LogStallEnded(logger);
+        }
+        else
+        {
+            RuntimeLog.LogStalled(logger, stall.ToString());
+        }
     }
 
     // The reason names everybody who is still unheard, so in a large cluster it changes with each of them: a line now and then will do.

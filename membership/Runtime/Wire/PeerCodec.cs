@@ -77,7 +77,8 @@ internal static partial class PeerCodec
                 };
                 break;
             default:
-                throw NoForm(message.GetType().Name);
+                PutStall(envelope, message);
+                break;
         }
     }
 
@@ -110,7 +111,7 @@ internal static partial class PeerCodec
             new NodeId(envelope.ProbeResult.Target),
             envelope.ProbeResult.Probe,
             new Incarnation(envelope.ProbeResult.Incarnation)),
-        _ => null,
+        _ => StallFrom(envelope, from, to),
     };
 
     // What nobody can have meant counts as not given.

@@ -151,6 +151,11 @@ public sealed class PeerCodecTests
         {
             Assert.Equal(!bulk.Contains(kind), PeerCodec.IsUrgent(Draw(kind, ref random)));
         }
+
+        foreach (Type kind in Kinds().Select(row => row.Data))
+        {
+            Assert.Equal(kind == typeof(LinkProbe) || kind == typeof(LinkProbeAnswer), PeerCodec.IsBulk(Draw(kind, ref random)));
+        }
     }
 
     /// <summary>A message as the factory of its kind makes it.</summary>
@@ -242,6 +247,18 @@ public sealed class PeerCodecTests
                 new LogIndex(number), new Term(random.Next()), configuration, (long)(random.Next() >> 1), (uint)random.Next());
         }
 
+        if (type == typeof(IReadOnlyList<NodeId>))
+        {
+            return Enumerable.Range(0, (int)random.Below(4)).Select(at => new NodeId((uint)number >> at)).ToList();
+        }
+
+        if (type == typeof(LogStall))
+        {
+            LogStallCause[] causes = Enum.GetValues<LogStallCause>();
+            StalledNode[] nodes = [.. causes.Take((int)random.Below(7)).Select(cause => new StalledNode(new NodeId((uint)number), cause))];
+            return random.Chance(0.2) ? null! : new LogStall(random.Chance(0.5), causes[random.Below((ulong)causes.Length)], nodes);
+        }
+
         if (type == typeof(TimeSpan))
         {
             return TimeSpan.FromMicroseconds(number >> 24);
@@ -281,6 +298,9 @@ public sealed class PeerCodecTests
         {
             case ReadOnlyMemory<byte> bytes:
                 Assert.Equal(bytes.ToArray(), ((ReadOnlyMemory<byte>)received!).ToArray());
+                break;
+            case IReadOnlyList<NodeId> nodes:
+                Assert.Equal(nodes, (IReadOnlyList<NodeId>)received!);
                 break;
             case EntryRange entries:
                 var others = (EntryRange)received!;

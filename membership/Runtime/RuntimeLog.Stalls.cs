@@ -1,0 +1,13 @@
+using Microsoft.Extensions.Logging;
+
+namespace Cluster.Runtime;
+
+/// <content>Stalls of the replicated log.</content>
+internal static partial class RuntimeLog
+{
+    [LoggerMessage(1090, LogLevel.Warning, "The replicated log is stalled: {Stall}. 'clusterctl status' shows what to do")]
+    public static partial void LogStalled(ILogger logger, string stall);
+
+    [LoggerMessage(1091, LogLevel.Information, "The stall of the replicated log has ended, or its leader has changed")]
+    public static partial void LogStallEnded(ILogger logger);
+}
