@@ -21,7 +21,7 @@ public sealed record ClusterDocument
     /// <summary>The consensus engine, the same on every node.</summary>
     public EngineKind Engine { get; init; }
 
-    /// <summary>True if there is quorum, every node is up or has left gracefully, nothing is being fenced and every group is ready or empty.</summary>
+    /// <summary>True if there is quorum, every node is up or has left gracefully, nothing is being fenced or is stalled, and every group is ready or empty.</summary>
     public required bool Healthy { get; init; }
 
     /// <summary>Counts the changes of the set of nodes that are up.</summary>

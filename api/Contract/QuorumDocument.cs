@@ -64,6 +64,9 @@ public sealed record QuorumDocument
     /// </summary>
     public IReadOnlyList<string> VotersWithoutLog { get; init; } = [];
 
+    /// <summary>Where and why the replicated log does not advance; absent while it does.</summary>
+    public LogStallDocument? Stall { get; init; }
+
     /// <summary>The quorum policies in force.</summary>
     public QuorumValues? Policy { get; init; }
 

@@ -9,12 +9,23 @@ internal static class GroupsScreen
 {
     public static void Write(IAnsiConsole console, IReadOnlyList<GroupDocument> groups)
     {
+        WriteTable(console, groups);
+        foreach (GroupDocument group in groups)
+        {
+            WriteStall(console, group);
+        }
+    }
+
+    public static void WriteTable(IAnsiConsole console, IReadOnlyList<GroupDocument> groups)
+    {
         Table table = Screen.NewTable("group", "state", "generation", "members", "waits for");
         foreach (GroupDocument group in groups)
         {
             table.AddRow(
                 Screen.Text(group.Name),
-                Screen.Coloured(Words.Of(group.State), group.State == GroupState.Ready && group.WaitsFor.Count == 0, group.State == GroupState.Stopped),
+                group.Stall is { } stall
+                    ? $"[red]stalled ({Words.Of(stall.Cause)})[/]"
+                    : Screen.Coloured(Words.Of(group.State), group.State == GroupState.Ready && group.WaitsFor.Count == 0, group.State == GroupState.Stopped),
                 Number(group.Generation),
                 Screen.Text(string.Join(' ', group.Members.Select(member => member.Node))),
                 group.WaitsFor.Count == 0 ? "-" : Screen.Text(string.Join(", ", group.WaitsFor)));
@@ -53,6 +64,17 @@ internal static class GroupsScreen
                     gone.Slot.ToString(CultureInfo.InvariantCulture), Number(gone.Member), gone.Node, gone.Clean ? "departed, clean" : "departed, not proven stopped", "",
                 }),
             ]);
+        WriteStall(console, group);
+    }
+
+    private static void WriteStall(IAnsiConsole console, GroupDocument group)
+    {
+        if (group.Stall is { } stall)
+        {
+            console.WriteLine();
+            console.MarkupLine($"[yellow]{Screen.Text($"group {group.Name} is stalled: {stall.Detail}")}[/]");
+            console.MarkupLine($"  → {Screen.Text(stall.Remedy)}");
+        }
     }
 
     private static string Number(ulong number) => number.ToString(CultureInfo.InvariantCulture);

@@ -91,7 +91,7 @@ internal static class StatusScreen
         }
 
         console.WriteLine();
-        GroupsScreen.Write(console, groups);
+        GroupsScreen.WriteTable(console, groups);
     }
 
     private static void Attention(IAnsiConsole console, ClusterDocument cluster)

@@ -32,8 +32,11 @@ public sealed record GroupDocument
     /// <summary>Members that are gone since the newest start.</summary>
     public required IReadOnlyList<DepartedMemberDocument> Departed { get; init; }
 
-    /// <summary>What it waits for: <c>quorum</c>, <c>fencing of n3 (...)</c>, <c>ack of n2</c>. Empty when it is ready or empty.</summary>
+    /// <summary>What it waits for: <c>quorum</c>, <c>fencing of n3 (...)</c>, <c>ack of n2</c>. Empty when nothing holds it up.</summary>
     public required IReadOnlyList<string> WaitsFor { get; init; }
+
+    /// <summary>The hung member, cut link or client process that holds it up, in any state; absent if there is none.</summary>
+    public GroupStallDocument? Stall { get; init; }
 }
 
 /// <summary>The state of a group.</summary>

@@ -12,6 +12,12 @@ internal static class Advisor
         IReadOnlyList<GroupDocument> groups)
     {
         var all = new List<AttentionDocument>();
+        if (quorum.Stall is { CommitsStopped: true } stopped)
+        {
+            // First, because whatever else waits, waits for commits.
+            all.AddRange(StallAdvice.Of(stopped, quorum.Leader ?? "(unknown)"));
+        }
+
         if (quorum.WaitsToTakePart is { } waits)
         {
             all.Add(new AttentionDocument(
@@ -46,6 +52,11 @@ internal static class Advisor
                 "quorum",
                 "this node has not joined yet, so nothing is granted here",
                 $"wait a moment; if it stays so, its log says why it is refused, and 'clusterctl status' on {quorum.Leader ?? "the leader"} what the cluster waits for"));
+        }
+
+        if (quorum.Stall is { CommitsStopped: false } lagging)
+        {
+            all.AddRange(StallAdvice.Of(lagging, quorum.Leader ?? "(unknown)"));
         }
 
         if (quorum.VotersHeldUp is { } heldUp)
@@ -84,7 +95,7 @@ internal static class Advisor
             }
         }
 
-        all.AddRange(groups.Where(group => group.State is GroupState.Stopped or GroupState.Starting).Select(Advise));
+        all.AddRange(groups.Where(group => group.Stall is not null || group.State is GroupState.Stopped or GroupState.Starting).Select(Advise));
         return all;
     }
 
@@ -248,6 +259,11 @@ internal static class Advisor
 
     private static AttentionDocument Advise(GroupDocument group)
     {
+        if (group.Stall is { } stall)
+        {
+            return StallAdvice.Of(group, stall);
+        }
+
         string waits = string.Join(", ", group.WaitsFor);
         bool fencing = group.WaitsFor.Any(each => each.StartsWith("fencing", StringComparison.Ordinal));
         bool ack = group.WaitsFor.Any(each => each.StartsWith("ack", StringComparison.Ordinal));

@@ -34,7 +34,7 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
                 .Where(operation => operation.Phase != FencePhase.Closed)
                 .Select(operation => OperationProjection.Of(operation, state)),
         ];
-        GroupDocument[] groups = [.. state.Groups.Select(record => Group(record, node, now))];
+        GroupDocument[] groups = [.. state.Groups.Select(record => StallProjection.With(Group(record, node, now), record.Stall))];
         IReadOnlyList<AttentionDocument> attention = Advisor.Advise(quorum, nodes, open, groups);
         return new ClusterDocument
         {
@@ -76,6 +76,7 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
             VotersHeldUp = DocumentMap.Optional(node.VotersHeldUp),
             WaitsToTakePart = DocumentMap.Optional(node.WaitsToTakePart),
             VotersWithoutLog = node.VotersWithoutLog,
+            Stall = StallProjection.Of(node.Stall, id => NameOf(state, id)),
             Policy = SettingsMap.Values(node.Settings.Quorum, new NodeNumbers([.. state.Nodes.Select(record => (record.Id, record.Name))])),
             SettingsVersion = state.Settings.Version,
             Lease = new LeaseDocument(node.LeaseDeadline > now, (long)remainingMs),

@@ -44,6 +44,27 @@ groups:
           description: clusterd on {{ $labels.instance }} runs, but has no lease while others have quorum. Run 'clusterctl status' and 'clusterctl links' there.
           runbook_url: docs/alerts.md#clusternodewithoutquorum
 
+      - alert: ClusterCommitsStalled
+        # Any node counts: a leader that has never committed grants no lease.
+        expr: max by (job, namespace, cause) (cluster_commit_stalled) == 1
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: "The leader can't commit: {{ $labels.cause }}"
+          description: Heartbeats pass in {{ $labels.job }}, but no log entry is committed. No failed node is declared down or fenced, and no lock space recovers. Run 'clusterctl status'; it names the nodes and what to check.
+          runbook_url: docs/alerts.md#clustercommitsstalled
+
+      - alert: ClusterLogStalledAtNode
+        expr: |
+          max by (job, namespace, node, cause) (cluster_node_stalled) == 1
+          unless on (job, namespace) max by (job, namespace) (cluster_commit_stalled) == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "The log does not advance on {{ $labels.node }}: {{ $labels.cause }}"
+          description: "{{ $labels.node }} keeps its lease, but its disk or its link to the leader is stalled. Its lock managers can't join, leave or recover, and one more failure may stop commits. Run 'clusterctl status'."
+          runbook_url: docs/alerts.md#clusterlogstalledatnode
+
       - alert: ClusterLeaseMarginSmall
         expr: sum by (job, namespace, instance) (increase(cluster_lease_margin_ratio_bucket{le="0.25"}[10m])) > 2
         labels: { severity: warning }
@@ -150,6 +171,15 @@ groups:
           summary: "Lock space {{ $labels.group }} waits for {{ $labels.for }}"
           description: "Locks of {{ $labels.group }} that depend on members that are gone are granted to nobody. Run 'clusterctl groups {{ $labels.group }}': it says for whom or what it waits."
           runbook_url: docs/alerts.md#clusterlockspacewaiting
+
+      - alert: ClusterLockSpaceStalled
+        expr: max by (job, namespace, group, cause) (cluster_group_stalled and on (job, namespace, instance) cluster_quorate == 1) == 1
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: "Lock space {{ $labels.group }} is stalled: {{ $labels.cause }}"
+          description: "A hung member, a cut link or a client process keeps {{ $labels.group }} from granting locks. Run 'clusterctl groups {{ $labels.group }}': it names the process and what to do."
+          runbook_url: docs/alerts.md#clusterlockspacestalled
 
       - alert: ClusterLockDeadlocks
         expr: sum by (job, namespace, group) (increase(cluster_lock_deadlocks_total[10m])) > 5

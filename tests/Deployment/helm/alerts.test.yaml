@@ -27,6 +27,8 @@ tests:
       - { series: 'cluster_fence_operations_held{job="cluster",namespace="prod",instance="n3:7200",cause="window"}', values: '0x240' }
       - { series: 'cluster_group_waits{job="cluster",namespace="prod",instance="n3:7200",group="files",for="fencing"}', values: '0x240' }
       - { series: 'cluster_group_generation{job="cluster",namespace="prod",instance="n1:7200",group="files"}', values: '3145727x240' }
+      - { series: 'cluster_commit_stalled{job="cluster",namespace="prod",instance="n1:7200",cause="replication"}', values: '0x240' }
+      - { series: 'cluster_group_stalled{job="cluster",namespace="prod",instance="n1:7200",group="files",cause="hung"}', values: '0x240' }
       - { series: 'cluster_lease_margin_ratio_bucket{job="cluster",namespace="prod",instance="n1:7200",le="0.25"}', values: '0x240' }
       - { series: 'cluster_log_sync_duration_seconds_bucket{job="cluster",namespace="prod",instance="n1:7200",le="0.05"}', values: '0+100x240' }
       - { series: 'cluster_log_sync_duration_seconds_bucket{job="cluster",namespace="prod",instance="n1:7200",le="0.25"}', values: '0+100x240' }
@@ -232,6 +234,37 @@ tests:
     promql_expr_test:
       - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 30s, exp_samples: [] }
       - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 5m, exp_samples: [{ labels: '{alertname="ClusterFencingHeldBack"}', value: 1 }] }
+
+  - name: commits have stopped, which explains the nodes that take no entries
+    interval: 30s
+    input_series:
+      - { series: 'cluster_quorate{job="cluster",namespace="prod",instance="n1:7200"}', values: '1x240' }
+      - { series: 'cluster_commit_stalled{job="cluster",namespace="prod",instance="n1:7200",cause="replication"}', values: '0 0 1x20' }
+      - { series: 'cluster_commit_stalled{job="cluster",namespace="prod",instance="n1:7200",cause="leader-disk"}', values: '0x22' }
+      - { series: 'cluster_node_stalled{job="cluster",namespace="prod",instance="n1:7200",node="n2",cause="replication"}', values: '_ _ 1x20' }
+    promql_expr_test:
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 1m, exp_samples: [] }
+      - { expr: 'count by (alertname, cause) (ALERTS{alertstate="firing"})', eval_time: 5m, exp_samples: [{ labels: '{alertname="ClusterCommitsStalled",cause="replication"}', value: 1 }] }
+
+  - name: the disk of one follower hangs
+    interval: 30s
+    input_series:
+      - { series: 'cluster_quorate{job="cluster",namespace="prod",instance="n1:7200"}', values: '1x240' }
+      - { series: 'cluster_commit_stalled{job="cluster",namespace="prod",instance="n1:7200",cause="follower-disk"}', values: '0x22' }
+      - { series: 'cluster_node_stalled{job="cluster",namespace="prod",instance="n1:7200",node="n2",cause="follower-disk"}', values: '_ 1x20' }
+    promql_expr_test:
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 1m, exp_samples: [] }
+      - { expr: 'count by (alertname, cause) (ALERTS{alertstate="firing"})', eval_time: 5m, exp_samples: [{ labels: '{alertname="ClusterLogStalledAtNode",cause="follower-disk"}', value: 1 }] }
+
+  - name: a member of a lock space hangs, first briefly
+    interval: 30s
+    input_series:
+      - { series: 'cluster_quorate{job="cluster",namespace="prod",instance="n1:7200"}', values: '1x240' }
+      - { series: 'cluster_group_stalled{job="cluster",namespace="prod",instance="n1:7200",group="files",cause="hung"}', values: '0 1 0 1x20' }
+      - { series: 'cluster_group_stalled{job="cluster",namespace="prod",instance="n1:7200",group="files",cause="holder"}', values: '0x22' }
+    promql_expr_test:
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 1m30s, exp_samples: [] }
+      - { expr: 'count by (alertname, cause) (ALERTS{alertstate="firing"})', eval_time: 5m, exp_samples: [{ labels: '{alertname="ClusterLockSpaceStalled",cause="hung"}', value: 1 }] }
 
   - name: a lock space waits
     interval: 30s

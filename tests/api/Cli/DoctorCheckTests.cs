@@ -114,6 +114,15 @@ public sealed class DoctorCheckTests
         Assert.StartsWith("serious: the watchdog of n1 is not petted", Told(StateCheck.Run(poisoned)), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_stall_that_only_another_daemon_knows_is_found()
+    {
+        Examination examination = await OfAsync("");
+        Examination other = await OfAsync("", new FakeCluster { Stall = new LogStallDocument(true, LogStallKind.Unknown, []) });
+        examination = examination with { Reports = [examination.Reports[0], other.Reports[0] with { Node = "n2" }] };
+        Assert.Equal("serious: n2 reports that the replicated log is stalled", Told(StateCheck.Run(examination)));
+    }
+
     private static async Task<Examination> OfAsync(string metrics, FakeCluster? cluster = null) => new()
     {
         Reports = [new NodeReport("n1", await (cluster ?? new FakeCluster()).ReadAsync(CancellationToken.None), [], new Metrics(metrics))],

@@ -11,6 +11,7 @@ internal static class FencingCheck
         && !StateCheck.IsAboutToBeReset(cluster, node.Name)
         && !cluster.OpenFenceOperations.Any(operation => operation.Node == node.Name)
         && !cluster.Quorum.VotersWithoutLog.Contains(node.Name)
+        && cluster.Quorum.Stall?.Nodes.Any(stalled => stalled.Node == node.Name) != true
         && !cluster.Quorum.LeftToOperator.Contains(node.Name)
         && !cluster.Groups.Any(group => group.Name == node.Name);
 

@@ -47,6 +47,8 @@ internal sealed partial class FakeCluster : ICluster
 
     public bool LeaseHeld { get; set; } = true;
 
+    public LogStallDocument? Stall { get; set; }
+
     public EventPosition DroppedThrough { get; set; }
 
     /// <summary>When set, answers instead of the built-in behaviour.</summary>
@@ -164,6 +166,7 @@ internal sealed partial class FakeCluster : ICluster
                 VotersUp = Math.Min(3, Nodes.Count(node => node is { Voting: true, State: NodeState.Up })),
                 Voters = ["n1", "n2", "n3"],
                 Missing = [.. Missing],
+                Stall = Stall,
                 SettingsVersion = Settings[^1].Version,
                 Policy = SettingsMap.Values(Settings[^1].Values, "", Numbers).Quorum,
                 Lease = new LeaseDocument(LeaseHeld, LeaseHeld ? 600 : 0),

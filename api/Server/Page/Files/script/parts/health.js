@@ -28,7 +28,8 @@ function wellBeing({ nodes, quorum, groups }) {
 function toneOf({ quorum, nodes, groups, openFenceOperations }) {
   const stuck = openFenceOperations.some(operation => operation.held || operation.attempts.at(-1)?.state === 'failed');
   const down = nodes.some(node => node.state === 'down');
-  if (!quorum.quorate || stuck || (down && openFenceOperations.length === 0)) return 'bad';
+  const stalled = quorum.stall?.commitsStopped || groups.some(group => group.stall);
+  if (!quorum.quorate || stuck || stalled || (down && openFenceOperations.length === 0)) return 'bad';
   return down || openFenceOperations.length > 0 || groups.some(group => group.state === 'starting') ? 'busy' : 'warn';
 }
 

@@ -1,0 +1,69 @@
+using Cluster.Api.Contract;
+
+namespace Cluster.Api.Server.Cluster;
+
+/// <summary>Names the cause of a stall, and what an operator can do about it (L4). Pure.</summary>
+internal static class StallAdvice
+{
+    /// <summary>One item if commits have stopped; otherwise one for each node at fault.</summary>
+    public static IEnumerable<AttentionDocument> Of(LogStallDocument stall, string leader)
+    {
+        if (!stall.CommitsStopped)
+        {
+            return stall.Nodes.Select(node => new AttentionDocument(
+                node.Node,
+                $"{Problem(node.Cause, [node.Node], leader)}, so lock managers there can't join, leave or recover",
+                Remedy(node.Cause, node.Node, leader)));
+        }
+
+        string[] Nodes(LogStallKind cause) => [.. stall.Nodes.Where(node => node.Cause == cause).Select(node => node.Node)];
+        IEnumerable<string> causes = stall.Nodes.Select(node => node.Cause).Prepend(stall.Cause).Distinct()
+            .Select(cause => Problem(cause, Nodes(cause), leader));
+        return
+        [
+            new AttentionDocument(
+                "quorum",
+                $"the leader {leader} can't commit, so no failed node is declared down or fenced: {string.Join("; ", causes)}",
+                Remedy(stall.Cause, string.Join(", ", Nodes(stall.Cause)), leader)),
+        ];
+    }
+
+    public static AttentionDocument Of(GroupDocument group, GroupStallDocument stall) =>
+        new(group.Name, $"group {group.Name} is stalled: {stall.Detail}", stall.Remedy);
+
+    public static string Remedy(GroupDocument group, GroupStallKind cause, string node) => cause switch
+    {
+        GroupStallKind.Hung => $"resume or end that process on {node}; otherwise "
+            + $"{(group.LateMember == "fence" ? $"{node} is fenced" : "it is expelled")} after {group.AckDeadlineMs} ms",
+        GroupStallKind.Unreachable => "check the network and firewalls between the lock managers' addresses; otherwise "
+            + $"the member on {node} is expelled after {group.AckDeadlineMs} ms. "
+            + $"To see the addresses: clusterctl groups {group.Name}",
+        _ => $"make each process that is named release its locks, or end it on {node}; if that is impossible, run: "
+            + $"clusterctl fence {node} --reason TEXT",
+    };
+
+    private static string Problem(LogStallKind cause, string[] nodes, string leader)
+    {
+        string names = string.Join(", ", nodes);
+        bool isOne = nodes.Length == 1;
+        return cause switch
+        {
+            LogStallKind.LeaderDisk or LogStallKind.FollowerDisk => $"log writes on {names} are not synced to disk",
+            LogStallKind.Replication =>
+                $"{names} {(isOne ? "answers heartbeats but takes" : "answer heartbeats but take")} no log entries",
+            LogStallKind.Forwarding => $"requests from {names} do not reach the leader {leader}",
+            LogStallKind.Silent => $"{names} {(isOne ? "does" : "do")} not answer",
+            _ => isOne ? $"the log does not advance on {names}" : "the cause is not known",
+        };
+    }
+
+    private static string Remedy(LogStallKind cause, string names, string leader) => cause switch
+    {
+        LogStallKind.LeaderDisk or LogStallKind.FollowerDisk =>
+            $"check the disk of the data folder on {names}, and the kernel's log there; it continues when the disk does",
+        LogStallKind.Replication or LogStallKind.Forwarding =>
+            $"check that TCP passes between {leader} and {names}, also in large packets (firewall, MTU); "
+                + $"to see the connections, run on {leader}: clusterctl links",
+        _ => $"wait if a voter is catching up; otherwise read the log of {leader}, and run there: clusterctl links",
+    };
+}
