@@ -211,7 +211,7 @@ internal sealed class Daemon : HostProcess
             Send(message.To.Value, line, takesPart, (core, now) => core.Receive(message, now));
         }
 
-        foreach (PeerMessage message in effects.Messages)
+        foreach (PeerMessage message in effects.Messages.Concat(effects.StallMessages))
         {
             _world.Checks.Sending(this, message);
             MessageText.Mix(_world.Trace, message);

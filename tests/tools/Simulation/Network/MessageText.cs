@@ -77,6 +77,18 @@ internal static class MessageText
             case ProbeAnswer m:
                 Mix(trace, 14, m.Target.Value, m.Probe, m.Incarnation.Value, 0);
                 break;
+            case StallNotice m:
+                Mix(trace, 15, m.Term.Value, m.ProbeBytes, (ulong)(m.Stall?.Nodes.Count ?? 0), (ulong)(m.Stall?.Cause ?? 0));
+                break;
+            case StallReport m:
+                Mix(trace, 16, m.Term.Value, m.ProbeBytes, (ulong)m.Reached.Count, (m.IsDiskHung ? 2UL : 0) + (m.IsForwardingBlocked ? 1UL : 0));
+                break;
+            case LinkProbe m:
+                Mix(trace, 17, (ulong)m.Stamp.Nanoseconds, (ulong)m.Padding.Length, 0, 0);
+                break;
+            case LinkProbeAnswer m:
+                Mix(trace, 18, (ulong)m.Stamp.Nanoseconds, m.Bytes, m.IsDiskSlow ? 1UL : 0, 0);
+                break;
             default:
                 throw new InvalidOperationException($"the trace does not know {message.GetType().Name}: add it to MessageText.Mix");
         }
