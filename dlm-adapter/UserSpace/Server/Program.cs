@@ -42,7 +42,7 @@ internal static class Program
         };
         Option<IPEndPoint> listen = new("--listen")
         {
-            Description = "ADDRESS:PORT to listen on for the lockds of other nodes; port 0 picks a free port.",
+            Description = "ADDRESS:PORT to listen on for the lockds of other nodes; port 0 picks a free port, and a wildcard advertises the node's address.",
             Required = true,
             CustomParser = result =>
             {
