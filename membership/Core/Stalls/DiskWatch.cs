@@ -7,6 +7,7 @@ internal sealed class DiskWatch(StallTimes times)
 {
     private readonly StallTimer _timer = new();
     private ulong _written;
+    private bool _wasSlow;
 
     public void Written(ulong ticket, MonotonicTime now)
     {
@@ -16,6 +17,7 @@ internal sealed class DiskWatch(StallTimes times)
 
     public void Persisted(ulong ticket, MonotonicTime now)
     {
+        _wasSlow = _timer.HasRunFor(times.Election / 4, now);
         _timer.Stop();
         if (ticket < _written)
         {
@@ -27,6 +29,6 @@ internal sealed class DiskWatch(StallTimes times)
 
     public bool IsHung(MonotonicTime now) => _timer.Check(times.Limit, now);
 
-    /// <summary>Too slow to count on in an election, which needs the vote on disk.</summary>
-    public bool IsSlow(MonotonicTime now) => _timer.HasRunFor(times.Election, now);
+    /// <summary>Too slow to count on in an election, which takes three syncs in a row. An idle disk goes by its last.</summary>
+    public bool IsSlow(MonotonicTime now) => _wasSlow || _timer.HasRunFor(times.Election, now);
 }

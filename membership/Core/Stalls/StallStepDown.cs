@@ -51,6 +51,13 @@ internal sealed class StallStepDown(NodeId self, StallTimes times, DutyLog log, 
         // stall even where no link carries large packets.
         bool isSmallEnough = stall.CommitsStopped && fit.TrueForAll(voter => MatchOf(voter) == MatchOf(fit[0]));
         uint bytes = isSmallEnough ? LinkProber.SmallProbe : LinkProber.LargeProbe;
+
+        // The leader can't choose its successor, and one that wins but can't commit grants no leases.
+        if (fit.Exists(voter => CouldWin(voter) && !CouldCommit(voter, fit, bytes, now)))
+        {
+            return bytes;
+        }
+
         foreach (NodeId candidate in fit)
         {
             if (commits.Of(candidate).Report(now) is not { } report || report.ProbeBytes < bytes)
@@ -74,6 +81,15 @@ internal sealed class StallStepDown(NodeId self, StallTimes times, DutyLog log, 
 
     private static bool IsCutOff(LogStall stall, NodeId voter) =>
         stall.Nodes.Any(node => node.Node == voter && node.Cause is LogStallCause.Replication or LogStallCause.Forwarding);
+
+    private bool CouldWin(NodeId node) =>
+        log.Configuration.IsDecidedBy(voter => (voter == self ? log.Status.LastIndex : MatchOf(voter)) <= MatchOf(node));
+
+    // A voter with the same log needs only an empty entry.
+    private bool CouldCommit(NodeId node, List<NodeId> fit, uint bytes, MonotonicTime now) =>
+        log.Configuration.IsDecidedBy(voter => fit.Contains(voter)
+            && (MatchOf(voter) == MatchOf(node)
+                || (commits.Of(node).Report(now) is { } report && report.ProbeBytes >= bytes && report.Reached.Contains(voter))));
 
     private LogIndex MatchOf(NodeId voter) => commits.Of(voter).Match;
 

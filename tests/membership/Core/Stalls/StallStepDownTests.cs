@@ -126,6 +126,21 @@ public sealed class StallStepDownTests
     }
 
     [Fact]
+    public void The_leader_stays_when_a_voter_on_its_own_side_of_the_fault_could_win()
+    {
+        var cluster = new StallCluster(5);
+        (Machine leader, Machine near, ulong term) = (cluster.Leader, cluster.Followers[0], cluster.Term);
+        bool IsNear(Machine machine) => machine == leader || machine == near;
+        cluster.Drops = (from, to, bytes) => bytes > 1500 && IsNear(from) != IsNear(to);
+
+        cluster.SubmitAndGiveUp(leader, bytes: 2000);
+        cluster.Run(15);
+
+        Assert.Equal(term, cluster.Term);
+        Assert.Empty(cluster.WithoutLease);
+    }
+
+    [Fact]
     [Tier(Tier.Full)]
     public void A_fault_that_hits_every_leader_causes_ever_fewer_elections()
     {
