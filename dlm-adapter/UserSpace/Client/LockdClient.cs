@@ -77,7 +77,7 @@ public sealed partial class LockdClient : ILockSpace
         {
             await socket.ConnectAsync(new UnixDomainSocketEndPoint(socketPath), deadline.Token).ConfigureAwait(false);
             connection = new MessageConnection<ClientMessage, ServerMessage>(
-                new NetworkStream(socket, ownsSocket: true), ServerMessage.Parser);
+                new NetworkStream(socket, ownsSocket: true), ServerMessage.Parser, new QueueBudget(128L << 20)); // Room to release a million locks at once.
             Hello hello = new() { Version = LockdProtocol.Version, Space = space, ConfirmGoodbye = true };
             connection.TrySend(new ClientMessage { Hello = hello });
             ServerMessage answer = await connection.ReceiveAsync(deadline.Token).ConfigureAwait(false);

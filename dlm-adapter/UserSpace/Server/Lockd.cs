@@ -11,6 +11,7 @@ public sealed class Lockd : IAsyncDisposable
 {
     private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(2);
 
+    private readonly LockdSettings _settings;
     private readonly MemberNetwork _network;
     private readonly SortedDictionary<string, ServedSpace> _spaces = new(StringComparer.Ordinal);
     private readonly TaskCompletionSource<IReadOnlyDictionary<string, ServedSpace>> _joined =
@@ -27,8 +28,9 @@ public sealed class Lockd : IAsyncDisposable
     private Task _loops = Task.CompletedTask;
     private int _disposed;
 
-    private Lockd(MemberNetwork network, ILogger logger)
+    private Lockd(MemberNetwork network, LockdSettings settings, ILogger logger)
     {
+        _settings = settings;
         _network = network;
         _logger = logger;
     }
@@ -67,6 +69,7 @@ public sealed class Lockd : IAsyncDisposable
         SessionListener.SocketFileAt(settings.ClientSocket).Prepare();
         Lockd lockd = new(
             MemberNetwork.Listen(settings.Listen, membership.Current.Self, logger),
+            settings,
             logger);
         try
         {
@@ -120,6 +123,14 @@ public sealed class Lockd : IAsyncDisposable
             space.End("lockd leaves");
         }
 
+        if (_settings.LingerTimeout > TimeSpan.Zero && _spaces.Values.All(space => space.Holders.IsTracking)
+            && !await UntilUnusedAsync(_settings.FarewellTimeout).ConfigureAwait(false))
+        {
+            // The daemon waits for the holders. It may be stopped next, with no new lockd to pass their releases on.
+            await Task.WhenAll(_hosts.Select(space => space.DisposeAsync().AsTask())).ConfigureAwait(false);
+            await UntilUnusedAsync(_settings.LingerTimeout).ConfigureAwait(false);
+        }
+
         if (_sessions is not null)
         {
             await _sessions.DisposeAsync().ConfigureAwait(false);
@@ -134,6 +145,22 @@ public sealed class Lockd : IAsyncDisposable
 
         await _network.DisposeAsync().ConfigureAwait(false);
         _stop.Dispose();
+    }
+
+    private async Task<bool> UntilUnusedAsync(TimeSpan timeout)
+    {
+        long giveUp = Environment.TickCount64 + (long)timeout.TotalMilliseconds;
+        while (_open.All().Any(session => session.HoldsAny))
+        {
+            if (Environment.TickCount64 >= giveUp)
+            {
+                return false;
+            }
+
+            await Task.Delay(20).ConfigureAwait(false);
+        }
+
+        return true;
     }
 
     private long CountLocks()

@@ -54,4 +54,10 @@ public sealed record LockdSettings
 
     /// <summary>How much may wait for a client that does not read, before its session is ended.</summary>
     public long MaxQueuedBytes { get; init; } = QueueBudget.DefaultBytesEach;
+
+    /// <summary>
+    /// How long a lockd that has left its spaces still passes on the releases of clients that needed more than
+    /// <see cref="FarewellTimeout"/>. None by default; the program waits 12 s.
+    /// </summary>
+    public TimeSpan LingerTimeout { get; init; }
 }

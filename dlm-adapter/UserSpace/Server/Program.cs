@@ -112,6 +112,7 @@ internal static class Program
                 ClientSocket = parsed.GetRequiredValue(clientSocket),
                 Listen = parsed.GetRequiredValue(listen),
                 Advertise = parsed.GetValue(advertise),
+                LingerTimeout = TimeSpan.FromSeconds(12),
                 Spaces = parsed.GetRequiredValue(space),
                 RequiredEvidence = parsed.GetValue(evidence),
                 ValueBlockSize = parsed.GetValue(valueBlockSize),

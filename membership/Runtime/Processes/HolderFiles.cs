@@ -7,8 +7,8 @@ namespace Cluster.Runtime.Processes;
 
 /// <summary>
 /// The holders of this node's members, for the daemon's next start on the same boot. Each is one empty file, named
-/// <c>MEMBER-PID-START-UID-GID-ACTION-TIMEOUT</c>, in a folder named after the boot. Nothing is synced: the end of a process loses
-/// no file, and whatever loses the page cache also ends the holders.
+/// <c>MEMBER-PID-START-UID-GID-ACTION-TIMEOUT</c>, in a folder named after the boot. Nothing is synced: the end of a process
+/// loses no file, and whatever loses the page cache also ends the holders.
 /// </summary>
 internal sealed class HolderFiles(string dataDirectory, string bootId)
 {

@@ -81,6 +81,23 @@ public sealed class HolderTests
     }
 
     [Fact]
+    public async Task A_stopping_lockd_lingers_to_release_a_slow_process()
+    {
+        await using TrackedNode node = await TrackedNode.StartAsync(
+            settings => settings with { FarewellTimeout = TimeSpan.Zero, LingerTimeout = TimeSpan.FromMinutes(1) });
+        await using RawClient slow = await RawClient.GreetedAsync(node.Socket);
+        await slow.TakeAsync(1, "r", Mode.Ex);
+        Task leaving = node.Lockd.DisposeAsync().AsTask();
+        await Task.WhenAny(leaving, Task.Delay(500)); // Without lingering it ends at once.
+        Assert.Equal((false, "add"), (leaving.IsCompleted, node.Daemon.Calls));
+
+        slow.Send(new ClientMessage { Goodbye = new Goodbye() });
+
+        await Eventually.Ends(leaving, "lockd to stop");
+        Assert.Equal("add release", node.Daemon.Calls);
+    }
+
+    [Fact]
     public async Task A_stopping_lockd_releases_a_silent_process_that_only_waits()
     {
         await using TrackedNode node = await TrackedNode.StartAsync();

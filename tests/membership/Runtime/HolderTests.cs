@@ -114,10 +114,10 @@ public sealed class HolderTests : IDisposable
 
         await stay.LeaveAsync(CancellationToken.None);
 
-        await Eventually.Holds(() => daemon.Commands.Any(each => each.GroupExpel is { Member: 7, Generation: 3 }), "its expulsion");
+        await Eventually.Holds(() => daemon.Commands.Any(each => each.GroupExpel is { Member: 7, Generation: 3 }), "expulsion");
         Assert.DoesNotContain(daemon.Commands, each => each.GroupLeave is not null);
         _process.Kill();
-        await Eventually.Holds(() => daemon.Commands.Any(each => each.GroupLeave is { Member: 7, Holders.Count: 0 }), "its leave");
+        await Eventually.Holds(() => daemon.Commands.Any(each => each.GroupLeave is { Member: 7, Holders.Count: 0 }), "a leave");
     }
 
     [Theory]
@@ -127,7 +127,7 @@ public sealed class HolderTests : IDisposable
     [InlineData("Tgid:\t49", "Uid:\t990\t990\t990\t990", "Groups:\t", false)]
     public void Only_a_process_of_the_members_user_or_group_may_be_killed(string tgid, string uid, string groups, bool may)
     {
-        var holder = new Processes.Holder(new MemberId(7), new(50, 1), 990, 991, new HolderPolicy(LateHolder.Kill, TimeSpan.Zero));
+        var holder = new Processes.Holder(new MemberId(7), new(50, 1), 990, 991, new(LateHolder.Kill, TimeSpan.Zero));
 
         Assert.Equal(may, holder.MayBeKilled([tgid, uid, "Gid:\t5\t5\t5\t5", groups]));
     }

@@ -46,7 +46,7 @@ internal sealed class HolderRegistry(
 
             if (entry.Tickets++ == 0 || entry.Registration is { IsCompleted: true, Result: not null })
             {
-                entry.Registration = RegisterAsync(process);
+                entry.Registration = RegisterAsync(process, entry.Release);
                 entry.Release = NoProblem;
             }
 
@@ -122,8 +122,10 @@ internal sealed class HolderRegistry(
         }
     }
 
-    private async Task<string?> RegisterAsync(HolderProcess process)
+    private async Task<string?> RegisterAsync(HolderProcess process, Task release)
     {
+        // A release without an answer is sent again on a new connection, where it would undo this registration.
+        await release.ConfigureAwait(false);
         string? problem = await CallAsync("register", process, group.AddHolderAsync, ended).ConfigureAwait(false);
         if (problem is not null)
         {

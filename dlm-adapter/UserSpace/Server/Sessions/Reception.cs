@@ -120,7 +120,8 @@ internal sealed class Reception(
                 + "start it with --space";
         }
 
-        string? refusal = space.Host.Leave.IsRequested ? Departure.Reason : limits.TryOpenSession(client);
+        string? refusal = space.Host.Loss.Reason
+            ?? (space.Host.Leave.IsRequested ? Departure.Reason : limits.TryOpenSession(client));
         if (refusal is null)
         {
             Session session = new(Interlocked.Increment(ref _lastSession), client, space, limits, socket, connection);

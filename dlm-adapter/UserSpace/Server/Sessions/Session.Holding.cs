@@ -20,20 +20,15 @@ internal sealed partial class Session
     /// <summary>Returns the ticket if the session has no lock, and has ended or had none at the previous call either.</summary>
     public void ReturnTicketIfIdle()
     {
-        HolderTicket? idle = null;
-        lock (Space.Gate)
+        lock (Space.Gate) // A goodbye that finds no ticket must find its release.
         {
-            if (_locks.IsEmpty && (_isEnded || !_wasUsed))
+            if (_locks.IsEmpty && (_isEnded || !_wasUsed) && _ticket is { } idle)
             {
-                (idle, _ticket) = (_ticket, null);
+                Holders.Return(idle);
+                _ticket = null;
             }
 
             _wasUsed = !_locks.IsEmpty;
-        }
-
-        if (idle is not null)
-        {
-            Holders.Return(idle);
         }
     }
 
