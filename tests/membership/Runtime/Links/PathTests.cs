@@ -85,7 +85,7 @@ public sealed class PathTests : IAsyncLifetime
     {
         await ConnectedAsync();
         await Eventually.Holds(() => Beat() && _one.StatusOf(2).Paths.All(path => path.LastHeard is not null), "pulses over both paths");
-        Assert.True(_one.StatusOf(2).Paths[0].IsUsed);
+        await Eventually.Holds(() => Beat() && _one.StatusOf(2).Paths[0].IsUsed, "the preferred path to be used");
 
         _preferred.Cut();
         await Eventually.Holds(() => Beat() && _one.StatusOf(2).Paths[1].IsUsed, "the other path to be used");
