@@ -47,7 +47,10 @@ internal sealed class AckWatch(
             MemberId blamed = stall?.Member.Id ?? MemberId.None;
             if (!_waits.TryGetValue(group.Name, out Wait? wait) || wait.Blamed != blamed || (stall is null && wait.Generation != group.Generation))
             {
-                wait = new Wait(group.Generation, blamed, now);
+                // Nor does another member that hangs for a moment.
+                SortedDictionary<MemberId, MonotonicTime> hung = wait?.HungSince ?? [];
+                MonotonicTime since = stall is { Cause: GroupStallCause.Hung } ? hung.GetValueOrDefault(blamed, now) : now;
+                wait = new Wait(group.Generation, blamed, since) { HungSince = hung };
                 _waits[group.Name] = wait;
             }
 
@@ -56,6 +59,15 @@ internal sealed class AckWatch(
                 if (GroupBlame.Waits(group, member))
                 {
                     wait.LastWaited[member.Member.Id] = now;
+                }
+
+                if (member.Health is { IsHung: true })
+                {
+                    wait.HungSince.TryAdd(member.Member.Id, now);
+                }
+                else
+                {
+                    wait.HungSince.Remove(member.Member.Id);
                 }
             }
 
@@ -185,6 +197,8 @@ internal sealed class AckWatch(
     {
         /// <summary>None while the group only waits for acknowledgements.</summary>
         public MemberId Blamed => blamed;
+
+        public required SortedDictionary<MemberId, MonotonicTime> HungSince { get; init; }
 
         public SortedDictionary<MemberId, MonotonicTime> LastWaited { get; } = [];
 

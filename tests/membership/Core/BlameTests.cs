@@ -67,6 +67,21 @@ public sealed class BlameTests
     }
 
     [Fact]
+    public void Another_member_that_hangs_for_a_moment_gives_a_hung_one_no_more_time()
+    {
+        Begin(LateMember.Expel, acknowledged: true);
+        Report(3, hung: true);
+        Run(s_deadline / 2);
+        Report(2, hung: true);
+        Run(s_moment);
+        Report(2);
+
+        Run(s_deadline / 2);
+
+        Assert.Equal(["n3"], Expelled);
+    }
+
+    [Fact]
     public void One_cut_link_expels_its_newer_end_and_fences_no_node()
     {
         Begin(LateMember.Fence, acknowledged: true);
