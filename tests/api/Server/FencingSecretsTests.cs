@@ -45,11 +45,12 @@ public sealed class FencingSecretsTests : IDisposable
         kubernetes.AddAttachment("n3", "csi-aaa");
 
         // Each node says whose machine it is, so that it does not matter on which one this runs.
+        // The node is left off, so that the devices keep the state that is asserted below.
         await using var nodes = new ProcessNodes(3)
         {
             LogLevel = "trace",
             Extra = "timing: wan",
-            ExtraOf = at => $"fencing: {{ identities: [\"{(at == 2 ? Machine : $"4c4c4544-0034-5910-8051-b4c04f38000{at}")}\"] }}",
+            ExtraOf = at => $"fencing: {{ onDown: off, identities: [\"{(at == 2 ? Machine : $"4c4c4544-0034-5910-8051-b4c04f38000{at}")}\"] }}",
         };
         foreach ((string name, string secret) in new[] { ("hook", HookSecret), ("redfish", RedfishSecret), ("token", TokenSecret), ("plug-in", PlugInSecret) })
         {
