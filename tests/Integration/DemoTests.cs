@@ -9,9 +9,12 @@ namespace Cluster.Integration.Tests;
 public class DemoTests
 {
     [Theory]
-    [InlineData("--stop", "follower", "observed-off")]
     [InlineData("--stop", "leader", "observed-off")]
     public Task The_demo_ends_well_and_reports_it(string option, string value, string evidence) => RunAsync(option, value, evidence);
+
+    [Tier(Tier.Full)]
+    [Fact]
+    public Task The_demo_ends_well_when_a_follower_stops() => RunAsync("--stop", "follower", "observed-off");
 
     [Tier(Tier.Full)]
     [Theory]
@@ -20,6 +23,7 @@ public class DemoTests
     [InlineData("leader-dies-midway", "observed-off")]
     public Task The_demo_ends_well_when_something_else_breaks(string what, string evidence) => RunAsync("--break", what, evidence);
 
+    [Tier(Tier.Full)]
     [Fact]
     public Task The_demo_ends_well_on_DotNext() => RunAsync("--stop", "leader", "observed-off", Engines.DotNext);
 

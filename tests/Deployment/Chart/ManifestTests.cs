@@ -11,6 +11,7 @@ public sealed class ManifestTests
 
     public static TheoryData<string> Sets => ChartRenderer.Values("values");
 
+    [Tier(Tier.Full)]
     [Theory, MemberData(nameof(Sets))]
     public async Task Every_field_is_known_to_Kubernetes(string values)
     {

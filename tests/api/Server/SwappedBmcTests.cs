@@ -11,7 +11,7 @@ public sealed class SwappedBmcTests
     private const string GuidOfN2 = "6f1a2b3c-0d4e-4f5a-8b6c-7d8e9fa0b102";
     private const string GuidOfN3 = "6f1a2b3c-0d4e-4f5a-8b6c-7d8e9fa0b103";
 
-    [Tier(Tier.Default)]
+    [Tier(Tier.Full)]
     [Fact]
     public async Task Two_exchanged_addresses_are_found_before_any_fence_and_no_wrong_machine_is_switched_off()
     {

@@ -12,12 +12,16 @@ public sealed class SimulationTests
     private static readonly ulong SeedsOfOne =
         ulong.TryParse(Environment.GetEnvironmentVariable("CLUSTER_LOCK_SEEDS"), out ulong seeds) ? seeds : 100;
 
+    [Tier(Tier.Full)]
     [Theory]
-    [InlineData(1)]
-    [InlineData(10_001)]
     [InlineData(20_001)]
     [InlineData(30_001)]
     [InlineData(50_001)]
+    public void No_promise_breaks_on_further_seeds(int firstSeed) => No_promise_breaks_whatever_fails(firstSeed);
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(10_001)]
     public void No_promise_breaks_whatever_fails(int firstSeed)
     {
         int granted = 0;
