@@ -1,6 +1,6 @@
 namespace Cluster.Client;
 
 /// <summary>A process of this machine for which a group member holds something.</summary>
-/// <param name="Id">Its process id, in the daemon's PID namespace.</param>
+/// <param name="Id">Its process id, in the caller's PID namespace.</param>
 /// <param name="StartTicks">Its start time in clock ticks since boot: field 22 of <c>/proc/PID/stat</c>.</param>
 public readonly record struct HolderProcess(int Id, ulong StartTicks);

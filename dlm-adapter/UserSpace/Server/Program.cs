@@ -3,6 +3,7 @@ using System.CommandLine.Invocation;
 using System.Net;
 using System.Runtime.InteropServices;
 using Cluster.Client;
+using Cluster.Client.Processes;
 using Cluster.Membership.Protocol;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Console;
@@ -147,6 +148,12 @@ internal static class Program
                 console.QueueFullMode = ConsoleLoggerQueueFullMode.DropWrite;
             }));
         ILogger logger = loggers.CreateLogger("lockd");
+        if (!ProcessIdentity.IsProcOwn)
+        {
+            Log.CannotStart(logger, "/proc belongs to another PID namespace, so lockd would miss its clients' exits; mount its own");
+            return ExitCannotStart;
+        }
+
         TaskCompletionSource<string> signal = new(TaskCreationOptions.RunContinuationsAsynchronously);
         CancellationTokenSource left = new(); // Not disposed: a signal may come at any time.
         using PosixSignalRegistration term = OnSignal(PosixSignal.SIGTERM, signal, left);

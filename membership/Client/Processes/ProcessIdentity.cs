@@ -14,6 +14,10 @@ internal readonly partial record struct ProcessIdentity(int Id, ulong StartTicks
     private const int SigKill = 9;
     private static readonly int[] s_pausesMs = [1, 2, 5, 10, 20];
 
+    /// <summary>Whether /proc numbers processes as this process does. One of another PID namespace shows unrelated ones.</summary>
+    public static bool IsProcOwn =>
+        new FileInfo("/proc/self").LinkTarget == Environment.ProcessId.ToString(CultureInfo.InvariantCulture);
+
     /// <summary>Reads the identity of a running process.</summary>
     /// <returns>Null when there is none with that number, or it has ended, or it can't be seen from here.</returns>
     public static ProcessIdentity? Of(int id) =>

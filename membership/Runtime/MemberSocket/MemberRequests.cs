@@ -117,23 +117,33 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
     {
         uint user = client.User;
         var member = new MemberId(change.Member);
-        var process = new ProcessIdentity(change.ProcessId, change.ProcessStart);
+        var named = new ProcessIdentity(change.ProcessId, change.ProcessStart);
+        ProcessIdentity[] found = PidNamespace.Find(client.Process, named);
         string foreign = $"{member} belongs to another user; only that user or root may change its holders";
         string ended = $"{member} can't take a holder: it joined without a holder policy, or its membership has ended";
         string? refusal = change.Change switch
         {
             Client.Protocol.ChangeHolder.Types.Change.Add => Add(),
-            Client.Protocol.ChangeHolder.Types.Change.Release => host.Holders.TryRelease(member, process, user) ? null : foreign,
-            Client.Protocol.ChangeHolder.Types.Change.Evict => host.Holders.TryEvict(member, process, user) ? null : foreign,
+            Client.Protocol.ChangeHolder.Types.Change.Release => Each(host.Holders.TryRelease),
+            Client.Protocol.ChangeHolder.Types.Change.Evict => Each(host.Holders.TryEvict),
             _ => "this daemon does not know that change of a holder; upgrade it",
         };
         return new RequestResult { Request = change.Request, Accepted = refusal is null, Detail = refusal ?? "" };
+
+        // Only the one that was meant is among the member's holders. One that has ended is dropped without a request.
+        string? Each(Func<MemberId, ProcessIdentity, uint, bool> apply) =>
+            Array.TrueForAll(found, process => apply(member, process, user)) ? null : foreign;
 
         string? Add()
         {
             if (Rules() is not { } rules)
             {
                 return ended;
+            }
+
+            if (found is not [var process])
+            {
+                return $"clusterd can't identify {named}, and would miss its exit: it has ended, or runs in another time namespace";
             }
 
             var policy = new HolderPolicy((LateHolder)rules.Action, TimeSpan.FromMilliseconds((long)Math.Min(rules.TimeoutMs, int.MaxValue)));

@@ -52,6 +52,18 @@ public sealed class HolderTests : IDisposable
     }
 
     [Fact]
+    public async Task A_holder_that_the_daemon_cannot_find_is_refused()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync();
+        (_, Member server) = await BeginAsync(cluster, LateHolder.Wait);
+
+        MembershipException refusal = await Assert.ThrowsAsync<MembershipException>(
+            () => server.Stay.AddHolderAsync(Holder with { StartTicks = Holder.StartTicks + 1 }, CancellationToken.None));
+
+        Assert.Contains($"can't identify process {_process.Id}", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_restarted_daemon_still_waits_for_the_holder()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(withDevices: false);
