@@ -1,3 +1,4 @@
+using Cluster.Api.Contract;
 using Cluster.Locks;
 using Cluster.Locks.Contract;
 using Cluster.Locks.UserSpace.Client;
@@ -16,6 +17,10 @@ public class LockInspectionTests
         CancellationToken cancellation = TestContext.Current.CancellationToken;
         await using RunningCluster cluster = await RunningCluster.StartAsync(options => options with { WithLockd = true });
         (NodeDefinition holding, NodeDefinition waiting, NodeDefinition asked) = (cluster.Nodes[0], cluster.Nodes[1], cluster.Nodes[2]);
+        await cluster.UntilAsync(
+            "every lockd has joined",
+            [asked],
+            seen => seen.Groups.Any(group => group is { State: GroupState.Ready, Members.Count: 3 }));
         await using LockdClient holder = await ConnectAsync(holding);
         await using LockdClient waiter = await ConnectAsync(waiting);
         HeldLock held = await Eventually.Ends(holder.LockAsync("volume-7", LockMode.EX, null, cancellation).AsTask(), "the lock");

@@ -70,7 +70,9 @@ public sealed class ArchiverTests(PostgresFixture postgres)
         }
 
         await HoldsAsync(archive, history);
-        Assert.Equal(12L, await archive.SqlAsync("select writer_term from archive"));
+        // The former leader may have written everything before the newest one has taken the archive over.
+        await Eventually.Holds(
+            async () => await archive.SqlAsync("select writer_term from archive") is 12L, "the newest leader to take over");
         foreach (RunningArchiver archiver in archivers)
         {
             await archiver.DisposeAsync();
@@ -112,6 +114,7 @@ public sealed class ArchiverTests(PostgresFixture postgres)
         history.Forget(7);
         await using var archiver = new RunningArchiver(archive.Database(), history.NewNode(1));
         await HoldsAsync(archive, history);
+        await Eventually.Holds(() => archiver.Status.Gaps > 0, "the gap to be counted");
         Assert.Equal((1, 1), (archiver.Status.Gaps, await archive.CountAsync("kind = 'history-gap' and operation = 7")));
     }
 

@@ -18,7 +18,9 @@ public sealed class HangUpTests
         await far.SendAsync("unread"u8.ToArray(), SocketFlags.None);
         Assert.False(HangUp.IsSeen(near));
         far.Dispose();
-        Assert.True(HangUp.IsSeen(near));
+
+        // A child process that another test is just starting has a copy of the socket until its exec.
+        await Eventually.Holds(() => HangUp.IsSeen(near), "the hang-up to be seen");
         near.Dispose();
         Assert.True(HangUp.IsSeen(near));
         folder.Delete(recursive: true);

@@ -27,6 +27,7 @@ public class CompactionTests
 
         Assert.True(cluster[2].Runtime.Snapshots is { Restores: 1, Index.Value: > 0, Bytes: > 0 }, cluster[2].Runtime.Snapshots.ToString());
         Assert.InRange(cluster[2].Runtime.Snapshots.SavedAt, DateTimeOffset.UtcNow.AddMinutes(-5), DateTimeOffset.UtcNow);
+        await Eventually.Holds(() => cluster[2].Seen().Count >= before.Count, "the events to be told again");
         Assert.Equal(before, cluster[2].Seen().Take(before.Count));
         await SameStateAsync(cluster);
     }

@@ -44,6 +44,7 @@ public class FailoverTests
         await witness.WaitForEventAsync(each => each.NodeFenced?.Node == victim.Id.Value, "fenced");
         Member survivor = members.First(member => member.Client.Current.Self == witness.Id);
         GroupChange.Started start = await survivor.ReadyWithAsync(2);
+        await witness.WaitForEventAsync(each => each.GroupStart?.Generation == start.Generation.Value, "the start");
 
         Assert.Equal([true], committed);
         FenceOrder order = Assert.Single(survivors.SelectMany(node => node.Driver.Orders));

@@ -167,6 +167,7 @@ public sealed class HolderTests : IDisposable
         Member present = await Member.JoinAsync(
             cluster, cluster[1], s_options with { Inspect = asked => asked == "bad" ? "no route" : "" });
         await present.ReadyWithAsync(1);
+        await Eventually.Ends(cluster[2].Runtime.CatchUpAsync(CancellationToken.None), "n2 to know whom to ask");
 
         MembershipException refusal = await Assert.ThrowsAsync<MembershipException>(
             () => Member.JoinAsync(cluster, cluster[2], s_options with { Admission = "bad" }));

@@ -21,10 +21,11 @@ public sealed class MemberProcessTests
         process.Kill();
 
         await survivor.ReadyWithAsync(1);
+        await cluster[1].WaitForEventAsync(each => each.GroupStop?.Departed.Count > 0, "the stop");
         ClusterEvent stop = cluster[1].Seen().Last(each => each.GroupStop?.Departed.Count > 0);
         Assert.Equal(line, $"joined m{Assert.Single(stop.GroupStop.Departed)}");
         Assert.DoesNotContain(cluster[1].Seen(), each => each.NodeDown is not null || each.FenceOpened is not null);
-        Assert.Empty(cluster[2].Runtime.LocalMembers);
+        await Eventually.Holds(() => cluster[2].Runtime.LocalMembers.Count == 0, "n2 to forget the stay");
     }
 
     [Fact]

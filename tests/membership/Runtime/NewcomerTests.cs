@@ -41,6 +41,7 @@ public class NewcomerTests
         });
         await Eventually.Holds(() => newcomer.Runtime.ReadAsync((node, _) => node.State.FindNode("n4")!.IsDraining, CancellationToken.None), "the newcomer to know");
         Assert.True(await newcomer.StopAsync());
+        await Eventually.Ends(cluster[1].Runtime.CatchUpAsync(CancellationToken.None), "n1 to know what the newcomer knew");
 
         Assert.Equal("1 2 3", await VotersAsync(cluster[1]));
         await SubmitAsync(cluster, new Command { RequiredLevel = FeatureLevels.Membership, NodeRemove = new NodeRemove { Node = 4, Who = "ann" } });

@@ -38,6 +38,14 @@ public sealed class PathTests : IAsyncLifetime
     [Fact]
     public async Task Urgent_messages_go_over_every_path_and_all_else_over_the_preferred_one()
     {
+        // If the other path connects first, it is used until the preferred one has proven itself.
+        await Eventually.Holds(
+            () =>
+            {
+                _one.Ping(2);
+                return _one.StatusOf(2).Paths[0] is { IsConnected: true, IsUsed: true };
+            },
+            "the preferred path to be used");
         await ConnectedAsync();
         Assert.True(_one.StatusOf(2).Paths[0].IsUsed);
         long before = _other.Carried;
