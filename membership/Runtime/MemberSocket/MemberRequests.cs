@@ -44,6 +44,15 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
                 + $"admission question {MaxAdmissionLength}, and the action for late holders is one that this release knows");
         }
 
+        // Members get it the way that they get operators' orders, such as to end a session. Those are JSON objects.
+        if (join.Admission is [char first, ..] && !char.IsAsciiLetter(first))
+        {
+            return Refused(
+                join.Request,
+                $"group {join.Group} can't be joined like this: an admission question must begin with a letter, so that no member "
+                + "takes it for an operator's order");
+        }
+
         session.BeginJoin();
         MemberSession.Stay? stay = null;
         try
@@ -149,7 +158,7 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
             var policy = new HolderPolicy((LateHolder)rules.Action, TimeSpan.FromMilliseconds((long)Math.Min(rules.TimeoutMs, int.MaxValue)));
 
             // If the stay ended meanwhile, its holders may have been counted without this one.
-            return host.Holders.Add(new Holder(member, process, user, client.Group, policy)) ?? (Rules() is null ? ended : null);
+            return host.Holders.Add(new Holder(member, process, user, KillableGroup(client, policy), policy)) ?? (Rules() is null ? ended : null);
         }
 
         HolderRules? Rules() => session.FindStaying(member) is { } stay && stay.Incarnation == host.Lease.Current.Incarnation ? stay.Join.Holders : null;
@@ -186,6 +195,13 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
         host.DeclareExit(member, session.Process);
         return new RequestResult { Request = leave.Request, Accepted = true };
     }
+
+    /// <summary>
+    /// The group whose processes the daemon kills on a member's word. A user can make any of its groups the effective one (sg(1)),
+    /// so a shared group, such as that of all lock managers, would let it have other users' processes killed.
+    /// </summary>
+    internal static uint KillableGroup(PeerCredentials client, HolderPolicy policy) =>
+        policy.Action == LateHolder.Kill && UserDatabase.IsOwnGroup(client.User, client.Group) ? client.Group : UserDatabase.NoGroup;
 
     private MemberSession.Stay? FindLive(MemberSession session, ulong member) =>
         session.Find(new MemberId(member)) is { } stay && stay.Incarnation == host.Lease.Current.Incarnation ? stay : null;
