@@ -48,6 +48,7 @@ api:
 
 members:
   socket: /run/cluster/members.sock # default; lock managers of this node connect here
+  # group: cluster-members          # may open this socket, but not api.socket. Default: $CLUSTER_MEMBERS_GROUP, which the package's unit sets
 
 # The initial settings: timing, quorum, fencing (except its devices), groups and limits, the same on every initial member. Once all
 # nodes run a release that supports settings, the leader's file becomes version 1 of the cluster's settings. From then on these keys

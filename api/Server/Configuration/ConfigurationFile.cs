@@ -96,6 +96,7 @@ internal static partial class ConfigurationFile
         ApiConfiguration? api = ReadApi(root.Map("api"), directory);
         YamlMap members = root.Map("members");
         string memberSocket = SocketPath(members, "/run/cluster/members.sock", directory);
+        uint? memberGroup = MemberGroupKey.Read(members);
         members.Close();
         MembershipTiming timing = ReadTiming(root, errors);
         YamlMap fencing = root.Map("fencing");
@@ -142,6 +143,7 @@ internal static partial class ConfigurationFile
             PeerTlsLine = root.At("peerTls").Line,
             Api = api!,
             MemberSocket = memberSocket,
+            MemberGroup = memberGroup,
             Timing = timing,
             Fencing = policy,
             Quorum = quorum,

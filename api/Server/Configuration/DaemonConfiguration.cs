@@ -46,6 +46,9 @@ internal sealed record DaemonConfiguration
 
     public required string MemberSocket { get; init; }
 
+    /// <summary>The id of a group that may open the member socket beside the daemon's own; null for none.</summary>
+    public uint? MemberGroup { get; init; }
+
     /// <summary>
     /// Like the policies and limits below, how the cluster begins: as soon as it has settings of its own, those count, and this is not looked at any more.
     /// </summary>

@@ -111,7 +111,7 @@ internal sealed partial class Daemon : IAsyncDisposable
         var driver = new FenceDriver(_fencing, meters, loggers.CreateLogger(FenceDriver.LogCategory)) { Cluster = _configuration.Cluster };
         string? bootId = Environment.GetEnvironmentVariable(BootIdVariable) is { Length: > 0 } given ? given : null;
         using NodeGuard? guard = NodeGuard.Arm(_configuration, _means, bootId, loggers);
-        await using NodeRuntime runtime = await StartAsync(guard, Options(bootId, guard, driver), driver, loggers, hurry).ConfigureAwait(false);
+        await using NodeRuntime runtime = await StartAsync(guard, Options(bootId, guard, driver, log), driver, loggers, hurry).ConfigureAwait(false);
         try
         {
             return await ServeAsync(runtime, guard, sockets, levels, loggers, manager, serving, stop, hurry).ConfigureAwait(false);
@@ -148,7 +148,7 @@ internal sealed partial class Daemon : IAsyncDisposable
         }
     }
 
-    private NodeRuntimeOptions Options(string? bootId, NodeGuard? guard, FenceDriver driver) => new()
+    private NodeRuntimeOptions Options(string? bootId, NodeGuard? guard, FenceDriver driver, ILogger log) => new()
     {
         ClusterId = _configuration.Cluster,
         Self = new NodeId(_configuration.Self.Id),
@@ -174,6 +174,11 @@ internal sealed partial class Daemon : IAsyncDisposable
         IsGuarded = guard is not null,
         BeforeStart = runtime =>
         {
+            if (_configuration.MemberGroup is { } group)
+            {
+                MemberSocketAccess.Grant(_configuration.MemberSocket, group, log);
+            }
+
             guard?.Follow(runtime);
             driver.Follow(runtime, new NodeId(_configuration.Self.Id));
         },

@@ -12,7 +12,7 @@ public sealed partial class SystemdTests(BuiltPackages packages)
     {
         await using Container machine = await InstallAsync();
         Assert.Equal("inactive", await machine.ShowAsync("clusterd", "ActiveState"));
-        Assert.Equal("root:root 700\nroot:cluster 750", await machine.RunAsync("stat -c '%U:%G %a' /var/lib/cluster /run/cluster"));
+        Assert.Equal("root:root 700\nroot:cluster 751", await machine.RunAsync("stat -c '%U:%G %a' /var/lib/cluster /run/cluster"));
 
         // Only a person mends a configuration: it is not tried again.
         Assert.NotEqual(0, (await machine.TryAsync("systemctl start clusterd")).ExitCode);
@@ -30,6 +30,7 @@ public sealed partial class SystemdTests(BuiltPackages packages)
         await machine.UntilAsync("systemctl status clusterd | grep 'node n1 of cluster test, with quorum'");
         await machine.RunAsync("setpriv --reuid=1000 --regid=1000 --groups=cluster clusterctl nodes");
         Assert.Contains("may not open the socket", (await machine.TryAsync("setpriv --reuid=1000 --regid=1000 --groups=lockd clusterctl nodes")).Error, StringComparison.Ordinal);
+        await LockdIsNoAdminAsync(machine);
 
         // A hook is run, and can't write to /etc.
         await machine.RunAsync("systemctl restart lockd");
@@ -102,10 +103,13 @@ public sealed partial class SystemdTests(BuiltPackages packages)
         await ServesAsync(machine);
         await ServesAsync(machine, "app");
 
+        // As release 0.6.0 leaves it.
+        await machine.RunAsync("usermod --groups cluster lockd");
+
         await machine.RunAsync(await UpgradeAsync());
 
         Assert.Equal(BuiltPackages.NewerVersion, await VersionAsync(machine));
-        await ServesAsync(machine);
+        await LockdIsNoAdminAsync(machine);
         await ServesAsync(machine, "app");
         Assert.Equal("active\nactive\ninactive", await machine.RunAsync("systemctl is-active client helper idle"));
         Assert.Equal(["node-up", "node-left", "node-up"], await LivesAsync(machine));
@@ -116,6 +120,24 @@ public sealed partial class SystemdTests(BuiltPackages packages)
         Assert.Equal("idle.service", await machine.RunAsync("ls /etc/systemd/system/multi-user.target.wants"));
         await machine.RunAsync($"test -d /var/lib/cluster/log; {Dpkg} --purge clusterd");
         await machine.RunAsync("test ! -e /var/lib/cluster; test ! -e /etc/cluster/clusterd.yaml; test ! -e /run/cluster; test ! -e /run/clusterd-upgrade");
+    }
+
+    /// <summary>lockd serves its lock space, and a process with its ids reaches neither the API socket nor the daemon's files.</summary>
+    private static async Task LockdIsNoAdminAsync(Container machine)
+    {
+        await ServesAsync(machine);
+        Assert.Equal("lockd cluster-members", await machine.RunAsync("id --groups --name lockd"));
+        string running = await machine.RunAsync($"sed -n 's/^Groups://p' /proc/{await machine.ShowAsync("lockd", "MainPID")}/status");
+        string asLockd = $"setpriv --reuid=lockd --regid=lockd --groups={running.Replace(' ', ',')}";
+        Assert.Contains("may not open the socket", (await machine.TryAsync($"{asLockd} clusterctl nodes")).Error, StringComparison.Ordinal);
+        await machine.RunAsync($"{asLockd} test -w /run/cluster/members.sock");
+        foreach (string path in (string[])["/etc/cluster/clusterd.yaml", "/etc/cluster/pki/n1/n1.key", "/var/lib/cluster"])
+        {
+            await machine.RunAsync($"test -r {path}; {asLockd} test ! -r {path}");
+        }
+
+        await machine.RunAsync("setpriv --reuid=1000 --regid=1000 --groups=cluster test -w /run/cluster/members.sock");
+        await machine.RunAsync("setpriv --reuid=1000 --regid=1000 --groups=lockd test ! -w /run/cluster/members.sock");
     }
 
     /// <summary>A lock manager that is not the package's. Any will do: the daemon knows them only as members of groups.</summary>

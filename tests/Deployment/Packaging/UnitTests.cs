@@ -18,6 +18,18 @@ public sealed class UnitTests
         Assert.Contains("StartLimitIntervalSec=0", unit);
     }
 
+    [Fact]
+    public void The_lock_server_has_only_the_group_to_which_the_daemon_opens_the_member_socket()
+    {
+        string[] daemon = File.ReadAllLines(UnitFile("clusterd"));
+
+        Assert.Equal(
+            ["Group=lockd", "SupplementaryGroups=cluster-members"],
+            File.ReadAllLines(UnitFile("lockd")).Where(line => line.Split('=')[0] is "Group" or "SupplementaryGroups"));
+        Assert.Contains("Environment=CLUSTER_MEMBERS_GROUP=cluster-members", daemon);
+        Assert.Contains("RuntimeDirectoryMode=0751", daemon);
+    }
+
     private static string UnitFile(string name, [CallerFilePath] string file = "") =>
         Path.GetFullPath(Path.Combine(Path.GetDirectoryName(file)!, $"../../../packaging/systemd/{name}.service"));
 }
