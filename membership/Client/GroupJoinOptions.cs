@@ -41,6 +41,7 @@ public sealed record GroupJoinOptions(string Group, string Endpoint, Evidence Re
     /// <summary>
     /// A question of at most 4,096 characters that the daemon puts to <see cref="Inspect"/> of each present member before the
     /// join. An answer that is not empty refuses the join, and the group is not disturbed. No answer within 3 s is no objection.
+    /// It must begin with an ASCII letter, which keeps it apart from operators' orders.
     /// </summary>
     public string? Admission { get; init; }
 
