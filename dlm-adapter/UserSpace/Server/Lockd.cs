@@ -210,7 +210,7 @@ public sealed class Lockd : IAsyncDisposable
         LockSpaceHost host = await LockSpaceHost.JoinAsync(membership, _network, options, cancellation).ConfigureAwait(false);
         host.DescribeUsers = () => _open.Describe(host);
         host.EndSessions = order => _open.End(host, order, _logger);
-        _spaces.Add(space, new ServedSpace(host, new HolderRegistry(membership, host.GroupMembership, _logger, host.Loss.Token)));
+        _spaces.Add(space, new ServedSpace(host, new HolderTickets(membership, host.GroupMembership, _logger, host.Loss.Token)));
         _hosts = [.. _hosts, host];
         _watches.Add(host.Loss.Token.Register(() =>
         {

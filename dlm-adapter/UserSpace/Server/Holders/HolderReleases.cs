@@ -16,7 +16,7 @@ internal sealed class HolderReleases(IMembershipClient membership, OpenSessions 
     public async Task<string?> HandleAsync(ClientProcess client, ReleaseHolder request, ServedSpace? own, CancellationToken stop)
     {
         using CancellationTokenSource deadline = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        deadline.CancelAfter(HolderRegistry.DaemonTimeout);
+        deadline.CancelAfter(HolderTickets.DaemonTimeout);
         try
         {
             return own is null

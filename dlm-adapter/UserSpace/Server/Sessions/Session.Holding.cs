@@ -12,7 +12,7 @@ internal sealed partial class Session
     private volatile HolderTicket? _ticket; // changes under the space's gate; its registration has ended
     private bool _wasUsed;
 
-    public HolderRegistry Holders => space.Holders;
+    public HolderTickets Holders => space.Holders;
 
     /// <summary>Whether the session has requested locks recently, or holds some.</summary>
     public bool HasTicket => _ticket is not null;

@@ -12,7 +12,7 @@ namespace Cluster.Locks.UserSpace.Server;
 /// <param name="group">The member.</param>
 /// <param name="logger">Where to log.</param>
 /// <param name="ended">Signalled when the member has ended.</param>
-internal sealed class HolderRegistry(
+internal sealed class HolderTickets(
     IMembershipClient membership, IGroupMembership group, ILogger logger, CancellationToken ended)
 {
     /// <summary>How long the daemon may take to answer.</summary>
