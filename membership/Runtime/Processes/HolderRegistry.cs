@@ -45,6 +45,12 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
         }
     }
 
+    /// <summary>The clock of the holders' timeouts.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>How many holders a policy is still at work on.</summary>
+    public int Evictions => _evictions.Count;
+
     /// <summary>Asks the cluster to fence this node for a member's sake.</summary>
     /// <returns>False if the member's group does not wait for this node any more.</returns>
     public delegate Task<bool> FenceRequest(MemberId member, string reason, CancellationToken cancellation);
@@ -215,7 +221,7 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
         Holder holder = entry.Holder;
         for (TimeSpan pause = holder.Policy.Timeout; ; pause = s_actAgain)
         {
-            await Task.Delay(pause, _stop.Token).ConfigureAwait(false);
+            await Task.Delay(pause, Time, _stop.Token).ConfigureAwait(false);
             lock (_gate)
             {
                 // A process that let go and holds something again has another entry.

@@ -16,6 +16,9 @@ internal sealed class HolderDaemon(IMembershipClient inner) : IMembershipClient
     /// <summary>Registrations are answered when this has ended, and as it has.</summary>
     public Task Registering { get; set; } = Task.CompletedTask;
 
+    /// <summary>Releases are answered when this has ended.</summary>
+    public Task Releasing { get; set; } = Task.CompletedTask;
+
     /// <summary>Joins wait for this.</summary>
     public Task Joining { get; set; } = Task.CompletedTask;
 
@@ -56,7 +59,7 @@ internal sealed class HolderDaemon(IMembershipClient inner) : IMembershipClient
         }
 
         _members[member].Processes.Remove(process);
-        return _members[member].LeaveIfFreeAsync();
+        return Task.WhenAll(_members[member].LeaveIfFreeAsync(), Releasing);
     });
 
     public ValueTask DisposeAsync() => inner.DisposeAsync();
