@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using Cluster.Transport.Security;
 
 namespace Cluster.Transport;
@@ -26,6 +27,7 @@ internal sealed class InboundHello(LinkStream link, LinkOptions options)
     /// <exception cref="IOException">No such hello came.</exception>
     public async ValueTask<LinkHello?> ReadAsync(EndPoint? remote, CancellationToken deadline)
     {
+        await WaitForFirstByteAsync(deadline).ConfigureAwait(false);
         await UpgradeAsync(remote, deadline).ConfigureAwait(false);
         LinkHello hello = await NextAsync(allowsAnyKind: options.Key is not null, deadline).ConfigureAwait(false);
         if (hello.Kind == HelloKind.Frames)
@@ -60,6 +62,25 @@ internal sealed class InboundHello(LinkStream link, LinkOptions options)
         return Connection.FlushAsync(deadline);
     }
 
+    private async ValueTask WaitForFirstByteAsync(CancellationToken deadline)
+    {
+        int count;
+        try
+        {
+            count = await _link.PeekAsync(new byte[1], deadline).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e.GetBaseException() is SocketException { SocketErrorCode: SocketError.ConnectionReset })
+        {
+            // Load balancers end their checks with a reset.
+            count = 0;
+        }
+
+        if (count == 0)
+        {
+            throw new IOException(RefusalReasons.NothingSent);
+        }
+    }
+
     private async ValueTask UpgradeAsync(EndPoint? remote, CancellationToken deadline)
     {
         if (options.Upgrade is { } upgrade)
@@ -78,8 +99,8 @@ internal sealed class InboundHello(LinkStream link, LinkOptions options)
     private async ValueTask<LinkHello> NextAsync(bool allowsAnyKind, CancellationToken deadline)
     {
         Connection = new FrameConnection(Stream, LinkHello.MaxBytes);
-        ReadOnlyMemory<byte>? frame = await Connection.ReadAsync(deadline).ConfigureAwait(false);
-        ReadOnlyMemory<byte> bytes = frame.GetValueOrDefault();
+        ReadOnlyMemory<byte> bytes = await Connection.ReadAsync(deadline).ConfigureAwait(false)
+            ?? throw new IOException("the other end closed the connection after the TLS handshake; see its log");
         if (LinkHello.TryDecode(bytes.Span) is { } hello && (allowsAnyKind || hello.Kind == HelloKind.Frames))
         {
             return hello;

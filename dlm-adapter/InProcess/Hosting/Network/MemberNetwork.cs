@@ -189,7 +189,11 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
 
     void ILinkReceiver.Refused(EndPoint? remote, string reason)
     {
-        if (_refusals.TryTake(out string skipped))
+        if (reason == RefusalReasons.NothingSent)
+        {
+            LogPortCheck(remote);
+        }
+        else if (_refusals.TryTake(out string skipped))
         {
             LogRefused(remote, reason, skipped);
         }
@@ -279,6 +283,9 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
 
     [LoggerMessage(EventId = 4102, Level = LogLevel.Warning, Message = "Refused a connection from {Remote}: {Reason}{Skipped}")]
     private partial void LogRefused(EndPoint? remote, string reason, string skipped);
+
+    [LoggerMessage(EventId = 4106, Level = LogLevel.Debug, Message = "{Remote} connected and closed without sending anything")]
+    private partial void LogPortCheck(EndPoint? remote);
 
     [LoggerMessage(
         EventId = 4103,
