@@ -66,7 +66,10 @@ public sealed class HealthTests(Browser browser)
         await using ApiFixture api = await ApiFixture.StartAsync(Scenes.Deadlocked(), anonymous: ApiRole.Viewer);
         await using OpenPage page = await OpenPage.OpenAsync(browser, api.Address, "locks/accounts");
         await page.SeesAsync("2 locks on n1 and n2 wait for each other.");
-        await page.SeesAsync("n1 wants EX on stock/42; n2 holds PR (m11/9 → m12/4)");
+        await page.SeesAsync("n1 process 4711 (billing) wants EX on stock/42; n2 process 4712 (shop, session 3 ended) holds PR (m11/9 → m12/4)");
+        await page.SeesAsync("n2 wants PR on orders/7431; n1 holds EX (m12/5 → m11/3)");
+        await page.Tab.Locator("summary", new PageLocatorOptions { HasText = "stock/42" }).ClickAsync();
+        await page.SeesAsync("m11/9 n1 process 4711 (billing) holds PR, wants EX");
         Assert.Equal(2, await page.Tab.Locator("svg .lock.circle").CountAsync());
         Assert.Equal(2, await page.Tab.Locator("svg .wait.circle").CountAsync());
     }

@@ -6,6 +6,13 @@ namespace Cluster.Api.Page.Tests.Support;
 /// <summary>What the members of a lock space answer.</summary>
 internal static class LockScenes
 {
+    // The other locks have no process, as those of release 0.6.0.
+    private static readonly Dictionary<string, LockProcess> s_processes = new()
+    {
+        ["m11/9"] = new() { Id = 4711, Command = "billing" },
+        ["m12/4"] = new() { Id = 4712, Command = "shop", Session = 3, SessionEnded = true },
+    };
+
     /// <summary>Three members; one request waits for a holder on another node.</summary>
     public static string Calm(ulong member, string question) => Answer(question, member == 11
         ?
@@ -43,6 +50,12 @@ internal static class LockScenes
         if (asked.Topic == LockTopic.Member)
         {
             return LockAnswers.Member();
+        }
+
+        if (asked.Topic == LockTopic.Processes)
+        {
+            var report = new LockProcessReport { Processes = asked.Locks!.Where(s_processes.ContainsKey).ToDictionary(id => id, id => s_processes[id]) };
+            return JsonSerializer.Serialize(report, InspectionJson.Default.LockProcessReport);
         }
 
         ResourceReport[] found = [.. resources.Where(resource => asked.Filter switch

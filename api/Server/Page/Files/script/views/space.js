@@ -59,8 +59,14 @@ function circleNote(waits) {
     `${listed([...nodes])} wait for each other on different resources. If it is the same program on each, that is a deadlock, and the lock manager ends it by itself.`);
 }
 
-const waitLine = wait => h('li', { key: `${wait.waiter} ${wait.holder}` }, h('strong', {}, wait.waiterNode || '?'), ` wants ${wait.wants} on `, h('code', {}, wait.resource), '; ',
-  h('strong', {}, wait.holderNode || '?'), wait.holds ? ` holds ${wait.holds}` : ' is before it in the queue', h('span.quiet', {}, ` (${wait.waiter} → ${wait.holder})`));
+/** A lock's node and process, in the words of clusterctl locks. A member of release 0.6.0 names no process. */
+function owner(node, process) {
+  const notes = process ? [process.command, process.session && `session ${process.session}${process.sessionEnded ? ' ended' : ''}`, process.gone && 'orphan'].filter(Boolean) : [];
+  return [h('strong', {}, node || '?'), process && ` process ${process.id}${notes.length > 0 ? ` (${notes.join(', ')})` : ''}`];
+}
+
+const waitLine = wait => h('li', { key: `${wait.waiter} ${wait.holder}` }, owner(wait.waiterNode, wait.waiterProcess), ` wants ${wait.wants} on `, h('code', {}, wait.resource), '; ',
+  owner(wait.holderNode, wait.holderProcess), wait.holds ? ` holds ${wait.holds}` : ' is before it in the queue', h('span.quiet', {}, ` (${wait.waiter} → ${wait.holder})`));
 
 function resourcesCard(known, name) {
   const only = switcher(`resources:${name}`, 'Which resources', which);
@@ -78,9 +84,9 @@ function resourceRow({ master, resource }) {
   const holders = resource.locks.filter(lock => lock.mode);
   return h('li.operation', { key: `${master} ${resource.name}` }, h('details', {},
     h('summary', {}, h('code', {}, resource.name), h('span.quiet', {}, `${many(holders.length, 'holder')}${waiting > 0 ? `, ${count(waiting)} waiting` : ''}`), h('span.quiet.end', {}, `mastered by ${master}`)),
-    h('ul.lines', {}, resource.locks.slice(0, 50).map(lock => h('li', { key: lock.id }, h('code', {}, lock.id),
+    h('ul.lines', {}, resource.locks.slice(0, 50).map(lock => h('li', { key: lock.id }, h('code', {}, lock.id), ' ', owner(lock.node, lock.process),
       ` ${lock.mode ? `holds ${lock.mode}` : ''}${lock.mode && lock.wants ? ', ' : ''}${lock.wants ? `wants ${lock.wants}` : ''}`,
-      lock.orphan && h('strong', {}, ' orphan'), lock.token !== undefined && h('span.quiet', {}, ` token ${lock.token}`)))),
+      lock.orphan && !lock.process?.gone && h('strong', {}, ' orphan'), lock.token !== undefined && h('span.quiet', {}, ` token ${lock.token}`)))),
     (resource.more || resource.locks.length > 50) && h('p.quiet', {}, 'There are more locks on it.')));
 }
 
