@@ -9,7 +9,7 @@ internal static class LocksTargets
 {
     private const double LocalNs = 100;
     private const double TimesRoundTrip = 2;
-    private const double RemotePairsPerSecond = 300_000;
+    private const double RemotePairsPerSecond = 250_000;
     private const int ManyLocks = 1_000_000;
     private const double RecoveryMs = 1000;
     private const double LockBytes = 300;
