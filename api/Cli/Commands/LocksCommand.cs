@@ -13,7 +13,7 @@ internal sealed class LocksCommand(CommonOptions common, CliConsole console)
     private readonly Argument<string?> _space = new("space") { Description = "Only this lock space.", HelpName = "SPACE", Arity = ArgumentArity.ZeroOrOne };
     private readonly Option<string?> _resource = new("--resource") { Description = "The locks on this resource.", HelpName = "NAME" };
     private readonly Option<bool> _resources = new("--resources") { Description = "All resources that have locks." };
-    private readonly Option<bool> _contended = new("--contended") { Description = "The resources on which somebody waits." };
+    private readonly Option<bool> _contended = new("--contended") { Description = "The resources with waiting requests." };
     private readonly Option<bool> _orphaned = new("--orphaned") { Description = "The resources with locks whose owner is gone." };
     private readonly Option<bool> _waits = new("--waits") { Description = "Who waits for whom." };
     private readonly Option<int> _limit = new("--limit") { Description = "At most so many resources.", HelpName = "N", DefaultValueFactory = _ => 100 };
