@@ -104,13 +104,18 @@ internal static class HoldingCodec
             }
 
             BodyReader.CheckBatch(locks.Count + 1);
-            locks.Add(ReadLock(input, input.ReadLength()));
+            if (ReadLock(input, input.ReadLength()) is not { } held)
+            {
+                return null;
+            }
+
+            locks.Add(held);
         }
 
         return locks;
     }
 
-    private static AdoptedLock ReadLock(CodedInputStream input, int size)
+    private static AdoptedLock? ReadLock(CodedInputStream input, int size)
     {
         long end = input.Position + size;
         string resource = string.Empty;
@@ -154,9 +159,12 @@ internal static class HoldingCodec
                     break;
                 case 0:
                     throw BodyReader.Bad("size of a lock", (ulong)size); // it would go on behind the end
-                default:
+                case uint tag when WireFormat.GetTagWireType(tag) is WireFormat.WireType.Varint or WireFormat.WireType.Fixed64
+                    or WireFormat.WireType.LengthDelimited or WireFormat.WireType.Fixed32:
                     input.SkipLastField(); // of a later version
                     break;
+                default:
+                    return null; // SkipLastField would accept wire types that do not exist, also inside a group
             }
         }
 
