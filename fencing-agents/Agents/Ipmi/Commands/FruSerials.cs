@@ -18,9 +18,13 @@ internal static class FruSerials
     private static readonly IpmiRequest AreaInfo = new("Get FRU Inventory Area Info", NetFunction.Storage, 0x10, [0]);
 
     /// <summary>All that were found, and the board's; empty when the BMC has no inventory, or one that cannot be read.</summary>
-    public static async Task<(IReadOnlyList<string> All, string Board)> RunAsync(IpmiSession session, CancellationToken cancellation)
+    public static Task<(IReadOnlyList<string> All, string Board)> RunAsync(IpmiSession session, CancellationToken cancellation) =>
+        RunAsync(request => session.SendAsync(request, cancellation));
+
+    /// <summary>The same, from whatever answers the requests.</summary>
+    public static async Task<(IReadOnlyList<string> All, string Board)> RunAsync(Func<IpmiRequest, Task<IpmiResponse>> send)
     {
-        var info = await session.SendAsync(AreaInfo, cancellation).ConfigureAwait(false);
+        var info = await send(AreaInfo).ConfigureAwait(false);
         if (info.CompletionCode != CompletionCode.Ok || info.Data.Length < 3)
         {
             return ([], "");
@@ -30,17 +34,17 @@ internal static class FruSerials
         var unit = (info.Data[2] & InWords) != 0 ? 2 : 1;
         var serials = new List<string>();
         var board = "";
-        var header = await ReadAsync(session, 0, FruInventory.HeaderLength, unit, cancellation).ConfigureAwait(false);
+        var header = await ReadAsync(send, 0, FruInventory.HeaderLength, unit).ConfigureAwait(false);
         foreach (var offset in FruInventory.AreaOffsets(header))
         {
-            var start = await ReadAsync(session, offset, 2, unit, cancellation).ConfigureAwait(false);
+            var start = await ReadAsync(send, offset, 2, unit).ConfigureAwait(false);
             var length = FruInventory.AreaLength(start);
             if (length == 0 || offset + length > size)
             {
                 continue;
             }
 
-            var area = await ReadAsync(session, offset, length, unit, cancellation).ConfigureAwait(false);
+            var area = await ReadAsync(send, offset, length, unit).ConfigureAwait(false);
             if (FruInventory.Serial(header, offset, area) is { Length: > 0 } serial)
             {
                 serials.Add(serial);
@@ -52,7 +56,7 @@ internal static class FruSerials
     }
 
     /// <summary>So many bytes; fewer when the BMC gives no more.</summary>
-    private static async Task<byte[]> ReadAsync(IpmiSession session, int offset, int length, int unit, CancellationToken cancellation)
+    private static async Task<byte[]> ReadAsync(Func<IpmiRequest, Task<IpmiResponse>> send, int offset, int length, int unit)
     {
         var bytes = new List<byte>();
         while (bytes.Count < length)
@@ -60,7 +64,7 @@ internal static class FruSerials
             var at = (offset + bytes.Count) / unit;
             var wanted = (Math.Min(Chunk, length - bytes.Count) + unit - 1) / unit;
             var request = new IpmiRequest("Read FRU Data", NetFunction.Storage, 0x11, [0, (byte)at, (byte)(at >> 8), (byte)wanted]);
-            var response = await session.SendAsync(request, cancellation).ConfigureAwait(false);
+            var response = await send(request).ConfigureAwait(false);
             if (response.CompletionCode != CompletionCode.Ok || response.Data.Length < 2)
             {
                 break;

@@ -97,9 +97,12 @@ internal static class FruInventory
     {
         1 => Digits(bytes),
         2 => SixBit(bytes),
-        3 => Encoding.Latin1.GetString(bytes).Trim('\0', ' '),
+        3 => Printable(Encoding.Latin1.GetString(bytes).Trim('\0', ' ').Trim()),
         _ => null,
     };
+
+    // The text reaches logs and terminals. It is not left out: without the board's number, the chassis's would count as one.
+    private static string Printable(string text) => string.Concat(text.Select(letter => char.IsControl(letter) ? '?' : letter));
 
     private static string Digits(ReadOnlySpan<byte> bytes)
     {
