@@ -17,7 +17,7 @@ public sealed partial class ClusterNode
             _leading = status.Term;
             _contacts.Reset();
             _supervisor.Reset();
-            _acks.Reset();
+            _groups.Reset();
             _voters.Reset();
             _handovers.Reset();
         }
@@ -46,7 +46,7 @@ public sealed partial class ClusterNode
         _drills.Tick(now, _wallClockMs, Incarnation);
         _features.Tick(now, _wallClockMs);
         _assembly.Tick(now, _wallClockMs, _grantor);
-        _acks.Tick(now, _wallClockMs);
+        _groups.Tick(now, _wallClockMs);
         _members.Tick(now, SubmitInternal);
         _voters.Tick(now);
         _handovers.Tick(now, Incarnation, Effects.Messages);

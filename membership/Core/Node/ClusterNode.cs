@@ -21,7 +21,7 @@ public sealed partial class ClusterNode
     private readonly TwoNodeStandoff _standoff;
     private readonly FenceSupervisor _supervisor;
     private readonly FeatureSteward _features;
-    private readonly AckWatch _acks;
+    private readonly GroupSupervisor _groups;
     private readonly MemberWatch _members;
     private readonly NoQuorumStop _stop;
     private readonly VoterSteward _voters;
@@ -91,7 +91,7 @@ public sealed partial class ClusterNode
             Ahead = options.Mutations.HasFlag(MembershipMutations.ActBeforeCommit) ? Effects.FenceOrders : null,
         };
         _features = new FeatureSteward(options, _settings, State, duties, _grantor);
-        _acks = new AckWatch(options.Self, State, _settings, duties, _grantor, options.Mutations);
+        _groups = new GroupSupervisor(State, _grantor, new MemberPenalties(options.Self, State, _settings, duties), options.Mutations);
         _members = new MemberWatch(State);
         _voters = new VoterSteward(options.Self, _settings, State, duties, _grantor, guard, options.Mutations);
         _handovers = new HandoverSteward(options.Self, _settings, State, duties, _contacts, _grantor);
@@ -339,7 +339,7 @@ public sealed partial class ClusterNode
         }
 
         reasons.AddRange(GroupWaits.Of(group, State));
-        if (_acks.TimeLeft(group, now) is { } left)
+        if (_groups.TimeLeft(group, now) is { } left)
         {
             reasons.Add(left);
         }
@@ -369,7 +369,7 @@ public sealed partial class ClusterNode
         _standoff.Forgive(now);
         _listener.Forgive(now);
         _stalls.Forgive(now);
-        _acks.Reset();
+        _groups.Reset();
         _members.Stalled(gap, now);
         _stop.Stalled(now);
         if (gap >= _settings.Timing.ElectionTimeoutMin)

@@ -54,6 +54,21 @@ public sealed class BlameTests
     }
 
     [Fact]
+    public void What_a_group_waits_for_names_the_fencing_before_and_after_the_deadline()
+    {
+        Begin(LateMember.Fence, acknowledged: true);
+        Report(3, hung: true);
+
+        // Maintenance keeps the fencing due.
+        _driver.Commit(new Command { NodeConfigure = new NodeConfigure { Node = 3, Who = "operator", Maintenance = true } });
+
+        Run(s_deadline / 2);
+        Assert.Contains("or until n3 is fenced, in 5 s", _driver.Node.WaitsFor(Group, _driver.Now));
+        Run(s_deadline);
+        Assert.Contains("n3 to be fenced, as the deadline has passed", _driver.Node.WaitsFor(Group, _driver.Now));
+    }
+
+    [Fact]
     public void A_member_that_goes_on_in_time_is_left_alone()
     {
         Begin(LateMember.Fence, acknowledged: true);

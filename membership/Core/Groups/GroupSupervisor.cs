@@ -1,0 +1,55 @@
+using Cluster.Consensus;
+
+namespace Cluster.Membership;
+
+/// <summary>
+/// The leader's duty towards groups that are held up. A member that the reports blame is left to <see cref="BlameWatch"/>; only
+/// if there is none do missing acknowledgements count (<see cref="AckWatch"/>). Both go by the leader's clock. A new leader, one
+/// that was stalled, and one that could not commit what the members sent, count from zero (L3).
+/// </summary>
+internal sealed class GroupSupervisor(
+    ClusterState state, LeaseGrantor grantor, MemberPenalties penalties, MembershipMutations mutations)
+{
+    private readonly BlameWatch _blame = new(penalties);
+    private readonly AckWatch _acks = new(penalties);
+
+    /// <summary>A new term begins, or this process was stalled.</summary>
+    public void Reset()
+    {
+        _blame.Reset();
+        _acks.Reset();
+    }
+
+    public void Tick(MonotonicTime now, long wallClockMs)
+    {
+        bool isCounting = state.FeatureLevel >= FeatureLevels.Membership && grantor.IsGranting(now);
+        if (!isCounting || mutations.HasFlag(MembershipMutations.WaitForLateMembers))
+        {
+            Reset();
+            return;
+        }
+
+        foreach (GroupRecord group in state.Groups)
+        {
+            if (group.Stall is { Cause: not GroupStallCause.Holder } stall)
+            {
+                _acks.Forget(group);
+                _blame.Tick(group, stall, now, wallClockMs);
+                continue;
+            }
+
+            _blame.Forget(group);
+            if (group.Phase == GroupPhase.Starting)
+            {
+                _acks.Tick(group, now, wallClockMs);
+            }
+            else
+            {
+                _acks.Forget(group);
+            }
+        }
+    }
+
+    /// <summary>On the leader: which members pay for holding up a group, and when; null when none does.</summary>
+    public string? TimeLeft(GroupRecord group, MonotonicTime now) => _blame.TimeLeft(group, now) ?? _acks.TimeLeft(group, now);
+}

@@ -1,0 +1,79 @@
+using System.Globalization;
+using Cluster.Consensus;
+using Cluster.Membership.Protocol;
+using Google.Protobuf;
+
+namespace Cluster.Membership;
+
+/// <summary>How long a member may hold up its group, and the leader's proposals once that time is over.</summary>
+internal sealed class MemberPenalties(NodeId self, ClusterState state, SettingsInForce settings, DutyLog log)
+{
+    /// <summary>The pause before a proposal that had no effect is repeated.</summary>
+    public static readonly TimeSpan ProposeAgain = TimeSpan.FromSeconds(5);
+
+    // Reports take some seconds to name a cause; until then a member that waits looks like one that is late.
+    private static readonly TimeSpan s_minWithReports = MemberWatch.HungAfter + TimeSpan.FromSeconds(3);
+
+    /// <summary>Never so short that a member of a dead node is taken for a late one: its node is declared down first.</summary>
+    public TimeSpan DeadlineOf(GroupRecord group)
+    {
+        TimeSpan given = group.AckDeadline ?? settings.Values.Groups.AckDeadline;
+        TimeSpan least = 2 * TimingRules.Detection(settings.Timing);
+        if (least < s_minWithReports && group.Members.Any(member => member.Health is not null))
+        {
+            least = s_minWithReports;
+        }
+
+        return given > least ? given : least;
+    }
+
+    /// <summary>Whether the node of a late member is fenced; otherwise the member is expelled.</summary>
+    public bool Fences(GroupRecord group) =>
+        (group.LateMember == LateMember.Unspecified ? settings.Values.Groups.LateMember : group.LateMember) == LateMember.Fence;
+
+    /// <summary>One item of what a group waits for: who pays, and when.</summary>
+    public string Describe(GroupRecord group, TimeSpan waited, string subject, string verb, bool isFenced)
+    {
+        TimeSpan left = DeadlineOf(group) - waited;
+        string fate = isFenced ? "fenced" : "expelled";
+        return left > TimeSpan.Zero
+            ? string.Create(CultureInfo.InvariantCulture, $"or until {subject} {verb} {fate}, in {left.TotalSeconds:0.#} s")
+            : $"{subject} to be {fate}, as the deadline has passed";
+    }
+
+    public void Expel(GroupExpel expel, MonotonicTime now, long wallClockMs) => Propose(
+        new Command
+        {
+            RequiredLevel = expel.IsBlamed ? FeatureLevels.MemberHealth : FeatureLevels.Membership,
+            GroupExpel = expel,
+        },
+        now,
+        wallClockMs);
+
+    /// <summary>
+    /// Refused when it would cost the quorum, and asked again then, as another node may have come back. A node in maintenance is
+    /// left to its operator, and the group waits.
+    /// </summary>
+    public void Fence(GroupMember member, string reason, MonotonicTime now, long wallClockMs)
+    {
+        if (state.OpenOperation(member.Node, member.Incarnation) is null
+            && state.FindNode(member.Node) is not { IsMaintained: true })
+        {
+            FenceOpen open = new()
+            {
+                Node = member.Node.Value,
+                Kind = settings.Fencing.OnDown,
+                Reason = reason,
+                Requester = FenceOperation.ByCluster,
+            };
+            Propose(new Command { FenceOpen = open }, now, wallClockMs);
+        }
+    }
+
+    private void Propose(Command command, MonotonicTime now, long wallClockMs)
+    {
+        command.AtUnixMs = wallClockMs;
+        command.Proposer = self.Value;
+        log.TryPropose(command.ToByteArray(), now, out _);
+    }
+}
