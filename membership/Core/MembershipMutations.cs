@@ -185,4 +185,16 @@ public enum MembershipMutations : long
 
     /// <summary>Take a new boot for proof although the machine's identity has changed (breaks S3).</summary>
     TrustOtherMachine = 1L << 58,
+
+    /// <summary>Make the oldest member that has not acknowledged pay, whatever the reports say (breaks L3).</summary>
+    BlameOldestMember = 1L << 59,
+
+    /// <summary>Take the end of a member for the end of the processes that hold its locks (breaks S3).</summary>
+    IgnoreHolders = 1L << 60,
+
+    /// <summary>Record no stall, of a group or of the log (breaks L4).</summary>
+    HideStalls = 1L << 61,
+
+    /// <summary>Let the deadlines of group members run while the leader can't commit (breaks L3).</summary>
+    CountWhileCommitsStopped = 1L << 62,
 }

@@ -10,7 +10,7 @@ namespace Cluster.Membership;
 /// <remarks>
 /// A late member that is expelled stops the group, so of several each has the whole time once more, in the next generation.
 /// </remarks>
-internal sealed class AckWatch(MemberPenalties penalties)
+internal sealed class AckWatch(MemberPenalties penalties, MembershipMutations mutations)
 {
     private readonly SortedDictionary<string, Wait> _waits = new(StringComparer.Ordinal);
 
@@ -74,6 +74,11 @@ internal sealed class AckWatch(MemberPenalties penalties)
                 penalties.Expel(Expulsion(group, lastResort, waited), now, wallClockMs);
                 return;
             }
+        }
+
+        if (mutations.HasFlag(MembershipMutations.BlameOldestMember))
+        {
+            late = [.. owing.Take(1)];
         }
 
         string how = $"did not acknowledge generation {group.Generation} within {(long)waited.TotalMilliseconds} ms";

@@ -11,7 +11,7 @@ internal sealed class GroupSupervisor(
     ClusterState state, LeaseGrantor grantor, MemberPenalties penalties, MembershipMutations mutations)
 {
     private readonly BlameWatch _blame = new(penalties);
-    private readonly AckWatch _acks = new(penalties);
+    private readonly AckWatch _acks = new(penalties, mutations);
 
     /// <summary>A new term begins, or this process was stalled.</summary>
     public void Reset()
@@ -20,9 +20,17 @@ internal sealed class GroupSupervisor(
         _acks.Reset();
     }
 
-    public void Tick(MonotonicTime now, long wallClockMs)
+    public void Tick(MonotonicTime now, long wallClockMs, LogStall? logStall)
     {
-        bool isCounting = state.FeatureLevel >= FeatureLevels.Membership && grantor.IsGranting(now);
+        // Leases go on while commits do not. A penalty proposed then would take effect once the log advances again, right
+        // behind the acknowledgements that it missed.
+        bool canCommit = logStall is not { CommitsStopped: true };
+        if (mutations.HasFlag(MembershipMutations.CountWhileCommitsStopped))
+        {
+            canCommit = true;
+        }
+
+        bool isCounting = state.FeatureLevel >= FeatureLevels.Membership && grantor.IsGranting(now) && canCommit;
         if (!isCounting || mutations.HasFlag(MembershipMutations.WaitForLateMembers))
         {
             Reset();
@@ -31,7 +39,13 @@ internal sealed class GroupSupervisor(
 
         foreach (GroupRecord group in state.Groups)
         {
-            if (group.Stall is { Cause: not GroupStallCause.Holder } stall)
+            GroupStall? stall = group.Stall;
+            if (mutations.HasFlag(MembershipMutations.BlameOldestMember))
+            {
+                stall = null;
+            }
+
+            if (stall is { Cause: not GroupStallCause.Holder })
             {
                 _acks.Forget(group);
                 _blame.Tick(group, stall, now, wallClockMs);

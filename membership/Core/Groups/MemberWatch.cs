@@ -7,7 +7,7 @@ namespace Cluster.Membership;
 /// Keeps the replicated record of this node's group members equal to what they report, and finds those that have stopped
 /// reporting (L4). While all is well it proposes nothing.
 /// </summary>
-internal sealed class MemberWatch(ClusterState state)
+internal sealed class MemberWatch(ClusterState state, MembershipMutations mutations)
 {
     /// <summary>Five reports: a garbage collection or a busy machine costs no log entry.</summary>
     public static readonly TimeSpan HungAfter = TimeSpan.FromSeconds(5);
@@ -58,6 +58,11 @@ internal sealed class MemberWatch(ClusterState state)
             MemberHealth? health = !report.Reports ? null
                 : now - at > HungAfter ? MemberHealth.Hung
                 : new MemberHealth(false, report.Unreachable, report.Awaited);
+            if (mutations.HasFlag(MembershipMutations.HideStalls) && health is not null)
+            {
+                health = MemberHealth.Well;
+            }
+
             bool isKnown = MemberHealth.AreSame(health, record.Health)
                 && (record.Member.KeyFingerprint.Length > 0 || report.KeyFingerprint.Length == 0);
 

@@ -46,7 +46,7 @@ public sealed partial class ClusterNode
         _drills.Tick(now, _wallClockMs, Incarnation);
         _features.Tick(now, _wallClockMs);
         _assembly.Tick(now, _wallClockMs, _grantor);
-        _groups.Tick(now, _wallClockMs);
+        _groups.Tick(now, _wallClockMs, Stall);
         _members.Tick(now, SubmitInternal);
         _voters.Tick(now);
         _handovers.Tick(now, Incarnation, Effects.Messages);

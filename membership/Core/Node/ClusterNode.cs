@@ -92,7 +92,7 @@ public sealed partial class ClusterNode
         };
         _features = new FeatureSteward(options, _settings, State, duties, _grantor);
         _groups = new GroupSupervisor(State, _grantor, new MemberPenalties(options.Self, State, _settings, duties), options.Mutations);
-        _members = new MemberWatch(State);
+        _members = new MemberWatch(State, options.Mutations);
         _voters = new VoterSteward(options.Self, _settings, State, duties, _grantor, guard, options.Mutations);
         _handovers = new HandoverSteward(options.Self, _settings, State, duties, _contacts, _grantor);
         _settingsSteward = new SettingsSteward(options, State, _settings, duties, _grantor);
@@ -105,7 +105,7 @@ public sealed partial class ClusterNode
         _unfencer = new Unfencer(options.Self, State, duties, _grantor, planner);
         _copies = new CopyWatch(options.Self, _settings, State, duties, _contacts, _grantor);
         _drills = new DrillSteward(options.Self, _settings, State, duties, _contacts, _grantor);
-        _stalls = new LogStallWatch(options.Self, _settings, State, duties);
+        _stalls = new LogStallWatch(options.Self, _settings, State, duties, options.Mutations);
         _compactor = new Compactor(options.Compaction, options.Nonce, State, duties);
         _stop = new NoQuorumStop(_settings, options.Mutations);
         _timekeeper = new Timekeeper(options.StoredTiming ?? StoredTiming.Configured(options.Timing), State, _settings, duties, now);

@@ -11,15 +11,16 @@ internal sealed class LogStallWatch
     private readonly NodeId _self;
     private readonly DutyLog _log;
     private readonly StallTimes _times;
+    private readonly MembershipMutations _mutations;
     private readonly CommitWatch _commits;
     private readonly StallStepDown _stepDown;
     private readonly StallReporter _reporter;
     private (Term Term, NodeId Leader) _tenure;
     private MonotonicTime _checkAt = MonotonicTime.DistantPast;
 
-    public LogStallWatch(NodeId self, SettingsInForce settings, ClusterState state, DutyLog log)
+    public LogStallWatch(NodeId self, SettingsInForce settings, ClusterState state, DutyLog log, MembershipMutations mutations)
     {
-        (_self, _log, _times) = (self, log, new StallTimes(settings));
+        (_self, _log, _times, _mutations) = (self, log, new StallTimes(settings), mutations);
         Disk = new DiskWatch(_times);
         _commits = new CommitWatch(self, _times, state, log, Disk);
         _stepDown = new StallStepDown(self, _times, log, _commits);
@@ -99,6 +100,11 @@ internal sealed class LogStallWatch
         LogStall? found = status.IsLeader
             ? Lead(status, now, messages)
             : _reporter.Check(status, hasLease, hasRequests, now, messages);
+        if (_mutations.HasFlag(MembershipMutations.HideStalls))
+        {
+            found = null;
+        }
+
         Current = found == Current ? Current : found;
     }
 

@@ -59,6 +59,7 @@ public sealed class CommandLineTests
     [InlineData("--minutes", "0")]
     [InlineData("--minutes", "5", "--seeds", "7")]
     [InlineData("--mutants", "--mutant", "sync-skipped")]
+    [InlineData("--every", "24", "--mutants")]
     [InlineData("--frobnicate")]
     public void What_is_not_understood_is_refused_with_the_reason(params string[] args)
     {

@@ -7,7 +7,7 @@ namespace Cluster.Simulation.Tests;
 [Tier(Tier.Default)]
 public sealed partial class MutantTests
 {
-    private static readonly string[] s_promises = ["S1", "S2", "S3", "S4", "S5", "S6", "S7", "S8", "S9", "L1", "L2", "L3"];
+    private static readonly string[] s_promises = ["S1", "S2", "S3", "S4", "S5", "S6", "S7", "S8", "S9", "L1", "L2", "L3", "L4"];
 
     [Fact]
     public void Every_promise_has_a_mutant_that_is_said_to_break_it()

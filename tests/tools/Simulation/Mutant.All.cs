@@ -268,6 +268,7 @@ internal sealed partial record Mutant
             Suits = static plan => plan.Devices.CutsOff,
         },
         .. OfEvidence(),
+        .. OfPartialFaults(),
         new("acknowledge-before-persisted", "S7, etcd #14370", "votes and acknowledges before the write is on disk")
         {
             Raft = RaftMutations.AcknowledgeBeforePersisted,

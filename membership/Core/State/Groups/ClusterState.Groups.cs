@@ -98,6 +98,11 @@ public sealed partial class ClusterState
 
     private CommandOutcome ApplyGroupLeave(GroupLeave leave)
     {
+        if (Breaks(MembershipMutations.IgnoreHolders))
+        {
+            leave.Holders.Clear();
+        }
+
         MemberId id = new(leave.Member);
         GroupRecord? group = FindGroup(leave.Group);
         if (group is null || !group.MemberMap.TryGetValue(id, out GroupMemberRecord? record))

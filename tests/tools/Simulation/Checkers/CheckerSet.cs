@@ -57,6 +57,12 @@ internal sealed class CheckerSet
             yield return new WatchdogChecker(world, facts);
         }
 
+        if (world.Plan.HasSinglePartialFaults)
+        {
+            yield return new BlameChecker(world, facts);
+            yield return new SilentStallChecker(world, facts);
+        }
+
         if (world.Plan.Quorum.WaitForAll)
         {
             yield return new AssemblyChecker(world);

@@ -13,6 +13,14 @@ internal sealed class ExclusionChecker(World world) : Checker(world)
     {
         foreach (Machine machine in World.Machines.Where(machine => !machine.IsCutOff))
         {
+            foreach (ToyClient client in machine.Clients)
+            {
+                if (client.IsHolding && client.Server.Group == holder.Group && client.Resource == resource)
+                {
+                    Fail($"{holder.Endpoint} takes {holder.Group}/{resource}, which {client} holds");
+                }
+            }
+
             foreach (ToyLockHolder other in machine.Holders)
             {
                 if (other != holder && other.Alive && other.Group == holder.Group && other.Holds(resource))

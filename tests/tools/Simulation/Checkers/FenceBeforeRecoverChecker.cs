@@ -9,7 +9,7 @@ namespace Cluster.Simulation.Checkers;
 
 /// <summary>
 /// S3: when a group starts, every process of the generations before that is not a member any more is truly dead, or cut off from what it shared, or gave up all and left by its own
-/// wish; and where it was lost with its node, the ledger holds evidence as strong as the group demands. Nobody who was cut off, and may still act, gets its access back.
+/// wish, and none of its clients holds a lock; and where it was lost with its node, the ledger holds evidence as strong as the group demands. Nobody who was cut off, and may still act, gets its access back.
 /// </summary>
 internal sealed class FenceBeforeRecoverChecker(World world, Facts facts) : Checker(world)
 {
@@ -91,6 +91,11 @@ internal sealed class FenceBeforeRecoverChecker(World world, Facts facts) : Chec
             {
                 Fail(
                     $"group {start.Group} starts generation {start.Generation} without m{member.Member} ({member.Endpoint}), which is alive");
+            }
+
+            if (process.HoldingClients() is [int client, ..] && !process.Machine.IsCutOff)
+            {
+                Fail($"group {start.Group} starts generation {start.Generation} while client {client} of {member.Endpoint} holds a lock");
             }
 
             RequireEvidence(start, member);

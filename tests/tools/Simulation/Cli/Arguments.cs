@@ -8,12 +8,13 @@ internal sealed record Arguments
     public const string Usage =
         """
         usage: ./cluster sim [--seeds N | --minutes M] [--from S | --seed S] [--jobs J] [--mutant NAME | --mutants]
-                             [--check-determinism all|sample|none] [--trace] [--list-mutants]
+                             [--every N] [--check-determinism all|sample|none] [--trace] [--list-mutants]
 
           --seeds N              how many seeds to run (default 200; at most so many for each mutant, default 2000)
           --minutes M            run seeds for so long instead; without --from they begin at a random number
           --from S               the first seed (default 1)
           --seed S               the same as --from S --seeds 1
+          --every N              run only every Nth seed; 24 from seed 20 gives the worlds with partial faults
           --jobs J               how many seeds run at once (default: one a processor)
           --mutant NAME          make this mistake on purpose; success means that it is caught
           --mutants              make each of the mistakes, one after the other; success means that all are caught
@@ -30,6 +31,8 @@ internal sealed record Arguments
     public double? Minutes { get; init; }
 
     public ulong? First { get; init; }
+
+    public ulong Stride { get; init; } = 1;
 
     public int Jobs { get; init; } = Environment.ProcessorCount;
 
@@ -67,6 +70,7 @@ internal sealed record Arguments
                 "--minutes" => parsed with { Minutes = MinutesOf(Value()) },
                 "--from" => parsed with { First = Number(name, Value(), 0, ulong.MaxValue / 2) },
                 "--seed" => parsed with { First = Number(name, Value(), 0, ulong.MaxValue / 2), Seeds = 1 },
+                "--every" => parsed with { Stride = Number(name, Value(), 1, 1_000_000) },
                 "--jobs" => parsed with { Jobs = (int)Number(name, Value(), 1, 1_024) },
                 "--mutant" => parsed with { Mutant = FindMutant(Value()) },
                 "--mutants" => parsed with { Mutants = true },
@@ -81,6 +85,11 @@ internal sealed record Arguments
         if (parsed is { Seeds: not null, Minutes: not null })
         {
             throw new FormatException("--minutes and --seeds exclude each other: give one of them");
+        }
+
+        if (parsed.Stride > 1 && (parsed.Mutants || parsed.Mutant != Mutant.None))
+        {
+            throw new FormatException("--every can't be used with a mutant, which chooses its own seeds: leave one out");
         }
 
         if (parsed.Mutants && (parsed.Mutant != Mutant.None || parsed.Minutes is not null || parsed.Trace))

@@ -50,7 +50,9 @@ internal sealed class Runner(Arguments arguments, TextWriter output)
     }
 
     // One seed that was asked for is run as it is.
-    private ulong SeedOf(ulong first, int number) => arguments.SeedCount == 1 ? first : arguments.Mutant.Seed(first, number);
+    private ulong SeedOf(ulong first, int number) => arguments.SeedCount == 1 || arguments.Stride > 1
+        ? first + (arguments.Stride * (ulong)number)
+        : arguments.Mutant.Seed(first, number);
 
     private void RunSeed(ulong seed, int number)
     {

@@ -1,3 +1,4 @@
+using Cluster.Simulation.Faults.Partial;
 using Cluster.Simulation.Worlds;
 
 namespace Cluster.Simulation.Faults;
@@ -106,6 +107,9 @@ internal sealed class FaultSchedule(Site world)
         SeedClass.Shifts => Shifts,
         SeedClass.TwoNodes or SeedClass.ColdStarts => ColdStarts,
         SeedClass.Many => Few,
+        SeedClass.MemberFaults => [new MemberFault()],
+        SeedClass.LogStalls => [new LargePacketLoss()],
+        SeedClass.MemberSwarm => [.. Membership, new MemberFault()],
         _ when plan.Devices.CutsOff => [.. Membership, new LateLetIn()],
         _ when plan.DelaysGrants => [new LateGrant()],
         _ when plan.DelaysLastPets => [new LastPet()],

@@ -24,7 +24,6 @@ internal sealed class ToyLockHolder
     private Daemon? _daemon;
     private uint _grants;
     private bool _ended;
-    private long _hangsUntil;
 
     public ToyLockHolder(World world, Machine machine, string group, int processId, ulong nonce)
     {
@@ -37,6 +36,7 @@ internal sealed class ToyLockHolder
         Nonce = nonce;
         Endpoint = $"{machine.Name}:{group}:{processId}";
         _view = new HolderView(Endpoint);
+        Peers = world.Plan.MembersReport ? new PeerModel(world, this) : null;
         world.Checks.Started(this);
         world.After(_random.Ms(0, 20), Work);
     }
@@ -80,12 +80,21 @@ internal sealed class ToyLockHolder
     /// <summary>It goes on as ever, but never acknowledges a generation again.</summary>
     public bool IsDeaf { get; private set; }
 
-    private bool Hangs => Machine.Paused || _world.Now < _hangsUntil;
+    /// <summary>Null for a member that reports nothing, and acknowledges without the others.</summary>
+    public PeerModel? Peers { get; }
+
+    public long HangsUntil { get; private set; } = long.MinValue;
+
+    public bool Hangs => Machine.Paused || _world.Now < HangsUntil;
+
+    /// <summary>The process ids of the clients that have outlived its membership and still hold a lock.</summary>
+    public int[] HoldingClients() =>
+        [.. Machine.Clients.Where(client => client.Server == this && client.IsHolding).Select(client => client.ProcessId)];
 
     /// <summary>The process does nothing for a while and goes on holding what it holds, as one that is stopped by a signal does.</summary>
     public void Hang(long duration)
     {
-        _hangsUntil = Math.Max(_hangsUntil, _world.Now + duration);
+        HangsUntil = Math.Max(HangsUntil, _world.Now + duration);
         _world.Trace.Line(Machine.Number, $"{Endpoint} hangs for {SimTime.Text(duration)}");
     }
 
@@ -160,7 +169,7 @@ internal sealed class ToyLockHolder
         Left = true;
         _world.Trace.Line(Machine.Number, $"{Endpoint} leaves");
         _daemon.Submit(
-            new Command { GroupLeave = new GroupLeave { Group = Group, Member = Id.Value } },
+            new Command { GroupLeave = new GroupLeave { Group = Group, Member = Id.Value, Holders = { HoldingClients() } } },
             _ => Post(() => Exit("it left")));
     }
 
@@ -191,6 +200,7 @@ internal sealed class ToyLockHolder
         {
             case ClusterEvent.KindOneofCase.GroupStop:
                 _view.Stop();
+                Peers?.Stop(clusterEvent.GroupStop);
                 if (MemberKnown && clusterEvent.GroupStop.Departed.Contains(Id.Value))
                 {
                     EndStay(clusterEvent.GroupStop.Reason);
@@ -207,7 +217,12 @@ internal sealed class ToyLockHolder
                     }
                 }
 
-                _world.After(_random.LogMs(0.5, 20), () => Post(() => Acknowledge(generation)));
+                Peers?.Start(clusterEvent.GroupStart);
+                if (Peers is null)
+                {
+                    _world.After(_random.LogMs(0.5, 20), () => Post(() => Acknowledge(generation)));
+                }
+
                 break;
             case ClusterEvent.KindOneofCase.GroupReady:
                 _view.Ready(clusterEvent.GroupReady.Generation);
@@ -262,6 +277,10 @@ internal sealed class ToyLockHolder
             {
                 TryJoin();
                 Manage();
+                if (MemberKnown && Peers?.Step(_daemon!) == true)
+                {
+                    Acknowledge(_view.Generation);
+                }
             }
         }
 
@@ -309,6 +328,7 @@ internal sealed class ToyLockHolder
             LateMember = _world.Plan.FateIn(Group),
             ProcessId = ProcessId,
             ProcessStart = ProcessStart,
+            Reports = Peers is not null,
         };
 
         // The daemon takes the answer even when the process is gone: it must tell the group that the member ended.
@@ -344,6 +364,12 @@ internal sealed class ToyLockHolder
     {
         for (int resource = 0; resource < Resources; resource++)
         {
+            if (_holds[resource] && _world.Plan.HasClients(Group))
+            {
+                // The lock was a client's, which may take long to notice that its server is gone.
+                Machine.Clients.Add(new ToyClient(_world, this, resource, _world.Now + _random.LogMs(20, 10_000)));
+            }
+
             if (_holds[resource])
             {
                 Release(resource);

@@ -77,6 +77,7 @@ internal sealed class Daemon : HostProcess
         machine.Disk.Synced = ticket => Input(at => Core.Persisted(ticket, at));
         machine.Disk.SnapshotSaved = meta => Input(at => Core.SnapshotSaved(meta, at));
         machine.Disk.SnapshotNotSaved = meta => Input(at => Core.SnapshotNotSaved(meta, at));
+        world.BulkLinks.Reconnect(machine.Id);
         Start();
         new Prober(world, this, world.Stream($"prober {machine.Number} life {life}")).Start();
     }
@@ -95,6 +96,9 @@ internal sealed class Daemon : HostProcess
 
     /// <summary>Grows while the core is run.</summary>
     public long Beats { get; private set; }
+
+    /// <summary>The lowest number of a request that is not decided; null if there is none.</summary>
+    public ulong? OldestRequest => _requests.Count > 0 ? _requests.Keys.First() : null;
 
     /// <summary>Hands in a command; the outcome comes back unless this process ends first.</summary>
     public void Submit(Command command, Action<CommandOutcome> outcome) => Input(now =>
@@ -159,19 +163,9 @@ internal sealed class Daemon : HostProcess
             }
 
             _attached.RemoveAt(i);
-            if (holder.MemberKnown && !holder.Left)
+            if (holder.MemberKnown && (!holder.Left || _world.Plan.HasClients(holder.Group)))
             {
-                Submit(
-                    new Command
-                    {
-                        GroupLeave = new GroupLeave
-                        {
-                            Group = holder.Group,
-                            Member = holder.Id.Value,
-                            Evidence = Evidence.ProcessExited,
-                        },
-                    },
-                    static _ => { });
+                new Departure(_world, this, holder).Submit();
             }
         }
     }
@@ -208,7 +202,10 @@ internal sealed class Daemon : HostProcess
             MessageText.Mix(_world.Trace, message);
             string? line = _world.Trace.HasText && MessageText.IsWorthALine(message) ? Describe(message) : null;
             bool takesPart = message.Kind is not (RaftMessageKind.FoundingRequest or RaftMessageKind.FoundingResponse);
-            Send(message.To.Value, line, takesPart, (core, now) => core.Receive(message, now));
+            if (_world.BulkLinks.Carries(message))
+            {
+                Send(message.To.Value, line, takesPart, (core, now) => core.Receive(message, now));
+            }
         }
 
         foreach (PeerMessage message in effects.Messages.Concat(effects.StallMessages))
@@ -216,7 +213,10 @@ internal sealed class Daemon : HostProcess
             _world.Checks.Sending(this, message);
             MessageText.Mix(_world.Trace, message);
             string? line = _world.Trace.HasText && MessageText.IsWorthALine(message) ? MessageText.Describe(message) : null;
-            Send(message.To.Value, line, message is not Pong { Incarnation.Value: 0 }, (core, now) => core.Receive(message, now));
+            if (_world.BulkLinks.Carries(message))
+            {
+                Send(message.To.Value, line, message is not Pong { Incarnation.Value: 0 }, (core, now) => core.Receive(message, now));
+            }
         }
 
         foreach (ClusterEvent clusterEvent in effects.Events)
@@ -388,7 +388,9 @@ internal sealed class Daemon : HostProcess
                 return;
             }
 
-            if (Paused || Machine.IsProcessAlive(question.ProcessId, question.ProcessStart))
+            if (Paused
+                || Machine.IsProcessAlive(question.ProcessId, question.ProcessStart)
+                || Machine.Clients.Exists(client => client.IsHolding && client.Server.ProcessId == question.ProcessId))
             {
                 Prove(question);
                 return;

@@ -125,6 +125,9 @@ internal sealed partial class Machine : Host
     /// <summary>The lock holders that run now.</summary>
     public IReadOnlyList<ToyLockHolder> Holders => _processes;
 
+    /// <summary>The client processes that have outlived a lock holder of this machine.</summary>
+    public List<ToyClient> Clients { get; } = [];
+
     /// <summary>
     /// An orderly stop: the lock holders leave, then the node leaves, then the daemon ends; everything starts again after a while. When the cluster refuses,
     /// the daemon stops all the same, as a service that is stopped does.

@@ -29,4 +29,13 @@ internal enum SeedClass
 
     /// <summary>Up to 200 members, most of them learners; few faults.</summary>
     Many,
+
+    /// <summary>One lock manager at a time hangs, is cut off, or ends before its clients: S3, L3, L4.</summary>
+    MemberFaults,
+
+    /// <summary>Entries stop while heartbeats flow: L3, L4.</summary>
+    LogStalls,
+
+    /// <summary>Faults of lock managers beside any others: safety, L1, L2.</summary>
+    MemberSwarm,
 }

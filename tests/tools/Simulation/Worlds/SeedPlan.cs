@@ -22,6 +22,15 @@ internal sealed class SeedPlan
         double kind = random.Between(0, 1);
         RandomStream more = new((seed * 0x9E6C63D0876A9A47UL) ^ 0xE220A8397B1DCDAFUL);
         Class = kind < 0.01 ? SeedClass.Quiet : kind < 0.04 ? SeedClass.Links : kind < 0.12 ? SeedClass.Stalls : Draw(more);
+        // Chosen by the seed's number, so that all other worlds keep their random draws.
+        Class = (seed % 96) switch
+        {
+            20 or 68 => SeedClass.MemberFaults,
+            44 => SeedClass.LogStalls,
+            92 => SeedClass.MemberSwarm,
+            _ => Class,
+        };
+
         // A few of these worlds, by their numbers: all others are what they were.
         ReplacesDisks = Class is SeedClass.Swarm or SeedClass.Shifts && (seed % 30) is 0 or 12;
         ReadsState = Class is SeedClass.Swarm or SeedClass.Shifts && seed % 10 == 6;
@@ -33,7 +42,7 @@ internal sealed class SeedPlan
         };
         FencingLevels = random.Chance(0.3) ? 2 : 1;
         double faultsEnd = random.Between(20, 40);
-        FaultsEnd = SimTime.Seconds(Class == SeedClass.Many ? faultsEnd / 4 : faultsEnd);
+        FaultsEnd = SimTime.Seconds(Class == SeedClass.Many ? faultsEnd / 4 : HasSinglePartialFaults ? faultsEnd + 15 : faultsEnd);
         MaxInflightAppends = random.Pick([1, 4, 64]);
         MaxBytesPerAppend = random.Pick([100, 1_000, 256 * 1024]);
         ChatterGapMs = random.Chance(0.4) ? random.Between(20, 300) : 0;
@@ -154,6 +163,15 @@ internal sealed class SeedPlan
 
     /// <summary>True when nothing but stalls or broken links ever happens: no healthy node may be declared down.</summary>
     public bool IsGentle => Class is SeedClass.Stalls or SeedClass.Links or SeedClass.Quiet;
+
+    /// <summary>Partial faults, one at a time, are all that happens: the cause of every stall is known.</summary>
+    public bool HasSinglePartialFaults => Class is SeedClass.MemberFaults or SeedClass.LogStalls;
+
+    /// <summary>Members recover together and report to their daemons; otherwise they act as those of 0.6.0 do.</summary>
+    public bool MembersReport => HasSinglePartialFaults || Class == SeedClass.MemberSwarm;
+
+    /// <summary>Whether the locks of a group's members are used by client processes, which outlive them.</summary>
+    public bool HasClients(string group) => MembersReport && group == s_groups[1];
 
     /// <summary>Short enough to happen, long enough for every timing that <see cref="Faults.SettingsTurn"/> brings into force.</summary>
     public static TimeSpan NoQuorumStopAfter { get; } = TimeSpan.FromSeconds(2);

@@ -2,6 +2,7 @@ using Cluster.Consensus;
 using Cluster.Simulation.Checkers;
 using Cluster.Simulation.Fleet;
 using Cluster.Simulation.Machines;
+using Cluster.Simulation.Network;
 using Cluster.Simulation.Power;
 
 namespace Cluster.Simulation.Worlds;
@@ -19,6 +20,8 @@ internal sealed class World : Site
     {
         Plan = plan;
         Mutant = mutant;
+        LockLinks = new LockLinks(this);
+        BulkLinks = new BulkLinks(this);
         Power = new SimulatedPower(this);
         Keeper = new DeviceKeeper(this);
         Machines = [.. Enumerable.Range(1, plan.NodeCount + plan.Fleet.Spares).Select(number => new Machine(this, (uint)number))];
@@ -34,6 +37,10 @@ internal sealed class World : Site
     public SeedPlan Plan { get; }
 
     public Mutant Mutant { get; }
+
+    public LockLinks LockLinks { get; }
+
+    public BulkLinks BulkLinks { get; }
 
     public SimulatedPower Power { get; }
 
