@@ -134,6 +134,17 @@ public sealed class BlameTests
     }
 
     [Fact]
+    public void Two_that_do_not_notice_their_broken_links_go_and_the_one_that_reports_them_stays()
+    {
+        Begin(LateMember.Expel, acknowledged: true);
+        Report(3, unreachable: [1, 2]);
+
+        Run(3 * s_deadline);
+
+        Assert.Equal(["n1", "n2"], Expelled.Order());
+    }
+
+    [Fact]
     public void A_chain_of_waits_is_blamed_on_its_end()
     {
         Begin(LateMember.Fence);

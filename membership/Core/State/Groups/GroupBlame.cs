@@ -63,10 +63,12 @@ internal static class GroupBlame
             return null;
         }
 
-        // On a tie: a cut makes both ends complain, so one that does not is out of order itself; otherwise the newest.
+        // A cut makes both ends complain, so one that could and does not is out of order itself. On a tie: one that can't
+        // report; otherwise the newest.
         GroupMemberRecord blamed = broken.Keys.Select(id => group.MemberMap[id]).MaxBy(member => (
+            member.Health?.Unreachable.Any(other => group.MemberMap.ContainsKey(new MemberId(other))) == false,
             broken[member.Member.Id].Count,
-            member.Health?.Unreachable.Any(other => group.MemberMap.ContainsKey(new MemberId(other))) != true,
+            member.Health is null,
             member.Member.Id.Value))!;
         string others = string.Join(", ", broken[blamed.Member.Id].Select(id => group.MemberMap[id].Member.NodeName));
         return new GroupStall(
