@@ -1,9 +1,9 @@
 using YamlDotNet.Core;
 
-namespace Cluster.Api.Server.Configuration;
+namespace Cluster.Api.Planning.Input;
 
 /// <summary>Gathers what is wrong with one file, so that an operator sees everything at once.</summary>
-internal sealed class ConfigErrors(string file)
+public sealed class ConfigErrors(string file)
 {
     private readonly List<(long Line, string Text)> _errors = [];
 

@@ -1,9 +1,9 @@
 using System.Globalization;
 
-namespace Cluster.Api.Server.Configuration;
+namespace Cluster.Api.Planning.Input;
 
 /// <summary>Reads durations such as <c>50ms</c>, <c>1.5s</c>, <c>2m</c>, <c>1h</c>. A number without a unit is refused: nobody can tell what it means.</summary>
-internal static class DurationText
+public static class DurationText
 {
     private static readonly (string Unit, double Ms)[] Units = [("ms", 1), ("s", 1000), ("m", 60_000), ("h", 3_600_000)];
 

@@ -2,13 +2,13 @@ using System.Globalization;
 using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
 
-namespace Cluster.Api.Server.Configuration;
+namespace Cluster.Api.Planning.Input;
 
 /// <summary>
 /// A strict reader of one YAML mapping: each key is asked for by name, and <see cref="Close"/> complains of every key that nobody asked for.
 /// Values never appear in messages of keys that may hold secrets; those are read by <see cref="StringMap"/>.
 /// </summary>
-internal sealed class YamlMap
+public sealed class YamlMap
 {
     private readonly SortedDictionary<string, YamlNode> _left = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _allowed = new(StringComparer.Ordinal);

@@ -1,6 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
 using Cluster.Api.Contract;
-using Cluster.Api.Server.Configuration;
 using Cluster.Transport.Security;
 
 namespace Cluster.Api.Server.Access;

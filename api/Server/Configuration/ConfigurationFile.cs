@@ -4,7 +4,6 @@ using Cluster.Fencing;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Cluster.Transport.Security;
-using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
 
 namespace Cluster.Api.Server.Configuration;
@@ -49,29 +48,17 @@ internal static partial class ConfigurationFile
     };
 
     /// <exception cref="ConfigurationException">The file can't be read, or something in it is wrong.</exception>
-    public static DaemonConfiguration Load(string path)
-    {
-        string text;
-        try
-        {
-            text = File.ReadAllText(path);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            throw new ConfigurationException(
-                $"{path}: the configuration can't be read: {error.Message} Name a readable file with --config.");
-        }
-
-        return Parse(text, path);
-    }
+    public static DaemonConfiguration Load(string path) => Parse(YamlFile.Read(path), path);
 
     /// <summary>The words that <c>--log-level</c> and <c>logLevel</c> take.</summary>
     public static IReadOnlyDictionary<string, LogLevel> LogLevelWords => LogLevels;
 
-    internal static DaemonConfiguration Parse(string text, string path)
+    internal static DaemonConfiguration Parse(string text, string path) => Parse(YamlFile.Parse(text, path), path);
+
+    private static DaemonConfiguration Parse(YamlNode? document, string path)
     {
         var errors = new ConfigErrors(path);
-        var root = new YamlMap(ReadRoot(text, path), "", errors);
+        var root = new YamlMap(document, "", errors);
         string directory = Path.GetDirectoryName(Path.GetFullPath(path)) ?? "/";
 
         string cluster = root.RequiredText("cluster", "name the cluster, the same on every node");
@@ -162,23 +149,6 @@ internal static partial class ConfigurationFile
             LogFormat = format,
             Telemetry = telemetry,
         };
-    }
-
-    private static YamlNode ReadRoot(string text, string path)
-    {
-        var stream = new YamlStream();
-        try
-        {
-            stream.Load(new StringReader(text));
-        }
-        catch (YamlException error)
-        {
-            throw new ConfigurationException($"{path}:{error.Start.Line}: is not good YAML: {error.InnerException?.Message ?? error.Message}");
-        }
-
-        return stream.Documents.Count == 1
-            ? stream.Documents[0].RootNode
-            : throw new ConfigurationException($"{path}: holds {stream.Documents.Count} YAML documents; it must hold exactly one");
     }
 
     private static string SocketPath(YamlMap map, string otherwise, string directory)

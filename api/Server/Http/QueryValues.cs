@@ -1,5 +1,4 @@
 using System.Globalization;
-using Cluster.Api.Server.Configuration;
 using Cluster.Membership;
 using Microsoft.Extensions.Primitives;
 
