@@ -23,19 +23,19 @@ internal static class FencingNeeds
         string node = answer.Node.Name;
         if (there.Devices.Count == 0)
         {
-            needs.Add($"No fence device of the cluster names {node}, so nothing could stop it: clusterctl device add ... --targets {node}");
+            needs.Add($"No fence device of the cluster names {node}, so it can't be fenced. Add one: clusterctl device add ... --targets {node}");
         }
 
         string[] missing = [.. there.Secrets.Where(reference => !IsHere(reference, configuration))];
         if (missing.Length > 0)
         {
-            needs.Add($"Fence devices of the cluster need these secrets here, as they are on {there.From}: {string.Join(", ", missing)}");
+            needs.Add($"Fence devices of the cluster need these secrets on this machine; copy them from {there.From}: {string.Join(", ", missing)}");
         }
 
         if (there.FileTargets.Count > 0)
         {
             needs.Add($"{string.Join(", ", there.FileTargets)} can be fenced only by devices of {there.From}'s own file: make them devices of the cluster (clusterctl device add), "
-                + "or copy fencing.devices, because whoever leads goes by its own file");
+                + "or copy fencing.devices, because the leader uses its own file");
         }
 
         if (there.PlugIns is { } plugIns && own.PlugIns is null)
@@ -46,12 +46,12 @@ internal static class FencingNeeds
         if (there.WatchdogTimeoutMs is { } timeout && own.Watchdog is null)
         {
             needs.Add(string.Create(
-                CultureInfo.InvariantCulture, $"{there.From} is guarded by a watchdog ({timeout / 1000.0:0.###} s), and {node} is not: --watchdog, if its machine has one"));
+                CultureInfo.InvariantCulture, $"{there.From} uses a watchdog ({timeout / 1000.0:0.###} s), and {node} does not: add --watchdog, if its machine has one"));
         }
 
         if (there.PoisonPillDevices.Count > 0 && own.PoisonPillDevices.Count == 0)
         {
-            needs.Add($"{there.From} looks for poison pills on {string.Join(", ", there.PoisonPillDevices)}, and {node} does not: --poison-pill");
+            needs.Add($"{there.From} reads poison pills from {string.Join(", ", there.PoisonPillDevices)}, and {node} does not: add --poison-pill");
         }
 
         return needs;

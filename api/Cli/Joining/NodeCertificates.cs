@@ -49,7 +49,7 @@ internal sealed class NodeCertificates
         {
             throw new CliException(
                 ExitCode.Usage,
-                $"--certificate: {found.Certificate}, {name}.key and ca.crt must lie together in {folder}, as 'clusterctl pki issue {name}' makes them.");
+                $"--certificate: {found.Certificate}, {name}.key and ca.crt must all be in {folder}, as 'clusterctl pki issue {name}' creates them.");
         }
 
         return new NodeCertificates(folder, name, present, shown is not null);
@@ -74,12 +74,12 @@ internal sealed class NodeCertificates
         if (!IsPresent && new[] { Certificate, Key }.FirstOrDefault(File.Exists) is { } half)
         {
             throw new CliException(
-                ExitCode.Usage, $"{half} is there, but {_name}.crt, {_name}.key and ca.crt belong together. Nothing was asked of the cluster. Move it away, or put the others beside it.");
+                ExitCode.Usage, $"{half} exists, but {_name}.crt, {_name}.key and ca.crt belong together. The cluster was not contacted. Move it away, or add the missing files.");
         }
 
         if (File.Exists(Authority) && !Holds(Read(Authority), token))
         {
-            throw new CliException(ExitCode.Usage, $"{Authority} is not of the CA that the token names. Nothing was asked of the cluster. Move it away, or look at where the token came from.");
+            throw new CliException(ExitCode.Usage, $"{Authority} is not the CA that the token names. The cluster was not contacted. Move it away, or check where the token came from.");
         }
     }
 
@@ -132,10 +132,10 @@ internal sealed class NodeCertificates
         {
             return token is null or { Fingerprint: null }
                 ? true
-                : throw Foreign("it has plain links, but the token is of a cluster with secured ones");
+                : throw Foreign("it uses plain links, but the token is for a cluster with TLS");
         }
 
-        string authority = answer.Authority ?? throw Foreign("it told no CA");
+        string authority = answer.Authority ?? throw Foreign("it sent no CA certificate");
         if (token is not null && !Holds(authority, token))
         {
             throw Foreign("its CA is not the one that the token names");
@@ -177,13 +177,13 @@ internal sealed class NodeCertificates
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new CliException(ExitCode.Usage, $"Nothing can be written in {folder}: {error.Message} Nothing was asked of the cluster. Use sudo, or name another place with --config-out.");
+            throw new CliException(ExitCode.Usage, $"Nothing can be written in {folder}: {error.Message} The cluster was not contacted. Use sudo, or choose another path with --config-out.");
         }
     }
 
     private static CliException Foreign(string why) => new(
         ExitCode.Refused,
-        $"What answered is not the cluster that was to be joined: {why}. Nothing was written. Look at --server, and at where the token or certificate came from.");
+        $"The server is not the cluster that was to be joined: {why}. Nothing was written. Check --server, and where the token or certificate came from.");
 
     private static string Read(string path)
     {

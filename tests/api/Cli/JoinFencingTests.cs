@@ -70,7 +70,7 @@ public sealed class JoinFencingTests : IDisposable
         Assert.EndsWith("need these secrets here, as they are on n1: file:gone.secret", needs[1], StringComparison.Ordinal);
         Assert.Contains("n3 can be fenced only by devices of n1's own file", needs[2], StringComparison.Ordinal);
         Assert.Contains("--plug-ins", needs[3], StringComparison.Ordinal);
-        Assert.Contains("a watchdog (5 s), and n4 is not: --watchdog", needs[4], StringComparison.Ordinal);
+        Assert.Contains("a watchdog (5 s), and n4 does not: add --watchdog", needs[4], StringComparison.Ordinal);
         Assert.Contains("--poison-pill", needs[5], StringComparison.Ordinal);
 
         // What was said, or is there, is not asked for again.

@@ -44,7 +44,7 @@ public sealed class PkiTests : IDisposable
         Assert.Contains("node1.example.org, 10.0.0.1", shown.Out, StringComparison.Ordinal);
         Assert.NotEqual(await File.ReadAllTextAsync(At("n1/n1.key")), await File.ReadAllTextAsync(At("new/n1.key")));
         Assert.NotEqual(0, await terminal.RunAsync("pki", "renew", At("ca/ca.crt"), "--ca", At("ca"), "--out", At("other")));
-        Assert.Contains("is no node's certificate", terminal.Error, StringComparison.Ordinal);
+        Assert.Contains("is not a node's certificate", terminal.Error, StringComparison.Ordinal);
     }
 
     [Fact]

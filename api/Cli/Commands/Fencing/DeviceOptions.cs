@@ -110,7 +110,7 @@ internal sealed class DeviceOptions
             if (!pairs.TryAdd(text[..equals], text[(equals + 1)..]))
             {
                 // Taking the last one would leave out a power supply, and the other one's being off would pass for proof.
-                throw new CliException(ExitCode.Usage, $"{option} names '{text[..equals]}' twice. Name it once; several plugs or devices stand in one list, as in n1=3,4 or 2=pdu-a,pdu-b.");
+                throw new CliException(ExitCode.Usage, $"{option} names '{text[..equals]}' twice. Name it once, with all its plugs or devices in one list, as in n1=3,4 or 2=pdu-a,pdu-b.");
             }
         }
 
@@ -129,7 +129,7 @@ internal sealed class DeviceOptions
         {
             if (!parameters.Remove(name))
             {
-                throw new CliException(ExitCode.Usage, $"--unset {name}: there is no such parameter to take away. It has: {string.Join(", ", former.Parameters.Keys)}.");
+                throw new CliException(ExitCode.Usage, $"--unset {name}: the device has no such parameter. It has: {string.Join(", ", former.Parameters.Keys)}.");
             }
         }
 

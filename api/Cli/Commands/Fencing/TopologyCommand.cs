@@ -69,7 +69,7 @@ internal sealed class TopologyCommand(CommonOptions common, CliConsole console)
         FenceTopologyEntry[] others = [.. present.Levels.Select(entry => Without(entry, wanted)).OfType<FenceTopologyEntry>()];
         if (levels.Count == 0 && others.SequenceEqual(present.Levels))
         {
-            throw new CliException(ExitCode.Refused, $"The topology says nothing of '{targets}'. 'clusterctl topology show' shows what it says.");
+            throw new CliException(ExitCode.Refused, $"The topology has no entry for '{targets}'. See 'clusterctl topology show'.");
         }
 
         var body = new FenceTopologyRequest
@@ -110,7 +110,7 @@ internal sealed class TopologyCommand(CommonOptions common, CliConsole console)
 
     private static int Level(string text) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int level) && level is >= 1 and <= 9
         ? level
-        : throw new CliException(ExitCode.Usage, $"'{text}' is no level. Write 1 to 9, as in 1=bmc-n1 2=pdu-a,pdu-b.");
+        : throw new CliException(ExitCode.Usage, $"'{text}' is not a level. Write 1 to 9, as in 1=bmc-n1 2=pdu-a,pdu-b.");
 
     private async Task ShowAsync(ParseResult result, FenceTopologyDocument topology, string text)
     {

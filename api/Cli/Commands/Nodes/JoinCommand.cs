@@ -146,15 +146,15 @@ internal sealed class JoinCommand(CommonOptions common, CliConsole console)
         return SecretToken.TryParse(text)
             ?? throw new CliException(
                 ExitCode.Usage,
-                $"{place} holds no join token. Put one there as 'clusterctl token issue' shows it, or show a certificate with --certificate.");
+                $"{place} holds no join token. Store the output of 'clusterctl token issue' there, or use --certificate.");
     }
 
     private static string Words(JoinDocument answer, NodeCertificates own, string file, bool complete)
     {
-        string admitted = $"{answer.Node.Name} is admitted as node {answer.Node.Id} of cluster {answer.Cluster}. {file} is written.";
+        string admitted = $"{answer.Node.Name} is admitted as node {answer.Node.Id} of cluster {answer.Cluster}. Wrote {file}.";
         return complete
             ? $"{admitted} Next: clusterd --config {file}"
-            : $"{admitted} It needs a certificate first, and the daemon that was asked does not hold the CA's key. Where that is kept, run: "
-                + $"clusterctl pki issue {answer.Node.Name} --ca DIR --out OUT, and copy what it makes to {own.Folder}. Then: clusterd --config {file}";
+            : $"{admitted} It still needs a certificate, because the answering daemon does not have the CA's key. On the machine that has it, run: "
+                + $"clusterctl pki issue {answer.Node.Name} --ca DIR --out OUT, and copy the files to {own.Folder}. Then: clusterd --config {file}";
     }
 }

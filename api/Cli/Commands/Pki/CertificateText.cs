@@ -46,12 +46,12 @@ internal static class CertificateText
 
     private static IEnumerable<string> LinesOf(CertificateSummary certificate, DateTimeOffset now)
     {
-        yield return $"what         {What(certificate)}";
-        yield return $"name         {certificate.Name?.ToString() ?? "none of a cluster"}";
+        yield return $"type         {What(certificate)}";
+        yield return $"name         {certificate.Name?.ToString() ?? "no cluster name"}";
         yield return $"subject      {certificate.Subject}";
         yield return $"signed by    {certificate.Issuer}";
-        yield return $"good from    {Time(certificate.NotBefore)}";
-        yield return $"good until   {Time(certificate.NotAfter)} ({Remaining(certificate, now)})";
+        yield return $"valid from   {Time(certificate.NotBefore)}";
+        yield return $"valid until  {Time(certificate.NotAfter)} ({Remaining(certificate, now)})";
         yield return $"hosts        {(certificate.Hosts.Count == 0 ? "none" : string.Join(", ", certificate.Hosts))}";
         yield return $"serial       {certificate.Serial}";
         yield return $"sha256       {certificate.Fingerprint}";
@@ -61,11 +61,11 @@ internal static class CertificateText
     {
         { IsAuthority: true, Name: { Node: null } name } => $"the CA of cluster {name.ClusterId}",
         { IsAuthority: false, Name: { Node: { } node } name } => $"node {node} of cluster {name.ClusterId}",
-        _ => "not one of 'clusterctl pki'",
+        _ => "not issued by 'clusterctl pki'",
     };
 
     private static string Remaining(CertificateSummary certificate, DateTimeOffset now) =>
-        now < certificate.NotBefore ? "NOT GOOD YET"
+        now < certificate.NotBefore ? "NOT YET VALID"
         : now >= certificate.NotAfter ? "EXPIRED"
         : string.Create(CultureInfo.InvariantCulture, $"{(certificate.NotAfter - now).TotalDays:0} days left");
 

@@ -56,7 +56,7 @@ internal sealed class PkiCommand(CommonOptions common, CliConsole console)
             Tell(
                 result,
                 made,
-                $"Made {made} and {Path.ChangeExtension(made, ".key")}. Whoever has the key can make nodes of this cluster: keep it off the nodes. "
+                $"Created {made} and {Path.ChangeExtension(made, ".key")}. The key can admit any machine to this cluster, so keep it off the nodes. "
                     + $"Next: clusterctl pki issue NODE --ca {result.GetRequiredValue(folder)} --out DIR");
         }));
         return command;
@@ -88,7 +88,7 @@ internal sealed class PkiCommand(CommonOptions common, CliConsole console)
             Tell(
                 result,
                 made,
-                $"Made {made} and {key}. In the node's clusterd.yaml, with the paths there: peerTls: {{ ca: {authority}, certificate: {made}, key: {key} }}");
+                $"Created {made} and {key}. Add this to the node's clusterd.yaml, with the paths on that node: peerTls: {{ ca: {authority}, certificate: {made}, key: {key} }}");
         }));
         return command;
     }
@@ -104,12 +104,12 @@ internal sealed class PkiCommand(CommonOptions common, CliConsole console)
             CertificateSummary old = CertificateSummary.OfFile(file)[0];
             if (old.IsAuthority || old.Name is not { Node.Length: > 0 } name)
             {
-                throw new CertificateException($"{file} is no node's certificate. Name one that 'clusterctl pki issue' made; a CA is made anew with 'clusterctl pki init'.");
+                throw new CertificateException($"{file} is not a node's certificate. Name one from 'clusterctl pki issue'; to replace a CA, use 'clusterctl pki init'.");
             }
 
             string made = CertificateFolder.IssueNode(
                 result.GetRequiredValue(_ca), result.GetRequiredValue(folder), name.Node, old.Hosts, result.GetValue(days), DateTimeOffset.UtcNow);
-            Tell(result, made, $"Made {made} and {Path.ChangeExtension(made, ".key")}. Move both over the old ones on {name.Node}; nothing is restarted.");
+            Tell(result, made, $"Created {made} and {Path.ChangeExtension(made, ".key")}. Move both over the old ones on {name.Node}; no restart is needed.");
         }));
         return command;
     }
@@ -129,7 +129,7 @@ internal sealed class PkiCommand(CommonOptions common, CliConsole console)
         {
             string made = CertificateFolder.IssueUser(
                 result.GetRequiredValue(_ca), result.GetRequiredValue(folder), result.GetRequiredValue(name), result.GetRequiredValue(role), result.GetValue(days), DateTimeOffset.UtcNow);
-            Tell(result, made, $"Made {made} and {Path.ChangeExtension(made, ".key")}. Use them with clusterctl --cert {made}, where api.tls.clients names the CA.");
+            Tell(result, made, $"Created {made} and {Path.ChangeExtension(made, ".key")}. Use them with clusterctl --cert {made}, where api.tls.clients names the CA.");
         }));
         return command;
     }
