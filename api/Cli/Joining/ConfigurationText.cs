@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using Cluster.Api.Cli.Http;
+using Cluster.Api.Cli.Setup;
 using Cluster.Api.Contract;
 using Cluster.Api.Planning;
 
@@ -13,11 +14,11 @@ internal static class ConfigurationText
     public static string Of(JoinDocument answer, NodeCertificates certificates, LocalPlaces places, LocalFencing fencing)
     {
         var text = new StringBuilder();
-        text.Append("# Written by 'clusterctl join'. Every key is described in clusterd.example.yaml. Timing, quorum, fencing policy and limits are not here:\n");
-        text.Append("# they are the cluster's (clusterctl settings show), and so are fence devices (clusterctl device list).\n");
-        text.Append(CultureInfo.InvariantCulture, $"cluster: {answer.Cluster}\n");
-        text.Append(CultureInfo.InvariantCulture, $"node: {answer.Node.Name}\n");
-        text.Append("joined: true\n\n# The founders, which are the same on every node for ever, and this node. Who else is there, the cluster tells.\nnodes:\n");
+        text.Append("# Written by 'clusterctl join'. Every key is described in clusterd.example.yaml. Settings and fence devices belong to the cluster:\n");
+        text.Append("# see 'clusterctl settings show' and 'clusterctl device list'.\n");
+        text.Append(CultureInfo.InvariantCulture, $"cluster: {YamlText.Scalar(answer.Cluster)}\n");
+        text.Append(CultureInfo.InvariantCulture, $"node: {YamlText.Scalar(answer.Node.Name)}\n");
+        text.Append("joined: true\n\n# The initial members, which never change, and this node. The daemon learns the other nodes from the cluster.\nnodes:\n");
         foreach (JoinPeer founder in answer.Founders)
         {
             Add(text, founder.Id, founder.Name, founder.Addresses);
@@ -55,14 +56,14 @@ internal static class ConfigurationText
         {
             throw new CliException(
                 ExitCode.Refused,
-                $"The node is admitted, but {file} can't be written: {error.Message} Put that right and run the same command again: it is answered alike.");
+                $"The node is admitted, but {file} can't be written: {error.Message} Fix that and run the same command again; repeating it is safe.");
         }
     }
 
     /// <summary>Only what was said. The rest stands there as a comment, so that nobody has to look for its name.</summary>
     private static void AddFencing(StringBuilder text, LocalFencing fencing)
     {
-        text.Append("\n# What is this machine's own of fencing (docs/fencing/devices.md, docs/fencing/watchdog.md).\n");
+        text.Append("\n# This machine's own fencing configuration (docs/fencing/devices.md, docs/fencing/watchdog.md).\n");
         text.Append(fencing.PlugIns is null && fencing.Identities.Count == 0 ? "# fencing:\n" : "fencing:\n");
         text.Append(fencing.PlugIns is { } plugIns ? $"  plugIns: {Quoted(plugIns)}\n" : "#  plugIns: /etc/cluster/plugins\n");
         text.Append(fencing.Identities.Count > 0
@@ -82,7 +83,7 @@ internal static class ConfigurationText
     private static string List(IEnumerable<string> texts) => $"[{string.Join(", ", texts.Select(Quoted))}]";
 
     private static void Add(StringBuilder text, uint id, string name, IReadOnlyList<string> addresses) => text.Append(
-        CultureInfo.InvariantCulture, $"  - {{ id: {id}, name: {name}, addresses: [{string.Join(", ", addresses.Select(Quoted))}] }}\n");
+        CultureInfo.InvariantCulture, $"  - {{ id: {id}, name: {YamlText.Scalar(name)}, addresses: [{string.Join(", ", addresses.Select(Quoted))}] }}\n");
 
     /// <summary>A JSON string is a YAML scalar.</summary>
     private static string Quoted(string text) => JsonSerializer.Serialize(text, CliJson.Default.String);

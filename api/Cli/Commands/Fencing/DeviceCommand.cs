@@ -1,11 +1,12 @@
 using System.CommandLine;
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Cli.Output;
+using Cluster.Api.Cli.Setup;
 using Cluster.Api.Contract;
 
 namespace Cluster.Api.Cli.Commands.Fencing;
 
-/// <summary><c>clusterctl device add|set|remove|list|show|probe|list-targets|metadata</c>.</summary>
+/// <summary><c>clusterctl device add|set|apply|remove|list|show|probe|list-targets|metadata</c>.</summary>
 internal sealed class DeviceCommand(CommonOptions common, CliConsole console)
 {
     private const string Path = "/v1/fencing/devices";
@@ -14,6 +15,7 @@ internal sealed class DeviceCommand(CommonOptions common, CliConsole console)
     {
         Change("add", "Add a fence device, validated against its agent's metadata. The device is not contacted.", isNew: true),
         Change("set", "Change a fence device. Omitted options keep their values.", isNew: false),
+        new ApplyCommand(common, console).Build(),
         Remove(),
         List(),
         Show(),
@@ -56,7 +58,7 @@ internal sealed class DeviceCommand(CommonOptions common, CliConsole console)
         return present.Source == FenceDeviceSource.Cluster
             ? (present.Device, present.Version)
             : throw new CliException(
-                ExitCode.Refused, $"Fence device {device} stands in the configuration file of the daemon that answered. Change it there, or add one to the cluster: clusterctl device add.");
+                ExitCode.Refused, $"Fence device {device} is defined in the answering daemon's configuration file. Change it there, or add it to the cluster with 'clusterctl device add'.");
     }
 
     private Command Remove()
@@ -71,10 +73,10 @@ internal sealed class DeviceCommand(CommonOptions common, CliConsole console)
             using ApiClient api = common.Connect(result, console);
             string by = CommonOptions.Who(result, who, console);
             await TypedConfirmation.AskAsync(
-                console, device, $"What only {device} can fence will wait for a human.", result.GetValue(yes), cancellation, "the device's name").ConfigureAwait(false);
+                console, device, $"If a node that only {device} can fence fails, its locks will wait for an operator.", result.GetValue(yes), cancellation, "the device's name").ConfigureAwait(false);
             (FenceDeviceRemoval removal, string text) = await api.DeleteAsync(
                 $"{Path}/{Uri.EscapeDataString(device)}?who={Uri.EscapeDataString(by)}", ApiJson.Default.FenceDeviceRemoval, cancellation).ConfigureAwait(false);
-            await ShowAsync(result, text, () => console.Out.WriteLine($"Fence device {removal.Name} is removed.")).ConfigureAwait(false);
+            await ShowAsync(result, text, () => console.Out.WriteLine($"Removed fence device {removal.Name}.")).ConfigureAwait(false);
             return ExitCode.Ok;
         });
         return command;

@@ -1,0 +1,89 @@
+using System.Diagnostics;
+using Cluster.Api.Cli.Http;
+using Cluster.Api.Cli.Output;
+using Cluster.Api.Contract;
+using FeatureLevels = Cluster.Membership.FeatureLevels;
+
+namespace Cluster.Api.Cli.Setup;
+
+/// <summary>Waits for a cluster that has just been started, and reports what it waits for. All waits share one timeout.</summary>
+internal sealed class ClusterWait(ApiClient api, TimeSpan timeout, TextWriter progress)
+{
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>Every start passes through states that look like faults; only one that lasts is worth a line.</summary>
+    private static readonly TimeSpan s_quiet = TimeSpan.FromSeconds(3);
+
+    private readonly long _started = Stopwatch.GetTimestamp();
+
+    /// <exception cref="CliException">The timeout passed.</exception>
+    public Task ForQuorumAsync(CancellationToken cancellation) => UntilAsync(
+        cluster => !cluster.Quorum.Quorate ? "the cluster has no quorum; see 'clusterctl status'"
+            : cluster.FeatureLevel < FeatureLevels.Fencing
+                ? "the nodes have not agreed on a feature level; see 'clusterctl status'"
+            : null,
+        ExitCode.Refused,
+        "Nothing was changed",
+        cancellation);
+
+    /// <summary>Until probes have shown that each running node among the given ones can be fenced.</summary>
+    /// <exception cref="CliException">The timeout passed.</exception>
+    public Task ForFencingAsync(IReadOnlyCollection<string> nodes, CancellationToken cancellation) => UntilAsync(
+        cluster =>
+        {
+            string[] reasons =
+            [
+                .. from node in cluster.Nodes
+                   where nodes.Contains(node.Name) && node is { State: NodeState.Up, Arbiter: false }
+                       && node.Readiness is not (FenceReadiness.Ready or FenceReadiness.Degraded)
+                   select $"{node.Name} can't be fenced: {node.ReadinessBecause ?? "not probed yet"}",
+            ];
+            return reasons.Length > 0 ? string.Join("; ", reasons) : cluster.Quorum.Quorate ? null : "the cluster has no quorum";
+        },
+        ExitCode.NotHealthy,
+        "The file is applied; 'clusterctl readiness NODE' shows the details",
+        cancellation);
+
+    private async Task UntilAsync(
+        Func<ClusterDocument, string?> obstacle, int code, string outcome, CancellationToken cancellation)
+    {
+        long reportedAt = Stopwatch.GetTimestamp();
+        string? reported = null;
+        while (true)
+        {
+            (string? reason, int failure) = await LookAsync(obstacle, code, cancellation).ConfigureAwait(false);
+            if (reason is null)
+            {
+                return;
+            }
+
+            if (Stopwatch.GetElapsedTime(_started) >= timeout)
+            {
+                throw new CliException(failure, Words.Safe($"Timed out after {timeout.TotalSeconds:0} s: {reason}. {outcome}."));
+            }
+
+            if (reason != reported && Stopwatch.GetElapsedTime(reportedAt) >= s_quiet)
+            {
+                await progress.WriteLineAsync(Words.Safe($"Waiting: {reason}.")).ConfigureAwait(false);
+                (reported, reportedAt) = (reason, Stopwatch.GetTimestamp());
+            }
+
+            await Task.Delay(s_pause, cancellation).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<(string? Reason, int Code)> LookAsync(
+        Func<ClusterDocument, string?> obstacle, int code, CancellationToken cancellation)
+    {
+        try
+        {
+            (ClusterDocument cluster, _) =
+                await api.GetAsync("/v1/cluster", ApiJson.Default.ClusterDocument, cancellation).ConfigureAwait(false);
+            return (obstacle(cluster)?.TrimEnd('.'), code);
+        }
+        catch (CliException error) when (error.Code == ExitCode.Unreachable)
+        {
+            return (error.Message.TrimEnd('.'), error.Code);
+        }
+    }
+}

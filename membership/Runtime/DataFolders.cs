@@ -1,0 +1,15 @@
+namespace Cluster.Runtime;
+
+/// <summary>What a tool that prepares a node may do with folders while no daemon is involved.</summary>
+public static class DataFolders
+{
+    /// <summary>The cluster and the node id that a data folder belongs to; null if no daemon has claimed it.</summary>
+    /// <exception cref="IOException">The folder can't be read.</exception>
+    /// <exception cref="InvalidOperationException">Its identity file is damaged.</exception>
+    public static (string Cluster, uint Node)? OwnerOf(string directory) =>
+        DataDirectory.OwnerOf(directory) is { } owner ? (owner.ClusterId, owner.Node.Value) : null;
+
+    /// <summary>Returns when the names in a folder are on disk.</summary>
+    /// <exception cref="IOException">They can't be synced.</exception>
+    public static void Sync(string directory) => DataDirectory.Sync(directory);
+}
