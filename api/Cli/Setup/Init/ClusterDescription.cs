@@ -1,0 +1,182 @@
+using Cluster.Api.Planning.Input;
+using Cluster.Consensus;
+using Cluster.Membership;
+using Cluster.Runtime;
+using YamlDotNet.RepresentationModel;
+
+namespace Cluster.Api.Cli.Setup;
+
+/// <summary>How the nodes run <c>lockd</c>.</summary>
+internal sealed record LockdDescription(int Port, IReadOnlyList<string> Spaces, IReadOnlyList<string> Options);
+
+/// <summary>
+/// The file that <c>clusterctl init</c> reads. Sections that go into clusterd.yaml unchanged are kept as YAML, and are validated
+/// by the daemon (<see cref="DaemonCheck"/>).
+/// </summary>
+internal sealed record ClusterDescription
+{
+    private const int MaxPort = 65_535;
+
+    private static readonly string[] s_sections = ["timing", "quorum", "fencing", "groups", "limits"];
+    private static readonly string[] s_daemonKeys = ["logLevel", "logFormat", "log", "hooks", "archive", "telemetry"];
+    private static readonly string[] s_ownOptions =
+        ["--listen", "--advertise", "--space", "--membership-socket", "--client-socket"];
+
+    public required string Cluster { get; init; }
+
+    public required IReadOnlyList<NodeDescription> Nodes { get; init; }
+
+    public required EngineTraits Engine { get; init; }
+
+    /// <summary>By section and key, each value as YAML.</summary>
+    public required Dictionary<string, Dictionary<string, string>> Settings { get; init; }
+
+    /// <summary>Further top-level keys of every node's file.</summary>
+    public required IReadOnlyDictionary<string, YamlNode> Daemon { get; init; }
+
+    /// <summary>Null for none.</summary>
+    public required LockdDescription? Lockd { get; init; }
+
+    public required int ApiPort { get; init; }
+
+    /// <summary>Whether the API serves HTTPS on the node's address, instead of HTTP on loopback.</summary>
+    public required bool IsApiRemote { get; init; }
+
+    /// <summary>The fencing file as the description names it; null for none.</summary>
+    public required string? FencingPath { get; init; }
+
+    /// <exception cref="ConfigurationException">It can't be read, or is wrong.</exception>
+    public static ClusterDescription Read(string path) => Of(YamlFile.Read(path), path);
+
+    /// <exception cref="ConfigurationException">It is wrong.</exception>
+    public static ClusterDescription Of(YamlNode? document, string path)
+    {
+        var errors = new ConfigErrors(path);
+        var root = new YamlMap(document, "", errors);
+        string cluster = root.RequiredText("cluster", "name the cluster");
+        if (root.Has("cluster"))
+        {
+            root.RequireName("cluster", cluster);
+        }
+
+        string? word = root.Text("engine");
+        EngineTraits? engine = word is null ? EngineTraits.Of(ConsensusEngine.BuiltIn) : EngineTraits.Find(word);
+        if (engine is null)
+        {
+            root.Error("engine", $"'{word}' is not known; use {string.Join(" or ", EngineTraits.All.Select(each => each.Word))}");
+        }
+
+        YamlMap api = root.Map("api");
+        var description = new ClusterDescription
+        {
+            Cluster = cluster,
+            Engine = engine!,
+            Nodes = NodeDescription.ReadAll(root, engine),
+            Settings = ReadSettings(root.Map("settings")),
+            Daemon = ReadDaemon(root.Map("daemon")),
+            Lockd = ReadLockd(root, errors),
+            ApiPort = api.Number("port", 1, MaxPort) ?? 7200,
+            IsApiRemote = api.Flag("remote", false),
+            FencingPath = root.Text("fencing"),
+        };
+        api.Close();
+        root.Close();
+        errors.ThrowIfAny();
+        return description;
+    }
+
+    /// <summary>Whether a section is switched off by <c>false</c>.</summary>
+    public static bool IsOff(YamlNode? node) =>
+        node is YamlScalarNode { Value: { } text } && text.ToUpperInvariant() is "FALSE" or "NO" or "OFF";
+
+    /// <summary>Nodes that share a machine count up from the given port of the API and of lockd.</summary>
+    public int PortOf(NodeDescription node, int first) =>
+        first + Nodes.TakeWhile(other => other.Id != node.Id).Count(other => other.Machine == node.Machine);
+
+    public PeerAddress AddressOf(NodeDescription node, int first) => new(node.Addresses[0].Host, PortOf(node, first));
+
+    private static Dictionary<string, Dictionary<string, string>> ReadSettings(YamlMap settings)
+    {
+        Dictionary<string, Dictionary<string, string>> sections = [];
+        foreach (string section in s_sections)
+        {
+            sections[section] = [];
+            switch (settings.Node(section))
+            {
+                case YamlScalarNode profile when section == "timing":
+                    sections[section]["profile"] = YamlText.Of(profile);
+                    break;
+                case YamlMappingNode keys:
+                    foreach ((YamlNode key, YamlNode value) in keys.Children)
+                    {
+                        string name = key is YamlScalarNode { Value: { } text } ? YamlText.Scalar(text) : YamlText.Of(key);
+                        sections[section][name] = YamlText.Of(value);
+                    }
+
+                    break;
+                case not null:
+                    settings.Error(section, "must be a mapping ('key: value' lines)");
+                    break;
+            }
+        }
+
+        if (sections["fencing"].ContainsKey("devices") || sections["fencing"].ContainsKey("identities"))
+        {
+            settings.Error("fencing", "takes settings only; devices go into the fencing file, and identities with their node");
+        }
+
+        settings.Close();
+        return sections;
+    }
+
+    private static Dictionary<string, YamlNode> ReadDaemon(YamlMap daemon)
+    {
+        Dictionary<string, YamlNode> values = [];
+        foreach (string key in s_daemonKeys)
+        {
+            if (daemon.Node(key) is { } value)
+            {
+                values[key] = value;
+            }
+        }
+
+        daemon.Close();
+        return values;
+    }
+
+    private static LockdDescription? ReadLockd(YamlMap root, ConfigErrors errors)
+    {
+        YamlNode? node = root.Node("lockd");
+        if (IsOff(node))
+        {
+            return null;
+        }
+
+        var map = new YamlMap(node, "lockd", errors);
+        string[] spaces = map.OneOrMore("spaces");
+        string[] options = map.OneOrMore("options");
+        int port = map.Number("port", 1, MaxPort) ?? 7300;
+        map.Close();
+        foreach (string space in spaces.Where(space => !NodeRules.IsName(space) || space.Any(char.IsAsciiLetterUpper)))
+        {
+            map.Error("spaces", $"'{space}' is not a valid lock space name; use 1 to 64 characters of a-z 0-9 . _ -");
+        }
+
+        foreach (string option in options)
+        {
+            // systemd splits the line at spaces, and a shell that reads the file expands more.
+            if (option.Length == 0
+                || !option.All(c => char.IsAsciiLetterOrDigit(c) || "-_.,:=/+".Contains(c, StringComparison.Ordinal)))
+            {
+                map.Error(
+                    "options", $"'{option}' is not one plain argument; write each as its own item, as in [--late-holder, fence]");
+            }
+            else if (s_ownOptions.Contains(option.Split('=')[0]))
+            {
+                map.Error("options", $"{option} is set from lockd.port, lockd.spaces and the node's address; remove it");
+            }
+        }
+
+        return new LockdDescription(port, spaces.Length > 0 ? [.. spaces.Distinct()] : ["default"], options);
+    }
+}

@@ -1,0 +1,61 @@
+using System.Net;
+using System.Net.Sockets;
+using Cluster.Api.Cli.Http;
+
+namespace Cluster.Api.Cli.Setup;
+
+/// <summary>A node's systemd units.</summary>
+internal sealed class Services(string systemctl)
+{
+    /// <summary>Longer than the units' own start timeouts.</summary>
+    private static readonly TimeSpan s_deadline = TimeSpan.FromMinutes(4);
+
+    /// <summary>Null unless systemd runs this machine, by the test of sd_booted(3).</summary>
+    public static Services? Find(CliConsole console) =>
+        Directory.Exists("/run/systemd/system") && ChildProcess.Find("systemctl", console) is { } program
+            ? new Services(program)
+            : null;
+
+    public static string[] UnitsOf(Share share) =>
+        share.Files.ContainsKey(Share.LockdOptions) ? ["clusterd", "lockd"] : ["clusterd"];
+
+    /// <summary>Catches a share that was sent to the wrong machine. A host name is left to the daemon.</summary>
+    /// <exception cref="CliException">This machine does not have the node's first address.</exception>
+    public static void RequireAddress(Share share)
+    {
+        try
+        {
+            if (IPAddress.TryParse(share.Host, out IPAddress? address))
+            {
+                using var socket = new Socket(address.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
+                socket.Bind(new IPEndPoint(address, 0));
+            }
+        }
+        catch (SocketException)
+        {
+            throw new CliException(
+                ExitCode.Refused,
+                $"This share is for {share.Node} at {share.Host}, but this machine does not have that address. "
+                + "Nothing was changed. Install it on the right machine, or add --no-start if the address comes later.");
+        }
+    }
+
+    /// <summary>Enables and starts the units. One that runs is not restarted, since that would take the node's locks.</summary>
+    /// <exception cref="CliException">A unit did not start.</exception>
+    public async Task StartAsync(Share share, CancellationToken cancellation)
+    {
+        foreach (string unit in UnitsOf(share))
+        {
+            string[] arguments = ["--no-ask-password", "enable", "--now", $"{unit}.service"];
+            ChildProcess started =
+                await ChildProcess.RunAsync(systemctl, arguments, "", s_deadline, cancellation).ConfigureAwait(false);
+            if (started.Code != 0)
+            {
+                throw new CliException(
+                    ExitCode.Refused,
+                    $"{started.Error.Trim()}\nThe files of {share.Node} are installed, but {unit} did not start. "
+                    + $"See 'journalctl -u {unit}', fix the cause, and run the command again.");
+            }
+        }
+    }
+}
