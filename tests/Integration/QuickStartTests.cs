@@ -1,40 +1,42 @@
-using System.Text.RegularExpressions;
-using Cluster.Tests.DevCluster;
+using Cluster.Integration.Tests.Setup;
 using Cluster.Tests.Support;
+using Cluster.Tests.Support.Network;
 
 namespace Cluster.Integration.Tests;
 
-/// <summary>The quick start, as somebody types it who has just cloned the repository.</summary>
+/// <summary>The quick start, as a user types it who has only the package.</summary>
 [Tier(Tier.Full)]
-public sealed partial class QuickStartTests
+public sealed class QuickStartTests(DebianPackage package)
 {
-    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(8);
-    private static readonly string[] s_programs = ["pg_createcluster", "prometheus", "promtool"];
+    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(4);
 
     [Fact]
     public async Task The_commands_of_the_page_work_word_for_word()
     {
-        Assert.SkipUnless(Environment.IsPrivilegedProcess, "the page is for root");
-        Assert.SkipUnless(Programs.Installed(s_programs), Programs.Missing(s_programs));
-        string page = await File.ReadAllTextAsync(Path.Combine(RepositoryLayout.Root, "docs/operating/quick-start.md"), TestContext.Current.CancellationToken);
+        Assert.SkipWhen(NamespaceNetwork.Missing is not null, NamespaceNetwork.Missing ?? "");
+        Assert.SkipUnless(IpmiSimProcess.Installed, Programs.Missing("ipmi_sim"));
+        string file = await package.GetAsync();
         using TemporaryFolder folder = new();
+        File.Copy(file, folder[Path.GetFileName(file)]);
 
-        // What is left running when a command fails ends with the script.
+        // The page's ports are free in there, and what is left running when a command fails ends with it.
+        using NetworkNamespace machine = NetworkNamespace.Create("quick-start");
         string script = folder.Script("quick-start", $"""
             #!/bin/bash
             set -euo pipefail
-            trap 'set +e; kill $(jobs -p) 2> /dev/null; pg_dropcluster 15 try --stop 2> /dev/null' EXIT
-            cd '{RepositoryLayout.Root}'
-            {string.Join('\n', Commands().Matches(page).Select(block => block.Groups[1].Value))}
+            export USER=ada TMPDIR='{folder.Path}'
+            cd "$TMPDIR"
+            exec > output 2>&1
+            {string.Join('\n', ManualPage.Commands("docs/operating/quick-start.md"))}
             """);
 
-        ProcessResult result = await ProcessRunner.RunAsync("timeout", ["420", script], s_limit);
+        ProcessResult result =
+            await ProcessRunner.RunAsync("nsenter", [$"--net={machine.Path}", "timeout", "180", script], s_limit);
 
-        Assert.True(result.ExitCode == 0, $"exit code {result.ExitCode}\n{result.Output}\n{result.Error}");
-        Assert.Contains("{} => 3 @", result.Output, StringComparison.Ordinal);
-        Assert.Contains("node-fenced", result.Output, StringComparison.Ordinal);
+        string output = await File.ReadAllTextAsync(folder["output"], TestContext.Current.CancellationToken);
+        Assert.True(result.ExitCode == 0, $"exit code {result.ExitCode}\n{output}");
+        TestContext.Current.TestOutputHelper?.WriteLine(output);
+        Assert.Contains("Every running node with a device can be fenced", output, StringComparison.Ordinal);
+        Assert.Matches("n3.*observed.off", output);
     }
-
-    [GeneratedRegex("^```sh\n(.*?)^```$", RegexOptions.Singleline | RegexOptions.Multiline)]
-    private static partial Regex Commands();
 }

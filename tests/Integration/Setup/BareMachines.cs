@@ -1,0 +1,128 @@
+using Cluster.Tests.DevCluster;
+using Cluster.Tests.Support;
+using Cluster.Tests.Support.Network;
+
+namespace Cluster.Integration.Tests.Setup;
+
+/// <summary>
+/// Three machines in network namespaces, each with the package's programs, an <c>ipmi_sim</c> as its BMC, and no configuration;
+/// and an operator's shell. A machine is a folder. A script stands in for ssh and systemd: it runs a command in the machine's
+/// namespace, and starts the services after an installation.
+/// </summary>
+internal sealed class BareMachines : IAsyncDisposable
+{
+    public const string BmcUser = "fencer";
+    public const string BmcPassword = "s3cret-of-bmc";
+
+    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(4);
+
+    private readonly string _folder = NamespaceLeftovers.MakeFolder();
+    private readonly NamespaceNetwork _network = NamespaceNetwork.Create(3);
+    private readonly List<IpmiSimProcess> _bmcs = [];
+
+    private string ProgramPath => $"{_folder}/bin:{_folder}/package/usr/bin:{_folder}/package/usr/sbin:/usr/sbin:/usr/bin";
+
+    public static async Task<BareMachines> StartAsync(DebianPackage package)
+    {
+        Assert.SkipWhen(NamespaceNetwork.Missing is not null, NamespaceNetwork.Missing ?? "");
+        Assert.SkipUnless(IpmiSimProcess.Installed, Programs.Missing("ipmi_sim"));
+        string file = await package.GetAsync();
+        var machines = new BareMachines();
+        try
+        {
+            await machines.BuildAsync(file);
+            return machines;
+        }
+        catch
+        {
+            await machines.DisposeAsync();
+            throw;
+        }
+    }
+
+    public PowerSwitch Power(int node) => new(RootOf(node));
+
+    public string LockdSocket(int node) => Path.Combine(RootOf(node), "run/lockd.sock");
+
+    /// <summary>Writes a file into the folder of the operator's shell.</summary>
+    public void Write(string name, string text) => File.WriteAllText(Path.Combine(_folder, name), text);
+
+    /// <summary>Runs commands in the operator's shell; all must succeed.</summary>
+    /// <returns>Their output.</returns>
+    public async Task<string> RunAsync(string commands)
+    {
+        string script = $"cd '{_folder}'; export PATH='{ProgramPath}' USER=ada\n{commands}";
+        ProcessResult result = await ProcessRunner.RunAsync(
+            "nsenter", [$"--net={_network.Bmcs.Path}", "--", "bash", "-euo", "pipefail", "-c", script], s_limit);
+        Assert.True(result.ExitCode == 0, $"exit code {result.ExitCode} of\n{commands}\n{result.Output}{result.Error}");
+        return result.Output;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (IpmiSimProcess bmc in _bmcs)
+        {
+            await bmc.DisposeAsync();
+        }
+
+        _network.Dispose();
+        foreach (string log in Directory.GetFiles(_folder, "console.log", SearchOption.AllDirectories))
+        {
+            // Shown with a test that fails.
+            TestContext.Current.TestOutputHelper?.WriteLine($"{log}:\n{await File.ReadAllTextAsync(log)}");
+        }
+
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    private string RootOf(int node) => Path.Combine(_folder, $"n{node}");
+
+    private async Task BuildAsync(string package)
+    {
+        await RunAsync($"dpkg-deb --extract '{package}' package; mkdir bin n1 n2 n3");
+        ExecutableFile.Write(Path.Combine(_folder, "bin/ssh"), $$"""
+            #!/bin/bash
+            set -eu
+            while [[ $1 == -* ]]; do shift; done
+            root={{_folder}}/${1#root@}
+            command=${*:2}
+            there() { CLUSTER_ENDPOINT=unix:$root/run/cluster/api.sock nsenter --net="$(<"$root/namespace")" sh -c "$1"; }
+            if [[ $command == "clusterctl install "* ]]; then
+              there "$command --root $root"
+              "$root/power-switch" set power 1
+            else
+              there "${command//" /etc/"/" $root/etc/"}"
+            fi
+            """);
+        for (int node = 1; node <= _network.Nodes; node++)
+        {
+            string root = RootOf(node);
+            File.WriteAllText(Path.Combine(root, "namespace"), _network.Node(node).Path);
+            ExecutableFile.Write(
+                Path.Combine(root, "power-switch"), File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "power-switch.sh")));
+            ExecutableFile.Write(Path.Combine(root, "boot"), $$"""
+                #!/bin/bash
+                if [ -z "${CLUSTER_BOOT_ID:-}" ]; then
+                  export CLUSTER_BOOT_ID=$(</proc/sys/kernel/random/uuid) PATH='{{ProgramPath}}'
+                  exec nsenter --net="$(<namespace)" -- "$0"
+                fi
+                echo $$ > pgid.new && mv pgid.new pgid
+                keep() { for _ in $(seq 100); do "$@" && break; sleep 1; done; }
+                keep clusterd --config etc/cluster/clusterd.yaml &
+                . etc/cluster/lockd.env
+                keep lockd --membership-socket "$PWD/run/cluster/members.sock" --client-socket run/lockd.sock $LOCKD_OPTIONS &
+                wait
+                """);
+            var options = new IpmiSimOptions
+            {
+                Address = NamespaceNetwork.BmcAddress(node),
+                Port = 623,
+                User = BmcUser,
+                Password = BmcPassword,
+                Guid = Guid.NewGuid().ToString("N"),
+                ChassisControl = Power(node).CommandLine,
+            };
+            _bmcs.Add(await _network.Bmcs.Enter(() => IpmiSimProcess.StartAsync(options)));
+        }
+    }
+}
