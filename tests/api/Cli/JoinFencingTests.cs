@@ -67,7 +67,7 @@ public sealed class JoinFencingTests : IDisposable
         string[] needs = terminal.Error.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         Assert.Equal(6, needs.Length);
         Assert.Contains("No fence device of the cluster names n4", needs[0], StringComparison.Ordinal);
-        Assert.EndsWith("need these secrets here, as they are on n1: file:gone.secret", needs[1], StringComparison.Ordinal);
+        Assert.EndsWith("need these secrets on this machine; copy them from n1: file:gone.secret", needs[1], StringComparison.Ordinal);
         Assert.Contains("n3 can be fenced only by devices of n1's own file", needs[2], StringComparison.Ordinal);
         Assert.Contains("--plug-ins", needs[3], StringComparison.Ordinal);
         Assert.Contains("a watchdog (5 s), and n4 does not: add --watchdog", needs[4], StringComparison.Ordinal);
