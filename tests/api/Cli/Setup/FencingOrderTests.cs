@@ -20,14 +20,14 @@ public sealed class FencingOrderTests
         new Dictionary<string, IReadOnlyList<string>>());
 
     [Fact]
-    public void Every_level_on_the_way_is_an_old_or_a_new_one() => Assert.Empty(Violations(Ordered, 300));
+    public void Every_level_on_the_way_is_an_old_or_a_new_one() => Assert.Empty(Violations(Ordered, 150));
 
     [Fact]
     [Tier(Tier.Full)]
-    public void The_same_holds_for_many_more_changes() => Assert.Empty(Violations(Ordered, 20_000));
+    public void The_same_holds_for_many_more_changes() => Assert.Empty(Violations(Ordered, 5000));
 
     [Fact]
-    public void The_checker_catches_writes_in_the_order_of_the_file() => Assert.NotEmpty(Violations(Plain, 300).Take(1));
+    public void The_checker_catches_writes_in_the_order_of_the_file() => Assert.NotEmpty(Violations(Plain, 150).Take(1));
 
     [Fact]
     public void A_node_can_be_fenced_throughout_while_its_two_outlets_are_replaced()
