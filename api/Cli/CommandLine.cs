@@ -10,6 +10,7 @@ using Cluster.Api.Cli.Commands.Settings;
 using Cluster.Api.Cli.Completion;
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Cli.Output;
+using Cluster.Api.Cli.Setup;
 
 namespace Cluster.Api.Cli;
 
@@ -27,6 +28,8 @@ internal static class CommandLine
             new StatusCommand(common, console).Build(),
             new WatchCommand(common, console).Build(),
             new DoctorCommand(common, console).Build(),
+            new InitCommand(common, console).Build(),
+            new InstallCommand(common, console).Build(),
             new NodesCommand(common, console).Build(),
             new JoinCommand(common, console).Build(),
             switches.Leave(),

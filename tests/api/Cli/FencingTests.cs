@@ -94,7 +94,7 @@ public sealed class FencingTests
         Assert.Equal("n[0-9]+", api.Cluster.Topology.Levels[1].Targets.Pattern);
         Terminal nothing = New(api);
         Assert.Equal(1, await nothing.RunAsync("topology", "clear", "n9", "--who", "ann"));
-        Assert.Contains("says nothing of 'n9'", nothing.Error, StringComparison.Ordinal);
+        Assert.Contains("has no entry for 'n9'", nothing.Error, StringComparison.Ordinal);
         Assert.Equal(2, await New(api).RunAsync("topology", "set", "n2", "12=bmc", "--who", "ann"));
     }
 

@@ -176,7 +176,7 @@ public sealed class NodesTests : IDisposable
 
     [Theory]
     [InlineData("n4.key", "belong together")]
-    [InlineData("ca.crt", "is not of the CA that the token names")]
+    [InlineData("ca.crt", "is not the CA that the token names")]
     public async Task What_is_in_the_way_of_the_answer_is_told_before_the_token_is_used(string file, string said)
     {
         string ca = CertificateFolder.CreateAuthority(Path.Combine(_folder, "ca"), "test", 100, DateTimeOffset.UtcNow);
