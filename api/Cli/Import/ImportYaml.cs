@@ -1,0 +1,121 @@
+using System.Globalization;
+using Cluster.Api.Cli.Import.Translation;
+using Cluster.Membership;
+
+namespace Cluster.Api.Cli.Import;
+
+/// <summary>Writes the cluster description of <c>clusterctl init</c> and the file of <c>clusterctl device apply</c>.</summary>
+internal static class ImportYaml
+{
+    public const string ClusterFile = "cluster.yaml";
+    public const string FencingFile = "fencing.yaml";
+
+    private const int MaxCommentLines = 300;
+    private const int MaxCommentLength = 400;
+
+    private static readonly string[] s_keywords = ["true", "false", "null", "yes", "no", "on", "off", "y", "n"];
+
+    public static string Description(ImportedCluster cluster)
+    {
+        List<string> lines = [$"cluster: {Scalar(cluster.Name)}", "nodes:"];
+        bool keepsIds = cluster.Nodes.All(node => node.OriginalId <= NodeRules.MaxNumber);
+        foreach (ImportedNode node in cluster.Nodes)
+        {
+            lines.Add($"  - name: {Scalar(node.Name)}");
+            Add(lines, "id", keepsIds ? node.OriginalId : null);
+            lines.Add($"    addresses: {Sequence(node.Addresses)}");
+            Add(lines, "votes", node.Votes == 1 ? null : node.Votes);
+            AddMap(lines, "labels", node.Labels.Select(label => (label.Key, Scalar(label.Value))));
+        }
+
+        lines.AddRange(cluster.Settings.Count > 0 ? ["settings:"] : []);
+        foreach (var section in cluster.Settings.GroupBy(setting => setting.Key.Split('.')[0]))
+        {
+            lines.Add($"  {section.Key}:");
+            lines.AddRange(section.Select(setting => $"    {setting.Key.Split('.')[1]}: {Scalar(setting.Value)}"));
+        }
+
+        if (cluster.Watchdog is var (device, timeout))
+        {
+            lines.Add($"watchdog: {{ device: {Scalar(device)}, timeout: {Scalar(timeout)} }}");
+        }
+
+        lines.AddRange(cluster.PillDevices.Count > 0 ? [$"poisonPill: {{ devices: {Sequence(cluster.PillDevices)} }}"] : []);
+        lines.Add($"fencing: {FencingFile}");
+
+        // The file must stay small enough to be read, whatever the size of the CIB.
+        List<string> notes = ImportReport.NoteLines(cluster.Notes);
+        lines.AddRange(notes.Take(MaxCommentLines).Select(line => $"# {string.Concat(line.Take(MaxCommentLength))}".TrimEnd()));
+        lines.AddRange(notes.Count > MaxCommentLines ? ["# ... The output of 'clusterctl import' has the whole list."] : []);
+        return string.Join('\n', lines) + "\n";
+    }
+
+    public static string Fencing(ImportedCluster cluster)
+    {
+        List<string> lines = [cluster.Devices.Count > 0 ? "devices:" : "devices: []"];
+        cluster.Devices.ForEach(device => AddDevice(lines, device, cluster));
+        ImportedNode[] named = [.. cluster.Nodes.Where(node => node is { Levels.Count: > 0, IsLeftToDevices: false })];
+        lines.AddRange(named.Length > 0 ? ["topology:"] : []);
+        foreach (ImportedNode node in named)
+        {
+            lines.Add($"  - targets: {Sequence([node.Name])}");
+            lines.Add("    levels:");
+            lines.AddRange(node.Levels.Select(level => $"      {level.Key}: {Sequence(level.Value.Select(each => each.Name))}"));
+        }
+
+        return string.Join('\n', lines) + "\n";
+    }
+
+    private static void AddDevice(List<string> lines, ImportedDevice device, ImportedCluster cluster)
+    {
+        string[] targets = [.. cluster.Nodes.Select(node => node.Name).Where(device.Targets.Contains)];
+
+        // A device's list has the names of its machines, so a node with another name there must be named.
+        string[] named = [.. targets.Where(node => !device.ListsTargets || !device.Plugs[node].SequenceEqual([node]))];
+        DeviceTiming timing = device.Timing;
+        lines.Add($"  - name: {Scalar(device.Name)}");
+        Add(lines, "agent", device.Agent);
+        lines.AddRange(named.Length > 0 ? [$"    targets: {Sequence(named)}"] : []);
+        Add(lines, "listFromDevice", device.ListsTargets ? true : null);
+        Add(lines, "level", device.ListsTargets ? device.Level : null);
+        AddMap(lines, "parameters", device.Parameters.Select(parameter => (parameter.Key, Scalar(parameter.Value))));
+        AddMap(lines, "plugs", targets.Where(device.Plugs.ContainsKey).Select(node => (node, Sequence(device.Plugs[node]))));
+        Add(lines, "delay", timing.Delay > TimeSpan.Zero ? timing.Delay : null);
+        Add(lines, "delayMax", timing.DelayMax > timing.Delay ? timing.DelayMax : null);
+        AddMap(lines, "delayOf", targets.Where(timing.DelayOf.ContainsKey).Select(node => (node, Scalar(timing.DelayOf[node]))));
+        Add(lines, "offTimeout", timing.OffTimeout);
+        Add(lines, "onTimeout", timing.OnTimeout);
+        Add(lines, "statusTimeout", timing.StatusTimeout);
+        Add(lines, "tries", timing.Tries);
+        Add(lines, "concurrency", timing.Concurrency);
+        Add(lines, "probeEvery", timing.ProbeEvery);
+        Add(lines, "disabled", device.IsDisabled ? true : null);
+    }
+
+    private static void Add(List<string> lines, string key, object? value) =>
+        lines.AddRange(value is null ? [] : [$"    {key}: {Scalar(value)}"]);
+
+    private static void AddMap(List<string> lines, string key, IEnumerable<(string Key, string Yaml)> entries)
+    {
+        string[] written = [.. entries.Select(entry => $"      {Scalar(entry.Key)}: {entry.Yaml}")];
+        lines.AddRange(written.Length > 0 ? [$"    {key}:", .. written] : []);
+    }
+
+    private static string Sequence(IEnumerable<string> items) => $"[{string.Join(", ", items.Select(Scalar))}]";
+
+    private static string Scalar(object value) => value switch
+    {
+        bool truth => truth ? "true" : "false",
+        TimeSpan time => time.Milliseconds == 0 ? $"{(long)time.TotalSeconds}s" : $"{(long)time.TotalMilliseconds}ms",
+        string text => IsPlain(text) ? text : $"\"{string.Concat(text.Select(Escaped))}\"",
+        _ => Convert.ToString(value, CultureInfo.InvariantCulture)!,
+    };
+
+    private static bool IsPlain(string text) => text.Length > 0 && char.IsAsciiLetter(text[0])
+        && text.All(each => char.IsAsciiLetterOrDigit(each) || each is '.' or '_' or '-')
+        && !s_keywords.Contains(text, StringComparer.OrdinalIgnoreCase);
+
+    private static string Escaped(char each) => each is '"' or '\\' ? $"\\{each}"
+        : ImportReport.IsUnprintable(each) ? $"\\u{(int)each:X4}"
+        : each.ToString();
+}
