@@ -62,10 +62,10 @@ public sealed class ImportDeviceTests
     [Fact]
     public void Another_host_argument_makes_a_device_for_each_node()
     {
-        Imported imported = Pcs("d fence_virsh ip=127.0.3.1 pcmk_host_argument=uuid 'pcmk_host_map=n1:u1;n2:u2'");
+        Imported imported = Pcs("d fence_mpath devices=/dev/none pcmk_host_argument=key 'pcmk_host_map=n1:a1;n2:a2'");
 
         Assert.Equal("n1 1=d-n1; n2 1=d-n2", imported.Topology);
-        Assert.Equal("ip=127.0.3.1 uuid=u2", imported.Device("d-n2", "parameters"));
+        Assert.Equal("devices=/dev/none key=a2", imported.Device("d-n2", "parameters"));
     }
 
     [Fact]

@@ -44,7 +44,7 @@ public sealed class ImportSampleTests
         await AssertAcceptedAsync(Pcs("pcs property set stonith-watchdog-timeout=60"));
         await AssertAcceptedAsync(Pcs(
             "a fence_virsh ip=127.0.3.1 username=root password=x pcmk_host_map=n1:web pcmk_host_check=dynamic-list",
-            "b fence_virsh ip=127.0.3.2 username=root password=x pcmk_host_argument=uuid 'pcmk_host_map=n1:u1;n2:u2'",
+            "b fence_mpath devices=/dev/none pcmk_host_argument=key 'pcmk_host_map=n1:1;n2:2'",
             "c fence_ipmilan port_as_ip=1 username=u password=x 'pcmk_host_map=n1:127.0.1.1;n2:127.0.1.2'",
             "d fence_ilo4 ip=127.0.1.3 login=u passwd=x hexadecimal_kg=0a0b cipher=17 pcmk_host_list=n3",
             "e fence_apc_snmp ip=127.0.2.1 port=3 pcmk_host_list=n1",
