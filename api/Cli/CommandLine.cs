@@ -9,6 +9,7 @@ using Cluster.Api.Cli.Commands.Recovery;
 using Cluster.Api.Cli.Commands.Settings;
 using Cluster.Api.Cli.Completion;
 using Cluster.Api.Cli.Http;
+using Cluster.Api.Cli.Import;
 using Cluster.Api.Cli.Output;
 using Cluster.Api.Cli.Setup;
 
@@ -57,6 +58,7 @@ internal static class CommandLine
             new WalCommand(common, console).Build(),
             new PkiCommand(common, console).Build(),
             new DiskCommand(common, console).Build(),
+            new ImportCommand(common, console).Build(),
             new CompletionCommand(console).Build(),
         };
         common.AddTo(root);
