@@ -8,6 +8,7 @@ using Cluster.Api.Cli.Commands.Quorum;
 using Cluster.Api.Cli.Commands.Recovery;
 using Cluster.Api.Cli.Commands.Settings;
 using Cluster.Api.Cli.Completion;
+using Cluster.Api.Cli.Demo;
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Cli.Import;
 using Cluster.Api.Cli.Output;
@@ -59,6 +60,7 @@ internal static class CommandLine
             new PkiCommand(common, console).Build(),
             new DiskCommand(common, console).Build(),
             new ImportCommand(common, console).Build(),
+            new DemoCommands(common, console).Build(),
             new CompletionCommand(console).Build(),
         };
         common.AddTo(root);
@@ -76,21 +78,22 @@ internal static class CommandLine
         }
 
         ParseResult parsed = root.Parse(args);
+        InvocationConfiguration invocation = new() { Output = console.Out, Error = console.Error, EnableDefaultExceptionHandler = false };
+        if (DemoCommands.HandlesSignals(parsed))
+        {
+            invocation.ProcessTerminationTimeout = null;
+        }
+
         try
         {
-            int code = await parsed.InvokeAsync(new InvocationConfiguration
-            {
-                Output = console.Out,
-                Error = console.Error,
-                EnableDefaultExceptionHandler = false,
-            }).ConfigureAwait(false);
+            int code = await parsed.InvokeAsync(invocation).ConfigureAwait(false);
             return parsed.Action is ParseErrorAction ? ExitCode.Usage : code;
         }
         catch (DryRunException dry)
         {
             if (!parsed.GetValue(common.Json))
             {
-                await console.Out.WriteLineAsync("Nothing was changed. It would be done, and the daemon would answer:").ConfigureAwait(false);
+                await console.Out.WriteLineAsync("Nothing was changed. The request would succeed, with this response:").ConfigureAwait(false);
             }
 
             await console.Out.WriteLineAsync(parsed.GetValue(common.Json) ? dry.Answer : JsonText.Indented(dry.Answer)).ConfigureAwait(false);
@@ -115,7 +118,7 @@ internal static class CommandLine
         }
         catch (OperationCanceledException)
         {
-            await console.Error.WriteLineAsync("Given up.").ConfigureAwait(false);
+            await console.Error.WriteLineAsync("Interrupted or timed out.").ConfigureAwait(false);
             return ExitCode.Refused;
         }
     }

@@ -28,9 +28,9 @@ public sealed class BmcSimulatorProcess : IAsyncDisposable
         File.WriteAllText(passwordFile, password);
         File.SetUnixFileMode(passwordFile, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         Process process = Process.Start(new ProcessStartInfo(
-            RepositoryLayout.Program("tests/tools/Devices", "device-simulator"),
+            ProgramPaths.Clusterctl,
             [
-                "bmc", "--address", at.Address.ToString(), "--port", at.Port.ToString(CultureInfo.InvariantCulture), "--user", user, "--password-file", passwordFile,
+                "demo", "bmc", "--", "--address", at.Address.ToString(), "--port", at.Port.ToString(CultureInfo.InvariantCulture), "--user", user, "--password-file", passwordFile,
                 "--power-command", powerCommand, .. trouble switch
                 {
                     BmcTrouble.StaysOn => ["--stay-on"],
@@ -57,7 +57,7 @@ public sealed class BmcSimulatorProcess : IAsyncDisposable
         if (line != "ready")
         {
             await bmc.DisposeAsync().ConfigureAwait(false);
-            throw new InvalidOperationException($"the BMC simulator did not start at {at}: it said '{line}'");
+            throw new InvalidOperationException($"the BMC simulator did not start at {at}: it printed '{line}'");
         }
 
         return bmc;

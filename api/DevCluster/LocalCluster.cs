@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using Cluster.Tests.Support;
-using Cluster.Tests.Support.Network;
 
 namespace Cluster.Tests.DevCluster;
 
@@ -78,16 +77,12 @@ public sealed class LocalCluster : IAsyncDisposable
     public static Task DisposeAllAsync() => Task.WhenAll(s_running.Keys.Select(cluster => cluster.DisposeAsync().AsTask()));
 
     /// <summary>A client for the nodes' <see cref="NodeDefinition.ApiUrl"/>. To a node in a namespace it goes by the Unix socket: cuts of the network do not concern it.</summary>
-    public HttpClient NewHttpClient(TimeSpan timeout)
-    {
-        SocketsHttpHandler handler = new();
-        if (Options.Network is not null)
-        {
-            handler.ConnectCallback = ConnectAsync;
-        }
+    public HttpClient NewHttpClient(TimeSpan timeout) =>
+        Options.Network is null ? new HttpClient { Timeout = timeout } : NewSocketClient(timeout);
 
-        return new HttpClient(handler) { Timeout = timeout };
-    }
+    /// <summary>A client that reaches each node's <see cref="NodeDefinition.ApiUrl"/> by its Unix socket, as an admin.</summary>
+    public HttpClient NewSocketClient(TimeSpan timeout) =>
+        new(new SocketsHttpHandler { ConnectCallback = ConnectAsync, UseProxy = false }) { Timeout = timeout };
 
     /// <summary>
     /// Has each node's BMC probed now, while all nodes are up. A node that loses its power before its BMC was seen to report it
@@ -95,7 +90,7 @@ public sealed class LocalCluster : IAsyncDisposable
     /// </summary>
     public async Task ProbeBmcsAsync(CancellationToken cancellation)
     {
-        using HttpClient http = NewHttpClient(TimeSpan.FromSeconds(60));
+        using HttpClient http = NewSocketClient(TimeSpan.FromSeconds(60));
         await Task.WhenAll(Nodes.Select(async (target, at) =>
         {
             Uri address = new(Nodes[(at + 1) % Nodes.Count].ApiUrl, $"/v1/fencing/devices/bmc-{target.Name}/probe");
@@ -156,12 +151,12 @@ public sealed class LocalCluster : IAsyncDisposable
     }
 
     /// <summary>Each node has all ports for itself.</summary>
-    private static List<NodeDefinition> InNamespaces(LocalClusterOptions options, NamespaceNetwork network) =>
+    private static List<NodeDefinition> InNamespaces(LocalClusterOptions options, INodeNetwork network) =>
     [
         .. Enumerable.Range(1, options.NodeCount).Select(id => new NodeDefinition(id, NameOf(id), Path.Combine(options.Folder, NameOf(id)), 7100, 7200, 7300, 7400)
         {
-            NamespacePath = network.Node(id).Path,
-            Hosts = [.. Enumerable.Range(0, network.Networks).Select(each => NamespaceNetwork.Address(id, each))],
+            NamespacePath = network.NamespaceOf(id),
+            Hosts = network.AddressesOf(id),
         }),
     ];
 
@@ -169,7 +164,7 @@ public sealed class LocalCluster : IAsyncDisposable
 
     private async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellation)
     {
-        NodeDefinition node = Nodes.First(each => each.Name == context.DnsEndPoint.Host);
+        NodeDefinition node = Nodes.First(each => each.ApiUrl.Authority == context.InitialRequestMessage.RequestUri!.Authority);
         Socket socket = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {
@@ -221,17 +216,16 @@ public sealed class LocalCluster : IAsyncDisposable
         if (Options.BmcTrouble == BmcTrouble.Unreachable)
         {
             BmcKind = "missing";
-            return new BmcPlace(at, Options.BmcProtocol == BmcProtocol.Redfish ? new string('0', 64) : "");
+            return new BmcPlace(at, Options.BmcProtocol is null ? "" : new string('0', 64));
         }
 
-        if (Options.BmcProtocol == BmcProtocol.Redfish)
+        if (Options.BmcProtocol is { } model)
         {
-            BmcKind = "our own Redfish simulator";
-            RedfishSimulatorProcess redfish = await AmongBmcs(() => RedfishSimulatorProcess.StartAsync(
-                at, BmcUser, BmcPassword, node.Power.CommandLine, node.Folder, Options.BmcTrouble == BmcTrouble.StaysOn)).ConfigureAwait(false);
-            _bmcs.Add(redfish);
-            _bmcProcesses.Add(redfish.ProcessId);
-            return new BmcPlace(at, redfish.Fingerprint);
+            BmcKind = model.Description;
+            ITlsBmcProcess other = await AmongBmcs(() => model.StartAsync(at, node, Options.BmcTrouble)).ConfigureAwait(false);
+            _bmcs.Add(other);
+            _bmcProcesses.Add(other.ProcessId);
+            return new BmcPlace(at, other.Fingerprint);
         }
 
         if (IpmiSimProcess.Installed && Options.BmcTrouble is not (BmcTrouble.StaysOn or BmcTrouble.Slow))
@@ -252,13 +246,13 @@ public sealed class LocalCluster : IAsyncDisposable
             return new BmcPlace(at, "");
         }
 
-        BmcKind = IpmiSimProcess.Installed ? "our own BMC simulator" : "our own BMC simulator (ipmi_sim is not installed: package openipmi)";
+        BmcKind = IpmiSimProcess.Installed ? "the built-in simulator" : "the built-in simulator (for ipmi_sim, install the package openipmi)";
         return await StartOwnBmcAsync(node, at, Options.BmcTrouble).ConfigureAwait(false);
     }
 
     private IPEndPoint FreeAddress(NodeDefinition node) => Options.Network is null
         ? new IPEndPoint(IPAddress.Loopback, FreePorts.Take())
-        : new IPEndPoint(IPAddress.Parse(NamespaceNetwork.BmcAddress(node.Id)), IpmiPort);
+        : new IPEndPoint(IPAddress.Parse(Options.Network.BmcAddressOf(node.Id)), IpmiPort);
 
     private async Task<BmcPlace> StartOwnBmcAsync(NodeDefinition node, IPEndPoint at, BmcTrouble trouble)
     {
@@ -270,5 +264,5 @@ public sealed class LocalCluster : IAsyncDisposable
     }
 
     /// <summary>Starts a process where the BMCs live; what <paramref name="start"/> does before its first await is done there.</summary>
-    private Task<T> AmongBmcs<T>(Func<Task<T>> start) => Options.Network is { } network ? network.Bmcs.Enter(start) : start();
+    private Task<T> AmongBmcs<T>(Func<Task<T>> start) => Options.Network is { } network ? network.AmongBmcs(start) : start();
 }

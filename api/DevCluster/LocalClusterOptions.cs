@@ -1,5 +1,3 @@
-using Cluster.Tests.Support.Network;
-
 namespace Cluster.Tests.DevCluster;
 
 /// <summary>What a development cluster is made of.</summary>
@@ -28,8 +26,11 @@ public sealed record LocalClusterOptions
     /// <summary>Links between the daemons without TLS.</summary>
     public bool PlainLinks { get; init; }
 
-    /// <summary>What BMCs speak.</summary>
-    public BmcProtocol BmcProtocol { get; init; }
+    /// <summary>What BMCs speak; null for IPMI.</summary>
+    public BmcModel? BmcProtocol { get; init; }
+
+    /// <summary>The role of a caller without a token on a node's loopback port.</summary>
+    public string AnonymousRole { get; init; } = "admin";
 
     /// <summary>How BMCs misbehave.</summary>
     public BmcTrouble BmcTrouble { get; init; }
@@ -50,7 +51,7 @@ public sealed record LocalClusterOptions
     /// Puts each node into a network namespace of its own, and the BMCs into theirs; null for loopback. It belongs to the caller, who disposes it after the
     /// cluster, and must have as many nodes.
     /// </summary>
-    public NamespaceNetwork? Network { get; init; }
+    public INodeNetwork? Network { get; init; }
 
     /// <summary>Further lines for every node's configuration file.</summary>
     public string MoreConfiguration { get; init; } = "";

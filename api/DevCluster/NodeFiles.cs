@@ -36,7 +36,7 @@ internal static class NodeFiles
 
         Directory.CreateDirectory(Path.Combine(node.Folder, "run"));
         Directory.CreateDirectory(Path.Combine(node.Folder, "secrets"));
-        ExecutableFile.Write(Path.Combine(node.Folder, "power-switch"), File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "power-switch.sh")), Executable);
+        ExecutableFile.Write(Path.Combine(node.Folder, "power-switch"), PowerSwitchScript(), Executable);
         ExecutableFile.Write(Path.Combine(node.Folder, "boot"), BootScript(node, options, sharedFolder), Executable);
     }
 
@@ -76,7 +76,7 @@ internal static class NodeFiles
         yaml.AppendLine($"  listen: \"127.0.0.1:{node.ApiPort}\"");
         yaml.AppendLine($"  advertise: \"http://127.0.0.1:{node.ApiPort}\"");
         yaml.AppendLine("  socket: ./run/api.sock");
-        yaml.AppendLine("  anonymous: admin");
+        yaml.AppendLine($"  anonymous: {options.AnonymousRole}");
         yaml.AppendLine("members:");
         yaml.AppendLine("  socket: ./run/members.sock");
         yaml.AppendLine($"timing: {options.Timing}");
@@ -94,7 +94,7 @@ internal static class NodeFiles
             WriteDevice(yaml, $"bmc-{target.Name}", target, level: 1, bmcs[target.Name], options.BmcProtocol);
             if (seconds.TryGetValue(target.Name, out BmcPlace? second))
             {
-                WriteDevice(yaml, $"second-{target.Name}", target, level: 2, second, BmcProtocol.Ipmi);
+                WriteDevice(yaml, $"second-{target.Name}", target, level: 2, second, model: null);
             }
         }
 
@@ -102,10 +102,10 @@ internal static class NodeFiles
         WriteFile(Path.Combine(node.Folder, "clusterd.yaml"), yaml.ToString(), Private);
     }
 
-    private static void WriteDevice(StringBuilder yaml, string name, NodeDefinition target, int level, BmcPlace place, BmcProtocol protocol)
+    private static void WriteDevice(StringBuilder yaml, string name, NodeDefinition target, int level, BmcPlace place, BmcModel? model)
     {
         yaml.AppendLine($"    - name: {name}");
-        yaml.AppendLine($"      agent: {protocol.ToString().ToLowerInvariant()}");
+        yaml.AppendLine($"      agent: {model?.Agent ?? "ipmi"}");
         yaml.AppendLine($"      targets: [{target.Name}]");
         yaml.AppendLine($"      level: {level}");
         yaml.AppendLine("      parameters:");
@@ -113,7 +113,7 @@ internal static class NodeFiles
         yaml.AppendLine($"        port: \"{place.At.Port}\"");
         yaml.AppendLine($"        user: {LocalCluster.BmcUser}");
         yaml.AppendLine("        password: \"file:./secrets/bmc\"");
-        yaml.AppendLine(protocol == BmcProtocol.Redfish ? $"        fingerprint: \"{place.Fingerprint}\"" : "        cipherSuite: \"3\"");
+        yaml.AppendLine(model is not null ? $"        fingerprint: \"{place.Fingerprint}\"" : "        cipherSuite: \"3\"");
     }
 
     private static string Addresses(NodeDefinition peer)
@@ -124,9 +124,15 @@ internal static class NodeFiles
 
     private static string AuthorityFolder(LocalClusterOptions options) => Path.Combine(options.Folder, "pki");
 
+    private static string PowerSwitchScript()
+    {
+        using StreamReader script = new(typeof(NodeFiles).Assembly.GetManifestResourceStream("power-switch.sh")!);
+        return script.ReadToEnd();
+    }
+
     private static string BootScript(NodeDefinition node, LocalClusterOptions options, string sharedFolder)
     {
-        string clusterd = RepositoryLayout.Program("api/Server", "clusterd");
+        string clusterd = ProgramPaths.Clusterd;
         StringBuilder script = new();
         script.AppendLine("#!/bin/bash");
         script.AppendLine("# Boots this node: setsid made this shell the leader of the node's process group.");
@@ -147,7 +153,7 @@ internal static class NodeFiles
         script.AppendLine($"keep clusterd.log '{clusterd}' --config clusterd.yaml &");
         if (options.WithLockd)
         {
-            string lockd = RepositoryLayout.Program("dlm-adapter/UserSpace/Server", "lockd");
+            string lockd = ProgramPaths.Lockd;
             script.AppendLine(
                 $"keep lockd.log '{lockd}' --membership-socket \"$PWD/run/members.sock\" --client-socket run/lockd.sock "
                 + $"--listen {node.Hosts[0]}:{node.LockdPort} --space {LocalCluster.UserSpaceSpace} &");
@@ -155,9 +161,8 @@ internal static class NodeFiles
 
         if (options.WithWorkload)
         {
-            string workload = RepositoryLayout.Program("tests/tools/Workload", "cluster-workload");
             script.AppendLine(
-                $"keep workload.log '{workload}' --node {node.Name} --nodes {options.NodeCount} --membership-socket \"$PWD/run/members.sock\" "
+                $"keep workload.log '{ProgramPaths.Clusterctl}' demo workload --node {node.Name} --nodes {options.NodeCount} --membership-socket \"$PWD/run/members.sock\" "
                 + $"--lockd-socket run/lockd.sock --listen {node.Hosts[0]}:{node.InProcessPort} --shared '{sharedFolder}' --journal workload.journal --stop-file ../stop && touch workload.ended &");
         }
 

@@ -112,7 +112,7 @@ public sealed partial class PowerSwitch(string nodeFolder)
         process.WaitForExit();
         return process.ExitCode == 0
             ? output
-            : throw new InvalidOperationException($"{CommandLine} {string.Join(' ', arguments)} ended with {process.ExitCode}: {output}");
+            : throw new InvalidOperationException($"{CommandLine} {string.Join(' ', arguments)} exited with {process.ExitCode}: {output}");
     }
 
     [LibraryImport("libc", EntryPoint = "kill", SetLastError = true)]

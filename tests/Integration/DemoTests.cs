@@ -43,7 +43,7 @@ public class DemoTests
     public async Task Exchanged_BMC_addresses_are_found_with_nothing_switched_off(string engine)
     {
         ProcessResult demo = await ProcessRunner.RunAsync(
-            RepositoryLayout.Program("tests/tools/Demo", "cluster-demo"), ["demo", "--break", "bmc-swapped", "--engine", engine], TimeSpan.FromMinutes(5));
+            ProgramPaths.Clusterctl, ["demo", "--break", "bmc-swapped", "--engine", engine], TimeSpan.FromMinutes(5));
 
         Assert.True(demo.ExitCode == 0, demo.Output);
         Assert.Contains("bmc-n2: wrong-target", demo.Output, StringComparison.Ordinal);
@@ -51,11 +51,26 @@ public class DemoTests
         Assert.Contains("nothing was switched off", demo.Output, StringComparison.Ordinal);
     }
 
+    [Tier(Tier.Full)]
+    [Theory]
+    [InlineData("with space", "may have only letters")]
+    [InlineData("a-name-that-leaves-no-room-for-the-sockets-of-the-nodes-below-it", "too long for Unix sockets")]
+    [InlineData("missing", "does not exist")]
+    public async Task A_temporary_folder_that_can_not_hold_a_cluster_is_refused_with_the_remedy(string name, string cause)
+    {
+        using TemporaryFolder folder = new();
+        ProcessResult demo = await ProcessRunner.RunAsync("env", [$"TMPDIR={folder[name]}", ProgramPaths.Clusterctl, "demo"], Eventually.Deadline);
+
+        Assert.Equal((1, ""), (demo.ExitCode, demo.Output));
+        Assert.Contains(cause, demo.Error, StringComparison.Ordinal);
+        Assert.Contains("Set TMPDIR", demo.Error, StringComparison.Ordinal);
+    }
+
     private static async Task RunAsync(string option, string value, string evidence, string engine = Engines.BuiltIn)
     {
         string report = Path.GetTempFileName();
         using Process demo = Process.Start(new ProcessStartInfo(
-            RepositoryLayout.Program("tests/tools/Demo", "cluster-demo"), ["demo", option, value, "--engine", engine, "--report", report])
+            ProgramPaths.Clusterctl, ["demo", option, value, "--engine", engine, "--report", report])
         {
             RedirectStandardOutput = true,
         })!;

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Net;
 using Cluster.Tests.DevCluster;
 using Cluster.Tests.Support;
 
@@ -16,18 +17,25 @@ public class UpTests
     {
         CancellationToken cancellation = TestContext.Current.CancellationToken;
         using TemporaryFolder temporary = new();
-        ProcessStartInfo start = new(RepositoryLayout.Program("tests/tools/Demo", "cluster-demo"), ["up"]) { RedirectStandardOutput = true };
+        ProcessStartInfo start = new(ProgramPaths.Clusterctl, ["demo", "up"]) { RedirectStandardOutput = true };
         start.Environment["TMPDIR"] = temporary.Path;
         using Process up = Process.Start(start)!;
+        (HttpStatusCode Read, HttpStatusCode Write)? anonymous = null;
         if (formed)
         {
             string? line;
+            string? page = null;
             do
             {
                 line = await up.StandardOutput.ReadLineAsync(cancellation);
+                page ??= line?.Split(' ').FirstOrDefault(word => word.StartsWith("http://", StringComparison.Ordinal));
             }
             while (line is not null && !line.Contains("Ctrl-C", StringComparison.Ordinal));
             Assert.NotNull(line);
+            using HttpClient http = new();
+            using HttpResponseMessage read = await http.GetAsync(new Uri($"{page}v1/cluster"), cancellation);
+            using HttpResponseMessage write = await http.PostAsync(new Uri($"{page}v1/fencing/devices/bmc-n2/probe"), null, cancellation);
+            anonymous = (read.StatusCode, write.StatusCode);
         }
         else
         {
@@ -41,7 +49,8 @@ public class UpTests
 
         await Eventually.Ends(up.WaitForExitAsync(cancellation), "it ends");
         Assert.Equal(0, up.ExitCode);
-        Assert.Empty(Directory.EnumerateDirectories(temporary.Path, "cluster-up-*"));
+        Assert.Empty(Directory.EnumerateFileSystemEntries(temporary.Path));
+        Assert.True(anonymous is null or (HttpStatusCode.OK, HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden), $"other local users get {anonymous}");
         await Eventually.Holds(() => !AnyProcessIn(temporary.Path), "no process of it is left");
     }
 

@@ -3,13 +3,13 @@ using Cluster.Api.Contract;
 using Cluster.Tests.DevCluster;
 using Cluster.Tests.Support;
 
-namespace Cluster.Tests.Demo;
+namespace Cluster.Api.Cli.Demo;
 
 /// <summary>Asks the REST API of whichever of the given nodes answers.</summary>
-internal sealed class ClusterApi(IReadOnlyList<NodeDefinition> nodes) : IDisposable
+internal sealed class ClusterApi(LocalCluster cluster, IReadOnlyList<NodeDefinition> nodes) : IDisposable
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(5);
-    private readonly HttpClient _http = new() { Timeout = s_limit };
+    private readonly HttpClient _http = cluster.NewSocketClient(s_limit);
 
     public async Task<ClusterDocument?> TryGetClusterAsync(CancellationToken cancellation)
     {
@@ -62,7 +62,7 @@ internal sealed class ClusterApi(IReadOnlyList<NodeDefinition> nodes) : IDisposa
         if (!answer.IsSuccessStatusCode)
         {
             throw new DemoFailedException(
-                $"confirm-fenced of {node} was refused: {await answer.Content.ReadAsStringAsync(cancellation).ConfigureAwait(false)}");
+                $"the confirmation that {node} is off was refused: {await answer.Content.ReadAsStringAsync(cancellation).ConfigureAwait(false)}");
         }
     }
 

@@ -2,7 +2,7 @@ using System.Text.Json;
 using Cluster.Api.Contract;
 using Cluster.Tests.DevCluster;
 
-namespace Cluster.Tests.Demo;
+namespace Cluster.Api.Cli.Demo;
 
 /// <summary>Waits until a cluster and its main job run.</summary>
 internal static class ClusterForming
@@ -16,7 +16,7 @@ internal static class ClusterForming
         LocalCluster cluster, ClusterApi api, IReadOnlyList<string> groups, CancellationToken cancellation)
     {
         long deadline = Environment.TickCount64 + (long)s_limit.TotalMilliseconds;
-        string missing = "an answer of any node";
+        string missing = "a response from any node";
         while (Environment.TickCount64 < deadline)
         {
             if (await api.TryGetClusterAsync(cancellation).ConfigureAwait(false) is { } document)
@@ -37,7 +37,7 @@ internal static class ClusterForming
             await Task.Delay(50, cancellation).ConfigureAwait(false);
         }
 
-        throw new DemoFailedException($"the cluster did not form within {s_limit.TotalSeconds} s; still missing: {missing}");
+        throw new DemoFailedException($"the cluster did not form within {s_limit.TotalSeconds} s; still waiting for: {missing}");
     }
 
     /// <summary>Waits until each node's workload holds its own lock in both managers, under a hold that is not among the known ones.</summary>
@@ -70,7 +70,7 @@ internal static class ClusterForming
             if (Environment.TickCount64 > deadline)
             {
                 throw new DemoFailedException(
-                    $"the workloads did not get to work within {s_limit.TotalSeconds} s: only {string.Join(", ", holds.Keys)} are held");
+                    $"the workloads did not start within {s_limit.TotalSeconds} s: {holds.Count} of {cluster.Nodes.Count * s_managers.Length} locks are held");
             }
 
             await Task.Delay(50, cancellation).ConfigureAwait(false);
@@ -92,7 +92,7 @@ internal static class ClusterForming
             GroupDocument? group = document.Groups.FirstOrDefault(candidate => candidate.Name == name);
             if (group is null || group.State != GroupState.Ready || group.Members.Count != nodes)
             {
-                return $"group {name}: {(group is null ? "nobody has joined" : $"{group.State}, {group.Members.Count} members, waits for {string.Join("; ", group.WaitsFor)}")}";
+                return $"group {name}: {(group is null ? "no members" : $"{group.State.ToString().ToLowerInvariant()}, {group.Members.Count} members, waits for {string.Join("; ", group.WaitsFor)}")}";
             }
         }
 

@@ -1,4 +1,4 @@
-namespace Cluster.Tests.Demo;
+namespace Cluster.Api.Cli.Demo;
 
 /// <summary>What is broken beforehand.</summary>
 internal enum DemoBreak

@@ -1,15 +1,17 @@
 using System.Diagnostics;
+using Cluster.Api.Cli.Http;
 using Cluster.Tests.DevCluster;
 using Cluster.Tests.DevCluster.Counters;
 
-namespace Cluster.Tests.Demo;
+namespace Cluster.Api.Cli.Demo;
 
-/// <summary><c>./cluster demo</c>: runs a failover, audits the counters, reports.</summary>
+/// <summary><c>clusterctl demo</c>: runs a failover, audits the counters, reports.</summary>
 internal static class DemoCommand
 {
-    public static async Task<int> RunAsync(DemoSettings settings, CancellationToken cancellation)
+    /// <summary>Prints the steps to <paramref name="output"/>, and the report to <paramref name="json"/> if there is one.</summary>
+    public static async Task<int> RunAsync(DemoSettings settings, TextWriter output, TextWriter? json, CancellationToken cancellation)
     {
-        string folder = Directory.CreateTempSubdirectory("cluster-demo-").FullName;
+        string folder = DemoFolder.Create("cluster-demo-");
         LocalCluster? cluster = null;
         Failover? failover = null;
         List<string> problems = [];
@@ -19,9 +21,8 @@ internal static class DemoCommand
         {
             Stopwatch clock = Stopwatch.StartNew();
             cluster = await LocalCluster.StartAsync(
-                new LocalClusterOptions
+                settings.Cluster.In(folder) with
                 {
-                    Folder = folder,
                     WithWorkload = true,
                     NodeCount = settings.Break == DemoBreak.LeaderDiesMidway ? 5 : 3,
                     BmcTrouble = settings.Break switch
@@ -35,22 +36,20 @@ internal static class DemoCommand
                     WithIdentities = settings.Break == DemoBreak.BmcSwapped,
                     WithSecondLevel = settings.Break == DemoBreak.BmcLies,
                     AttemptDeadline = settings.Break == DemoBreak.BmcLies ? "3s" : "20s",
-                    Timing = settings.Timing,
-                    Engine = settings.Engine,
                 },
                 cancellation).ConfigureAwait(false);
-            Console.WriteLine($"{cluster.Nodes.Count} nodes are starting on the {settings.Engine} engine; their BMCs are {cluster.BmcKind}");
-            failover = new Failover(cluster, settings);
+            output.WriteLine($"starting {cluster.Nodes.Count} nodes on the {settings.Cluster.Engine} engine; BMCs: {cluster.BmcKind}");
+            failover = new Failover(cluster, settings, output);
             await failover.RunAsync(clock, cancellation).ConfigureAwait(false);
-        }
-        catch (DemoFailedException failure)
-        {
-            problems.Add(failure.Message);
         }
         catch (Exception) when (cancellation.IsCancellationRequested)
         {
             // A terminal's Ctrl-C also ends the BMCs under the command's hands, so that anything may fail then.
             interrupted = true;
+        }
+        catch (Exception failure) when (DemoFailedException.Covers(failure))
+        {
+            problems.Add(failure.Message);
         }
         finally
         {
@@ -74,23 +73,18 @@ internal static class DemoCommand
         if (interrupted)
         {
             Directory.Delete(folder, recursive: true);
-            Console.WriteLine("interrupted; all of it is stopped and removed");
+            output.WriteLine("interrupted; the cluster is stopped and its files are removed");
             return 1;
         }
 
         DemoReport? report = cluster is null || failover is null ? null : Judge(cluster, failover, problems);
-        if (report is not null && settings.Report is not null)
-        {
-            report.Write(settings.Report);
-        }
-
-        Summary.Print(report, problems);
+        Summary.Print(output, report, problems);
         bool ok = report is { Ok: true };
         if (left)
         {
-            Console.WriteLine($"the cluster is left up; its files are in {folder}; stop it with:");
-            Console.WriteLine($"  kill -9 {string.Join(' ', cluster!.BmcProcesses)}; kill -9 -- {Groups(cluster)}");
-            UpCommand.PrintAddresses(cluster);
+            output.WriteLine($"the cluster keeps running; its files are in {folder}; stop it with:");
+            output.WriteLine($"  kill -9 {string.Join(' ', cluster!.BmcProcesses)}; kill -9 -- {Groups(cluster)}");
+            UpCommand.PrintAddresses(cluster, output);
         }
         else if (ok)
         {
@@ -98,10 +92,33 @@ internal static class DemoCommand
         }
         else
         {
-            Console.WriteLine($"logs and data are left in {folder}");
+            output.WriteLine($"logs and data are kept in {folder}");
+        }
+
+        if (report is null)
+        {
+            throw new CliException(ExitCode.Refused, $"The demo cluster did not start: {string.Join("; ", problems)}");
+        }
+
+        json?.Write(report.ToJson());
+        if (settings.Report is not null)
+        {
+            Save(report, settings.Report);
         }
 
         return ok ? 0 : 1;
+    }
+
+    private static void Save(DemoReport report, string path)
+    {
+        try
+        {
+            File.WriteAllText(path, report.ToJson());
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new CliException(ExitCode.Refused, $"The report was not written: {error.Message} Name another file with --report.");
+        }
     }
 
     private static DemoReport Judge(LocalCluster cluster, Failover failover, List<string> problems)

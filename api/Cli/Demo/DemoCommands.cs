@@ -1,77 +1,128 @@
 using System.CommandLine;
-using System.CommandLine.Invocation;
 using System.Runtime.InteropServices;
-using Cluster.Tests.Demo;
+using Cluster.Api.Cli.Commands;
+using Cluster.Api.Cli.Demo.Workload;
+using Cluster.Tests.BmcSimulator;
 using Cluster.Tests.DevCluster;
 
-const int WrongUsage = 2;
+namespace Cluster.Api.Cli.Demo;
 
-Option<FileInfo?> report = new("--report") { Description = "Write the result as JSON to this file." };
-report.Validators.Add(result =>
+/// <summary><c>clusterctl demo</c>, <c>demo up</c>, and the hidden commands that play a node's workload and BMC.</summary>
+internal sealed class DemoCommands(CommonOptions common, CliConsole console)
 {
-    string? folder = result.GetValueOrDefault<FileInfo?>()?.DirectoryName;
-    if (folder is not null && !Directory.Exists(folder))
+    private const string Name = "demo";
+
+    private readonly Option<string> _timing = new Option<string>("--timing")
     {
-        result.AddError($"--report: there is no folder {folder}; make it, or name another file");
-    }
-});
-Option<bool> keep = new("--keep") { Description = "Leave the cluster up at the end and print its URLs." };
-Option<string> stop = new("--stop")
-{
-    DefaultValueFactory = _ => "follower",
-    Description = "Which node hangs: a name (n1, n2, n3), leader or follower.",
-};
-stop.AcceptOnlyFromAmong("follower", "leader", "n1", "n2", "n3");
-Option<string?> breakage = new("--break")
-{
-    Description = "Break something: bmc-password (all BMC passwords are wrong), bmc-lies (BMCs accept off and stay on; level 2 saves it), "
-        + "bmc-swapped (two BMC addresses are exchanged; it is found with nothing switched off), "
-        + "leader-dies-midway (of five nodes a follower hangs, and the leader dies while it is fenced).",
-};
-breakage.AcceptOnlyFromAmong("bmc-password", "bmc-lies", "bmc-swapped", "leader-dies-midway");
-Option<string> timing = new("--timing") { DefaultValueFactory = _ => "lan", Description = "Timing profile: lan or fast." };
-timing.AcceptOnlyFromAmong("lan", "fast");
-Option<string> engine = new("--engine") { DefaultValueFactory = _ => Engines.BuiltIn, Description = "The consensus engine." };
-engine.AcceptOnlyFromAmong(Engines.BuiltIn, Engines.DotNext);
+        DefaultValueFactory = _ => "lan",
+        Description = "The timing profile.",
+    }.AcceptOnlyFromAmong("lan", "fast");
 
-Command demo = new("demo", "Three nodes, three BMCs, two lock managers; one node hangs, is fenced and comes back.")
-{
-    report, keep, stop, breakage, timing, engine,
-};
-demo.SetAction((arguments, cancellation) => DemoCommand.RunAsync(
-    new DemoSettings(
-        arguments.GetValue(report)?.FullName,
-        arguments.GetValue(keep),
-        arguments.GetRequiredValue(stop),
-        arguments.GetValue(breakage) switch
+    private readonly Option<string> _engine = new Option<string>("--engine")
+    {
+        DefaultValueFactory = _ => Engines.BuiltIn,
+        Description = "The consensus engine.",
+    }.AcceptOnlyFromAmong(Engines.BuiltIn, Engines.DotNext);
+
+    private readonly Option<bool> _anonymousAdmin = new("--anonymous-admin")
+    {
+        Description = "Let every local user administer the demo cluster through its web pages. They are read-only otherwise.",
+    };
+
+    /// <summary>Whether the command handles signals itself, because it needs time to stop what it started.</summary>
+    public static bool HandlesSignals(ParseResult parsed) =>
+        parsed.CommandResult.Command is var command && (command.Name == Name || command.Parents.Any(each => each.Name == Name));
+
+    public Command Build()
+    {
+        Option<FileInfo?> report = new("--report") { Description = "Write the result as JSON to this file.", HelpName = "FILE" };
+        report.Validators.Add(result =>
         {
-            "bmc-password" => DemoBreak.BmcPassword,
-            "bmc-lies" => DemoBreak.BmcLies,
-            "bmc-swapped" => DemoBreak.BmcSwapped,
-            "leader-dies-midway" => DemoBreak.LeaderDiesMidway,
-            _ => DemoBreak.None,
-        },
-        arguments.GetRequiredValue(timing),
-        arguments.GetRequiredValue(engine)),
-    cancellation));
+            FileInfo? file = result.GetValueOrDefault<FileInfo?>();
+            if (file is not null && !Directory.Exists(file.DirectoryName))
+            {
+                result.AddError($"--report: the folder {file.DirectoryName} does not exist. Create it, or name another file.");
+            }
+            else if (file is not null && Directory.Exists(file.FullName))
+            {
+                result.AddError($"--report: {file.FullName} is a folder. Name a file.");
+            }
+        });
+        Option<bool> keep = new("--keep") { Description = "Leave the cluster running at the end, and print its URLs." };
+        Option<string> stop = new("--stop") { DefaultValueFactory = _ => "follower", Description = "The node that hangs." };
+        stop.AcceptOnlyFromAmong("follower", "leader", "n1", "n2", "n3");
+        Option<string?> breakage = new("--break")
+        {
+            Description = "Add a fault. bmc-password: all BMC passwords are wrong. bmc-lies: BMCs accept 'off' and stay on, "
+                + "so level 2 fences. bmc-swapped: two BMC addresses are swapped, which is found without a power-off. "
+                + "leader-dies-midway: of five nodes a follower hangs, and the leader dies while it is being fenced.",
+        };
+        breakage.AcceptOnlyFromAmong("bmc-password", "bmc-lies", "bmc-swapped", "leader-dies-midway");
 
-Command up = new("up", "The three-node development cluster, in the foreground; Ctrl-C stops it.") { timing, engine };
-up.SetAction((arguments, cancellation) => UpCommand.RunAsync(arguments.GetRequiredValue(timing), arguments.GetRequiredValue(engine), cancellation));
+        Command demo = new(
+            Name,
+            "Show a failover on this machine: of three nodes one hangs, is fenced, loses its locks and rejoins. "
+            + "Needs no root, and touches no real cluster or device.")
+        {
+            report, keep, stop, breakage, _timing, _engine, _anonymousAdmin, Up(), WorkloadCommand.Build(), Bmc(),
+        };
+        demo.SetAction((arguments, _) =>
+        {
+            DemoSettings settings = new(
+                arguments.GetValue(report)?.FullName,
+                arguments.GetValue(keep),
+                arguments.GetRequiredValue(stop),
+                arguments.GetValue(breakage) switch
+                {
+                    "bmc-password" => DemoBreak.BmcPassword,
+                    "bmc-lies" => DemoBreak.BmcLies,
+                    "bmc-swapped" => DemoBreak.BmcSwapped,
+                    "leader-dies-midway" => DemoBreak.LeaderDiesMidway,
+                    _ => DemoBreak.None,
+                },
+                Choices(arguments));
+            bool json = arguments.GetValue(common.Json);
+            return UntilSignalAsync(
+                ended => DemoCommand.RunAsync(settings, json ? console.Error : console.Out, json ? console.Out : null, ended));
+        });
+        return demo;
+    }
 
-RootCommand root = new("The development cluster.") { demo, up };
+    private static Command Bmc()
+    {
+        Argument<string[]> options = new("options");
+        Command bmc = new("bmc", "Simulate one IPMI BMC.") { options };
+        bmc.Hidden = true;
+        bmc.SetAction((arguments, _) => BmcProgram.RunAsync(arguments.GetValue(options) ?? []));
+        return bmc;
+    }
 
-// The handlers stand before anything is started, and also for a terminal that is closed: the nodes are sessions of their own and would live on.
-// A signal cancels; the commands then stop what they started.
-using CancellationTokenSource ended = new();
-using PosixSignalRegistration interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, End);
-using PosixSignalRegistration term = PosixSignalRegistration.Create(PosixSignal.SIGTERM, End);
-using PosixSignalRegistration hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, End);
-ParseResult parsed = root.Parse(args);
-int code = await parsed.InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = null }, ended.Token).ConfigureAwait(false);
-return parsed.Action is ParseErrorAction ? WrongUsage : code;
+    /// <summary>Covers a closed terminal too: the nodes are sessions of their own and would outlive it.</summary>
+    private static async Task<int> UntilSignalAsync(Func<CancellationToken, Task<int>> run)
+    {
+        using CancellationTokenSource ended = new();
+        using PosixSignalRegistration interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, End);
+        using PosixSignalRegistration term = PosixSignalRegistration.Create(PosixSignal.SIGTERM, End);
+        using PosixSignalRegistration hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, End);
+        return await run(ended.Token).ConfigureAwait(false);
 
-void End(PosixSignalContext signal)
-{
-    signal.Cancel = true;
-    ended.Cancel();
+        void End(PosixSignalContext signal)
+        {
+            signal.Cancel = true;
+            ended.Cancel();
+        }
+    }
+
+    private Command Up()
+    {
+        Command up = new("up", "Run a three-node cluster on this machine to try things out, until Ctrl-C.")
+        {
+            _timing, _engine, _anonymousAdmin,
+        };
+        up.SetAction((arguments, _) => UntilSignalAsync(ended => UpCommand.RunAsync(Choices(arguments), console.Out, ended)));
+        return up;
+    }
+
+    private ClusterChoices Choices(ParseResult arguments) =>
+        new(arguments.GetRequiredValue(_timing), arguments.GetRequiredValue(_engine), arguments.GetValue(_anonymousAdmin));
 }

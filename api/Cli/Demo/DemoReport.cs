@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace Cluster.Tests.Demo;
+namespace Cluster.Api.Cli.Demo;
 
 /// <summary>The result of a demo, as <c>--report</c> writes it. docs/operating/demo.md documents the fields.</summary>
 internal sealed record DemoReport
@@ -32,7 +32,7 @@ internal sealed record DemoReport
 
     public required IReadOnlyList<string> Problems { get; init; }
 
-    public void Write(string path) => File.WriteAllText(path, JsonSerializer.Serialize(this, DemoJson.Default.DemoReport) + "\n");
+    public string ToJson() => JsonSerializer.Serialize(this, DemoJson.Default.DemoReport) + "\n";
 }
 
 [JsonSourceGenerationOptions(

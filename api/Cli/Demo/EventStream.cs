@@ -1,6 +1,6 @@
 using Cluster.Api.Contract;
 
-namespace Cluster.Tests.Demo;
+namespace Cluster.Api.Cli.Demo;
 
 /// <summary>The cluster's events, one after the other, each waited for only so long.</summary>
 internal sealed class EventStream : IAsyncDisposable
@@ -27,7 +27,7 @@ internal sealed class EventStream : IAsyncDisposable
         cancellation.ThrowIfCancellationRequested();
         if (Environment.TickCount64 > _giveUpAt)
         {
-            throw new DemoFailedException($"waited in vain for {what}: attempts keep failing");
+            throw new DemoFailedException($"gave up waiting for {what}: fence attempts keep failing");
         }
 
         // The stream itself is ended, never left behind in the middle of a step: one that is still at work can't be disposed.
@@ -48,7 +48,7 @@ internal sealed class EventStream : IAsyncDisposable
             // Too late.
         }
 
-        throw new DemoFailedException($"waited {_limit.TotalSeconds} s in vain for {what}");
+        throw new DemoFailedException($"timed out after {_limit.TotalSeconds} s waiting for {what}");
     }
 
     public async ValueTask DisposeAsync()

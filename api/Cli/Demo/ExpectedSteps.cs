@@ -1,4 +1,4 @@
-namespace Cluster.Tests.Demo;
+namespace Cluster.Api.Cli.Demo;
 
 /// <summary>What must happen, and in which order.</summary>
 /// <param name="Steps">The steps that must happen.</param>

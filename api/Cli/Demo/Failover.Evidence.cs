@@ -1,7 +1,8 @@
+using System.Text.Json;
 using Cluster.Api.Contract;
 using Cluster.Tests.DevCluster;
 
-namespace Cluster.Tests.Demo;
+namespace Cluster.Api.Cli.Demo;
 
 /// <summary>The evidence, and the ways to it when something is broken.</summary>
 internal sealed partial class Failover
@@ -19,10 +20,10 @@ internal sealed partial class Failover
             switch (next.Data)
             {
                 case FenceAttemptStartedData started:
-                    Timeline.Add("attemptStarted", next.Time, $"fence operation {started.Operation}, attempt {started.Attempt}: {started.Executor} orders {Word(started.Action)} for {started.Node}");
+                    Timeline.Add("attemptStarted", next.Time, $"fence operation {started.Operation}, attempt {started.Attempt}: {started.Executor} powers {started.Node} {Word(started.Action)}");
                     break;
                 case FenceAttemptEndedData ended:
-                    Timeline.Add("attemptEnded", next.Time, $"fence operation {ended.Operation}, attempt {ended.Attempt} ended: {(ended.Succeeded ? Word(ended.Evidence) : ended.Failure)}");
+                    Timeline.Add("attemptEnded", next.Time, $"fence operation {ended.Operation}, attempt {ended.Attempt} {Outcome(ended)}");
                     break;
                 case NodeFencedData fenced:
                     waiting.Remove(fenced.Node);
@@ -77,12 +78,12 @@ internal sealed partial class Failover
 
                     if (takeOvers.First("in-process", stopped) is not null || takeOvers.First("user-space", stopped) is not null)
                     {
-                        throw new DemoFailedException($"a lock of {victim} was given away on a BMC's word");
+                        throw new DemoFailedException($"a lock of {victim} was granted to another node although {victim} was still on");
                     }
 
                     break;
                 case FenceAttemptStartedData { Level: 2 } started:
-                    Timeline.Add("secondLevel", next.Time, $"attempt {started.Attempt}: {started.Executor} switches it off by the device of level 2");
+                    Timeline.Add("secondLevel", next.Time, $"attempt {started.Attempt}: {started.Executor} powers {victim} off through the level 2 device");
                     return;
                 default:
                     break;
@@ -97,7 +98,7 @@ internal sealed partial class Failover
         while (waiting.Count > 0)
         {
             CloudEvent next = await events.NextAsync(
-                $"the return of {string.Join(" and ", waiting)}", e => e.Data is NodeUpData data && waiting.Contains(data.Node), cancellation).ConfigureAwait(false);
+                $"{string.Join(" and ", waiting)} to rejoin", e => e.Data is NodeUpData data && waiting.Contains(data.Node), cancellation).ConfigureAwait(false);
             NodeUpData up = (NodeUpData)next.Data;
             waiting.Remove(up.Node);
             Timeline.Add(up.Node == victim.Name ? "rejoined" : "leaderRejoined", next.Time, $"{up.Node} rejoined as incarnation {up.Incarnation}");
@@ -106,10 +107,10 @@ internal sealed partial class Failover
 
     private static string Word(FenceAttemptAction action) => action.ToString().ToLowerInvariant();
 
-    private static string Word(Evidence evidence) => evidence switch
-    {
-        Api.Contract.Evidence.ObservedOff => "observed-off",
-        Api.Contract.Evidence.ConfirmedByHuman => "confirmed-by-human",
-        _ => evidence.ToString().ToLowerInvariant(),
-    };
+    private static string Word(Evidence evidence) => JsonNamingPolicy.KebabCaseLower.ConvertName(evidence.ToString());
+
+    private static string Outcome(FenceAttemptEndedData ended) =>
+        !ended.Succeeded ? $"failed: {ended.Failure}"
+        : ended.Evidence == Api.Contract.Evidence.None ? "succeeded"
+        : $"succeeded with evidence {Word(ended.Evidence)}";
 }

@@ -1,11 +1,12 @@
 using System.Diagnostics;
 using Cluster.Api.Contract;
 using Cluster.Tests.DevCluster;
+using Cluster.Tests.Support;
 
-namespace Cluster.Tests.Demo;
+namespace Cluster.Api.Cli.Demo;
 
 /// <summary>The failover itself: one node hangs, the others prove it off and take over what it held, it comes back.</summary>
-internal sealed partial class Failover(LocalCluster cluster, DemoSettings settings)
+internal sealed partial class Failover(LocalCluster cluster, DemoSettings settings, TextWriter output)
 {
     private static readonly TimeSpan s_work = TimeSpan.FromSeconds(2);
 
@@ -13,7 +14,7 @@ internal sealed partial class Failover(LocalCluster cluster, DemoSettings settin
     private static readonly TimeSpan s_stepLimit = TimeSpan.FromSeconds(90);
     private static readonly string[] s_groups = [LocalCluster.InProcessSpace, LocalCluster.UserSpaceSpace];
 
-    public Timeline Timeline { get; } = new();
+    public Timeline Timeline { get; } = new(output);
 
     public string Evidence { get; private set; } = "none";
 
@@ -27,11 +28,11 @@ internal sealed partial class Failover(LocalCluster cluster, DemoSettings settin
     {
         IReadOnlyDictionary<string, string> holds;
         ClusterDocument before;
-        using (ClusterApi all = new(cluster.Nodes))
+        using (ClusterApi all = new(cluster, cluster.Nodes))
         {
             await ClusterForming.WaitAsync(cluster, all, s_groups, cancellation).ConfigureAwait(false);
             holds = await ClusterForming.WaitForJobAsync(cluster, new Dictionary<string, string>(), cancellation).ConfigureAwait(false);
-            Console.WriteLine($"all nodes are up and at work after {clock.Elapsed.TotalSeconds:0.0} s");
+            Timeline.Print($"all nodes are up and taking locks after {clock.Elapsed.TotalSeconds:0.0} s");
             await cluster.ProbeBmcsAsync(cancellation).ConfigureAwait(false);
             await Task.Delay(s_work, cancellation).ConfigureAwait(false);
             before = await ClusterForming.WaitAsync(cluster, all, s_groups, cancellation).ConfigureAwait(false);
@@ -47,10 +48,10 @@ internal sealed partial class Failover(LocalCluster cluster, DemoSettings settin
         NodeDefinition leader = cluster.Nodes.First(node => node.Name == before.Nodes.First(each => each.Leader).Name);
         List<NodeDefinition> lost = settings.Break == DemoBreak.LeaderDiesMidway ? [victim, leader] : [victim];
         List<NodeDefinition> survivors = cluster.Nodes.Except(lost).ToList();
-        using ClusterApi api = new(survivors);
+        using ClusterApi api = new(cluster, survivors);
         TakeOvers takeOvers = new(survivors, victim.Name);
 
-        Console.WriteLine();
+        Timeline.Print("");
         Timeline.Begin($"{victim.Name} ({(StoppedNodeLed ? "the leader" : "a follower")}) hangs: SIGSTOP to all its processes");
         DateTime stopped = DateTime.UtcNow;
         victim.Power.Hang();
@@ -77,13 +78,13 @@ internal sealed partial class Failover(LocalCluster cluster, DemoSettings settin
         await GrantingAsync(takeOvers, victim, stopped, cancellation).ConfigureAwait(false);
         if (settings.Break == DemoBreak.BmcPassword)
         {
-            Console.WriteLine($"              the operator switches {victim.Name} on again");
+            Timeline.Print($"              the operator powers {victim.Name} on");
             victim.Power.On();
         }
 
         await ReturnAsync(events, victim, lost, cancellation).ConfigureAwait(false);
 
-        using ClusterApi everybody = new(cluster.Nodes);
+        using ClusterApi everybody = new(cluster, cluster.Nodes);
         await ClusterForming.WaitAsync(cluster, everybody, s_groups, cancellation).ConfigureAwait(false);
         Dictionary<string, string> others = holds.Where(hold => lost.Any(node => hold.Key.EndsWith("." + node.Name, StringComparison.Ordinal))).ToDictionary();
         await ClusterForming.WaitForJobAsync(cluster, others, cancellation).ConfigureAwait(false);
@@ -106,17 +107,17 @@ internal sealed partial class Failover(LocalCluster cluster, DemoSettings settin
 
     private async Task DownAsync(EventStream events, string victim, CancellationToken cancellation)
     {
-        CloudEvent down = await events.NextAsync("its being declared down", e => e.Data is NodeDownData data && data.Node == victim, cancellation)
+        CloudEvent down = await events.NextAsync($"{victim} to be declared down", e => e.Data is NodeDownData data && data.Node == victim, cancellation)
             .ConfigureAwait(false);
         NodeDownData data = (NodeDownData)down.Data;
-        Timeline.Add("lastContact", down.Time.AddMilliseconds(-data.SilentMs), "last contact of the leader with it");
-        Timeline.Add("down", down.Time, $"declared down: {data.Reason}");
+        Timeline.Add("lastContact", down.Time.AddMilliseconds(-data.SilentMs), $"the leader last heard from {victim}");
+        Timeline.Add("down", down.Time, $"{victim} declared down: {data.Reason}");
         CloudEvent started = await events.NextAsync(
             "the start of fencing",
             e => e.Data is FenceAttemptStartedData { Action: FenceAttemptAction.Off } attempt && attempt.Node == victim,
             cancellation).ConfigureAwait(false);
         FenceAttemptStartedData attempt = (FenceAttemptStartedData)started.Data;
-        Timeline.Add("fenceStarted", started.Time, $"fence operation {attempt.Operation}: {attempt.Executor} switches it off by its BMC");
+        Timeline.Add("fenceStarted", started.Time, $"fence operation {attempt.Operation}: {attempt.Executor} powers {victim} off through its BMC");
     }
 
     private async Task GrantingAsync(TakeOvers takeOvers, NodeDefinition victim, DateTime stopped, CancellationToken cancellation)
@@ -137,7 +138,7 @@ internal sealed partial class Failover(LocalCluster cluster, DemoSettings settin
 
             if (Environment.TickCount64 > deadline)
             {
-                throw new DemoFailedException($"the {string.Join(" and the ", waiting)} manager did not grant what {victim.Name} held within {s_stepLimit.TotalSeconds} s");
+                throw new DemoFailedException($"the {string.Join(" and the ", waiting)} manager did not grant {victim.Name}'s lock to another node within {s_stepLimit.TotalSeconds} s");
             }
 
             await Task.Delay(5, cancellation).ConfigureAwait(false);
@@ -148,7 +149,7 @@ internal sealed partial class Failover(LocalCluster cluster, DemoSettings settin
             Timeline.Add(
                 manager == "in-process" ? "inProcessGranting" : "userSpaceGranting",
                 takeOver.At,
-                $"{manager} manager: the lock that {victim.Name} held is granted to {takeOver.Node}, token {takeOver.Token}");
+                $"{(manager == "in-process" ? "in-process manager" : "lockd")}: the lock that {victim.Name} held is granted to {takeOver.Node}, fencing token {takeOver.Token}");
         }
     }
 
@@ -164,7 +165,7 @@ internal sealed partial class Failover(LocalCluster cluster, DemoSettings settin
     {
         for (int failed = 1; failed <= 3; failed++)
         {
-            CloudEvent ended = await events.NextAsync("the end of an attempt", e => e.Data is FenceAttemptEndedData data && data.Node == victim.Name, cancellation).ConfigureAwait(false);
+            CloudEvent ended = await events.NextAsync("the end of a fence attempt", e => e.Data is FenceAttemptEndedData data && data.Node == victim.Name, cancellation).ConfigureAwait(false);
             FenceAttemptEndedData attempt = (FenceAttemptEndedData)ended.Data;
             if (attempt.Succeeded)
             {
@@ -175,35 +176,29 @@ internal sealed partial class Failover(LocalCluster cluster, DemoSettings settin
         }
 
         ClusterDocument document = await api.TryGetClusterAsync(cancellation).ConfigureAwait(false)
-            ?? throw new DemoFailedException("no survivor answers");
+            ?? throw new DemoFailedException("no surviving node responds");
         foreach (GroupDocument group in document.Groups)
         {
             if (group.State != GroupState.Stopped || !group.WaitsFor.Any(reason => reason.Contains($"fencing of {victim.Name}", StringComparison.Ordinal)))
             {
-                throw new DemoFailedException($"group {group.Name} is {group.State} and waits for '{string.Join("; ", group.WaitsFor)}'; it must be stopped and wait for fencing");
+                throw new DemoFailedException($"group {group.Name} is {group.State.ToString().ToLowerInvariant()} and waits for '{string.Join("; ", group.WaitsFor)}'; it must be stopped and wait for fencing");
             }
         }
 
         if (takeOvers.First("in-process", stopped) is not null || takeOvers.First("user-space", stopped) is not null)
         {
-            throw new DemoFailedException($"a lock of {victim.Name} was given away without evidence");
+            throw new DemoFailedException($"a lock of {victim.Name} was granted to another node without evidence");
         }
 
-        Console.WriteLine("\nclusterctl status says:\n");
-        using (Process clusterctl = Process.Start(new ProcessStartInfo(
-            RepositoryLayout.Program("api/Cli", "clusterctl"),
-            ["--endpoint", survivor.ApiUrl.GetLeftPart(UriPartial.Authority), "status"]))!)
-        {
-            await clusterctl.WaitForExitAsync(cancellation).ConfigureAwait(false);
-        }
-
-        Console.WriteLine($"\n              the operator pulls the plug of {victim.Name} by hand, looks, and confirms");
+        ProcessResult status = await NodeCtl.RunAsync(survivor, "status").ConfigureAwait(false);
+        Timeline.Print($"\nclusterctl status shows:\n\n{status.Output}{status.Error}".TrimEnd());
+        Timeline.Print($"\n              the operator unplugs {victim.Name}, checks that it is off, and confirms it");
         victim.Power.Off();
         while (victim.Power.IsOn)
         {
             await Task.Delay(10, cancellation).ConfigureAwait(false);
         }
 
-        await api.ConfirmFencedAsync(victim.Name, "demo-operator", "I pulled the plug and saw it dark", cancellation).ConfigureAwait(false);
+        await api.ConfirmFencedAsync(victim.Name, "demo-operator", "Unplugged; the power light is off", cancellation).ConfigureAwait(false);
     }
 }

@@ -1,30 +1,30 @@
-namespace Cluster.Tests.Demo;
+namespace Cluster.Api.Cli.Demo;
 
 /// <summary>Prints what came of a demo.</summary>
 internal static class Summary
 {
-    public static void Print(DemoReport? report, IReadOnlyList<string> problems)
+    public static void Print(TextWriter output, DemoReport? report, IReadOnlyList<string> problems)
     {
-        Console.WriteLine();
+        output.WriteLine();
         if (report is not null)
         {
-            Console.WriteLine($"evidence                {report.Evidence}");
+            output.WriteLine($"evidence                {report.Evidence}");
             foreach ((string manager, long operations) in report.Operations)
             {
-                Console.WriteLine($"{manager,-24}{operations} increments under exclusive locks, greatest token {report.GreatestTokens[manager]}");
+                output.WriteLine($"{(manager == "inProcess" ? "in-process manager" : "lockd"),-24}{operations} increments under exclusive locks, highest fencing token {report.GreatestTokens[manager]}");
             }
 
-            Console.WriteLine($"counter = sum of confirmed increments: {YesNo(report.CountersExact)}"
-                + (report.InDoubt > 0 ? $" ({report.InDoubt} written by the killed node just before its confirmation, settled from the disk)" : ""));
-            Console.WriteLine($"tokens increasing:      {YesNo(report.TokensIncreasing)}");
+            output.WriteLine($"counters exact          {YesNo(report.CountersExact)}"
+                + (report.InDoubt > 0 ? $" ({report.InDoubt} increments were written but not confirmed by the fenced node; checked on the disk)" : ""));
+            output.WriteLine($"tokens increasing       {YesNo(report.TokensIncreasing)}");
         }
 
         foreach (string problem in problems)
         {
-            Console.WriteLine($"PROBLEM: {problem}");
+            output.WriteLine($"PROBLEM: {problem}");
         }
 
-        Console.WriteLine(report is { Ok: true } ? "OK" : "FAILED");
+        output.WriteLine(report is { Ok: true } ? "OK" : "FAILED");
     }
 
     private static string YesNo(bool value) => value ? "yes" : "NO";

@@ -3,7 +3,7 @@ using Cluster.Api.Contract;
 using Cluster.Tests.DevCluster;
 using Cluster.Tests.Support;
 
-namespace Cluster.Tests.Demo;
+namespace Cluster.Api.Cli.Demo;
 
 /// <summary>Two BMC addresses are exchanged. The probes find it, a drill is refused, and no machine loses power.</summary>
 internal sealed class SwappedBmcs(LocalCluster cluster, Timeline timeline)
@@ -13,15 +13,15 @@ internal sealed class SwappedBmcs(LocalCluster cluster, Timeline timeline)
     public async Task RunAsync(ClusterDocument before, CancellationToken cancellation)
     {
         string[] swapped = [cluster.Nodes[^2].Name, cluster.Nodes[^1].Name];
-        Console.WriteLine();
-        timeline.Begin($"the BMC addresses of {swapped[0]} and {swapped[1]} are exchanged in every node's file", "swapped");
+        timeline.Print("");
+        timeline.Begin($"the BMC addresses of {swapped[0]} and {swapped[1]} are swapped in every node's file", "swapped");
         foreach (string node in swapped)
         {
             FencePathDocument path = await WrongPathAsync(node, cancellation).ConfigureAwait(false);
             timeline.Add("wrongTarget", DateTime.UtcNow, $"{path.Device}: {path.Failure}: {path.Detail}");
         }
 
-        Console.WriteLine($"\nclusterctl readiness shows:\n\n{(await CtlAsync("readiness").ConfigureAwait(false)).Output}");
+        timeline.Print($"\nclusterctl readiness shows:\n\n{(await CtlAsync("readiness").ConfigureAwait(false)).Output}");
         ProcessResult drill = await CtlAsync("fence", swapped[1], "--drill", "--yes").ConfigureAwait(false);
         if (drill.ExitCode != 1 || !drill.Error.Contains("wrong-target", StringComparison.Ordinal))
         {
@@ -29,9 +29,9 @@ internal sealed class SwappedBmcs(LocalCluster cluster, Timeline timeline)
         }
 
         timeline.Add("drillRefused", DateTime.UtcNow, $"clusterctl fence {swapped[1]} --drill: {drill.Error.Trim()}");
-        using ClusterApi api = new(cluster.Nodes);
+        using ClusterApi api = new(cluster, cluster.Nodes);
         ClusterDocument after = await api.TryGetClusterAsync(cancellation).ConfigureAwait(false)
-            ?? throw new DemoFailedException("no node answers");
+            ?? throw new DemoFailedException("no node responds");
         foreach (NodeDefinition node in cluster.Nodes)
         {
             NodeDocument now = after.Nodes.First(each => each.Name == node.Name);
@@ -72,8 +72,5 @@ internal sealed class SwappedBmcs(LocalCluster cluster, Timeline timeline)
         throw new DemoFailedException($"the wrong BMC of {node} was not found in time: {seen.Output}{seen.Error}");
     }
 
-    private Task<ProcessResult> CtlAsync(params string[] arguments) => ProcessRunner.RunAsync(
-        RepositoryLayout.Program("api/Cli", "clusterctl"),
-        ["--endpoint", $"unix:{cluster.Nodes[0].ApiSocket}", .. arguments],
-        s_limit);
+    private Task<ProcessResult> CtlAsync(params string[] arguments) => NodeCtl.RunAsync(cluster.Nodes[0], arguments);
 }

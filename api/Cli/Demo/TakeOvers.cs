@@ -1,7 +1,7 @@
 using System.Globalization;
 using Cluster.Tests.DevCluster;
 
-namespace Cluster.Tests.Demo;
+namespace Cluster.Api.Cli.Demo;
 
 /// <summary>Reads in the workloads' journals when a lock of another node was granted to a survivor.</summary>
 internal sealed class TakeOvers(IReadOnlyList<NodeDefinition> survivors, string lost)

@@ -1,9 +1,9 @@
 using System.Globalization;
 
-namespace Cluster.Tests.Demo;
+namespace Cluster.Api.Cli.Demo;
 
 /// <summary>The steps of a failover with the milliseconds since the stop, printed as they happen.</summary>
-internal sealed class Timeline
+internal sealed class Timeline(TextWriter output)
 {
     private readonly List<TimelineStep> _steps = [];
     private DateTime _zero;
@@ -28,8 +28,11 @@ internal sealed class Timeline
         // The last message may well have arrived before the stop; nothing happened "since the stop" then.
         double since = Math.Max(measured, 0);
         _steps.Add(new TimelineStep(step, since, measured < 0 ? measured : null));
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"  {measured,9:0.0} ms  {text}"));
+        output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"  {measured,9:0.0} ms  {text}"));
     }
+
+    /// <summary>Prints a line that is no step.</summary>
+    public void Print(string text) => output.WriteLine(text);
 
     public double? At(string step)
     {

@@ -1,30 +1,30 @@
+using Cluster.Api.Cli.Http;
 using Cluster.Tests.DevCluster;
 
-namespace Cluster.Tests.Demo;
+namespace Cluster.Api.Cli.Demo;
 
-/// <summary><c>./cluster up</c>: the development cluster in the foreground.</summary>
+/// <summary><c>clusterctl demo up</c>: the development cluster in the foreground.</summary>
 internal static class UpCommand
 {
-    public static async Task<int> RunAsync(string timing, string engine, CancellationToken cancellation)
+    public static async Task<int> RunAsync(ClusterChoices choices, TextWriter output, CancellationToken cancellation)
     {
-        string folder = Directory.CreateTempSubdirectory("cluster-up-").FullName;
+        string folder = DemoFolder.Create("cluster-up-");
         try
         {
-            LocalCluster cluster = await LocalCluster
-                .StartAsync(new LocalClusterOptions { Folder = folder, Timing = timing, Engine = engine }, cancellation).ConfigureAwait(false);
+            LocalCluster cluster = await LocalCluster.StartAsync(choices.In(folder), cancellation).ConfigureAwait(false);
             await using (cluster.ConfigureAwait(false))
             {
-                using ClusterApi api = new(cluster.Nodes);
+                using ClusterApi api = new(cluster, cluster.Nodes);
                 await ClusterForming.WaitAsync(cluster, api, [LocalCluster.UserSpaceSpace], cancellation).ConfigureAwait(false);
-                PrintAddresses(cluster);
-                Console.WriteLine("Ctrl-C stops it.");
+                PrintAddresses(cluster, output);
+                output.WriteLine("Ctrl-C stops it.");
                 try
                 {
                     await Task.Delay(Timeout.Infinite, cancellation).ConfigureAwait(false);
                 }
                 catch (OperationCanceledException)
                 {
-                    Console.WriteLine("stopping");
+                    output.WriteLine("stopping");
                 }
 
                 await cluster.ShutdownAsync(TimeSpan.FromSeconds(10)).ConfigureAwait(false);
@@ -37,11 +37,11 @@ internal static class UpCommand
             // A terminal's Ctrl-C also ends the BMCs under the command's hands, so that anything may fail then.
             return 0;
         }
-        catch (DemoFailedException failure)
+        catch (Exception failure) when (DemoFailedException.Covers(failure))
         {
-            Console.Error.WriteLine($"cluster up: {failure.Message}; logs: {folder}");
+            string kept = folder;
             folder = "";
-            return 1;
+            throw new CliException(ExitCode.Refused, $"The demo cluster did not start: {failure.Message}. Its logs are in {kept}.");
         }
         finally
         {
@@ -52,14 +52,16 @@ internal static class UpCommand
         }
     }
 
-    public static void PrintAddresses(LocalCluster cluster)
+    public static void PrintAddresses(LocalCluster cluster, TextWriter output)
     {
         foreach (NodeDefinition node in cluster.Nodes)
         {
-            Console.WriteLine($"  {node.Name}  {node.ApiUrl}  lockd {node.LockdSocket}  log {Path.Combine(node.Folder, "clusterd.log")}");
+            output.WriteLine($"  {node.Name}  {node.ApiUrl}  lockd {node.LockdSocket}  log {Path.Combine(node.Folder, "clusterd.log")}");
         }
 
-        string clusterctl = Path.GetRelativePath(Environment.CurrentDirectory, RepositoryLayout.Program("api/Cli", "clusterctl"));
-        Console.WriteLine($"  try: {clusterctl} --endpoint {cluster.Nodes[0].ApiUrl.GetLeftPart(UriPartial.Authority)} status");
+        string clusterctl = ProgramPaths.Checkout is null
+            ? ProgramPaths.Clusterctl
+            : Path.GetRelativePath(Environment.CurrentDirectory, ProgramPaths.Clusterctl);
+        output.WriteLine($"  try: {clusterctl} --endpoint unix:{cluster.Nodes[0].ApiSocket} status");
     }
 }

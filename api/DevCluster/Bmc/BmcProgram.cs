@@ -4,17 +4,17 @@ using System.Runtime.InteropServices;
 
 namespace Cluster.Tests.BmcSimulator;
 
-/// <summary><c>device-simulator bmc</c>: one simulated device as a process.</summary>
-internal static class Program
+/// <summary>One simulated BMC as a process: <c>clusterctl demo bmc</c> and <c>device-simulator bmc</c>.</summary>
+public static class BmcProgram
 {
     public static async Task<int> RunAsync(string[] args)
     {
         const string Usage = """
-            Usage: device-simulator bmc --port PORT --user USER --password-file FILE [options]
+            Options: --port PORT --user USER --password-file FILE and any of
               --address IP          where it listens (default 127.0.0.1)
               --power-command CMD   run 'CMD get power' and 'CMD set power 0|1'; without it the switch is in memory and on
               --suites LIST         cipher suites, of 3 and 17 (default 3,17)
-              --guid GUID           the system's GUID, told in the order of RFC 4122
+              --guid GUID           the system's GUID, reported in the byte order of RFC 4122
               --stay-on             accept power down and leave the power on
               --silent              answer nothing
               --delay-ms N          hold each answer back
@@ -28,7 +28,7 @@ internal static class Program
             var flag = args[at] is "--stay-on" or "--silent";
             if (!args[at].StartsWith("--", StringComparison.Ordinal) || (!flag && at + 1 == args.Length))
             {
-                await Console.Error.WriteLineAsync($"'{args[at]}' is not understood.\n{Usage}");
+                await Console.Error.WriteLineAsync($"'{args[at]}' is not an option, or lacks its value.\n{Usage}");
                 return 2;
             }
 

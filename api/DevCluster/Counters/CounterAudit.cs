@@ -47,7 +47,7 @@ public sealed record CounterAudit(
                 if (record.Token <= last)
                 {
                     increasing = false;
-                    problems.Add($"{counter}: increment {value} has token {record.Token}, the one before {last}");
+                    problems.Add($"{counter}: increment {value} has token {record.Token}, but the previous one has {last}");
                 }
 
                 last = record.Token;
@@ -62,7 +62,7 @@ public sealed record CounterAudit(
                 }
                 else
                 {
-                    problems.Add($"{counter}: increment {value} on the disk was confirmed by nobody");
+                    problems.Add($"{counter}: increment {value} is on the disk, but no workload confirmed it");
                 }
             }
 

@@ -1,5 +1,3 @@
-using Cluster.Tests.Support.Network;
-
 namespace Cluster.Tests.Support;
 
 /// <summary>Writes scripts that are run at once.</summary>

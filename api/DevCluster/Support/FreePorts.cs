@@ -39,7 +39,7 @@ public static class FreePorts
             {
                 if (tries > MostTries)
                 {
-                    throw new InvalidOperationException($"no {count} free ports on loopback between {First} and {End}; end what holds them");
+                    throw new InvalidOperationException($"fewer than {count} loopback ports are free between {First} and {End}; stop what uses them");
                 }
 
                 int port = Random.Shared.Next(First, End);

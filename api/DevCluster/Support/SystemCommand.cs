@@ -1,9 +1,9 @@
 using System.Diagnostics;
 
-namespace Cluster.Tests.Support.Network;
+namespace Cluster.Tests.Support;
 
 /// <summary>Runs one of the system's small tools to its end.</summary>
-internal static class SystemCommand
+public static class SystemCommand
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(30);
 
@@ -35,6 +35,6 @@ internal static class SystemCommand
         return process.ExitCode == 0
             ? output.GetAwaiter().GetResult()
             : throw new InvalidOperationException(
-                $"'{program} {string.Join(' ', all)}' ended with {process.ExitCode}: {error.GetAwaiter().GetResult().Trim()}{(input is null ? "" : $"\nits input was:\n{input}")}");
+                $"'{program} {string.Join(' ', all)}' exited with {process.ExitCode}: {error.GetAwaiter().GetResult().Trim()}{(input is null ? "" : $"\nits input was:\n{input}")}");
     }
 }

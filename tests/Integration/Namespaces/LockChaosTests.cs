@@ -17,7 +17,7 @@ public class LockChaosTests(ITestOutputHelper output)
     private const int Size = 3;
 
     // As the kernel cuts them off.
-    private static readonly string[] s_programs = ["clusterd", "lockd", "cluster-workloa"];
+    private static readonly string[] s_programs = ["clusterd", "lockd", "clusterctl"];
 
     // The lan profile takes 1.2 s at most.
     private static readonly TimeSpan s_untilNoticed = TimeSpan.FromSeconds(2);

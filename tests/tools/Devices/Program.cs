@@ -1,7 +1,7 @@
 switch (args)
 {
     case ["bmc", .. string[] options]:
-        return await Cluster.Tests.BmcSimulator.Program.RunAsync(options);
+        return await Cluster.Tests.BmcSimulator.BmcProgram.RunAsync(options);
     case ["redfish", .. string[] options]:
         return await Cluster.Tests.RedfishSimulator.Program.RunAsync(options);
     default:

@@ -2,7 +2,7 @@ using Cluster.Locks;
 using Cluster.Locks.Contract;
 using Cluster.Tests.DevCluster.Counters;
 
-namespace Cluster.Tests.Workload;
+namespace Cluster.Api.Cli.Demo.Workload;
 
 /// <summary>
 /// Each node holds an exclusive lock named after itself for as long as it lives, and waits for those of the others: being granted one of them is

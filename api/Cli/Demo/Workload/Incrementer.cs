@@ -2,7 +2,7 @@ using Cluster.Locks;
 using Cluster.Locks.Contract;
 using Cluster.Tests.DevCluster.Counters;
 
-namespace Cluster.Tests.Workload;
+namespace Cluster.Api.Cli.Demo.Workload;
 
 /// <summary>Increments shared counters, each under the exclusive lock of its name.</summary>
 internal sealed class Incrementer(ILockSpace space, string manager, WorkloadSettings settings, WorkloadJournal journal, ulong writer)

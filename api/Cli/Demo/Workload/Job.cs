@@ -1,5 +1,3 @@
-using System.CommandLine;
-using System.Net;
 using System.Runtime.InteropServices;
 using Cluster.Client;
 using Cluster.Locks.Contract;
@@ -7,40 +5,10 @@ using Cluster.Locks.InProcess;
 using Cluster.Locks.UserSpace.Client;
 using Cluster.Tests.DevCluster;
 using Cluster.Tests.DevCluster.Counters;
-using Cluster.Tests.Workload;
 
-// The demo's main job on one node. It ends with 3 when its locks are lost (the node's incarnation ended), so that the node's boot script starts it anew.
-Option<string> node = new("--node") { Required = true, Description = "The node's name." };
-Option<int> nodes = new("--nodes") { Required = true, Description = "How many nodes there are." };
-Option<string> membershipSocket = new("--membership-socket") { Required = true, Description = "The daemon's member socket." };
-Option<string> lockdSocket = new("--lockd-socket") { Required = true, Description = "lockd's client socket." };
-Option<string> listen = new("--listen") { Required = true, Description = "Where the other in-process managers reach this one." };
-Option<string> shared = new("--shared") { Required = true, Description = "The shared disk." };
-Option<string> journalPath = new("--journal") { Required = true, Description = "Where it records what it did." };
-Option<int> workers = new("--workers") { DefaultValueFactory = _ => 2, Description = "Incrementing loops for each manager." };
-Option<int> counters = new("--counters") { DefaultValueFactory = _ => 4, Description = "Counters for each manager." };
-Option<int> pauseMs = new("--pause-ms") { DefaultValueFactory = _ => 10, Description = "Between two increments of one loop." };
-Option<string> stopFile = new("--stop-file") { Required = true, Description = "Ends in good order when this file is there." };
-RootCommand root = new("Takes locks through both managers and increments shared counters.")
-{
-    node, nodes, membershipSocket, lockdSocket, listen, shared, journalPath, workers, counters, pauseMs, stopFile,
-};
-root.SetAction((arguments, cancellation) => Job.RunAsync(
-    new WorkloadSettings(
-        arguments.GetRequiredValue(node),
-        arguments.GetRequiredValue(nodes),
-        arguments.GetRequiredValue(membershipSocket),
-        arguments.GetRequiredValue(lockdSocket),
-        IPEndPoint.Parse(arguments.GetRequiredValue(listen)),
-        arguments.GetRequiredValue(shared),
-        arguments.GetRequiredValue(journalPath),
-        arguments.GetValue(workers),
-        arguments.GetValue(counters),
-        TimeSpan.FromMilliseconds(arguments.GetValue(pauseMs)),
-        arguments.GetRequiredValue(stopFile)),
-    cancellation));
-return await root.Parse(args).InvokeAsync().ConfigureAwait(false);
+namespace Cluster.Api.Cli.Demo.Workload;
 
+/// <summary>Joins both lock spaces and works in them, until it is stopped or loses its locks.</summary>
 internal static class Job
 {
     private const int Lost = 3;
@@ -117,7 +85,7 @@ internal static class Job
         }
 
         Exception? failure = first.Exception?.GetBaseException();
-        Console.Error.WriteLine($"workload on {settings.Node} ended: {failure?.Message ?? "a loop stopped"}");
+        Console.Error.WriteLine($"workload on {settings.Node} stopped: {failure?.Message ?? "a loop stopped"}");
         return failure is LockLostException ? Lost : 1;
     }
 

@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace Cluster.Tests.Workload;
+namespace Cluster.Api.Cli.Demo.Workload;
 
 /// <summary>What one node's workload does.</summary>
 /// <param name="Node">The node's name.</param>

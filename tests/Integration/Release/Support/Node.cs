@@ -77,9 +77,12 @@ internal sealed class Node(int id, string clusterFolder, ProgramSet programs) : 
         "--listen", $"127.0.0.1:{_ports[2]}", "--space", LocalCluster.UserSpaceSpace)).ReadyAsync();
 
     public Task StartWorkloadAsync(int nodeCount, string sharedFolder) => (Workload = Start(
-        Programs.Workload, "--node", Name, "--nodes", $"{nodeCount}", "--membership-socket", MembersSocket,
-        "--lockd-socket", "lockd.sock", "--listen", $"127.0.0.1:{_ports[3]}", "--shared", sharedFolder,
-        "--journal", Journal, "--stop-file", "stop", "--pause-ms", "25")).ReadyAsync();
+        Programs.Workload,
+        [
+            .. Programs.WorkloadCommand, "--node", Name, "--nodes", $"{nodeCount}", "--membership-socket", MembersSocket,
+            "--lockd-socket", "lockd.sock", "--listen", $"127.0.0.1:{_ports[3]}", "--shared", sharedFolder,
+            "--journal", Journal, "--stop-file", "stop", "--pause-ms", "25",
+        ])).ReadyAsync();
 
     /// <summary>Runs clusterctl against this node; it must succeed.</summary>
     public Task<string> CtlAsync(params string[] arguments) => Programs.CtlAsync([.. Endpoint, .. arguments]);

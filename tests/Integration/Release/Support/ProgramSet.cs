@@ -11,7 +11,10 @@ internal sealed record ProgramSet(string Clusterd, string Clusterctl, string Loc
         RepositoryLayout.Program("api/Server", "clusterd"),
         RepositoryLayout.Program("api/Cli", "clusterctl"),
         RepositoryLayout.Program("dlm-adapter/UserSpace/Server", "lockd"),
-        RepositoryLayout.Program("tests/tools/Workload", "cluster-workload"));
+        RepositoryLayout.Program("api/Cli", "clusterctl"));
+
+    /// <summary>What precedes the workload's options: it is a command of clusterctl, or in 0.6.0 a program of its own.</summary>
+    public string[] WorkloadCommand => Path.GetFileName(Workload) == "clusterctl" ? ["demo", "workload"] : [];
 
     /// <summary>Runs clusterctl, which must succeed, and returns its output.</summary>
     public Task<string> CtlAsync(params string[] arguments) => Command.RunAsync(Clusterctl, arguments, Eventually.Deadline);

@@ -34,7 +34,7 @@ public sealed class ReleasedLibraryUserTests
 
         // The daemon's output has the assemblies that the workload no longer references; they may hold forwards.
         string daemon = Path.GetDirectoryName(RepositoryLayout.Program("api/Server", "clusterd.dll"))!;
-        string workload = Path.GetDirectoryName(ProgramSet.Current.Workload)!;
+        string workload = Path.GetDirectoryName(RepositoryLayout.Program("api/Cli", "clusterctl.dll"))!;
         string[] current = [.. Directory.GetFiles(daemon, "Cluster.*.dll"), .. Directory.GetFiles(workload, "*.dll")];
         foreach (string library in current.Where(IsLibrary))
         {

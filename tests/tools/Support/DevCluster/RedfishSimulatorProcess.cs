@@ -5,7 +5,7 @@ using System.Net;
 namespace Cluster.Tests.DevCluster;
 
 /// <summary>Our Redfish simulator as a process.</summary>
-public sealed class RedfishSimulatorProcess : IAsyncDisposable
+public sealed class RedfishSimulatorProcess : ITlsBmcProcess
 {
     private const string Ready = "ready ";
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Cluster.Tests.DevCluster;
 
 namespace Cluster.Tests.Support.Network;
 
@@ -7,7 +8,7 @@ namespace Cluster.Tests.Support.Network;
 /// network for the BMCs that is never cut. Nothing of the machine's own network is touched. Cuts are made at the bridges, as a switch or a cable would
 /// make them: a sender notices a pulled cable and nothing else.
 /// </summary>
-public sealed class NamespaceNetwork : IDisposable
+public sealed class NamespaceNetwork : INodeNetwork, IDisposable
 {
     private const int Management = 9;
     private const int FirstBmcHost = 100;
@@ -73,6 +74,14 @@ public sealed class NamespaceNetwork : IDisposable
 
     /// <summary>The address of a node's BMC.</summary>
     public static string BmcAddress(int node) => Address(FirstBmcHost + node, Management);
+
+    string INodeNetwork.NamespaceOf(int node) => Node(node).Path;
+
+    IReadOnlyList<string> INodeNetwork.AddressesOf(int node) => [.. Enumerable.Range(0, Networks).Select(each => Address(node, each))];
+
+    string INodeNetwork.BmcAddressOf(int node) => BmcAddress(node);
+
+    T INodeNetwork.AmongBmcs<T>(Func<T> act) => Bmcs.Enter(act);
 
     /// <summary>Puts these cuts in the place of the present ones.</summary>
     public void Apply(LinkCuts cuts)
