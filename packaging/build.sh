@@ -7,8 +7,8 @@ usage() {
   cat <<'TEXT'
 usage: ./cluster package [--out DIR]
 
-  Builds clusterd_VERSION_amd64.deb with clusterd, lockd and clusterctl, and clusterd-plugins_VERSION_amd64.deb, which only nodes with fencing plug-ins of
-  others need. Writes their paths. DIR is artifacts/ if left out.
+  Builds clusterd_VERSION_amd64.deb with clusterd, lockd and clusterctl, and clusterd-plugins_VERSION_amd64.deb, which only
+  nodes with third-party fencing plug-ins need. Prints their paths. DIR defaults to artifacts/.
 TEXT
 }
 
@@ -20,7 +20,7 @@ while [ $# -gt 0 ]; do
       out=$2
       shift 2 ;;
     -h | --help | '-?') usage; exit 0 ;;
-    *) echo "cluster: package does not know '$1'" >&2; usage >&2; exit 2 ;;
+    *) echo "cluster: package has no option '$1'" >&2; usage >&2; exit 2 ;;
   esac
 done
 command -v dpkg-deb >/dev/null || { echo "cluster: dpkg-deb is needed to build a Debian package; install dpkg" >&2; exit 1; }
@@ -32,6 +32,9 @@ plugins=$work/clusterd-plugins
 docs=$tree/usr/share/doc/clusterd
 
 version=$(dotnet msbuild api/Server/Cluster.Api.Server.csproj -getProperty:Version)
+# The date in the changelog and the man pages.
+SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
+export SOURCE_DATE_EPOCH
 packaging/programs.sh "$tree/usr/lib/clusterd" lockd clusterctl clusterd
 packaging/programs.sh "$plugins/usr/lib/clusterd" clusterd-plugins
 
@@ -45,25 +48,39 @@ cp packaging/systemd/clusterd.tmpfiles.conf "$tree/usr/lib/tmpfiles.d/clusterd.c
 cp packaging/lockd.env "$tree/etc/cluster/"
 packaging/docs.sh "$docs"
 cp helm/cluster/files/{alerts.yaml,dashboard.json} "$docs/examples/"
-cp LICENSE "$docs/copyright"
-cp packaging/THIRD-PARTY-NOTICES "$docs/"
 cp api/Server/clusterd.example.yaml "$docs/examples/clusterd.yaml"
-mkdir -p "$plugins/usr/share/doc/clusterd-plugins"
-cp LICENSE "$plugins/usr/share/doc/clusterd-plugins/copyright"
-cp packaging/THIRD-PARTY-NOTICES "$plugins/usr/share/doc/clusterd-plugins/"
+packaging/man.sh "$tree/usr/lib/clusterd" "$tree/usr/share" "$version"
+
+# describe NAME TREE: adds what Debian's policy asks of every package.
+describe() {
+  local doc=$2/usr/share/doc/$1
+  install -D -t "$doc" -m 644 packaging/debian/copyright packaging/THIRD-PARTY-NOTICES
+  install -D -m 644 "packaging/debian/$1.lintian-overrides" "$2/usr/share/lintian/overrides/$1"
+  gzip -9n >"$doc/changelog.gz" <<TEXT
+clusterd ($version) unstable; urgency=medium
+
+  * The changes are listed in /usr/share/doc/clusterd/changelog.md.
+
+ -- $(sed -n 's/^Maintainer: //p' "packaging/debian/$1/control")  $(date -u -R -d "@$SOURCE_DATE_EPOCH")
+TEXT
+}
 
 # package NAME TREE: makes a package of a folder.
 package() {
+  describe "$1" "$2"
   # The builder's umask says nothing about the machines on which it is installed.
   chmod -R u=rwX,go=rX "$2"
   [ -d "$2/etc/cluster" ] && chmod 750 "$2/etc/cluster"
   mkdir "$2/DEBIAN"
   cp "packaging/debian/$1"/* "$2/DEBIAN/"
   sed -i -e "s/@VERSION@/$version/" -e "s/@SIZE@/$(du -sk "$2" | cut -f1)/" "$2/DEBIAN/control"
-  chmod 755 "$2/DEBIAN"/*
+  chmod 755 "$2/DEBIAN" "$2/DEBIAN"/*
   chmod 644 "$2/DEBIAN/control"
   [ -e "$2/DEBIAN/conffiles" ] && chmod 644 "$2/DEBIAN/conffiles"
-  dpkg-deb -Zzstd --root-owner-group --build "$2" "$out/$1_${version}_amd64.deb" >/dev/null
+  (cd "$2" && find usr -type f -print0 | LC_ALL=C sort -z | xargs -0 md5sum) >"$2/DEBIAN/md5sums"
+  chmod 644 "$2/DEBIAN/md5sums"
+  # Debian's archive tools reject zstd. A higher level takes minutes and saves little.
+  dpkg-deb -Zxz -z2 --root-owner-group --build "$2" "$out/$1_${version}_amd64.deb" >/dev/null
   echo "$out/$1_${version}_amd64.deb"
 }
 

@@ -6,7 +6,9 @@ mkdir -p "$1"
 out=$(realpath "$1")
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
-tar -C docs --exclude=bin --exclude=obj -cf - . | tar -C "$out" --no-same-owner -xf -
+# Only the manual's kinds of file: nothing that a build or an editor left, and no project file, which needs the checkout.
+(cd docs && find . \( -name bin -o -name obj -o -name '.?*' \) -prune -o -type f -regextype posix-extended \
+  -regex '.*\.(md|png|svg|json|yaml|cs)' -exec cp --parents -t "$out" {} +)
 
 # The source tree is not installed, so a link that leaves docs/ keeps only its text.
 sed -i -E 's|\[([^]]*)\]\(\.\./[^)]*\)|\1|g' "$out"/*.md

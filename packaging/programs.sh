@@ -37,6 +37,6 @@ for name in "$@"; do
     clusterctl) ship clusterctl api/Cli/Cluster.Api.Cli.csproj -p:PublishAot=true ;;
     lockd) ship lockd dlm-adapter/UserSpace/Server/Cluster.Locks.UserSpace.Server.csproj -p:PublishAot=true ;;
     clusterd-plugins) ship clusterd-plugins fencing-agents/PlugInHost/Cluster.Fencing.PlugInHost.csproj --self-contained -p:PublishSingleFile=true ;;
-    *) echo "cluster: no program is called '$name': choose from clusterd, lockd, clusterctl, clusterd-plugins" >&2; exit 2 ;;
+    *) echo "cluster: unknown program '$name'; choose from clusterd, lockd, clusterctl, clusterd-plugins" >&2; exit 2 ;;
   esac
 done

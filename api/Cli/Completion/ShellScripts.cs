@@ -24,6 +24,7 @@ internal static class ShellScripts
         """;
 
     private const string Zsh = """
+        #compdef clusterctl
         # zsh completion for clusterctl. Load it after compinit with: source <(clusterctl completion zsh)
         _clusterctl() {
             local typed=" ${(j: :)words[2,CURRENT-1]} $PREFIX"
@@ -37,7 +38,12 @@ internal static class ShellScripts
                 _files
             fi
         }
-        compdef _clusterctl clusterctl
+        # As a file in fpath, this script is itself the function, and its first call has to complete too.
+        if [[ "${funcstack[1]}" == _clusterctl ]]; then
+            _clusterctl "$@"
+        else
+            compdef _clusterctl clusterctl
+        fi
 
         """;
 

@@ -1,0 +1,71 @@
+using System.Text.RegularExpressions;
+using Cluster.Manual.Tests;
+using Cluster.Tests.Support;
+
+namespace Cluster.Packaging.Tests;
+
+/// <summary>What the packages hold, and what they must not.</summary>
+[Tier(Tier.Full)]
+public sealed partial class ContentTests(BuiltPackages packages)
+{
+    [Fact]
+    public async Task Lintian_reports_no_error_and_only_the_runtimes_zlib_is_overridden()
+    {
+        Assert.SkipUnless(Programs.Installed("lintian"), Programs.Missing("lintian"));
+        (string package, string plugIns, _) = await packages.GetAsync();
+
+        ProcessResult lintian = await ProcessRunner.RunAsync(
+            "lintian", ["--no-cfg", "--fail-on", "error", package, plugIns], TimeSpan.FromMinutes(10));
+
+        Assert.True(lintian.ExitCode == 0, lintian.Output + lintian.Error);
+        string[] overridden =
+        [
+            .. Directory.GetFiles(BuiltPackages.Source("packaging/debian"), "*.lintian-overrides")
+                .SelectMany(File.ReadLines).Where(line => !line.StartsWith('#')),
+        ];
+        Assert.All(overridden, line => Assert.Contains(": embedded-library zlib ", line, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task There_is_no_build_litter_and_no_dead_link()
+    {
+        using UnpackedPackage root = await UnpackedPackage.OfAsync((await packages.GetAsync()).Programs);
+
+        Assert.DoesNotContain(root.Entries, entry => Litter().IsMatch(entry));
+        Assert.Equal(
+            ["clusterctl", "clusterd", "lockd"],
+            Directory.GetFileSystemEntries(root["usr/lib/clusterd"]).Select(Path.GetFileName).Order(StringComparer.Ordinal));
+        Assert.Equal("", await ThrowAwayRoot.RunAsync("find", [root.Root, "-xtype", "l", "-o", "-empty"]));
+
+        string manual = root["usr/share/doc/clusterd"];
+        string[] pages = Directory.GetFiles(manual, "*.md", SearchOption.AllDirectories);
+        Assert.Contains(Path.Combine(manual, "operating/demo.md"), pages);
+        Assert.Empty(PageLinks.Broken(manual, pages));
+    }
+
+    [Theory]
+    [InlineData("usr/bin/clusterctl", "sta", "status")]
+    [InlineData("usr/sbin/clusterd", "--con", "--config")]
+    [InlineData("usr/sbin/lockd", "--spa", "--space")]
+    public async Task Each_program_has_completions(string program, string typed, string expected)
+    {
+        using UnpackedPackage root = await UnpackedPackage.OfAsync((await packages.GetAsync()).Programs);
+        string name = Path.GetFileName(program);
+
+        string bash = $$"""
+            source {{root[$"usr/share/bash-completion/completions/{name}"]}}
+            COMP_WORDS=({{name}} {{typed}}) COMP_CWORD=1 COMP_LINE='{{name}} {{typed}}'
+            COMP_POINT=${#COMP_LINE}
+            _{{name}} {{root[program]}}
+            complete -p {{name}} >/dev/null && echo "${COMPREPLY[@]}"
+            """;
+        Assert.Equal(expected, (await ThrowAwayRoot.RunAsync("bash", ["--norc", "-c", bash])).Trim());
+        Assert.Equal($"#compdef {name}", File.ReadLines(root[$"usr/share/zsh/vendor-completions/_{name}"]).First());
+        Assert.Contains(
+            File.ReadLines(root[$"usr/share/fish/vendor_completions.d/{name}.fish"]),
+            line => line.StartsWith($"complete -c {name} ", StringComparison.Ordinal));
+    }
+
+    [GeneratedRegex(@"^usr/share/.*/(bin|obj)$|(^|/)\.|(~|\.(dll|pdb|dbg|cache|csproj|props|targets|orig|new|deps\.json))$")]
+    private static partial Regex Litter();
+}

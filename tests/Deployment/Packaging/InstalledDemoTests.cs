@@ -1,0 +1,48 @@
+using System.Runtime.InteropServices;
+using System.Text.Json;
+using Cluster.Tests.DevCluster;
+using Cluster.Tests.Support;
+
+namespace Cluster.Packaging.Tests;
+
+/// <summary>The demo for a user who has the package and nothing else: no checkout, no .NET, no root.</summary>
+[Tier(Tier.Full)]
+public sealed class InstalledDemoTests(BuiltPackages packages)
+{
+    /// <summary>Only the built-in simulator can lie, so the second case needs no ipmi_sim even where that is installed.</summary>
+    [Theory]
+    [InlineData("--stop", "follower")]
+    [InlineData("--break", "bmc-lies")]
+    public async Task It_fences_a_node_and_leaves_nothing_behind(string option, string value)
+    {
+        Assert.SkipUnless(Programs.Installed("ip", "pgrep"), Programs.Missing("ip", "pgrep"));
+        using UnpackedPackage root = await UnpackedPackage.OfAsync((await packages.GetAsync()).Programs);
+        using TemporaryFolder home = new();
+        string dotnet = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../.."));
+
+        ProcessResult demo = await ProcessRunner.RunAsync(
+            BuiltPackages.Source("tests/Deployment/Packaging/stranger.sh"),
+            [home.Path, RepositoryLayout.Root, dotnet, "--", root["usr/bin/clusterctl"], "demo", option, value, "--json"],
+            TimeSpan.FromMinutes(5));
+
+        Assert.True(demo.ExitCode == 0, demo.Error);
+        JsonElement report = JsonElement.Parse(demo.Output);
+        Assert.True(report.GetProperty("ok").GetBoolean());
+        Assert.Equal("observed-off", report.GetProperty("evidence").GetString());
+        Assert.True(report.GetProperty("operations").GetProperty("inProcess").GetInt64() > 0);
+        Assert.True(report.GetProperty("operations").GetProperty("userSpace").GetInt64() > 0);
+        Assert.Empty(Directory.GetFileSystemEntries(home.Path));
+    }
+
+    [Fact]
+    public async Task It_names_a_program_that_is_missing()
+    {
+        using UnpackedPackage root = await UnpackedPackage.OfAsync((await packages.GetAsync()).Programs);
+        File.Delete(root["usr/lib/clusterd/lockd"]);
+
+        ProcessResult demo = await ProcessRunner.RunAsync(root["usr/bin/clusterctl"], ["demo"], Eventually.Deadline);
+
+        Assert.Equal(1, demo.ExitCode);
+        Assert.Contains("usr/lib/clusterd/lockd is missing; install the package clusterd", demo.Error, StringComparison.Ordinal);
+    }
+}
