@@ -5,6 +5,7 @@ using Cluster.Api.Server.Hooks;
 using Cluster.Api.Server.Hosting.Memory;
 using Cluster.Api.Server.Http;
 using Cluster.Api.Server.Joining;
+using Cluster.Api.Server.Journal;
 using Cluster.Api.Server.Telemetry;
 using Cluster.Consensus;
 using Cluster.Fencing;
@@ -30,6 +31,7 @@ internal sealed partial class Daemon
         CancellationToken hurry)
     {
         ILogger log = loggers.CreateLogger<Daemon>();
+        Task journal = new ClusterJournal(runtime, _configuration.Timing, loggers.CreateLogger<ClusterJournal>()).RunAsync();
         using var following = CancellationTokenSource.CreateLinkedTokenSource(hurry);
         Task names = _levels.FollowAsync(runtime, following.Token);
         var leaving = new LeaveOrder();
@@ -68,6 +70,7 @@ internal sealed partial class Daemon
         bool left = await runtime.StopAsync(hurry).ConfigureAwait(false);
         guard?.Stop(inOrder: left);
         await app.StopAsync(hurry).ConfigureAwait(false);
+        await journal.ConfigureAwait(false);
         await runtime.Completion.ConfigureAwait(false);
         await following.CancelAsync().ConfigureAwait(false);
         await names.ConfigureAwait(false);

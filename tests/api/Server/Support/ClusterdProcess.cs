@@ -1,6 +1,6 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
-using System.Text;
 
 namespace Cluster.Api.Server.Tests.Support;
 
@@ -8,6 +8,7 @@ namespace Cluster.Api.Server.Tests.Support;
 internal sealed partial class ClusterdProcess : IDisposable
 {
     private readonly Process _process;
+    private readonly ConcurrentQueue<string> _lines = [];
     private readonly Task<string> _error;
     private volatile bool _isLogUnread;
 
@@ -48,6 +49,9 @@ internal sealed partial class ClusterdProcess : IDisposable
     public int Id => _process.Id;
 
     public bool HasEnded => _process.HasExited;
+
+    /// <summary>What it has written to standard error so far.</summary>
+    public string Log => string.Concat(_lines);
 
     /// <summary>While true, nobody takes what it writes to standard error, as when the journal hangs.</summary>
     public bool IsLogUnread
@@ -91,17 +95,16 @@ internal sealed partial class ClusterdProcess : IDisposable
     private async Task<string> ReadLogAsync()
     {
         StreamReader error = _process.StandardError;
-        StringBuilder log = new();
         while (await error.ReadLineAsync() is { } line)
         {
-            log.AppendLine(line);
+            _lines.Enqueue(line + "\n");
             while (IsLogUnread)
             {
                 await Task.Delay(20);
             }
         }
 
-        return log.ToString();
+        return Log;
     }
 
     [LibraryImport("libc", EntryPoint = "kill")]
