@@ -117,6 +117,7 @@ internal static class ApiHost
         app.UseMiddleware<ProblemMiddleware>();
         app.UseMiddleware<HostGuard>();
         app.UseRouting();
+        app.UseMiddleware<RouteGuard>();
         app.UseMiddleware<AccessGuard>();
         app.UseMiddleware<DryRun>();
         app.UseMiddleware<ReadConsistency>();

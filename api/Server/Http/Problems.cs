@@ -102,7 +102,8 @@ internal static class Problems
 
     public static ProblemException UnsupportedMediaType(string? contentType) => new(
         ProblemKinds.UnsupportedMediaType,
-        $"The body was sent as '{Shown(contentType ?? "(nothing)")}', but only application/json is read. Set Content-Type: application/json.");
+        $"The request has {(string.IsNullOrEmpty(contentType) ? "no Content-Type" : $"the Content-Type '{Shown(contentType)}'")}, but this route takes a JSON body. "
+        + "Send it as application/json (curl: -H 'Content-Type: application/json').");
 
     public static ProblemException UnknownHost(string host) => new(
         ProblemKinds.UnknownHost,
@@ -201,7 +202,6 @@ internal static class Problems
         405 => new ProblemException(
             ProblemKinds.MethodNotAllowed, $"{Shown(method)} was asked of '{Shown(path)}', which does not have it. Use a method that the Allow header names."),
         413 => BodyTooLarge(),
-        415 => UnsupportedMediaType(null),
         < 500 => new ProblemException(ProblemKinds.BadRequest with { Status = status }, "The request is not well-formed. Correct it."),
         _ => new ProblemException(ProblemKinds.Internal with { Status = status }, "The daemon could not answer. Its log says why."),
     };
