@@ -57,6 +57,11 @@ internal static class OpenApiDescription
                 schema.Required?.Remove(property.Name);
             }
 
+            foreach (string field in RequiredInputs.FieldsOf(context.JsonTypeInfo.Type))
+            {
+                (schema.Required ??= new HashSet<string>()).Add(field);
+            }
+
             return Task.CompletedTask;
         });
         options.AddOperationTransformer((operation, context, _) =>
@@ -112,6 +117,7 @@ internal static class OpenApiDescription
         foreach (OpenApiParameter parameter in operation.Parameters.OfType<OpenApiParameter>())
         {
             parameter.Schema = ParameterSchemas.Of(operation.OperationId ?? "", parameter.Name ?? "") ?? parameter.Schema;
+            parameter.Required |= RequiredInputs.IsRequired(operation.OperationId, parameter.Name);
         }
     }
 
