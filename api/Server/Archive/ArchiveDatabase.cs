@@ -28,7 +28,11 @@ public sealed class ArchiveDatabase : IAsyncDisposable
         var text = new NpgsqlConnectionStringBuilder(options.Connection)
         {
             ApplicationName = $"clusterd {options.Node}",
-            SearchPath = options.Schema,
+
+            // Nothing is kept in the session, which a pooler may change after each transaction. PgBouncer also refuses a search path at start-up.
+            SearchPath = null,
+            MaxAutoPrepare = 0,
+            NoResetOnClose = true,
             Timeout = ConnectWithinSeconds,
             CommandTimeout = (int)Math.Ceiling((options.Patience + s_grace).TotalSeconds),
             CancellationTimeout = CancelWithinMs,
@@ -73,7 +77,7 @@ public sealed class ArchiveDatabase : IAsyncDisposable
         {
             await using NpgsqlConnection connection = await _source.OpenConnectionAsync(limit.Token).ConfigureAwait(false);
             await using NpgsqlTransaction transaction = await connection.BeginTransactionAsync(level, limit.Token).ConfigureAwait(false);
-            await LimitAsync(connection, limit.Token).ConfigureAwait(false);
+            await ConfigureAsync(connection, limit.Token).ConfigureAwait(false);
             T result = await work(connection, limit.Token).ConfigureAwait(false);
             await transaction.CommitAsync(limit.Token).ConfigureAwait(false);
             return result;
@@ -85,13 +89,15 @@ public sealed class ArchiveDatabase : IAsyncDisposable
     }
 
     /// <summary>
+    /// Sets the schema and the time limits, for this transaction only.
     /// The server ends what takes too long by itself: also the transaction of a writer that was stopped in the middle, which would hold up the next one for ever.
     /// </summary>
-    private async Task LimitAsync(NpgsqlConnection connection, CancellationToken cancellation)
+    private async Task ConfigureAsync(NpgsqlConnection connection, CancellationToken cancellation)
     {
         long patienceMs = (long)Options.Patience.TotalMilliseconds;
         await using var command = new NpgsqlCommand(
-            $"set local statement_timeout = {patienceMs}; set local lock_timeout = {patienceMs / 2}; set local idle_in_transaction_session_timeout = {patienceMs}",
+            $"set local search_path = \"{Options.Schema}\"; "
+            + $"set local statement_timeout = {patienceMs}; set local lock_timeout = {patienceMs / 2}; set local idle_in_transaction_session_timeout = {patienceMs}",
             connection);
         await command.ExecuteNonQueryAsync(cancellation).ConfigureAwait(false);
     }
