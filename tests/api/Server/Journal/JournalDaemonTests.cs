@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Cluster.Api.Server.Hosting;
 using Cluster.Api.Server.Tests.Support;
 using Cluster.Client;
 
@@ -12,7 +13,8 @@ public sealed partial class JournalDaemonTests
     [Fact]
     public async Task Every_node_logs_each_step_once_and_a_restarted_one_repeats_no_history()
     {
-        await using var nodes = new ProcessNodes(3) { LogLevel = "information", Extra = "timing: wan" };
+        Dictionary<string, string> boot = new() { [Daemon.BootIdVariable] = "first" };
+        await using var nodes = new ProcessNodes(3) { LogLevel = "information", Extra = "timing: wan", Environment = boot };
         await nodes.StartAsync(0, 1, 2);
         int victim = ProcessNodes.Leader(await nodes.AllUpAsync(0));
         (int holder, int third) = ((victim + 1) % 3, (victim + 2) % 3);
@@ -26,6 +28,7 @@ public sealed partial class JournalDaemonTests
         // The leader fails, so the survivors go through an election too.
         nodes[victim].Crash();
         await LoggedAsync(nodes[holder], "generation 3");
+        boot[Daemon.BootIdVariable] = "second";
         await nodes.StartAsync(victim);
         await LoggedAsync(nodes[victim], "Quorum reached");
         await nodes.AllUpAsync(holder);
@@ -40,7 +43,7 @@ public sealed partial class JournalDaemonTests
             $"5772 Lock space disks is running: generation #, members on {h}, {v}",
             $"5751 Node {v} is down: silent for # ms, no other member reaches it",
             $"5771 Lock space disks stopped: waiting for {v} to be fenced",
-            $"5752 Node {v} is fenced: evidence observed-off, device switch (operation #)",
+            $"5752 Node {v} is fenced: evidence fabric-cut, device switch (operation #)",
             $"5772 Lock space disks is running: generation #, members on {h}",
             $"5753 Node {v} rejoined the cluster as incarnation #",
             $"5755 Node {t} left the cluster gracefully",

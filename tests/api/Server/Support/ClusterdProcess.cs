@@ -8,8 +8,8 @@ namespace Cluster.Api.Server.Tests.Support;
 internal sealed partial class ClusterdProcess : IDisposable
 {
     private readonly Process _process;
-    private readonly ConcurrentQueue<string> _lines = [];
     private readonly Task<string> _error;
+    private readonly ConcurrentQueue<string> _lines = new();
     private volatile bool _isLogUnread;
 
     private ClusterdProcess(Process process)
@@ -48,10 +48,10 @@ internal sealed partial class ClusterdProcess : IDisposable
 
     public int Id => _process.Id;
 
-    public bool HasEnded => _process.HasExited;
-
     /// <summary>What it has written to standard error so far.</summary>
-    public string Log => string.Concat(_lines);
+    public string Log => string.Concat(_lines.Select(line => line + "\n"));
+
+    public bool HasEnded => _process.HasExited;
 
     /// <summary>While true, nobody takes what it writes to standard error, as when the journal hangs.</summary>
     public bool IsLogUnread
@@ -97,7 +97,7 @@ internal sealed partial class ClusterdProcess : IDisposable
         StreamReader error = _process.StandardError;
         while (await error.ReadLineAsync() is { } line)
         {
-            _lines.Enqueue(line + "\n");
+            _lines.Enqueue(line);
             while (IsLogUnread)
             {
                 await Task.Delay(20);
