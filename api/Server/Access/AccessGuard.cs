@@ -48,7 +48,7 @@ internal sealed class AccessGuard(RequestDelegate next, CallerReader callers, Ap
     /// <param name="caller">Who sent it; without a role for what is open to everybody, which has a door of its own.</param>
     private async Task WriteDownAsync(HttpContext context, Caller caller)
     {
-        string outcome = "it was not answered";
+        string outcome = "no response was sent";
         try
         {
             await next(context).ConfigureAwait(false);
@@ -73,7 +73,7 @@ internal sealed class AccessGuard(RequestDelegate next, CallerReader callers, Ap
             }
             else
             {
-                audit.Done(context.Request, caller, $"{(writer.Deed is { } deed ? $"{deed}: " : "")}{outcome}{(writer.IsDry ? ", a dry run: nothing was changed" : "")}");
+                audit.Done(context.Request, caller, $"{(writer.Deed is { } deed ? $"{deed}: " : "")}{outcome}{(writer.IsDry ? ", dry run: nothing was changed" : "")}");
             }
         }
     }

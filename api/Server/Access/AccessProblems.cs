@@ -10,13 +10,13 @@ internal static class AccessProblems
     public static ProblemException NotAuthenticated(string detail) => new(ProblemKinds.NotAuthenticated, detail);
 
     public static ProblemException TokenNeeded(HttpRequest request, ApiRole needed) => NotAuthenticated(
-        $"{What(request)} takes the role {Word(needed)}, and nothing says who asks. Send an access token ('Authorization: Bearer ID.SECRET'), or use the Unix socket of the daemon. "
+        $"{What(request)} requires the role {Word(needed)}, but the request is not authenticated. Send an access token ('Authorization: Bearer ID.SECRET'), or use the daemon's Unix socket. "
         + "An admin issues tokens: clusterctl token issue --role.");
 
     public static ProblemException Forbidden(HttpRequest request, Caller caller, ApiRole needed) => new(
         ProblemKinds.Forbidden,
-        $"{What(request)} takes the role {Word(needed)}, and {caller.Name} has the role {(caller.Role is { } role ? Word(role) : "of nobody")}. Nothing was done. "
-            + "Ask somebody who has it, or an admin for another token.");
+        $"{What(request)} requires the role {Word(needed)}, but {caller.Name} has {(caller.Role is { } role ? $"the role {Word(role)}" : "no role")}. Nothing was done. "
+            + "Ask an admin for a token with that role.");
 
     /// <summary>Either of the two above.</summary>
     public static ProblemException Denied(HttpRequest request, Caller caller, ApiRole needed) =>
@@ -24,7 +24,7 @@ internal static class AccessProblems
 
     public static ProblemException TooManyTries(TimeSpan pause) => new(
         ProblemKinds.TooManyTries,
-        "Many tokens that are not good were shown at the same time, and so was this one. Wait, and see that it is the right one.")
+        "This token is invalid, and too many invalid tokens arrived at once. Check the token, then retry later.")
     {
         RetryAfterSeconds = (int)Math.Ceiling(pause.TotalSeconds),
     };

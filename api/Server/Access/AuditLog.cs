@@ -73,15 +73,15 @@ internal sealed partial class AuditLog(ILogger<AuditLog> log, ApiLimits limits, 
     [LoggerMessage(5801, LogLevel.Information, "{Method} {Path} by {Caller}: {Outcome}")]
     private static partial void LogDone(ILogger log, string method, string path, Caller caller, string outcome);
 
-    [LoggerMessage(5802, LogLevel.Warning, "Denied: {Method} {Path} by {Caller}, which takes the role {Needed}")]
+    [LoggerMessage(5802, LogLevel.Warning, "Denied: {Method} {Path} by {Caller}: requires the role {Needed}")]
     private static partial void LogDenied(ILogger log, string method, string path, Caller caller, ApiRole needed);
 
     [LoggerMessage(5803, LogLevel.Warning, "Denied: {Method} {Path} from {Address}: {Why}")]
     private static partial void LogRefused(ILogger log, string method, string path, string address, string why);
 
-    [LoggerMessage(5804, LogLevel.Warning, "More than {Limit} requests were denied within a minute; for the rest of it they are only counted")]
+    [LoggerMessage(5804, LogLevel.Warning, "More than {Limit} requests were denied within a minute; further denials in this minute are only counted")]
     private static partial void LogFlood(ILogger log, int limit);
 
-    [LoggerMessage(5805, LogLevel.Warning, "{Count} requests that were denied have no line of their own")]
+    [LoggerMessage(5805, LogLevel.Warning, "{Count} denied requests were not logged individually")]
     private static partial void LogLeftOut(ILogger log, long count);
 }

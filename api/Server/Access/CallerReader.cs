@@ -102,12 +102,12 @@ internal sealed class CallerReader(ICluster cluster, ApiConfiguration api, Clien
         SecretToken? token = shown.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase) ? SecretToken.TryParse(shown[Bearer.Length..]) : null;
         if (token is null)
         {
-            throw AccessProblems.NotAuthenticated("The Authorization header is not 'Bearer ID.SECRET'. Send an access token as 'clusterctl token issue --role' showed it.");
+            throw AccessProblems.NotAuthenticated("The Authorization header is not 'Bearer ID.SECRET'. Send the access token exactly as 'clusterctl token issue --role' printed it.");
         }
 
         if (KnownToken.Find(await cluster.ReadTokensAsync(cancellation).ConfigureAwait(false), token) is not { } known)
         {
-            throw AccessProblems.NotAuthenticated("The token is not one of this cluster's, or its secret is wrong. Ask an admin for a new one: clusterctl token issue --role.");
+            throw AccessProblems.NotAuthenticated("The token is unknown to this cluster, or its secret is wrong. Ask an admin for a new one: clusterctl token issue --role.");
         }
 
         return (known.Role, known.State(DateTimeOffset.UtcNow)) switch

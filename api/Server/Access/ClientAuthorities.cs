@@ -27,7 +27,7 @@ internal sealed partial class ClientAuthorities
         }
         catch (CertificateException error)
         {
-            throw new ConfigurationException($"api.tls.clients: {file} can't be used: {error.Message.TrimEnd('.')}. Name the cluster's ca.crt.");
+            throw new ConfigurationException($"api.tls.clients: {file} can't be used: {error.Message.TrimEnd('.')}. Set it to the cluster's ca.crt.");
         }
     }
 
@@ -58,9 +58,9 @@ internal sealed partial class ClientAuthorities
     {
         X509Certificate2Collection authorities = [];
         authorities.ImportFromPem(pem);
-        return authorities.Count > 0 ? authorities : throw new CertificateException("it holds no certificate in PEM");
+        return authorities.Count > 0 ? authorities : throw new CertificateException("it contains no PEM certificate");
     }
 
-    [LoggerMessage(5822, LogLevel.Warning, "Users' certificates are judged by the CAs known before: {Trouble}")]
+    [LoggerMessage(5822, LogLevel.Warning, "The changed CA file can't be used; client certificates are verified with the previous CAs: {Trouble}")]
     private static partial void LogUnusable(ILogger logger, string trouble);
 }

@@ -16,14 +16,14 @@ public sealed class ArchiveException(ArchiveFault fault, string message, Excepti
     internal static ArchiveException Of(Exception error) => error switch
     {
         PostgresException { SqlState: PostgresErrorCodes.InvalidPassword or PostgresErrorCodes.InvalidAuthorizationSpecification } refused =>
-            new(ArchiveFault.Unavailable, $"PostgreSQL does not let the daemon in ({refused.MessageText}); see archive.password and pg_hba.conf", error),
+            new(ArchiveFault.Unavailable, $"PostgreSQL rejected the login ({refused.MessageText}); see archive.password and pg_hba.conf", error),
         PostgresException { SqlState: PostgresErrorCodes.DiskFull } full =>
-            new(ArchiveFault.Unavailable, $"the disk of PostgreSQL is full ({full.MessageText}); make room there, and archiving goes on by itself", error),
+            new(ArchiveFault.Unavailable, $"the disk of PostgreSQL is full ({full.MessageText}); free some space, and archiving resumes automatically", error),
         PostgresException { SqlState: PostgresErrorCodes.InsufficientPrivilege } denied =>
-            new(ArchiveFault.Unavailable, $"PostgreSQL does not allow it ({denied.MessageText}); the daemon's user must own the schema, or may create it", error),
+            new(ArchiveFault.Unavailable, $"PostgreSQL denied access ({denied.MessageText}); the daemon's user must own the schema or be allowed to create it", error),
         PostgresException { SqlState: PostgresErrorCodes.LockNotAvailable or PostgresErrorCodes.QueryCanceled } slow =>
-            new(ArchiveFault.Unavailable, $"PostgreSQL takes too long ({slow.MessageText}); look in pg_stat_activity for who holds a lock", error),
-        PostgresException other => new(ArchiveFault.Unavailable, $"PostgreSQL refuses ({other.SqlState}: {other.MessageText})", error),
+            new(ArchiveFault.Unavailable, $"PostgreSQL takes too long ({slow.MessageText}); check pg_stat_activity for a session that holds a lock", error),
+        PostgresException other => new(ArchiveFault.Unavailable, $"PostgreSQL returned an error ({other.SqlState}: {other.MessageText})", error),
         OperationCanceledException or TimeoutException => new(ArchiveFault.Unavailable, "PostgreSQL does not answer in time", error),
         _ => new(ArchiveFault.Unavailable, $"PostgreSQL can't be reached: {error.GetBaseException().Message}", error),
     };

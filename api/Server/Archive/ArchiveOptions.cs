@@ -49,13 +49,13 @@ public sealed partial record ArchiveOptions
         }
         catch (Exception error) when (error is ArgumentException or FormatException or InvalidCastException or OverflowException)
         {
-            return "is no connection string; write for example 'Host=db.example;Database=cluster;Username=cluster;SSL Mode=VerifyFull'";
+            return "is not a valid connection string; use for example 'Host=db.example;Database=cluster;Username=cluster;SSL Mode=VerifyFull'";
         }
 
-        return parts.Password is not null ? "holds a password; take it out, and name it in archive.password"
-            : parts.SslPassword is not null ? "holds an SSL Password; take it out, and keep the client's key without one, in a file that only the daemon may read"
-            : string.IsNullOrEmpty(parts.Host) ? "names no Host"
-            : string.IsNullOrEmpty(parts.Username) ? "names no Username"
+        return parts.Password is not null ? "contains a password; remove it, and set archive.password instead"
+            : parts.SslPassword is not null ? "contains an SSL Password; remove it, and keep the client key unencrypted in a file that only the daemon may read"
+            : string.IsNullOrEmpty(parts.Host) ? "has no Host"
+            : string.IsNullOrEmpty(parts.Username) ? "has no Username"
             : null;
     }
 

@@ -71,6 +71,6 @@ internal sealed partial class EventFollower(EventHub hub, ICluster cluster, ILog
         }
     }
 
-    [LoggerMessage(5403, LogLevel.Error, "events can't be followed at this moment; trying again")]
+    [LoggerMessage(5403, LogLevel.Error, "Reading events for the event streams failed; retrying")]
     private static partial void LogFailed(ILogger log, Exception error);
 }

@@ -34,7 +34,7 @@ internal static class EventFrame
     /// <summary>The reader is too slow; the stream ends.</summary>
     public static ReadOnlyMemory<byte> Behind(EventPosition sent) => Encode(
         $"event: behind\nid: {sent}\ndata: ",
-        new EventBehind("events came faster than this reader took them: read again from where it stands", sent.ToString()),
+        new EventBehind("the reader was too slow for the events: reconnect from the last position", sent.ToString()),
         ApiJson.Default.EventBehind);
 
     private static ReadOnlyMemory<byte> Encode<T>(string head, T document, JsonTypeInfo<T> type)

@@ -259,9 +259,9 @@ internal sealed partial class EventHub : IAsyncDisposable
         }
     }
 
-    [LoggerMessage(5401, LogLevel.Information, "an event stream was ended at {Position}: its reader is too slow; it can resume there")]
+    [LoggerMessage(5401, LogLevel.Information, "Closed an event stream at {Position}: its reader is too slow; it can resume from there")]
     private static partial void LogBehind(ILogger log, string position);
 
-    [LoggerMessage(5402, LogLevel.Information, "an event stream was cut at {Position}: its reader has not read for {Seconds} s; it can resume there")]
+    [LoggerMessage(5402, LogLevel.Information, "Aborted an event stream at {Position}: its reader has not read for {Seconds} s; it can resume from there")]
     private static partial void LogStalled(ILogger log, string position, double seconds);
 }

@@ -108,9 +108,9 @@ internal sealed partial class FenceFollower(FenceEngine engine, ICluster cluster
         told.UnionWith(now);
     }
 
-    [LoggerMessage(5211, LogLevel.Warning, "a fence device of the cluster can't be used by this node: {Trouble}")]
+    [LoggerMessage(5211, LogLevel.Warning, "This node can't use a cluster-wide fence device: {Trouble}")]
     private static partial void LogTrouble(ILogger log, string trouble);
 
-    [LoggerMessage(5212, LogLevel.Debug, "what this node found of its fencing paths is told later: {Why}")]
+    [LoggerMessage(5212, LogLevel.Debug, "Publishing this node's fence probe results failed and will be retried: {Why}")]
     private static partial void LogLater(ILogger log, string why);
 }

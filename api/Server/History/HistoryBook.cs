@@ -58,7 +58,7 @@ internal sealed class HistoryBook(ICluster cluster, ArchiveDatabase? archive)
         }
         catch (ArchiveException error)
         {
-            throw Problems.ArchiveUnreachable("The archive was to be checked", error.Message);
+            throw Problems.ArchiveUnreachable("Verification was requested", error.Message);
         }
     }
 
@@ -80,7 +80,7 @@ internal sealed class HistoryBook(ICluster cluster, ArchiveDatabase? archive)
         if (trouble is not null && query.Before is { } before && before.Event <= oldest.DroppedThrough)
         {
             // An empty page would look like the beginning of the history.
-            throw Problems.ArchiveUnreachable($"What happened before {before} was asked for, which only the archive knows", trouble);
+            throw Problems.ArchiveUnreachable($"Entries before {before} exist only in the archive", trouble);
         }
 
         (IReadOnlyList<HistoryRecord> entries, HistoryPosition? next) = await _replicated.ReadAsync(query, null, cancellation).ConfigureAwait(false);

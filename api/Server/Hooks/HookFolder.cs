@@ -65,7 +65,7 @@ internal static class HookFolder
 
         if (!Kinds.Contains(kind))
         {
-            complaints.Add($"no kind of event is called '{kind}', so nothing in {folder} is run; name it {string.Join(", ", Kinds)}");
+            complaints.Add($"'{kind}' is not an event kind, so nothing in {folder} is run; use one of {string.Join(", ", Kinds)}");
             return;
         }
 

@@ -214,16 +214,16 @@ internal sealed partial class HookQueue : IAsyncDisposable
     [LoggerMessage(5501, LogLevel.Information, "hook {Hook} for event {Event}: {Line}")]
     private static partial void LogOutput(ILogger log, string hook, string @event, string line);
 
-    [LoggerMessage(5502, LogLevel.Debug, "hook {Hook} was run for event {Event} in {Seconds} s")]
+    [LoggerMessage(5502, LogLevel.Debug, "hook {Hook} ran for event {Event} in {Seconds} s")]
     private static partial void LogRan(ILogger log, string hook, string @event, double seconds);
 
     [LoggerMessage(5503, LogLevel.Warning, "hook {Hook} failed for event {Event} ({Type}): {Detail}; it is not run for this event again")]
     private static partial void LogFailed(ILogger log, string hook, string @event, string type, string detail);
 
-    [LoggerMessage(5506, LogLevel.Information, "hook {Hook} was cut off at event {Event}: the daemon stops; it is given that event again when the daemon is back")]
+    [LoggerMessage(5506, LogLevel.Information, "hook {Hook} was interrupted at event {Event} because the daemon is stopping; it gets that event again after the restart")]
     private static partial void LogCutOff(ILogger log, string hook, string @event);
 
-    [LoggerMessage(5504, LogLevel.Warning, "hook {Hook} was not run for events after {Position} up to {Dropped}: they are not retained any more")]
+    [LoggerMessage(5504, LogLevel.Warning, "hook {Hook} was not run for events after {Position} up to {Dropped}: they are no longer retained")]
     private static partial void LogGap(ILogger log, string hook, string position, string dropped);
 
     [LoggerMessage(5505, LogLevel.Warning, "hook {Hook}: {Trouble}")]

@@ -74,7 +74,7 @@ internal static partial class HookRun
         return ended
             ? (process.ExitCode == 0 ? HookEnd.Ok : HookEnd.Failed, $"exit code {process.ExitCode}")
             : stopping.IsCancellationRequested
-                ? (HookEnd.Interrupted, "the daemon stops")
+                ? (HookEnd.Interrupted, "the daemon is stopping")
                 : (HookEnd.TimedOut, $"it took longer than {options.Timeout.TotalSeconds} s");
     }
 

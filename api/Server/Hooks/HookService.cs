@@ -51,7 +51,7 @@ internal sealed partial class HookService : IAsyncDisposable
             }
             catch (Exception error)
             {
-                LogComplaint(_log, $"the hooks can't be looked at: {error.Message}");
+                LogComplaint(_log, $"the hooks can't be listed: {error.Message}");
             }
 
             await Task.Delay(_options.RescanEvery, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -89,9 +89,9 @@ internal sealed partial class HookService : IAsyncDisposable
     [LoggerMessage(5510, LogLevel.Warning, "{Complaint}")]
     private static partial void LogComplaint(ILogger log, string complaint);
 
-    [LoggerMessage(5511, LogLevel.Information, "hook {Hook} is run from now on")]
+    [LoggerMessage(5511, LogLevel.Information, "hook {Hook} is enabled")]
     private static partial void LogAdded(ILogger log, string hook);
 
-    [LoggerMessage(5512, LogLevel.Information, "hook {Hook} is gone")]
+    [LoggerMessage(5512, LogLevel.Information, "hook {Hook} was removed")]
     private static partial void LogGone(ILogger log, string hook);
 }

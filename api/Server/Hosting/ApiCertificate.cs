@@ -32,7 +32,7 @@ internal sealed partial class ApiCertificate
         catch (CertificateException error)
         {
             throw new ConfigurationException(
-                $"api.tls: {files.Certificate} and {files.Key} can't be used: {error.Message.TrimEnd('.')}. They must be a certificate and its key in PEM, as 'clusterctl pki issue' makes them.");
+                $"api.tls: {files.Certificate} and {files.Key} can't be used: {error.Message.TrimEnd('.')}. They must be a certificate and its key in PEM, as created by 'clusterctl pki issue'.");
         }
     }
 
@@ -74,6 +74,6 @@ internal sealed partial class ApiCertificate
         return SslStreamCertificateContext.Create(own, chain, offline: true);
     }
 
-    [LoggerMessage(5821, LogLevel.Warning, "The API goes on with the certificate it had: {Trouble}")]
+    [LoggerMessage(5821, LogLevel.Warning, "The API keeps its previous certificate: {Trouble}")]
     private static partial void LogUnusable(ILogger logger, string trouble);
 }

@@ -69,7 +69,7 @@ internal sealed partial class Daemon
         (string Key, string? Reference, string Consequence)[] optional =
         [
             ("archive.password", _configuration.Archive?.Password, "the history is not archived until it can be read"),
-            ("telemetry.authorization", _configuration.Telemetry?.Authorization, "nothing is sent to the collector until the daemon is started again"),
+            ("telemetry.authorization", _configuration.Telemetry?.Authorization, "nothing is sent to the collector until the daemon is restarted"),
         ];
         foreach ((string key, string? reference, string consequence) in optional)
         {

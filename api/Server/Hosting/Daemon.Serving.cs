@@ -104,9 +104,9 @@ internal sealed partial class Daemon
     private IReadOnlyList<string> Identities() =>
         _configuration.Identities ?? (string.IsNullOrEmpty(Environment.GetEnvironmentVariable(BootIdVariable)) ? DmiIdentity.Read() : []);
 
-    [LoggerMessage(5301, LogLevel.Information, "the API serves on {Addresses}")]
+    [LoggerMessage(5301, LogLevel.Information, "The API is listening on {Addresses}")]
     private static partial void LogServing(ILogger log, string addresses);
 
-    [LoggerMessage(5304, LogLevel.Information, "asked to stop: leaving the cluster in order; a second signal ends at once")]
+    [LoggerMessage(5304, LogLevel.Information, "Stopping: leaving the cluster gracefully; a second signal exits immediately")]
     private static partial void LogStopping(ILogger log);
 }

@@ -193,18 +193,18 @@ internal sealed partial class Daemon : IAsyncDisposable
     [LoggerMessage(
         5302,
         LogLevel.Warning,
-        "api.allowPlainRemote is set: the API on {Address} is not encrypted; whoever listens on the way learns the tokens and can fence nodes")]
+        "api.allowPlainRemote is set: the API on {Address} is not encrypted; anyone who can read its traffic can steal tokens and fence nodes")]
     private static partial void LogPlainRemote(ILogger log, string address);
 
-    [LoggerMessage(5303, LogLevel.Warning, "no fence device of this file can stop {Node}: when it fails, what it held waits for a human's word, unless a device of the cluster names it")]
+    [LoggerMessage(5303, LogLevel.Warning, "The configuration file has no fence device for {Node}: unless a cluster-wide device covers it, its locks stay blocked after a failure until an operator confirms that it is off")]
     private static partial void LogNoDevice(ILogger log, string node);
 
     [LoggerMessage(
         5305,
         LogLevel.Warning,
-        "the fence device {Device} is for {Target}, which is not among the configured nodes: it counts when a node of that name has joined; correct it if it is a typing error")]
+        "Fence device {Device} targets {Target}, which is not a configured node: it applies once a node of that name joins; check the name for typos")]
     private static partial void LogTargetToCome(ILogger log, string device, string target);
 
-    [LoggerMessage(5306, LogLevel.Warning, "{Key}: {Why} The node runs all the same, but {Consequence}")]
+    [LoggerMessage(5306, LogLevel.Warning, "{Key}: {Why} The node starts anyway, but {Consequence}")]
     private static partial void LogSecretMissing(ILogger log, string key, string why, string consequence);
 }

@@ -58,7 +58,7 @@ internal static class DaemonCommand
             if (!left)
             {
                 await Console.Error.WriteLineAsync(
-                    "clusterd ended without leaving the cluster, which will declare this node down and fence it; the log says why").ConfigureAwait(false);
+                    "clusterd exited without leaving the cluster, which will declare this node down and fence it; see the log for the cause").ConfigureAwait(false);
             }
 
             return left ? 0 : NotLeft;
@@ -70,7 +70,7 @@ internal static class DaemonCommand
         }
         catch (OperationCanceledException)
         {
-            await Console.Error.WriteLineAsync("clusterd ended at once, without leaving the cluster").ConfigureAwait(false);
+            await Console.Error.WriteLineAsync("clusterd exited immediately, without leaving the cluster").ConfigureAwait(false);
             return Failed;
         }
         catch (Exception error) when (IsOrdinary(error))
@@ -80,7 +80,7 @@ internal static class DaemonCommand
         }
         catch (Exception error)
         {
-            await Console.Error.WriteLineAsync($"clusterd ended by a fault of its own, please report it: {error}").ConfigureAwait(false);
+            await Console.Error.WriteLineAsync($"clusterd exited with an internal error, please report it: {error}").ConfigureAwait(false);
             return Failed;
         }
     }

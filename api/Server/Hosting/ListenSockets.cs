@@ -29,11 +29,11 @@ internal sealed class ListenSockets : IDisposable
     /// <exception cref="IOException">One can't be had.</exception>
     public static ListenSockets Open(ApiConfiguration api)
     {
-        Socket tcp = Listen(api.Listen, "Give api.listen an address of this machine and a port that nothing else uses");
+        Socket tcp = Listen(api.Listen, "Set api.listen to an address of this machine and a free port");
         try
         {
             SocketFileAt(api.Socket).Prepare();
-            return new ListenSockets(tcp, Listen(new UnixDomainSocketEndPoint(api.Socket), "Give api.socket another path"));
+            return new ListenSockets(tcp, Listen(new UnixDomainSocketEndPoint(api.Socket), "Set api.socket to another path"));
         }
         catch
         {
@@ -45,9 +45,9 @@ internal sealed class ListenSockets : IDisposable
     /// <summary>The file of the API's Unix socket. A user who may write to it may fence nodes.</summary>
     public static SocketFile SocketFileAt(string path) => new(path)
     {
-        NotASocketError = $"{path} is in the way and is no socket; choose another path or remove it",
+        NotASocketError = $"{path} exists and is not a socket; choose another path or remove it",
         InUseError = $"another process listens on {path}; stop it, or give this node a socket of its own",
-        ProbeError = e => $"{path} is in the way and can't be tried ({e.SocketErrorCode}); choose another path or remove it",
+        ProbeError = e => $"{path} exists and can't be probed ({e.Message}); choose another path or remove it",
     };
 
     /// <summary>The socket for an endpoint of the API; the web server closes it when it ends.</summary>

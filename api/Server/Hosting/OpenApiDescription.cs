@@ -173,7 +173,7 @@ internal static class OpenApiDescription
                         ["type"] = kind.Type,
                         ["title"] = kind.Title,
                         ["status"] = kind.Status,
-                        ["detail"] = "What was asked, what is wrong, and what to do.",
+                        ["detail"] = "The cause and the remedy.",
                     },
                 }),
             },

@@ -113,7 +113,7 @@ internal sealed class ClusterWriter(ICluster cluster, ApiLimits limits)
         }
     }
 
-    private static ProblemException NotNewest(string what) => Problems.NoQuorum(what, "no majority has confirmed in time that this node knows the newest state");
+    private static ProblemException NotNewest(string what) => Problems.NoQuorum(what, "no majority confirmed in time that this node's state is up to date");
 
     /// <summary>From which feature level on builds know this kind of command: older ones must not be made to judge it.</summary>
     private static uint LevelOf(Command command) => Math.Max(
@@ -137,7 +137,7 @@ internal sealed class ClusterWriter(ICluster cluster, ApiLimits limits)
                 throw Problems.NoQuorum(
                     what,
                     quorum.Leader is null
-                        ? "this node sees no leader, so it belongs to no majority"
+                        ? "this node sees no leader, so it has no quorum"
                         : $"this node has lost its lease from {quorum.Leader}");
             }
 

@@ -13,10 +13,10 @@ internal static class DeviceSpecRules
     public static FenceDeviceSpec Checked(FenceDeviceSpec given)
     {
         FenceDeviceSpec spec = Whole(given);
-        RequestBody.Required(spec.Agent, "device.agent", 256, "Name the fencing plug-in; GET /v1/fencing/agents lists them.");
+        RequestBody.Required(spec.Agent, "device.agent", 256, "Specify the fence agent; GET /v1/fencing/agents lists them.");
         if (spec.Targets is null)
         {
-            throw Problems.InvalidBody("'device.targets' is missing. Say which nodes it can fence, e.g. {\"names\":[\"n2\"]}.");
+            throw Problems.InvalidBody("'device.targets' is missing. List the nodes that it can fence, e.g. {\"names\":[\"n2\"]}.");
         }
 
         Within(spec.Level, "level", 1, 9);
@@ -38,14 +38,14 @@ internal static class DeviceSpecRules
             // The value itself is not repeated: somebody may have written a secret where a reference belongs.
             if (value is null || value.Length > LongestText || value.Any(char.IsControl))
             {
-                throw Problems.InvalidBody($"'device.parameters.{Problems.Shown(name)}' is null, longer than {LongestText} characters, or holds control characters. Write plain text on one line.");
+                throw Problems.InvalidBody($"'device.parameters.{Problems.Shown(name)}' is null, longer than {LongestText} characters, or contains control characters. Use plain text on one line.");
             }
         }
 
         if (spec.Plugs.Any(pair => pair.Value is null || pair.Value.Any(plug => plug is null)) || spec.Targets.Names.Any(name => name is null)
             || spec.Targets.Labels.Values.Any(value => value is null))
         {
-            throw Problems.InvalidBody("'device.plugs' or 'device.targets' holds null. Write texts.");
+            throw Problems.InvalidBody("'device.plugs' or 'device.targets' contains null. Use strings.");
         }
 
         return spec;

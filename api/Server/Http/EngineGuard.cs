@@ -26,7 +26,7 @@ internal static class EngineGuard
         if (refusals.Length > 0)
         {
             throw new ProblemException(
-                ProblemKinds.EngineLimit, $"{what} was asked, but was refused: {string.Join(". ", refusals)}. Nothing was done.");
+                ProblemKinds.EngineLimit, $"{what} was refused: {string.Join(". ", refusals)}. Nothing was done.");
         }
     }
 

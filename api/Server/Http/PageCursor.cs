@@ -35,6 +35,6 @@ internal static class PageCursor
             // Told below, like one of another list.
         }
 
-        throw Problems.InvalidParameter($"cursor={Problems.Shown(cursor)} is no place in this list. Write the 'next' of the page before, or leave it out to begin anew.");
+        throw Problems.InvalidParameter($"cursor={Problems.Shown(cursor)} is not a valid cursor for this list. Pass the 'next' of the previous page, or omit it to start over.");
     }
 }

@@ -58,19 +58,19 @@ internal sealed partial class ProblemMiddleware(RequestDelegate next, ILogger<Pr
                     Type = ProblemTypes.Internal,
                     Title = ProblemKinds.Internal.Title,
                     Status = 500,
-                    Detail = $"The daemon could not answer because of a fault of its own. Its log says more under '{trace}'. Please report it.",
+                    Detail = $"The request failed with an internal error. The daemon's log has the details under '{trace}'. Please report it.",
                     Instance = Problems.Shown(context.Request.Path.Value ?? "/"),
                     Trace = trace,
                 });
         }
     }
 
-    [LoggerMessage(5001, LogLevel.Error, "{Method} {Path} failed by a fault of this program; trace {Trace}")]
+    [LoggerMessage(5001, LogLevel.Error, "{Method} {Path} failed with an internal error; trace {Trace}")]
     private static partial void LogFault(ILogger log, string method, PathString path, string trace, Exception error);
 
-    [LoggerMessage(5002, LogLevel.Error, "{Method} {Path} failed when its answer was half way out; the connection is cut")]
+    [LoggerMessage(5002, LogLevel.Error, "{Method} {Path} failed after its response had started; the connection was closed")]
     private static partial void LogCut(ILogger log, string method, PathString path, Exception error);
 
-    [LoggerMessage(5003, LogLevel.Error, "{Method} {Path} was not answered: the node's loop is stuck or too busy")]
+    [LoggerMessage(5003, LogLevel.Error, "{Method} {Path} timed out: the daemon's main loop is stuck or overloaded")]
     private static partial void LogTimeout(ILogger log, string method, PathString path);
 }

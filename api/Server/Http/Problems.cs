@@ -10,23 +10,23 @@ internal static class Problems
 
     public static ProblemException UnknownNode(string name, IEnumerable<NodeDocument> nodes) => new(
         ProblemKinds.UnknownNode,
-        $"Node '{Shown(name)}' was asked for, but none of that name is configured. The nodes are {string.Join(", ", nodes.Select(node => node.Name))}.");
+        $"There is no node '{Shown(name)}'. The nodes are {string.Join(", ", nodes.Select(node => node.Name))}.");
 
     public static ProblemException AnotherLife(NodeDocument node, ulong meant) => new(
         ProblemKinds.Stale,
-        $"Incarnation {meant} of {node.Name} was to be fenced, but its newest one is {node.Incarnation}. Nothing was done. Look at the node, and decide anew.");
+        $"Can't fence incarnation {meant} of {node.Name}: its latest incarnation is {node.Incarnation}. Nothing was done. Check whether the node still needs fencing.");
 
     public static ProblemException UnknownOperation(string id) => new(
         ProblemKinds.UnknownOperation,
-        $"Fence operation '{Shown(id)}' was asked for, but the ledger holds none of that id. GET /v1/fencing/operations lists them.");
+        $"There is no fence operation '{Shown(id)}' in the ledger. GET /v1/fencing/operations lists them.");
 
     public static ProblemException UnknownDevice(string name, IReadOnlyCollection<string> devices) => new(
         ProblemKinds.UnknownDevice,
-        $"Fence device '{Shown(name)}' was asked for, but there is none of that name. The devices are {(devices.Count == 0 ? "none" : string.Join(", ", devices))}.");
+        $"There is no fence device '{Shown(name)}'. {(devices.Count == 0 ? "No devices are configured" : $"The devices are {string.Join(", ", devices)}")}.");
 
     public static ProblemException UnknownAgent(string agent, string why, IEnumerable<string> words) => new(
         ProblemKinds.UnknownAgent,
-        $"Fencing plug-in '{Shown(agent)}' was asked about: {why} The plug-ins of this daemon are {string.Join(", ", words)}; a program of a family is named exec:fence_apc.");
+        $"Can't describe fencing plug-in '{Shown(agent)}': {why} This daemon's plug-ins are {string.Join(", ", words)}; for an external agent use the form exec:fence_apc.");
 
     public static ProblemException InvalidDevice(string name, IReadOnlyList<string> errors) => new(
         ProblemKinds.InvalidDevice,
@@ -34,40 +34,40 @@ internal static class Problems
 
     public static ProblemException DeviceInFile(string name, string node) => new(
         ProblemKinds.DeviceInFile,
-        $"Fence device '{Shown(name)}' was to be removed, but it stands in the configuration file of {node}'s daemon. Nothing was done. Take it out there.");
+        $"Can't remove fence device '{Shown(name)}': it is defined in the configuration file of {node}. Nothing was done. Remove it from that file.");
 
-    public static ProblemException DeviceTrouble(string name, string detail) => new(ProblemKinds.DeviceTrouble, $"Fence device '{Shown(name)}' was asked for its targets: {detail}");
+    public static ProblemException DeviceTrouble(string name, string detail) => new(ProblemKinds.DeviceTrouble, $"Can't list the targets of fence device '{Shown(name)}': {detail}");
 
     public static ProblemException UnknownGroup(string name) => new(
         ProblemKinds.UnknownGroup,
-        $"Group '{Shown(name)}' was asked for, but nobody has ever joined one of that name. GET /v1/groups lists them.");
+        $"There is no group '{Shown(name)}'. GET /v1/groups lists them.");
 
     public static ProblemException UnknownToken(string id) => new(
         ProblemKinds.UnknownToken,
-        $"Join token '{Shown(id)}' was asked for, but there is none of that id. GET /v1/tokens lists them.");
+        $"There is no token '{Shown(id)}'. GET /v1/tokens lists them.");
 
     public static ProblemException NotAdmitted(string detail) => new(ProblemKinds.NotAdmitted, detail);
 
     public static ProblemException WrongNode(NodeDocument node, string answering) => new(
         ProblemKinds.WrongNode,
-        $"{node.Name} was to leave, but {answering} was asked, and a node leaves by its own daemon. Nothing was done. "
-            + (node.ApiUrl is { } url ? $"Ask {node.Name} itself: {url}, or its Unix socket." : $"Ask {node.Name}'s own daemon."));
+        $"The request for {node.Name} to leave went to {answering}, but only a node's own daemon can carry it out. Nothing was done. "
+            + (node.ApiUrl is { } url ? $"Send it to {node.Name}: {url}, or its Unix socket." : $"Send it to {node.Name}."));
 
     public static ProblemException StillUsed(string node, IEnumerable<string> members) => new(
         ProblemKinds.WrongState,
-        $"{node} was to leave, but lock managers on it are still in {string.Join(", ", members)}: if its daemon ended now, it would be fenced. Nothing was done. "
-            + $"Drain it first (clusterctl drain {node} --wait), or stop them, then ask again.");
+        $"{node} can't leave: its lock managers are still in {string.Join(", ", members)}, so it would be fenced if its daemon stopped. Nothing was done. "
+            + $"Drain it first (clusterctl drain {node} --wait), or stop them, then retry.");
 
     public static ProblemException Indispensable(string node) => new(
         ProblemKinds.WouldLoseQuorum,
-        $"{node} was to leave, but those who stay have no majority without its vote: they could grant no lock and write nothing. Nothing was done. Bring another voter up first; or, if the whole "
-            + $"cluster is to be stopped, say so (\"force\":true, or clusterctl leave {node} --force).");
+        $"{node} can't leave: the remaining nodes would lose quorum without its vote. Nothing was done. Start another voter first. To stop the whole "
+            + $"cluster, force it (\"force\":true, or clusterctl leave {node} --force).");
 
     public static ProblemException Fault(string detail) => new(ProblemKinds.Internal, detail);
 
     public static ProblemException NothingToAssemble() => new(
         ProblemKinds.WrongState,
-        "The cluster was to go on without the nodes that it waits for, but it waits for none: it is quorate. Nothing was done.");
+        "The cluster has quorum and is not waiting for any node. Nothing was done.");
 
     public static ProblemException InvalidSettings(string problems) => new(
         ProblemKinds.InvalidSettings,
@@ -75,19 +75,19 @@ internal static class Problems
 
     public static ProblemException ChangedMeanwhile(string what, ulong basedOn, ulong present, string who) => new(
         ProblemKinds.ChangedMeanwhile,
-        $"{what} was to be changed {(basedOn == 0 ? "as a new one" : $"from version {basedOn}")}, but "
-            + $"{(present == 0 ? "there is none" : $"version {present}{(who.Length == 0 ? "" : $", by {Shown(who)},")} is in force")}. Nothing was done. Read it, and decide anew.");
+        $"{what} was expected {(basedOn == 0 ? "not to exist" : $"at version {basedOn}")}, but "
+            + $"{(present == 0 ? "it does not exist" : $"version {present}{(who.Length == 0 ? "" : $", by {Shown(who)},")} is in force")}. Nothing was done. Read it again, then retry.");
 
     public static ProblemException ChangedMeanwhile(ulong basedOn, ulong present, string who) => new(
         ProblemKinds.ChangedMeanwhile,
-        $"The settings were to be changed from version {basedOn}, but version {present}{(who.Length == 0 ? "" : $", by {Shown(who)},")} is in force. Nothing was done. "
-            + "Read them, and decide anew.");
+        $"The settings were expected at version {basedOn}, but version {present}{(who.Length == 0 ? "" : $", by {Shown(who)},")} is in force. Nothing was done. "
+            + "Read them again, then retry.");
 
     public static ProblemException NodeChangedMeanwhile(string basedOn, NodeDocument now) => new(
         ProblemKinds.ChangedMeanwhile,
-        $"{now.Name} was to be changed from version {basedOn}, but version {now.Version} is in force. Nothing was done. Read {now.Url}, and decide anew.");
+        $"{now.Name} was expected at version {basedOn}, but version {now.Version} is in force. Nothing was done. Read {now.Url} again, then retry.");
 
-    public static ProblemException WordNotTaken(string what, string why) => new(ProblemKinds.WrongState, $"{what} was asked, but {why}. Nothing was done.");
+    public static ProblemException WordNotTaken(string what, string why) => new(ProblemKinds.WrongState, $"{what} was refused: {why}. Nothing was done.");
 
     public static ProblemException BadJson(string detail) => new(ProblemKinds.BadJson, detail);
 
@@ -98,7 +98,7 @@ internal static class Problems
 
     public static ProblemException BodyTooLarge() => new(
         ProblemKinds.BodyTooLarge,
-        $"A body of more than {MaxBodyBytes} bytes was sent. No request needs that many; send less.");
+        $"The request body exceeds the limit of {MaxBodyBytes} bytes. Send a smaller one.");
 
     public static ProblemException UnsupportedMediaType(string? contentType) => new(
         ProblemKinds.UnsupportedMediaType,
@@ -107,46 +107,46 @@ internal static class Problems
 
     public static ProblemException UnknownHost(string host) => new(
         ProblemKinds.UnknownHost,
-        $"The request is for host '{Shown(host)}', for which this daemon does not answer (a web page may have been tricked into sending it). "
+        $"The request is for host '{Shown(host)}', which this daemon does not serve (a guard against DNS rebinding). "
             + "Use the address in api.listen or api.advertise.");
 
     public static ProblemException EventsTrimmed(EventPosition after, EventPosition droppedThrough) => new(
         ProblemKinds.EventsTrimmed,
-        $"Events after {after} were asked for, but those up to {droppedThrough} are gone. "
-            + "Read GET /v1/cluster and go on after its position.")
+        $"Can't return the events after {after}: those up to {droppedThrough} are no longer retained. "
+            + "Read GET /v1/cluster and resume from its position.")
     {
         TrimmedThrough = droppedThrough.ToString(),
     };
 
     public static ProblemException NoArchive() => new(
         ProblemKinds.NoArchive,
-        "The archive was to be checked, but this node has none. Configure one (archive: in the daemon's file), or ask a node that has.");
+        "This node has no archive to verify. Add an 'archive' section to its configuration file, or use a node that has one.");
 
     public static ProblemException ArchiveUnreachable(string what, string why) => new(
-        ProblemKinds.ArchiveUnreachable, $"{what}, but it can't be read: {Shown(why, longest: 400)}.")
+        ProblemKinds.ArchiveUnreachable, $"{what}, but the archive can't be read: {Shown(why, longest: 400)}.")
     {
         RetryAfterSeconds = 10,
     };
 
     public static ProblemException NoQuorum(string what, string why) => new(
         ProblemKinds.NoQuorum,
-        $"{what} was asked, but {why}. Nothing was done. See that a majority of the nodes runs and reaches each other, then repeat the request.")
+        $"{what} failed: {why}. Nothing was done. Make sure that a majority of the nodes is running and connected, then retry.")
     {
         RetryAfterSeconds = 2,
     };
 
     public static ProblemException NotCommitted(string what, bool quorate) => new(
         quorate ? ProblemKinds.NotCommitted : ProblemKinds.NoQuorum,
-        $"{what} was asked, but it was not committed in time{(quorate ? "" : ": this node has lost sight of the majority")}. "
-            + "It may still take effect: repeat it with the same Idempotency-Key, which can't do it twice, or look at the state first.")
+        $"{what} was not committed in time{(quorate ? "" : ": this node has lost quorum")}. "
+            + "It may still take effect: retry with the same Idempotency-Key, which prevents a duplicate, or check the state first.")
     {
         RetryAfterSeconds = 2,
     };
 
     public static ProblemException NotLinearizable() => new(
         ProblemKinds.NoQuorum,
-        "The newest state was asked for, but no majority has confirmed in time that this node knows it. See that a majority of the nodes runs and reaches each other, or ask without "
-            + $"{ReadConsistency.Parameter}=linearizable for what this node knows.")
+        "The linearizable read failed: no majority confirmed it in time. Make sure that a majority of the nodes is running and connected, or omit "
+            + $"{ReadConsistency.Parameter}=linearizable to read this node's own view.")
     {
         RetryAfterSeconds = 2,
     };
@@ -155,21 +155,21 @@ internal static class Problems
 
     public static ProblemException NotLive() => new(
         ProblemKinds.NotLive,
-        "The daemon's loop did not answer within its time. Look at the daemon's log and at the machine's load; restart clusterd if it stays so.")
+        "The daemon's main loop did not respond in time. Check the daemon's log and the machine's load; restart clusterd if this persists.")
     {
         RetryAfterSeconds = 2,
     };
 
     public static ProblemException Stopping() => new(
         ProblemKinds.NotLive,
-        "The daemon of this node is stopping; a write that was under way may still take effect. Ask another node.")
+        "This node's daemon is stopping; a write in progress may still take effect. Use another node.")
     {
         RetryAfterSeconds = 5,
     };
 
     public static ProblemException TooManyStreams(int limit) => new(
         ProblemKinds.TooManyStreams,
-        $"An event stream or waiting request was asked for, but {limit} are open, the most that a node serves. Use another node, or close some.")
+        $"This node has reached its limit of {limit} open event streams and long polls. Use another node, or close some.")
     {
         RetryAfterSeconds = 5,
     };
@@ -192,18 +192,18 @@ internal static class Problems
             OutcomeCode.Malformed => ProblemKinds.InvalidBody,
             _ => ProblemKinds.Internal,
         };
-        return new ProblemException(kind, $"{what} was asked, but was refused: {outcome.Detail}.");
+        return new ProblemException(kind, $"{what} was refused: {outcome.Detail}.");
     }
 
     /// <summary>A problem that is known only by its status: routing and the HTTP server found it.</summary>
     public static ProblemException ForStatus(int status, string method, string path) => status switch
     {
-        404 => new ProblemException(ProblemKinds.UnknownRoute, $"'{Shown(path)}' was asked for, but nothing is found there. GET /openapi/v1.json lists what is."),
+        404 => new ProblemException(ProblemKinds.UnknownRoute, $"There is no route '{Shown(path)}'. GET /openapi/v1.json lists the routes."),
         405 => new ProblemException(
-            ProblemKinds.MethodNotAllowed, $"{Shown(method)} was asked of '{Shown(path)}', which does not have it. Use a method that the Allow header names."),
+            ProblemKinds.MethodNotAllowed, $"'{Shown(path)}' does not support {Shown(method)}. Use a method from the Allow header."),
         413 => BodyTooLarge(),
-        < 500 => new ProblemException(ProblemKinds.BadRequest with { Status = status }, "The request is not well-formed. Correct it."),
-        _ => new ProblemException(ProblemKinds.Internal with { Status = status }, "The daemon could not answer. Its log says why."),
+        < 500 => new ProblemException(ProblemKinds.BadRequest with { Status = status }, "The request is not well-formed HTTP."),
+        _ => new ProblemException(ProblemKinds.Internal with { Status = status }, "The request failed. See the daemon's log for the cause."),
     };
 
     /// <summary>Something a client wrote, made fit for an answer: short, and without control characters.</summary>

@@ -18,7 +18,7 @@ internal static class QueryValues
 
         return int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int value) && value >= min && value <= max
             ? value
-            : throw Problems.InvalidParameter($"{name}={Problems.Shown(text)} makes no sense; write a whole number from {min} to {max}.");
+            : throw Problems.InvalidParameter($"{name}={Problems.Shown(text)} is invalid; use a whole number from {min} to {max}.");
     }
 
     /// <summary>A duration such as <c>30s</c>; nothing when it is left out.</summary>
@@ -32,14 +32,14 @@ internal static class QueryValues
         return DurationText.TryParse(text, out TimeSpan value) && value <= max
             ? value
             : throw Problems.InvalidParameter(
-                $"{name}={Problems.Shown(text)} makes no sense; write a duration with its unit, from 0s to {max.TotalSeconds}s, e.g. 10s or 500ms.");
+                $"{name}={Problems.Shown(text)} is invalid; use a duration with its unit, from 0s to {max.TotalSeconds}s, e.g. 10s or 500ms.");
     }
 
     public static bool Flag(string? text, string name) => text switch
     {
         null or "false" => false,
         "true" => true,
-        _ => throw Problems.InvalidParameter($"{name}={Problems.Shown(text)} makes no sense; write true or false."),
+        _ => throw Problems.InvalidParameter($"{name}={Problems.Shown(text)} is invalid; use true or false."),
     };
 
     /// <summary>The id of an operation: <c>1042</c>, or <c>f1042</c> as logs write it.</summary>
@@ -49,7 +49,7 @@ internal static class QueryValues
     public static EventPosition Position(string text, string name) => EventPosition.TryParse(text, out EventPosition position)
         ? position
         : throw Problems.InvalidParameter(
-            $"{name}: '{Problems.Shown(text)}' is no position; write one that an event or a page gave, e.g. 1042.1, or leave it out.");
+            $"{name}: '{Problems.Shown(text)}' is not an event position; use one from an event or a page, e.g. 1042.1, or omit it.");
 
     /// <summary>The <c>Idempotency-Key</c>, or the empty text.</summary>
     public static string IdempotencyKey(StringValues header)

@@ -42,7 +42,7 @@ internal sealed class ReadConsistency(RequestDelegate next, ICluster cluster, Ap
         }
         else if (wanted is not ("" or "local"))
         {
-            throw Problems.InvalidParameter($"{Parameter}={Problems.Shown(wanted)} makes no sense; write local or linearizable.");
+            throw Problems.InvalidParameter($"{Parameter}={Problems.Shown(wanted)} is invalid; use local or linearizable.");
         }
 
         await next(context).ConfigureAwait(false);

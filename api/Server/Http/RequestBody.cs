@@ -33,8 +33,8 @@ internal static class RequestBody
             string where = error.LineNumber is { } line ? $" at line {line + 1}, byte {error.BytePositionInLine + 1}" : "";
             string path = string.IsNullOrEmpty(error.Path) || error.Path == "$" ? "" : $" ({Problems.Shown(error.Path)})";
             throw Problems.BadJson(
-                $"The body could not be read{where}{path}: it is not JSON, has a property that is not known or stands twice, or a value of the wrong kind. "
-                + $"Expected was e.g. {example}.");
+                $"The body could not be read{where}{path}: it is not JSON, or has an unknown or duplicate property, or a value of the wrong type. "
+                + $"Example of a valid body: {example}.");
         }
     }
 
@@ -50,13 +50,13 @@ internal static class RequestBody
     /// <summary>Who asks for a change: it is kept with the change. Whoever has shown who they are need not say it.</summary>
     public static string Who(string? who) => Caller.Current is { Name.Length: > 0 } caller
         ? caller.Sign(Optional(who, "who", LongestWho))
-        : Required(who, "who", LongestWho, "Say who asks: it is kept with the change.");
+        : Required(who, "who", LongestWho, "Give your name: it is recorded with the change.");
 
     /// <summary>Who asked for a fence operation. What the cluster does by itself is told by the word <c>cluster</c>, which nobody else may use.</summary>
     public static string Requester(string? who) => Signed(Optional(who, "who", LongestWho)) switch
     {
         "" => "operator",
-        "cluster" => throw Problems.InvalidBody("'who' is 'cluster', which stands for what the cluster does by itself. Say who asks."),
+        "cluster" => throw Problems.InvalidBody("'who' is 'cluster', which is reserved for the cluster's automatic actions. Give your own name."),
         { } name => name,
     };
 
@@ -68,12 +68,12 @@ internal static class RequestBody
     {
         if (text.Length > longest)
         {
-            throw Problems.InvalidBody($"'{name}' has {text.Length} characters; at most {longest} are kept. Shorten it.");
+            throw Problems.InvalidBody($"'{name}' has {text.Length} characters; the limit is {longest}. Shorten it.");
         }
 
         // It is kept for ever and shown in terminals: an escape sequence in it would be a trap.
         return text.Any(char.IsControl) || HasLoneSurrogate(text)
-            ? throw Problems.InvalidBody($"'{name}' holds control characters or broken text. Write plain text on one line.")
+            ? throw Problems.InvalidBody($"'{name}' contains control characters or invalid Unicode. Use plain text on one line.")
             : text;
     }
 

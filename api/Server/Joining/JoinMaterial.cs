@@ -47,7 +47,7 @@ internal sealed record JoinMaterial(string? AuthorityFile, string? AuthorityKeyF
         }
         catch (CryptographicException e)
         {
-            throw new CertificateException($"{AuthorityFile} holds no certificate in PEM: {e.Message}", e);
+            throw new CertificateException($"{AuthorityFile} contains no PEM certificate: {e.Message}", e);
         }
     }
 

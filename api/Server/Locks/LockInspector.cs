@@ -185,7 +185,7 @@ internal sealed class LockInspector(ICluster cluster)
         }
 
         throw Problems.InvalidParameter(
-            $"cursor={Problems.Shown(after)} is no place in lock space '{group.Name}', or the member that it names has left; begin again without it.");
+            $"cursor={Problems.Shown(after)} is not a valid cursor for lock space '{group.Name}', or its member has left; omit it to start over.");
     }
 
     private async Task<(ClusterDocument Now, GroupDocument Group)> FindAsync(string name, CancellationToken cancellation)
@@ -223,7 +223,7 @@ internal sealed class LockInspector(ICluster cluster)
     {
         if (now.Nodes.FirstOrDefault(node => node.Name == member.Node) is not { } node)
         {
-            return (null, "its node is not on the list of nodes any more");
+            return (null, "its node was removed from the cluster");
         }
 
         try
@@ -237,7 +237,7 @@ internal sealed class LockInspector(ICluster cluster)
         }
         catch (JsonException)
         {
-            return (null, "its answer can't be understood: it is no lock manager, or one of another release");
+            return (null, "its response can't be parsed: it is not a lock manager, or is of another release");
         }
     }
 }

@@ -28,7 +28,7 @@ internal sealed class MasterPlaces
             int space = place.IndexOf(' ', StringComparison.Ordinal);
             if (space < 1 || !ulong.TryParse(place.AsSpan(0, space), NumberStyles.None, CultureInfo.InvariantCulture, out ulong member))
             {
-                throw Problems.InvalidParameter($"cursor={Problems.Shown(cursor!)} is no place in this list. Write the 'next' of the page before, or leave it out to begin anew.");
+                throw Problems.InvalidParameter($"cursor={Problems.Shown(cursor!)} is not a valid cursor for this list. Pass the 'next' of the previous page, or omit it to start over.");
             }
 
             places[member] = place[(space + 1)..];
@@ -37,7 +37,7 @@ internal sealed class MasterPlaces
         // What a master that has left had still to tell is with others now.
         return places.Keys.All(member => group.Members.Any(each => each.Member == member))
             ? new MasterPlaces(places)
-            : throw Problems.InvalidParameter($"Members of lock space '{group.Name}' have left since the page before, and others have their resources. Begin anew without 'cursor'.");
+            : throw Problems.InvalidParameter($"Members of lock space '{group.Name}' have left since the previous page, and their resources have moved. Omit 'cursor' to start over.");
     }
 
     /// <summary>The cursor of the next page; null when no master has more.</summary>

@@ -73,16 +73,16 @@ internal sealed partial class ExportWatch(Uri endpoint, string signal)
 
         private HttpResponseMessage Noted(HttpResponseMessage response)
         {
-            watch.Note(response.IsSuccessStatusCode ? null : $"it answers with status {(int)response.StatusCode}");
+            watch.Note(response.IsSuccessStatusCode ? null : $"it responds with status {(int)response.StatusCode}");
             return response;
         }
 
-        private static string Word(Exception error) => error is HttpRequestException request ? request.Message : "it gave no answer in time";
+        private static string Word(Exception error) => error is HttpRequestException request ? request.Message : "the request timed out";
     }
 
-    [LoggerMessage(5951, LogLevel.Warning, "the collector at {Endpoint} takes no {Signal}: {Why}. What is not delivered is lost; nothing else depends on it")]
+    [LoggerMessage(5951, LogLevel.Warning, "The collector at {Endpoint} does not accept {Signal}: {Why}. Undelivered data is dropped; the cluster is not affected")]
     private static partial void LogTrouble(ILogger log, Uri endpoint, string signal, string why);
 
-    [LoggerMessage(5952, LogLevel.Information, "the collector at {Endpoint} takes {Signal}")]
+    [LoggerMessage(5952, LogLevel.Information, "The collector at {Endpoint} accepts {Signal} again")]
     private static partial void LogGood(ILogger log, Uri endpoint, string signal);
 }

@@ -90,7 +90,7 @@ public sealed class ArchiverTests(PostgresFixture postgres)
         {
             await Eventually.Holds(async () => await archive.IsThereAsync() && await archive.CountAsync() == 201, "the rest to be archived");
             Assert.Equal(1, archiver.Status.Gaps);
-            Assert.Contains("events after 0.0 through 100.1 are gone", archiver.Log, StringComparison.Ordinal);
+            Assert.Contains("Events after 0.0 through 100.1 were dropped", archiver.Log, StringComparison.Ordinal);
         }
 
         history.Emit(500);
@@ -127,7 +127,7 @@ public sealed class ArchiverTests(PostgresFixture postgres)
         var restored = new FakeHistory();
         restored.Emit(50);
         await using var archiver = new RunningArchiver(archive.Database(), restored.NewNode(2));
-        await Eventually.Holds(() => archiver.Log.Contains("reaches 100.1, but the cluster has come to 50.1 only", StringComparison.Ordinal), "the archiver to refuse");
+        await Eventually.Holds(() => archiver.Log.Contains("reaches 100.1, but the cluster is only at 50.1", StringComparison.Ordinal), "the archiver to refuse");
         restored.Emit(100);
         await HoldsAsync(archive, restored);
     }
@@ -141,7 +141,7 @@ public sealed class ArchiverTests(PostgresFixture postgres)
         var anew = new FakeHistory();
         anew.Emit(20);
         await using var archiver = new RunningArchiver(archive.Database(), anew.NewNode(2));
-        await Eventually.Holds(() => archiver.Log.Contains("it tells of another past", StringComparison.Ordinal), "the archiver to refuse");
+        await Eventually.Holds(() => archiver.Log.Contains("it holds a different history", StringComparison.Ordinal), "the archiver to refuse");
         Assert.Equal(10, await archive.CountAsync());
     }
 

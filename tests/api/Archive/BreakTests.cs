@@ -28,7 +28,7 @@ public sealed class BreakTests(PostgresFixture postgres)
 
         // Nor by those that follow.
         Assert.Equal(0, (await GoOnAsync(archive, history)).Status.Breaks);
-        Assert.StartsWith("says that at ", (await CheckAsync(archive, history))?.Detail, StringComparison.Ordinal);
+        Assert.StartsWith("records that at ", (await CheckAsync(archive, history))?.Detail, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -11,20 +11,20 @@ public sealed class ChainTests(PostgresFixture postgres)
     private const int Rows = 50;
 
     [Theory]
-    [InlineData(17, "is not as it was written", "update history set document = replace(document, 'silent', 'asked') where row_number = 17")]
-    [InlineData(17, "is not as it was written", "update history set at = at + interval '1 second' where row_number = 17")]
-    [InlineData(17, "is not as it was written", "update history set nodes = '{}' where row_number = 17")]
-    [InlineData(17, "is not as it was written", "update history set listed = false where row_number = 17")]
-    [InlineData(17, "is not as it was written", "update history set words = '' where row_number = 17")]
-    [InlineData(17, "is not as it was written", "update history set hash = sha256('x') where row_number = 17")]
+    [InlineData(17, "was modified", "update history set document = replace(document, 'silent', 'asked') where row_number = 17")]
+    [InlineData(17, "was modified", "update history set at = at + interval '1 second' where row_number = 17")]
+    [InlineData(17, "was modified", "update history set nodes = '{}' where row_number = 17")]
+    [InlineData(17, "was modified", "update history set listed = false where row_number = 17")]
+    [InlineData(17, "was modified", "update history set words = '' where row_number = 17")]
+    [InlineData(17, "was modified", "update history set hash = sha256('x') where row_number = 17")]
     [InlineData(17, "is missing", "delete from history where row_number = 17")]
     [InlineData(1, "is missing", "delete from history where row_number = 1")]
     [InlineData(50, "is missing: the archive had reached row 50", "delete from history where row_number = 50")]
-    [InlineData(17, "is there twice", "insert into history select (month + interval '1 month')::date, row_number, log_index, ordinal, part, at, kind, nodes, who, operation, evidence, listed, words, document, hash from history where row_number = 17")]
-    [InlineData(14, "is there twice", "insert into history select (month + interval '1 month')::date, row_number, log_index, ordinal, part, at, kind, nodes, who, operation, evidence, listed, words, document, hash from history where row_number = 14")]
+    [InlineData(17, "is duplicated", "insert into history select (month + interval '1 month')::date, row_number, log_index, ordinal, part, at, kind, nodes, who, operation, evidence, listed, words, document, hash from history where row_number = 17")]
+    [InlineData(14, "is duplicated", "insert into history select (month + interval '1 month')::date, row_number, log_index, ordinal, part, at, kind, nodes, who, operation, evidence, listed, words, document, hash from history where row_number = 14")]
     [InlineData(-3, "does not belong there: the chain begins with row 1", "insert into history select month, -3, 0, 1, 0, at, kind, nodes, who, operation, evidence, listed, words, document, hash from history where row_number = 50")]
-    [InlineData(51, "is not as it was written", "insert into history select month, 51, 51, 1, 0, at, kind, nodes, who, operation, evidence, listed, words, document, hash from history where row_number = 50")]
-    [InlineData(17, "is not as it was written", "update history set row_number = 100 - row_number where row_number in (17, 18); update history set row_number = row_number - 65 where row_number > 60")]
+    [InlineData(51, "was modified", "insert into history select month, 51, 51, 1, 0, at, kind, nodes, who, operation, evidence, listed, words, document, hash from history where row_number = 50")]
+    [InlineData(17, "was modified", "update history set row_number = 100 - row_number where row_number in (17, 18); update history set row_number = row_number - 65 where row_number > 60")]
     public async Task The_first_row_that_was_tampered_with_is_found(long row, string detail, string tampering)
     {
         await using TestArchive archive = postgres.New();
@@ -51,7 +51,7 @@ public sealed class ChainTests(PostgresFixture postgres)
             """);
         Assert.Null((await CheckAsync(archive, 1000, null)).Bad);
         BadRow bad = (await CheckAsync(archive, 1000, known)).Bad!;
-        Assert.Equal((41, "is missing: the cluster remembers that the archive had reached row 50"), (bad.Row, bad.Detail));
+        Assert.Equal((41, "is missing: the cluster's checkpoint is at row 50"), (bad.Row, bad.Detail));
     }
 
     [Fact]

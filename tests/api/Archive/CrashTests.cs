@@ -45,7 +45,7 @@ public sealed class CrashTests
         await Eventually.Holds(() => archiver.Status.Waiting is { Events: 500 }, "the lag to be told");
         await server.StartAgainAsync();
         await ArchiverTests.HoldsAsync(archive, history);
-        await Eventually.Holds(() => archiver.Log.Contains("the history is archived again", StringComparison.Ordinal), "the end of the trouble to be told");
+        await Eventually.Holds(() => archiver.Log.Contains("Archiving has resumed", StringComparison.Ordinal), "the end of the trouble to be told");
     }
 
     [Fact]

@@ -136,9 +136,9 @@ public sealed class WritingTests(PostgresFixture postgres)
         await using var database = new ArchiveDatabase(archive.Options with { Connection = connection, Password = () => password() });
         await RefusedAsync("the file is gone");
         password = () => "Opensesame";
-        await RefusedAsync("does not let the daemon in");
+        await RefusedAsync("rejected the login");
         password = () => Secret;
-        await RefusedAsync("the daemon's user must own the schema, or may create it");
+        await RefusedAsync("the daemon's user must own the schema or be allowed to create it");
         await archive.SqlAsync($"grant create on database postgres to {user}");
         Assert.Equal(0, (await new ArchiveWriter(database, 1).OpenAsync(default)).Row);
 

@@ -184,7 +184,7 @@ public sealed class DaemonTests
         (int code, string error) = await process.EndAsync();
         Assert.Equal(1, code);
         Assert.Contains("the API can't listen on 127.0.0.1", error, StringComparison.Ordinal);
-        Assert.Contains("Give api.listen", error, StringComparison.Ordinal);
+        Assert.Contains("Set api.listen", error, StringComparison.Ordinal);
         Assert.DoesNotContain("   at ", error, StringComparison.Ordinal);
     }
 

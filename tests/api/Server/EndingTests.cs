@@ -21,7 +21,7 @@ public sealed class EndingTests
 
         (int code, string error) = await nodes[0].EndAsync();
         Assert.Equal(3, code);
-        Assert.Contains("ended without leaving the cluster", error, StringComparison.Ordinal);
+        Assert.Contains("exited without leaving the cluster", error, StringComparison.Ordinal);
     }
 
     [Tier(Tier.Default)]

@@ -61,7 +61,7 @@ public sealed class FenceDeviceTests
     [InlineData("""{"who":"a","device":{"agent":"fake"}}""", "invalid-body", "'device.targets' is missing")]
     [InlineData("""{"who":"a"}""", "invalid-body", "'device' is missing")]
     [InlineData("""{"device":{"agent":"fake"}}""", "invalid-body", "'who'")]
-    [InlineData("""{"who":"a","device":{"agnet":"fake"}}""", "bad-json", "not known")]
+    [InlineData("""{"who":"a","device":{"agnet":"fake"}}""", "bad-json", "unknown or duplicate property")]
     public async Task What_is_wrong_with_a_device_is_said_with_the_parameter_and_nothing_is_changed(string body, string problem, string words)
     {
         await using ApiFixture api = await StartAsync(new FenceBench());
@@ -115,7 +115,7 @@ public sealed class FenceDeviceTests
         using HttpResponseMessage unknown = await api.SendAsync(
             HttpMethod.Put, "/v1/fencing/topology", """{"who":"ann","levels":[{"targets":{"names":["n2"]},"level":1,"devices":["pdu"]}]}""");
         JsonElement problem = await ApiFixture.AssertProblemAsync(unknown, 400, "invalid-body");
-        Assert.Contains("'pdu', which is no device of the cluster", problem.GetProperty("detail").GetString(), StringComparison.Ordinal);
+        Assert.Contains("'pdu', which is not a cluster-wide fence device", problem.GetProperty("detail").GetString(), StringComparison.Ordinal);
 
         using HttpResponseMessage set = await api.SendAsync(
             HttpMethod.Put, "/v1/fencing/topology", """{"who":"ann","levels":[{"targets":{"names":["n2"]},"level":3,"devices":["bmc-n2"]}]}""");
@@ -220,7 +220,7 @@ public sealed class FenceDeviceTests
     }
 
     [Theory]
-    [InlineData("""{"labels":{"rack":"7,room=a"}},"plugs":{}""", "no node bears")]
+    [InlineData("""{"labels":{"rack":"7,room=a"}},"plugs":{}""", "no node has all of its labels")]
     [InlineData("""{"pattern":"n."},"plugs":{"nz":["3","4"]}""", "no node 'nz'")]
     public async Task What_is_said_of_no_node_is_warned_of(string targets, string warning)
     {

@@ -74,7 +74,7 @@ public sealed class HookTests : IDisposable
         await ToldAsync(1);
         Assert.Equal(["2.1"], await File.ReadAllLinesAsync(Told));
         File.Delete(Path.Combine(Directory, "node-down/a"));
-        await _log.UntilAsync("hook node-down/a is gone");
+        await _log.UntilAsync("hook node-down/a was removed");
         Assert.False(File.Exists(PositionOf("node-down/a")));
     }
 
@@ -90,7 +90,7 @@ public sealed class HookTests : IDisposable
         }
 
         // The daemon is away; the run for 2.1 was ended with it.
-        await _log.UntilAsync("hook node-down/a was cut off at event 2.1");
+        await _log.UntilAsync("hook node-down/a was interrupted at event 2.1");
         _cluster.EmitDown(3);
         await File.WriteAllTextAsync(_folder["go"], "");
         await using HookService second = Start();

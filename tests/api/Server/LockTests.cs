@@ -88,7 +88,7 @@ public sealed class LockTests
         Assert.Equal(HttpStatusCode.BadRequest, (await api.Client.GetAsync("/v1/locks/disks/resources?limit=0")).StatusCode);
         Assert.Equal(HttpStatusCode.BadRequest, (await api.Client.GetAsync("/v1/locks/disks/resources?after=99/x")).StatusCode);
         JsonElement space = await api.GetAsync("/v1/locks/disks");
-        Assert.All(space.GetProperty("members").EnumerateArray(), member => Assert.Contains("can't be understood", Text(member, "problem"), StringComparison.Ordinal));
+        Assert.All(space.GetProperty("members").EnumerateArray(), member => Assert.Contains("can't be parsed", Text(member, "problem"), StringComparison.Ordinal));
     }
 
     [Fact]

@@ -221,7 +221,7 @@ public sealed class NodeChangeTests
         api.Cluster.Groups.Add(LockAnswers.Group("disks"));
         using HttpResponseMessage used = await api.PostAsync("/v1/nodes/n1/leave", """{"who":"Ada"}""");
         string? detail = (await ApiFixture.AssertProblemAsync(used, 409, "wrong-state")).GetProperty("detail").GetString();
-        Assert.Contains("still in disks (127.0.0.1:1):", detail, StringComparison.Ordinal);
+        Assert.Contains("still in disks (127.0.0.1:1),", detail, StringComparison.Ordinal);
         Assert.Contains("clusterctl drain n1 --wait", detail, StringComparison.Ordinal);
 
         api.Cluster.Groups.Clear();

@@ -208,33 +208,33 @@ public sealed partial class Archiver(ArchiveDatabase database, IHistorySource so
         }
     }
 
-    [LoggerMessage(5901, LogLevel.Warning, "the history is not archived at this moment, and tried again: {Trouble}")]
+    [LoggerMessage(5901, LogLevel.Warning, "Archiving failed and will be retried: {Trouble}")]
     private static partial void LogTrouble(ILogger log, string trouble);
 
-    [LoggerMessage(5902, LogLevel.Error, "a fault of archiving, please report it; tried again")]
+    [LoggerMessage(5902, LogLevel.Error, "Archiving failed with an internal error and will be retried; please report it")]
     private static partial void LogFault(ILogger log, Exception error);
 
-    [LoggerMessage(5903, LogLevel.Information, "the history is archived again")]
+    [LoggerMessage(5903, LogLevel.Information, "Archiving has resumed")]
     private static partial void LogRecovered(ILogger log);
 
-    [LoggerMessage(5904, LogLevel.Warning, "events after {From} through {To} are gone and were never archived; the archive says so")]
+    [LoggerMessage(5904, LogLevel.Warning, "Events after {From} through {To} were dropped before they were archived; the archive records the gap")]
     private static partial void LogLost(ILogger log, string from, string to);
 
     [LoggerMessage(
         5905,
         LogLevel.Warning,
-        "by the database's clock it is {Database:yyyy-MM-dd}, by this node's {Node:yyyy-MM-dd}: set the wrong one right; old months of the history are deleted only when they are old by both")]
+        "The date is {Database:yyyy-MM-dd} on the database and {Node:yyyy-MM-dd} on this node: fix the wrong clock; old months of the archive are deleted only when they have expired by both")]
     private static partial void LogClocks(ILogger log, DateOnly database, DateOnly node);
 
-    [LoggerMessage(5906, LogLevel.Warning, "fence operation {Operation} is gone from the ledger and was never archived as a whole; the archive says so")]
+    [LoggerMessage(5906, LogLevel.Warning, "Fence operation {Operation} was dropped from the ledger before it was fully archived; the archive records the gap")]
     private static partial void LogForgotten(ILogger log, long? operation);
 
-    [LoggerMessage(5907, LogLevel.Warning, "months of the archive are not made or dropped at this moment, and tried again later; archiving does not wait for that: {Trouble}")]
+    [LoggerMessage(5907, LogLevel.Warning, "Creating or dropping archive partitions failed and will be retried; archiving continues: {Trouble}")]
     private static partial void LogUntended(ILogger log, string trouble);
 
     [LoggerMessage(
         5908,
         LogLevel.Error,
-        "the archive does not follow from row {Place} of archive {Archive}, which the cluster remembers: it was changed, or is a new one or an old backup; it says so and is gone on with. Run 'clusterctl history verify'")]
+        "The archive does not match the cluster's checkpoint, row {Place} of archive {Archive}: it was modified, replaced or restored from a backup. The break is recorded and archiving continues. Run 'clusterctl history verify'")]
     private static partial void LogBroken(ILogger log, string place, string archive);
 }

@@ -16,7 +16,7 @@ internal static class Lineage
         EventPosition last = head.Last.Event;
         if (last > standing.Last)
         {
-            throw Another(database, $"reaches {last}, but the cluster has come to {standing.Last} only");
+            throw Another(database, $"reaches {last}, but the cluster is only at {standing.Last}");
         }
 
         if (last <= standing.DroppedThrough || await FindAsync(database, last, cancellation).ConfigureAwait(false) is not var (atUnixMs, kind))
@@ -33,7 +33,7 @@ internal static class Lineage
 
     private static ArchiveException Another(ArchiveDatabase database, string difference) => new(
         ArchiveFault.Unusable,
-        $"the archive in schema {database.Options.Schema} {difference}: it tells of another past, as after a cluster was made anew or restored. Keep it as it is, and name another archive.schema for what comes");
+        $"the archive in schema {database.Options.Schema} {difference}: it holds a different history, e.g. because the cluster was recreated or restored. Keep it, and set a new archive.schema");
 
     /// <summary>Time and kind of an archived event; null where something else stands there.</summary>
     private static Task<(long AtUnixMs, string Kind)?> FindAsync(ArchiveDatabase database, EventPosition position, CancellationToken cancellation) =>

@@ -85,8 +85,8 @@ public sealed class ChainChecker(ArchiveDatabase database)
         return $"{note}" == $"{Accepted}" ? null : new BadRow(
             note.Row,
             null,
-            string.Create(CultureInfo.InvariantCulture, $"says that at {reader.GetDateTime(2):u} the rows before it were not those that the cluster remembered: ")
-            + $"they were changed, or the archive is a new one or an old backup. When you know why, check with --accept {note}");
+            string.Create(CultureInfo.InvariantCulture, $"records that at {reader.GetDateTime(2):u} the earlier rows did not match the cluster's checkpoint: ")
+            + $"they were modified, or the archive was replaced or restored from a backup. Once you know the cause, verify with --accept {note}");
     }
 
     /// <summary>Nothing before the first row says whether it is the first: the chain itself must vouch for what retention has dropped.</summary>
@@ -94,7 +94,7 @@ public sealed class ChainChecker(ArchiveDatabase database)
     {
         if (known is not null && known.Archive != $"{head.Archive}")
         {
-            return new BadRow(anchor.Row + 1, null, $"is of another archive ({head.Archive}) than the one that the cluster last wrote ({known.Archive})");
+            return new BadRow(anchor.Row + 1, null, $"belongs to another archive ({head.Archive}) than the one that the cluster last wrote ({known.Archive})");
         }
 
         if (await EarlyAsync(connection, anchor, cancellation).ConfigureAwait(false) is { } early)
@@ -104,7 +104,7 @@ public sealed class ChainChecker(ArchiveDatabase database)
 
         if (anchor.Row == 0)
         {
-            return anchor.Hash.Span.SequenceEqual(ChainHash.First(head.Archive)) ? null : new BadRow(1, null, "does not begin the chain that this archive began with");
+            return anchor.Hash.Span.SequenceEqual(ChainHash.First(head.Archive)) ? null : new BadRow(1, null, "does not match the start of this archive's hash chain");
         }
 
         await using var command = new NpgsqlCommand("select document from history where kind = 'history-dropped' and row_number > $1 order by row_number desc limit 1", connection);
@@ -112,7 +112,7 @@ public sealed class ChainChecker(ArchiveDatabase database)
         string? said = await command.ExecuteScalarAsync(cancellation).ConfigureAwait(false) as string;
         return said is not null && HistoryRecord.Read(said).Data is Contract.HistoryDroppedData dropped && dropped.Row == anchor.Row && dropped.Hash == Convert.ToHexStringLower(anchor.Hash.Span)
             ? Forgotten(anchor, known)
-            : new BadRow(anchor.Row, null, "is not there, and no row of the chain says that retention dropped it");
+            : new BadRow(anchor.Row, null, "is missing, and no row records that retention dropped it");
     }
 
     /// <summary>What stands before the beginning is in no chain: anything could be written there.</summary>
@@ -130,7 +130,7 @@ public sealed class ChainChecker(ArchiveDatabase database)
     private static BadRow? Forgotten(ChainPlace anchor, KnownRow? known) =>
         known is null || known.Row > anchor.Row || (known.Row == anchor.Row && known.Hash.Span.SequenceEqual(anchor.Hash.Span))
             ? null
-            : new BadRow(known.Row, null, "is gone, and the cluster remembers none of those that are there");
+            : new BadRow(known.Row, null, "is missing, and no remaining row is the cluster's checkpoint");
 
     private static async Task<(ChainPlace Place, int Rows, BadRow? Bad)> WalkAsync(
         NpgsqlConnection connection, ChainPlace place, int limit, KnownRow? known, CancellationToken cancellation)
@@ -151,9 +151,9 @@ public sealed class ChainChecker(ArchiveDatabase database)
             }
 
             string? wrong = row > place.Row + 1 ? "is missing"
-                : row <= place.Row ? "is there twice"
-                : !hash.AsSpan().SequenceEqual(ChainHash.Next(place.Hash.Span, row, record)) ? "is not as it was written"
-                : known?.Row == row && !known.Hash.Span.SequenceEqual(hash) ? "has another hash than the cluster remembers: it or one before it was changed, and the chain written anew"
+                : row <= place.Row ? "is duplicated"
+                : !hash.AsSpan().SequenceEqual(ChainHash.Next(place.Hash.Span, row, record)) ? "was modified"
+                : known?.Row == row && !known.Hash.Span.SequenceEqual(hash) ? "does not match the cluster's checkpoint: it or an earlier row was modified, and the hash chain was recomputed"
                 : null;
             if (wrong is not null)
             {
@@ -167,8 +167,8 @@ public sealed class ChainChecker(ArchiveDatabase database)
     }
 
     private static BadRow? Ending(ChainPlace place, ArchiveHead head, KnownRow? known) =>
-        known?.Row > place.Row ? new BadRow(place.Row + 1, null, $"is missing: the cluster remembers that the archive had reached row {known.Row}")
+        known?.Row > place.Row ? new BadRow(place.Row + 1, null, $"is missing: the cluster's checkpoint is at row {known.Row}")
         : place.Row < head.Row ? new BadRow(place.Row + 1, null, $"is missing: the archive had reached row {head.Row}")
-        : place.Row > head.Row || !place.Hash.Span.SequenceEqual(head.Hash.Span) ? new BadRow(Math.Min(head.Row + 1, place.Row), null, "was put in: the archive never reached it")
+        : place.Row > head.Row || !place.Hash.Span.SequenceEqual(head.Hash.Span) ? new BadRow(Math.Min(head.Row + 1, place.Row), null, "was inserted: the archive never reached it")
         : null;
 }

@@ -71,7 +71,7 @@ internal static class ArchiveSchema
         {
             throw new ArchiveException(
                 ArchiveFault.Unusable,
-                $"the schema {schema} is of version {present}, made by a newer release; this one knows only {Newest}. Upgrade clusterd on this node, or name another archive.schema");
+                $"the schema {schema} has version {present}, made by a newer release; this one supports only {Newest}. Upgrade clusterd on this node, or set another archive.schema");
         }
     }
 

@@ -76,7 +76,7 @@ internal sealed class ArchiveWriter(ArchiveDatabase database, ulong term)
             (ArchiveHead present, DateOnly last) = await HeadRow.TakeAsync(connection, Options, term, token).ConfigureAwait(false);
             if (present != head)
             {
-                throw new ArchiveException(ArchiveFault.Moved, $"the archive was left at row {head.Row}, but stands at row {present.Row}; going on from there");
+                throw new ArchiveException(ArchiveFault.Moved, $"the archive is at row {present.Row}, not at row {head.Row} as expected; continuing from there");
             }
 
             if (records[0].Position <= head.Last)

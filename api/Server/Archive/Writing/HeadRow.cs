@@ -85,8 +85,8 @@ internal static class HeadRow
         return await reader.ReadAsync(cancellation).ConfigureAwait(false)
             ? new ArchiveException(
                 ArchiveFault.Deposed,
-                $"{reader.GetString(0)} archives as leader of term {reader.GetInt64(1)}, so {options.Node} with term {term} may not any more. If this cluster was made anew, "
-                + $"the schema {options.Schema} holds the history of the former one: name another archive.schema")
-            : new ArchiveException(ArchiveFault.Unusable, $"the table archive of the schema {options.Schema} is empty: somebody has deleted its row. Restore it from a backup, or name another archive.schema");
+                $"{reader.GetString(0)} archives as leader of term {reader.GetInt64(1)}, so {options.Node} with term {term} may no longer write. If this cluster was recreated, "
+                + $"the schema {options.Schema} holds the previous cluster's history: set another archive.schema")
+            : new ArchiveException(ArchiveFault.Unusable, $"the table archive of the schema {options.Schema} is empty: its row was deleted. Restore it from a backup, or set another archive.schema");
     }
 }

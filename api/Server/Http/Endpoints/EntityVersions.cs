@@ -18,17 +18,17 @@ internal static class EntityVersions
         {
             header = noneMatch == "*" && match.Length == 0
                 ? 0UL
-                : throw Problems.InvalidParameter($"If-None-Match: {Problems.Shown(noneMatch)} makes no sense here; write * if it must be new, and no If-Match beside it.");
+                : throw Problems.InvalidParameter($"If-None-Match: {Problems.Shown(noneMatch)} is invalid here; use * to require that it does not exist, and omit If-Match.");
         }
         else if (match.Length > 0 && match != "*")
         {
             header = ulong.TryParse(match.Trim('"'), NumberStyles.None, CultureInfo.InvariantCulture, out ulong version)
                 ? version
-                : throw Problems.InvalidParameter($"If-Match: {Problems.Shown(match)} makes no sense; write the version in quotes as the ETag has it.");
+                : throw Problems.InvalidParameter($"If-Match: {Problems.Shown(match)} is invalid; use the version in quotes, as in the ETag.");
         }
 
         return header is { } one && body is { } other && one != other
-            ? throw Problems.InvalidParameter($"The header says version {one} and 'basedOn' says {other}. Write the same in both, or leave one out.")
+            ? throw Problems.InvalidParameter($"The header has version {one}, but 'basedOn' has {other}. Use the same in both, or omit one.")
             : header ?? body;
     }
 }

@@ -72,7 +72,7 @@ internal static class FenceDeviceEndpoints
     {
         FenceDeviceRequest body = await RequestBody.ReadAsync(request, ApiJson.Default.FenceDeviceRequest, Example).ConfigureAwait(false);
         string who = RequestBody.Who(body.Who);
-        FenceDeviceSpec spec = body.Device ?? throw Problems.InvalidBody($"'device' is missing. Say what it is to be, e.g. {Example}.");
+        FenceDeviceSpec spec = body.Device ?? throw Problems.InvalidBody($"'device' is missing. Give the device's configuration, e.g. {Example}.");
         FencingView view = await cluster.ReadFencingAsync(cancellation).ConfigureAwait(false);
         KnownDevice? present = view.FindDevice(name);
         ulong? basedOn = EntityVersions.BasedOn(request, body.BasedOn);
@@ -81,7 +81,7 @@ internal static class FenceDeviceEndpoints
         {
             // RFC 9110 §13.1.1: any version, but there must be one.
             throw new ProblemException(
-                ProblemKinds.ChangedMeanwhile, $"Fence device {Problems.Shown(name)} was to be replaced (If-Match: *), but there is none. Nothing was done. Leave the header out to add it.");
+                ProblemKinds.ChangedMeanwhile, $"Can't replace fence device {Problems.Shown(name)} (If-Match: *): it does not exist. Nothing was done. Omit the header to create it.");
         }
 
         FenceDeviceConfig config = DeviceForms.Config(name, DeviceSpecRules.Checked(spec));
@@ -106,7 +106,7 @@ internal static class FenceDeviceEndpoints
         ICluster cluster,
         FenceEngine engine,
         ClusterWriter writer,
-        [Description("Who makes the change; recorded with it.")] string? who,
+        [Description("Who makes the change; recorded with it. Required.")] string? who,
         CancellationToken cancellation)
     {
         string by = RequestBody.Who(who);
@@ -181,12 +181,12 @@ internal static class FenceDeviceEndpoints
         string[] strangers =
         [
             .. device.Targets.Union(device.Plugs.Keys).Where(target => view.FindTarget(target) is null)
-                .Select(target => $"Fence device '{config.Name}': there is no node '{target}' now. It counts when a node of that name is added; correct it if it is a typing error."),
+                .Select(target => $"Fence device '{config.Name}': there is no node '{target}'. The device applies once a node of that name is added; check the name for typos."),
         ];
 
         // Of a level of two supplies, the one whose device names nobody is left out, and the other one passes for the whole.
         bool areLabelsBorne = device.TargetLabels.Count == 0 || view.Targets.Any(target => !device.TargetLabels.Except(target.Node.Labels).Any());
-        string[] unborne = areLabelsBorne ? [] : [$"Fence device '{config.Name}': no node bears all of its labels now. Correct them if it is a typing error."];
+        string[] unborne = areLabelsBorne ? [] : [$"Fence device '{config.Name}': no node has all of its labels. Check them for typos."];
         return [.. findings.Warnings, .. timeouts.Warnings, .. overlaps, .. strangers, .. unborne];
     }
 

@@ -101,7 +101,7 @@ internal static class FenceDrillEndpoints
 
     private static ProblemException Unknown(string id) => new(
         ProblemKinds.UnknownOperation,
-        $"Drill '{Problems.Shown(id)}' was asked for, but it is not kept. "
+        $"There is no drill '{Problems.Shown(id)}', or it is no longer retained. "
         + "GET /v1/fencing/readiness has each node's last drill.");
 
     private static uint Milliseconds(int? seconds, string name, int otherwise) =>

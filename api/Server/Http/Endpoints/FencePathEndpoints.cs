@@ -111,7 +111,7 @@ internal static class FencePathEndpoints
         FenceDeviceDocument device = FenceDeviceEndpoints.Find(name, view, engine);
         if (target is not null && view.FindTarget(target) is null)
         {
-            throw Problems.InvalidParameter($"target={Problems.Shown(target)} is no node. The nodes are {string.Join(", ", view.Targets.Select(each => each.Node.Name))}.");
+            throw Problems.InvalidParameter($"target={Problems.Shown(target)} is not a node. The nodes are {string.Join(", ", view.Targets.Select(each => each.Node.Name))}.");
         }
 
         PathProber prober = device.Source == FenceDeviceSource.Cluster ? engine.ClusterPaths : engine.FilePaths;
@@ -141,7 +141,7 @@ internal static class FencePathEndpoints
         FenceTargetList? list = await prober.ListAsync(name, cancellation).ConfigureAwait(false);
         if (list is not { Failure: FenceFailure.None })
         {
-            throw Problems.DeviceTrouble(name, list?.Detail ?? "It is busy with an action at this moment. Ask again.");
+            throw Problems.DeviceTrouble(name, list?.Detail ?? "It is busy with another action. Retry later.");
         }
 
         FenceNode[] nodes = [.. view.Targets.Select(target => target.Node)];

@@ -40,7 +40,7 @@ internal static class FenceTopologyEndpoints
     {
         FenceTopologyRequest body = await RequestBody.ReadAsync(request, ApiJson.Default.FenceTopologyRequest, Example).ConfigureAwait(false);
         var change = new TopologyConfigure { Who = RequestBody.Who(body.Who) };
-        IReadOnlyList<FenceTopologyEntry> entries = body.Levels ?? throw Problems.InvalidBody($"'levels' is missing. Say all levels, or [] for none, e.g. {Example}.");
+        IReadOnlyList<FenceTopologyEntry> entries = body.Levels ?? throw Problems.InvalidBody($"'levels' is missing. List all levels, or [] for none, e.g. {Example}.");
         FencingView view = await cluster.ReadFencingAsync(cancellation).ConfigureAwait(false);
         for (int at = 0; at < entries.Count; at++)
         {
@@ -88,7 +88,7 @@ internal static class FenceTopologyEndpoints
         if (entry.Devices.FirstOrDefault(device => view.FindDevice(device) is null) is { } unknown)
         {
             throw Problems.InvalidBody(
-                $"'{where}.devices' names '{Problems.Shown(unknown)}', which is no device of the cluster. Configure it first; the devices are "
+                $"'{where}.devices' names '{Problems.Shown(unknown)}', which is not a cluster-wide fence device. Configure it first; the devices are "
                 + $"{(view.Devices.Count == 0 ? "none" : string.Join(", ", view.Devices.Select(device => device.Config.Name)))}.");
         }
 

@@ -48,7 +48,7 @@ internal static class FenceWishEndpoints
             null or "reboot" => FenceKind.Reboot,
             "off" => FenceKind.Off,
             "on" => FenceKind.On,
-            _ => throw Problems.InvalidParameter($"kind={Problems.Shown(kind)} makes no sense; write off, reboot or on."),
+            _ => throw Problems.InvalidParameter($"kind={Problems.Shown(kind)} is invalid; use off, reboot or on."),
         };
         if (await cluster.PlanFenceAsync(name, what, cancellation).ConfigureAwait(false) is { } plan)
         {
@@ -63,8 +63,8 @@ internal static class FenceWishEndpoints
     {
         NodeDocument node = await NodeEndpoints.FindAsync(name, cluster, cancellation).ConfigureAwait(false);
         string key = QueryValues.IdempotencyKey(request.Headers["Idempotency-Key"]);
-        UnfenceRequest body = await RequestBody.ReadAsync(request, ApiJson.Default.UnfenceRequest, """{"reason":"why it is let in again"}""").ConfigureAwait(false);
-        string reason = RequestBody.Required(body.Reason, "reason", LongestReason, "Say why the node is let in again: it stays in the ledger.");
+        UnfenceRequest body = await RequestBody.ReadAsync(request, ApiJson.Default.UnfenceRequest, """{"reason":"why it is unfenced"}""").ConfigureAwait(false);
+        string reason = RequestBody.Required(body.Reason, "reason", LongestReason, "Give the reason for unfencing the node: it is recorded in the ledger.");
         var command = new Command
         {
             FenceOpen = new FenceOpen { Node = node.Id, Kind = FenceKind.On, Reason = reason, Requester = RequestBody.Requester(null), IdempotencyKey = key },
@@ -81,11 +81,11 @@ internal static class FenceWishEndpoints
         }
 
         FenceOverrideRequest body = await RequestBody.ReadAsync(
-            request, ApiJson.Default.FenceOverrideRequest, """{"who":"your name","reason":"why it may go on"}""").ConfigureAwait(false);
+            request, ApiJson.Default.FenceOverrideRequest, """{"who":"your name","reason":"why it may proceed"}""").ConfigureAwait(false);
         string who = RequestBody.Who(body.Who);
-        string reason = RequestBody.Required(body.Reason, "reason", LongestReason, "Say why it may go on: it stays in the ledger.");
+        string reason = RequestBody.Required(body.Reason, "reason", LongestReason, "Give the reason for the override: it is recorded in the ledger.");
         await writer.SubmitAsync(
-            $"Letting fence operation {number} on {present.Node} go on",
+            $"Overriding the hold of fence operation {number} on {present.Node}",
             new Command { FenceOverride = new FenceOverride { Operation = number, Reason = reason, Who = who } },
             cancellation).ConfigureAwait(false);
         return TypedResults.Ok(await writer.After.ReadOperationAsync(number, cancellation).ConfigureAwait(false) ?? throw Problems.UnknownOperation(id));

@@ -37,7 +37,7 @@ internal static class FencingEndpoints
         ulong from = 0;
         if ((cursor ?? after) is { Length: > 0 } place && !QueryValues.TryOperation(place, out from))
         {
-            throw Problems.InvalidParameter($"cursor={Problems.Shown(place)} is no place in this list. Write the 'next' of the page before, or leave it out to begin anew.");
+            throw Problems.InvalidParameter($"cursor={Problems.Shown(place)} is not a valid cursor for this list. Pass the 'next' of the previous page, or omit it to start over.");
         }
 
         int most = QueryValues.Number(limit, "limit", 100, 1, MostOperations);

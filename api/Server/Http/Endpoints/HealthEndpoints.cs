@@ -39,7 +39,7 @@ internal static class HealthEndpoints
     {
         ClusterDocument now = await cluster.ReadAsync(cancellation).ConfigureAwait(false);
         NodeDocument? self = now.Nodes.FirstOrDefault(node => node.Name == now.AnsweredBy);
-        string leader = now.Quorum.Leader is { } name ? $"The leader is {name}." : "No leader is known: see that a majority of the nodes runs.";
+        string leader = now.Quorum.Leader is { } name ? $"The leader is {name}." : "No leader is known: make sure that a majority of the nodes is running.";
         if (self is not { State: NodeState.Up })
         {
             throw Problems.NotReady(

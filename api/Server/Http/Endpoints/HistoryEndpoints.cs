@@ -57,7 +57,7 @@ internal static class HistoryEndpoints
             Node = Given(node),
             Operation = operation is null ? null
                 : QueryValues.TryOperation(operation, out ulong id) && id <= long.MaxValue ? (long)id
-                : throw Problems.InvalidParameter($"operation={Problems.Shown(operation)} makes no sense; write the id of a fence operation, e.g. 1042."),
+                : throw Problems.InvalidParameter($"operation={Problems.Shown(operation)} is invalid; use the id of a fence operation, e.g. 1042."),
             Evidence = OneOf(evidence, "evidence", EvidenceWords),
             Who = Given(who),
             Text = Given(text),
@@ -78,23 +78,23 @@ internal static class HistoryEndpoints
     {
         ChainPlace? place = Given(cursor ?? after) is { } text ? ChainPlace.Parse(text) ?? throw NoPlace(cursor, after) : null;
         ChainPlace? accepted = Given(accept) is not { } note ? null
-            : ChainPlace.Parse(note) ?? throw Problems.InvalidParameter($"accept={Problems.Shown(note)} makes no sense; write row and hash as the check names them when it is left out.");
+            : ChainPlace.Parse(note) ?? throw Problems.InvalidParameter($"accept={Problems.Shown(note)} is invalid; use ROW-HASH as reported by a check without 'accept'.");
         return TypedResults.Ok(await history.CheckAsync(place, QueryValues.Number(limit, "limit", 2000, 1, MostRows), accepted, cancellation).ConfigureAwait(false));
     }
 
     private static ProblemException NoPlace(string? cursor, string? after) => Problems.InvalidParameter(
-        $"{(cursor is null ? "after" : "cursor")}={Problems.Shown(cursor ?? after!)} makes no sense; write the 'next' of the answer before, or leave it out to begin anew.");
+        $"{(cursor is null ? "after" : "cursor")}={Problems.Shown(cursor ?? after!)} is invalid; pass the 'next' of the previous response, or omit it to start over.");
 
     /// <summary>No document has a NUL in it, and PostgreSQL takes none in a question.</summary>
     private static string? Given(string? text) => string.IsNullOrEmpty(text) ? null : text.Replace('\0', '\uFFFD');
 
     private static string? OneOf(string? text, string name, IReadOnlyCollection<string> words) => text is null || words.Contains(text)
         ? text
-        : throw Problems.InvalidParameter($"{name}={Problems.Shown(text)} is not known; write one of: {string.Join(", ", words)}.");
+        : throw Problems.InvalidParameter($"{name}={Problems.Shown(text)} is invalid; use one of: {string.Join(", ", words)}.");
 
     private static DateTime? Time(string? text, string name) => text is null ? null
         : DateTime.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal, out DateTime time) ? time
-        : throw Problems.InvalidParameter($"{name}={Problems.Shown(text)} is no time; write it as 2026-05-01T14:30:00Z.");
+        : throw Problems.InvalidParameter($"{name}={Problems.Shown(text)} is not a time; use the form 2026-05-01T14:30:00Z.");
 
     private static string Word(Evidence evidence) => System.Text.Json.JsonNamingPolicy.KebabCaseLower.ConvertName(evidence.ToString());
 }

@@ -42,7 +42,7 @@ internal static class JoinEndpoints
             if (body.CertificateRequest is not null && material.CanSign && token.State(DateTimeOffset.UtcNow) == TokenState.UsedUp)
             {
                 // Whoever finds it in an old command line could otherwise have himself taken for the node that it admitted.
-                throw Problems.NotAdmitted($"The join token {token.Id} is used up, and a certificate is signed only for one that is not. If the first answer was lost, ask an operator for a new one.");
+                throw Problems.NotAdmitted($"The join token {token.Id} is used up, so no certificate can be signed with it. If the first response was lost, ask an operator for a new token.");
             }
 
             (add.Token, add.Who) = (token.Id, $"join token {token.Id}");
@@ -78,10 +78,10 @@ internal static class JoinEndpoints
     private static async Task<KnownToken> TokenAsync(string text, ICluster cluster, CancellationToken cancellation)
     {
         SecretToken token = SecretToken.TryParse(text)
-            ?? throw Problems.NotAdmitted("'token' is no join token (ID.SECRET). Give it as 'clusterctl token issue' showed it.");
+            ?? throw Problems.NotAdmitted("'token' is not a join token (ID.SECRET). Send it exactly as 'clusterctl token issue' printed it.");
         if (KnownToken.Find(await cluster.ReadTokensAsync(cancellation).ConfigureAwait(false), token) is not { } known)
         {
-            throw Problems.NotAdmitted("The token is not one of this cluster's, or its secret is wrong. Ask an operator for a new one: clusterctl token issue.");
+            throw Problems.NotAdmitted("The token is unknown to this cluster, or its secret is wrong. Ask an operator for a new one: clusterctl token issue.");
         }
 
         if (known.Role is not null)
@@ -108,14 +108,14 @@ internal static class JoinEndpoints
         }
 
         string authority = Usable(material.AuthorityPem)
-            ?? throw Problems.NotAdmitted("The cluster's links are plain: it has no CA whose certificates could count. Give a join token.");
+            ?? throw Problems.NotAdmitted("The cluster's links do not use TLS, so it has no CA to verify the certificate. Use a join token.");
         DateTimeOffset now = DateTimeOffset.UtcNow;
         long age = Math.Abs(now.ToUnixTimeSeconds() - body.SignedAt.Value);
         if (age > (long)s_signatureAge.TotalSeconds)
         {
             throw Problems.NotAdmitted(string.Create(
                 CultureInfo.InvariantCulture,
-                $"The request was signed {age} s away from this node's time; {s_signatureAge.TotalSeconds:0} s are taken. Set the clocks right and sign it anew."));
+                $"The request was signed {age} s away from this node's time; {s_signatureAge.TotalSeconds:0} s is the limit. Synchronize the clocks and sign it again."));
         }
 
         byte[] signature = new byte[body.Signature.Length];
@@ -124,7 +124,7 @@ internal static class JoinEndpoints
             : "its signature is not base64";
         if (refusal is not null)
         {
-            throw Problems.NotAdmitted($"The certificate admits nobody: {refusal}. Show one that 'clusterctl pki issue {name}' made for this cluster.");
+            throw Problems.NotAdmitted($"The certificate was rejected: {refusal}. Use one that 'clusterctl pki issue {name}' created for this cluster.");
         }
     }
 
@@ -136,7 +136,7 @@ internal static class JoinEndpoints
         }
         catch (CertificateException error)
         {
-            throw Problems.InvalidBody($"Certificates can't be dealt with here: {Problems.Shown(error.Message, 300)}.");
+            throw Problems.InvalidBody($"Certificate processing failed: {Problems.Shown(error.Message, 300)}.");
         }
     }
 

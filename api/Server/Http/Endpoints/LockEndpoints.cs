@@ -87,7 +87,7 @@ internal static class LockEndpoints
     {
         if (name is null && node is null && process is null)
         {
-            throw Problems.InvalidParameter("Say which orphans are to be given up: by name, node or process.");
+            throw Problems.InvalidParameter("Select the orphans to release by name, node or process.");
         }
 
         var order = new LockQuestion
@@ -128,7 +128,7 @@ internal static class LockEndpoints
                 null or "used" => ResourceFilter.Used,
                 "contended" => ResourceFilter.Contended,
                 "orphaned" => ResourceFilter.Orphaned,
-                _ => throw Problems.InvalidParameter($"only={Problems.Shown(only)} makes no sense; write used, contended or orphaned."),
+                _ => throw Problems.InvalidParameter($"only={Problems.Shown(only)} is invalid; use used, contended or orphaned."),
             },
             Limit = QueryValues.Number(limit, "limit", 100, 1, LockInspector.MostResources),
         };

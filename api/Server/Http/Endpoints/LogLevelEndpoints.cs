@@ -39,17 +39,17 @@ internal static class LogLevelEndpoints
         LogLevelRequest body = await RequestBody.ReadAsync(request, ApiJson.Default.LogLevelRequest, """{"level":"debug","minutes":10}""").ConfigureAwait(false);
         if (body.Level is not { } level)
         {
-            throw Problems.InvalidBody("'level' is missing. Name the least that is to be logged: trace, debug, information, warning, error or critical.");
+            throw Problems.InvalidBody("'level' is missing. Give the minimum log level: trace, debug, information, warning, error or critical.");
         }
 
         if (body.Minutes is < 1 or > MostMinutes)
         {
-            throw Problems.InvalidBody($"'minutes' is {body.Minutes}; it may be 1 to {MostMinutes}. Leave it out for a change that stays until the daemon is started anew.");
+            throw Problems.InvalidBody($"'minutes' is {body.Minutes}; it may be 1 to {MostMinutes}. Omit it to keep the level until the daemon restarts.");
         }
 
         TimeSpan? period = body.Minutes is { } minutes ? TimeSpan.FromMinutes(minutes) : null;
         string node = await NodeAsync(cluster, cancellation).ConfigureAwait(false);
-        writer.Deed = $"Changing the log level to {level}";
+        writer.Deed = $"Changing the log level to {level.ToString().ToLowerInvariant()}";
         LogLevelChoice choice = writer.IsDry
             ? new LogLevelChoice((LogLevel)level, DateTimeOffset.UtcNow + period)
             : levels.Change((LogLevel)level, period);

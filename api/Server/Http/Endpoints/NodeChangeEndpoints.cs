@@ -75,11 +75,11 @@ internal static class NodeChangeEndpoints
     /// <summary>A name that certificates can bear too.</summary>
     public static string NodeName(string? name) => PeerName.IsName(name ?? "")
         ? name!
-        : throw Problems.InvalidBody($"'name' is '{Problems.Shown(name ?? "")}', which is no node's name. Write {PeerName.NameRule}.");
+        : throw Problems.InvalidBody($"'name' is '{Problems.Shown(name ?? "")}', which is not a valid node name. Use {PeerName.NameRule}.");
 
     public static string[] Addresses(IReadOnlyList<string>? addresses) => addresses is { Count: > 0 } && addresses.All(each => !string.IsNullOrWhiteSpace(each))
         ? [.. addresses]
-        : throw Problems.InvalidBody("'addresses' is missing or holds nothing. List where the other nodes reach it, e.g. [\"10.0.0.4:7101\"].");
+        : throw Problems.InvalidBody("'addresses' is missing or empty. List the node's peer addresses, e.g. [\"10.0.0.4:7101\"].");
 
     public static IEnumerable<Label> Labels(IReadOnlyDictionary<string, string>? labels) =>
         labels?.OrderBy(label => label.Key, StringComparer.Ordinal)
@@ -95,7 +95,7 @@ internal static class NodeChangeEndpoints
         {
             Node = body.Id ?? 0,
             Name = name,
-            Votes = body.Votes is 0 ? throw Problems.InvalidBody("'votes' is 0. Write 1 to 1000; whether it votes is the cluster's to decide.") : body.Votes ?? 1,
+            Votes = body.Votes is 0 ? throw Problems.InvalidBody("'votes' is 0. Use 1 to 1000; the cluster decides whether the node becomes a voter.") : body.Votes ?? 1,
             IsArbiter = body.Arbiter ?? false,
             Who = RequestBody.Who(body.Who),
         };
@@ -191,7 +191,7 @@ internal static class NodeChangeEndpoints
     {
         NodeDocument node = await NodeEndpoints.FindAsync(name, cluster, cancellation).ConfigureAwait(false);
         NodeLeaveRequest body = await RequestBody.ReadAsync(request, ApiJson.Default.NodeLeaveRequest, WhoExample).ConfigureAwait(false);
-        writer.Deed = $"The farewell of {node.Name}, asked by {RequestBody.Who(body.Who)}{(body.Force == true ? ", whatever becomes of the quorum" : "")}";
+        writer.Deed = $"The graceful leave of {node.Name}, requested by {RequestBody.Who(body.Who)}{(body.Force == true ? ", even if quorum is lost" : "")}";
         string answering = (await cluster.ReadAsync(cancellation).ConfigureAwait(false)).AnsweredBy;
         if (node.Name != answering)
         {
@@ -199,7 +199,7 @@ internal static class NodeChangeEndpoints
         }
 
         // Without a quorum nobody hears a farewell, and who holds locks can't say one: ending all the same would have the node fenced.
-        await writer.CatchUpAsync($"The farewell of {node.Name}", cancellation).ConfigureAwait(false);
+        await writer.CatchUpAsync($"The graceful leave of {node.Name}", cancellation).ConfigureAwait(false);
         ClusterDocument now = await cluster.ReadAsync(cancellation).ConfigureAwait(false);
         string[] members = [.. now.Groups.SelectMany(group => group.Members.Where(member => member.Node == node.Name).Select(member => $"{group.Name} ({member.Endpoint})"))];
         if (members.Length > 0)
@@ -235,7 +235,7 @@ internal static class NodeChangeEndpoints
         try
         {
             var leave = new NodeLeave { Node = node.Id, Incarnation = life, KeepQuorum = keepQuorum };
-            await writer.SubmitAsync($"The farewell of {node.Name}", new Command { NodeLeave = leave }, cancellation).ConfigureAwait(false);
+            await writer.SubmitAsync($"The graceful leave of {node.Name}", new Command { NodeLeave = leave }, cancellation).ConfigureAwait(false);
         }
         catch (ProblemException problem) when (problem.Type == ProblemTypes.WouldLoseQuorum)
         {
@@ -265,7 +265,7 @@ internal static class NodeChangeEndpoints
         if (confirm != node.Name)
         {
             throw Problems.InvalidParameter(
-                $"'confirm' must repeat the node's name, '{node.Name}': its number is never used again. Nothing was done.");
+                $"'confirm' must repeat the node's name, '{node.Name}': its id can never be reused. Nothing was done.");
         }
 
         var remove = new NodeRemove { Node = node.Id, Who = remover, BasedOn = NodeTag.Asked(request, node.Url) };

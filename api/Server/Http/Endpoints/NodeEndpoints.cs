@@ -76,7 +76,7 @@ internal static class NodeEndpoints
         string key = QueryValues.IdempotencyKey(request.Headers["Idempotency-Key"]);
         FenceRequest body = await RequestBody.ReadAsync(
             request, ApiJson.Default.FenceRequest, """{"reason":"why it must be fenced","kind":"reboot"}""").ConfigureAwait(false);
-        string reason = RequestBody.Required(body.Reason, "reason", LongestReason, "Say why the node must be fenced: it stays in the ledger.");
+        string reason = RequestBody.Required(body.Reason, "reason", LongestReason, "Give the reason for fencing the node: it is recorded in the ledger.");
 
         // A repetition is answered with its operation, whichever life has begun since. Only the state knows the keys; it compares lives too, if it is new enough.
         if (body.Incarnation is { } meant && meant != node.Incarnation

@@ -43,7 +43,7 @@ internal static class QuorumEndpoints
         if (body.Cluster != cluster.Name)
         {
             throw Problems.InvalidBody(
-                $"'cluster' must repeat the cluster's id, '{cluster.Name}', as a confirmation. Nothing was done. Make sure that the nodes that are missing do not run.");
+                $"'cluster' must repeat the cluster's id, '{cluster.Name}', as a confirmation. Nothing was done. Make sure that the missing nodes are not running.");
         }
 
         ClusterDocument now = await cluster.ReadAsync(cancellation).ConfigureAwait(false);
@@ -53,7 +53,7 @@ internal static class QuorumEndpoints
         }
 
         await writer.SubmitAsync(
-            "Going on without the nodes that are missing",
+            "Continuing without the missing nodes",
             await cluster.MakeAssembleAsync(who, cancellation).ConfigureAwait(false),
             cancellation,
             needsQuorum: false).ConfigureAwait(false);
@@ -76,7 +76,7 @@ internal static class QuorumEndpoints
         }
         catch (ArgumentException error)
         {
-            throw Problems.InvalidBody($"The simulation can't be made: {Problems.Shown(error.Message, 300)}.");
+            throw Problems.InvalidBody($"Can't run the simulation: {Problems.Shown(error.Message, 300)}.");
         }
     }
 }

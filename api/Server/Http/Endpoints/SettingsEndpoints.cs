@@ -88,13 +88,13 @@ internal static class SettingsEndpoints
     {
         if (body.Set is null && body.Reset is not { Count: > 0 })
         {
-            throw Problems.InvalidBody("Neither 'set' nor 'reset' says anything. Name what is to be changed, e.g. {\"set\":{\"timing\":{\"profile\":\"fast\"}}}.");
+            throw Problems.InvalidBody("'set' and 'reset' are both missing or empty. Give the settings to change, e.g. {\"set\":{\"timing\":{\"profile\":\"fast\"}}}.");
         }
 
         SettingsValues given = SettingsKeys.Without(SettingsMap.Given(view.Given, nodes), body.Reset ?? [], out string? unknown);
         if (unknown is not null)
         {
-            throw Problems.InvalidBody($"'reset' names '{Problems.Shown(unknown)}', which is no setting. Write names as GET /v1/settings has them, e.g. timing.leaseMs.");
+            throw Problems.InvalidBody($"'reset' names '{Problems.Shown(unknown)}', which is not a setting. Use the names from GET /v1/settings, e.g. timing.leaseMs.");
         }
 
         Form wanted = SettingsMap.Form(SettingsKeys.With(given, body.Set ?? new SettingsValues()), nodes);
@@ -131,6 +131,6 @@ internal static class SettingsEndpoints
         return ulong.TryParse(header.Trim('"'), NumberStyles.None, CultureInfo.InvariantCulture, out ulong version) && (body.BasedOn ?? version) == version
             ? version
             : throw Problems.InvalidParameter(
-                $"If-Match: {Problems.Shown(header)} makes no sense; write the version in quotes as the ETag of GET /v1/settings has it, and the same in 'basedOn' or nothing.");
+                $"If-Match: {Problems.Shown(header)} is invalid; use the version in quotes, as in the ETag of GET /v1/settings; 'basedOn' must match it or be omitted.");
     }
 }

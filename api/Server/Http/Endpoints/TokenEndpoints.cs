@@ -72,7 +72,7 @@ internal static class TokenEndpoints
         }
         catch (CertificateException error)
         {
-            throw Problems.Fault($"The CA's certificate can't be read, so no token can name it: {error.Message}. See peerTls.ca in the configuration.");
+            throw Problems.Fault($"The CA's certificate can't be read, so a join token can't include its fingerprint: {error.Message}. See peerTls.ca in the configuration.");
         }
 
         var issue = new TokenIssue
@@ -96,8 +96,8 @@ internal static class TokenEndpoints
             IReadOnlyList<KnownToken> known = await cluster.ReadTokensAsync(cancellation).ConfigureAwait(false);
             throw known.All(each => each.Id != token.Id) ? problem : new ProblemException(
                 ProblemKinds.IdempotencyKeyReused,
-                $"A join token was to be issued, but {token.Id} was issued for the same Idempotency-Key before, and its secret was told then. Nothing was done. "
-                    + "If that answer was lost, withdraw it and ask with a new key.");
+                $"Join token {token.Id} was already issued for this Idempotency-Key, and its secret is returned only once. Nothing was done. "
+                    + "If that response was lost, revoke the token and retry with a new key.");
         }
 
         TokenDocument document = await FindAsync(token.Id, writer.After, cancellation).ConfigureAwait(false);
@@ -113,17 +113,17 @@ internal static class TokenEndpoints
     {
         if (body.Role is null && body.Name is not null)
         {
-            throw Problems.InvalidBody("'name' is given without 'role'. A join token is nobody's; write the role of an access token: viewer, operator, admin.");
+            throw Problems.InvalidBody("'name' is given without 'role'. A join token has no name; for an access token, add its role: viewer, operator, admin.");
         }
 
         if (body.Role is not null && !PeerName.IsName(body.Name ?? ""))
         {
-            throw Problems.InvalidBody($"'name' is missing or is no name. Write whose access token it is: {PeerName.NameRule}.");
+            throw Problems.InvalidBody($"'name' is missing or invalid. Give the access token's owner: {PeerName.NameRule}.");
         }
 
         if (body.Role is not null && body.Uses is not null)
         {
-            throw Problems.InvalidBody("'uses' is given with 'role'. An access token is good any number of times until it expires: leave 'uses' out.");
+            throw Problems.InvalidBody("'uses' is given with 'role'. An access token has no usage limit: omit 'uses'.");
         }
     }
 

@@ -33,7 +33,7 @@ public sealed class AuditTests : IDisposable
         using HttpResponseMessage denied = await api.PostAsync("/v1/tokens", "{}");
 
         string[] lines = await LinesAsync(Done, 2);
-        Assert.Matches(@"^PUT /v1/log-level by operator, 127\.0\.0\.1:\d+: Changing the log level to Critical: status 200$", lines[0]);
+        Assert.Matches(@"^PUT /v1/log-level by operator, 127\.0\.0\.1:\d+: Changing the log level to critical: status 200$", lines[0]);
         Assert.EndsWith(": Draining n2: status 200", lines[1], StringComparison.Ordinal);
         Assert.StartsWith("Denied: POST /v1/tokens by operator", Assert.Single(_log.Of(Denied)), StringComparison.Ordinal);
     }
@@ -60,7 +60,7 @@ public sealed class AuditTests : IDisposable
 
         Assert.Equal(origin, api.Cluster.Commands[0].FenceConfirm.Whence);
         Assert.Equal(
-            $"POST /v1/nodes/n1/leave by {origin}: The farewell of n1, asked by ada, whatever becomes of the quorum: status 202", (await LinesAsync(Done, 2))[1]);
+            $"POST /v1/nodes/n1/leave by {origin}: The graceful leave of n1, requested by ada, even if quorum is lost: status 202", (await LinesAsync(Done, 2))[1]);
     }
 
     [Fact]
@@ -72,7 +72,7 @@ public sealed class AuditTests : IDisposable
 
         string[] lines = await LinesAsync(Done, 2);
         Assert.EndsWith(": Issuing the access token eve (role admin): status 201", lines[0], StringComparison.Ordinal);
-        Assert.Matches(@"^DELETE /v1/tokens/eve\?dryRun=true by admin, .*: Revoking the token eve: status 200, a dry run: nothing was changed$", lines[1]);
+        Assert.Matches(@"^DELETE /v1/tokens/eve\?dryRun=true by admin, .*: Revoking the token eve: status 200, dry run: nothing was changed$", lines[1]);
         Assert.DoesNotContain((await ApiFixture.JsonAsync(issued)).GetProperty("token").GetString()!.Split('.')[1], string.Concat(lines), StringComparison.Ordinal);
     }
 
@@ -117,7 +117,7 @@ public sealed class AuditTests : IDisposable
         time.Advance(TimeSpan.FromMinutes(1));
         audit.Refused(request, stranger, "no");
         Assert.Equal(4, _log.Of(Refused).Length);
-        Assert.StartsWith("997 requests", Assert.Single(_log.Of(LeftOut)), StringComparison.Ordinal);
+        Assert.StartsWith("997 denied requests", Assert.Single(_log.Of(LeftOut)), StringComparison.Ordinal);
     }
 
     private static StringContent Json(string body) => new(body, Encoding.UTF8, "application/json");

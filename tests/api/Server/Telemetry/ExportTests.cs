@@ -29,9 +29,9 @@ public sealed class ExportTests
         byte[] trace = Convert.FromHexString(OperationTrace.IdOf("test", operation).ToHexString());
 
         await Eventually.Holds(
-            () => Task.FromResult(collector.Holds("traces", trace) && collector.Holds("traces", $"n{victim + 1} silent") && collector.Holds("logs", "the API serves on")),
+            () => Task.FromResult(collector.Holds("traces", trace) && collector.Holds("traces", $"n{victim + 1} silent") && collector.Holds("logs", "The API is listening on")),
             "trace and log are at the collector",
-            () => $"traces: {collector.Holds("traces", trace)}, logs: {collector.Holds("logs", "the API serves on")}");
+            () => $"traces: {collector.Holds("traces", trace)}, logs: {collector.Holds("logs", "The API is listening on")}");
         Assert.Equal(["Bearer s3cret"], collector.Authorizations);
     }
 
@@ -49,7 +49,7 @@ public sealed class ExportTests
         nodes[0].Terminate();
         (int code, string error) = await nodes[0].EndAsync();
         Assert.Equal(0, code);
-        Assert.Single(error.Split('\n'), line => line.Contains("takes no logs", StringComparison.Ordinal));
+        Assert.Single(error.Split('\n'), line => line.Contains("does not accept logs", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -68,7 +68,7 @@ public sealed class ExportTests
             }
         }
 
-        Assert.Contains("takes no traces: it answers with status 404", Assert.Single(lines.Written), StringComparison.Ordinal);
+        Assert.Contains("does not accept traces: it responds with status 404", Assert.Single(lines.Written), StringComparison.Ordinal);
     }
 
     [Fact]
