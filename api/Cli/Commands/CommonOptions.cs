@@ -49,7 +49,7 @@ internal sealed class CommonOptions
 
     /// <exception cref="CliException">Nobody is named.</exception>
     public static string Who(ParseResult result, Option<string?> option, CliConsole console) => WhoIfNamed(result, option, console)
-        ?? throw new CliException(ExitCode.Usage, "Nobody is named who does this. Say your name with --who: it is kept with the change.");
+        ?? throw new CliException(ExitCode.Usage, "Your name is unknown. Give it with --who: it is recorded with the change.");
 
     /// <summary>The same where a name is welcome and not required; null when there is none.</summary>
     public static string? WhoIfNamed(ParseResult result, Option<string?> option, CliConsole console)

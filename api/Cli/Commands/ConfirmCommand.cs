@@ -45,7 +45,7 @@ internal sealed class ConfirmCommand(CommonOptions common, CliConsole console)
         await TypedConfirmation.AskAsync(
             console,
             name,
-            $"What {name} held will be given away on your word. If {name} still runs, data is destroyed. Go and look first.",
+            $"The locks of {name} will be released on your confirmation alone. If {name} is still running, data is destroyed. Check the machine first.",
             result.GetValue(_yes),
             cancellation).ConfigureAwait(false);
         var body = new ConfirmFencedRequest
@@ -64,7 +64,7 @@ internal sealed class ConfirmCommand(CommonOptions common, CliConsole console)
             cancellation).ConfigureAwait(false);
         await console.Out.WriteLineAsync(result.GetValue(common.Json)
             ? text
-            : $"Recorded: {node.Name} is stopped, on the word of {node.ConfirmedBy ?? body.Who}. What waited for it goes on.").ConfigureAwait(false);
+            : $"Recorded: {node.Name} is stopped, confirmed by {node.ConfirmedBy ?? body.Who}. Recovery continues.").ConfigureAwait(false);
         return ExitCode.Ok;
     }
 }

@@ -92,14 +92,14 @@ internal sealed class DiskCommand(CommonOptions common, CliConsole console)
         PillAction action = Enum.Parse<PillAction>(result.GetValue(_action)!, ignoreCase: true);
         if (action != PillAction.Test && result.GetValue(_confirm) != node)
         {
-            throw new CliException(ExitCode.Usage, $"A message that stops {node} was asked for. Say --yes {node} if that is what you want; the cluster itself does it by 'clusterctl fence'.");
+            throw new CliException(ExitCode.Usage, $"This message stops {node}. Add --yes {node} to confirm, or use 'clusterctl fence' to fence it through the cluster.");
         }
 
         string[] devices = result.GetValue(_devices)!;
         IReadOnlyList<(string Path, string Trouble)> left = await PillDisk.LeaveAsync(devices, node, action, "clusterctl").ConfigureAwait(false);
         foreach ((string path, string trouble) in left)
         {
-            await console.Out.WriteLineAsync(Words.Safe(trouble.Length == 0 ? $"{path}: left" : $"{path}: {trouble}")).ConfigureAwait(false);
+            await console.Out.WriteLineAsync(Words.Safe(trouble.Length == 0 ? $"{path}: written" : $"{path}: {trouble}")).ConfigureAwait(false);
         }
 
         return left.All(each => each.Trouble.Length == 0) ? ExitCode.Ok : ExitCode.Refused;
@@ -107,14 +107,14 @@ internal sealed class DiskCommand(CommonOptions common, CliConsole console)
 
     private static string Owner(PillSlotReport slot) =>
         slot.OwnerDamaged ? "DAMAGED"
-        : slot.Node.Length == 0 ? "nobody"
-        : slot.Life == 0 ? $"{Words.Safe(slot.Node)}, no life to be stopped"
-        : Text($"{Words.Safe(slot.Node)}, life {slot.Life}, stops within {slot.Guard.TotalSeconds:0.###} s, has read message {slot.Read}");
+        : slot.Node.Length == 0 ? "unused"
+        : slot.Life == 0 ? $"{Words.Safe(slot.Node)}, no active incarnation"
+        : Text($"{Words.Safe(slot.Node)}, incarnation {slot.Life}, stops within {slot.Guard.TotalSeconds:0.###} s, has read message {slot.Read}");
 
     private static string Message(PillSlotReport slot) =>
         slot.MessageDamaged ? "message DAMAGED or half written"
         : slot.Action == PillAction.None ? "no message"
-        : Text($"message {slot.Sequence}: {Words.Of(slot.Action)} for life {slot.For}, from {Words.Safe(slot.Sender)}");
+        : Text($"message {slot.Sequence}: {Words.Of(slot.Action)} for incarnation {slot.For}, from {Words.Safe(slot.Sender)}");
 
     private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
 

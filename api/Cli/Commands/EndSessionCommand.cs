@@ -46,7 +46,7 @@ internal sealed class EndSessionCommand(CommonOptions common, CliConsole console
 
     private static string Describe(LockSessionsEndedDocument done, string space) => done switch
     {
-        { Missing: { } missing } => $"Sessions ended: {done.Ended}. No answer of the member on {string.Join("; ", missing)}",
+        { Missing: { } missing } => $"Sessions ended: {done.Ended}. No response from the member on {string.Join("; ", missing)}",
         { Ended: 0 } => $"No session matches. 'clusterctl locks {space} --resources' lists processes and sessions.",
         { Held: 0 } => $"Sessions ended: {done.Ended}.",
         _ => $"Sessions ended: {done.Ended}. Locks still held: {done.Held}, until the process releases them or exits.",

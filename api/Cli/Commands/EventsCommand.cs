@@ -98,11 +98,11 @@ internal sealed class EventsCommand(CommonOptions common, CliConsole console)
                     if (message.EventType == "reset")
                     {
                         await console.Error.WriteLineAsync(
-                            $"Events up to {document.RootElement.GetProperty("trimmedThrough").GetString()} are not retained any more; going on after {after}.").ConfigureAwait(false);
+                            $"Events up to {document.RootElement.GetProperty("trimmedThrough").GetString()} are no longer retained; resuming after {after}.").ConfigureAwait(false);
                     }
                     else if (message.EventType == "behind")
                     {
-                        await console.Error.WriteLineAsync($"Events came faster than they were read; reading again after {after}.").ConfigureAwait(false);
+                        await console.Error.WriteLineAsync($"Events arrived faster than they were read; resuming after {after}.").ConfigureAwait(false);
                     }
                     else
                     {
@@ -112,7 +112,7 @@ internal sealed class EventsCommand(CommonOptions common, CliConsole console)
             }
             catch (Exception error) when (connected && error is CliException { Code: ExitCode.Unreachable } or IOException or HttpRequestException)
             {
-                await console.Error.WriteLineAsync("The stream broke; trying again.").ConfigureAwait(false);
+                await console.Error.WriteLineAsync("The event stream was interrupted; reconnecting.").ConfigureAwait(false);
             }
 
             await Task.Delay(Pause, cancellation).ConfigureAwait(false);

@@ -83,13 +83,13 @@ internal sealed class FenceCommand(CommonOptions common, CliConsole console)
 
         if (!isDrill && string.IsNullOrWhiteSpace(result.GetValue(_reason)))
         {
-            throw new CliException(ExitCode.Usage, "Option '--reason' is required. Say why the node must be fenced: it stays in the ledger.");
+            throw new CliException(ExitCode.Usage, "Option '--reason' is required. Give the reason for fencing the node: it is recorded in the ledger.");
         }
 
         // The life that the person means: should the cluster reboot the node while the question stands, the new one is not switched off.
         string path = $"/v1/nodes/{Uri.EscapeDataString(node)}";
         (NodeDocument seen, _) = await api.GetAsync(path, ApiJson.Default.NodeDocument, cancellation).ConfigureAwait(false);
-        string warning = isDrill ? $"{node} will be drained, then rebooted by force." : $"{node} will be switched off by force.";
+        string warning = isDrill ? $"{node} will be drained, then rebooted by force." : $"{node} will be powered off by force.";
         await TypedConfirmation.AskAsync(console, node, warning, result.GetValue(_yes), cancellation).ConfigureAwait(false);
         string key = result.GetValue(_key) ?? Guid.NewGuid().ToString();
         if (isDrill)
@@ -123,7 +123,7 @@ internal sealed class FenceCommand(CommonOptions common, CliConsole console)
         {
             await console.Out.WriteLineAsync(json
                 ? text
-                : $"Fence operation {operation.Id} for {operation.Node} is open: {operation.Url}. 'clusterctl status' shows how it goes.").ConfigureAwait(false);
+                : $"Fence operation {operation.Id} for {operation.Node} is open: {operation.Url}. 'clusterctl status' shows its progress.").ConfigureAwait(false);
             return ExitCode.Ok;
         }
 

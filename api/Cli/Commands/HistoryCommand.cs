@@ -36,7 +36,7 @@ internal sealed class HistoryCommand(CommonOptions common, CliConsole console)
         {
             if (result.Tokens.Count > 0 && !(int.TryParse(result.Tokens[0].Value, NumberStyles.None, CultureInfo.InvariantCulture, out int count) && count > 0))
             {
-                result.AddError($"--limit: '{result.Tokens[0].Value}' is no number of lines. Write 1 or more.");
+                result.AddError($"--limit: '{result.Tokens[0].Value}' is not a valid number of lines. Use 1 or more.");
             }
         });
         var command = new Command("history", "Show events and fence operations, newest first: from the archive if there is one, else those that the cluster retains.")
@@ -73,12 +73,12 @@ internal sealed class HistoryCommand(CommonOptions common, CliConsole console)
         if (!json && (found.Entries.Count == 0 || found.HasMore))
         {
             await console.Out.WriteLineAsync(
-                found.Entries.Count == 0 ? "Nothing of that kind is retained." : $"There may be older ones: --limit {2L * limit} shows more.").ConfigureAwait(false);
+                found.Entries.Count == 0 ? "No matching entries are retained." : $"There may be older ones: --limit {2L * limit} shows more.").ConfigureAwait(false);
         }
 
         if (found.ArchiveTrouble is { } trouble)
         {
-            await console.Error.WriteLineAsync($"The archive does not answer, so this is only what the cluster itself remembers: {trouble}.").ConfigureAwait(false);
+            await console.Error.WriteLineAsync($"The archive is unavailable, so this shows only what the cluster retains: {trouble}.").ConfigureAwait(false);
         }
 
         return ExitCode.Ok;

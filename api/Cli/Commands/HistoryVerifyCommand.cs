@@ -42,7 +42,7 @@ internal sealed class HistoryVerifyCommand(CommonOptions common, CliConsole cons
                 after = $"&after={next}";
                 if (console.Interactive && page % PagesBetweenWords == 0)
                 {
-                    await console.Error.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"good so far: row {found.CheckedThrough} of {found.LastRow}")).ConfigureAwait(false);
+                    await console.Error.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"verified so far: row {found.CheckedThrough} of {found.LastRow}")).ConfigureAwait(false);
                 }
 
                 continue;
@@ -55,10 +55,10 @@ internal sealed class HistoryVerifyCommand(CommonOptions common, CliConsole cons
 
     private static string Words(HistoryCheckDocument found, long first, bool accepts)
     {
-        string good = found.CheckedThrough < first ? "No row before it is there" : string.Create(CultureInfo.InvariantCulture, $"Rows {first} to {found.CheckedThrough} are as they were written");
+        string good = found.CheckedThrough < first ? "There is no earlier row" : string.Create(CultureInfo.InvariantCulture, $"Rows {first} to {found.CheckedThrough} are intact");
         return found.Bad is { } bad
             ? string.Create(CultureInfo.InvariantCulture, $"BAD: row {bad.Row}{(bad.Position is { } position ? $" (event {position})" : "")} {bad.Detail}.{(found.CheckedThrough < bad.Row ? $"\n{good}." : "")}")
             : found.LastRow < first ? "The archive is empty."
-            : $"{good}{(accepts ? ", or as they were accepted" : "")}: nothing was changed, removed or put in{(accepts ? " since" : "")}.";
+            : $"{good}{(accepts ? ", or were accepted" : "")}: nothing was changed, removed or inserted{(accepts ? " since" : "")}.";
     }
 }

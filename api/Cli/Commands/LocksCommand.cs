@@ -15,9 +15,9 @@ internal sealed class LocksCommand(CommonOptions common, CliConsole console)
     private readonly Option<bool> _resources = new("--resources") { Description = "All resources that have locks." };
     private readonly Option<bool> _contended = new("--contended") { Description = "The resources with waiting requests." };
     private readonly Option<bool> _orphaned = new("--orphaned") { Description = "The resources with locks whose owner is gone." };
-    private readonly Option<bool> _waits = new("--waits") { Description = "Who waits for whom." };
-    private readonly Option<int> _limit = new("--limit") { Description = "At most so many resources.", HelpName = "N", DefaultValueFactory = _ => 100 };
-    private readonly Option<string?> _after = new("--after") { Description = "Go on after the page before, which says how.", HelpName = "PLACE" };
+    private readonly Option<bool> _waits = new("--waits") { Description = "The wait-for graph: which lock waits for which." };
+    private readonly Option<int> _limit = new("--limit") { Description = "Maximum number of resources.", HelpName = "N", DefaultValueFactory = _ => 100 };
+    private readonly Option<string?> _after = new("--after") { Description = "Continue from the cursor that the previous page printed.", HelpName = "PLACE" };
 
     public Command Build()
     {
@@ -34,7 +34,7 @@ internal sealed class LocksCommand(CommonOptions common, CliConsole console)
             }
             else if (views == 1 && result.GetValue(_space) is null)
             {
-                result.AddError("Name the lock space too: clusterctl locks SPACE. Without options clusterctl locks lists them.");
+                result.AddError("This option needs a lock space: clusterctl locks SPACE. 'clusterctl locks' lists them.");
             }
         });
         command.SetAction(RunAsync);

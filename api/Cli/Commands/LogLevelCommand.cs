@@ -37,10 +37,10 @@ internal sealed class LogLevelCommand(CommonOptions common, CliConsole console)
 
     private static string Sentence(LogLevelDocument document)
     {
-        string now = $"{document.Node} logs what is of level {Word(document.Level)} or graver";
+        string now = $"{document.Node} logs at level {Word(document.Level)}";
         return document.Until is { } until ? string.Create(CultureInfo.InvariantCulture, $"{now} until {until:HH:mm:ss} UTC, then {Word(document.Configured)}.")
             : document.Level == document.Configured ? $"{now}."
-            : $"{now} until its daemon is started anew, then {Word(document.Configured)}.";
+            : $"{now} until its daemon restarts, then {Word(document.Configured)}.";
     }
 
     private static string Word(LogThreshold level) => level.ToString().ToLowerInvariant();

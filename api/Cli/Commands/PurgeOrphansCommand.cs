@@ -23,7 +23,7 @@ internal sealed class PurgeOrphansCommand(CommonOptions common, CliConsole conso
         {
             if (!new Option[] { _resource, _node, _process }.Any(option => result.GetResult(option) is { Implicit: false }))
             {
-                result.AddError("Say which ones: --resource, --node or --process. clusterctl locks SPACE --orphaned lists them.");
+                result.AddError("Select the orphans with --resource, --node or --process. clusterctl locks SPACE --orphaned lists them.");
             }
         });
         command.SetAction(RunAsync);
@@ -48,10 +48,10 @@ internal sealed class PurgeOrphansCommand(CommonOptions common, CliConsole conso
         }
         else
         {
-            await console.Out.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"{done.Purged} orphans given up")).ConfigureAwait(false);
+            await console.Out.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"{done.Purged} orphans released")).ConfigureAwait(false);
             foreach (string member in done.Missing ?? [])
             {
-                await console.Out.WriteLineAsync($"No answer of the member on {member}").ConfigureAwait(false);
+                await console.Out.WriteLineAsync($"No response from the member on {member}").ConfigureAwait(false);
             }
         }
 

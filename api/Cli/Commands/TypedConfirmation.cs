@@ -22,10 +22,10 @@ internal static class TypedConfirmation
 
         if (!console.Interactive)
         {
-            throw new CliException(ExitCode.Usage, $"Nobody is there to confirm it: {warning} Add --yes if that is what you want.");
+            throw new CliException(ExitCode.Usage, $"Can't ask for confirmation without a terminal: {warning} Add --yes to confirm.");
         }
 
-        await console.Error.WriteAsync($"{warning}\nType {what} to go on: ").ConfigureAwait(false);
+        await console.Error.WriteAsync($"{warning}\nType {what} to continue: ").ConfigureAwait(false);
         string? answer = await console.In.ReadLineAsync(cancellation).ConfigureAwait(false);
         if (answer?.Trim() != node)
         {

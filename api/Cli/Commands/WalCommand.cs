@@ -51,7 +51,7 @@ internal sealed class WalCommand(CommonOptions common, CliConsole console)
         ulong to = result.GetValue(_to) ?? ulong.MaxValue;
         if (from > to)
         {
-            throw new CliException(ExitCode.Usage, $"records from {from} to {to} were asked for: --from must not be greater than --to.");
+            throw new CliException(ExitCode.Usage, $"--from must not be greater than --to, but the range is {from} to {to}.");
         }
 
         bool all = from == 0 && to == ulong.MaxValue;
@@ -78,7 +78,7 @@ internal sealed class WalCommand(CommonOptions common, CliConsole console)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new CliException(ExitCode.Usage, $"The log can't be looked at: {e.Message}.");
+            throw new CliException(ExitCode.Usage, $"The log can't be read: {e.Message}.");
         }
     }
 }

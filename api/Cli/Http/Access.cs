@@ -63,7 +63,7 @@ internal sealed record Access(string? Token, X509Certificate2? Certificate, X509
         }
         catch (Exception error) when (error is CryptographicException or ArgumentException)
         {
-            throw new CliException(ExitCode.Usage, $"{file} and {key} are no certificate and its key in PEM: {error.Message} 'clusterctl pki user' makes some.");
+            throw new CliException(ExitCode.Usage, $"{file} and {key} are not a PEM certificate and its key: {error.Message} Create them with 'clusterctl pki user'.");
         }
     }
 
@@ -80,7 +80,7 @@ internal sealed record Access(string? Token, X509Certificate2? Certificate, X509
             // Told below.
         }
 
-        return found.Count > 0 ? found : throw new CliException(ExitCode.Usage, $"{file} holds no certificate in PEM. Name the cluster's ca.crt with --cacert.");
+        return found.Count > 0 ? found : throw new CliException(ExitCode.Usage, $"{file} contains no PEM certificate. Pass the cluster's ca.crt with --cacert.");
     }
 
     private static string Read(string file, string option)

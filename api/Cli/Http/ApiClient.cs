@@ -19,14 +19,14 @@ internal sealed class ApiClient : IDisposable
         if (access.Token is not null && endpoint is { SocketPath: null, BaseAddress: { IsLoopback: false, Scheme: "http" } })
         {
             throw new CliException(
-                ExitCode.Usage, $"{endpoint.Text} is not encrypted, so whoever listens on the way would learn the token. Use https, the daemon's Unix socket, or a tunnel.");
+                ExitCode.Usage, $"{endpoint.Text} is not encrypted, so the token would be exposed on the network. Use https, the daemon's Unix socket, or a tunnel.");
         }
 
         _endpoint = endpoint;
         _http = new HttpClient(endpoint.Handler(access)) { BaseAddress = endpoint.BaseAddress, Timeout = Timeout.InfiniteTimeSpan };
         if (access.Token is { } token && !_http.DefaultRequestHeaders.TryAddWithoutValidation("Authorization", $"Bearer {token}"))
         {
-            throw new CliException(ExitCode.Usage, "The access token holds characters that no token has. Give it as 'clusterctl token issue --role' showed it.");
+            throw new CliException(ExitCode.Usage, "The access token contains invalid characters. Use it exactly as 'clusterctl token issue --role' printed it.");
         }
     }
 
@@ -162,7 +162,7 @@ internal sealed class ApiClient : IDisposable
         }
         catch (IOException error)
         {
-            throw new CliException(ExitCode.Unreachable, $"The daemon at {_endpoint.Text} broke off its answer: {error.Message.TrimEnd('.')}. Look at its log, or ask another one.");
+            throw new CliException(ExitCode.Unreachable, $"The daemon at {_endpoint.Text} sent an incomplete response: {error.Message.TrimEnd('.')}. Check its log, or use another node.");
         }
     }
 
@@ -223,7 +223,7 @@ internal sealed class ApiClient : IDisposable
         if (!knows)
         {
             throw new CliException(
-                ExitCode.Refused, $"The daemon at {_endpoint.Text} is of a release that knows no dry runs: it would really do it. Nothing was asked of it. Name another one with --endpoint.");
+                ExitCode.Refused, $"The daemon at {_endpoint.Text} is too old for dry runs and would make the change. The request was not sent. Choose another node with --endpoint.");
         }
     }
 
@@ -251,7 +251,7 @@ internal sealed class ApiClient : IDisposable
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
             throw new CliException(
-                ExitCode.Unreachable, $"The daemon at {_endpoint.Text} did not answer within {Deadline.TotalSeconds:0} s. Look at its log and at the machine.");
+                ExitCode.Unreachable, $"The daemon at {_endpoint.Text} did not answer within {Deadline.TotalSeconds:0} s. Check its log and the machine.");
         }
         catch (HttpRequestException error)
         {
@@ -286,9 +286,9 @@ internal sealed class ApiClient : IDisposable
         }
 
         return new CliException(
-            ExitCode.Unreachable, $"What answers at {_endpoint.Text} (status {(int)status}) is no clusterd. Name the right place with --endpoint.");
+            ExitCode.Unreachable, $"The server at {_endpoint.Text} (status {(int)status}) is not clusterd. Check --endpoint.");
     }
 
     private CliException NotADaemon() =>
-        new(ExitCode.Unreachable, $"What answers at {_endpoint.Text} is no clusterd of this version. Name the right place with --endpoint.");
+        new(ExitCode.Unreachable, $"The server at {_endpoint.Text} is not a compatible clusterd. Check --endpoint.");
 }

@@ -19,7 +19,7 @@ internal sealed class CliException(int code, string message) : Exception(message
         {
             ExitCode.Usage => ("usage", "Wrong usage"),
             ExitCode.Unreachable => ("unreachable", "The daemon can't be reached"),
-            _ => ("failed", "It was not done"),
+            _ => ("failed", "The command failed"),
         };
         return new JsonObject { ["type"] = $"urn:cluster:clusterctl:{word}", ["title"] = title, ["detail"] = Message }.ToJsonString();
     }

@@ -25,7 +25,7 @@ internal sealed record Endpoint(string Text, Uri BaseAddress, string? SocketPath
         return Uri.TryCreate(text, UriKind.Absolute, out Uri? uri) && (uri.Scheme == Uri.UriSchemeHttp || uri.Scheme == Uri.UriSchemeHttps)
             ? new Endpoint(text, uri, null)
             : throw new CliException(
-                ExitCode.Usage, $"'{text}' is no endpoint. Write a URL (http://127.0.0.1:7201) or a Unix socket (unix:/run/cluster/api.sock).");
+                ExitCode.Usage, $"'{text}' is not a valid endpoint. Use a URL (http://127.0.0.1:7201) or a Unix socket (unix:/run/cluster/api.sock).");
     }
 
     public HttpMessageHandler Handler(Access access)

@@ -6,7 +6,7 @@ namespace Cluster.Api.Cli.Http;
 internal static class Unreachable
 {
     public static CliException Because(Endpoint endpoint, HttpRequestException error) =>
-        new(ExitCode.Unreachable, $"The daemon at {endpoint.Text} can't be reached: {Why(endpoint, error)}, or name another place with --endpoint or {Endpoint.Variable}.");
+        new(ExitCode.Unreachable, $"The daemon at {endpoint.Text} can't be reached: {Why(endpoint, error)}, or set another address with --endpoint or {Endpoint.Variable}.");
 
     private static string Why(Endpoint endpoint, HttpRequestException error)
     {
@@ -20,13 +20,13 @@ internal static class Unreachable
             // Only now: whoever may not look into the folder sees no file either.
             if (!File.Exists(path))
             {
-                return "there is no such socket. See that clusterd runs there";
+                return "there is no such socket. Check that clusterd is running";
             }
         }
 
         string why = (error.InnerException?.Message ?? error.Message).TrimEnd('.');
         return error.HttpRequestError == HttpRequestError.SecureConnectionError
-            ? $"{why}. Name the cluster's ca.crt with --cacert, see that the certificate there is good for this address"
-            : $"{why}. See that clusterd runs there";
+            ? $"{why}. Pass the cluster's ca.crt with --cacert, check that the daemon's certificate is valid for this address"
+            : $"{why}. Check that clusterd is running";
     }
 }

@@ -11,7 +11,7 @@ internal static class FencingScreen
     {
         if (list.Devices.Count == 0)
         {
-            console.MarkupLine("There are no fence devices: what a failed node held waits for a human's word. Add one: clusterctl device add.");
+            console.MarkupLine("There are no fence devices: a failed node's locks stay blocked until an operator confirms that it is off. Add one: clusterctl device add.");
             return;
         }
 
@@ -20,7 +20,7 @@ internal static class FencingScreen
             ["device", "agent", "level", "used for", "where", "version", ""],
             list.Devices.Select(device => new[]
             {
-                device.Name, device.Device.Agent ?? "", Number(device.Device.Level ?? 1), device.UsedFor.Count == 0 ? "nobody" : string.Join(' ', device.UsedFor),
+                device.Name, device.Device.Agent ?? "", Number(device.Device.Level ?? 1), device.UsedFor.Count == 0 ? "no node" : string.Join(' ', device.UsedFor),
                 Words.Of(device.Source), device.Version == 0 ? "-" : Number(device.Version), device.Device.Disabled ? "disabled" : device.Trouble ?? "",
             }));
     }
@@ -28,7 +28,7 @@ internal static class FencingScreen
     public static void Write(IAnsiConsole console, FenceDeviceDocument device)
     {
         FenceDeviceSpec spec = device.Device;
-        console.MarkupLine(Screen.Text($"fence device {device.Name}: {spec.Agent}, {(device.Source == FenceDeviceSource.File ? "in this daemon's own file" : string.Create(CultureInfo.InvariantCulture, $"version {device.Version}, by {device.Who}, {device.ChangedAt:yyyy-MM-dd HH:mm:ss} UTC"))}"));
+        console.MarkupLine(Screen.Text($"fence device {device.Name}: {spec.Agent}, {(device.Source == FenceDeviceSource.File ? "in this node's configuration file" : string.Create(CultureInfo.InvariantCulture, $"version {device.Version}, by {device.Who}, {device.ChangedAt:yyyy-MM-dd HH:mm:ss} UTC"))}"));
         foreach (string line in Lines(device))
         {
             console.MarkupLine("  " + Screen.Text(line));
@@ -42,7 +42,7 @@ internal static class FencingScreen
 
     public static void Write(IAnsiConsole console, FenceDeviceChange change)
     {
-        console.MarkupLine(change.DryRun ? "[yellow]Nothing was changed.[/] This would be:" : change.Created ? "Added:" : "Changed:");
+        console.MarkupLine(change.DryRun ? "[yellow]Nothing was changed.[/] The result would be:" : change.Created ? "Added:" : "Changed:");
         Write(console, change.Device);
         foreach (string warning in change.Warnings)
         {
@@ -60,7 +60,7 @@ internal static class FencingScreen
         foreach (FencePathDocument path in probe.Paths)
         {
             string power = path.PoweredOn is { } on ? on ? ", power on" : ", power off" : "";
-            console.MarkupLine(string.Create(CultureInfo.InvariantCulture, $"{Screen.Coloured(path.Sound ? "sound" : "broken", path.Sound, !path.Sound)}  {Screen.Text($"{path.Device} → {path.Node} from {path.From} in {path.TookMs} ms{power}")}"));
+            console.MarkupLine(string.Create(CultureInfo.InvariantCulture, $"{Screen.Coloured(path.Sound ? "healthy" : "broken", path.Sound, !path.Sound)}  {Screen.Text($"{path.Device} → {path.Node} from {path.From} in {path.TookMs} ms{power}")}"));
             if (path.Detail is { } detail)
             {
                 console.MarkupLine("  " + Screen.Text(detail));
@@ -68,7 +68,7 @@ internal static class FencingScreen
 
             if (path.SeenIdentity is { } identity)
             {
-                console.MarkupLine("  " + Screen.Text($"it says that it belongs to {identity}"));
+                console.MarkupLine("  " + Screen.Text($"the device reports the identity {identity}"));
             }
         }
     }
@@ -80,24 +80,24 @@ internal static class FencingScreen
 
     public static void Write(IAnsiConsole console, FenceAgentList list) => Screen.Table(
         console,
-        ["agent", "means", "what it is"],
+        ["agent", "means", "description"],
         list.Agents.Select(agent => new[] { agent.Agent, Words.Of(agent.Means), agent.Summary }));
 
     public static void Write(IAnsiConsole console, FenceAgentDocument about)
     {
         console.MarkupLine(Screen.Text($"{about.Agent}: {about.Summary}"));
         console.MarkupLine(Screen.Text(
-            $"  stops by {Words.Of(about.Means)}; can do {string.Join(", ", about.Actions)}{(about.CanList ? ", list its targets" : "")}"
-            + $"{(about.UnfencesAtJoin ? "; lets nodes in when they join" : "")}{(about.AcceptsOtherParameters ? "; takes further parameters, ask for one program of the family" : "")}"));
+            $"  fences by {Words.Of(about.Means)}; supports {string.Join(", ", about.Actions)}{(about.CanList ? ", list its targets" : "")}"
+            + $"{(about.UnfencesAtJoin ? "; unfences nodes when they join" : "")}{(about.AcceptsOtherParameters ? "; takes more parameters, which depend on the program" : "")}"));
         Screen.Table(
             console,
-            ["parameter", "form", "default", "", "what it is"],
+            ["parameter", "form", "default", "", "description"],
             about.Parameters.Select(parameter => new[]
             {
                 parameter.Name,
                 parameter.Choices.Count > 0 ? string.Join('|', parameter.Choices) : Words.Of(parameter.Form),
                 parameter.Default ?? "-",
-                string.Join(", ", new[] { parameter.Required ? "required" : null, parameter.Secret ? "secret: a reference" : null, parameter.ReplacedBy is { } better ? $"write {better}" : parameter.Deprecated ? "old" : null }
+                string.Join(", ", new[] { parameter.Required ? "required" : null, parameter.Secret ? "secret: a reference" : null, parameter.ReplacedBy is { } better ? $"use {better}" : parameter.Deprecated ? "old" : null }
                     .Where(word => word is not null)),
                 parameter.Description,
             }));
@@ -106,7 +106,7 @@ internal static class FencingScreen
     public static void Write(IAnsiConsole console, FenceTopologyDocument topology)
     {
         console.MarkupLine(Screen.Text(topology.Version == 0
-            ? "The topology says nothing: the levels that the devices carry count."
+            ? "No topology is set: each device's own level applies."
             : string.Create(CultureInfo.InvariantCulture, $"version {topology.Version}, by {topology.Who}, {topology.ChangedAt:yyyy-MM-dd HH:mm:ss} UTC")));
         foreach (FenceTopologyEntry entry in topology.Levels)
         {
@@ -116,12 +116,12 @@ internal static class FencingScreen
         console.WriteLine();
         Screen.Table(
             console,
-            ["node", "levels", "said by"],
+            ["node", "levels", "source"],
             topology.Targets.Select(target => new[]
             {
                 target.Node,
-                target.Levels.Count == 0 ? "none: only a human's word" : string.Join("; ", target.Levels.Select(level => $"{Number(level.Level)}: {string.Join(" and ", level.Devices)}")),
-                target.Source == FenceDeviceSource.File ? "the daemon's file" : "the cluster",
+                target.Levels.Count == 0 ? "none: needs manual confirmation" : string.Join("; ", target.Levels.Select(level => $"{Number(level.Level)}: {string.Join(" and ", level.Devices)}")),
+                target.Source == FenceDeviceSource.File ? "configuration file" : "the cluster",
             }));
     }
 
@@ -140,7 +140,7 @@ internal static class FencingScreen
         console.Write(table);
         foreach (FencePathDocument path in ways ? nodes.SelectMany(node => node.Paths) : [])
         {
-            console.MarkupLine(Screen.Text($"  {path.Device} from {path.From}: {(path.Sound ? "sound" : $"{path.Failure}: {path.Detail}")}"));
+            console.MarkupLine(Screen.Text($"  {path.Device} from {path.From}: {(path.Sound ? "healthy" : $"{path.Failure}: {path.Detail}")}"));
         }
 
         foreach (FenceDrillDocument drill in nodes.Select(node => node.LastDrill).OfType<FenceDrillDocument>())
@@ -161,7 +161,7 @@ internal static class FencingScreen
     private static IEnumerable<string> Lines(FenceDeviceDocument device)
     {
         FenceDeviceSpec spec = device.Device;
-        yield return $"targets: {Of(spec.Targets)}; used for {(device.UsedFor.Count == 0 ? "nobody" : string.Join(", ", device.UsedFor))}";
+        yield return $"targets: {Of(spec.Targets)}; used for {(device.UsedFor.Count == 0 ? "no node" : string.Join(", ", device.UsedFor))}";
         yield return $"level {Number(spec.Level ?? 1)}{(spec.Disabled ? ", disabled" : "")}";
         foreach ((string name, string value) in spec.Parameters)
         {
@@ -170,7 +170,7 @@ internal static class FencingScreen
 
         foreach ((string target, IReadOnlyList<string> plugs) in spec.Plugs)
         {
-            yield return $"{target} is called {string.Join(", ", plugs)} there";
+            yield return $"plugs of {target}: {string.Join(", ", plugs)}";
         }
 
         foreach ((string target, long delay) in spec.TargetDelaysMs)
@@ -180,8 +180,8 @@ internal static class FencingScreen
 
         (string Name, long? Value, string Unit)[] numbers =
         [
-            ("delay", spec.DelayBaseMs, " ms"), ("delay at most", spec.DelayMaxMs, " ms"), ("off timeout", spec.OffTimeoutMs, " ms"), ("on timeout", spec.OnTimeoutMs, " ms"),
-            ("status timeout", spec.StatusTimeoutMs, " ms"), ("tries", spec.Tries, ""), ("at once", spec.Concurrency, ""), ("probed every", spec.ProbeEveryMs, " ms"),
+            ("delay", spec.DelayBaseMs, " ms"), ("maximum delay", spec.DelayMaxMs, " ms"), ("off timeout", spec.OffTimeoutMs, " ms"), ("on timeout", spec.OnTimeoutMs, " ms"),
+            ("status timeout", spec.StatusTimeoutMs, " ms"), ("tries", spec.Tries, ""), ("concurrency", spec.Concurrency, ""), ("probed every", spec.ProbeEveryMs, " ms"),
         ];
         foreach ((string name, long? value, string unit) in numbers.Where(number => number.Value is not null))
         {
@@ -201,7 +201,7 @@ internal static class FencingScreen
             targets.Names.Count > 0 ? string.Join(", ", targets.Names) : null,
             targets.Pattern is { } pattern ? $"/{pattern}/" : null,
             targets.Labels.Count > 0 ? "label:" + string.Join(',', targets.Labels.Select(label => $"{label.Key}={label.Value}")) : null,
-            targets.ListedByDevice ? "whatever it lists" : null,
+            targets.ListedByDevice ? "listed by the device" : null,
         ];
         return string.Join(" or ", ways.Where(way => way is not null));
     }

@@ -88,7 +88,7 @@ internal static class LocksScreen
     {
         if (list.Waits.Count == 0)
         {
-            Line(console, "Nobody waits for anybody.");
+            Line(console, "No lock request is waiting.");
         }
         else
         {
@@ -105,7 +105,7 @@ internal static class LocksScreen
         Tell(console, list.Missing);
         if (list.Incomplete == true)
         {
-            Line(console, "There are more waits than these.");
+            Line(console, "More waits exist than are shown.");
         }
     }
 
@@ -130,7 +130,7 @@ internal static class LocksScreen
     {
         foreach (string member in missing ?? [])
         {
-            Line(console, $"No answer of the member on {member}");
+            Line(console, $"No response from the member on {member}");
         }
     }
 

@@ -17,13 +17,13 @@ internal static class PlanScreen
 
         if (plan.NextLeaders.Count > 0)
         {
-            Line(console, $"it leads now, and never sees to its own end: it gives that up, and {string.Join(" or ", plan.NextLeaders)} leads and sees to it");
+            Line(console, $"it is the leader and never fences itself: it steps down, and {string.Join(" or ", plan.NextLeaders)} takes over and fences it");
         }
 
         if (plan.WaitBeforeMs > 0)
         {
-            string election = plan.NextLeaders.Count > 0 ? "another leads and " : "";
-            Line(console, string.Create(CultureInfo.InvariantCulture, $"wait until {election}its lease is over, at most {plan.WaitBeforeMs} ms"));
+            string election = plan.NextLeaders.Count > 0 ? "another node leads and " : "";
+            Line(console, string.Create(CultureInfo.InvariantCulture, $"wait until {election}its lease has expired, at most {plan.WaitBeforeMs} ms"));
         }
 
         for (int at = 0; at < plan.Steps.Count; at++)
@@ -33,13 +33,13 @@ internal static class PlanScreen
 
         if (plan.Then.Count > 0)
         {
-            Line(console, $"then: {Words.Of(plan.Then[0].Action)} by the devices of the level that succeeded; if this fails, it is fenced all the same");
+            Line(console, $"then: {Words.Of(plan.Then[0].Action)} by the devices of the level that succeeded; if this fails, the node is still fenced");
         }
 
         if (plan.Steps.Count > 0)
         {
             Line(console, string.Create(
-                CultureInfo.InvariantCulture, $"after at most {plan.WorstCaseMs} ms it is done or every level has failed; then, after {plan.PauseMs} ms, once more"));
+                CultureInfo.InvariantCulture, $"after at most {plan.WorstCaseMs} ms it is done or every level has failed; then, after {plan.PauseMs} ms, the levels are retried"));
         }
 
         if (plan.Standoff is { } alone)
@@ -48,22 +48,22 @@ internal static class PlanScreen
         }
 
         string readiness = plan.Because is { } because ? $": {because}" : "";
-        console.MarkupLine($"probes say: {Screen.Coloured(Words.Of(plan.Readiness), plan.Readiness == FenceReadiness.Ready, plan.Readiness == FenceReadiness.NotReady)}{Screen.Text(readiness)}");
+        console.MarkupLine($"probe result: {Screen.Coloured(Words.Of(plan.Readiness), plan.Readiness == FenceReadiness.Ready, plan.Readiness == FenceReadiness.NotReady)}{Screen.Text(readiness)}");
     }
 
     private static void Write(IAnsiConsole console, FenceStandoffPlan alone, string node)
     {
-        Line(console, $"{alone.By} can record nothing without {node}, so it goes on alone, and does so also when {node} falls silent by itself:");
+        Line(console, $"{alone.By} can't commit without {node}, so it fences it and continues alone, as it also does when {node} stops responding:");
         string turn = alone.FirstTurn
-            ? $"{alone.By} has the first turn"
-            : string.Create(CultureInfo.InvariantCulture, $"{node} has the first turn, so {alone.By} waits {alone.TurnDelayMs} ms more");
-        Line(console, string.Create(CultureInfo.InvariantCulture, $"  after {alone.SilenceMs} ms without a word of {node}; {turn}"));
+            ? $"{alone.By} fences first"
+            : string.Create(CultureInfo.InvariantCulture, $"{node} is favoured in a fence race, so {alone.By} waits {alone.TurnDelayMs} ms more");
+        Line(console, string.Create(CultureInfo.InvariantCulture, $"  after {alone.SilenceMs} ms without contact with {node}; {turn}"));
         for (int at = 0; at < alone.Steps.Count; at++)
         {
             Line(console, string.Create(CultureInfo.InvariantCulture, $"  {at + 1}. {(at == 0 ? "" : "if that fails: ")}{Of(alone.Steps[at])}"));
         }
 
-        Line(console, string.Create(CultureInfo.InvariantCulture, $"  proven, or every level has failed, at most {alone.WorstCaseMs} ms after the last word of {node}"));
+        Line(console, string.Create(CultureInfo.InvariantCulture, $"  proven, or every level has failed, at most {alone.WorstCaseMs} ms after the last contact with {node}"));
     }
 
     private static string Of(FencePlanStep step)
@@ -74,13 +74,13 @@ internal static class PlanScreen
         string devices = step.Devices.Count == 0 ? "its devices" : string.Join(" and ", step.Devices);
         string sound = step.Sound switch
         {
-            true => ", probed sound",
+            true => ", probed healthy",
             false => ", probed broken",
             null => ", not probed",
         };
         string executor = step.OtherExecutors.Count > 0
-            ? $"{string.Join(" or ", [step.Executor, .. step.OtherExecutors])}, whoever leads then"
-            : step.Executor ?? "nobody: no member can";
+            ? $"{string.Join(" or ", [step.Executor, .. step.OtherExecutors])}, whichever is the leader then"
+            : step.Executor ?? "no node (none is able to)";
         string level = step.Level == 0 ? "" : string.Create(CultureInfo.InvariantCulture, $"level {step.Level}: ");
         return string.Create(
             CultureInfo.InvariantCulture,

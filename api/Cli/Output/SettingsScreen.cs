@@ -10,7 +10,7 @@ internal static class SettingsScreen
     public static void Write(IAnsiConsole console, SettingsDocument settings)
     {
         console.MarkupLine(Screen.Text(settings.Version == 0
-            ? "The cluster has no settings yet: each daemon goes by its own configuration, until all run a release that knows them."
+            ? "The cluster has no settings yet: each daemon uses its own configuration until all run a release that supports cluster-wide settings."
             : string.Create(
                 CultureInfo.InvariantCulture, $"version {settings.Version}, by {settings.Who}, {settings.ChangedAt:yyyy-MM-dd HH:mm:ss} UTC")));
         HashSet<string> given = [.. SettingsKeys.Flatten(settings.Given).Select(each => each.Key)];
@@ -29,7 +29,7 @@ internal static class SettingsScreen
         }
 
         console.MarkupLine(change.DryRun
-            ? "[yellow]Nothing was changed.[/] This would be:"
+            ? "[yellow]Nothing was changed.[/] The result would be:"
             : string.Create(CultureInfo.InvariantCulture, $"In force as version {change.Settings.Version}:"));
         foreach (SettingChange each in change.Changes)
         {

@@ -25,12 +25,12 @@ internal static class SimulationScreen
         Points(console, answer);
         if (answer.Fatal is { Count: > 0 } fatal)
         {
-            Lines(console, "Failures at once that stop it", [.. fatal.Select(set => string.Join(" + ", set))]);
+            Lines(console, "Simultaneous failures that stop it", [.. fatal.Select(set => string.Join(" + ", set))]);
         }
 
         if (answer.Partitions is { Count: > 0 } partitions)
         {
-            Lines(console, "When it is split", [.. partitions.Select(Split)]);
+            Lines(console, "Partitions", [.. partitions.Select(Split)]);
         }
 
         if (answer.AtOnce is { } atOnce)
@@ -45,7 +45,7 @@ internal static class SimulationScreen
 
         if (answer.Partition is { } partition)
         {
-            Lines(console, "If it is split so", [Split(partition)]);
+            Lines(console, "With this partition", [Split(partition)]);
         }
 
         foreach (string remark in answer.Remarks)
@@ -67,13 +67,13 @@ internal static class SimulationScreen
         {
             SinglePointHarm.QuorumIsLost => "without it there is no quorum",
             SinglePointHarm.NobodyServes => "without it only arbiters are left",
-            _ => "no device can prove it stopped: what it held waits for a human's word",
+            _ => "no device can fence it: its locks stay blocked until an operator confirms that it is off",
         })]);
     }
 
     private static string Survived(FailureCountDocument count) => count switch
     {
-        { Possible: 0 } => "not one is survived",
+        { Possible: 0 } => "no failure is survived",
         { Guaranteed: 0 } => string.Create(CultureInfo.InvariantCulture, $"none for certain, up to {count.Possible} if the right ones fail"),
         _ when count.Guaranteed == count.Possible => $"any {Count(count.Guaranteed, "voter")}",
         _ => string.Create(CultureInfo.InvariantCulture, $"any {Count(count.Guaranteed, "voter")}, up to {count.Possible} if the right ones fail"),
@@ -83,8 +83,8 @@ internal static class SimulationScreen
     {
         string worst = Words.Of(start.Worst).Replace('-', ' ');
         string best = Words.Of(start.Best).Replace('-', ' ');
-        string who = start.Missing == 0 ? "all there" : string.Create(CultureInfo.InvariantCulture, $"{start.Missing} missing");
-        return $"{who}: {worst}{(worst == best ? "" : $" or {best}, by who is missing")}";
+        string who = start.Missing == 0 ? "all present" : string.Create(CultureInfo.InvariantCulture, $"{start.Missing} missing");
+        return $"{who}: {worst}{(worst == best ? "" : $" or {best}, depending on which are missing")}";
     }
 
     private static string Split(PartitionDocument partition)
@@ -92,10 +92,10 @@ internal static class SimulationScreen
         string sides = string.Join(" | ", partition.Sides.Select(side => string.Join(" ", side)));
         string outcome = partition switch
         {
-            { GoesOn: null } => "neither goes on",
-            { Verdict: QuorumOutcome.ByFencing } => $"{string.Join(" ", partition.GoesOn)} goes on once it has fenced the other",
-            { Verdict: QuorumOutcome.NobodyServes } => $"{string.Join(" ", partition.GoesOn)} has quorum, but only arbiters are there",
-            _ => $"{string.Join(" ", partition.GoesOn)} {(partition.GoesOn.Count == 1 ? "goes" : "go")} on",
+            { GoesOn: null } => "neither continues",
+            { Verdict: QuorumOutcome.ByFencing } => $"{string.Join(" ", partition.GoesOn)} continues once it has fenced the other",
+            { Verdict: QuorumOutcome.NobodyServes } => $"{string.Join(" ", partition.GoesOn)} has quorum, but only arbiters",
+            _ => $"{string.Join(" ", partition.GoesOn)} {(partition.GoesOn.Count == 1 ? "continues" : "continue")}",
         };
         return $"{sides}: {outcome}{(partition.GoesOn is null ? "" : Human(partition.NeedHuman))}";
     }
@@ -105,8 +105,8 @@ internal static class SimulationScreen
         string votes = string.Create(CultureInfo.InvariantCulture, $"{failure.Votes} of {failure.Needed} votes needed");
         string outcome = failure.Verdict switch
         {
-            QuorumOutcome.Majority => $"it goes on ({votes})",
-            QuorumOutcome.ByFencing => "it goes on once the other is fenced (two-node mode)",
+            QuorumOutcome.Majority => $"it continues ({votes})",
+            QuorumOutcome.ByFencing => "it continues once the other is fenced (two-node mode)",
             QuorumOutcome.NobodyServes => $"there is quorum ({votes}), but only arbiters are left",
             _ => $"it stops: no quorum ({votes})",
         };
@@ -114,7 +114,7 @@ internal static class SimulationScreen
     }
 
     private static string Human(IReadOnlyList<string> nodes) =>
-        nodes.Count == 0 ? "" : $"; what {string.Join(", ", nodes)} held waits for a human's word";
+        nodes.Count == 0 ? "" : $"; the locks of {string.Join(", ", nodes)} wait for manual confirmation";
 
     private static void Line(IAnsiConsole console, string what, string text, bool isMarkup = false) =>
         console.MarkupLine($"  {what,-26}{(isMarkup ? text : Text(text))}");

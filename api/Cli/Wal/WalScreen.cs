@@ -9,15 +9,15 @@ internal static class WalScreen
 {
     public static void Write(TextWriter target, WalReport report)
     {
-        target.WriteLine($"{report.Directory}: {(report.IsSound ? "sound" : "DAMAGED")}");
+        target.WriteLine($"{report.Directory}: {(report.IsSound ? "intact" : "DAMAGED")}");
         if (report.InUseBy is { } process)
         {
-            target.WriteLine($"in use by process {process}: this is one moment of it, and what is written just now may show as unfinished");
+            target.WriteLine($"in use by process {process}: this shows one point in time, and a write in progress may show as incomplete");
         }
 
         if (!report.IsSound)
         {
-            target.WriteLine("as far as it can be trusted:");
+            target.WriteLine("up to the damage:");
         }
 
         target.WriteLine(Text($"term {report.HardState.Term.Value}, {Vote(report.HardState)}"));
@@ -47,10 +47,10 @@ internal static class WalScreen
         {
             WalRecordKind.HardState => Text($"term {record.Term.Value}, {Vote(new HardState(record.Term, record.VotedFor))}"),
             WalRecordKind.Entry => Entry(record),
-            WalRecordKind.Truncate => Text($"{record.Index.Value} and later entries are forgotten"),
+            WalRecordKind.Truncate => Text($"{record.Index.Value} and later entries are discarded"),
             WalRecordKind.UseSnapshot => Text($"through {record.Index.Value} (term {record.Term.Value}), keeps entries from {record.KeepFrom.Value}")
                 + (record.ReplacesLog ? ", replaces the whole log" : ""),
-            WalRecordKind.Mark => "all before was synced (clean close)",
+            WalRecordKind.Mark => "all earlier records were synced (clean close)",
             _ => Text($"{record.Bytes} bytes: {record.Problem}"),
         };
         return $"{place} {(record.Kind == WalRecordKind.Unreadable ? "DAMAGE" : Words.Of(record.Kind)),-9} {what}";

@@ -26,7 +26,7 @@ public sealed class AccessTests : IDisposable
 
         Terminal denied = new(api.Address.ToString());
         Assert.Equal(1, await denied.RunAsync([.. elsewhere, "settings", "set", "timing.profile=fast", "--who", "ada"]));
-        Assert.Contains("takes the role admin", denied.Error, StringComparison.Ordinal);
+        Assert.Contains("requires the role admin", denied.Error, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -110,7 +110,7 @@ public sealed class ActionTests
         await using ApiFixture api = await ApiFixture.StartAsync();
         var terminal = new Terminal(api.Address.ToString());
         Assert.Equal(1, await terminal.RunAsync("fence", "n3", "--reason", "smoke", "--yes", "--wait", "--timeout", "1"));
-        Assert.Contains("it goes on", terminal.Error, StringComparison.Ordinal);
+        Assert.Contains("is still running", terminal.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -129,7 +129,7 @@ public sealed class ActionTests
         var terminal = new Terminal(api.Address.ToString()) { Interactive = true, Input = "n3\n" };
         Assert.Equal(0, await terminal.RunAsync("confirm", "n3", "--who", "Ada", "--note", "plug pulled"));
         Assert.Equal(13ul, incarnation);
-        Assert.Contains("on the word of Ada", terminal.Out, StringComparison.Ordinal);
+        Assert.Contains("confirmed by Ada", terminal.Out, StringComparison.Ordinal);
         Assert.Contains("data is destroyed", terminal.Error, StringComparison.Ordinal);
     }
 

@@ -26,11 +26,11 @@ public sealed class DiskTests : IDisposable
         var list = new Terminal("http://127.0.0.1:1");
         Assert.Equal(0, await list.RunAsync("disk", "list", _folder["b"]));
         Assert.Contains("cluster demo, device 2 of 3", list.Out, StringComparison.Ordinal);
-        Assert.DoesNotContain("nobody", list.Out, StringComparison.Ordinal);
+        Assert.DoesNotContain("unused", list.Out, StringComparison.Ordinal);
 
         var dump = new Terminal("http://127.0.0.1:1");
         Assert.Equal(0, await dump.RunAsync("disk", "dump", _folder["b"]));
-        Assert.Contains("  64  nobody; no message", dump.Out, StringComparison.Ordinal);
+        Assert.Contains("  64  unused; no message", dump.Out, StringComparison.Ordinal);
 
         var json = new Terminal("http://127.0.0.1:1");
         Assert.Equal(0, await json.RunAsync("disk", "dump", "--json", _folder["c"]));

@@ -52,6 +52,6 @@ public sealed class DryRunTests
         using var old = new HalfAnswerServer("HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: 2\r\nConnection: close\r\n\r\n{}");
         var terminal = new Terminal(old.Address.ToString());
         Assert.Equal(1, await terminal.RunAsync("unfence", "n2", "--reason", "test", "--dry-run"));
-        Assert.Contains("would really do it", terminal.Error, StringComparison.Ordinal);
+        Assert.Contains("would make the change", terminal.Error, StringComparison.Ordinal);
     }
 }

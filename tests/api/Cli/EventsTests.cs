@@ -46,7 +46,7 @@ public sealed class EventsTests
         await using ApiFixture api = await ApiFixture.StartAsync(cluster);
         var terminal = new Terminal(api.Address.ToString());
         Assert.Equal(1, await terminal.RunAsync("events", "--after", "2.1"));
-        Assert.Contains("not retained any more", terminal.Error, StringComparison.Ordinal);
+        Assert.Contains("no longer retained", terminal.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -62,7 +62,7 @@ public sealed class EventsTests
 
         // The daemon goes away: it is told, and tried again until the user gives up.
         await api.DisposeAsync();
-        await Eventually.Holds(() => terminal.Error.Contains("trying again", StringComparison.Ordinal), "the broken stream is told");
+        await Eventually.Holds(() => terminal.Error.Contains("reconnecting", StringComparison.Ordinal), "the broken stream is told");
         Assert.False(following.IsCompleted);
     }
 

@@ -54,8 +54,8 @@ public sealed class FenceDrillTests
 
     [Theory]
     [InlineData("fence n2 --drill", 2, "Add --yes")]
-    [InlineData("fence n2 --drill --yes --kind off", 2, "'--kind' does not go with --drill")]
-    [InlineData("fence n2 --drill --yes --plan", 2, "'--plan' does not go with --drill")]
+    [InlineData("fence n2 --drill --yes --kind off", 2, "'--kind' can't be used with --drill")]
+    [InlineData("fence n2 --drill --yes --plan", 2, "'--plan' can't be used with --drill")]
     [InlineData("fence n2 --level 2 --reason test --yes", 2, "'--level' needs --drill")]
     [InlineData("fence n2 --drill --yes --level 0", 1, "from 1 to 9")]
     [InlineData("fence n2 --drill --yes --drain-timeout 99999", 1, "from 1 to 86400")]

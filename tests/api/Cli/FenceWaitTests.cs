@@ -21,7 +21,7 @@ public sealed class FenceWaitTests
             WhileAsked = () => api.Cluster.Nodes[2] = api.Cluster.Nodes[2] with { Incarnation = 77 },
         };
         Assert.Equal(1, await terminal.RunAsync("fence", "n3", "--reason", "smoke"));
-        Assert.Contains("its newest one is 77", terminal.Error, StringComparison.Ordinal);
+        Assert.Contains("its latest incarnation is 77", terminal.Error, StringComparison.Ordinal);
         Assert.Equal(0, api.Cluster.Submitted);
     }
 

@@ -19,7 +19,7 @@ public sealed class FencingTests
             "--delay", "1.5s", "--delay-of", "n3=4s", "--off-timeout", "30s", "--tries", "2", "--who", "ann"));
         Assert.Contains("Added:", add.Out, StringComparison.Ordinal);
         Assert.Contains("file:pdu", add.Out, StringComparison.Ordinal);
-        Assert.Contains("n2 is called 3, 4 there", add.Out, StringComparison.Ordinal);
+        Assert.Contains("plugs of n2: 3, 4", add.Out, StringComparison.Ordinal);
         Assert.Contains("delay: 1500 ms", add.Out, StringComparison.Ordinal);
         Assert.Contains("delay of n3: 4000 ms", add.Out, StringComparison.Ordinal);
 
@@ -198,7 +198,7 @@ public sealed class FencingTests
         };
         Terminal terminal = New(api);
         Assert.Equal(0, await terminal.RunAsync("fence", "n2", "--plan"));
-        Assert.Contains("1. level 1: after 500 to 2000 ms off by bmc from n1, within 20000 ms, probed sound", terminal.Out, StringComparison.Ordinal);
+        Assert.Contains("1. level 1: after 500 to 2000 ms off by bmc from n1, within 20000 ms, probed healthy", terminal.Out, StringComparison.Ordinal);
         Assert.Contains("2. if that fails: level 2: off by pdu-a and pdu-b from n3, within 30000 ms, not probed", terminal.Out, StringComparison.Ordinal);
         Assert.Contains("52770 ms", terminal.Out, StringComparison.Ordinal);
         Assert.Contains("4 nodes were fenced within the window", terminal.Out, StringComparison.Ordinal);

@@ -56,13 +56,13 @@ public sealed class HistoryTests
         Assert.EndsWith("There may be older ones: --limit 2 shows more.\n", few.Out, StringComparison.Ordinal);
         var none = new Terminal(api.Address.ToString());
         Assert.Equal(0, await none.RunAsync("history", "--node", "n9"));
-        Assert.Equal("Nothing of that kind is retained.\n", none.Out);
+        Assert.Equal("No matching entries are retained.\n", none.Out);
     }
 
     [Theory]
     [InlineData("is neither a duration nor a time", "--since", "yesterday")]
     [InlineData("is neither a duration nor a time", "--since", "2.5")]
-    [InlineData("is no number of lines", "--limit", "0")]
+    [InlineData("is not a valid number of lines", "--limit", "0")]
     [InlineData("'disk'", "--kind", "disk")]
     public async Task What_can_not_be_read_is_said(string expected, params string[] filter)
     {

@@ -34,7 +34,7 @@ public sealed class HistoryVerifyTests
         }
 
         await using ApiFixture api = await ApiFixture.StartAsync(cluster, archive: archive);
-        Assert.Equal((0, "Rows 1 to 30 are as they were written: nothing was changed, removed or put in.\n"), await VerifyAsync(api));
+        Assert.Equal((0, "Rows 1 to 30 are intact: nothing was changed, removed or inserted.\n"), await VerifyAsync(api));
         await using (var connection = new NpgsqlConnection(server.Connection))
         {
             await connection.OpenAsync();
@@ -42,7 +42,7 @@ public sealed class HistoryVerifyTests
             Assert.Equal(1, await tamper.ExecuteNonQueryAsync());
         }
 
-        Assert.Equal((1, "BAD: row 12 (event 12.1) is not as it was written.\nRows 1 to 11 are as they were written.\n"), await VerifyAsync(api));
+        Assert.Equal((1, "BAD: row 12 (event 12.1) was modified.\nRows 1 to 11 are intact.\n"), await VerifyAsync(api));
     }
 
     [Tier(Tier.Default)]
@@ -69,9 +69,9 @@ public sealed class HistoryVerifyTests
         string note = $"{new ChainPlace(2, mark.Hash.Memory)}";
         (int code, string said) = await VerifyAsync(api);
         Assert.Equal(1, code);
-        Assert.Matches($"^BAD: row 2 says that at .* --accept {note}.\n$", said);
+        Assert.Matches($"^BAD: row 2 records that at .* --accept {note}.\n$", said);
         Assert.Equal(
-            (0, "Rows 1 to 2 are as they were written, or as they were accepted: nothing was changed, removed or put in since.\n"), await VerifyAsync(api, "--accept", note));
+            (0, "Rows 1 to 2 are intact, or were accepted: nothing was changed, removed or inserted since.\n"), await VerifyAsync(api, "--accept", note));
     }
 
     [Fact]
@@ -80,7 +80,7 @@ public sealed class HistoryVerifyTests
         await using ApiFixture api = await ApiFixture.StartAsync();
         var terminal = new Terminal(api.Address.ToString());
         Assert.Equal(1, await terminal.RunAsync("history", "verify"));
-        Assert.Contains("this node has none", terminal.Error, StringComparison.Ordinal);
+        Assert.Contains("This node has no archive", terminal.Error, StringComparison.Ordinal);
     }
 
     private static async Task<(int Code, string Out)> VerifyAsync(ApiFixture api, params string[] options)

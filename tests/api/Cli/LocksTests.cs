@@ -40,7 +40,7 @@ public sealed class LocksTests
         api.Cluster.OnInspect = (member, _) => member == 11 ? """{"purged":2}""" : "no lock manager";
         Terminal terminal = new(api.Address.ToString());
         Assert.Equal(0, await terminal.RunAsync("purge-orphans", "disks", "--node", "n1"));
-        Assert.Contains("2 orphans given up", terminal.Out, StringComparison.Ordinal);
+        Assert.Contains("2 orphans released", terminal.Out, StringComparison.Ordinal);
         Assert.Equal(1, await new Terminal(api.Address.ToString()).RunAsync("purge-orphans", "disks", "--resource", "vol 1"));
     }
 
@@ -65,9 +65,9 @@ public sealed class LocksTests
     }
 
     [Theory]
-    [InlineData("Say which ones", "purge-orphans", "disks")]
+    [InlineData("Select the orphans", "purge-orphans", "disks")]
     [InlineData("different views", "locks", "disks", "--waits", "--contended")]
-    [InlineData("Name the lock space", "locks", "--waits")]
+    [InlineData("needs a lock space", "locks", "--waits")]
     public async Task Options_that_do_not_fit_are_told(string told, params string[] args)
     {
         Terminal terminal = new("http://127.0.0.1:1");

@@ -10,11 +10,11 @@ public sealed class LogLevelTests
         await using ApiFixture api = await ApiFixture.StartAsync();
         Terminal first = new(api.Address.ToString());
         Assert.Equal(0, await first.RunAsync("log-level"));
-        Assert.Equal("n1 logs what is of level information or graver.\n", first.Out);
+        Assert.Equal("n1 logs at level information.\n", first.Out);
 
         Terminal change = new(api.Address.ToString());
         Assert.Equal(0, await change.RunAsync("log-level", "debug", "--minutes", "5"));
-        Assert.Matches(@"^n1 logs what is of level debug or graver until \d\d:\d\d:\d\d UTC, then information\.\n$", change.Out);
+        Assert.Matches(@"^n1 logs at level debug until \d\d:\d\d:\d\d UTC, then information\.\n$", change.Out);
 
         Terminal wrong = new(api.Address.ToString());
         Assert.Equal(2, await wrong.RunAsync("log-level", "loud"));

@@ -22,7 +22,7 @@ public sealed class RecoveryTests : IDisposable
         await using ApiFixture api = await ApiFixture.StartAsync();
         Terminal writing = new(api.Address.ToString());
         Assert.Equal(0, await writing.RunAsync("backup", _root["b"]));
-        Assert.Contains("whole, cluster test, from n1", writing.Out, StringComparison.Ordinal);
+        Assert.Contains("intact, cluster test, from n1", writing.Out, StringComparison.Ordinal);
 
         Terminal looking = new(Offline);
         Assert.Equal(0, await looking.RunAsync("backup", _root["b"], "--check", "--json"));
@@ -67,9 +67,9 @@ public sealed class RecoveryTests : IDisposable
         Assert.Equal(2, await script.RunAsync("recover", folder, "--who", "ann", "--yes", "green"));
         Terminal wrong = new(Offline) { Interactive = true, Input = "yes\n" };
         Assert.Equal(2, await wrong.RunAsync("recover", folder, "--who", "ann"));
-        Assert.Contains("You vouch that the other voters (n2, n3) are off", wrong.Error, StringComparison.Ordinal);
-        Assert.Contains("no lock manager runs on n1 that ran before", wrong.Error, StringComparison.Ordinal);
-        Assert.Contains("name the last founding that ran: --after", wrong.Error, StringComparison.Ordinal);
+        Assert.Contains("You confirm that the other voters (n2, n3) are off", wrong.Error, StringComparison.Ordinal);
+        Assert.Contains("no lock manager on n1 has kept running", wrong.Error, StringComparison.Ordinal);
+        Assert.Contains("give the last recovery number with --after", wrong.Error, StringComparison.Ordinal);
 
         Terminal person = new(Offline) { Interactive = true, Input = "blue\n" };
         Assert.Equal(0, await person.RunAsync("recover", folder, "--who", "ann"));
@@ -77,7 +77,7 @@ public sealed class RecoveryTests : IDisposable
         Assert.Contains("count as running until they are fenced", person.Out, StringComparison.Ordinal);
         Assert.Contains("n2, n3", person.Out, StringComparison.Ordinal);
 
-        Assert.Contains("This is founding 1: note the number", person.Out, StringComparison.Ordinal);
+        Assert.Contains("The recovery number is 1. Write it down", person.Out, StringComparison.Ordinal);
 
         Terminal second = new(Offline);
         Assert.Equal(0, await second.RunAsync("recover", Survivor("n2", entries: 4), "--who", "ann", "--yes", "blue", "--after", "1", "--json"));
@@ -85,7 +85,7 @@ public sealed class RecoveryTests : IDisposable
 
         Terminal again = new(Offline);
         Assert.Equal(1, await again.RunAsync("recover", folder, "--who", "ann", "--yes", "blue"));
-        Assert.Contains("only voter already", again.Error, StringComparison.Ordinal);
+        Assert.Contains("already the only voter", again.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -98,7 +98,7 @@ public sealed class RecoveryTests : IDisposable
 
         Terminal terminal = new(Offline);
         Assert.Equal(1, await terminal.RunAsync("recover", less, "--compare", more, "--who", "ann", "--yes", "blue"));
-        Assert.Contains("n2 knows more than n1", terminal.Error, StringComparison.Ordinal);
+        Assert.Contains("n2 is more up to date than n1", terminal.Error, StringComparison.Ordinal);
         Assert.Empty(Directory.GetDirectories(less, "before-*"));
     }
 

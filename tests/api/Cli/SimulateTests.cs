@@ -17,8 +17,8 @@ public sealed class SimulateTests
         Assert.Contains("any 2 voters", terminal.Out, StringComparison.Ordinal);
         Assert.Contains("any 3 voters", terminal.Out, StringComparison.Ordinal);
         Assert.Contains("it stops: no quorum (2 of 3 votes needed)", terminal.Out, StringComparison.Ordinal);
-        Assert.Contains("n3: it goes on (2 of 2 votes needed)", terminal.Out, StringComparison.Ordinal);
-        Assert.Contains("n1 n2 | n3 n4 n5: n3 n4 n5 go on", terminal.Out, StringComparison.Ordinal);
+        Assert.Contains("n3: it continues (2 of 2 votes needed)", terminal.Out, StringComparison.Ordinal);
+        Assert.Contains("n1 n2 | n3 n4 n5: n3 n4 n5 continue", terminal.Out, StringComparison.Ordinal);
         Assert.Contains("more; --json has them all", terminal.Out, StringComparison.Ordinal);
     }
 

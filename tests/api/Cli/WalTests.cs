@@ -36,7 +36,7 @@ public sealed class WalTests : IDisposable
     public async Task A_sound_log_ends_with_0_and_says_what_is_in_it()
     {
         Assert.Equal(0, await _terminal.RunAsync("wal", "check", _folder));
-        Assert.Contains("sound", _terminal.Out, StringComparison.Ordinal);
+        Assert.Contains("intact", _terminal.Out, StringComparison.Ordinal);
         Assert.Contains("term 1, voted for 2", _terminal.Out, StringComparison.Ordinal);
         Assert.Contains("entries 1 to 3", _terminal.Out, StringComparison.Ordinal);
         Assert.Contains(Path.GetFileName(Segment), _terminal.Out, StringComparison.Ordinal);

@@ -50,7 +50,7 @@ internal sealed class FenceDrillCommand(CliConsole console)
         return Array.Find(wrong, option => result.GetResult(option) is { Implicit: false }) is not { } given ? isDrill
             : throw new CliException(
                 ExitCode.Usage,
-                isDrill ? $"Option '{given.Name}' does not go with --drill. Leave it out; --dry-run tries a drill."
+                isDrill ? $"Option '{given.Name}' can't be used with --drill. Omit it; --dry-run tries a drill."
                     : $"Option '{given.Name}' needs --drill. Add that, or leave the option out.");
     }
 
@@ -100,7 +100,7 @@ internal sealed class FenceDrillCommand(CliConsole console)
         ApiClient api, FenceDrillDocument drill, TimeSpan maxSilence, CancellationToken cancellation)
     {
         long deadline = Environment.TickCount64 + (long)maxSilence.TotalMilliseconds;
-        string elsewhere = $"The drill goes on; any other node shows it: clusterctl readiness {drill.Node}";
+        string elsewhere = $"The drill continues; follow it on any other node: clusterctl readiness {drill.Node}";
         for (bool isFirst = true; Environment.TickCount64 < deadline; isFirst = false)
         {
             await Task.Delay(s_poll, cancellation).ConfigureAwait(false);

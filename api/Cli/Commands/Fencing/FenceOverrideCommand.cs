@@ -24,7 +24,7 @@ internal sealed class FenceOverrideCommand(CommonOptions common, CliConsole cons
             await TypedConfirmation.AskAsync(
                 console,
                 held.Node,
-                $"{held.Node} will be switched off by force. {(held.Held is { } why ? $"It was held back: {why.Detail}" : "It is not held back now.")}",
+                $"{held.Node} will be powered off by force. {(held.Held is { } why ? $"The operation is held: {why.Detail}" : "The operation is not held.")}",
                 result.GetValue(yes),
                 cancellation).ConfigureAwait(false);
             (FenceOperationDocument after, string text) = await api.PostAsync(
@@ -36,7 +36,7 @@ internal sealed class FenceOverrideCommand(CommonOptions common, CliConsole cons
                 cancellation).ConfigureAwait(false);
             await console.Out.WriteLineAsync(result.GetValue(common.Json)
                 ? text
-                : string.Create(CultureInfo.InvariantCulture, $"Fence operation {after.Id} on {after.Node} goes on, on the word of {by}.")).ConfigureAwait(false);
+                : string.Create(CultureInfo.InvariantCulture, $"Fence operation {after.Id} on {after.Node} proceeds; its hold was overridden by {by}.")).ConfigureAwait(false);
             return ExitCode.Ok;
         });
         return command;

@@ -36,7 +36,7 @@ internal sealed class OperationWait(ApiClient api, TextWriter progress)
                 {
                     // It may be the very node that is switched off and on. The operation does not depend on it.
                     isReached = false;
-                    await TellAsync($"{api.Endpoint.Text} does not answer; trying again. Any other node can tell how it goes: clusterctl fence history {operation.Node}").ConfigureAwait(false);
+                    await TellAsync($"{api.Endpoint.Text} does not answer; trying again. Follow the operation on any other node: clusterctl fence history {operation.Node}").ConfigureAwait(false);
                 }
 
                 foreach (string step in Steps(operation))
@@ -50,8 +50,8 @@ internal sealed class OperationWait(ApiClient api, TextWriter progress)
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
             throw isReached
-                ? new CliException(ExitCode.Refused, $"{name} is not over after {timeout.TotalSeconds:0} s; it goes on. 'clusterctl status' says what is wrong and what to do.") { Document = text }
-                : new CliException(ExitCode.Unreachable, $"{name} was opened, and {api.Endpoint.Text} does not say how it went. Ask another node: clusterctl fence history {operation.Node}");
+                ? new CliException(ExitCode.Refused, $"{name} has not finished after {timeout.TotalSeconds:0} s and is still running. 'clusterctl status' shows the cause and the remedy.") { Document = text }
+                : new CliException(ExitCode.Unreachable, $"{name} was opened, but {api.Endpoint.Text} did not report its outcome. Check on another node: clusterctl fence history {operation.Node}");
         }
     }
 

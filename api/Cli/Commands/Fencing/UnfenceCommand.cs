@@ -25,7 +25,7 @@ internal sealed class UnfenceCommand(CommonOptions common, CliConsole console)
                 cancellation).ConfigureAwait(false);
             await console.Out.WriteLineAsync(result.GetValue(common.Json)
                 ? text
-                : $"Operation {operation.Id} lets {operation.Node} in: {operation.Url}. 'clusterctl status' shows how it goes.").ConfigureAwait(false);
+                : $"Operation {operation.Id} is unfencing {operation.Node}: {operation.Url}. 'clusterctl status' shows its progress.").ConfigureAwait(false);
             return ExitCode.Ok;
         });
         return command;

@@ -57,12 +57,12 @@ internal static class NodeOptions
             int equals = text.IndexOf('=', StringComparison.Ordinal);
             if (equals <= 0)
             {
-                throw new CliException(ExitCode.Usage, $"--label: '{text}' is no label. Write KEY=VALUE.");
+                throw new CliException(ExitCode.Usage, $"--label: '{text}' is not a label. Use KEY=VALUE.");
             }
 
             if (!labels.TryAdd(text[..equals], text[(equals + 1)..]))
             {
-                throw new CliException(ExitCode.Usage, $"--label names '{text[..equals]}' twice, and a key has one value. Fence devices choose nodes by labels: give each a key of its own.");
+                throw new CliException(ExitCode.Usage, $"--label names '{text[..equals]}' twice, but a key can have only one value. Use a different key for each label.");
             }
         }
 

@@ -18,7 +18,7 @@ internal sealed class SwitchCommand(CommonOptions common, CliConsole console)
             "drain",
             "Ask a node's lock managers to leave their groups, and refuse new joins.",
             on: "{0} is being drained: its lock managers are asked to leave. 'clusterctl status' shows which lock spaces they are still in.",
-            off: "{0} is drained no more: lock managers may join on it.",
+            off: "{0} is no longer drained: lock managers may join on it.",
             wait,
             timeout);
     }
@@ -26,8 +26,8 @@ internal sealed class SwitchCommand(CommonOptions common, CliConsole console)
     public Command Maintenance() => Build(
         "maintenance",
         "Put a node into maintenance: the cluster does not power it off automatically.",
-        on: "{0} is in maintenance: it is not fenced by itself. What it holds still waits for proof when it is down.",
-        off: "{0} is in maintenance no more.",
+        on: "{0} is in maintenance: it is not fenced automatically. If it goes down, its locks stay blocked until it is proven stopped.",
+        off: "{0} is no longer in maintenance.",
         null,
         null);
 
@@ -54,7 +54,7 @@ internal sealed class SwitchCommand(CommonOptions common, CliConsole console)
                 cancellation).ConfigureAwait(false);
             await console.Out.WriteLineAsync(result.GetValue(common.Json)
                 ? text
-                : $"{node} leaves, and its daemon ends. It joins again when that is started; 'clusterctl nodes remove {node}' takes it off the list.")
+                : $"{node} is leaving, and its daemon stops. It rejoins when the daemon restarts; 'clusterctl nodes remove {node}' removes it from the cluster.")
                 .ConfigureAwait(false);
             return ExitCode.Ok;
         });
@@ -120,7 +120,7 @@ internal sealed class SwitchCommand(CommonOptions common, CliConsole console)
                 [
                     $"{node} is being drained, but after {timeout.TotalSeconds:0} s lock managers on it are still in {string.Join(", ", there)}:",
                     .. stays,
-                    "It goes on: nobody takes their locks away. Have these processes finish, or end them; 'clusterctl purge-orphans' gives up what ended ones have left.",
+                    "Draining continues, and no lock is revoked. Let these processes finish, or stop them; 'clusterctl purge-orphans' releases the locks of exited ones.",
                 ]));
         }
     }

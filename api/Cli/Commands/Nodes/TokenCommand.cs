@@ -42,9 +42,9 @@ internal sealed class TokenCommand(CommonOptions common, CliConsole console)
             // The token alone on standard output, so that it can be led into a file that only its owner reads.
             await console.Out.WriteLineAsync(issued.Token).ConfigureAwait(false);
             await console.Error.WriteLineAsync(issued.Document.Role is { } access
-                ? $"Good until {issued.Document.ExpiresAt.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture)} UTC for {issued.Document.Id} as {Words.Of(access)}. "
+                ? $"Valid until {issued.Document.ExpiresAt.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture)} UTC for {issued.Document.Id} as {Words.Of(access)}. "
                     + "It is not shown again. Use it with clusterctl --token-file FILE, or as 'Authorization: Bearer TOKEN'."
-                : $"Good until {issued.Document.ExpiresAt.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture)} UTC for "
+                : $"Valid until {issued.Document.ExpiresAt.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture)} UTC for "
                 + $"{(issued.Document.Uses is { } most ? string.Create(CultureInfo.InvariantCulture, $"{most} node{(most == 1 ? "" : "s")}") : "any number of nodes")}. "
                 + "It is not shown again. On the new machine: clusterctl join --server URL --token FILE --name NODE --address HOST:PORT ...").ConfigureAwait(false);
             return ExitCode.Ok;

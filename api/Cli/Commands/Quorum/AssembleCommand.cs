@@ -20,7 +20,7 @@ internal sealed class AssembleCommand(CommonOptions common, CliConsole console)
         {
             if (!result.GetValue(force))
             {
-                throw new CliException(ExitCode.Usage, "The cluster assembles by itself when all nodes were seen. To go on without some, add --force.");
+                throw new CliException(ExitCode.Usage, "The cluster assembles automatically once all nodes have been seen. To continue without some, add --force.");
             }
 
             string by = CommonOptions.Who(result, who, console);
@@ -30,7 +30,7 @@ internal sealed class AssembleCommand(CommonOptions common, CliConsole console)
             await TypedConfirmation.AskAsync(
                 console,
                 cluster.Cluster,
-                $"The cluster will go on without {missing}. What runs there unseen, cut off from here, may act at the same time. Go and look first.",
+                $"The cluster will continue without {missing}. If they are running but cut off, both sides may act at once. Check the machines first.",
                 result.GetValue(yes),
                 cancellation,
                 "the cluster's id").ConfigureAwait(false);
@@ -43,7 +43,7 @@ internal sealed class AssembleCommand(CommonOptions common, CliConsole console)
                 cancellation).ConfigureAwait(false);
             await console.Out.WriteLineAsync(result.GetValue(common.Json)
                 ? text
-                : $"The cluster goes on without {missing}. 'clusterctl status' shows what becomes of them.").ConfigureAwait(false);
+                : $"The cluster continues without {missing}. 'clusterctl status' shows their state.").ConfigureAwait(false);
             return ExitCode.Ok;
         });
         return command;

@@ -18,7 +18,7 @@ internal static class NodeText
         int votes = 1;
         if (head.Length > 2 || (head.Length == 2 && !int.TryParse(head[1], NumberStyles.None, CultureInfo.InvariantCulture, out votes)))
         {
-            throw Wrong(text, "after '=' stands a number of votes");
+            throw Wrong(text, "'=' must be followed by a number of votes");
         }
 
         if (parts.Skip(1).FirstOrDefault(word => word is not ("arbiter" or "learner" or "unfenced")) is { } unknown)

@@ -114,7 +114,7 @@ internal sealed class SimulateCommand(CommonOptions common, CliConsole console)
         }
         catch (ArgumentException error)
         {
-            throw new CliException(ExitCode.Usage, $"The simulation can't be made: {error.Message}.");
+            throw new CliException(ExitCode.Usage, $"Can't run the simulation: {error.Message}.");
         }
     }
 

@@ -53,7 +53,7 @@ internal sealed class BackupCommand(CommonOptions common, CliConsole console)
         catch (CliException error) when (error.Document?.Contains(ProblemTypes.NoQuorum, StringComparison.Ordinal) == true)
         {
             throw new CliException(
-                error.Code, $"No backup was written: {api.Endpoint.Text} belongs to no majority, so what it has may be old. Ask another node, or write it to a file of its own with --stale.")
+                error.Code, $"No backup was written: {api.Endpoint.Text} has no quorum, so its state may be stale. Use another node, or back up to a separate file with --stale.")
             {
                 Document = error.Document,
             };
@@ -64,7 +64,7 @@ internal sealed class BackupCommand(CommonOptions common, CliConsole console)
     {
         (BackupHead head, BackupContents contents) = (backup.Head, backup.Contents);
         return Words.Lines(
-            Line($"{backup.File}: whole, cluster {head.Cluster}, from {head.Node} at {head.TakenAt.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC, as of index {head.Index}"),
+            Line($"{backup.File}: intact, cluster {head.Cluster}, from {head.Node} at {head.TakenAt.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC, as of index {head.Index}"),
             Line($"nodes {List(contents.Nodes)}; voters {List(contents.Voters)}"),
             Line($"settings version {contents.SettingsVersion}; fence devices {List(contents.Devices)}; {contents.Tokens} tokens"),
             Line($"groups {List(contents.Groups)}; {contents.FenceOperations} fence operations, {contents.Events} events"));

@@ -24,7 +24,7 @@ internal static class OfflineGuard
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or SnapshotNotSavedException or LogFailedException)
         {
-            throw new CliException(ExitCode.Refused, $"It could not be done: {error.Message}");
+            throw new CliException(ExitCode.Refused, $"The command failed: {error.Message}");
         }
     }
 

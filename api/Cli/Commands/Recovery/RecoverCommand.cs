@@ -25,9 +25,9 @@ internal sealed class RecoverCommand(CommonOptions common, CliConsole console)
     private readonly Option<ulong> _after = new("--after")
     {
         Description =
-            "The founding number that the cluster's last 'restore' or 'recover' printed. Required if it was recovered or "
+            "The recovery number that the cluster's last 'restore' or 'recover' printed. Required if it was recovered or "
             + "restored since this folder was in use; otherwise numbers and tokens repeat.",
-        HelpName = "FOUNDING",
+        HelpName = "NUMBER",
     };
 
     private readonly Option<string?> _who = CommonOptions.WhoOption();
@@ -87,7 +87,7 @@ internal sealed class RecoverCommand(CommonOptions common, CliConsole console)
 
             if (own.KnowsLessThan(other))
             {
-                throw new CliException(ExitCode.Refused, $"{other.Name} knows more than {own.Name}: recover {other.Directory}, and give {own.Name} an empty data folder.");
+                throw new CliException(ExitCode.Refused, $"{other.Name} is more up to date than {own.Name}: recover {other.Directory}, and give {own.Name} an empty data folder.");
             }
         }
     }
@@ -102,7 +102,7 @@ internal sealed class RecoverCommand(CommonOptions common, CliConsole console)
 
         if (own.IsOnlyVoter)
         {
-            throw new CliException(ExitCode.Refused, $"{own.Name} is the only voter already, so it needs nobody: start clusterd on it.");
+            throw new CliException(ExitCode.Refused, $"{own.Name} is already the only voter, so it needs no recovery: start clusterd on it.");
         }
 
         IReadOnlyList<string> running = await SurvivorFolder.FindRunningAsync(own.Directory, cancellation).ConfigureAwait(false);
@@ -110,8 +110,8 @@ internal sealed class RecoverCommand(CommonOptions common, CliConsole console)
         {
             throw new CliException(
                 ExitCode.Refused,
-                $"These answer: {string.Join(", ", running)}. If they and others are a majority, the cluster lives, and {own.Name} only has to reach it. Otherwise stop clusterd there first: those nodes "
-                    + "come back with empty data folders. --force goes on all the same.");
+                $"These nodes respond: {string.Join(", ", running)}. If they are part of a majority, the cluster is still running, and {own.Name} only has to reach it. Otherwise stop clusterd there first: those nodes "
+                    + "must rejoin with empty data folders. --force continues anyway.");
         }
     }
 }

@@ -29,9 +29,9 @@ internal sealed class RestoreCommand(CommonOptions common, CliConsole console)
     private readonly Option<ulong> _after = new("--after")
     {
         Description =
-            "The founding number that the cluster's last 'restore' or 'recover' printed. Required if it was restored since "
+            "The recovery number that the cluster's last 'restore' or 'recover' printed. Required if it was restored since "
             + "this backup was made; otherwise numbers and tokens repeat.",
-        HelpName = "FOUNDING",
+        HelpName = "NUMBER",
     };
 
     private readonly Option<string?> _rename = new("--as") { Description = "Restore under another cluster name, e.g. for a test. This disables its fence devices.", HelpName = "CLUSTER" };
@@ -72,9 +72,9 @@ internal sealed class RestoreCommand(CommonOptions common, CliConsole console)
         string cluster = backup.Head.Cluster;
         ulong after = result.GetValue(_after);
         string warning =
-            $"Cluster {cluster} begins anew as it was at {backup.Head.TakenAt.UtcDateTime:yyyy-MM-dd HH:mm} UTC; all that was decided later is lost. You vouch that no data folder of it is left that could be recovered, "
-            + (after == 0 ? "that it was not restored since (otherwise name the last founding that ran: --after)" : $"that founding {after} is the last that ran")
-            + (stopped.Length == 0 ? "." : $", and that nothing that ran before still runs on {string.Join(", ", stopped)}: what they held is given away.");
+            $"Cluster {cluster} will be restored to its state at {backup.Head.TakenAt.UtcDateTime:yyyy-MM-dd HH:mm} UTC; all later changes are lost. You confirm that none of its data folders can be recovered, "
+            + (after == 0 ? "that it was not restored since (otherwise give the last recovery number with --after)" : $"that {after} is the last recovery number that was used")
+            + (stopped.Length == 0 ? "." : $", and that no process of the old cluster still runs on {string.Join(", ", stopped)}: their locks will be released.");
         await TypedConfirmation.AskAsync(console, cluster, warning, OfflineGuard.IsConfirmed(result.GetValue(_yes), cluster), cancellation, "the cluster's name").ConfigureAwait(false);
         Restoration made = FreshFolder.Make(result.GetRequiredValue(_directory), backup, new RestoreOptions
         {
@@ -95,12 +95,12 @@ internal sealed class RestoreCommand(CommonOptions common, CliConsole console)
         result.GetValue(_engine) is { } engine
             ? $"Its consensus engine is {engine}; 'consensus.engine' in clusterd.yaml must agree."
             : "It gets the consensus engine that clusterd.yaml names at the first start.",
-        $"Mark {made.Mark}: see that it is the same for every founder ({string.Join(", ", made.Founders)}). The cluster begins when clusterd runs on all of them.",
-        $"This is founding {made.Founding}: note the number. Should you ever restore from a backup that is older than this, it takes --after with the last such number.",
+        $"Mark {made.Mark}: check that it is the same on every initial member ({string.Join(", ", made.Founders)}). The cluster starts once clusterd runs on all of them.",
+        $"The recovery number is {made.Founding}. Write it down: a later restore from an older backup needs the last such number as --after.",
         made.Unproven.Count == 0
-            ? "Nodes that were added after the backup are not known to it: see that they are off."
-            : $"Before anything is given away that they may hold, these must be fenced or confirmed: {string.Join(", ", made.Unproven)}. So must nodes that were added after the backup: it does not know them; see that they are off.",
-        "The folder belongs to you now: give it to the user that clusterd runs as.");
+            ? "Nodes that were added after the backup are unknown to it: make sure that they are off."
+            : $"These nodes must be fenced or confirmed before their locks are released: {string.Join(", ", made.Unproven)}. Nodes that were added after the backup are unknown to it: make sure that they are off.",
+        "The folder is owned by you: change its owner to the user that clusterd runs as.");
 
     private static Option<string[]> Names(string name, string description) => new(name)
     {
