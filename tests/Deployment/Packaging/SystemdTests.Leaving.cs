@@ -15,7 +15,7 @@ public sealed partial class SystemdTests
         await ServesAsync(machine);
         await ServesAsync(machine, "apart");
 
-        await RefusedAsync(machine, await UpgradeAsync(), "lock managers on it are still in apart");
+        await RefusedAsync(machine, await UpgradeAsync(), "its lock managers are still in apart");
         await ServesAsync(machine);
 
         // Whom the operator's shell asks is not who is to leave.
@@ -31,7 +31,7 @@ public sealed partial class SystemdTests
         await ConfigureAsync(machine, "n1", "n2");
         await machine.RunAsync("systemctl start n2 clusterd lockd");
         await ServesAsync(machine);
-        await RefusedAsync(machine, await UpgradeAsync(), "those who stay have no majority");
+        await RefusedAsync(machine, await UpgradeAsync(), "the remaining nodes would lose quorum");
         await ServesAsync(machine);
 
         await machine.RunAsync($"clusterctl drain n1 --wait --who ada; {await UpgradeAsync()}; systemctl start lockd");

@@ -50,7 +50,7 @@ public sealed class SettingsTests
         Assert.Equal(0, api.Cluster.Submitted);
         var person = new Terminal(api.Address.ToString()) { Interactive = true, Input = "test\n" };
         Assert.Equal(0, await person.RunAsync("quorum", "assemble", "--force", "--who", "Ada"));
-        Assert.Contains("goes on without n3", person.Out, StringComparison.Ordinal);
+        Assert.Contains("continues without n3", person.Out, StringComparison.Ordinal);
         Assert.Contains("Type the cluster's id", person.Error, StringComparison.Ordinal);
     }
 

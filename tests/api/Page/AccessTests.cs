@@ -21,7 +21,7 @@ public sealed class AccessTests(Browser browser)
         await using ApiFixture api = await ApiFixture.StartAsync(Scenes.Healthy(), anonymous: ApiRole.Viewer);
         await using OpenPage page = await OpenPage.OpenAsync(browser, api.Address);
         await page.SignInAsync("night-shift.guess");
-        await page.SeesAsync("The token is not one of this cluster's, or its secret is wrong.");
+        await page.SeesAsync("The token is unknown to this cluster, or its secret is wrong.");
         Assert.Equal(0, await page.Tab.EvaluateAsync<int>("sessionStorage.length"));
     }
 
