@@ -64,7 +64,11 @@ internal sealed class FencingOrder
         // A node without old levels can't be pinned before the new devices exist, so its labels change late.
         string[] moved = _old.SelectsByLabels || _new.SelectsByLabels ? _relabelled : [];
         string[] late = [.. moved.Where(node => _oldLevels[node].Length == 0)];
-        HashSet<string> held = [.. _old.Nodes.SelectMany(HeldFor).Concat(blocked).Where(name => !_new.Devices[name].Disabled)];
+
+        // What a device will list is not known before it is written, so it could become a whole level of any node.
+        IEnumerable<string> listing = _written.Where(name => _new.Devices[name].Targets is { ListedByDevice: true });
+        HashSet<string> held =
+            [.. _old.Nodes.SelectMany(HeldFor).Concat(blocked).Concat(listing).Where(name => !_new.Devices[name].Disabled)];
 
         string[] exposed =
             [.. _old.Nodes.Where(node => _oldLevels[node].Length > 0 && (moved.Contains(node) || IsRetargeted(node)))];

@@ -47,6 +47,22 @@ public sealed class FencingOrderTests
     }
 
     [Fact]
+    public void Devices_that_list_their_targets_are_enabled_only_after_the_topology_joins_them()
+    {
+        FenceDeviceSpec outlet = new() { Agent = "fake", Targets = new() { ListedByDevice = true } };
+        FencingLayout wanted = s_empty with
+        {
+            Devices = new Dictionary<string, FenceDeviceSpec> { ["a"] = outlet, ["b"] = outlet },
+            Topology = [new FenceTopologyEntry { Targets = new() { Names = ["n1"] }, Level = 1, Devices = ["a", "b"] }],
+        };
+        List<FencingStep> steps = Ordered(s_empty, wanted);
+
+        int joined = steps.FindIndex(step => step is FencingStep.PutTopology);
+        Assert.InRange(joined, 0, steps.IndexOf(new FencingStep.PutDevice("a", outlet)));
+        Assert.InRange(joined, 0, steps.IndexOf(new FencingStep.PutDevice("b", outlet)));
+    }
+
+    [Fact]
     public void One_change_is_one_write()
     {
         FencingLayout old = s_empty with { Devices = new Dictionary<string, FenceDeviceSpec> { ["a"] = Device("n1") } };
