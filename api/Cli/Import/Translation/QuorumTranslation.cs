@@ -46,6 +46,15 @@ internal static class QuorumTranslation
             keys.Take("quorum.provider");
         }
 
+        if (keys.Peek("totem.token") is null)
+        {
+            notes.Changed(
+                keys.Place,
+                "totem.token (default)",
+                "Failures are detected by leases: by default a node that is silent for about a second is fenced.",
+                "If machines or networks can pause for longer, set timing.profile to wan, or raise timing.lease.");
+        }
+
         foreach (Setting other in keys.Rest)
         {
             List(other, notes);
