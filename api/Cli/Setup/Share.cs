@@ -31,9 +31,11 @@ internal sealed record Share(
         path.Split('/') is ["secrets", { Length: > 0 and <= 128 } name and not ("." or "..")]
         && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-');
 
-    public static UnixFileMode ModeOf(string path) => IsSecret(path) || path.EndsWith(".key", StringComparison.Ordinal)
-        ? PrivateFiles.OwnerOnly
-        : PrivateFiles.OwnerOnly | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
+    /// <summary>The fencing file is private too: a parameter that is not known as a secret may still hold one.</summary>
+    public static UnixFileMode ModeOf(string path) =>
+        IsSecret(path) || path == Fencing || path.EndsWith(".key", StringComparison.Ordinal)
+            ? PrivateFiles.OwnerOnly
+            : PrivateFiles.OwnerOnly | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
     /// <exception cref="CliException">The text is not a complete share, or has a file that no share has.</exception>
     public static Share Parse(string text, string source)

@@ -10,6 +10,9 @@ internal sealed class Services(string systemctl)
     /// <summary>Longer than the units' own start timeouts.</summary>
     private static readonly TimeSpan s_deadline = TimeSpan.FromMinutes(4);
 
+    /// <summary>Shorter than the unit's RestartSec, so that a lockd that exited is still seen as inactive.</summary>
+    private static readonly TimeSpan s_lockdSettles = TimeSpan.FromSeconds(1);
+
     /// <summary>Null unless systemd runs this machine, by the test of sd_booted(3).</summary>
     public static Services? Find(CliConsole console) =>
         Directory.Exists("/run/systemd/system") && ChildProcess.Find("systemctl", console) is { } program
@@ -46,9 +49,17 @@ internal sealed class Services(string systemctl)
     {
         foreach (string unit in UnitsOf(share))
         {
-            string[] arguments = ["--no-ask-password", "enable", "--now", $"{unit}.service"];
-            ChildProcess started =
-                await ChildProcess.RunAsync(systemctl, arguments, "", s_deadline, cancellation).ConfigureAwait(false);
+            Task<ChildProcess> Run(params string[] command) => ChildProcess.RunAsync(
+                systemctl, ["--no-ask-password", .. command, $"{unit}.service"], "", s_deadline, cancellation);
+
+            ChildProcess started = await Run("enable", "--now").ConfigureAwait(false);
+            if (started.Code == 0 && unit == "lockd")
+            {
+                // systemd counts lockd as started once it is executed, before it has read its options or bound its port.
+                await Task.Delay(s_lockdSettles, cancellation).ConfigureAwait(false);
+                started = await Run("is-active", "--quiet").ConfigureAwait(false);
+            }
+
             if (started.Code != 0)
             {
                 throw new CliException(

@@ -31,7 +31,7 @@ public sealed class InstallTests : IAsyncLifetime
         string folder = _bench["m/etc/cluster"];
         Assert.Equal(
             [
-                "clusterd.yaml 644", "fencing.yaml 644", "lockd.env 644", "pki 700", "pki/ca.crt 644", "pki/n1.crt 644",
+                "clusterd.yaml 644", "fencing.yaml 600", "lockd.env 644", "pki 700", "pki/ca.crt 644", "pki/n1.crt 644",
                 "pki/n1.key 600", "secrets 700", "secrets/ipmi 600",
             ],
             Directory.GetFileSystemEntries(folder, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal)
@@ -155,6 +155,18 @@ public sealed class InstallTests : IAsyncLifetime
         Assert.Equal(
             ["--no-ask-password enable --now clusterd.service", "--no-ask-password enable --now lockd.service"],
             File.ReadAllLines(_bench["calls"]));
+    }
+
+    [Fact]
+    public async Task A_lockd_that_exits_at_once_is_not_reported_as_started()
+    {
+        var services = new Services(_bench.Folder.Script("systemctl", "#!/bin/sh\ntest \"$2\" = enable\n"));
+
+        CliException failure =
+            await Assert.ThrowsAsync<CliException>(
+                () => services.StartAsync(_bench.Share("prod/n1.share"), CancellationToken.None));
+
+        Assert.Contains("lockd did not start", failure.Message, StringComparison.Ordinal);
     }
 
     [Theory]
