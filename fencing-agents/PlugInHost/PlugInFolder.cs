@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Text.Json;
 
 namespace Cluster.Fencing.PlugInHost;
 
@@ -34,10 +35,31 @@ internal static class PlugInFolder
                 Trust(file);
             }
 
+            CheckLimits(assembly);
             factories.AddRange(LoadOne(assembly));
         }
 
         return factories;
+    }
+
+    /// <summary>The runtime reads these two files without any limit.</summary>
+    private static void CheckLimits(string assembly)
+    {
+        string manifest = Path.ChangeExtension(assembly, ".deps.json");
+        try
+        {
+            BoundedFile.Open(assembly, FileLimit.Assembly).Dispose();
+            if (Path.Exists(manifest))
+            {
+                var options = new JsonDocumentOptions { MaxDepth = 64, CommentHandling = JsonCommentHandling.Skip };
+                JsonDocument.Parse(BoundedFile.ReadText(manifest, FileLimit.Manifest), options).Dispose();
+            }
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException)
+        {
+            string file = error is JsonException ? manifest : assembly;
+            throw new FenceConfigurationException($"The fencing plug-in {file} can't be loaded: {error.Message} Install it again.");
+        }
     }
 
     private static List<IFenceAgentFactory> LoadOne(string assembly)

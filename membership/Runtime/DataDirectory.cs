@@ -50,7 +50,7 @@ internal static class DataDirectory
             WriteDurably(path, mark);
         }
 
-        string found = File.ReadAllText(path);
+        string found = BoundedFile.ReadText(path, FileLimit.Record);
         if (found != mark)
         {
             throw new InvalidOperationException(
@@ -61,7 +61,7 @@ internal static class DataDirectory
 
     /// <summary>Why no daemon starts on a folder any more; null when one does.</summary>
     public static string? WhyOvertaken(string directory) =>
-        Path.Combine(directory, OvertakenName) is var path && File.Exists(path) ? File.ReadAllText(path).TrimEnd() : null;
+        Path.Combine(directory, OvertakenName) is var path && File.Exists(path) ? BoundedFile.ReadText(path, FileLimit.Record).TrimEnd() : null;
 
     /// <summary>Notes for good that the cluster went on without what this folder holds: no daemon starts on it again.</summary>
     /// <exception cref="IOException">It can't be written.</exception>
@@ -78,7 +78,7 @@ internal static class DataDirectory
             return null;
         }
 
-        string[] lines = File.ReadAllLines(path);
+        string[] lines = BoundedFile.ReadLines(path, FileLimit.Record);
         return lines is [string cluster, string node]
             && cluster.StartsWith("cluster=", StringComparison.Ordinal)
             && node.StartsWith("node=", StringComparison.Ordinal)

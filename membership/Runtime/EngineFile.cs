@@ -23,7 +23,7 @@ internal static class EngineFile
             return EngineTraits.Of(ConsensusEngine.BuiltIn);
         }
 
-        string word = File.ReadAllText(path).Trim();
+        string word = BoundedFile.ReadText(path, FileLimit.Record).Trim();
         return word == Undecided
             ? null
             : EngineTraits.Find(word)

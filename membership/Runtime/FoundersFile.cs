@@ -32,7 +32,7 @@ internal static class FoundersFile
             return configured;
         }
 
-        List<ConfiguredNode> kept = Parse(path, File.ReadAllLines(path));
+        List<ConfiguredNode> kept = Parse(path, BoundedFile.ReadLines(path, FileLimit.Record));
         if (kept.FirstOrDefault(node => node.Id == options.Self) is { } self && self.Name != options.Own.Name)
         {
             throw new InvalidOperationException(
@@ -54,7 +54,7 @@ internal static class FoundersFile
     public static IReadOnlyList<ConfiguredNode> Read(string directory)
     {
         string path = Path.Combine(directory, FileName);
-        return File.Exists(path) ? Parse(path, File.ReadAllLines(path)) : [];
+        return File.Exists(path) ? Parse(path, BoundedFile.ReadLines(path, FileLimit.Record)) : [];
     }
 
     /// <summary>Has a data folder begin with these founders.</summary>

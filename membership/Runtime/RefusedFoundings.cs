@@ -23,7 +23,7 @@ internal sealed class RefusedFoundings
     public RefusedFoundings(string directory)
     {
         _path = Path.Combine(directory, FileName);
-        _before = File.Exists(_path) ? [.. File.ReadAllLines(_path).Select(Parse)] : [];
+        _before = File.Exists(_path) ? [.. BoundedFile.ReadLines(_path, FileLimit.Record).Select(Parse)] : [];
     }
 
     /// <summary>Whether one was refused, in this life or before.</summary>

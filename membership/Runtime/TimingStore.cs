@@ -40,7 +40,7 @@ internal sealed class TimingStore : IAsyncDisposable
     public static StoredTiming Begin(string directory, MembershipTiming configured)
     {
         string path = PathOf(directory);
-        StoredTiming? found = File.Exists(path) ? Parse(path, File.ReadAllText(path)) : null;
+        StoredTiming? found = File.Exists(path) ? Parse(path, BoundedFile.ReadText(path, FileLimit.Record)) : null;
         StoredTiming begin = found is { Version: > 0 } ? found : StoredTiming.Configured(configured);
         if (found is not null && found.Patience > begin.Patience)
         {

@@ -87,7 +87,7 @@ internal sealed record Access(string? Token, X509Certificate2? Certificate, X509
     {
         try
         {
-            return File.ReadAllText(file);
+            return BoundedFile.ReadText(file, FileLimit.Argument);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

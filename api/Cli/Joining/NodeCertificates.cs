@@ -146,7 +146,7 @@ internal sealed class NodeCertificates
             var told = new X509Certificate2Collection();
             told.ImportFromPem(authority);
             var own = new X509Certificate2Collection();
-            own.ImportFromPemFile(Authority);
+            own.ImportFromPem(Read(Authority));
             return own.Any(each => told.Any(other => each.RawDataMemory.Span.SequenceEqual(other.RawDataMemory.Span)))
                 ? true
                 : throw Foreign($"its CA is not the one in {Authority}");
@@ -189,7 +189,7 @@ internal sealed class NodeCertificates
     {
         try
         {
-            return File.ReadAllText(path);
+            return BoundedFile.ReadText(path, FileLimit.Certificate);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

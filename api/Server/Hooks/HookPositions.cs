@@ -14,7 +14,7 @@ internal sealed class HookPositions(string directory)
     {
         try
         {
-            return EventPosition.TryParse(File.ReadAllText(PathOf(hook)).Trim(), out EventPosition position) ? position : null;
+            return EventPosition.TryParse(BoundedFile.ReadText(PathOf(hook), FileLimit.Record).Trim(), out EventPosition position) ? position : null;
         }
         catch (Exception error) when (error is FileNotFoundException or DirectoryNotFoundException)
         {

@@ -63,7 +63,7 @@ internal sealed record JoinMaterial(string? AuthorityFile, string? AuthorityKeyF
     {
         try
         {
-            return File.ReadAllText(path);
+            return BoundedFile.ReadText(path, FileLimit.Certificate);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

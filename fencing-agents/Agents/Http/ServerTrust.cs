@@ -75,7 +75,7 @@ internal sealed record ServerTrust(IReadOnlyList<string> Fingerprints, string? A
         try
         {
             var found = new X509Certificate2Collection();
-            found.ImportFromPemFile(AuthorityFile);
+            found.ImportFromPem(BoundedFile.ReadText(AuthorityFile, FileLimit.Certificate));
             return found.Count > 0 ? found : throw new CryptographicException("It holds no certificate.");
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or CryptographicException or NotSupportedException)

@@ -8,7 +8,6 @@ internal sealed record KubernetesOptions(
     IReadOnlyList<string> CuttingDrivers, TargetMap Targets)
 {
     private const string AccountFolder = "/var/run/secrets/kubernetes.io/serviceaccount";
-    private const int LongestToken = 64 * 1024;
 
     private static readonly string[] EvidenceWords = ["human", "volumes-detached"];
 
@@ -109,8 +108,7 @@ internal sealed record KubernetesOptions(
         try
         {
             // Orchestrators mount tokens readable by everybody in the container, so a secret's rules for files do not fit.
-            var file = new FileInfo(TokenFile);
-            return file.Length <= LongestToken ? Clean(File.ReadAllText(TokenFile)) : throw new IOException($"It is longer than {LongestToken} bytes.");
+            return Clean(BoundedFile.ReadText(TokenFile, FileLimit.Secret));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -156,7 +154,8 @@ internal sealed record KubernetesOptions(
         + "detach, so evidence volumes-detached counts only drivers that you name. Name those whose detach ends a running node's "
         + "access at the storage, or set evidence to human.");
 
-    private string NameOf(string target, IReadOnlyList<string> plugs) => plugs.Count > 0 ? plugs[0] : Node ?? target;
+    /// <summary>The kubelet registers its host name in lower case.</summary>
+    private string NameOf(string target, IReadOnlyList<string> plugs) => plugs.Count > 0 ? plugs[0] : Node ?? target.ToLowerInvariant();
 
     private string Clean(string token) => token.Trim() is { Length: > 0 } clean && !clean.Any(char.IsControl) && !clean.Contains(' ', StringComparison.Ordinal)
         ? clean

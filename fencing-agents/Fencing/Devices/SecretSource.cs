@@ -19,7 +19,6 @@ public sealed class SecretSource(string baseDirectory) : ISecretSource
     private const string EnvironmentScheme = "env:";
     private const string CredentialScheme = "credential:";
     private const string CredentialDirectory = "CREDENTIALS_DIRECTORY";
-    private const int LongestSecretBytes = 64 * 1024;
 
     private const UnixFileMode Refused =
         UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.GroupWrite;
@@ -79,7 +78,7 @@ public sealed class SecretSource(string baseDirectory) : ISecretSource
 
     private string FromFile(string path)
     {
-        if (path.Length == 0)
+        if (path.Length == 0 || path.Contains('\0', StringComparison.Ordinal))
         {
             throw new FenceConfigurationException("The secret reference file: names no file. Write file:PATH.");
         }
@@ -103,21 +102,13 @@ public sealed class SecretSource(string baseDirectory) : ISecretSource
     private static string ReadGuarded(string reference, string full)
     {
         // Mode and content come from one open file, so that it cannot be exchanged between the check and the reading.
-        using var stream = new FileStream(full, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-        if (!OperatingSystem.IsWindows() && (File.GetUnixFileMode(stream.SafeFileHandle) & Refused) != 0)
+        var text = BoundedFile.ReadText(full, FileLimit.Secret, out var mode);
+        if ((mode & Refused) != 0)
         {
             throw new FenceConfigurationException(
                 $"The secret {reference} ({full}) may be read by others, or written by its group or others. Run chmod 600 on it.");
         }
 
-        if (stream.Length > LongestSecretBytes)
-        {
-            throw new FenceConfigurationException(
-                $"The secret {reference} ({full}) is longer than {LongestSecretBytes} bytes. Check that the path is right.");
-        }
-
-        using var reader = new StreamReader(stream);
-        var text = reader.ReadToEnd();
         if (text.EndsWith('\n'))
         {
             text = text[..^(text.EndsWith("\r\n", StringComparison.Ordinal) ? 2 : 1)];

@@ -29,7 +29,7 @@ internal static class PeersFile
                 return nodes;
             }
 
-            foreach (string line in File.ReadAllLines(path))
+            foreach (string line in BoundedFile.ReadLines(path, FileLimit.Record))
             {
                 string[] words = line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
                 if (words.Length == 0 || words[0][0] == '#')

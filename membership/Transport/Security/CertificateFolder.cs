@@ -156,7 +156,7 @@ public static class CertificateFolder
     {
         try
         {
-            return File.ReadAllText(path);
+            return BoundedFile.ReadText(path, FileLimit.Certificate);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -40,7 +40,7 @@ public sealed record CertificateSummary
         var certificates = new X509Certificate2Collection();
         try
         {
-            certificates.ImportFromPem(File.ReadAllText(path));
+            certificates.ImportFromPem(BoundedFile.ReadText(path, FileLimit.Argument));
             return certificates.Count == 0
                 ? throw new CertificateException($"{path} holds no certificate in PEM; name a file like ca.crt or n1.crt")
                 : [.. certificates.Select(Of)];

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using System.Text;
 
 namespace Cluster.Transport.Security;
 
@@ -11,7 +10,6 @@ namespace Cluster.Transport.Security;
 /// <typeparam name="T">What is made of them.</typeparam>
 public sealed class FilesInUse<T>
 {
-    private const int LongestBytes = 1024 * 1024;
     private const UnixFileMode TooOpen = UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.GroupWrite;
 
     private static readonly TimeSpan s_lookAgainAfter = TimeSpan.FromSeconds(1);
@@ -112,20 +110,14 @@ public sealed class FilesInUse<T>
         try
         {
             // Mode and content come from one open file, so that it can't be exchanged between the check and the reading.
-            using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-            if (isKey && !OperatingSystem.IsWindows() && (File.GetUnixFileMode(file.SafeFileHandle) & TooOpen) != 0)
+            string text = BoundedFile.ReadText(path, FileLimit.Certificate, out UnixFileMode mode);
+            if (isKey && (mode & TooOpen) != 0)
             {
                 throw new CertificateException(
                     $"the key {path} may be read by others, or written by its group or others; run chmod 600 on it, and issue a new one if others had access");
             }
 
-            if (file.Length > LongestBytes)
-            {
-                throw new CertificateException($"{path} is longer than {LongestBytes} bytes; check that the path is right");
-            }
-
-            using var reader = new StreamReader(file, Encoding.UTF8);
-            return reader.ReadToEnd();
+            return text;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

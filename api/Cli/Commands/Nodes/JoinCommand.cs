@@ -135,7 +135,7 @@ internal sealed class JoinCommand(CommonOptions common, CliConsole console)
             place = where;
             try
             {
-                text = File.ReadAllText(where);
+                text = BoundedFile.ReadText(where, FileLimit.Argument);
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)
             {

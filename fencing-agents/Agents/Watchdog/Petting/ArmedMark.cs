@@ -14,7 +14,7 @@ public sealed class ArmedMark(string path, string bootId)
     {
         try
         {
-            if (File.Exists(path) && File.ReadAllText(path).Trim() == bootId)
+            if (File.Exists(path) && BoundedFile.ReadText(path, FileLimit.Record).Trim() == bootId)
             {
                 throw new WatchdogException(
                     $"the clusterd before this one ended without disarming its watchdog, and the machine has not booted since ({path}): it is about to be reset, and the other nodes may count "

@@ -84,7 +84,7 @@ public static class BackupFile
     /// <exception cref="IOException">It can't be read.</exception>
     public static Backup Read(string path)
     {
-        using FileStream file = new(path, FileMode.Open, FileAccess.Read, FileShare.Read);
+        using FileStream file = BoundedFile.Open(path, FileLimit.Backup);
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         byte[] prefix = Take(file, PrefixBytes, hash, path);
         if (!prefix.AsSpan().StartsWith(Magic))

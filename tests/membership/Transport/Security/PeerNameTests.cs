@@ -19,7 +19,7 @@ public sealed class PeerNameTests
     [InlineData("cluster://")]
     [InlineData("cluster://blue/")]
     [InlineData("cluster://blue/n1/n2")]
-    [InlineData("cluster://Blue/n1")]
+    [InlineData("cluster://blue/n1.")]
     [InlineData("cluster://blue/n1\n")]
     [InlineData("cluster://-blue/n1")]
     [InlineData("cluster://blue/n1@evil")]
