@@ -76,6 +76,12 @@ public static class FeatureLevels
     /// </summary>
     public const uint MemberHealth = EarnedEvidence;
 
+    /// <summary>
+    /// A node's name may have dots, capitals and underscores, and a label's key a prefix. An older build would refuse them.
+    /// Came with the same release.
+    /// </summary>
+    public const uint WideNames = EarnedEvidence;
+
     /// <summary>The highest level that this build understands.</summary>
     public const uint Understood = EarnedEvidence;
 
@@ -85,6 +91,7 @@ public static class FeatureLevels
     /// </summary>
     public static uint NeededBy(Command command) => command.KindCase switch
     {
+        _ when WideNameUse.IsIn(command) => WideNames,
         Command.KindOneofCase.DeviceConfigure or Command.KindOneofCase.DeviceRemove or Command.KindOneofCase.TopologyConfigure
             or Command.KindOneofCase.PathReport or Command.KindOneofCase.FenceOverride or Command.KindOneofCase.FenceHold
             or Command.KindOneofCase.FenceWindowPassed => Fencing,

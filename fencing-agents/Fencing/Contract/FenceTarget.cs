@@ -11,10 +11,26 @@ public sealed record FenceTarget(string Plug, string Alias, PowerState Power)
     /// </summary>
     public bool IsFor(string node) => Is(Plug, node) || Is(Alias, node);
 
+    /// <summary>
+    /// The nodes that it may stand for: those that it names in full, else those for which <see cref="IsFor"/> holds. If there are
+    /// several, as for <c>db</c> among <c>db.east</c> and <c>db.west</c>, it must not be switched for any of them.
+    /// </summary>
+    /// <param name="nodes">The names of all nodes.</param>
+    public IReadOnlyList<string> Candidates(IEnumerable<string> nodes)
+    {
+        string[] alike = [.. nodes.Where(IsFor)];
+        var full = Array.FindAll(alike, node => node.Equals(Plug, StringComparison.OrdinalIgnoreCase)
+            || node.Equals(Alias, StringComparison.OrdinalIgnoreCase));
+        return full.Length > 0 ? full : alike;
+    }
+
     private static bool Is(string word, string node) =>
         word.Length > 0
         && node is { Length: > 0 }
         && (string.Equals(word, node, StringComparison.OrdinalIgnoreCase)
             || word.StartsWith(node + ".", StringComparison.OrdinalIgnoreCase)
-            || node.StartsWith(word + ".", StringComparison.OrdinalIgnoreCase));
+            || (node.StartsWith(word + ".", StringComparison.OrdinalIgnoreCase) && !IsNumber(word)));
+
+    // Outlet 10 is not the node 10.0.0.1.
+    private static bool IsNumber(string word) => word.All(letter => char.IsAsciiDigit(letter) || letter == '.');
 }

@@ -4,7 +4,7 @@
 {{- default .Chart.Name .Values.nameOverride | trunc 40 | trimSuffix "-" -}}
 {{- end -}}
 
-{{/* Pods are called by it, and a node's name has 63 characters without dots; "-0-0" must fit behind. */}}
+{{/* Pods are called by it, and their host name has 63 characters without dots; "-0-0" must fit behind. */}}
 {{- define "cluster.fullname" -}}
 {{- $name := include "cluster.name" . -}}
 {{- $full := ternary .Release.Name (printf "%s-%s" .Release.Name $name) (contains $name .Release.Name) -}}
@@ -12,7 +12,7 @@
 {{- end -}}
 
 {{- define "cluster.id" -}}
-{{- default .Release.Name .Values.clusterName | replace "." "-" -}}
+{{- default (.Release.Name | replace "." "-") .Values.clusterName -}}
 {{- end -}}
 
 {{- define "cluster.selectorLabels" -}}

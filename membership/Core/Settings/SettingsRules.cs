@@ -22,11 +22,14 @@ public static class SettingsRules
     private static readonly TimeSpan s_mostProbe = TimeSpan.FromDays(1);
 
     /// <summary>All that is wrong with the settings, each with its arithmetic; empty when nothing is.</summary>
-    public static IReadOnlyList<string> Validate(Settings settings)
+    public static IReadOnlyList<string> Validate(Settings settings) => Validate(settings, FeatureLevels.Understood);
+
+    /// <summary>The same as every build of a feature level judges them.</summary>
+    internal static IReadOnlyList<string> Validate(Settings settings, uint level)
     {
         List<string> problems = [];
         CheckWords(settings, problems);
-        Check(SettingsForms.Read(settings), problems);
+        Check(SettingsForms.Read(settings), level, problems);
         return problems;
     }
 
@@ -34,7 +37,7 @@ public static class SettingsRules
     public static IReadOnlyList<string> Validate(ClusterSettings settings)
     {
         List<string> problems = [];
-        Check(settings, problems);
+        Check(settings, FeatureLevels.Understood, problems);
         return problems;
     }
 
@@ -67,10 +70,10 @@ public static class SettingsRules
         }
     }
 
-    private static void Check(ClusterSettings settings, List<string> problems)
+    private static void Check(ClusterSettings settings, uint level, List<string> problems)
     {
         TimingRules.Check(settings.Timing, problems);
-        CheckQuorum(settings.Quorum, settings.Timing, problems);
+        CheckQuorum(settings.Quorum, settings.Timing, level, problems);
         CheckFencing(settings.Fencing, problems);
 
         // A member of a node that is dead must be taken for that, not for a slow one.
@@ -80,7 +83,7 @@ public static class SettingsRules
         Between("fence operations retained", settings.Limits.OperationsRetained, LeastOperations, MostOperations, problems);
     }
 
-    private static void CheckQuorum(QuorumPolicy quorum, MembershipTiming timing, List<string> problems)
+    private static void CheckQuorum(QuorumPolicy quorum, MembershipTiming timing, uint level, List<string> problems)
     {
         TimeSpan detection = TimingRules.Detection(timing);
         Between("voters wanted", quorum.VotersWanted, 1, MostVoters, problems);
@@ -91,9 +94,9 @@ public static class SettingsRules
             Least("two-node delay", quorum.TwoNodeDelay, detection, DetectionOf(timing), problems);
         }
 
-        if (quorum.TwoNodePriority.Length > 0 && !NodeRules.IsName(quorum.TwoNodePriority))
+        if (quorum.TwoNodePriority.Length > 0 && !NodeRules.IsLabelKey(quorum.TwoNodePriority, level))
         {
-            problems.Add($"two-node priority '{quorum.TwoNodePriority}' can name no label; a label has {NodeRules.NameRule}");
+            problems.Add($"two-node priority '{quorum.TwoNodePriority}' can name no label; a label has {NodeRules.LabelKeyRuleAt(level)}");
         }
 
         // A mere change of the leader must not end anybody's stay.

@@ -29,7 +29,7 @@ public sealed partial class ClusterState
             return Refused(OutcomeCode.Malformed, "a change of the settings needs the settings, and who changes them; give both");
         }
 
-        IReadOnlyList<string> problems = SettingsRules.Validate(change.Settings);
+        IReadOnlyList<string> problems = SettingsRules.Validate(change.Settings, FeatureLevel);
         if (problems.Count > 0)
         {
             return Refused(OutcomeCode.Malformed, $"the settings do not fit together: {string.Join("; ", problems)}");

@@ -14,11 +14,16 @@ public sealed record PeerName(string ClusterId, string? Node)
     public const int LongestName = 63;
 
     /// <summary>What <see cref="IsName"/> takes, in words.</summary>
-    public const string NameRule = "1 to 63 of a-z 0-9 -, beginning with a letter or digit";
+    public const string NameRule =
+        "1 to 63 of a-z A-Z 0-9 . _ -, beginning with a letter or digit, with no dot at the end or after a dot";
 
-    /// <summary>Whether a text may name a cluster or a node, here and in the configuration of a daemon.</summary>
+    /// <summary>Whether a text may name a cluster or a node, here and in the configuration of a daemon. Case counts.</summary>
     public static bool IsName(string text) =>
-        text.Length is > 0 and <= LongestName && text[0] != '-' && text.All(c => c is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '-');
+        text.Length is > 0 and <= LongestName
+        && char.IsAsciiLetterOrDigit(text[0])
+        && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-')
+        && text[^1] != '.'
+        && !text.Contains("..", StringComparison.Ordinal);
 
     /// <summary>Reads a URI; null when it is no name of this kind.</summary>
     public static PeerName? TryParse(string uri)

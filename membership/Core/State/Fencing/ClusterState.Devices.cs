@@ -49,7 +49,7 @@ public sealed partial class ClusterState
             return Refused(OutcomeCode.Malformed, "configuring a fence device needs the device, and who configures it; give both");
         }
 
-        if (DeviceRules.Fault(device) is { } fault)
+        if (DeviceRules.Fault(device, FeatureLevel) is { } fault)
         {
             return Refused(OutcomeCode.Malformed, $"fence device '{device.Name}' can't be configured: {fault}");
         }
@@ -130,7 +130,7 @@ public sealed partial class ClusterState
             return conflict;
         }
 
-        if (DeviceRules.Fault(change.Levels, Topology) is { } fault)
+        if (DeviceRules.Fault(change.Levels, Topology, FeatureLevel) is { } fault)
         {
             return Refused(OutcomeCode.Malformed, $"the fencing topology can't be changed: {fault}");
         }

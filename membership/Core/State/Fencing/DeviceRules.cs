@@ -29,14 +29,14 @@ internal static class DeviceRules
     private const uint MostProbeMs = 24 * 60 * 60 * 1000;
 
     /// <summary>What is wrong with a device; null when nothing is.</summary>
-    public static string? Fault(FenceDeviceConfig device) =>
+    public static string? Fault(FenceDeviceConfig device, uint level) =>
         !NodeRules.IsName(device.Name) ? $"a device's name has {NodeRules.NameRule}"
         : device.CalculateSize() > MaxBytes ? $"it takes {device.CalculateSize()} bytes; keep it within {MaxBytes}"
         : !IsText(device.Agent, MaxWord) || device.Agent.Contains(' ', StringComparison.Ordinal) ? "name its agent, e.g. ipmi"
-        : FaultOfParameters(device) ?? FaultOfPlugs(device) ?? FaultOfDelays(device) ?? FaultOfNumbers(device) ?? FaultOfTargets(device.Targets, mayBeListed: true);
+        : FaultOfParameters(device) ?? FaultOfPlugs(device) ?? FaultOfDelays(device) ?? FaultOfNumbers(device) ?? FaultOfTargets(device.Targets, mayBeListed: true, level);
 
     /// <summary>What is wrong with the entries of a topology; null when nothing is.</summary>
-    public static string? Fault(IReadOnlyList<TopologyLevel> entries, FenceTopology topology)
+    public static string? Fault(IReadOnlyList<TopologyLevel> entries, FenceTopology topology, uint level)
     {
         if (entries.Count > MaxEntries)
         {
@@ -45,7 +45,7 @@ internal static class DeviceRules
 
         for (int i = 0; i < entries.Count; i++)
         {
-            if (Fault(entries[i], topology) is { } fault)
+            if (Fault(entries[i], topology, level) is { } fault)
             {
                 return $"entry {i + 1}: {fault}";
             }
@@ -67,7 +67,7 @@ internal static class DeviceRules
             ? $"its machine's identities can't be; give at most {MaxIdentities}, each of 1 to {MaxWord} characters"
             : null;
 
-    private static string? Fault(TopologyLevel entry, FenceTopology topology)
+    private static string? Fault(TopologyLevel entry, FenceTopology topology, uint level)
     {
         if (entry.Level is < LowestLevel or > HighestLevel)
         {
@@ -93,7 +93,7 @@ internal static class DeviceRules
             }
         }
 
-        return FaultOfTargets(entry.Targets, mayBeListed: false);
+        return FaultOfTargets(entry.Targets, mayBeListed: false, level);
     }
 
     private static string? FaultOfParameters(FenceDeviceConfig device)
@@ -184,7 +184,7 @@ internal static class DeviceRules
     private static string? FaultOfTimeout(string action, bool isGiven, uint timeoutMs) =>
         isGiven && timeoutMs is 0 or > MaxTimeoutMs ? string.Create(CultureInfo.InvariantCulture, $"its time for {action} lies in [1, {MaxTimeoutMs}] ms, not {timeoutMs}") : null;
 
-    private static string? FaultOfTargets(TargetSelector? targets, bool mayBeListed)
+    private static string? FaultOfTargets(TargetSelector? targets, bool mayBeListed, uint level)
     {
         if (targets is null || (targets.Names.Count == 0 && targets.Pattern.Length == 0 && targets.Labels.Count == 0 && !targets.ListedByDevice))
         {
@@ -201,7 +201,7 @@ internal static class DeviceRules
             return $"it names a target that can't be, or more than {MaxTargets}; a name has {NodeRules.NameRule}";
         }
 
-        return NodeRules.Fault(targets.Labels) ?? (targets.Pattern.Length > 0 ? FaultOfPattern(targets.Pattern) : null);
+        return NodeRules.Fault(targets.Labels, level) ?? (targets.Pattern.Length > 0 ? FaultOfPattern(targets.Pattern) : null);
     }
 
     private static string? FaultOfPattern(string pattern)

@@ -39,6 +39,14 @@ public sealed partial class ClusterState
             return Accepted(named.Id.Value);
         }
 
+        // Fence devices compare names without case. This needs no feature level: no older build can know a name with a capital.
+        if (Nodes.FirstOrDefault(other => other.Name.Equals(add.Name, StringComparison.OrdinalIgnoreCase)) is { } alike)
+        {
+            return Refused(
+                OutcomeCode.Conflict,
+                $"node {add.Name} can't be added: its name differs from {alike.Name} only by case; choose another name");
+        }
+
         NodeId id = add.Node == 0 ? FirstFreeNumber() : new NodeId(add.Node);
         if (FindNode(id) is { } numbered)
         {
@@ -86,14 +94,14 @@ public sealed partial class ClusterState
         return Accepted(id.Value);
     }
 
-    private static string? FaultOf(NodeAdd add)
+    private string? FaultOf(NodeAdd add)
     {
-        string? fault = !NodeRules.IsNodeName(add.Name) ? $"a node's name has {NodeRules.NodeNameRule}"
+        string? fault = !NodeRules.IsNodeName(add.Name, FeatureLevel) ? $"a node's name has {NodeRules.NodeNameRuleAt(FeatureLevel)}"
             : add.Node > NodeRules.MaxNumber ? $"numbers go up to {NodeRules.MaxNumber}; choose a smaller one, or 0 for the next that is free"
             : add.Votes > ClusterConfiguration.MaxVotes ? $"a vote counts at most {ClusterConfiguration.MaxVotes}"
             : add.Who.Length == 0 && add.Token.Length == 0 ? "say who adds it, or with which token"
             : add.Addresses.Count == 0 ? "it has no address; name at least one as host:port"
-            : NodeRules.Fault(add.Addresses) ?? NodeRules.Fault(add.Labels);
+            : NodeRules.Fault(add.Addresses) ?? NodeRules.Fault(add.Labels, FeatureLevel);
         return fault is null ? null : $"node {add.Name} can't be added: {fault}";
     }
 
@@ -205,7 +213,7 @@ public sealed partial class ClusterState
 
         string? fault = change.Who.Length == 0 ? "say who changes it"
             : change.HasVotes && change.Votes is 0 or > ClusterConfiguration.MaxVotes ? $"a vote counts from 1 to {ClusterConfiguration.MaxVotes}"
-            : NodeRules.Fault(change.Addresses) ?? NodeRules.Fault(change.Labels);
+            : NodeRules.Fault(change.Addresses) ?? NodeRules.Fault(change.Labels, FeatureLevel);
         if (fault is not null)
         {
             return Refused(OutcomeCode.Malformed, $"{node.Name} can't be changed: {fault}");
