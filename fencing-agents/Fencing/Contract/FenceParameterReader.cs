@@ -37,9 +37,9 @@ public sealed class FenceParameterReader(FenceDevice device)
     public string OneOf(string name, params string[] words)
     {
         var value = Optional(name, words[0]);
-        return words.Contains(value, StringComparer.Ordinal)
-            ? value
-            : throw Wrong(name, $"is '{value}'. Write one of: {string.Join(", ", words)}.");
+        return Array.Find(words, word => word == value)
+            ?? Array.Find(words, word => word.Equals(value, StringComparison.OrdinalIgnoreCase))
+            ?? throw Wrong(name, $"is '{value}'. Write one of: {string.Join(", ", words)}.");
     }
 
     /// <summary>The error for a parameter; <paramref name="complaint"/> says what is wrong and what to do.</summary>

@@ -156,7 +156,8 @@ public sealed class FenceAgentRegistry
 
     internal string Unknown(FenceDevice device) => $"Fence device '{device.Name}': {Unknown(device.Agent)}";
 
-    private string Unknown(string agent) => $"agent '{agent}' is not known. Use one of: {string.Join(", ", _factories.Keys)}.";
+    private string Unknown(string agent) =>
+        $"agent '{agent}' is not known. {PacemakerNames.ForAgent(agent) ?? $"Use one of: {string.Join(", ", _factories.Keys)}."}";
 
     private static (string Family, string Member) Split(string agent)
     {

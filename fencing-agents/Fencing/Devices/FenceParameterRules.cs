@@ -23,6 +23,11 @@ internal static class FenceParameterRules
             {
                 CheckValue(device, parameter, value, errors, warnings);
             }
+            else if (PacemakerNames.ForOwnParameter(name) is { } ours)
+            {
+                // A program ignores what it does not know, so a device that has one still loads.
+                (acceptsOther ? warnings : errors).Add($"{Names(device, name)} is Pacemaker's, and has no effect here. {ours}");
+            }
             else if (!acceptsOther)
             {
                 errors.Add($"{Names(device, name)} is not known to agent '{device.Agent}'.{Meant(name, known.Keys)} "
@@ -97,7 +102,8 @@ internal static class FenceParameterRules
     private static string Meant(string name, IEnumerable<string> known)
     {
         var plain = Plain(name);
-        var near = known.Order(StringComparer.Ordinal).FirstOrDefault(word => Plain(word) == plain || Differs(Plain(word), plain) <= 1);
+        var near = known.Order(StringComparer.Ordinal).FirstOrDefault(word => Plain(word) == plain || Differs(Plain(word), plain) <= 1)
+            ?? known.FirstOrDefault(word => word == PacemakerNames.ForAgentParameter(name));
         return near is null ? "" : $" Did you mean '{near}'?";
     }
 

@@ -84,6 +84,11 @@ internal sealed record StonithOptions(
         var path = name.Contains('/', StringComparison.Ordinal)
             ? name
             : Folders.Select(folder => Path.Combine(folder, name)).FirstOrDefault(File.Exists);
+        if (path is null && plugin.StartsWith("fence_", StringComparison.Ordinal))
+        {
+            throw read.Wrong("plugin", $"is '{plugin}', which is not a plug-in of cluster-glue. {PacemakerNames.ForAgent(plugin)}");
+        }
+
         if (path is null || !Path.IsPathRooted(path) || !File.Exists(path))
         {
             throw read.Wrong("plugin", $"is '{plugin}', which is not there. Install it (Debian's package cluster-glue), or write its absolute path.");
