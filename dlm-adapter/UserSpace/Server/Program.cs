@@ -65,10 +65,9 @@ internal static class Program
             Description = "A lock space to serve; repeat it for several.",
             Required = true,
         };
-        Option<Evidence> evidence = new("--evidence")
+        WordOption<Evidence> evidence = new("--evidence", Evidence.ConfirmedByHuman)
         {
             Description = "The weakest fencing evidence on which a failed node's locks are released; the same on all nodes.",
-            DefaultValueFactory = _ => Evidence.ConfirmedByHuman,
         };
         Option<int> valueBlockSize = new("--value-block-size")
         {
@@ -95,10 +94,9 @@ internal static class Program
                 result.AddError("--deadlock-interval is 0 to 86400 seconds");
             }
         });
-        Option<LogLevel> logLevel = new("--log-level")
+        WordOption<LogLevel> logLevel = new("--log-level", LogLevel.Information, ("info", LogLevel.Information), ("warn", LogLevel.Warning))
         {
             Description = "Minimum log level. The log goes to standard error.",
-            DefaultValueFactory = _ => LogLevel.Information,
         };
         RootCommand root = new("lockd, the user-space lock server. One runs on each node; the member with the lowest slot masters a lock space's resources.")
         {
@@ -115,14 +113,14 @@ internal static class Program
                 Advertise = parsed.GetValue(advertise),
                 LingerTimeout = TimeSpan.FromSeconds(12),
                 Spaces = parsed.GetRequiredValue(space),
-                RequiredEvidence = parsed.GetValue(evidence),
+                RequiredEvidence = evidence.Read(parsed),
                 ValueBlockSize = parsed.GetValue(valueBlockSize),
                 DeadlockInterval = parsed.GetValue(deadlockInterval) is > 0 and double seconds
                     ? TimeSpan.FromSeconds(seconds)
                     : Timeout.InfiniteTimeSpan,
             };
             settings = clients.Apply(parsed, settings);
-            return await RunAsync(parsed.GetRequiredValue(membershipSocket), settings, parsed.GetValue(logLevel), cancellation)
+            return await RunAsync(parsed.GetRequiredValue(membershipSocket), settings, logLevel.Read(parsed), cancellation)
                 .ConfigureAwait(false);
         });
         return root;
