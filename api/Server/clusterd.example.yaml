@@ -52,7 +52,8 @@ members:
 
 # The initial settings: timing, quorum, fencing (except its devices), groups and limits, the same on every initial member. Once all
 # nodes run a release that supports settings, the leader's file becomes version 1 of the cluster's settings. From then on these keys
-# are ignored, and 'clusterctl settings' changes them on all nodes at once. A node that joins later omits them.
+# have no effect, and 'clusterctl settings' changes them on all nodes at once; one that differs is warned of at start and by
+# 'clusterctl doctor'. A node that joins later omits them.
 #
 # The profile is lan (default), fast or wan. Individual keys override it.
 timing:
@@ -142,7 +143,7 @@ hooks:
 #   schema: cluster_archive   # each cluster has its own
 #   retentionMonths: 24       # minimum number of whole months to keep; default: keep everything
 
-logLevel: information         # trace, debug, information, warning, error, critical; 'clusterctl log-level' changes it while the daemon runs
+logLevel: information         # trace, debug, information (or info), warning, error, critical; 'clusterctl log-level' changes it while the daemon runs
 logFormat: text               # or json: one object per line, with the event's id and its values
 
 # Export of traces and logs by OTLP over HTTP (docs/operating/logs.md). Without this section nothing is sent.

@@ -19,7 +19,17 @@ public sealed record SettingsDocument
 
     /// <summary>The explicitly set values; the rest are defaults of the profile and the release.</summary>
     public required SettingsValues Given { get; init; }
+
+    /// <summary>The settings in the answering node's configuration file that are not in force; absent if there are none.</summary>
+    public IReadOnlyList<SettingDifference>? FileDifferences { get; init; }
 }
+
+/// <summary>A setting that a configuration file has, as read at the daemon's start, and that the cluster does not go by.</summary>
+/// <param name="Key">Its name, e.g. <c>timing.leaseMs</c>.</param>
+/// <param name="InFile">The value in the file.</param>
+/// <param name="InForce">The value in force; absent if there is none.</param>
+/// <param name="Place">The file and the line, e.g. <c>/etc/cluster/clusterd.yaml:12</c>.</param>
+public sealed record SettingDifference(string Key, string InFile, string? InForce, string Place);
 
 /// <summary>Changes the settings. The resulting settings are validated as a whole.</summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]

@@ -6,6 +6,23 @@ namespace Cluster.Api.Contract;
 /// <summary>Settings as a list of names and values: <c>timing.leaseMs = 700</c>.</summary>
 public static class SettingsKeys
 {
+    private const string Unit = "Ms";
+
+    /// <summary>The type of each setting's value, by its key.</summary>
+    public static IReadOnlyDictionary<string, Type> Types { get; } = (
+        from section in ApiJson.Default.SettingsValues.Properties
+        from setting in ApiJson.Default.GetTypeInfo(section.PropertyType)!.Properties
+        select KeyValuePair.Create($"{section.Name}.{setting.Name}", setting.PropertyType)).ToDictionary();
+
+    /// <summary>The key of a setting in either spelling, <c>timing.lease</c> or <c>timing.leaseMs</c>; null if there is none.</summary>
+    public static string? Canonical(string key) => Types.ContainsKey(key) ? key : Types.ContainsKey(key + Unit) ? key + Unit : null;
+
+    /// <summary>The spelling for people: <c>timing.lease</c>.</summary>
+    public static string WithoutUnit(string key) => key.EndsWith(Unit, StringComparison.Ordinal) ? key[..^Unit.Length] : key;
+
+    /// <summary>The value that goes with that spelling: <c>700ms</c>.</summary>
+    public static string WithUnit(string key, string? value) => value is null ? "none" : key == WithoutUnit(key) ? value : $"{value}ms";
+
     /// <summary>Every value that is said, in the order in which they are declared.</summary>
     public static IReadOnlyList<KeyValuePair<string, string>> Flatten(SettingsValues values)
     {
@@ -46,7 +63,7 @@ public static class SettingsKeys
         JsonObject root = JsonSerializer.SerializeToNode(given, ApiJson.Default.SettingsValues)!.AsObject();
         foreach (string key in keys)
         {
-            string[] parts = (key ?? "").Split('.');
+            string[] parts = (Canonical(key ?? "") ?? key ?? "").Split('.');
             if (!IsKnown(parts))
             {
                 unknown = key ?? "";

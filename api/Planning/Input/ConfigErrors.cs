@@ -5,20 +5,47 @@ namespace Cluster.Api.Planning.Input;
 /// <summary>Gathers what is wrong with one file, so that an operator sees everything at once.</summary>
 public sealed class ConfigErrors(string file)
 {
+    private const int MaxListed = 100;
+    private const int MaxShown = 100;
+    private const int MaxLine = 1000;
+
     private readonly List<(long Line, string Text)> _errors = [];
+    private readonly List<(long Line, string Text)> _warnings = [];
 
     public bool Any => _errors.Count > 0;
 
-    public void Add(Mark at, string key, string problem) => Add(at, $"{key}: {problem}");
+    /// <summary>What is accepted, but may not be meant; a line each, in the order of the file.</summary>
+    public IReadOnlyList<string> Warnings => Listed(_warnings);
 
-    public void Add(Mark at, string text) => _errors.Add((at.Line, $"{file}:{at.Line}: {text}"));
+    /// <summary>The beginning of a value, for a message.</summary>
+    public static string Shown(string value) => value.Length <= MaxShown ? value : $"{value[..MaxShown]}...";
+
+    public void Add(Mark at, string key, string problem) => Add(at, key.Length == 0 ? problem : $"{key}: {problem}");
+
+    public void Add(Mark at, string text) => _errors.Add((at.Line, text));
+
+    public void Warn(Mark at, string key, string problem) => _warnings.Add((at.Line, $"{key}: {problem}"));
 
     public void ThrowIfAny()
     {
         if (Any)
         {
-            throw new ConfigurationException(
-                string.Join('\n', _errors.OrderBy(error => error.Line).Select(error => error.Text)));
+            throw new ConfigurationException(string.Join('\n', Listed(_errors)));
         }
     }
+
+    private List<string> Listed(List<(long Line, string Text)> found)
+    {
+        List<string> lines =
+            [.. found.OrderBy(each => each.Line).Take(MaxListed).Select(each => $"{file}:{each.Line}: {OneLine(each.Text)}")];
+        if (found.Count > MaxListed)
+        {
+            lines.Add($"{file}: and {found.Count - MaxListed} more");
+        }
+
+        return lines;
+    }
+
+    private static string OneLine(string text) =>
+        string.Concat(text.Take(MaxLine).Select(each => char.IsControl(each) ? ' ' : each));
 }

@@ -3,44 +3,78 @@ using YamlDotNet.RepresentationModel;
 
 namespace Cluster.Api.Planning.Input;
 
-/// <summary>Reads a file that holds one YAML document.</summary>
+/// <summary>
+/// Reads one YAML document within stated limits. In the result, aliases and merge keys are resolved, and every key is a scalar
+/// that occurs once in its mapping.
+/// </summary>
 public static class YamlFile
 {
-    /// <summary>Reads the file at <paramref name="path"/>.</summary>
-    /// <exception cref="ConfigurationException">It can't be read, or is not one YAML document.</exception>
-    public static YamlNode? Read(string path)
+    /// <summary>How deeply lists and mappings may be nested.</summary>
+    public const int MaxDepth = 32;
+
+    /// <summary>How many keys and values a document may have, with its aliases expanded.</summary>
+    public const int MaxValues = 200_000;
+
+    /// <summary>How many characters they may have together.</summary>
+    public const int MaxCharacters = 4 * 1024 * 1024;
+
+    /// <summary>The root of a file's document.</summary>
+    /// <exception cref="ConfigurationException">The file can't be read, is beyond a limit, or is not YAML.</exception>
+    public static YamlNode? Read(string path) => Read(path, "");
+
+    /// <summary>The same, with advice for a file that can't be read.</summary>
+    public static YamlNode? Read(string path, string advice)
     {
         string text;
         try
         {
-            text = File.ReadAllText(path);
+            text = BoundedFile.ReadText(path, FileLimit.Configuration);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new ConfigurationException(
-                $"{path}: the configuration can't be read: {error.Message} Name a readable file with --config.");
+            throw new ConfigurationException($"{path}: can't be read: {error.Message} {advice}".TrimEnd());
         }
 
         return Parse(text, path);
     }
 
-    /// <summary>Reads a text; <paramref name="path"/> names it in errors.</summary>
-    /// <exception cref="ConfigurationException">It is not one YAML document.</exception>
+    /// <summary>The same for a text; <paramref name="path"/> names it in messages.</summary>
+    /// <exception cref="ConfigurationException">The text is beyond a limit, or is not YAML.</exception>
     public static YamlNode? Parse(string text, string path)
     {
-        var stream = new YamlStream();
-        try
+        // DOS editors end a file with Ctrl-Z.
+        text = text.TrimStart('\uFEFF').TrimEnd('\0', '\u001A');
+        if (YamlDiagnosis.OtherFormat(text) is { } format)
         {
-            stream.Load(new StringReader(text));
-        }
-        catch (YamlException error)
-        {
-            throw new ConfigurationException(
-                $"{path}:{error.Start.Line}: is not good YAML: {error.InnerException?.Message ?? error.Message}");
+            throw Refusal(format.Line, format.Cause);
         }
 
-        return stream.Documents.Count == 1
-            ? stream.Documents[0].RootNode
-            : throw new ConfigurationException($"{path}: holds {stream.Documents.Count} YAML documents; it must hold exactly one");
+        var scanner = new Scanner(new StringReader(text));
+        try
+        {
+            return YamlTree.Read(new Parser(scanner)) is { } root
+                ? YamlExpansion.Of(root)
+                : throw Refusal(1, "is empty; it must hold one YAML document");
+        }
+        catch (YamlRuleException error)
+        {
+            // A misplaced bracket can be valid YAML that breaks a rule: "- [::1]:7100" has a list as its key.
+            throw YamlDiagnosis.FirstMistake(text) is { Cause: YamlDiagnosis.UnquotedIpv6 } mistake && mistake.Line == error.Line
+                ? Refusal(mistake.Line, mistake.Cause)
+                : Refusal(error.Line, error.Message);
+        }
+        catch (Exception error) when (error is YamlException or InvalidOperationException or ArgumentException or IOException)
+        {
+            // The parser reports where it gave up, which may be far below the mistake, and sometimes no place at all.
+            long reached = scanner.CurrentPosition.Line;
+            throw YamlDiagnosis.FirstMistake(text) is { } mistake && mistake.Line <= reached
+                ? Refusal(mistake.Line, mistake.Cause)
+                : Refusal(
+                    error is YamlException { Start: { Index: > 0 } start } ? start.Line : reached,
+                    $"is not valid YAML: {error.Message.TrimEnd('.')}. Check the indentation and the colon after the key, "
+                    + "and quote a value that contains ': ' or begins with punctuation");
+        }
+
+        ConfigurationException Refusal(long line, string cause) => new($"{path}:{line}: {cause}");
     }
 }

@@ -1,45 +1,44 @@
-using System.Globalization;
 using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
 
 namespace Cluster.Api.Planning.Input;
 
 /// <summary>
-/// A strict reader of one YAML mapping: each key is asked for by name, and <see cref="Close"/> complains of every key that nobody asked for.
+/// A strict reader of one YAML mapping: each key is asked for by name, and <see cref="Close"/> reports every other one.
 /// Values never appear in messages of keys that may hold secrets; those are read by <see cref="StringMap"/>.
 /// </summary>
 public sealed class YamlMap
 {
-    private readonly SortedDictionary<string, YamlNode> _left = new(StringComparer.Ordinal);
+    private const string Milliseconds = "Ms";
+
+    private readonly Dictionary<string, (Mark At, YamlNode Value)> _all = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _allowed = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, YamlNode> _all = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _durations = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _misshapen = new(StringComparer.Ordinal);
     private readonly ConfigErrors _errors;
     private readonly string _path;
     private readonly Mark _start;
+    private readonly bool _isMisshapen;
 
     public YamlMap(YamlNode? node, string path, ConfigErrors errors)
+        : this(node, path, errors, node?.Start ?? Mark.Empty)
     {
-        _errors = errors;
-        _path = path;
-        _start = node?.Start ?? Mark.Empty;
+    }
+
+    private YamlMap(YamlNode? node, string path, ConfigErrors errors, Mark start)
+    {
+        (_errors, _path, _start) = (errors, path, start);
         if (node is YamlMappingNode mapping)
         {
             foreach ((YamlNode key, YamlNode value) in mapping.Children)
             {
-                if (key is YamlScalarNode { Value: { } name })
-                {
-                    _left[name] = value;
-                    _all[name] = value;
-                }
-                else
-                {
-                    errors.Add(key.Start, path, "has a key that is not plain text; write 'key: value'");
-                }
+                _all[((YamlScalarNode)key).Value!] = (key.Start, value);
             }
         }
         else if (node is not null)
         {
-            errors.Add(node.Start, path, "must be a mapping ('key: value' lines)");
+            _isMisshapen = true;
+            errors.Add(node.Start, path, "must be a mapping ('key: value' lines, with a space after the colon)");
         }
     }
 
@@ -48,133 +47,129 @@ public sealed class YamlMap
     public string Key(string name) => _path.Length == 0 ? name : $"{_path}.{name}";
 
     /// <summary>Where a key stands, or where the mapping begins when it is not there.</summary>
-    public Mark At(string name) => _all.TryGetValue(name, out YamlNode? node) ? node.Start : _start;
+    public Mark At(string name) =>
+        _all.TryGetValue(name, out (Mark At, YamlNode) found) || _all.TryGetValue(name + Milliseconds, out found)
+            ? found.At
+            : _start;
 
-    public void Error(string name, string problem) => _errors.Add(At(name), Key(name), problem);
+    /// <summary>Where an element of the list under a key stands.</summary>
+    public Mark At(string name, int index) =>
+        _all.GetValueOrDefault(name).Value is YamlSequenceNode list ? list.Children[index].Start : At(name);
+
+    /// <summary>An error of a key, unless it only follows from the wrong shape that was reported for it.</summary>
+    public void Error(string name, string problem) => Error(name, At(name), problem);
+
+    /// <summary>The same at another place, such as an element's.</summary>
+    public void Error(string name, Mark at, string problem)
+    {
+        if (!_isMisshapen && !_misshapen.Contains(name))
+        {
+            _errors.Add(at, Key(name), problem);
+        }
+    }
 
     /// <summary>An error at a key's line, in a text that names the key itself.</summary>
     public void ErrorAt(string name, string text) => _errors.Add(At(name), text);
 
+    public void Warn(string name, string problem) => _errors.Warn(At(name), Key(name), problem);
+
+    /// <summary>The value of a key; null when it is missing, or null in any of YAML's spellings.</summary>
     public YamlNode? Node(string name)
     {
         _allowed.Add(name);
-        _left.Remove(name, out YamlNode? node);
-        // "key:" with nothing behind it is how YAML writes null; it counts as not set.
-        return node is YamlScalarNode { Value: "" or "~" or "null", Style: ScalarStyle.Plain } ? null : node;
+        return Value(name);
     }
+
+    /// <summary>The keys that have a value.</summary>
+    public IEnumerable<string> Keys() => _all.Keys.Where(name => Value(name) is not null);
 
     public string? Text(string name)
     {
-        switch (Node(name))
-        {
-            case null:
-                return null;
-            case YamlScalarNode scalar:
-                return scalar.Value;
-            default:
-                Error(name, "must be a single value");
-                return null;
-        }
+        _allowed.Add(name);
+        return Scalar(name);
     }
 
     public string RequiredText(string name, string whatToDo)
     {
         string? text = Text(name);
-        if (text is null)
+        if (string.IsNullOrEmpty(text))
         {
-            Error(name, $"is missing; {whatToDo}");
+            Error(name, $"is {(text is null ? "missing" : "empty")}; {whatToDo}");
         }
 
         return text ?? "";
     }
 
-    public bool Flag(string name, bool otherwise)
-    {
-        switch (Text(name))
-        {
-            case null:
-                return otherwise;
-            case "true" or "True" or "TRUE":
-                return true;
-            case "false" or "False" or "FALSE":
-                return false;
-            default:
-                Error(name, "must be true or false");
-                return otherwise;
-        }
-    }
+    public bool Flag(string name, bool otherwise) =>
+        Read(name, ScalarText.Boolean, "must be true or false") ?? otherwise;
 
-    public int? Number(string name, int min, int max)
-    {
-        string? text = Text(name);
-        if (text is null)
-        {
-            return null;
-        }
+    public int? Number(string name, int min, int max) =>
+        (int?)Read(name, text => ScalarText.Whole(text, min, max), $"must be a whole number from {min} to {max}");
 
-        if (int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int value) && value >= min && value <= max)
-        {
-            return value;
-        }
+    public double? Ratio(string name) => Read(name, ScalarText.Number, "must be a number, e.g. 1.11");
 
-        Error(name, $"'{text}' must be a whole number from {min} to {max}");
-        return null;
-    }
-
-    public double? Ratio(string name)
-    {
-        string? text = Text(name);
-        if (text is null)
-        {
-            return null;
-        }
-
-        if (double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out double value))
-        {
-            return value;
-        }
-
-        Error(name, $"'{text}' must be a number, e.g. 1.11");
-        return null;
-    }
-
+    /// <summary>A duration as <c>lease: 900ms</c>, or as the API names it, <c>leaseMs: 900</c>.</summary>
     public TimeSpan? Duration(string name)
     {
-        string? text = Text(name);
-        if (text is null)
+        string other = name + Milliseconds;
+        _durations.Add(other);
+        TimeSpan? withUnit = Read<TimeSpan>(
+            name,
+            text => DurationText.TryParse(text, out TimeSpan value) ? value : null,
+            "must be a duration with its unit, e.g. 50ms, 1.5s, 2m, of at most 30 days");
+        if (Scalar(other) is not { } given)
         {
-            return null;
+            return withUnit;
         }
 
-        if (DurationText.TryParse(text, out TimeSpan value))
+        if (Value(name) is not null)
+        {
+            Error(other, $"is the same setting as '{name}' on line {At(name).Line}; keep one");
+        }
+        else if (DurationText.TryParseMilliseconds(given, out TimeSpan value))
         {
             return value;
         }
+        else
+        {
+            Error(other, $"'{ConfigErrors.Shown(given)}' must be a number of milliseconds, or a duration such as 1.5s");
+        }
 
-        Error(name, $"'{text}' must be a duration with its unit, e.g. 50ms, 1.5s, 2m");
         return null;
     }
 
     public T? Word<T>(string name, IReadOnlyDictionary<string, T> words)
-        where T : struct
+        where T : struct => Read<T>(
+        name,
+        text => words.Keys.FirstOrDefault(word => ScalarText.IsSameWord(word, text)) is { } word ? words[word] : null,
+        $"is not known; write one of: {string.Join(", ", words.Keys)}");
+
+    /// <summary>An absolute path, from one that may be relative to <paramref name="directory"/>.</summary>
+    /// <param name="name">The key.</param>
+    /// <param name="directory">The folder of the file.</param>
+    /// <param name="whatToDo">The advice if the key is required and missing; null if it is optional.</param>
+    public string? FullPath(string name, string directory, string? whatToDo = null)
     {
-        string? text = Text(name);
-        if (text is null)
+        string? text = whatToDo is null ? Text(name) : RequiredText(name, whatToDo);
+        string? problem = text switch
         {
-            return null;
+            null => null,
+            ['~', ..] => "begins with '~', which only a shell expands; write the absolute path",
+            _ when text.StartsWith('$') || text.Contains("${", StringComparison.Ordinal) =>
+                "has a variable, which only a shell expands; write the absolute path",
+            _ when text.Any(char.IsControl) => "has a control character; write the path on one line, in single quotes",
+            _ => null,
+        };
+        if (problem is not null)
+        {
+            Error(name, $"'{ConfigErrors.Shown(text!)}' {problem}");
         }
 
-        if (words.TryGetValue(text, out T value))
-        {
-            return value;
-        }
-
-        Error(name, $"'{text}' is not known; write one of: {string.Join(", ", words.Keys)}");
-        return null;
+        return text is null ? null : problem is null ? Path.GetFullPath(text, directory) : directory;
     }
 
     /// <summary>The mapping under a key; an empty one when it is not there.</summary>
-    public YamlMap Map(string name) => new(Node(name), Key(name), _errors);
+    public YamlMap Map(string name) => new(Node(name), Key(name), _errors, At(name));
 
     /// <summary>The elements of the sequence under a key, each as a mapping.</summary>
     public IReadOnlyList<YamlMap> Maps(string name)
@@ -182,66 +177,97 @@ public sealed class YamlMap
         YamlNode? node = Node(name);
         if (node is YamlSequenceNode sequence)
         {
-            return sequence.Children.Select((child, at) => new YamlMap(child, $"{Key(name)}[{at}]", _errors)).ToArray();
+            return [.. sequence.Children.Select((child, at) => new YamlMap(child, $"{Key(name)}[{at}]", _errors))];
         }
 
-        if (node is not null)
-        {
-            Error(name, "must be a list ('- ...' lines)");
-        }
-
+        WrongShape(name, "must be a list ('- ...' lines)");
         return [];
     }
 
     public IReadOnlyList<string> Texts(string name)
     {
-        YamlNode? node = Node(name);
-        if (node is YamlSequenceNode sequence && sequence.Children.All(child => child is YamlScalarNode))
+        if (Node(name) is YamlSequenceNode sequence && sequence.Children.All(child => child is YamlScalarNode))
         {
-            return sequence.Children.Select(child => ((YamlScalarNode)child).Value ?? "").ToArray();
+            return [.. sequence.Children.Select(child => ((YamlScalarNode)child).Value ?? "")];
         }
 
-        if (node is not null)
-        {
-            Error(name, "must be a list of single values, e.g. [n1, n2]");
-        }
-
+        WrongShape(name, "must be a list of single values, e.g. [n1, n2]; quote a value that has brackets or ends with ':'");
         return [];
     }
 
-    /// <summary>A mapping of free keys to single values.</summary>
+    /// <summary>A mapping of free keys to single values, each as it is written; null is the empty text.</summary>
     public IReadOnlyDictionary<string, string> StringMap(string name)
     {
         var values = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        YamlNode? node = Node(name);
-        if (node is YamlMappingNode mapping)
+        foreach ((string key, (Mark at, YamlNode value)) in Map(name)._all)
         {
-            foreach ((YamlNode key, YamlNode value) in mapping.Children)
+            if (value is YamlScalarNode scalar)
             {
-                if (key is YamlScalarNode { Value: { } keyText } && value is YamlScalarNode { Value: { } valueText })
-                {
-                    values[keyText] = valueText;
-                }
-                else
-                {
-                    _errors.Add(value.Start, Key(name), "may hold only 'key: single value' lines");
-                }
+                values[key] = IsNull(scalar) ? "" : scalar.Value!;
             }
-        }
-        else if (node is not null)
-        {
-            Error(name, "must be a mapping ('key: value' lines)");
+            else
+            {
+                Error(name, at, "may hold only 'key: single value' lines; quote a value that has brackets");
+            }
         }
 
         return values;
     }
 
-    /// <summary>Complains of every key that was not asked for.</summary>
+    /// <summary>Reports every key that was not asked for. At the top, keys that begin with <c>x-</c> may hold anchors.</summary>
     public void Close()
     {
-        foreach ((string name, YamlNode _) in _left)
+        foreach (string name in _all.Keys.Where(name => !_allowed.Contains(name) && !_durations.Contains(name)))
         {
-            Error(name, $"is not known here; allowed: {string.Join(", ", _allowed)}");
+            if (_path.Length > 0 || !name.StartsWith("x-", StringComparison.Ordinal))
+            {
+                Error(name, $"is not known here; allowed: {string.Join(", ", _allowed)}{Hint(name)}");
+            }
+        }
+    }
+
+    private string Hint(string name) =>
+        name.Contains(':', StringComparison.Ordinal) ? "; put a space after the colon"
+        : name.Split('.') is [var section, _] && _allowed.Contains(section) ? $"; write it indented below '{section}:'"
+        : KeyHint.For(name, _allowed) is { } meant ? $"; did you mean '{meant}'?"
+        : _path.Length == 0 && !_all[name].Value.Anchor.IsEmpty ? "; begin a key that only holds an anchor with 'x-'"
+        : "";
+
+    private static bool IsNull(YamlNode? node) =>
+        node is YamlScalarNode { Value: "" or "~" or "null" or "Null" or "NULL", Style: ScalarStyle.Plain };
+
+    private YamlNode? Value(string name) => _all.GetValueOrDefault(name).Value is var node && IsNull(node) ? null : node;
+
+    private string? Scalar(string name)
+    {
+        if (Value(name) is YamlScalarNode scalar)
+        {
+            return scalar.Value;
+        }
+
+        WrongShape(name, "must be a single value; quote one that has brackets");
+        return null;
+    }
+
+    private T? Read<T>(string name, Func<string, T?> parse, string rule)
+        where T : struct
+    {
+        string? text = Text(name);
+        T? value = text is null ? null : parse(text);
+        if (text is not null && value is null)
+        {
+            Error(name, $"'{ConfigErrors.Shown(text)}' {rule}");
+        }
+
+        return value;
+    }
+
+    private void WrongShape(string name, string problem)
+    {
+        if (Value(name) is not null)
+        {
+            Error(name, problem);
+            _misshapen.Add(name);
         }
     }
 }

@@ -26,9 +26,9 @@ internal static partial class ConfigurationFile
         ApiTlsFiles? tls = map.Has("tls") ? ReadApiTls(map.Map("tls"), directory) : null;
         int connections = map.Number("maxConnections", 16, ApiConfiguration.MostConnections) ?? ApiConfiguration.MostConnections;
         map.Close();
-        if (!listenText.Contains(':', StringComparison.Ordinal) || !IPEndPoint.TryParse(listenText, out IPEndPoint? listen))
+        if (!IPEndPoint.TryParse(listenText, out IPEndPoint? listen) || (listen.Port == 0 && !listenText.EndsWith(":0", StringComparison.Ordinal)))
         {
-            map.Error("listen", $"'{listenText}' is not an address; write IP:port, e.g. 127.0.0.1:7201 or [::1]:7201");
+            map.Error("listen", $"'{listenText}' is not an address; write IP:port, e.g. 127.0.0.1:7201 or \"[::1]:7201\"");
             return null;
         }
 
@@ -37,9 +37,9 @@ internal static partial class ConfigurationFile
         {
             map.Error(
                 "listen",
-                $"'{listenText}' is not a loopback address, and the API there is not encrypted: whoever listens on the way learns the tokens and can fence nodes. "
+                $"'{listenText}' is not a loopback address, and the API there is not encrypted: an eavesdropper could read the tokens and fence nodes. "
                 + "Set api.tls: { certificate: n1.crt, key: n1.key } (the node's own certificate will do), listen on 127.0.0.1, "
-                + "or set api.allowPlainRemote: true if the network is closed");
+                + "or set api.allowPlainRemote: true on a trusted network");
         }
 
         string scheme = tls is null ? "http" : "https";
@@ -58,12 +58,22 @@ internal static partial class ConfigurationFile
         };
     }
 
+    /// <summary>A loopback address of another node is on this machine too.</summary>
+    private static void CheckListeners(YamlMap map, ApiConfiguration api, NodeEntry? self, IEnumerable<NodeEntry> nodes)
+    {
+        IEnumerable<NodeEntry> local = IPAddress.IsLoopback(api.Listen.Address) ? nodes : [];
+        if (local.Prepend(self).FirstOrDefault(node => node?.Addresses.Any(peer => AddressRules.Collide(api.Listen, peer)) == true) is { } user)
+        {
+            map.Error("listen", $"{api.Listen} uses port {api.Listen.Port}, which is the peer port of {user.Name}; give the API another port");
+        }
+    }
+
     private static ApiTlsFiles ReadApiTls(YamlMap map, string directory)
     {
-        string certificate = map.RequiredText("certificate", "name the certificate that the API shows (PEM)");
-        string key = map.RequiredText("key", "name its private key (PEM)");
-        string? clients = map.Text("clients");
+        string? certificate = map.FullPath("certificate", directory, "name the API's certificate (PEM)");
+        string? key = map.FullPath("key", directory, "name its private key (PEM)");
+        string? clients = map.FullPath("clients", directory);
         map.Close();
-        return new ApiTlsFiles(Path.GetFullPath(certificate, directory), Path.GetFullPath(key, directory), clients is null ? null : Path.GetFullPath(clients, directory));
+        return new ApiTlsFiles(certificate ?? "", key ?? "", clients);
     }
 }

@@ -14,7 +14,7 @@ internal static partial class ConfigurationFile
     {
         bool isThere = root.Has("archive");
         YamlMap map = root.Map("archive");
-        string? connection = isThere ? map.RequiredText("connection", "say how PostgreSQL is reached, e.g. 'Host=db.example;Database=cluster;Username=cluster'") : null;
+        string? connection = isThere ? map.RequiredText("connection", "write the connection string of PostgreSQL, e.g. 'Host=db.example;Database=cluster;Username=cluster'") : null;
         if (!string.IsNullOrEmpty(connection) && ArchiveOptions.WhyNoConnection(connection) is { } problem)
         {
             map.Error("connection", problem);
@@ -23,7 +23,7 @@ internal static partial class ConfigurationFile
         string? password = map.Text("password");
         if (password is not null && !SecretSource.IsReference(password))
         {
-            map.Error("password", $"is no reference to a secret; write {SecretSource.Ways}");
+            map.Error("password", $"is not a reference to a secret; write {SecretSource.Ways}");
         }
 
         string schema = map.Text("schema") ?? DefaultArchiveSchema;

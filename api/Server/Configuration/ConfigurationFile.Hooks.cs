@@ -10,10 +10,10 @@ internal static partial class ConfigurationFile
     /// <summary>Without a folder there are none, and then the other keys say nothing.</summary>
     private static HookConfiguration? ReadHooks(YamlMap map, string directory)
     {
-        string? folder = map.Text("directory");
+        string? folder = map.FullPath("directory", directory);
         TimeSpan timeout = Positive(map, "timeout", DefaultHookTimeout);
         int? atOnce = map.Number("atOnce", 1, MostHooksAtOnce);
         map.Close();
-        return folder is null ? null : new HookConfiguration(Path.GetFullPath(folder, directory), timeout, atOnce ?? DefaultHooksAtOnce);
+        return folder is null ? null : new HookConfiguration(folder, timeout, atOnce ?? DefaultHooksAtOnce);
     }
 }

@@ -11,10 +11,14 @@ internal static partial class ConfigurationFile
     private static List<NodeEntry> ReadNodes(YamlMap root, bool joined)
     {
         var nodes = new List<NodeEntry>();
-        foreach (YamlMap map in root.Maps("nodes"))
+        Dictionary<string, string> names = new(StringComparer.OrdinalIgnoreCase);
+        HashSet<int> ids = [];
+        HashSet<PeerAddress> taken = [];
+        IReadOnlyList<YamlMap> maps = root.Maps("nodes");
+        foreach (YamlMap map in maps)
         {
             int? id = map.Number("id", 1, int.MaxValue);
-            if (!map.Has("id"))
+            if (map.Node("id") is null)
             {
                 map.Error("id", "is missing; number the nodes from 1, the same on every node");
             }
@@ -22,24 +26,20 @@ internal static partial class ConfigurationFile
             string name = map.RequiredText("name", "name the node");
             if (name.Length > 0 && !PeerName.IsName(name))
             {
-                map.Error("name", $"'{name}' is not a name; write {PeerName.NameRule}");
+                map.Error("name", $"'{ConfigErrors.Shown(name)}' is not a name; write {PeerName.NameRule}");
             }
 
-            List<PeerAddress> addresses = ReadAddresses(map);
-            if (nodes.Exists(other => other.Id == id))
+            List<PeerAddress> addresses = ReadAddresses(map, mayBeWildcard: maps.Count == 1 || (joined && name != root.Text("node")), joined ? [] : taken);
+            if (id is { } number && !ids.Add(number))
             {
                 map.Error("id", $"{id} is given twice; every node needs a number of its own");
             }
 
             // A node that joined may stand in the place of a founder that is gone, with its name and address.
-            if (!joined && nodes.Exists(other => other.Name == name))
+            if (!joined && name.Length > 0 && !names.TryAdd(name, name))
             {
-                map.Error("name", $"'{name}' is given twice; every node needs a name of its own");
-            }
-
-            if (!joined && nodes.SelectMany(other => other.Addresses).Intersect(addresses).FirstOrDefault() is { Port: > 0 } twice)
-            {
-                map.Error(map.Has("address") ? "address" : "addresses", $"'{twice}' is given twice; every node needs addresses of its own");
+                string clash = names[name] == name ? "is given twice" : $"differs from '{names[name]}' only by case";
+                map.Error("name", $"'{name}' {clash}; every node needs a name of its own");
             }
 
             bool arbiter = map.Flag("arbiter", false);
@@ -47,14 +47,14 @@ internal static partial class ConfigurationFile
             {
                 map.Error(
                     "arbiter",
-                    "says nothing on a node that joined: the cluster knows what its nodes are. Admit this one with 'clusterctl join --arbiter', or change a node with "
+                    "has no effect on a node that joined. Admit this one with 'clusterctl join --arbiter', or change a node with "
                     + "'clusterctl nodes set NODE --arbiter true'");
             }
 
             bool absent = map.Flag("absent", false);
             if (absent && joined)
             {
-                map.Error("absent", "says nothing on a node that joined: the cluster is there already. Take it out");
+                map.Error("absent", "has no effect on a node that joined, because the cluster already exists; remove it");
             }
 
             map.Close();
@@ -66,8 +66,8 @@ internal static partial class ConfigurationFile
         {
             root.Error(
                 "nodes",
-                $"are {nodes.Count}, of which only {present} are there ('absent: true' on the others), which is no majority, so no cluster could begin; list only those that are there, and "
-                + "bring the others in later with 'clusterctl join'");
+                $"only {present} of {nodes.Count} are not marked absent, which is no majority, so the cluster could not bootstrap; list only the available nodes, and "
+                + "add the others later with 'clusterctl join'");
         }
 
         if (nodes.Count > 0 && nodes.TrueForAll(node => node.IsArbiter))
@@ -85,7 +85,7 @@ internal static partial class ConfigurationFile
     }
 
     /// <summary>Where the other nodes reach a node: <c>address</c> for one, <c>addresses</c> for several, the preferred one first.</summary>
-    private static List<PeerAddress> ReadAddresses(YamlMap map)
+    private static List<PeerAddress> ReadAddresses(YamlMap map, bool mayBeWildcard, HashSet<PeerAddress> taken)
     {
         bool several = map.Has("addresses");
         string key = several ? "addresses" : "address";
@@ -94,7 +94,7 @@ internal static partial class ConfigurationFile
             : [map.RequiredText("address", "write where the other nodes reach it, e.g. 10.0.0.1:7101")];
         if (several && map.Has("address"))
         {
-            map.Error("address", "is given beside 'addresses'; write all of them there");
+            map.Error("address", "is given beside 'addresses'; list all of them there");
         }
 
         if (several && texts.Count is 0 or > LinkIdentity.MaxAddresses)
@@ -103,19 +103,30 @@ internal static partial class ConfigurationFile
         }
 
         List<PeerAddress> addresses = [];
-        foreach (string text in texts.Where(text => text.Length > 0))
+        HashSet<PeerAddress> own = [];
+        foreach ((int index, string text) in texts.Index().Where(each => several || each.Item.Length > 0))
         {
-            if (!PeerAddress.TryParse(text, out PeerAddress address))
+            string? problem = !PeerAddress.TryParse(text, out PeerAddress address)
+                    ? "is not an address; write host:port, e.g. 10.0.0.1:7101, or in quotes \"[fd00::1]:7101\""
+                : AddressRules.IsWildcard(address) && !mayBeWildcard
+                    ? "is a wildcard, to which no other node can connect; write the address at which they reach this one"
+                : !own.Add(AddressRules.Canonical(address)) ? "is given twice; each address of a node is a path of its own"
+                : !taken.Add(AddressRules.Canonical(address)) ? "is given twice; every node needs addresses of its own"
+                : AddressRules.Fault(text, address);
+            if (problem is not null)
             {
-                map.Error(key, $"'{text}' is not an address; write host:port, e.g. 10.0.0.1:7101");
+                map.Error(key, map.At(key, index), $"'{ConfigErrors.Shown(text)}' {problem}");
+                continue;
             }
-            else if (addresses.Contains(address))
+
+            addresses.Add(address);
+            if (AddressRules.IsWildcard(address))
             {
-                map.Error(key, $"'{text}' is given twice; each address of a node is a path of its own");
+                map.Warn(key, $"'{text}' is a wildcard; write this node's own address before another node joins");
             }
-            else
+            else if (AddressRules.Surprise(text, address) is { } read)
             {
-                addresses.Add(address);
+                map.Warn(key, $"'{text}' is read as \"{read}\"; write that if it is meant");
             }
         }
 
@@ -123,12 +134,12 @@ internal static partial class ConfigurationFile
     }
 
     /// <summary>There is no default: links that trust everyone must be somebody's explicit wish.</summary>
-    private static (PeerTlsFiles? Files, string? AuthorityKey) ReadPeerTls(YamlMap root, ConfigErrors errors, string directory)
+    private static (PeerTlsFiles? Files, string? AuthorityKey) ReadPeerTls(YamlMap root, string directory)
     {
         const string TheTwoWays = "write the files of this node's certificate, 'peerTls: { ca: ca.crt, certificate: n1.crt, key: n1.key }' "
-            + "(clusterctl pki makes them), or 'peerTls: plain' if whoever reaches the peer port may speak as any node";
+            + "(clusterctl pki makes them), or 'peerTls: plain' if any host that reaches the peer port may act as any node";
         YamlNode? node = root.Node("peerTls");
-        if (node is YamlScalarNode { Value: "plain" })
+        if (node is YamlScalarNode { Value: "plain" or "Plain" or "PLAIN" })
         {
             return default;
         }
@@ -139,15 +150,12 @@ internal static partial class ConfigurationFile
             return default;
         }
 
-        var map = new YamlMap(node, "peerTls", errors);
-        string authority = map.RequiredText("ca", "name the certificate of the cluster's CA (ca.crt)");
-        string certificate = map.RequiredText("certificate", "name this node's certificate (NODE.crt)");
-        string key = map.RequiredText("key", "name this node's private key (NODE.key)");
-        string? authorityKey = map.Text("caKey");
+        YamlMap map = root.Map("peerTls");
+        string? authority = map.FullPath("ca", directory, "name the certificate of the cluster's CA (ca.crt)");
+        string? certificate = map.FullPath("certificate", directory, "name this node's certificate (NODE.crt)");
+        string? key = map.FullPath("key", directory, "name this node's private key (NODE.key)");
+        string? authorityKey = map.FullPath("caKey", directory);
         map.Close();
-        return (
-            new PeerTlsFiles(
-                Path.GetFullPath(authority, directory), Path.GetFullPath(certificate, directory), Path.GetFullPath(key, directory)),
-            authorityKey is null ? null : Path.GetFullPath(authorityKey, directory));
+        return (new PeerTlsFiles(authority ?? "", certificate ?? "", key ?? ""), authorityKey);
     }
 }

@@ -1,8 +1,11 @@
+using Cluster.Api.Contract;
+using Cluster.Api.Server.Settings;
 using Cluster.Consensus;
 using Cluster.Fencing;
 using Cluster.Membership;
 using Cluster.Storage;
 using Cluster.Transport.Security;
+using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
 
 namespace Cluster.Api.Server.Configuration;
@@ -10,7 +13,7 @@ namespace Cluster.Api.Server.Configuration;
 /// <content>Timing and fencing.</content>
 internal static partial class ConfigurationFile
 {
-    private static MembershipTiming ReadTiming(YamlMap root, ConfigErrors errors)
+    private static MembershipTiming ReadTiming(YamlMap root)
     {
         YamlNode? node = root.Node("timing");
         if (node is null)
@@ -29,7 +32,7 @@ internal static partial class ConfigurationFile
             return MembershipTiming.Lan;
         }
 
-        var map = new YamlMap(node, "timing", errors);
+        YamlMap map = root.Map("timing");
         string? profileWord = map.Text("profile");
         MembershipTiming? profile = Profile(profileWord ?? "lan");
         if (profile is null)
@@ -61,7 +64,7 @@ internal static partial class ConfigurationFile
         return timing;
     }
 
-    private static MembershipTiming? Profile(string? word) => word switch
+    private static MembershipTiming? Profile(string? word) => word?.ToLowerInvariant() switch
     {
         "lan" => MembershipTiming.Lan,
         "fast" => MembershipTiming.Fast,
@@ -122,12 +125,43 @@ internal static partial class ConfigurationFile
     }
 
     /// <summary>What is the same on all nodes must fit together from the start; later, changes are checked by the same rules.</summary>
-    private static void CheckTogether(YamlMap root, ClusterSettings settings, bool timingIsGood)
+    private static void CheckTogether(YamlMap root, ConfigErrors errors, FileSettings settings, List<NodeEntry> nodes)
     {
-        foreach (string problem in timingIsGood ? SettingsRules.Validate(settings) : [])
+        var numbers = new NodeNumbers([.. nodes.Select(node => (new NodeId(node.Id), node.Name))]);
+        foreach (string problem in errors.Any ? [] : SettingsRules.Validate(settings.Values))
         {
-            root.Error("timing, quorum, fencing, groups, limits", $"{problem}; correct it, or choose a profile for 'timing' ({string.Join(", ", ClusterSettings.Profiles)})");
+            string? key = settings.CauseOf(problem, numbers);
+            errors.Add(
+                key is null ? root.At("timing") : new Mark(0, settings.Lines[key], 1),
+                key is null ? "settings" : SettingsKeys.WithoutUnit(key),
+                problem);
         }
+    }
+
+    /// <summary>The line of each setting that the file names, by the API's key.</summary>
+    private static Dictionary<string, long> SettingLines(YamlMap root)
+    {
+        var lines = new Dictionary<string, long>(StringComparer.Ordinal);
+        foreach (string section in root.Keys())
+        {
+            if (SettingsKeys.Canonical($"{section}.profile") is { } profile && root.Node(section) is YamlScalarNode)
+            {
+                lines[profile] = root.At(section).Line;
+            }
+            else if (SettingsKeys.Types.Keys.Any(key => key.StartsWith($"{section}.", StringComparison.Ordinal)) && root.Node(section) is YamlMappingNode)
+            {
+                YamlMap map = root.Map(section);
+                foreach (string name in map.Keys())
+                {
+                    if (SettingsKeys.Canonical($"{section}.{name}") is { } key)
+                    {
+                        lines[key] = map.At(name).Line;
+                    }
+                }
+            }
+        }
+
+        return lines;
     }
 
     private static LogConfiguration ReadLog(YamlMap map)
@@ -173,15 +207,16 @@ internal static partial class ConfigurationFile
         TimeSpan value = map.Duration(key) ?? otherwise;
         if (value <= TimeSpan.Zero)
         {
-            map.Error(key, "must be longer than nothing");
+            map.Error(key, "must be greater than zero");
         }
 
         return value;
     }
 
-    private static List<FenceDevice> ReadDevices(YamlMap fencing, Dictionary<string, long> lines)
+    private static List<FenceDevice> ReadDevices(YamlMap fencing, List<NodeEntry> nodes, Dictionary<string, long> lines)
     {
         var devices = new List<FenceDevice>();
+        ILookup<string, string> names = nodes.ToLookup(node => node.Name, node => node.Name, StringComparer.OrdinalIgnoreCase);
         foreach (YamlMap map in fencing.Maps("devices"))
         {
             string name = map.RequiredText("name", "give the device a name of its own");
@@ -194,13 +229,24 @@ internal static partial class ConfigurationFile
             }
 
             // Nodes join while the cluster runs, so a target need not be among the founders; but it must be able to be a node.
-            foreach (string target in targets.Where(target => !PeerName.IsName(target)))
+            foreach ((int index, string target) in targets.Index())
             {
-                map.Error("targets", $"'{target}' is no node's name; write {PeerName.NameRule}");
+                string? problem = !PeerName.IsName(target) ? $"is not a node's name; write {PeerName.NameRule}"
+                    : names.Contains(target) && !names[target].Contains(target) ? $"differs from the node '{names[target].First()}' by case; write that name"
+                    : null;
+                if (problem is not null)
+                {
+                    map.Error("targets", map.At("targets", index), $"'{ConfigErrors.Shown(target)}' {problem}");
+                }
             }
 
             int level = map.Number("level", 1, 9) ?? 1;
             IReadOnlyDictionary<string, string> parameters = map.StringMap("parameters");
+            foreach (string foreign in parameters.Keys.Where(key => key.StartsWith("pcmk_", StringComparison.Ordinal)))
+            {
+                map.Warn("parameters", $"'{foreign}' is Pacemaker's, and has no effect here; 'clusterd --check' names its counterpart");
+            }
+
             map.Close();
             devices.Add(new FenceDevice(name, agent, targets, parameters, level));
         }

@@ -22,7 +22,7 @@ internal static partial class ConfigurationFile
         if (authorization is not null && !SecretSource.IsReference(authorization))
         {
             // The value is not repeated: it may be the secret itself.
-            map.Error("authorization", $"is no reference to a secret; write {SecretSource.Ways}");
+            map.Error("authorization", $"is not a reference to a secret; write {SecretSource.Ways}");
         }
 
         if (text.Length == 0)
@@ -33,7 +33,7 @@ internal static partial class ConfigurationFile
         if (!Uri.TryCreate(text, UriKind.Absolute, out Uri? endpoint) || (endpoint.Scheme != Uri.UriSchemeHttp && endpoint.Scheme != Uri.UriSchemeHttps)
             || endpoint.UserInfo.Length > 0)
         {
-            map.Error("endpoint", "is no URL of a collector; write e.g. http://127.0.0.1:4318, and a secret under 'authorization'");
+            map.Error("endpoint", "is not a collector's URL; write e.g. http://127.0.0.1:4318, and a secret under 'authorization'");
             return null;
         }
 

@@ -18,18 +18,23 @@ internal static partial class ConfigurationFile
             return null;
         }
 
+        if (root.Node("watchdog") is null)
+        {
+            root.Warn("watchdog", $"has no value, and still arms {DefaultWatchdog}; write 'watchdog: {{}}' for that, or remove the key");
+        }
+
         YamlMap map = root.Map("watchdog");
         string device = map.Text("device") ?? DefaultWatchdog;
         TimeSpan timeout = map.Duration("timeout") ?? DefaultWatchdogTimeout;
         map.Close();
         if (!device.StartsWith('/'))
         {
-            map.Error("device", $"'{device}' is no absolute path; write one such as {DefaultWatchdog}");
+            map.Error("device", $"'{device}' is not an absolute path; write one such as {DefaultWatchdog}");
         }
 
         if (timeout < TimeSpan.FromSeconds(1) || timeout > LongestWatchdogTimeout || timeout.Ticks % TimeSpan.TicksPerSecond != 0)
         {
-            map.Error("timeout", $"must be a whole number of seconds from 1s to {LongestWatchdogTimeout.TotalSeconds:0}s: drivers know no fractions");
+            map.Error("timeout", $"must be a whole number of seconds from 1s to {LongestWatchdogTimeout.TotalSeconds:0}s: watchdog drivers take no fractions");
         }
 
         if (quorum.TwoNode && !hasPills)
@@ -37,7 +42,7 @@ internal static partial class ConfigurationFile
             root.Error(
                 "watchdog",
                 "can't be the only thing that stops nodes where quorum.twoNode is true: when the two lose each other neither has a lease, and both would be reset; add poisonPill, "
-                + "whose devices tell them apart, or leave the watchdog out");
+                + "whose devices decide which one survives, or leave the watchdog out");
         }
 
         return new WatchdogConfiguration(device, timeout);

@@ -1,3 +1,4 @@
+using Cluster.Api.Server.Settings;
 using Cluster.Api.Server.Telemetry;
 using Cluster.Consensus;
 using Cluster.Fencing;
@@ -45,10 +46,12 @@ internal static partial class ConfigurationFile
         ["warning"] = LogLevel.Warning,
         ["error"] = LogLevel.Error,
         ["critical"] = LogLevel.Critical,
+        ["info"] = LogLevel.Information,
+        ["warn"] = LogLevel.Warning,
     };
 
     /// <exception cref="ConfigurationException">The file can't be read, or something in it is wrong.</exception>
-    public static DaemonConfiguration Load(string path) => Parse(YamlFile.Read(path), path);
+    public static DaemonConfiguration Load(string path) => Parse(YamlFile.Read(path, "Name a readable file with --config."), path);
 
     /// <summary>The words that <c>--log-level</c> and <c>logLevel</c> take.</summary>
     public static IReadOnlyDictionary<string, LogLevel> LogLevelWords => LogLevels;
@@ -64,7 +67,7 @@ internal static partial class ConfigurationFile
         string cluster = root.RequiredText("cluster", "name the cluster, the same on every node");
         if (cluster.Length > 0 && !PeerName.IsName(cluster))
         {
-            root.Error("cluster", $"'{cluster}' is not a name; write {PeerName.NameRule}");
+            root.Error("cluster", $"'{ConfigErrors.Shown(cluster)}' is not a name; write {PeerName.NameRule}");
         }
 
         string nodeName = root.RequiredText("node", "name this node as in 'nodes'");
@@ -78,29 +81,40 @@ internal static partial class ConfigurationFile
             root.Error("node", $"'{nodeName}' is not among the nodes ({string.Join(", ", nodes.Select(node => node.Name))}); name one of them");
         }
 
-        string data = root.RequiredText("dataDirectory", "name the folder for this node's log; no other node may use it");
-        (PeerTlsFiles? peerTls, string? authorityKey) = ReadPeerTls(root, errors, directory);
-        ApiConfiguration? api = ReadApi(root.Map("api"), directory);
+        string data = DataDirectory(root, directory);
+        (PeerTlsFiles? peerTls, string? authorityKey) = ReadPeerTls(root, directory);
+        YamlMap apiMap = root.Map("api");
+        ApiConfiguration? api = ReadApi(apiMap, directory);
         YamlMap members = root.Map("members");
         string memberSocket = SocketPath(members, "/run/cluster/members.sock", directory);
         uint? memberGroup = MemberGroupKey.Read(members);
         members.Close();
-        MembershipTiming timing = ReadTiming(root, errors);
+        if (api is not null)
+        {
+            CheckListeners(apiMap, api, self, joined ? [] : nodes);
+            if (api.Socket == memberSocket)
+            {
+                members.Error("socket", $"{memberSocket} is api.socket too; give each socket its own path");
+            }
+        }
+
+        MembershipTiming timing = ReadTiming(root);
         YamlMap fencing = root.Map("fencing");
         FencePolicy policy = ReadPolicy(fencing);
         var deviceLines = new Dictionary<string, long>(StringComparer.Ordinal);
-        IReadOnlyList<FenceDevice> devices = ReadDevices(fencing, deviceLines);
-        string? plugIns = fencing.Text("plugIns");
+        IReadOnlyList<FenceDevice> devices = ReadDevices(fencing, nodes, deviceLines);
+        string? plugIns = fencing.FullPath("plugIns", directory);
         IReadOnlyList<string>? identities = fencing.Has("identities") ? fencing.Texts("identities") : null;
         fencing.Close();
         YamlMap quorumMap = root.Map("quorum");
         QuorumPolicy quorum = ReadQuorum(quorumMap, nodes);
         GroupPolicy groups = ReadGroups(root.Map("groups"));
         HistoryLimits limits = ReadLimits(root.Map("limits"));
-        CheckTogether(
-            root,
+        var settings = new FileSettings(
+            path,
             new ClusterSettings { Timing = timing, Quorum = quorum, Fencing = policy, Groups = groups, Limits = limits },
-            timingIsGood: !errors.Any);
+            SettingLines(root));
+        CheckTogether(root, errors, settings, nodes);
         ConsensusEngine engine = ConsensusSection.Read(root);
 
         // The file of a node that joined also lists initial members that were removed since: it does not tell the cluster's size.
@@ -122,7 +136,7 @@ internal static partial class ConfigurationFile
             Cluster = cluster,
             Self = self!,
             Nodes = nodes,
-            DataDirectory = Path.GetFullPath(data, directory),
+            DataDirectory = data,
             Engine = engine,
             PeerTls = peerTls,
             AuthorityKey = authorityKey,
@@ -138,7 +152,7 @@ internal static partial class ConfigurationFile
             Limits = limits,
             Devices = devices,
             DeviceLines = deviceLines,
-            PlugIns = plugIns is null ? null : Path.GetFullPath(plugIns, directory),
+            PlugIns = plugIns,
             Identities = identities,
             Log = log,
             Hooks = hooks,
@@ -148,12 +162,25 @@ internal static partial class ConfigurationFile
             LogLevel = level,
             LogFormat = format,
             Telemetry = telemetry,
+            Settings = settings,
+            Warnings = errors.Warnings,
         };
+    }
+
+    private static string DataDirectory(YamlMap root, string directory)
+    {
+        if (root.Text("dataDirectory") is not "")
+        {
+            return root.FullPath("dataDirectory", directory, "name the folder for this node's log; no other node may use it") ?? "";
+        }
+
+        root.Warn("dataDirectory", $"is empty, which means {directory}; name the folder for this node's log");
+        return directory;
     }
 
     private static string SocketPath(YamlMap map, string otherwise, string directory)
     {
-        string path = Path.GetFullPath(map.Text("socket") ?? otherwise, directory);
+        string path = map.FullPath("socket", directory) ?? otherwise;
         if (System.Text.Encoding.UTF8.GetByteCount(path) > LongestSocketPath)
         {
             map.Error("socket", $"{path} is longer than the {LongestSocketPath} bytes that a Unix socket's path may have; choose a shorter one");

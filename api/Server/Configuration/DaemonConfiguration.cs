@@ -1,5 +1,6 @@
 using System.Net;
 using Cluster.Api.Contract;
+using Cluster.Api.Server.Settings;
 using Cluster.Api.Server.Telemetry;
 using Cluster.Consensus;
 using Cluster.Fencing;
@@ -95,6 +96,12 @@ internal sealed record DaemonConfiguration
 
     /// <summary>Where traces and logs are sent; null for nowhere.</summary>
     public TelemetryConfiguration? Telemetry { get; init; }
+
+    /// <summary>The settings that the file names, to be compared with those in force.</summary>
+    public FileSettings Settings { get; init; } = FileSettings.None;
+
+    /// <summary>What the file has that is accepted but may not be meant, each with its line.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
 }
 
 /// <summary>Executables that are run for events.</summary>

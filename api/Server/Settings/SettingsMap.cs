@@ -120,7 +120,7 @@ internal static class SettingsMap
             LeaseMs = Number(t.LeaseMs, "timing.leaseMs"),
             ClockRateBoundPermille = t.ClockRateBound is not { } bound ? 0
                 : bound is >= 1 and <= 2 ? (uint)Math.Ceiling(bound * PermilleOfOne)
-                : throw Problems.InvalidSettings("timing.clockRateBound must lie in [1.003, 2]"),
+                : throw Problems.InvalidSettings("timing.clockRateBound must be from 1.003 to 2"),
             StallThresholdMs = Number(t.StallThresholdMs, "timing.stallThresholdMs"),
             StartupGraceMs = Number(t.StartupGraceMs, "timing.startupGraceMs"),
         },
@@ -135,7 +135,7 @@ internal static class SettingsMap
             TwoNodeDelayMs = Number(q.TwoNodeDelayMs, "quorum.twoNodeDelayMs"),
             TwoNodePriority = q.TwoNodePriority ?? "",
             TwoNodeFavoured = nodes.NumberOf(q.TwoNodeFavoured ?? "")
-                ?? throw Problems.InvalidSettings($"quorum.twoNodeFavoured: '{Problems.Shown(q.TwoNodeFavoured!)}' is none of the nodes"),
+                ?? throw Problems.InvalidSettings($"quorum.twoNodeFavoured: '{Problems.Shown(q.TwoNodeFavoured!)}' is not a node of this cluster"),
             NoQuorum = Word<NoQuorumPolicy>(q.NoQuorum, "quorum.noQuorum"),
             NoQuorumStopAfterMs = Number(q.NoQuorumStopAfterMs, "quorum.noQuorumStopAfterMs"),
         },
@@ -183,7 +183,7 @@ internal static class SettingsMap
 
     /// <summary>0 would mean that nothing is said, so it must not be written.</summary>
     private static uint Number(uint? value, string key) => value is 0
-        ? throw Problems.InvalidSettings($"{key} is 0; write at least 1, or name it under 'reset' so that the default counts")
+        ? throw Problems.InvalidSettings($"{key} is 0; write at least 1, or reset it to its default")
         : value ?? 0;
 
     private static T Word<T>(string? word, string key)

@@ -25,10 +25,12 @@ public sealed class SettingsTests
     }
 
     [Theory]
-    [InlineData(2, "is no setting", "lease=1s")]
-    [InlineData(2, "no such setting", "timing.lease=1s")]
-    [InlineData(2, "no such setting", "timing.leaseMs=soon")]
-    [InlineData(2, "Nothing is to be changed")]
+    [InlineData(2, "is not a setting. Did you mean timing.lease?", "lease=1s")]
+    [InlineData(2, "Did you mean fencing.onDown?", "stonith-action=off")]
+    [InlineData(2, "'900' must be a duration with its unit", "timing.lease=900")]
+    [InlineData(2, "'soon' must be a duration", "timing.leaseMs=soon")]
+    [InlineData(2, "'maybe' must be true or false", "quorum.twoNode=maybe")]
+    [InlineData(2, "Nothing to change")]
     [InlineData(1, "4 × heartbeat", "timing.leaseMs=100ms")]
     [InlineData(1, "Another change came first", "timing.profile=fast", "--based-on", "7")]
     public async Task What_can_not_be_is_refused_with_the_reason(int code, string reason, params string[] change)
@@ -38,6 +40,16 @@ public sealed class SettingsTests
         Assert.Equal(code, await terminal.RunAsync(["settings", "set", "--who", "Ada", .. change]));
         Assert.Contains(reason, terminal.Error, StringComparison.Ordinal);
         Assert.Equal(0, api.Cluster.Submitted);
+    }
+
+    [Fact]
+    public async Task Settings_are_spelled_as_in_the_file_too()
+    {
+        await using ApiFixture api = await ApiFixture.StartAsync();
+        await OutAsync(api, 0, "settings", "set", "timing.lease=0.9s", "quorum.waitForAll=Yes", "fencing.onDown=off", "quorum.twoNodePriority=7", "--who", "Ada");
+        var set = api.Cluster.Commands[0].SettingsChange.Settings;
+        Assert.Equal((900u, true, "Off", "7"), (set.Timing.LeaseMs, set.Quorum.WaitForAll, $"{set.Fencing.OnDown}", set.Quorum.TwoNodePriority));
+        Assert.Contains("900 → 700", await OutAsync(api, 0, "settings", "set", "--reset", "timing.lease", "--who", "Ada"), StringComparison.Ordinal);
     }
 
     [Fact]

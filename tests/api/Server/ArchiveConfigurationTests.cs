@@ -27,7 +27,7 @@ public sealed class ArchiveConfigurationTests : IDisposable
     [InlineData("archive: { connection: \"postgres://x:opensesame@db/x\" }", "archive.connection: is not a valid connection string")]
     [InlineData("archive: { connection: \"Host=db;Port=opensesame\" }", "archive.connection: is not a valid connection string")]
     [InlineData("archive: { connection: \"Username=x\" }", "archive.connection: has no Host")]
-    [InlineData("archive: { connection: \"Host=db;Username=x\", password: opensesame }", "archive.password: is no reference to a secret")]
+    [InlineData("archive: { connection: \"Host=db;Username=x\", password: opensesame }", "archive.password: is not a reference to a secret")]
     [InlineData("archive: { connection: \"Host=db;Username=x\", schema: \"a; drop\" }", "archive.schema: 'a; drop' can't be")]
     [InlineData("archive: { connection: \"Host=db;Username=x\", retentionMonths: 0 }", "archive.retentionMonths: '0' must be a whole number from 1")]
     [InlineData("archive: { connection: \"Host=db;Username=x\", table: y }", "archive.table: is not known here")]

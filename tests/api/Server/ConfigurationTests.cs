@@ -74,7 +74,7 @@ public sealed class ConfigurationTests
         Assert.Contains("no majority", Assert.Throws<ConfigurationException>(() => Parse(two)).Message, StringComparison.Ordinal);
 
         string joined = one.Replace("node: n1", "node: n1\njoined: true", StringComparison.Ordinal);
-        Assert.Contains("the cluster is there already", Assert.Throws<ConfigurationException>(() => Parse(joined)).Message, StringComparison.Ordinal);
+        Assert.Contains("the cluster already exists", Assert.Throws<ConfigurationException>(() => Parse(joined)).Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -216,14 +216,14 @@ public sealed class ConfigurationTests
     [InlineData("timing: lan", "timing: { lease: 10ms }", "the timing does not fit together: lease 10 ms must be at least")]
     [InlineData("timing: lan", "timing: { leese: 1s }", "timing.leese: is not known here")]
     [InlineData("onDown: off", "onDown: explode", "fencing.onDown: 'explode' is not known; write one of: off, reboot")]
-    [InlineData("targets: [n2]", "targets: [N9]", "fencing.devices[0].targets: 'N9' is no node's name")]
+    [InlineData("targets: [n2]", "targets: [n 9]", "fencing.devices[0].targets: 'n 9' is not a node's name")]
     [InlineData("targets: [n2], ", "", "fencing.devices[0].targets: is missing or empty")]
     [InlineData("level: 2", "level: 10", "fencing.devices[0].level: '10' must be a whole number from 1 to 9")]
     [InlineData("agent: ipmi", "agnt: ipmi", "fencing.devices[0].agent: is missing")]
     [InlineData("user: admin", "user: [admin]", "fencing.devices[0].parameters: may hold only")]
     [InlineData("./run/n1-api.sock", "./run/very-long-socket-name-very-long-socket-name-very-long-socket-name-very-long-socket-name-very-long.sock", "api.socket: ")]
     [InlineData("peerTls: plain", "", "peerTls: is missing; write the files of this node's certificate, 'peerTls: { ca: ca.crt")]
-    [InlineData("peerTls: plain", "", "or 'peerTls: plain' if whoever reaches the peer port may speak as any node")]
+    [InlineData("peerTls: plain", "", "or 'peerTls: plain' if any host that reaches the peer port may act as any node")]
     [InlineData("peerTls: plain", "peerTls:", "peerTls: is missing; ")]
     [InlineData("peerTls: plain", "peerTls: off", "peerTls: is neither a mapping nor the word plain; ")]
     [InlineData("peerTls: plain", "peerTls: { ca: ca.crt, certificate: n1.crt }", "peerTls.key: is missing; name this node's private key")]
@@ -240,7 +240,7 @@ public sealed class ConfigurationTests
     public void All_mistakes_are_told_at_once_in_the_order_of_the_file()
     {
         string message = Assert.Throws<ConfigurationException>(() => Parse(
-            Good.Replace("cluster: demo", "cluster: Demo", StringComparison.Ordinal)
+            Good.Replace("cluster: demo", "cluster: de/mo", StringComparison.Ordinal)
                 .Replace("timing: lan", "timing: slow", StringComparison.Ordinal)
                 .Replace("level: 2", "level: x", StringComparison.Ordinal))).Message;
         Assert.Equal(["1", "9", "13"], message.Split('\n').Select(line => line.Split(':')[1]));

@@ -17,7 +17,7 @@ public sealed class EngineConfigurationTests
         Assert.Equal(engine, Parse(7, line).Engine);
 
     [Theory]
-    [InlineData("consensus: { engine: DotNext }", "consensus.engine: 'DotNext' is not known; write one of: built-in, dotnext")]
+    [InlineData("consensus: { engine: dotnet }", "consensus.engine: 'dotnet' is not known; write one of: built-in, dotnext")]
     [InlineData("consensus: dotnext", "consensus: must be a mapping")]
     [InlineData("consensus: { engin: dotnext }", "consensus.engin: is not known here; allowed: engine")]
     public void A_typing_error_does_not_become_the_default(string line, string error) =>

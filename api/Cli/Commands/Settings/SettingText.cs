@@ -1,67 +1,57 @@
-using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning.Input;
 
 namespace Cluster.Api.Cli.Commands.Settings;
 
-/// <summary>Reads <c>timing.profile=fast quorum.twoNode=true timing.leaseMs=1.5s</c>.</summary>
+/// <summary>Reads <c>timing.profile=fast quorum.twoNode=true timing.lease=1.5s</c>, with values spelled as in the file.</summary>
 internal static class SettingText
 {
-    private static readonly (string Unit, double Milliseconds)[] s_units = [("ms", 1), ("s", 1000), ("m", 60_000), ("h", 3_600_000)];
-
     /// <exception cref="CliException">Something can't be read.</exception>
     public static SettingsValues Parse(IEnumerable<string> changes)
     {
         var root = new JsonObject();
         foreach (string change in changes)
         {
-            int equals = change.IndexOf('=', StringComparison.Ordinal);
-            string[] key = equals < 0 ? [] : change[..equals].Split('.');
-            if (key.Length != 2)
+            if (change.Split('=', 2) is not [string written, string text])
             {
-                throw new CliException(ExitCode.Usage, $"'{change}' is no setting. Write SECTION.NAME=VALUE, e.g. timing.profile=fast.");
+                throw new CliException(ExitCode.Usage, $"'{change}' has no value. Write KEY=VALUE, e.g. timing.profile=fast.");
             }
 
-            JsonObject section = root[key[0]]?.AsObject() ?? [];
-            root[key[0]] = section;
-            section[key[1]] = Value(key[1], change[(equals + 1)..]);
-            try
-            {
-                _ = root.Deserialize(ApiJson.Default.SettingsValues);
-            }
-            catch (JsonException)
-            {
-                throw new CliException(
-                    ExitCode.Usage, $"'{change}' can't be read: there is no such setting, or its value is of another kind. 'clusterctl settings show' lists them.");
-            }
+            string key = SettingsKeys.Canonical(written == "timing" ? "timing.profile" : written) ?? throw Unknown(written);
+            string[] parts = key.Split('.');
+            (root[parts[0]] ??= new JsonObject())[parts[1]] = Value(key, written, text);
         }
 
         return root.Deserialize(ApiJson.Default.SettingsValues)!;
     }
 
-    private static JsonValue Value(string name, string text)
+    private static CliException Unknown(string written)
     {
-        if (text is "true" or "false")
+        string? meant = KeyHint.For(written, [.. SettingsKeys.Types.Keys.Select(SettingsKeys.WithoutUnit)]);
+        return new CliException(
+            ExitCode.Usage,
+            $"'{written}' is not a setting.{(meant is null ? "" : $" Did you mean {meant}?")} 'clusterctl settings' lists them.");
+    }
+
+    private static JsonValue Value(string key, string written, string text)
+    {
+        Type type = SettingsKeys.Types[key];
+        if (key != SettingsKeys.WithoutUnit(key))
         {
-            return JsonValue.Create(text == "true");
+            TimeSpan duration;
+            return (key == written ? DurationText.TryParseMilliseconds(text, out duration) : DurationText.TryParse(text, out duration))
+                ? JsonValue.Create((long)Math.Ceiling(duration.TotalMilliseconds))
+                : throw Wrong("a duration with its unit, e.g. 700ms, 1.5s or 2m");
         }
 
-        if (long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long whole))
-        {
-            return JsonValue.Create(whole);
-        }
+        return type == typeof(bool?) ? JsonValue.Create(ScalarText.Boolean(text) ?? throw Wrong("true or false"))
+            : type == typeof(uint?) ? JsonValue.Create(ScalarText.Whole(text, 0, uint.MaxValue) ?? throw Wrong("a whole number"))
+            : type == typeof(double?) ? JsonValue.Create(ScalarText.Number(text) ?? throw Wrong("a number, e.g. 1.11"))
+            : JsonValue.Create(text);
 
-        foreach ((string unit, double milliseconds) in name.EndsWith("Ms", StringComparison.Ordinal) ? s_units : [])
-        {
-            if (text.EndsWith(unit, StringComparison.Ordinal)
-                && double.TryParse(text[..^unit.Length], NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out double count))
-            {
-                return JsonValue.Create((long)Math.Ceiling(count * milliseconds));
-            }
-        }
-
-        return double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out double number) ? JsonValue.Create(number) : JsonValue.Create(text);
+        CliException Wrong(string rule) => new(ExitCode.Usage, $"{written}: '{text}' must be {rule}.");
     }
 }

@@ -44,7 +44,7 @@ internal sealed class SettingsCommand(CommonOptions common, CliConsole console)
     {
         Argument<string[]> changes = new("change")
         {
-            Description = "Values to set, named as in 'settings show': timing.profile=fast quorum.twoNode=true. Durations may be written as 700ms, 1.5s or 2m.",
+            Description = "Values to set, named as in the configuration file: timing.lease=900ms quorum.twoNode=true. timing.leaseMs=900 works too.",
             HelpName = "KEY=VALUE",
             Arity = ArgumentArity.ZeroOrMore,
         };
@@ -67,11 +67,11 @@ internal sealed class SettingsCommand(CommonOptions common, CliConsole console)
                 Who = CommonOptions.Who(result, who, console),
                 BasedOn = result.GetValue(basedOn),
                 Set = result.GetValue(changes) is { Length: > 0 } given ? SettingText.Parse(given) : null,
-                Reset = result.GetValue(reset) is { Length: > 0 } keys ? keys : null,
+                Reset = result.GetValue(reset) is { Length: > 0 } keys ? [.. keys.Select(key => SettingsKeys.Canonical(key) ?? key)] : null,
             };
             if (body is { Set: null, Reset: null })
             {
-                throw new CliException(ExitCode.Usage, "Nothing is to be changed. Give KEY=VALUE or --reset KEY; 'clusterctl settings show' lists the keys.");
+                throw new CliException(ExitCode.Usage, "Nothing to change. Give KEY=VALUE or --reset KEY; 'clusterctl settings show' lists the keys.");
             }
 
             using ApiClient api = common.Connect(result, console);
@@ -117,7 +117,7 @@ internal sealed class SettingsCommand(CommonOptions common, CliConsole console)
                     entry.Version.ToString(CultureInfo.InvariantCulture),
                     entry.At.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture),
                     entry.Who,
-                    entry.Changes.Count == 0 ? "nothing" : string.Join(", ", entry.Changes.Select(SettingsScreen.Line)),
+                    entry.Changes.Count == 0 ? "none" : string.Join(", ", entry.Changes.Select(SettingsScreen.Line)),
                 }));
             return ExitCode.Ok;
         });

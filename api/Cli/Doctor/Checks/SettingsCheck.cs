@@ -1,0 +1,21 @@
+using Cluster.Api.Contract;
+
+namespace Cluster.Api.Cli.Doctor.Checks;
+
+/// <summary>Settings that a node's file has, and that the cluster does not go by.</summary>
+internal static class SettingsCheck
+{
+    public const string Fine = "no configuration file differs from the settings in force";
+
+    public static IEnumerable<Finding> Run(IEnumerable<(string Node, SettingsDocument? Settings)> nodes) =>
+        from node in nodes
+        from difference in node.Settings?.FileDifferences ?? []
+        group node.Node by (Key: SettingsKeys.WithoutUnit(difference.Key), Values: difference with { Place = "" }) into same
+        let key = same.Key.Key
+        let inFile = SettingsKeys.WithUnit(same.Key.Values.Key, same.Key.Values.InFile)
+        let inForce = SettingsKeys.WithUnit(same.Key.Values.Key, same.Key.Values.InForce)
+        select new Finding(
+            Severity.Warning,
+            $"{key} is {inFile} in the configuration file of {string.Join(", ", same)}, but {inForce} is in force",
+            $"apply it with 'clusterctl settings set {key}={inFile}', or remove it from the file and restart the daemon");
+}
