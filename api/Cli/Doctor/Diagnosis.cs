@@ -16,6 +16,7 @@ internal static class Diagnosis
         new("certificates", _ => "none expires soon", true, CertificateCheck.Run),
         new("fencing", _ => "every node could be fenced now", false, FencingCheck.Run),
         new("versions", examination => $"all run {examination.Cluster.Version}", true, VersionCheck.Run),
+        new("settings", _ => SettingsCheck.Fine, true, found => SettingsCheck.Run(found.Reports.Select(each => (each.Node, each.Settings)))),
         new("set-aside", _ => "no node is in maintenance or draining", false, SetAsideCheck.Run),
         new("reach", _ => "every node that is up answered", false, ReachCheck.Run),
     ];

@@ -49,7 +49,8 @@ internal sealed class Examiner(ApiClient api, Func<string, ApiClient> connect)
         (ClusterDocument cluster, _) = await client.GetAsync("/v1/cluster", ApiJson.Default.ClusterDocument, cancellation).ConfigureAwait(false);
         (LinkList links, _) = await client.GetAsync("/v1/links", ApiJson.Default.LinkList, cancellation).ConfigureAwait(false);
         string metrics = await client.GetTextAsync("/metrics", cancellation).ConfigureAwait(false);
-        return new NodeReport(cluster.AnsweredBy, cluster, links.Links, new Metrics(metrics));
+        (SettingsDocument settings, _) = await client.GetAsync("/v1/settings", ApiJson.Default.SettingsDocument, cancellation).ConfigureAwait(false);
+        return new NodeReport(cluster.AnsweredBy, cluster, links.Links, new Metrics(metrics)) { Settings = settings };
     }
 
     private async Task<(NodeReport? Report, string Why)> TryAsync(NodeDocument node, string cluster, CancellationToken cancellation)

@@ -7,4 +7,8 @@ namespace Cluster.Api.Cli.Doctor;
 /// <param name="Cluster">The cluster as it sees it.</param>
 /// <param name="Links">Its ways to the others.</param>
 /// <param name="Metrics">Its metrics.</param>
-internal sealed record NodeReport(string Node, ClusterDocument Cluster, IReadOnlyList<LinkDocument> Links, Metrics Metrics);
+internal sealed record NodeReport(string Node, ClusterDocument Cluster, IReadOnlyList<LinkDocument> Links, Metrics Metrics)
+{
+    /// <summary>Its settings, with those of its file that differ.</summary>
+    public SettingsDocument? Settings { get; init; }
+}

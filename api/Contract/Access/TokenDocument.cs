@@ -64,7 +64,7 @@ public sealed record TokenRequest
     /// <summary>The role that it grants in the API. Omit for a join token.</summary>
     public ApiRole? Role { get; init; }
 
-    /// <summary>The access token's owner: 1 to 63 of a-z 0-9 -. Recorded with every change made with it. Required with a role, and not allowed without one.</summary>
+    /// <summary>The access token's owner: 1 to 63 of a-z A-Z 0-9 . _ -. Recorded with every change made with it. Required with a role, and not allowed without one.</summary>
     public string? Name { get; init; }
 
     /// <summary>Validity in seconds, 60 to 31536000. Default: 3600.</summary>

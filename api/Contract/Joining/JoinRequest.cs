@@ -24,7 +24,7 @@ public sealed record JoinRequest
     /// </summary>
     public string? Signature { get; init; }
 
-    /// <summary>The node's name. Required; 1 to 63 of a-z 0-9 -, beginning with a letter or digit.</summary>
+    /// <summary>The node's name. Required; 1 to 63 of a-z A-Z 0-9 . _ -, beginning with a letter or digit.</summary>
     public string? Name { get; init; }
 
     /// <summary>Where the other nodes reach it, <c>host:port</c>, the preferred one first. Required, at most 8.</summary>

@@ -9,7 +9,7 @@ public sealed record NodeAddRequest
     /// <summary>Who admits it. Required, at most 128 characters.</summary>
     public string? Who { get; init; }
 
-    /// <summary>Its name. Required; 1 to 63 of a-z 0-9 -, beginning with a letter or digit.</summary>
+    /// <summary>Its name. Required; 1 to 63 of a-z A-Z 0-9 . _ -, beginning with a letter or digit.</summary>
     public string? Name { get; init; }
 
     /// <summary>Where the other nodes reach it, <c>host:port</c>, the preferred one first. Required, at most 8.</summary>

@@ -39,6 +39,7 @@ internal static class ApiHost
     /// <param name="archive">The archive of the history; null for none.</param>
     /// <param name="levels">What the node logs at least; null: nobody wants to change it.</param>
     /// <param name="sockets">Those on which it listens; null: they are taken when it starts.</param>
+    /// <param name="file">The settings in the daemon's file; null for none.</param>
     public static WebApplication Build(
         ApiConfiguration api,
         ApiCredentials credentials,
@@ -50,7 +51,8 @@ internal static class ApiHost
         FenceEngine? fencing = null,
         ArchiveDatabase? archive = null,
         LogLevelSwitch? levels = null,
-        ListenSockets? sockets = null)
+        ListenSockets? sockets = null,
+        Settings.FileSettings? file = null)
     {
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions
         {
@@ -88,6 +90,7 @@ internal static class ApiHost
         builder.Services.AddSingleton(fencing ?? FenceEngine.Empty());
         builder.Services.AddSingleton(levels ?? new LogLevelSwitch(LogLevel.Information, TimeProvider.System));
         builder.Services.AddSingleton(clients);
+        builder.Services.AddSingleton(file ?? Settings.FileSettings.None);
         builder.Services.AddSingleton<CallerReader>();
         builder.Services.AddSingleton(services => new AuditLog(services.GetRequiredService<ILogger<AuditLog>>(), limits, TimeProvider.System));
         builder.Services.AddScoped<ClusterWriter>();

@@ -44,7 +44,7 @@ internal sealed partial class Daemon
     public async Task<IReadOnlyList<string>> CheckAsync()
     {
         List<string> errors = [.. MissingSecrets().Select(missing => $"{_configuration.File}: {missing.Key}: {missing.Why}")];
-        var warnings = new List<string>();
+        List<string> warnings = [.. _configuration.Warnings];
         foreach (FenceDevice device in _configuration.Devices)
         {
             FenceDeviceFindings findings = await _fencing.Registry.CheckExistingAsync(device, _fencing.Secrets, CancellationToken.None).ConfigureAwait(false);

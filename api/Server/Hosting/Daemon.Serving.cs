@@ -51,11 +51,12 @@ internal sealed partial class Daemon
         await using ArchiveKeeper? archive = ArchiveKeeper.Of(_configuration, loggers);
         // One log for both: the last registration of a service is the one that counts, and the container does not dispose what it did not make.
         await using WebApplication app = ApiHost.Build(
-            _configuration.Api, _credentials, cluster, new ApiLimits(), logging => logging.Services.AddSingleton(loggers), _material, leaving, _fencing, archive?.Questions, levels, sockets);
+            _configuration.Api, _credentials, cluster, new ApiLimits(), logging => logging.Services.AddSingleton(loggers), _material, leaving, _fencing, archive?.Questions, levels, sockets, _configuration.Settings);
         await app.StartAsync(hurry).ConfigureAwait(false);
         await using HookService? hooks = Hooks(cluster, loggers);
         Task archiving = archive?.RunAsync(cluster, following.Token) ?? Task.CompletedTask;
         Task heap = HeapKeeper.RunAsync(following.Token);
+        Task differences = Settings.FileSettingsWarning.RunAsync(_configuration, runtime, log, following.Token);
         LogServing(log, string.Join(", ", app.Urls));
         serving([.. app.Urls]);
         manager.Ready(Standing(runtime));
@@ -78,6 +79,7 @@ internal sealed partial class Daemon
         await signs.ConfigureAwait(false);
         await archiving.ConfigureAwait(false);
         await heap.ConfigureAwait(false);
+        await differences.ConfigureAwait(false);
         await spans.ConfigureAwait(false);
         return left;
     }

@@ -25,6 +25,7 @@ public sealed class DoctorTests
             ok       certificates  none expires soon
             ok       fencing       every node could be fenced now
             ok       versions      all run 0.1.0
+            ok       settings      no configuration file differs from the settings in force
             ok       set-aside     no node is in maintenance or draining
             ok       reach         every node that is up answered
 

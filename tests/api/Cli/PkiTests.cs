@@ -79,9 +79,9 @@ public sealed class PkiTests : IDisposable
     }
 
     [Theory]
-    [InlineData(1, "write 1 to 63 of a-z 0-9 -", "init", "--cluster-id", "My Cluster", "--out", "@x")]
+    [InlineData(1, "write 1 to 63 of a-z A-Z 0-9 . _ -", "init", "--cluster-id", "My Cluster", "--out", "@x")]
     [InlineData(1, "give 1 to 36500", "init", "--cluster-id", "a", "--out", "@x", "--days", "0")]
-    [InlineData(1, "write 1 to 63 of a-z 0-9 -", "issue", "../n1", "--ca", "@ca", "--out", "@x")]
+    [InlineData(1, "write 1 to 63 of a-z A-Z 0-9 . _ -", "issue", "../n1", "--ca", "@ca", "--out", "@x")]
     [InlineData(1, "is neither a host name nor an address", "issue", "n1", "--ca", "@ca", "--out", "@x", "--host", "a b")]
     [InlineData(1, "name the folder that 'clusterctl pki init' made", "issue", "n1", "--ca", "@nowhere", "--out", "@x")]
     [InlineData(1, "can't be read as a certificate", "show", "@nowhere")]

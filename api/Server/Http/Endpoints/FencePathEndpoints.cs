@@ -151,7 +151,7 @@ internal static class FencePathEndpoints
                 .. list.Targets.Select(target => new FenceListedTarget(
                     target.Plug,
                     DocumentMap.Optional(target.Alias),
-                    nodes.FirstOrDefault(node => target.IsFor(node.Name))?.Name,
+                    target.Candidates(nodes.Select(node => node.Name)) is [string only] ? only : null,
                     DeviceDocuments.On(target.Power))),
             ]));
     }

@@ -33,11 +33,11 @@ internal static class SettingsEndpoints
             .WithDescription("Oldest first: who changed which values, and when.");
     }
 
-    private static async Task<Ok<SettingsDocument>> GetAsync(HttpResponse response, ICluster cluster, CancellationToken cancellation)
+    private static async Task<Ok<SettingsDocument>> GetAsync(HttpResponse response, ICluster cluster, FileSettings file, CancellationToken cancellation)
     {
         (SettingsView view, NodeNumbers nodes) = await cluster.ReadSettingsAsync(cancellation).ConfigureAwait(false);
         response.Headers.ETag = Tag(view.Version);
-        return TypedResults.Ok(SettingsMap.Document(view, nodes));
+        return TypedResults.Ok(SettingsMap.Document(view, nodes) with { FileDifferences = file.Differences(view, nodes) is [_, ..] found ? found : null });
     }
 
     private static async Task<Ok<SettingsChangeDocument>> ChangeAsync(
