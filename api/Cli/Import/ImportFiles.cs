@@ -19,31 +19,19 @@ internal static class ImportFiles
     public static SourceText Read(string path, int maxKib)
     {
         var place = new Place(path);
-        using var content = new MemoryStream();
+        string text;
         try
         {
-            using FileStream file = File.OpenRead(path);
-            byte[] buffer = new byte[64 * 1024];
-            for (int count; (count = file.Read(buffer)) > 0;)
-            {
-                content.Write(buffer, 0, count);
-                if (content.Length > maxKib * 1024L)
-                {
-                    throw place.Error($"is larger than the limit of {maxKib} KiB. Check that it is the right file.");
-                }
-            }
+            text = BoundedFile.ReadText(path, new FileLimit("this kind of file", maxKib * 1024L, AllowsPipe: true));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
         {
             throw place.Error(Directory.Exists(path) ? "is a folder. Name a file."
                 : error is UnauthorizedAccessException ? "permission denied. Run this as root, or import a copy."
                 : error is FileNotFoundException or DirectoryNotFoundException ? "no such file. Check the path."
-                : $"can't be read: {error.Message}");
+                : $"can't be read: {error.Message} Check that it is the right file.");
         }
 
-        content.Position = 0;
-        using var reader = new StreamReader(content, Encoding.UTF8);
-        string text = reader.ReadToEnd();
         return text.Contains('\0', StringComparison.Ordinal)
             ? throw place.Error("is not a text file. Check that it is the right file, unpacked and in UTF-8.")
             : new SourceText(path, text);

@@ -60,7 +60,7 @@ public sealed class ImportCommandTests : IDisposable
         await File.WriteAllTextAsync(_folder["in"], new string('#', (ImportFiles.MaxTextKib * 1024) + 1));
 
         Assert.Equal(ExitCode.Usage, await ImportAsync("--dlm", _folder["in"]));
-        Assert.Contains("larger than the limit of 1024 KiB", _terminal.Error, StringComparison.Ordinal);
+        Assert.Contains("the limit for this kind of file is 1 MiB", _terminal.Error, StringComparison.Ordinal);
     }
 
     [Fact]
