@@ -50,7 +50,7 @@ public sealed record LockRequestOptions
         {
             throw new ArgumentException(
                 $"a lock's timeout must be positive and less than 24 days, not {timeout}; "
-                + $"use {nameof(NoQueue)} not to wait at all");
+                + $"use {nameof(NoQueue)} to fail without waiting");
         }
 
         if (Owner is { Length: 0 or > MaxOwnerLength })

@@ -51,9 +51,9 @@ public sealed partial class LockSpaceCore
     /// <summary>For people: what stands between now and granting; empty when nothing does.</summary>
     public string WaitsFor(MonotonicTime now) => State switch
     {
-        LockSpaceState.Ended => $"nothing: this stay is over ({EndReason})",
+        LockSpaceState.Ended => $"nothing: this membership has ended ({EndReason})",
         LockSpaceState.Stopped when Generation == Generation.Zero => "the first start of the group",
-        LockSpaceState.Stopped => $"the start of the generation after {Generation}{_recovery.DescribeDeparted()}",
+        LockSpaceState.Stopped => $"the start of the next generation after {Generation.Value}{_recovery.DescribeDeparted()}",
         LockSpaceState.Recovering => _recovery.DescribeBarrier(),
         _ => _view.HoldsLease(now) ? _channel.DescribeSilent(now) : "a new lease for this node (without one nothing is granted)",
     };

@@ -35,17 +35,17 @@ public sealed partial class LockSpaceCore
         if (State == LockSpaceState.Ended)
         {
             throw new InvalidOperationException(
-                $"a lock on {resource} was asked for, but this stay in the lock space is over ({EndReason}); join again");
+                $"a lock on {resource} was requested, but this membership of the lock space has ended ({EndReason}); join again");
         }
 
         if (resource == default)
         {
-            throw new ArgumentException("a lock was asked for without the name of a resource", nameof(resource));
+            throw new ArgumentException("a lock was requested without a resource name", nameof(resource));
         }
 
         if (!LockFlagRules.FitRequest(mode, flags) || !Requester.IsCarried(flags))
         {
-            throw new ArgumentException($"a new lock in mode {mode} cannot be asked for with the flags {flags}", nameof(flags));
+            throw new ArgumentException($"a new lock in mode {mode} cannot be requested with the flags {flags}", nameof(flags));
         }
 
         terms.Check();

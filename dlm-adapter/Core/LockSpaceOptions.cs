@@ -101,7 +101,7 @@ public sealed record LockSpaceOptions
 
         if (options.Weight is < 0 or > MaxWeight)
         {
-            throw new ArgumentException($"Weight is {options.Weight}, but one is 0 to {MaxWeight}", nameof(options));
+            throw new ArgumentException($"Weight is {options.Weight}, but it must be 0 to {MaxWeight}", nameof(options));
         }
 
         if (options.LocksAtHand < 0)

@@ -87,7 +87,7 @@ internal sealed class LockSpaceView(LockSpaceOptions options)
         Peers = [.. MemberIds.Where(member => member != Self)];
         _memberSet.Clear();
         _memberSet.UnionWith(MemberIds);
-        Invariant.Check(IsMember(Self), "who is told of a start is a member of that generation");
+        Invariant.Check(IsMember(Self), "a process that is notified of a start is a member of that generation");
         Server = Members[0].Id;
         State = LockSpaceState.Recovering;
     }

@@ -8,7 +8,7 @@ namespace Cluster.Locks.InProcess;
 /// A lock taken by <see cref="LockSpace.TryLock"/>. It is held until <see cref="Unlock"/>; copies are the same lock. There is no blocking notice for
 /// it: whoever else wants the resource waits, so hold it for a short time only.
 /// </summary>
-[SuppressMessage("Performance", "CA1815", Justification = "Nobody compares held locks.")]
+[SuppressMessage("Performance", "CA1815", Justification = "Held locks are never compared.")]
 public readonly struct QuickLock : IDisposable
 {
     private readonly QuickHold? _hold;

@@ -44,11 +44,11 @@ public sealed record LockQuestion
     {
         try
         {
-            return JsonSerializer.Deserialize(text, InspectionJson.Default.LockQuestion) ?? throw new FormatException("an empty question was asked");
+            return JsonSerializer.Deserialize(text, InspectionJson.Default.LockQuestion) ?? throw new FormatException("the query is empty");
         }
         catch (JsonException e)
         {
-            throw new FormatException("this release does not know the question; ask with the tool of the same release", e);
+            throw new FormatException("this release does not support the query; use the tool of the same release", e);
         }
     }
 }

@@ -37,5 +37,5 @@ internal sealed class LossSignal
 
     /// <summary>The exception for an operation on <paramref name="space"/> after the loss.</summary>
     public LockLostException ToException(string space) =>
-        new($"lock space '{space}' is over for this process: {Reason}; what was held is lost: stop acting on it, dispose this lock space, then join again");
+        new($"lock space '{space}' has ended for this process: {Reason}; all its locks are lost: stop using them, dispose this lock space, then join again");
 }

@@ -38,7 +38,7 @@ internal abstract partial class ManagedLock
         if (contents.Length != ValueBlockSize)
         {
             throw new ValueBlockException(
-                $"{contents.Length} bytes were given for the value block of '{Resource}', but one has {ValueBlockSize} in lock space '{Space}'");
+                $"{contents.Length} bytes were given for the value block of '{Resource}', but value blocks have {ValueBlockSize} bytes in lock space '{Space}'");
         }
 
         lock (_gate)
@@ -81,7 +81,7 @@ internal abstract partial class ManagedLock
                 : _held.Value.IsNone ? $"was granted without {nameof(LockFlags.ValBlk)}"
                 : $"is held in {_held.Mode}";
             throw new ValueBlockException(
-                $"cannot {what} the value block of '{Resource}': the lock {why}; hold it in PW or EX, asked for with {nameof(LockFlags.ValBlk)}");
+                $"cannot {what} the value block of '{Resource}': the lock {why}; hold it in PW or EX, requested with {nameof(LockFlags.ValBlk)}");
         }
     }
 

@@ -22,7 +22,7 @@ public readonly record struct WaitTerms(string? Owner = null, int Priority = 0, 
         if (Owner is { Length: 0 or > MaxOwnerLength })
         {
             throw new ArgumentException(
-                $"a lock's owner has a name of {Owner.Length} characters, but one has 1 to {MaxOwnerLength}; null is for none");
+                $"a lock's owner has 1 to {MaxOwnerLength} characters, not {Owner.Length}; use null for none");
         }
 
         if (Interval is { } interval)
@@ -36,7 +36,7 @@ public readonly record struct WaitTerms(string? Owner = null, int Priority = 0, 
         if (interval != Never && (interval <= TimeSpan.Zero || interval > TimeSpan.FromDays(1)))
         {
             throw new ArgumentException(
-                $"a deadlock interval is greater than zero and at most a day, not {interval}; an infinite one searches never");
+                $"a deadlock interval is greater than zero and at most a day, not {interval}; an infinite one disables the search");
         }
     }
 }

@@ -219,7 +219,7 @@ internal sealed class ReliableChannel(LockSpaceView view)
     public string DescribeSilent(MonotonicTime now) => string.Join(
         "; ",
         view.Members.Where(member => now - SilentSince(member.Id) >= SilenceWorthTelling)
-            .Select(member => $"an answer of {member.Id} on {member.NodeName}, which is silent for {(int)(now - _links[member.Id].SilentSince).TotalSeconds} s"));
+            .Select(member => $"an answer from member {member.Id.Value} on {member.NodeName}, silent for {(int)(now - _links[member.Id].SilentSince).TotalSeconds} s"));
 
     private PeerLink AddLink(MemberId peer)
     {

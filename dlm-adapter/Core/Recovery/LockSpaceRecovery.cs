@@ -180,12 +180,12 @@ internal sealed class LockSpaceRecovery(
         IEnumerable<GroupMember> missing = view.Members.Where(member => member.Id != view.Self && !HasDone(member.Id));
         if (_phase == RecoveryPhase.Introduction)
         {
-            return $"word from {string.Join(", ", missing.Select(Describe))} who they are";
+            return $"the handshake of {string.Join(", ", missing.Select(Describe))}";
         }
 
-        string what = _phase == RecoveryPhase.Directory ? "what they master" : "what they hold";
-        return $"word from {string.Join(", ", missing.Select(DescribeMissing))} that they have told {what} "
-            + $"(recovery of {view.Generation})";
+        string what = _phase == RecoveryPhase.Directory ? "mastered resources" : "held locks";
+        return $"the list of {what} from {string.Join(", ", missing.Select(DescribeMissing))} "
+            + $"(recovery of generation {view.Generation.Value})";
     }
 
     public string DescribeDeparted()
@@ -194,7 +194,7 @@ internal sealed class LockSpaceRecovery(
         return gone.Length == 0 ? string.Empty : $" (departed: {string.Join(", ", gone)})";
     }
 
-    private static string Describe(GroupMember member) => $"{member.Id} on {member.NodeName}";
+    private static string Describe(GroupMember member) => $"member {member.Id.Value} on {member.NodeName}";
 
     private string DescribeMissing(GroupMember member) => peers.OtherValueBlockSize(member.Id) is { } size
         ? $"{Describe(member)} (which has to leave: its value blocks have {size} bytes, not {view.Options.ValueBlockSize})"

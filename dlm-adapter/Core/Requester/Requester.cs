@@ -235,11 +235,11 @@ internal sealed class Requester(
         if (Find(parent) is not { IsHeld: true } found || found is { Undelivered: true, Operation: 1 })
         {
             throw new ArgumentException(
-                $"a lock on {resource} below the lock {parent} was asked for, but this member does not hold that");
+                $"a lock on {resource} was requested below lock {parent}, which this member does not hold");
         }
 
         int depth = (found.Branch?.Depth ?? 1) + 1;
         return depth <= maxDepth ? found : throw new ArgumentException(
-            $"a lock on {resource} would be on level {depth} of its tree of resources, but there are {maxDepth} at most");
+            $"a lock on {resource} would be at depth {depth} of its resource tree, but the limit is {maxDepth}");
     }
 }

@@ -33,7 +33,7 @@ public sealed record LockTableOptions
 
         if (MaxLocks < 1)
         {
-            throw new ArgumentException($"MaxLocks is {MaxLocks}, but a lock space without locks is of no use; give 1 or more");
+            throw new ArgumentException($"MaxLocks is {MaxLocks}, but it must be at least 1");
         }
     }
 }

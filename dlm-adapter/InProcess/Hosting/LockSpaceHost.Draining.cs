@@ -1,6 +1,5 @@
 using Cluster.Client;
 using Cluster.Locks.Contract;
-using Cluster.Membership;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Locks.Hosting;
@@ -23,7 +22,7 @@ internal sealed partial class LockSpaceHost
                 bool isDrained = seen.Find(seen.Self) is { IsDraining: true };
                 if (isDrained != Leave.IsRequested)
                 {
-                    LogDraining(Name, Id, isDrained ? "asked to leave: its node is being drained" : "may stay: its node is not being drained any more");
+                    LogDraining(Name, Id.Value, isDrained ? "asked to leave: its node is being drained" : "may stay: its node is no longer being drained");
                     Leave.Set(isDrained);
                 }
             }
@@ -54,5 +53,5 @@ internal sealed partial class LockSpaceHost
         EventId = 4122,
         Level = LogLevel.Information,
         Message = "Lock space {Space}, member {Member}: {What}")]
-    private partial void LogDraining(string space, MemberId member, string what);
+    private partial void LogDraining(string space, ulong member, string what);
 }

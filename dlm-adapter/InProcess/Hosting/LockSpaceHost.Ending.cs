@@ -1,4 +1,3 @@
-using Cluster.Membership;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Locks.Hosting;
@@ -47,7 +46,7 @@ internal sealed partial class LockSpaceHost
             LeaveIfUnused();
         }
 
-        LogEnded(Name, Id, reason);
+        LogEnded(Name, Id.Value, reason);
     }
 
     // Under the gate, after the end.
@@ -80,7 +79,7 @@ internal sealed partial class LockSpaceHost
         }
         catch (Exception e) when (!stop.IsCancellationRequested)
         {
-            LogLeaveFailed(e, Name, Id);
+            LogLeaveFailed(e, Name, Id.Value);
             return e is not OperationCanceledException; // refused: there is no connection to the daemon any more, and will be none
         }
     }
@@ -89,5 +88,5 @@ internal sealed partial class LockSpaceHost
         EventId = 4112,
         Level = LogLevel.Information,
         Message = "Lock space {Space}, member {Member} has ended: {Reason}")]
-    private partial void LogEnded(string space, MemberId member, string reason);
+    private partial void LogEnded(string space, ulong member, string reason);
 }

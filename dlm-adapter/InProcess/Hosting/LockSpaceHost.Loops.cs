@@ -33,7 +33,7 @@ internal sealed partial class LockSpaceHost
             return;
         }
 
-        End("this member leaves");
+        End("this member is leaving");
         await _stop.CancelAsync().ConfigureAwait(false);
         await _loops.ConfigureAwait(false);
         try
@@ -44,7 +44,7 @@ internal sealed partial class LockSpaceHost
         }
         catch (Exception e)
         {
-            LogLeaveFailed(e, Name, Id);
+            LogLeaveFailed(e, Name, Id.Value);
         }
 
         _stop.Dispose();
@@ -92,8 +92,8 @@ internal sealed partial class LockSpaceHost
         }
         catch (Exception e)
         {
-            LogLoopFailed(e, Name, Id);
-            End($"the lock manager failed inside: {e.Message}");
+            LogLoopFailed(e, Name, Id.Value);
+            End($"internal error in the lock manager: {e.Message}");
         }
     }
 
@@ -104,7 +104,7 @@ internal sealed partial class LockSpaceHost
             switch (change)
             {
                 case GroupChange.Stopped stopped:
-                    LogStopped(Name, Id, stopped.Generation, stopped.Reason);
+                    LogStopped(Name, Id.Value, stopped.Generation.Value, stopped.Reason);
                     lock (_gate)
                     {
                         Follow((Host: this, stopped), static (s, now) =>
@@ -113,7 +113,7 @@ internal sealed partial class LockSpaceHost
 
                     break;
                 case GroupChange.Started started:
-                    LogStarted(Name, Id, started.Generation, started.Members.Count, started.Departed.Count);
+                    LogStarted(Name, Id.Value, started.Generation.Value, started.Members.Count, started.Departed.Count);
                     lock (_gate)
                     {
                         Follow((Host: this, started), static (s, now) =>
@@ -125,7 +125,7 @@ internal sealed partial class LockSpaceHost
 
                     break;
                 case GroupChange.Ready ready:
-                    LogReady(Name, Id, ready.Generation);
+                    LogReady(Name, Id.Value, ready.Generation.Value);
                     break;
                 case GroupChange.Ended ended:
                     End(ended.Reason);
@@ -133,7 +133,7 @@ internal sealed partial class LockSpaceHost
             }
         }
 
-        End("the daemon tells nothing more of the group");
+        End("the daemon's event stream for the group has ended");
     }
 
     private void Follow<TState>(TState state, Action<TState, Consensus.MonotonicTime> input)
@@ -148,7 +148,7 @@ internal sealed partial class LockSpaceHost
     {
         await foreach (Generation generation in _recovered.Reader.ReadAllAsync(stop).ConfigureAwait(false))
         {
-            LogRecovered(Name, Id, generation);
+            LogRecovered(Name, Id.Value, generation.Value);
             while (!await TryAcknowledgeAsync(generation, stop).ConfigureAwait(false) && !_recovered.Reader.TryPeek(out _))
             {
                 await Task.Delay(AcknowledgePause, stop).ConfigureAwait(false);
@@ -168,7 +168,7 @@ internal sealed partial class LockSpaceHost
         catch (Exception e) when (!stop.IsCancellationRequested)
         {
             // No quorum, or the daemon is away: the group waits for this acknowledgement, so it is sent until it succeeds.
-            LogAcknowledgeFailed(e, Name, Id, generation);
+            LogAcknowledgeFailed(e, Name, Id.Value, generation.Value);
             return Loss.IsLost;
         }
     }
@@ -231,43 +231,43 @@ internal sealed partial class LockSpaceHost
     [LoggerMessage(
         EventId = 4113,
         Level = LogLevel.Information,
-        Message = "Lock space {Space}, member {Member}: {Generation} stopped ({Reason})")]
-    private partial void LogStopped(string space, MemberId member, Generation generation, string reason);
+        Message = "Lock space {Space}, member {Member}: generation {Generation} stopped ({Reason})")]
+    private partial void LogStopped(string space, ulong member, ulong generation, string reason);
 
     [LoggerMessage(
         EventId = 4114,
         Level = LogLevel.Information,
-        Message = "Lock space {Space}, member {Member}: {Generation} started with {Members} members, {Departed} departed; "
+        Message = "Lock space {Space}, member {Member}: generation {Generation} started with {Members} members, {Departed} departed; "
             + "recovering")]
-    private partial void LogStarted(string space, MemberId member, Generation generation, int members, int departed);
+    private partial void LogStarted(string space, ulong member, ulong generation, int members, int departed);
 
     [LoggerMessage(
         EventId = 4115,
         Level = LogLevel.Information,
-        Message = "Lock space {Space}, member {Member}: recovered {Generation}")]
-    private partial void LogRecovered(string space, MemberId member, Generation generation);
+        Message = "Lock space {Space}, member {Member}: recovered generation {Generation}")]
+    private partial void LogRecovered(string space, ulong member, ulong generation);
 
     [LoggerMessage(
         EventId = 4116,
         Level = LogLevel.Information,
-        Message = "Lock space {Space}, member {Member}: all members have recovered {Generation}")]
-    private partial void LogReady(string space, MemberId member, Generation generation);
+        Message = "Lock space {Space}, member {Member}: all members have recovered generation {Generation}")]
+    private partial void LogReady(string space, ulong member, ulong generation);
 
     [LoggerMessage(
         EventId = 4117,
         Level = LogLevel.Warning,
-        Message = "Lock space {Space}, member {Member}: acknowledging {Generation} failed; trying again")]
-    private partial void LogAcknowledgeFailed(Exception exception, string space, MemberId member, Generation generation);
+        Message = "Lock space {Space}, member {Member}: acknowledging generation {Generation} failed; trying again")]
+    private partial void LogAcknowledgeFailed(Exception exception, string space, ulong member, ulong generation);
 
     [LoggerMessage(
         EventId = 4119,
         Level = LogLevel.Warning,
-        Message = "Lock space {Space}, member {Member}: leaving the group failed; its daemon takes it out when this process ends")]
-    private partial void LogLeaveFailed(Exception exception, string space, MemberId member);
+        Message = "Lock space {Space}, member {Member}: leaving the group failed; its daemon removes it when this process exits")]
+    private partial void LogLeaveFailed(Exception exception, string space, ulong member);
 
     [LoggerMessage(
         EventId = 4120,
         Level = LogLevel.Critical,
-        Message = "Lock space {Space}, member {Member}: a loop failed; the space ends here")]
-    private partial void LogLoopFailed(Exception exception, string space, MemberId member);
+        Message = "Lock space {Space}, member {Member}: a background task failed; the lock space ends for this process")]
+    private partial void LogLoopFailed(Exception exception, string space, ulong member);
 }

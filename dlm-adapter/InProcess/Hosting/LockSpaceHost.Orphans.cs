@@ -1,6 +1,5 @@
 using Cluster.Consensus;
 using Cluster.Locks.Contract;
-using Cluster.Membership;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Locks.Hosting;
@@ -73,7 +72,7 @@ internal sealed partial class LockSpaceHost
                     _orphans.Remove(orphan.Resource);
                 }
 
-                LogPurged(Name, Id, orphan.Resource.Text, orphan.Held!.Value.Mode, orphan.FormerProcess);
+                LogPurged(Name, Id.Value, orphan.Resource.Text, orphan.Held!.Value.Mode, orphan.FormerProcess);
                 Release(orphan, LockFlags.IvValBlk);
             }
 
@@ -110,7 +109,7 @@ internal sealed partial class LockSpaceHost
     {
         if (!LockFlagRules.FitRequest(mode, flags))
         {
-            Refuse(adopter, LockFailure.Invalid, $"the flags {flags} do not fit a request for {mode}");
+            Refuse(adopter, LockFailure.Invalid, $"the flags {flags} are not valid in a request for {mode}");
             return;
         }
 
@@ -143,7 +142,7 @@ internal sealed partial class LockSpaceHost
 
     private static string Describe(HostedOrphan orphan) => orphan.State == HostedLockState.Held
         ? $"{orphan.Held!.Value.Mode}"
-        : $"{orphan.Held!.Value.Mode} (with a conversion that is being given up: try again)";
+        : $"{orphan.Held!.Value.Mode} (with a conversion that is being cancelled: try again)";
 
     private void Refuse(HostedLock asked, LockFailure failure, string why)
     {
@@ -155,6 +154,6 @@ internal sealed partial class LockSpaceHost
     [LoggerMessage(
         EventId = 4121,
         Level = LogLevel.Warning,
-        Message = "Lock space {Space}, member {Member}: an operator has given up the orphan on {Resource} in {Mode}, left by process {Process}")]
-    private partial void LogPurged(string space, MemberId member, string resource, LockMode mode, int process);
+        Message = "Lock space {Space}, member {Member}: an operator has purged the orphan on {Resource} in {Mode}, left by process {Process}")]
+    private partial void LogPurged(string space, ulong member, string resource, LockMode mode, int process);
 }

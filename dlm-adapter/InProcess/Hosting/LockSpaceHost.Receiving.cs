@@ -34,7 +34,7 @@ internal sealed partial class LockSpaceHost : IMemberPortReceiver
 
             if (_drops.TryTake(out string skipped))
             {
-                LogBadMessage(e, Name, from.Member, skipped);
+                LogBadMessage(e, Name, from.Member.Value, skipped);
             }
 
             return;
@@ -121,20 +121,20 @@ internal sealed partial class LockSpaceHost : IMemberPortReceiver
         if (check == SenderCheck.Mismatch && _drops.TryTake(out string skipped))
         {
             ClaimedSender sender = arrived.Sender;
-            LogWrongSender(Name, sender.Member, sender.Key is null ? "plain" : "TLS", sender.Node, skipped);
+            LogWrongSender(Name, sender.Member.Value, sender.Key is null ? "plain" : "TLS", sender.Node, skipped);
         }
     }
 
     [LoggerMessage(
         EventId = 4104,
         Level = LogLevel.Warning,
-        Message = "Lock space {Space}: dropped a message in the name of {From} from a {Protocol} connection of node {Node} "
+        Message = "Lock space {Space}: dropped a message in the name of member {From} from a {Protocol} connection of node {Node} "
             + "that is not proven to be that member's{Skipped}")]
-    private partial void LogWrongSender(string space, MemberId from, string protocol, uint node, string skipped);
+    private partial void LogWrongSender(string space, ulong from, string protocol, uint node, string skipped);
 
     [LoggerMessage(
         EventId = 4118,
         Level = LogLevel.Warning,
-        Message = "Lock space {Space}: dropped a message of {From} that cannot be read{Skipped}")]
-    private partial void LogBadMessage(Exception exception, string space, MemberId from, string skipped);
+        Message = "Lock space {Space}: dropped an unreadable message from member {From}{Skipped}")]
+    private partial void LogBadMessage(Exception exception, string space, ulong from, string skipped);
 }

@@ -35,7 +35,7 @@ internal sealed partial class LockSpaceHost
             MonotonicTime now = _options.Clock();
             if (!RefreshLease(now))
             {
-                End("the node's incarnation is over: its lease was withdrawn");
+                End("the node's incarnation has ended: its lease was withdrawn");
                 return;
             }
 
@@ -51,8 +51,8 @@ internal sealed partial class LockSpaceHost
         catch (Exception e)
         {
             _broken = true;
-            LogCoreFailed(e, Name, Id);
-            End($"the lock manager failed inside: {e.Message}");
+            LogCoreFailed(e, Name, Id.Value);
+            End($"internal error in the lock manager: {e.Message}");
         }
     }
 
@@ -196,9 +196,9 @@ internal sealed partial class LockSpaceHost
         if ((flags & OfOrphans) != 0 && (parent is not null || !_options.KeepsOrphans))
         {
             string why = parent is null
-                ? "a lock of this process does not outlive it: that is for clients of lockd"
+                ? "a lock of this process can't outlive it: only clients of lockd have persistent locks"
                 : "a sub-lock ends with its parent";
-            Refuse(asked, LockFailure.Invalid, $"the flags {flags & OfOrphans} do not fit: {why}");
+            Refuse(asked, LockFailure.Invalid, $"the flags {flags & OfOrphans} are not valid here: {why}");
             return;
         }
 
@@ -256,7 +256,7 @@ internal sealed partial class LockSpaceHost
         }
 
         _counters.Refused++;
-        held.OnFailed(LockFailure.Invalid, $"the flags {flags} or the value block do not fit a conversion from {held.Held?.Mode} to {mode}", held.Held);
+        held.OnFailed(LockFailure.Invalid, $"the flags {flags} or the value block are not valid in a conversion from {held.Held?.Mode} to {mode}", held.Held);
     }
 
     private void Unlock(HostedLock held, LockFlags flags, ValueContents value, MonotonicTime now)
@@ -278,6 +278,6 @@ internal sealed partial class LockSpaceHost
     [LoggerMessage(
         EventId = 4111,
         Level = LogLevel.Critical,
-        Message = "Lock space {Space}, member {Member}: the core failed; the space ends here")]
-    private partial void LogCoreFailed(Exception exception, string space, MemberId member);
+        Message = "Lock space {Space}, member {Member}: internal error; the lock space ends for this process")]
+    private partial void LogCoreFailed(Exception exception, string space, ulong member);
 }

@@ -7,7 +7,7 @@ internal sealed partial class LockSpaceHost
     {
         null => default,
         { State: HostedLockState.Held or HostedLockState.Converting } => parent.Id,
-        _ => throw new ArgumentException($"a lock on {resource} was asked for below a lock that is not held"),
+        _ => throw new ArgumentException($"a lock on {resource} was requested below a lock that is not held"),
     };
 
     private static void Attach(HostedLock added, HostedLock? parent)

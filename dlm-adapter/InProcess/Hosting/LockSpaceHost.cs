@@ -91,7 +91,7 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
             Admission = JoinProbe.Of(network.Identity, endpoint).ToText(),
             Inspect = question => JoinProbe.TryParse(question) is { } probe
                 ? network.Answer(probe)
-                : host?.Inspect(question) ?? throw new InvalidOperationException("it is only just joining; ask again"),
+                : host?.Inspect(question) ?? throw new InvalidOperationException("it is still joining; try again"),
             GraceAfterExit = options.GraceAfterExit,
             Holders = options.Holders,
             ReportsHealth = true,
@@ -290,7 +290,7 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
         string core = _core.WaitsFor(_options.Clock());
         string links = string.Join(
             "; ",
-            _core.Members.Select(m => _port.TroubleWith(m.Id) is { } trouble ? $"link to {m.Id} on {m.NodeName}: {trouble}" : null).OfType<string>());
+            _core.Members.Select(m => _port.TroubleWith(m.Id) is { } trouble ? $"link to member {m.Id.Value} on {m.NodeName}: {trouble}" : null).OfType<string>());
         return core.Length > 0 && links.Length > 0 ? $"{core} ({links})" : core;
     }
 }

@@ -79,7 +79,7 @@ internal sealed class QuickHold
         long found = Interlocked.CompareExchange(ref _number, next, number);
         if (found == (number | Changing))
         {
-            throw new LockBusyException("a conversion of this quick lock is under way on another thread; wait for it");
+            throw new LockBusyException("a conversion of this quick lock is in progress on another thread; wait for it");
         }
 
         if (found != number)

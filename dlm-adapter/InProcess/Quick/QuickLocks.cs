@@ -113,7 +113,7 @@ internal sealed class QuickLocks : IRequestObserver
     {
         if (name == default)
         {
-            throw new ArgumentException("a lock was asked for without the name of a resource", nameof(name));
+            throw new ArgumentException("a lock was requested without a resource name", nameof(name));
         }
 
         lock (_host.Gate)

@@ -120,7 +120,7 @@ public sealed class Lockd : IAsyncDisposable
 
         foreach (LockSpaceHost space in _hosts)
         {
-            space.End("lockd leaves");
+            space.End("lockd is shutting down");
         }
 
         if (_settings.LingerTimeout > TimeSpan.Zero && _spaces.Values.All(space => space.Holders.IsTracking)

@@ -21,7 +21,7 @@ internal static partial class Log
         EventId = 4203,
         Level = LogLevel.Warning,
         Message = "Session {Session} of process {ProcessId} lost its connection ({Reason}) and holds {Locks} locks; they are "
-            + "released when the process gives them up or has ended")]
+            + "released when the process releases them or exits")]
     public static partial void SessionBroken(ILogger logger, ulong session, int processId, string reason, int locks);
 
     [LoggerMessage(
@@ -33,16 +33,16 @@ internal static partial class Log
     [LoggerMessage(EventId = 4205, Level = LogLevel.Warning, Message = "Refused a client, process {ProcessId}: {Reason}")]
     public static partial void ClientRefused(ILogger logger, int processId, string reason);
 
-    [LoggerMessage(EventId = 4206, Level = LogLevel.Error, Message = "A session failed inside lockd")]
+    [LoggerMessage(EventId = 4206, Level = LogLevel.Error, Message = "A session failed with an internal error")]
     public static partial void SessionFailed(ILogger logger, Exception exception);
 
-    [LoggerMessage(EventId = 4207, Level = LogLevel.Error, Message = "Accepting a client failed; trying on")]
+    [LoggerMessage(EventId = 4207, Level = LogLevel.Error, Message = "Accepting a client failed; retrying")]
     public static partial void AcceptFailed(ILogger logger, Exception exception);
 
     [LoggerMessage(
         EventId = 4208,
         Level = LogLevel.Error,
-        Message = "Lock space {Space} has ended: {Reason}; all sessions are dropped, start lockd anew")]
+        Message = "Lock space {Space} has ended: {Reason}; all sessions are dropped, restart lockd")]
     public static partial void SpaceEnded(ILogger logger, string space, string reason);
 
     [LoggerMessage(EventId = 4209, Level = LogLevel.Information, Message = "Leaving: {Signal}")]
@@ -54,17 +54,17 @@ internal static partial class Log
     [LoggerMessage(
         EventId = 4212,
         Level = LogLevel.Warning,
-        Message = "Process {ProcessId} is gone and leaves {Orphans} orphans in lock space {Space}: they exclude others until a client of "
+        Message = "Process {ProcessId} is gone and leaves {Orphans} orphans in lock space {Space}: they block others until a client of "
             + "this lockd adopts them")]
     public static partial void OrphansLeft(ILogger logger, int processId, int orphans, string space);
 
     [LoggerMessage(
         EventId = 4213,
         Level = LogLevel.Information,
-        Message = "Asked to leave, but clients hold locks or have left orphans: staying until they are given up; 'clusterctl drain NODE --wait' tells whose they are")]
+        Message = "Asked to leave, but clients hold locks or have left orphans: staying until they are released; 'clusterctl drain NODE --wait' lists their owners")]
     public static partial void Stays(ILogger logger);
 
-    [LoggerMessage(EventId = 4214, Level = LogLevel.Error, Message = "Finding out when to leave failed; lockd stays until it is stopped")]
+    [LoggerMessage(EventId = 4214, Level = LogLevel.Error, Message = "Watching for a drain failed; lockd stays until it is stopped")]
     public static partial void DepartureFailed(ILogger logger, Exception exception);
 
     [LoggerMessage(
@@ -103,7 +103,7 @@ internal static partial class Log
         EventId = 4220,
         Level = LogLevel.Warning,
         Message = "An operator has ended session {Session} of process {ProcessId} in lock space {Space}; its {Locks} locks are "
-            + "released when the process gives them up or has ended")]
+            + "released when the process releases them or exits")]
     public static partial void SessionEndedByOperator(ILogger logger, ulong session, int processId, string space, int locks);
 
     [LoggerMessage(EventId = 4211, Level = LogLevel.Information, Message = "Connecting to the daemon at {Socket}")]

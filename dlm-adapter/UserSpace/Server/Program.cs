@@ -52,7 +52,7 @@ internal static class Program
                     return parsed;
                 }
 
-                result.AddError($"'{result.Tokens.Single().Value}' is no ADDRESS:PORT");
+                result.AddError($"'{result.Tokens.Single().Value}' is not ADDRESS:PORT");
                 return null;
             },
         };
@@ -170,7 +170,7 @@ internal static class Program
             }
 
             Log.CannotStart(logger, e is OperationCanceledException
-                ? $"clusterd at {membershipSocket} did not let it join within {StartTimeout.TotalSeconds:0} s; see that clusterd runs, and what it logs"
+                ? $"clusterd at {membershipSocket} did not let it join within {StartTimeout.TotalSeconds:0} s; check that clusterd is running, and read its log"
                 : e.Message);
             return e is ArgumentException ? ExitUsage : ExitCannotStart;
         }
@@ -194,7 +194,7 @@ internal static class Program
                     return lockd.IsMisconfigured ? ExitUsage : ExitIncarnationOver;
                 }
 
-                Log.Leaving(logger, signal.IsCompleted ? await signal.ConfigureAwait(false) : "the node is being drained, and nothing is held here any more");
+                Log.Leaving(logger, signal.IsCompleted ? await signal.ConfigureAwait(false) : "the node is being drained, and no locks are left here");
                 return 0;
             }
         }

@@ -19,9 +19,9 @@ public sealed class DeadlockTests
         LockDeadlockException refused = await Assert.ThrowsAsync<LockDeadlockException>(
             () => Eventually.Ends(cluster[1].Lock("a", LockMode.CR, less), "the deadlock to be broken", cluster.Describe));
         Assert.Equal(
-            $"CR on 'a' was refused to break a deadlock: 'report' of {cluster[1].Space.Member} on n2 waits for CR on 'a', held in EX by "
-            + $"'payroll' of {cluster[0].Space.Member} on n1, who waits for EX on 'b', held in PR by "
-            + $"'report' of {cluster[1].Space.Member} on n2; release what is held, then try again",
+            $"CR on 'a' was refused to break a deadlock: 'report' of member {cluster[1].Space.Member.Value} on n2 waits for CR on 'a', held in EX by "
+            + $"'payroll' of member {cluster[0].Space.Member.Value} on n1, which waits for EX on 'b', held in PR by "
+            + $"'report' of member {cluster[1].Space.Member.Value} on n2; release what is held, then try again",
             refused.Message);
         Assert.False(waits.IsCompleted);
         Assert.Equal(1, cluster.Members.Sum(m => m.Space.Status.Counters.Deadlocks));

@@ -83,7 +83,7 @@ public sealed class InspectionTests
         await cluster.KillAsync(cluster[1]);
         report = Report(cluster);
         Assert.Equal("stopped", report.State);
-        Assert.Contains("start of the generation", report.WaitsFor, StringComparison.Ordinal);
+        Assert.Contains("start of the next generation", report.WaitsFor, StringComparison.Ordinal);
         Assert.Throws<FormatException>(() => cluster.Cluster.Inspect(cluster[0].Space.Member, "{\"topic\":\"Weather\"}"));
     }
 

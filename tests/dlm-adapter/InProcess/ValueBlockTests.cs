@@ -81,7 +81,7 @@ public sealed class ValueBlockTests
         Assert.Throws<LockReleasedException>(() => held.SetValueBlock(Block(1)));
 
         held = await cluster[0].Lock("r", LockMode.PW, WithValue);
-        Assert.Contains("has 32 in lock space 's'", Refused(held, 31), StringComparison.Ordinal);
+        Assert.Contains("have 32 bytes in lock space 's'", Refused(held, 31), StringComparison.Ordinal);
         held.SetValueBlock(Block(1));
         LockRequestOptions giveUp = new() { Flags = LockFlags.ConvDeadlk };
         await Assert.ThrowsAsync<ValueBlockException>(() => held.ConvertAsync(LockMode.EX, giveUp).AsTask());

@@ -38,7 +38,7 @@ public sealed class LinkTests
         Assert.Equal("", space[2].WaitsFor(space.Now));
         space.LoseAll();
         space.Tick(TimeSpan.FromSeconds(3));
-        Assert.Equal("an answer of m1 on n1, which is silent for 3 s", space[2].WaitsFor(space.Now));
+        Assert.Equal("an answer from member 1 on n1, silent for 3 s", space[2].WaitsFor(space.Now));
         space.DeliverAll();
         Assert.True(space.IsGranted(asked));
         Assert.Equal("", space[2].WaitsFor(space.Now));

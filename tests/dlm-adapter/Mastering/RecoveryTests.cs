@@ -20,12 +20,12 @@ public sealed class RecoveryTests
         space.Tick(TimeSpan.FromSeconds(5));
         space.DeliverAll();
         Assert.False(space.IsGranted(waiter));
-        Assert.Equal("the start of the generation after g1 (departed: m3 on n3)", space[1].WaitsFor(space.Now));
+        Assert.Equal("the start of the next generation after 1 (departed: member 3 on n3)", space[1].WaitsFor(space.Now));
         space.Start(1, 2);
         space.DeliverAll();
         Assert.False(space.IsGranted(waiter)); // 2 has not told what it holds
         Assert.Equal(LockSpaceState.Recovering, space[1].State);
-        Assert.Equal("word from m2 on n2 that they have told what they master (recovery of g2)", space[1].WaitsFor(space.Now));
+        Assert.Equal("the list of mastered resources from member 2 on n2 (recovery of generation 2)", space[1].WaitsFor(space.Now));
         space.Start(2, 2);
         space.DeliverAll();
         Assert.True(space.Granted(waiter).Token > space.Granted(dead).Token);

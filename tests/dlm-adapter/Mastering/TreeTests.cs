@@ -82,7 +82,7 @@ public sealed class TreeTests
             parent = Lock(space, 1, "x", LockMode.EX, parent);
         }
 
-        Assert.Contains("level 17", Assert.Throws<ArgumentException>(() => space.Request(1, "x", LockMode.EX, parent: parent)).Message, StringComparison.Ordinal);
+        Assert.Contains("depth 17", Assert.Throws<ArgumentException>(() => space.Request(1, "x", LockMode.EX, parent: parent)).Message, StringComparison.Ordinal);
     }
 
     private static LockId Lock(LockSpaceDriver space, ulong member, string resource, LockMode mode, LockId parent = default)

@@ -140,7 +140,7 @@ public sealed class ValueBlockTests
         Assert.Contains("have 64 bytes, but those of this lock space have 32", space[3].EndReason, StringComparison.Ordinal);
         Assert.Equal(LockSpaceState.Recovering, space[1].State);
         Assert.Contains(
-            "m3 on n3 (which has to leave: its value blocks have 64 bytes, not 32)",
+            "member 3 on n3 (which has to leave: its value blocks have 64 bytes, not 32)",
             space[1].WaitsFor(space.Now),
             StringComparison.Ordinal);
         space.Kill(3);

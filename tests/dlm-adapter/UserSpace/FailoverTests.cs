@@ -71,7 +71,7 @@ public sealed class FailoverTests
         cluster.Nodes.Remove(leaver);
         await leaver.Lockd.DisposeAsync();
         await Eventually.Holds(() => held.Lost.IsCancellationRequested, "the holder to be told");
-        Assert.Equal("lockd leaves", client.LostReason);
+        Assert.Equal("lockd is shutting down", client.LostReason);
         HeldLock granted = await Eventually.Ends(waiter, "the lock of the node that left");
         Assert.True(granted.Token > held.Token);
         Assert.False(File.Exists(leaver.Socket));

@@ -34,7 +34,7 @@ public sealed class SessionTests
         await using TestCluster cluster = await TestCluster.StartAsync(1);
         await using HolderProcess holder = await HolderProcess.StartAsync(cluster[0].Socket, "r");
         await cluster[0].Lockd.DisposeAsync();
-        Assert.Equal("lost lockd leaves", await holder.NextLineAsync("the loss"));
+        Assert.Equal("lost lockd is shutting down", await holder.NextLineAsync("the loss"));
     }
 
     [Fact]
@@ -184,7 +184,7 @@ public sealed class SessionTests
         };
         IOException refused = await Assert.ThrowsAsync<IOException>(() => Lockd.StartAsync(
             cluster.Cluster.Connect(cluster[0].Node), same, NullLogger.Instance, CancellationToken.None));
-        Assert.Contains("another process does", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("another process listens there", refused.Message, StringComparison.Ordinal);
         Assert.False(cluster.Cluster.HasGroup("other"), "it joined nothing in vain");
 
         string leftover = Path.Combine(cluster.Folder, "left.sock");

@@ -12,7 +12,7 @@ internal readonly record struct LinkAddress(NodeId Node, string Endpoint, string
 {
     /// <exception cref="FormatException">It is no endpoint.</exception>
     public EndPoint ToEndPoint() =>
-        TryParse(Endpoint) ?? throw new FormatException($"'{Endpoint}' is no endpoint: address:port or name:port is needed");
+        TryParse(Endpoint) ?? throw new FormatException($"'{Endpoint}' is not an endpoint: use address:port or name:port");
 
     /// <summary>Null when it is no endpoint.</summary>
     public static EndPoint? TryParse(string endpoint)

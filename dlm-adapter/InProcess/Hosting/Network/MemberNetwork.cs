@@ -229,7 +229,7 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
                 }
                 catch (FormatException e)
                 {
-                    LogBadEndpoint(e, member.Id, member.NodeName);
+                    LogBadEndpoint(e, member.Id.Value, member.NodeName);
                     return null;
                 }
             }
@@ -291,5 +291,5 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
         EventId = 4103,
         Level = LogLevel.Error,
         Message = "Member {Member} on node {Node} cannot be reached by the endpoint it joined with")]
-    private partial void LogBadEndpoint(Exception exception, MemberId member, string node);
+    private partial void LogBadEndpoint(Exception exception, ulong member, string node);
 }

@@ -46,7 +46,7 @@ internal static class LockdProtocol
     /// <exception cref="InvalidDataException">No such mode.</exception>
     public static LockGrant ToGrant(this Held? held) =>
         held is null
-            ? throw new InvalidDataException("a grant does not say what is held")
+            ? throw new InvalidDataException("a grant does not include the granted mode")
             : new LockGrant(held.Mode.ToLockMode(), new FencingToken(held.Token), held.Demoted)
             {
                 Value = ValueContents.Copy(held.Value.Span),

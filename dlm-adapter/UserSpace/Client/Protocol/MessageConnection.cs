@@ -84,7 +84,7 @@ internal sealed class MessageConnection<TSend, TReceive> : IAsyncDisposable
             {
                 if (!await handle(message).ConfigureAwait(false))
                 {
-                    return "closed in order";
+                    return "closed normally";
                 }
             }
 

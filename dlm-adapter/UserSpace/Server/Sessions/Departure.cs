@@ -10,7 +10,7 @@ namespace Cluster.Locks.UserSpace.Server;
 internal sealed class Departure(IReadOnlyCollection<LockSpaceHost> spaces, OpenSessions sessions, ILogger logger)
 {
     /// <summary>What clients are told.</summary>
-    public const string Reason = "this node is being drained, so its lockd leaves; take locks on another node, or here when lockd has been started again";
+    public const string Reason = "this node is being drained, so its lockd is shutting down; take locks on another node, or here after lockd restarts";
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 

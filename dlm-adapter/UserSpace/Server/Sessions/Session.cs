@@ -159,7 +159,7 @@ internal sealed partial class Session(
                 return false;
             default:
                 throw new InvalidDataException(
-                    $"a message of kind {message.KindCase} does not belong here; is the client of a later version?");
+                    $"a message of kind {message.KindCase} is not expected here; the client may be newer than lockd");
         }
     }
 
@@ -196,7 +196,7 @@ internal sealed partial class Session(
         SessionLock? parent = null;
         if (request.Parent != 0 && !_locks.TryGetValue(request.Parent, out parent))
         {
-            Send(ToFailed(request.Lock, LockFailure.Invalid, $"this session holds no lock {request.Parent} that it could be a sub-lock of"));
+            Send(ToFailed(request.Lock, LockFailure.Invalid, $"this session holds no lock {request.Parent} to use as the parent"));
             return;
         }
 
@@ -296,7 +296,7 @@ internal sealed partial class Session(
             }
             else if (!Space.Convert(held, mode, (LockFlags)request.Flags, TermsOf(request.Deadlock, owner: null), ValueOf(request.Value)))
             {
-                throw new InvalidDataException($"lock {request.Lock} was to be converted while something is in flight on it; one operation at a time");
+                throw new InvalidDataException($"lock {request.Lock} can't be converted while an operation on it is in flight; wait for that or cancel it");
             }
         }
     }

@@ -35,7 +35,7 @@ internal sealed class SessionListener : IAsyncDisposable
             CreatesFolder = false,
             IsRestricted = false,
             NotASocketError = $"{cannot}: it is a file, not a socket; choose another path",
-            InUseError = $"{cannot}: another process does; stop it or choose another path",
+            InUseError = $"{cannot}: another process listens there; stop it or choose another path",
             ListenError = e => $"{cannot}: {e.Message}; check that its folder exists and is writable",
         };
     }

@@ -37,7 +37,7 @@ internal sealed class SessionRunner(OpenSessions sessions, ClientLimits limits, 
 
         SessionEnd end;
         using (space.Loss.Token.Register(() => EndWithSpace(session)))
-        using (stop.Register(() => connection.Abort("lockd leaves")))
+        using (stop.Register(() => connection.Abort("lockd is shutting down")))
         {
             end = await session.RunAsync().ConfigureAwait(false);
         }

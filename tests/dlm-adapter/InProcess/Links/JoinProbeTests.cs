@@ -16,7 +16,7 @@ public sealed class JoinProbeTests
     [InlineData("silent", "no answer within 2 s")]
     [InlineData("member", "this is node 1, not 3")]
     [InlineData("neighbor", "another lock manager answers there")]
-    [InlineData("nonsense", "is no endpoint")]
+    [InlineData("nonsense", "is not an endpoint")]
     public async Task A_joiner_that_cannot_be_reached_is_refused_while_grants_go_on(string listener, string reason)
     {
         await using TestCluster cluster = await TestCluster.StartAsync(2);
