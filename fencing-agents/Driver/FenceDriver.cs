@@ -53,7 +53,8 @@ internal sealed partial class FenceDriver(FenceEngine engine, FenceMeters meters
             IsAfterCut = action == FenceAction.On && (_mayStillRun is not { } ask || await ask(order.Operation, cancellation).ConfigureAwait(false)),
         };
         string devices = string.Join(", ", engine.DevicesOf(attempt));
-        LogStart(log, order.Operation.Value, order.Attempt, order.Target, action, devices);
+        string word = Words.Of(order.Action);
+        LogStart(log, order.Operation.Value, order.Attempt, order.Target, word, devices);
         using Activity? span = OperationTrace.Begin(Cluster, order.Operation.Value, $"attempt {order.Attempt}: {action} {order.Target}");
         span?.SetTag("cluster.node", order.Target);
         long started = Stopwatch.GetTimestamp();
@@ -64,11 +65,11 @@ internal sealed partial class FenceDriver(FenceEngine engine, FenceMeters meters
         span?.SetStatus(result.Succeeded ? ActivityStatusCode.Ok : ActivityStatusCode.Error, result.Succeeded ? null : Word(result.Failure));
         if (result.Succeeded)
         {
-            LogSuccess(log, order.Operation.Value, order.Attempt, order.Target, action, took.TotalMilliseconds, result.Detail);
+            LogSuccess(log, order.Operation.Value, order.Attempt, order.Target, word, took.TotalMilliseconds, result.Detail);
         }
         else
         {
-            LogFailure(log, order.Operation.Value, order.Attempt, order.Target, action, Word(result.Failure), result.Detail);
+            LogFailure(log, order.Operation.Value, order.Attempt, order.Target, word, Word(result.Failure), result.Detail);
         }
 
         return new Membership.AttemptOutcome(
@@ -110,14 +111,14 @@ internal sealed partial class FenceDriver(FenceEngine engine, FenceMeters meters
         _ => "device",
     };
 
-    [LoggerMessage(5201, LogLevel.Information, "fence operation {Operation}, attempt {Attempt}: {Action} for {Target} by {Devices}")]
-    private static partial void LogStart(ILogger log, ulong operation, uint attempt, string target, FenceAction action, string devices);
+    [LoggerMessage(5201, LogLevel.Information, "fence operation {Operation}, attempt {Attempt}: switching {Action} {Target} with {Devices}")]
+    private static partial void LogStart(ILogger log, ulong operation, uint attempt, string target, string action, string devices);
 
-    [LoggerMessage(5202, LogLevel.Information, "fence operation {Operation}, attempt {Attempt}: {Action} for {Target} done in {Ms:0} ms: {Detail}")]
+    [LoggerMessage(5202, LogLevel.Information, "fence operation {Operation}, attempt {Attempt}: switching {Action} {Target} succeeded in {Ms:0} ms: {Detail}")]
     private static partial void LogSuccess(
-        ILogger log, ulong operation, uint attempt, string target, FenceAction action, double ms, string detail);
+        ILogger log, ulong operation, uint attempt, string target, string action, double ms, string detail);
 
-    [LoggerMessage(5203, LogLevel.Error, "fence operation {Operation}, attempt {Attempt}: {Action} for {Target} failed ({Failure}): {Detail}")]
+    [LoggerMessage(5203, LogLevel.Error, "fence operation {Operation}, attempt {Attempt}: switching {Action} {Target} failed ({Failure}): {Detail}")]
     private static partial void LogFailure(
-        ILogger log, ulong operation, uint attempt, string target, FenceAction action, string failure, string detail);
+        ILogger log, ulong operation, uint attempt, string target, string action, string failure, string detail);
 }

@@ -14,7 +14,7 @@ internal sealed class FenceMeters : IDisposable
         _attempts = _meter.CreateCounter<long>("cluster.fence.attempts", null, "Fence attempts that this node carried out, by action and outcome");
         _took = _meter.CreateHistogram<double>("cluster.fence.attempt.duration", "s", "How long fence attempts of this node took");
         _meter.CreateObservableGauge(
-            "cluster.fence.path.sound", () => Paths(engine).Select(path => Of(path.Finding.IsSound ? 1 : 0, path.Source, path.Finding)), null, "1 when this node's last probe found the way to a target sound, 0 when broken");
+            "cluster.fence.path.sound", () => Paths(engine).Select(path => Of(path.Finding.IsSound ? 1 : 0, path.Source, path.Finding)), null, "1 when this node's last probe found the fencing path to a target healthy, 0 when broken");
         _meter.CreateObservableGauge(
             "cluster.fence.path.wrong",
             () => Paths(engine).Select(path => Of(
@@ -25,12 +25,12 @@ internal sealed class FenceMeters : IDisposable
             "cluster.fence.path.probe.duration",
             () => Paths(engine).Select(path => Of(path.Finding.Took.TotalSeconds, path.Source, path.Finding)),
             "s",
-            "How long this node's last probe of a way to a target took");
+            "How long this node's last probe of a fencing path to a target took");
         _meter.CreateObservableGauge(
             "cluster.fence.path.age",
             () => Paths(engine).Select(path => Of(Math.Max(0, (TimeProvider.System.GetUtcNow() - path.Finding.At).TotalSeconds), path.Source, path.Finding)),
             "s",
-            "How long ago this node last probed a way to a target");
+            "How long ago this node last probed a fencing path to a target");
         _meter.CreateObservableGauge(
             "cluster.fence.device.trouble",
             () => engine.ClusterDevices.Devices.Select(device => Trouble(engine.ClusterDevices, device.Name, "cluster"))

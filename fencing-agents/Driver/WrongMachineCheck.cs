@@ -23,7 +23,7 @@ internal sealed class WrongMachineCheck(PathProber paths)
         cancellation.ThrowIfCancellationRequested();
         if (Array.Find(findings, finding => finding?.Probe.Failure == FenceFailure.WrongTarget) is { } wrong)
         {
-            return (attempt, FenceResult.Failed(FenceFailure.WrongTarget, $"{wrong.Path.Device}: {wrong.Probe.Detail} Nothing was asked of it, nor of the other devices of level {attempt.Level}."));
+            return (attempt, FenceResult.Failed(FenceFailure.WrongTarget, $"{wrong.Path.Device}: {wrong.Probe.Detail} No command was sent to it, nor to the other devices of level {attempt.Level}."));
         }
 
         TimeSpan left = attempt.Deadline - Stopwatch.GetElapsedTime(started);

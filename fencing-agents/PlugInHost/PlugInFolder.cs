@@ -15,7 +15,7 @@ internal static class PlugInFolder
     {
         if (!Directory.Exists(folder))
         {
-            throw new FenceConfigurationException($"The plug-ins folder {folder} is not there. Create it, or take fencing.plugIns out of the configuration.");
+            throw new FenceConfigurationException($"The plug-ins folder {folder} does not exist. Create it, or remove fencing.plugIns from the configuration.");
         }
 
         Trust(folder);
@@ -26,7 +26,7 @@ internal static class PlugInFolder
             if (!File.Exists(assembly))
             {
                 throw new FenceConfigurationException(
-                    $"The fencing plug-in {place} has no {Path.GetFileName(assembly)}. An assembly bears the name of its folder; put it there, or remove the folder.");
+                    $"The fencing plug-in {place} has no {Path.GetFileName(assembly)}. The assembly must be named after its folder; put it there, or remove the folder.");
             }
 
             Trust(place);
@@ -71,7 +71,7 @@ internal static class PlugInFolder
         }
         catch (BadImageFormatException)
         {
-            throw new FenceConfigurationException($"The fencing plug-in {assembly} is no .NET assembly for this machine. Build it for .NET {Environment.Version.Major}.");
+            throw new FenceConfigurationException($"The fencing plug-in {assembly} is not a .NET assembly for this machine. Build it for .NET {Environment.Version.Major}.");
         }
         catch (Exception error) when (error is IOException or TypeLoadException or ReflectionTypeLoadException)
         {
@@ -97,12 +97,12 @@ internal static class PlugInFolder
         catch (TargetInvocationException error)
         {
             throw new FenceConfigurationException(
-                $"The fencing plug-in {type.FullName} of {assembly} could not be made: its constructor failed with {error.InnerException?.GetType().Name}. Report it to its author.");
+                $"The fencing plug-in {type.FullName} of {assembly} could not be created: its constructor failed with {error.InnerException?.GetType().Name}. Report it to its author.");
         }
         catch (TypeLoadException error)
         {
             throw new FenceConfigurationException(
-                $"The fencing plug-in {type.FullName} of {assembly} does not fit this release: {error.Message} Build it against the Cluster.Fencing of this release.");
+                $"The fencing plug-in {type.FullName} of {assembly} is not compatible with this release: {error.Message} Build it against the Cluster.Fencing of this release.");
         }
     }
 

@@ -27,7 +27,7 @@ internal sealed class PlugInServer(Stream input, Stream output)
         }
         catch (Exception error) when (error is IOException or InvalidDataException)
         {
-            Console.Error.WriteLine($"clusterd-plugins ends: {error.Message}");
+            Console.Error.WriteLine($"clusterd-plugins exits: {error.Message}");
         }
     }
 
@@ -42,8 +42,8 @@ internal sealed class PlugInServer(Stream input, Stream output)
         bool isThere = answer.Task.Wait(patience);
         _secrets.TryRemove(number, out _);
         return isThere
-            ? answer.Task.Result.Secret ?? throw new FenceConfigurationException(answer.Task.Result.Complaint ?? "The daemon gives no secret.")
-            : throw new FenceConfigurationException($"The daemon did not answer a question for a secret within {patience.TotalSeconds:0} s.");
+            ? answer.Task.Result.Secret ?? throw new FenceConfigurationException(answer.Task.Result.Complaint ?? "The daemon returned no secret.")
+            : throw new FenceConfigurationException($"The daemon did not answer a request for a secret within {patience.TotalSeconds:0} s.");
     }
 
     private void Take(HostOrder order)
@@ -135,7 +135,7 @@ internal sealed class PlugInServer(Stream input, Stream output)
     {
         if (load.Protocol != HostOrder.Version)
         {
-            throw new FenceConfigurationException("clusterd and clusterd-plugins are of different releases. Restart clusterd, or install the package anew.");
+            throw new FenceConfigurationException("clusterd and clusterd-plugins are from different releases. Restart clusterd, or reinstall the package.");
         }
 
         IReadOnlyList<IFenceAgentFactory> found = PlugInFolder.Load(load.Folder);

@@ -34,7 +34,7 @@ internal static partial class StandardStreams
         return copy >= 0 ? new SafeFileHandle(copy, ownsHandle: true) : throw Failed();
     }
 
-    private static IOException Failed() => new($"The pipes to clusterd can't be taken: {Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError())}");
+    private static IOException Failed() => new($"The pipes to clusterd can't be opened: {Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError())}");
 
     [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
     private static partial int Control(int descriptor, int command, int argument);

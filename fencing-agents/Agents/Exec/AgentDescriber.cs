@@ -23,7 +23,7 @@ internal static class AgentDescriber
         {
             return (null, FenceResult.Failed(
                 answer.TimedOut ? FenceFailure.TimedOut : FenceFailure.Configuration,
-                $"{agent} asked for its metadata {AnswerReader.Words(answer, input.Cleaner)}. Check 'agent' and its installation."));
+                $"When asked for its metadata, {agent} {AnswerReader.Words(answer, input.Cleaner)}. Check 'agent' and its installation."));
         }
 
         if (answer.OutputCut)
@@ -42,5 +42,5 @@ internal static class AgentDescriber
     }
 
     private static FenceResult NoDescription(string agent, string why) => FenceResult.Failed(
-        FenceFailure.Configuration, $"{agent} does not describe itself as a fence agent does: {why} Check 'agent'.");
+        FenceFailure.Configuration, $"{agent} did not return valid fence agent metadata: {why} Check 'agent'.");
 }

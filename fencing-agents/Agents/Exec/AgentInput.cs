@@ -58,7 +58,7 @@ internal sealed class AgentInput
             if (value.AsSpan().IndexOfAny('\n', '\r', '\0') >= 0)
             {
                 throw new FenceConfigurationException(
-                    $"Fence device '{device}': the secret behind '{name}' has more than one line. Agents take one line only.");
+                    $"Fence device '{device}': the secret in '{name}' has more than one line. Agents take one line only.");
             }
 
             values.Add((name, value, secret));

@@ -151,7 +151,7 @@ internal sealed class AgentRun(
         if (list.Failure != FenceFailure.None)
         {
             return FenceResult.Failed(
-                list.Failure, $"{Agent} reports {Target} off, but would also if the device did not know it, and the device's list is not to be had: {list.Detail}");
+                list.Failure, $"{Agent} reports {Target} off, but it reports unknown plugs as off too, and the device's list is not available: {list.Detail}");
         }
 
         return list.Targets.Any(target => target.Plug == plug || target.Alias == plug) ? null : FenceResult.Failed(

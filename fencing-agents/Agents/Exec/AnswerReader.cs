@@ -111,8 +111,8 @@ internal static class AnswerReader
             { NotStarted: true } => "could not be started",
             { Flooded: true } => $"was killed because it printed more than {AgentOutput.FloodLength / 1024 / 1024} MB",
             { TimedOut: true } => "was killed at its deadline",
-            { Signal: { } signal } => $"was ended by signal {signal} (exit code {answer.ExitCode})",
-            _ => $"ended with exit code {answer.ExitCode}",
+            { Signal: { } signal } => $"was killed by signal {signal} (exit code {answer.ExitCode})",
+            _ => $"exited with code {answer.ExitCode}",
         };
         how += answer.Leftovers switch
         {

@@ -98,16 +98,16 @@ internal sealed class ExecAgent(ExecOptions options, ISecretSource secrets) : IF
         var target = request.Target;
         if (options.IsByFixedPlug(request) && (_targetOnPlug ??= target) != target)
         {
-            return $"Fence device '{options.Device}' has one 'plug' and is asked for {_targetOnPlug} and for {target}, "
-                + "so nothing was asked of it. Write hostMap, or make a device of each.";
+            return $"Fence device '{options.Device}' has one 'plug' but is used for both {_targetOnPlug} and {target}, "
+                + "so it was not called. Set hostMap, or configure a device for each target.";
         }
 
         if (profile.IsOneMachine)
         {
             return (_onlyTarget ??= target) == target
                 ? null
-                : $"{options.AgentName} drives one machine, and fence device '{options.Device}' is asked for more than one target "
-                    + $"({_onlyTarget}, {target}), so nothing was asked of it. Configure a device for each.";
+                : $"{options.AgentName} drives one machine, and fence device '{options.Device}' is used for more than one target "
+                    + $"({_onlyTarget}, {target}), so it was not called. Configure a device for each.";
         }
 
         var plugs = profile.PlugsOf(target, request.Plugs).Select(FencePlugRules.Canonical).ToHashSet(StringComparer.Ordinal);
@@ -115,7 +115,7 @@ internal sealed class ExecAgent(ExecOptions options, ISecretSource secrets) : IF
             .FirstOrDefault(entry => entry.Key != target && plugs.Overlaps(entry.Value.Select(FencePlugRules.Canonical))).Key;
         return owner is null
             ? null
-            : $"Fence device '{options.Device}' would use a plug of {owner} for {target}, so nothing was asked of it. "
+            : $"Fence device '{options.Device}' would use a plug of {owner} for {target}, so it was not called. "
                 + $"Name the plugs of {target} with --plug.";
     }
 

@@ -38,7 +38,7 @@ public sealed class ExecAgentFactory : IFenceAgentFactory
         {
             return new FenceAgentDescription(
                 AgentType,
-                "Runs any agent of the fence-agents kind.",
+                "Runs any fence_* agent of the fence-agents package.",
                 FenceAgentKind.Power,
                 [FenceAction.Off, FenceAction.On, FenceAction.Status, FenceAction.Monitor],
                 Parameters)

@@ -40,17 +40,17 @@ internal sealed record ExecOptions(
     public static readonly IReadOnlyList<FenceParameter> Parameters =
     [
         new("agent", Required: true, Secret: false, null, "Name of a fence_* program, or its absolute path."),
-        new("plug", Required: false, Secret: false, "the target's name", "What the target is called at the device."),
+        new("plug", Required: false, Secret: false, "the target's name", "The target's plug (port, outlet or VM name) on the device."),
         new("hostMap", Required: false, Secret: false, null,
-            "What each target is called at the device, where that differs: n1:1;n2:outlet-7. Several supplies: n3:4,5."),
+            "Each target's plug, where it differs from the node name: n1:1;n2:outlet-7. Several supplies: n3:4,5."),
         new("orderRetries", Required: false, Secret: false, "1",
-            "How often, within the deadline, an order is repeated that failed in a way that may pass. 0 to 10.")
+            "How often an action is retried after a transient failure, within the deadline. 0 to 10.")
         { Type = FenceParameterType.Integer },
         new("allowMissingAsOff", Required: false, Secret: false, "no",
-            "Allow the agent's missing_as_off. A target that the device then does not list is still not taken for stopped.")
+            "Allow the agent's missing_as_off. A target that the device then does not list still does not count as stopped.")
         { Type = FenceParameterType.Boolean },
         new("agentKind", Required: false, Secret: false, "from the list of known agents, else from the agent's actions",
-            "What the agent's off does: power switches the node off, fabric cuts it off, veto only decides whether its level goes on.")
+            "What the agent's off does: power switches the node off, fabric cuts it off, veto only decides whether its level proceeds.")
         { Type = FenceParameterType.Choice, Choices = Kinds },
         new("password", Required: false, Secret: true, null, "Reference to the password, for agents that take one."),
         new("passwd", Required: false, Secret: true, null, "The older name of password."),
@@ -88,7 +88,7 @@ internal sealed record ExecOptions(
 
         if (device.Parameters.ContainsKey("port"))
         {
-            throw read.Wrong("port", "is the older name of what the target is called at the device. Write 'plug' instead.");
+            throw read.Wrong("port", "is the older name of the target's plug. Write 'plug' instead.");
         }
 
         var settings = device.Parameters
@@ -105,7 +105,7 @@ internal sealed record ExecOptions(
         {
             if (AgentMetadata.Canonical(name) == "missing_as_off" && AgentMetadata.IsYes(value) && !allowed)
             {
-                throw read.Wrong(name, "takes a target that the device does not know for one that is off: a renamed or moved machine would "
+                throw read.Wrong(name, "reports a target that the device does not know as off: a renamed or moved machine would "
                     + "count as stopped. Remove it, or also set 'allowMissingAsOff'.");
             }
         }
@@ -116,7 +116,7 @@ internal sealed record ExecOptions(
         var plugs = HostMap(read, read.Optional("hostMap", ""));
         if (plug.Length > 0 && device.Targets.Count(target => !plugs.ContainsKey(target)) > 1)
         {
-            throw read.Wrong("plug", "is one outlet for several targets: the machine on it would stand for all of them. Write hostMap, as in n1:1;n2:outlet-7, or make a device of each.");
+            throw read.Wrong("plug", "is one outlet for several targets: fencing any of them would switch the same machine. Set hostMap, as in n1:1;n2:outlet-7, or configure a device for each.");
         }
 
         return new ExecOptions(
@@ -155,7 +155,7 @@ internal sealed record ExecOptions(
         if (!agent.Contains('/', StringComparison.Ordinal) && !agent.StartsWith(FamilyPrefix, StringComparison.Ordinal))
         {
             // It is run to be asked what it takes, and no other program of the system expects that: poweroff would do what it always does.
-            throw read.Wrong("agent", $"is '{agent}', which is no fence agent's name: they begin with {FamilyPrefix}. Write its absolute path if it is one all the same.");
+            throw read.Wrong("agent", $"is '{agent}', which is not a fence agent's name: those begin with {FamilyPrefix}. For an agent with another name, write its absolute path.");
         }
 
         var path = agent.Contains('/', StringComparison.Ordinal)
@@ -163,7 +163,7 @@ internal sealed record ExecOptions(
             : Folders.Select(folder => Path.Combine(folder, agent)).FirstOrDefault(File.Exists);
         if (path is null || !Path.IsPathRooted(path) || !File.Exists(path))
         {
-            throw read.Wrong("agent", $"is '{agent}', which is not there. Install it, or write its absolute path.");
+            throw read.Wrong("agent", $"is '{agent}', which was not found. Install it, or write its absolute path.");
         }
 
         ProgramFile.Check(read, "agent", path);
@@ -174,7 +174,7 @@ internal sealed record ExecOptions(
     {
         if (name.Length == 0 || !name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '_' or '-'))
         {
-            throw read.Wrong(name, "has a name that no agent can take. Use letters, digits, _ and -.");
+            throw read.Wrong(name, "has an invalid name. Use letters, digits, _ and -.");
         }
 
         CheckLine(read, name, value);

@@ -46,7 +46,7 @@ internal static class ExecRefusals
 
         if (profile.TakesMissingForOff && !options.AllowMissingAsOff)
         {
-            return $"{agent} takes a target that its device does not know for one that is off, so its 'off' shows nothing. "
+            return $"{agent} reports a target that its device does not know as off, so its 'off' proves nothing. "
                 + "Set 'allowMissingAsOff' to have it checked against the device's list, or use another agent.";
         }
 

@@ -9,7 +9,7 @@ internal static class ListedPlugs
     {
         if (device.TargetsListedByDevice && Array.Find(parameters, name => read.Optional(name, "").Length > 0) is { } name)
         {
-            throw read.Wrong(name, "would be passed over for the targets that the device lists by itself. Remove it, and name their plugs with the device (--plug n1=3,4), which goes before the list.");
+            throw read.Wrong(name, "would be ignored for the targets that the device lists itself. Remove it, and give their plugs with the device (--plug n1=3,4), which takes precedence over the list.");
         }
     }
 }

@@ -27,7 +27,7 @@ internal static class ProgramFile
 
         if (FileTrust.ComplaintOfWay(path) is { } complaint)
         {
-            throw read.Wrong(parameter, $"is not run: {complaint}.");
+            throw read.Wrong(parameter, $"was not run: {complaint}.");
         }
     }
 }

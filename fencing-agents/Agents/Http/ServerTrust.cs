@@ -88,7 +88,7 @@ internal sealed record ServerTrust(IReadOnlyList<string> Fingerprints, string? A
     {
         if (certificate is null)
         {
-            complain("it showed no certificate");
+            complain("it presented no certificate");
             return false;
         }
 
@@ -120,7 +120,7 @@ internal sealed record ServerTrust(IReadOnlyList<string> Fingerprints, string? A
         List<string> reasons = [];
         if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
         {
-            reasons.Add($"it is not made out to {name}");
+            reasons.Add($"it is not issued for {name}");
         }
 
         reasons.AddRange((chain?.ChainStatus ?? []).Select(status => Word(status.Status)).Distinct());
@@ -131,7 +131,7 @@ internal sealed record ServerTrust(IReadOnlyList<string> Fingerprints, string? A
     private static string Word(X509ChainStatusFlags status) => status switch
     {
         X509ChainStatusFlags.NotTimeValid => "it has expired or is not valid yet",
-        X509ChainStatusFlags.UntrustedRoot => "it was signed by nobody who is trusted (self-signed?)",
+        X509ChainStatusFlags.UntrustedRoot => "its issuer is not trusted (self-signed?)",
         X509ChainStatusFlags.PartialChain => "it was signed by an unknown CA",
         _ => status.ToString(),
     };

@@ -128,8 +128,8 @@ internal sealed class TrustedServer : IDisposable
     {
         { InnerException: AuthenticationException } => new HttpFailure(
             FenceFailure.Configuration, mayPass: false, _refused is null
-                ? $"{_name} does not speak TLS as it should. Check the address. Nothing was sent to it."
-                : $"{_name} is not trusted and was sent nothing: {_refused}. If it is the right server, set 'caFile' or 'fingerprint', or give it a good certificate."),
+                ? $"{_name} failed the TLS handshake. Check the address. Nothing was sent to it."
+                : $"{_name} is not trusted and was sent nothing: {_refused}. If it is the right server, set 'caFile' or 'fingerprint', or give it a valid certificate."),
         { InnerException: SocketException socket } => new HttpFailure(
             FenceFailure.Unreachable, mayPass: true, $"{_name} cannot be reached: {socket.Message}. Check address, port and network."),
         _ => new HttpFailure(FenceFailure.Unreachable, mayPass: true, $"{_name} gave no answer: {error.Message} Check its log and the network."),

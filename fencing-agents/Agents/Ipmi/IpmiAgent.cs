@@ -71,7 +71,7 @@ internal sealed class IpmiAgent(IpmiOptions options, ISecretSource secrets) : IF
         {
             return fail(FenceResult.Failed(
                 FenceFailure.Configuration,
-                $"{options.Bmc} is one machine's, that of {_onlyTarget}, and is asked for {target}, so nothing was asked of it. Configure a device for each."));
+                $"{options.Bmc} belongs to {_onlyTarget}, but is also used for {target}, so no command was sent to it. Configure a device for each."));
         }
 
         try

@@ -16,7 +16,7 @@ internal sealed record IpmiCredentials(byte[] Password, byte[]? BmcKey)
         if (password.Length > MaxBytes)
         {
             throw new FenceConfigurationException(
-                $"The password for {options.Bmc} behind 'password' is longer than the {MaxBytes} bytes of IPMI 2.0. "
+                $"The password for {options.Bmc} in 'password' is longer than the {MaxBytes} bytes of IPMI 2.0. "
                 + "Choose a shorter one.");
         }
 
@@ -36,7 +36,7 @@ internal sealed record IpmiCredentials(byte[] Password, byte[]? BmcKey)
             : digits.Length % 2 == 0 && digits.All(char.IsAsciiHexDigit) ? Convert.FromHexString(digits)
             : null;
         return key is { Length: <= MaxBytes } ? key : throw new FenceConfigurationException(
-            $"The key for {options.Bmc} behind 'bmcKey' is not valid. Write text of at most {MaxBytes} bytes, "
+            $"The key for {options.Bmc} in 'bmcKey' is not valid. Write text of at most {MaxBytes} bytes, "
             + $"or 0x and at most {MaxBytes} pairs of hexadecimal digits.");
     }
 }

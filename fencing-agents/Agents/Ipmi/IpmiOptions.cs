@@ -63,7 +63,7 @@ internal sealed record IpmiOptions(
             + "The session set-up waits four times as long.")
         { Type = FenceParameterType.Integer },
         new("identity", Required: false, Secret: false, null,
-            "GUID or serial number of the machine, as its BMC tells it. Nothing is read or switched where the BMC tells another one."),
+            "GUID or serial number of the machine, as its BMC reports it. A BMC that reports another one is neither read nor switched."),
     ];
 
     public static IpmiOptions From(FenceDevice device)
@@ -71,7 +71,7 @@ internal sealed record IpmiOptions(
         if (device.Targets.Count > 1)
         {
             throw new FenceConfigurationException(
-                $"Fence device '{device.Name}': its targets are {string.Join(", ", device.Targets)}, but a BMC is one machine's. Configure a device for each.");
+                $"Fence device '{device.Name}': its targets are {string.Join(", ", device.Targets)}, but a BMC controls one machine. Configure a device for each.");
         }
 
         var read = new FenceParameterReader(device);

@@ -97,7 +97,7 @@ internal sealed class CutAction(KubeApi api, string node, string target, Kuberne
 
     public static FenceResult Missing(string node, string target) => FenceResult.Failed(
         FenceFailure.Configuration,
-        $"Kubernetes knows no node {node} ({target}). That does not show that the machine is stopped. Check 'node', or confirm by hand.");
+        $"Kubernetes has no node {node} ({target}). That does not show that the machine is stopped. Check 'node', or confirm by hand.");
 
     private async Task<NodeObject?> ReadAsync() =>
         await api.GetAsync(NodeWork.PathOf(node)).ConfigureAwait(false) is { } json ? new NodeObject(json) : null;

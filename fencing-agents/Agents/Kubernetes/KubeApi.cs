@@ -126,7 +126,7 @@ internal sealed class KubeApi(TrustedServer server, string token, CancellationTo
             _ => (FenceFailure.Device, (int)answer.Status >= 500, "Check its log."),
         };
         throw new HttpFailure(
-            failure, mayPass, $"The API server refused to {verb} {path.Split('?')[0]}: {(int)answer.Status} ({answer.Status}){Reason(answer.Body)}. {advice}");
+            failure, mayPass, $"The API server refused to {verb} {path.Split('?')[0]}: {answer.StatusText}{Reason(answer.Body)}. {advice}");
     }
 
     private string Reason(string body)

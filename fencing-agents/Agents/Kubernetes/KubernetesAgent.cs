@@ -110,14 +110,14 @@ internal sealed class KubernetesAgent(KubernetesOptions options, ISecretSource s
 
         return FenceResult.Failed(
             FenceFailure.NeedsHuman,
-            $"Kubernetes node {node} ({target}) is cordoned. Kubernetes cannot tell whether it is stopped, so its pods and volumes stay with it. "
-            + $"Stop it by hand, see that it is off, and only then confirm it: clusterctl confirm {target} --who YOUR-NAME.");
+            $"Kubernetes node {node} ({target}) is cordoned. Kubernetes cannot verify that it is stopped, so its pods and volumes stay with it. "
+            + $"Stop it by hand, check that it is off, and only then confirm it: clusterctl confirm {target} --who YOUR-NAME.");
     }
 
     private async Task<FenceResult> ReleaseAsync(KubeApi api, string node, string target) =>
         await PatchAsync(api, node, seen => seen.Release()).ConfigureAwait(false) is null
             ? CutAction.Missing(node, target)
-            : FenceResult.Done(PowerState.Unknown, $"Kubernetes node {node} ({target}) may be used again: its out-of-service taint and our cordon are taken off.");
+            : FenceResult.Done(PowerState.Unknown, $"Kubernetes node {node} ({target}) may be used again: its out-of-service taint and this agent's cordon are removed.");
 
     private async Task<FenceResult> StatusAsync(KubeApi api, string node, string target)
     {
@@ -159,7 +159,7 @@ internal sealed class KubernetesAgent(KubernetesOptions options, ISecretSource s
                 + $"{string.Join(", ", request.KnownIdentities)}. Check 'node'.",
             FenceFailure.Configuration => $"Kubernetes node {node} {storage!.Objection}. Keep what it shares on volumes of the drivers "
                 + "in 'cuttingDrivers', or fence it by a power device.",
-            _ => $"Kubernetes node {node} is known and may be cut off{(options.ProvesByVolumes ? "" : "; a person will have to see that it is stopped")}.",
+            _ => $"Kubernetes node {node} is known and may be cut off{(options.ProvesByVolumes ? "" : "; an operator must confirm that it is stopped")}.",
         };
         return new FenceProbe(
             ProbeVerdict.Good, ProbeVerdict.Good, missing.Count > 0 ? ProbeVerdict.Bad : ProbeVerdict.Good, identity,
@@ -193,7 +193,7 @@ internal sealed class KubernetesAgent(KubernetesOptions options, ISecretSource s
 
             if (api.Remaining <= options.Poll)
             {
-                throw trouble ?? new HttpFailure(FenceFailure.TimedOut, mayPass: false, $"Kubernetes node {node} was changed by others all the time. Try again.");
+                throw trouble ?? new HttpFailure(FenceFailure.TimedOut, mayPass: false, $"Kubernetes node {node} kept being changed by other clients. Try again.");
             }
 
             await api.PauseAsync(options.Poll).ConfigureAwait(false);

@@ -17,16 +17,16 @@ internal sealed record KubernetesOptions(
         new("tokenFile", Required: false, Secret: false, $"{AccountFolder}/token",
             "File with the service account's token. Read for each action, because tokens are renewed."),
         new("token", Required: false, Secret: true, null, "Reference to a token, in place of tokenFile."),
-        new("caFile", Required: false, Secret: false, $"{AccountFolder}/ca.crt", "File with the certificates, in PEM, of the authority that issued the server's."),
+        new("caFile", Required: false, Secret: false, $"{AccountFolder}/ca.crt", "PEM file with the CA certificates for the API server."),
         new("fingerprint", Required: false, Secret: false, null, "SHA-256 fingerprint of the server's certificate, in place of caFile."),
-        new("node", Required: false, Secret: false, "the target's name", "What Kubernetes calls the target."),
+        new("node", Required: false, Secret: false, "the target's name", "The target's Kubernetes node name."),
         new("evidence", Required: false, Secret: false, "human",
-            "human: cordon the node, then a person sees that it is stopped. volumes-detached: taint it out of service, delete its pods, and take it for cut off "
+            "human: cordon the node, then an operator confirms that it is stopped. volumes-detached: taint it out of service, delete its pods, and count it as cut off "
             + "once every volume that was attached is detached; it needs cuttingDrivers.")
         { Type = FenceParameterType.Choice, Choices = EvidenceWords },
         new("cuttingDrivers", Required: false, Secret: false, null,
             "For volumes-detached: the CSI drivers, separated by commas, whose detach ends a running node's access at the storage."),
-        new("pollMs", Required: false, Secret: false, "500", "Milliseconds between two looks.") { Type = FenceParameterType.Integer },
+        new("pollMs", Required: false, Secret: false, "500", "Polling interval in milliseconds.") { Type = FenceParameterType.Integer },
     ];
 
     public static KubernetesOptions From(FenceDevice device)
@@ -48,7 +48,7 @@ internal sealed record KubernetesOptions(
         var node = read.Optional("node", "");
         if (node.Length > 0 && device.Targets.Count > 1)
         {
-            throw read.Wrong("node", "names one node, and the device has several targets. Remove it, or make a device of each.");
+            throw read.Wrong("node", "names one node, and the device has several targets. Remove it, or configure a device for each.");
         }
 
         return new KubernetesOptions(
@@ -159,11 +159,11 @@ internal sealed record KubernetesOptions(
 
     private string Clean(string token) => token.Trim() is { Length: > 0 } clean && !clean.Any(char.IsControl) && !clean.Contains(' ', StringComparison.Ordinal)
         ? clean
-        : throw new FenceConfigurationException($"Fence device '{Device}': the service account's token is empty or is no token. Check 'tokenFile' or 'token'.");
+        : throw new FenceConfigurationException($"Fence device '{Device}': the service account's token is empty or malformed. Check 'tokenFile' or 'token'.");
 
     private static Uri Address(FenceParameterReader read, string text) =>
         Uri.TryCreate(text.TrimEnd('/') + "/", UriKind.Absolute, out var address) && address.Scheme == Uri.UriSchemeHttps
         && address.UserInfo.Length == 0 && address.Query.Length == 0 && address.Fragment.Length == 0
             ? address
-            : throw read.Wrong("server", "is no address of an API server. Write https://HOST:PORT.");
+            : throw read.Wrong("server", "is not an API server address. Write https://HOST:PORT.");
 }

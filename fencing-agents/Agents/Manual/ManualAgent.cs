@@ -11,12 +11,12 @@ internal sealed class ManualAgent(string instructions) : IFenceAgent
         {
             FenceAction.Off => FenceResult.Failed(
                 FenceFailure.NeedsHuman,
-                $"Nothing switches {request.Target} off here. Stop it by hand ({(instructions.Length > 0 ? instructions : "switch its power off")}), see that it is off, "
+                $"{request.Target} is fenced manually. Stop it by hand ({(instructions.Length > 0 ? instructions : "switch its power off")}), check that it is off, "
                 + $"and only then confirm it: clusterctl confirm {request.Target} --who YOUR-NAME."),
             FenceAction.On => FenceResult.Failed(
                 FenceFailure.NeedsHuman,
-                $"Nothing switches {request.Target} on here. Start it by hand."),
-            _ => FenceResult.Done(PowerState.Unknown, $"A person stops {request.Target}, and nothing can be asked for its power."),
+                $"The manual agent can't switch {request.Target} on. Start it by hand."),
+            _ => FenceResult.Done(PowerState.Unknown, $"{request.Target} is fenced manually, so its power state can't be read."),
         };
         return Task.FromResult(result);
     }
@@ -30,7 +30,7 @@ internal sealed class ManualAgent(string instructions) : IFenceAgent
         PowerState.Unknown,
         "",
         FenceFailure.None,
-        $"A person stops {request.Target} when it comes to that; nothing can be checked beforehand."));
+        $"{request.Target} is fenced manually, so there is no device to check."));
 
     /// <inheritdoc />
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;

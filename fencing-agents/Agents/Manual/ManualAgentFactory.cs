@@ -10,7 +10,7 @@ public sealed class ManualAgentFactory : IFenceAgentFactory
     private static readonly IReadOnlyList<FenceParameter> All =
     [
         new("instructions", Required: false, Secret: false, "switch its power off",
-            "How the target is stopped by hand: where it stands, whom to call. Shown to the operator, on one line of at most 500 characters."),
+            "How to stop the target by hand: where it is, whom to call. Shown to the operator; one line of at most 500 characters."),
     ];
 
     private const int LongestInstructions = 500;
@@ -28,7 +28,7 @@ public sealed class ManualAgentFactory : IFenceAgentFactory
     public Task<FenceAgentDescription> DescribeAsync(FenceDevice? device, CancellationToken cancellation) =>
         Task.FromResult(new FenceAgentDescription(
             AgentType,
-            "Asks a person to stop the target and to confirm it.",
+            "Asks an operator to stop the target and to confirm it.",
             Kind,
             [FenceAction.Off, FenceAction.On, FenceAction.Status, FenceAction.Monitor],
             Parameters));

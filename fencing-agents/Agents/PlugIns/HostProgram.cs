@@ -21,7 +21,7 @@ internal static class HostProgram
         if (!File.Exists(program))
         {
             throw new FenceConfigurationException(
-                $"The program {program}, which loads fencing plug-ins, is not there. It belongs beside clusterd: install the package clusterd-plugins, or take fencing.plugIns out of the configuration.");
+                $"The program {program}, which loads fencing plug-ins, was not found beside clusterd. Install the package clusterd-plugins, or remove fencing.plugIns from the configuration.");
         }
 
         var info = new ProcessStartInfo(program)
@@ -54,7 +54,7 @@ internal static class HostProgram
         }
         catch (Win32Exception error)
         {
-            throw new FenceConfigurationException($"The program {program}, which loads fencing plug-ins, can't be started: {error.Message}. See that it may be run.");
+            throw new FenceConfigurationException($"The program {program}, which loads fencing plug-ins, can't be started: {error.Message}. Check its permissions.");
         }
     }
 }

@@ -44,7 +44,7 @@ internal sealed class PlugInFactory(PlugInProcess process, PlugInCard card) : IF
     {
         if (_late is { IsCompleted: false })
         {
-            throw new FenceConfigurationException($"The plug-in '{card.Word}' is still at work on making an agent, past its time. Report it to its author.");
+            throw new FenceConfigurationException($"The plug-in '{card.Word}' is still creating an agent, past its deadline. Report it to its author.");
         }
 
         var agent = new PlugInAgent(process, card.Word, device, secrets);
@@ -55,7 +55,7 @@ internal sealed class PlugInFactory(PlugInProcess process, PlugInCard card) : IF
         {
             _late = made;
             _ = made.ContinueWith(late => late.Exception, CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
-            throw new FenceConfigurationException($"The plug-in '{card.Word}' did not make an agent within {process.Options.MakeLimit.TotalSeconds:0.###} s. Report it to its author.");
+            throw new FenceConfigurationException($"The plug-in '{card.Word}' did not create an agent within {process.Options.MakeLimit.TotalSeconds:0.###} s. Report it to its author.");
         }
 
         try

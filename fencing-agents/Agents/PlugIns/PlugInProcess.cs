@@ -85,7 +85,7 @@ public sealed class PlugInProcess : IAsyncDisposable
         {
             if (_isDisposed)
             {
-                throw new PlugInException(FenceFailure.Device, "The daemon is about to end, and its fencing plug-ins have.");
+                throw new PlugInException(FenceFailure.Device, "The daemon is shutting down, and its fencing plug-ins have stopped.");
             }
 
             if (_life is null or { IsFaulted: true } or { IsCanceled: true } or { IsCompletedSuccessfully: true, Result.IsOver: true })
@@ -93,7 +93,7 @@ public sealed class PlugInProcess : IAsyncDisposable
                 if (_pause.Left is var pause && pause > patience)
                 {
                     throw new PlugInException(
-                        FenceFailure.Device, $"The process of the fencing plug-ins has ended {_pause.ShortLives} times in a row; it is started again in {pause.TotalSeconds:0.#} s. The daemon's log says why.");
+                        FenceFailure.Device, $"The fencing plug-in process has exited {_pause.ShortLives} times in a row; it restarts in {pause.TotalSeconds:0.#} s. See the daemon's log for the cause.");
                 }
 
                 _life = AgainAsync(_life);
@@ -108,7 +108,7 @@ public sealed class PlugInProcess : IAsyncDisposable
         }
         catch (TimeoutException)
         {
-            throw new PlugInException(FenceFailure.Device, $"The process of the fencing plug-ins was not there again within {patience.TotalSeconds:0.###} s, so nothing was done. Try again.");
+            throw new PlugInException(FenceFailure.Device, $"The fencing plug-in process did not restart within {patience.TotalSeconds:0.###} s, so nothing was done. Try again.");
         }
     }
 

@@ -61,7 +61,7 @@ internal sealed class ProcessLife : IAsyncDisposable
     public Task Ended => _ended.Task;
 
     /// <summary>How it ended and what it said last, for people.</summary>
-    public string Epitaph => _error.Last is { Length: > 0 } last ? $"{_how}; it said: {last}" : _how;
+    public string Epitaph => _error.Last is { Length: > 0 } last ? $"{_how}; its last output: {last}" : _how;
 
     /// <summary>What its agents are told of secrets.</summary>
     public SecretDesk Secrets { get; } = new();
@@ -86,7 +86,7 @@ internal sealed class ProcessLife : IAsyncDisposable
         if (_isOver)
         {
             _questions.TryRemove(number, out _);
-            throw new PlugInException(FenceFailure.Device, "The process of the fencing plug-ins has ended at this moment, so nothing was done. Try again.");
+            throw new PlugInException(FenceFailure.Device, "The fencing plug-in process has just exited, so nothing was done. Try again.");
         }
 
         Say(frame);
@@ -113,8 +113,8 @@ internal sealed class ProcessLife : IAsyncDisposable
             CancelledReply when cancellation.IsCancellationRequested => throw new OperationCanceledException(cancellation),
             CancelledReply => throw new PlugInException(FenceFailure.TimedOut, "The agent was cancelled past its deadline; the outcome is unknown."),
             BrokenReply broken => throw new PlugInException(
-                fault, $"The agent '{word}' failed with {broken.Exception}, which it should not. Report it to its author."),
-            _ => throw new PlugInException(fault, $"The agent '{word}' was asked one thing and answered another. Report it."),
+                fault, $"The agent '{word}' failed with an unexpected {broken.Exception}. Report it to its author."),
+            _ => throw new PlugInException(fault, $"The agent '{word}' returned the wrong kind of answer. Report it to its author."),
         };
     }
 
@@ -160,7 +160,7 @@ internal sealed class ProcessLife : IAsyncDisposable
         }
         catch (Exception error) when (error is InvalidDataException or JsonException)
         {
-            throw new PlugInException(FenceFailure.Device, $"The agent '{word}' can't be told what is wanted: the device's configuration is too long, or lacks something.");
+            throw new PlugInException(FenceFailure.Device, $"The request can't be sent to the agent '{word}': the device's configuration is too long or incomplete.");
         }
     }
 
@@ -211,7 +211,7 @@ internal sealed class ProcessLife : IAsyncDisposable
         catch (Exception error)
         {
             // Whatever strangers send: an exception that left this thread would end the daemon.
-            _how = $"it did not keep to the protocol ({error.GetType().Name})";
+            _how = $"it violated the protocol ({error.GetType().Name})";
         }
 
         _isOver = true;
@@ -228,7 +228,7 @@ internal sealed class ProcessLife : IAsyncDisposable
             await _listening.WaitAsync(s_lastWords).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (_how.Length == 0)
             {
-                _how = _overdue is { } overdue ? $"it was ended because '{overdue.Word}' did not end" : $"it ended with code {_process.ExitCode}";
+                _how = _overdue is { } overdue ? $"it was killed because '{overdue.Word}' did not return" : $"it exited with code {_process.ExitCode}";
             }
         }
         finally
@@ -257,6 +257,6 @@ internal sealed class ProcessLife : IAsyncDisposable
     }
 
     private string Why(Question question) => ReferenceEquals(question, _overdue)
-        ? $"The agent '{question.Word}' ran past its deadline and did not obey its cancellation, so its process was ended; the outcome is unknown. Report it to its author."
-        : $"The process of the fencing plug-ins ended while '{question.Word}' was at work ({_how}); the outcome is unknown. The daemon's log says more.";
+        ? $"The agent '{question.Word}' ran past its deadline and ignored the cancellation, so its process was killed; the outcome is unknown. Report it to its author."
+        : $"The fencing plug-in process exited while '{question.Word}' was running ({_how}); the outcome is unknown. See the daemon's log.";
 }

@@ -91,7 +91,7 @@ internal sealed class PowerOrder(
             // The BMC said "on" after the order and then nothing more: what an operator must know is both.
             throw new RedfishException(
                 error.Failure, Recovery.None,
-                $"{error.Message} Before that it was ordered to power {Word(wanted)} and {(_accepted > 0 ? "accepted" : "did not say that it would")}; the power state was last read as {power}.");
+                $"{error.Message} Before that it was ordered to power {Word(wanted)} and {(_accepted > 0 ? "accepted" : "did not acknowledge it")}; the power state was last read as {power}.");
         }
     }
 

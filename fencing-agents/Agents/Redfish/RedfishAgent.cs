@@ -134,7 +134,7 @@ internal sealed class RedfishAgent(RedfishOptions options, ISecretSource secrets
         {
             throw new RedfishException(
                 FenceFailure.WrongTarget, Recovery.None,
-                $"{options.Bmc}, system {system.Id}, is {verdict.OtherNode ?? "another machine"} and not {request.Target}: it says {seen.Words}. "
+                $"{options.Bmc}, system {system.Id}, is {verdict.OtherNode ?? "another machine"} and not {request.Target}: it reports {seen.Words}. "
                     + "It was neither read nor switched. Check which BMC has this address.");
         }
     }
@@ -164,7 +164,7 @@ internal sealed class RedfishAgent(RedfishOptions options, ISecretSource secrets
     }
 
     private string Where(RedfishBmc bmc, ComputerSystem system) =>
-        $"{options.Bmc}, system {system.Id}{(bmc.Login.IsBasic && options.Authentication == AuthenticationKind.Auto ? " (no session was to be had: basic authentication)" : "")},";
+        $"{options.Bmc}, system {system.Id}{(bmc.Login.IsBasic && options.Authentication == AuthenticationKind.Auto ? " (no session was available: basic authentication)" : "")},";
 
     // Every text that leaves the agent passes here.
     private string Told(RedfishBmc? bmc, string detail)

@@ -53,9 +53,9 @@ internal sealed record RedfishOptions(
             Type = FenceParameterType.Choice,
             Choices = s_ciphers,
         },
-        new("caFile", Required: false, Secret: false, null, "Absolute path of a PEM file with the CAs that count for this BMC instead of the system's."),
+        new("caFile", Required: false, Secret: false, null, "Absolute path of a PEM file with the CAs to trust for this BMC instead of the system's."),
         new("fingerprint", Required: false, Secret: false, null,
-            "SHA-256 of the BMC's certificate (64 hexadecimal digits, colons allowed); several with commas. Then no CA, name or date counts."),
+            "SHA-256 of the BMC's certificate (64 hexadecimal digits, colons allowed); several with commas. CA, name and dates are then not checked."),
         new("certificateName", Required: false, Secret: false, null, "The name that the BMC's certificate carries, where it is not the address."),
         new("answerSeconds", Required: false, Secret: false, "10",
             "Seconds after which a request, with its TLS handshake, is given up and repeated, 1 to 120.") { Type = FenceParameterType.Integer },
@@ -103,7 +103,7 @@ internal sealed record RedfishOptions(
         var password = secrets.Resolve(PasswordReference);
         return password.Any(char.IsControl)
             ? throw new FenceConfigurationException(
-                $"The password for {Bmc} behind 'password' has a control character (a line break?). Write it on one line.")
+                $"The password for {Bmc} in 'password' has a control character (a line break?). Write it on one line.")
             : password;
     }
 

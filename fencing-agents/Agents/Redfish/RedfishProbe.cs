@@ -26,7 +26,7 @@ internal static class RedfishProbe
         var where = $"{options.Bmc}, system {bmc.Shield.Clean(string.Join(", ", systems.Select(each => each.Id)))},";
         var detail = failure switch
         {
-            FenceFailure.WrongTarget => $"{where} is another machine than {request.Target}: it says {seen}. Check which BMC has this address.",
+            FenceFailure.WrongTarget => $"{where} is another machine than {request.Target}: it reports {seen}. Check which BMC has this address.",
             FenceFailure.Privilege =>
                 $"{where} can be read, but user '{options.User}' may not switch it: the role {bmc.Shield.Clean(role)} has no privilege ConfigureComponents. Give the account the role Operator.",
             _ => $"{where} reports power state {systems[0].Power} and can be powered off{(role.Length > 0 ? $" by the role {bmc.Shield.Clean(role)}" : "")}.",

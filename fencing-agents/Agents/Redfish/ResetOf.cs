@@ -13,7 +13,7 @@ internal static class ResetOf
     {
         var action = system.Reset ?? throw new RedfishException(
             FenceFailure.Configuration, Recovery.None,
-            $"{options.Bmc} offers no way to reset system {system.Id}: it cannot be switched there, or not by this account. Check the account's role, or use another device.");
+            $"{options.Bmc} offers no reset action for system {system.Id}: it cannot be switched there, or not by this account. Check the account's role, or use another device.");
         if (action.Allowed is not null || action.Info.Length == 0)
         {
             return action;

@@ -54,7 +54,7 @@ internal sealed class SystemFinder(RedfishOptions options, RedfishConnection bmc
             ? found
             : throw new RedfishException(
                 FenceFailure.WrongTarget, Recovery.None,
-                $"{options.Bmc} holds another machine: its system {found.Id} says {Said(found)}, expected is {options.Expected.Words}. Check which BMC has this address.");
+                $"{options.Bmc} holds another machine: its system {found.Id} reports {Said(found)}, but {options.Expected.Words} is expected. Check which BMC has this address.");
     }
 
     // Only the service knows that an id, a path and a host name mean the same system.
@@ -95,7 +95,7 @@ internal sealed class SystemFinder(RedfishOptions options, RedfishConnection bmc
         var systems = await ReadEachAsync(paths).ConfigureAwait(false);
         return systems.FirstOrDefault(each => each.Id == id)
             ?? throw new RedfishException(
-                FenceFailure.Configuration, Recovery.None, $"{options.Bmc} knows no system '{id}'. It knows: {Named(systems)}. Correct the parameter system, or the plug.");
+                FenceFailure.Configuration, Recovery.None, $"{options.Bmc} has no system '{id}'. It has: {Named(systems)}. Correct the parameter system, or the plug.");
     }
 
     private async Task<ComputerSystem> ByWhatItIsAsync(string target)
@@ -103,7 +103,7 @@ internal sealed class SystemFinder(RedfishOptions options, RedfishConnection bmc
         var paths = await _collection.PathsAsync().ToListAsync().ConfigureAwait(false);
         if (paths.Count == 0)
         {
-            throw new RedfishException(FenceFailure.Configuration, Recovery.None, $"{options.Bmc} knows no system. Check that it is the BMC of a machine.");
+            throw new RedfishException(FenceFailure.Configuration, Recovery.None, $"{options.Bmc} has no system. Check that it is the BMC of a machine.");
         }
 
         // The only system is the target's only if no other node is fenced at this address.
@@ -123,7 +123,7 @@ internal sealed class SystemFinder(RedfishOptions options, RedfishConnection bmc
             ? fitting[0]
             : throw new RedfishException(
                 fitting.Count == 0 && !options.Expected.IsEmpty ? FenceFailure.WrongTarget : FenceFailure.Configuration, Recovery.None,
-                $"{options.Bmc} knows {systems.Count} system{(systems.Count == 1 ? "" : "s")}, "
+                $"{options.Bmc} has {systems.Count} system{(systems.Count == 1 ? "" : "s")}, "
                     + $"{(fitting.Count == 0 ? "none" : "more than one")} of which is "
                     + $"{(options.Expected.IsEmpty ? $"called {target}" : options.Expected.Words)}: {Named(systems)}. {remedy}");
     }
@@ -153,7 +153,7 @@ internal sealed class SystemFinder(RedfishOptions options, RedfishConnection bmc
         return systems;
     }
 
-    private static string Said(ComputerSystem system) => system.Identity.Words is { Length: > 0 } words ? words : "nothing of what it is";
+    private static string Said(ComputerSystem system) => system.Identity.Words is { Length: > 0 } words ? words : "no identity";
 
     private static string Named(IReadOnlyList<ComputerSystem> systems) =>
         string.Join(", ", systems.Take(MostNamed).Select(each => each.Identity.HostName.Length > 0 ? $"{each.Id} ({each.Identity.HostName})" : each.Id))

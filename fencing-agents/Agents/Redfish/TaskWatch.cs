@@ -17,7 +17,7 @@ internal sealed class TaskWatch(RedfishConnection bmc, SecretShield shield, stri
     private bool _over;
 
     /// <summary>What the task last said of itself, for people.</summary>
-    public string State { get; private set; } = "has not told how it goes";
+    public string State { get; private set; } = "has not reported its state";
 
     /// <summary>Whether it failed.</summary>
     public bool Failed { get; private set; }
@@ -100,7 +100,7 @@ internal sealed class TaskWatch(RedfishConnection bmc, SecretShield shield, stri
             return;
         }
 
-        State = $"says {shield.Clean(state)}";
+        State = $"reports {shield.Clean(state)}";
         if (s_ended.Contains(state, StringComparer.OrdinalIgnoreCase))
         {
             var failed = s_failed.Contains(state, StringComparer.OrdinalIgnoreCase)

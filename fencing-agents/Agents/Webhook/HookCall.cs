@@ -98,13 +98,13 @@ internal sealed class HookCall(WebhookOptions options, byte[] secret, TrustedSer
     {
         var (failure, mayPass, advice) = answer.Status switch
         {
-            HttpStatusCode.Unauthorized => (FenceFailure.Authentication, false, "Check that it knows the secret behind 'secret', and both clocks."),
+            HttpStatusCode.Unauthorized => (FenceFailure.Authentication, false, "Check that it knows the secret in 'secret', and check both clocks."),
             HttpStatusCode.Forbidden => (FenceFailure.Privilege, false, "Allow it there."),
             HttpStatusCode.NotFound or HttpStatusCode.MethodNotAllowed => (FenceFailure.Configuration, false, "Check 'url' and 'statusUrl'."),
             HttpStatusCode.TooManyRequests or HttpStatusCode.RequestTimeout => (FenceFailure.Device, true, "Check its limits."),
             _ => (FenceFailure.Device, (int)answer.Status >= 500, "Check its log."),
         };
-        return new HttpFailure(failure, mayPass, $"{Name} answered '{action}' for {request.Target} with {(int)answer.Status} ({answer.Status}). {advice}");
+        return new HttpFailure(failure, mayPass, $"{Name} answered '{action}' for {request.Target} with {answer.StatusText}. {advice}");
     }
 
     // What a stranger says is shown on one line, without what steers terminals, and never with our own secret in it.

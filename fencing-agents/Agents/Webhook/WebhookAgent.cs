@@ -167,5 +167,5 @@ internal sealed class WebhookAgent(WebhookOptions options, ISecretSource secrets
 
     private static string Word(PowerState power) => power.ToString().ToLowerInvariant();
 
-    private static string Said(string detail, HookStatus answer) => string.IsNullOrEmpty(answer.Detail) ? detail : $"{detail} It said: {answer.Detail}";
+    private static string Said(string detail, HookStatus answer) => string.IsNullOrEmpty(answer.Detail) ? detail : $"{detail} It answered: {answer.Detail}";
 }

@@ -23,7 +23,7 @@ public sealed class WebhookAgentFactory : IFenceAgentFactory
         var isFabric = device?.Parameters.GetValueOrDefault("effect") == "fabric";
         return Task.FromResult(new FenceAgentDescription(
             AgentType,
-            "Has a web service stop the target, by signed requests.",
+            "Asks a web service to stop the target, with signed requests.",
             isFabric ? FenceAgentKind.Fabric : FenceAgentKind.Power,
             [FenceAction.Off, FenceAction.On, FenceAction.Status, FenceAction.Monitor],
             Parameters)

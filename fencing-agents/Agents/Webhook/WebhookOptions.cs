@@ -14,15 +14,15 @@ internal sealed record WebhookOptions(
 
     public static readonly IReadOnlyList<FenceParameter> Parameters =
     [
-        new("url", Required: true, Secret: false, null, "Where orders go: https, or http on this machine's own loopback address."),
-        new("statusUrl", Required: false, Secret: false, "url", "Where the target's power is asked for."),
+        new("url", Required: true, Secret: false, null, "URL for on and off requests: https, or http on a loopback address."),
+        new("statusUrl", Required: false, Secret: false, "url", "URL for power status requests."),
         new("secret", Required: true, Secret: true, null, "Reference to the secret that signs requests, at least 16 bytes."),
-        new("fingerprint", Required: false, Secret: false, null, "SHA-256 fingerprint of the server's certificate. Without it, and without caFile, the system's authorities count."),
-        new("caFile", Required: false, Secret: false, null, "File with the certificates, in PEM, of the authority that issued the server's."),
+        new("fingerprint", Required: false, Secret: false, null, "SHA-256 fingerprint of the server's certificate. Without it, and without caFile, the system's CAs are trusted."),
+        new("caFile", Required: false, Secret: false, null, "PEM file with the CA certificates for the server."),
         new("effect", Required: false, Secret: false, "power",
             "What 'off' means there: power, the target's power is off; fabric, it is cut off from shared storage or the network.")
         { Type = FenceParameterType.Choice, Choices = Effects },
-        new("pollMs", Required: false, Secret: false, "500", "Milliseconds between two questions for the power after an order.")
+        new("pollMs", Required: false, Secret: false, "500", "Interval in milliseconds at which the power state is polled after an order.")
         { Type = FenceParameterType.Integer },
     ];
 
@@ -49,7 +49,7 @@ internal sealed record WebhookOptions(
     {
         var secret = Encoding.UTF8.GetBytes(secrets.Resolve(SecretReference));
         return secret.Length >= ShortestSecret ? secret : throw new FenceConfigurationException(
-            $"Fence device '{Device}': the secret behind 'secret' is shorter than {ShortestSecret} bytes. Choose a longer one.");
+            $"Fence device '{Device}': the secret in 'secret' is shorter than {ShortestSecret} bytes. Choose a longer one.");
     }
 
     // Answers are believed because of the connection they come by: across a network only TLS will do.
@@ -57,11 +57,11 @@ internal sealed record WebhookOptions(
     {
         if (!Uri.TryCreate(text, UriKind.Absolute, out var address) || address.UserInfo.Length > 0 || address.Fragment.Length > 0)
         {
-            throw read.Wrong(name, "is no address of a web service. Write https://HOST:PORT/PATH, without user, password or fragment.");
+            throw read.Wrong(name, "is not a valid URL for a web service. Write https://HOST:PORT/PATH, without user, password or fragment.");
         }
 
         var local = IPAddress.TryParse(address.Host.Trim('[', ']'), out var host) && IPAddress.IsLoopback(host);
         return address.Scheme == Uri.UriSchemeHttps || (address.Scheme == Uri.UriSchemeHttp && local) ? address : throw read.Wrong(
-            name, $"is '{text}', where anybody in between could say that a target is off. Write https, or http with a loopback address such as 127.0.0.1.");
+            name, $"is '{text}', so an attacker on the network could report a target as off. Write https, or http with a loopback address such as 127.0.0.1.");
     }
 }

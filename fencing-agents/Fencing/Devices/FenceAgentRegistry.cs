@@ -14,7 +14,7 @@ public sealed class FenceAgentRegistry
             if (!_factories.TryAdd(factory.AgentType, factory))
             {
                 throw new FenceConfigurationException(
-                    $"Two fencing plug-ins call themselves '{factory.AgentType}'. Remove one of them.");
+                    $"Two fencing plug-ins have the name '{factory.AgentType}'. Remove one of them.");
             }
         }
     }
@@ -57,7 +57,7 @@ public sealed class FenceAgentRegistry
         var (_, member) = Split(agent);
         if (member.Length > 0 && MemberParameter(factory) is null)
         {
-            throw new FenceConfigurationException($"Agent '{agent}' is not known: '{factory.AgentType}' is one agent and no family of programs. Write '{factory.AgentType}'.");
+            throw new FenceConfigurationException($"Agent '{agent}' is not known: '{factory.AgentType}' is a single agent and takes no program name. Write '{factory.AgentType}'.");
         }
 
         return await factory.DescribeAsync(member.Length == 0 ? null : device, cancellation).ConfigureAwait(false);

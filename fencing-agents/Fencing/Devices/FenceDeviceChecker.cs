@@ -47,7 +47,7 @@ internal sealed class FenceDeviceChecker(FenceAgentRegistry registry)
         Timeout(device, errors, "probeEvery", device.ProbeEvery);
         if (device.DelayBase < TimeSpan.Zero || device.DelayMax < TimeSpan.Zero || device.DelayBase > s_longestTimeout || device.DelayMax > s_longestTimeout)
         {
-            errors.Add($"Fence device '{device.Name}': its delay is out of bounds. Write from nothing to an hour.");
+            errors.Add($"Fence device '{device.Name}': its delay is out of range. Write a time from 0 to 1 hour.");
         }
 
         CheckTargets(device, needsTargets, errors);
@@ -78,7 +78,7 @@ internal sealed class FenceDeviceChecker(FenceAgentRegistry registry)
         {
             if (plugs.Count == 0 || plugs.Any(string.IsNullOrWhiteSpace))
             {
-                errors.Add($"Fence device '{device.Name}': the plugs of target '{target}' are missing or blank. Write what it is called at the device.");
+                errors.Add($"Fence device '{device.Name}': the plugs of target '{target}' are missing or blank. Write its plug on the device.");
             }
         }
 
@@ -104,7 +104,7 @@ internal sealed class FenceDeviceChecker(FenceAgentRegistry registry)
     {
         if (value is { } given && (given <= TimeSpan.Zero || given > s_longestTimeout))
         {
-            errors.Add($"Fence device '{device.Name}': {what} is {given.TotalSeconds:0.###} s. Write more than nothing, and at most an hour.");
+            errors.Add($"Fence device '{device.Name}': {what} is {given.TotalSeconds:0.###} s. Write a time above 0 and of at most 1 hour.");
         }
     }
 }

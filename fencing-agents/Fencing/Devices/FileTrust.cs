@@ -35,7 +35,7 @@ public static partial class FileTrust
         Span<byte> stat = stackalloc byte[StatxBytes];
         if (Statx(CurrentFolder, path, 0, BasicStats, ref MemoryMarshal.GetReference(stat)) != 0)
         {
-            return $"{path} can't be looked at: {Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError())}";
+            return $"{path} can't be checked: {Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError())}";
         }
 
         uint owner = BinaryPrimitives.ReadUInt32LittleEndian(stat[OwnerOffset..]);
@@ -43,11 +43,11 @@ public static partial class FileTrust
         uint self = EffectiveUser();
         if (owner != 0 && owner != self)
         {
-            return $"{path} belongs to user {owner}, who could have anything run with the daemon's rights: give it to root or to user {self}";
+            return $"{path} belongs to user {owner}, who could run any code with the daemon's rights: chown it to root or to user {self}";
         }
 
         return (mode & WorldWritable) != 0 && !(isAbove && (mode & Sticky) != 0)
-            ? $"{path} can be written by everybody, who could have anything run with the daemon's rights: chmod o-w {path}"
+            ? $"{path} is world-writable, so any user could run code with the daemon's rights: chmod o-w {path}"
             : null;
     }
 

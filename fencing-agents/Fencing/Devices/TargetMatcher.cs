@@ -50,7 +50,7 @@ internal sealed class TargetMatcher
         catch (Exception error) when (error is ArgumentException or NotSupportedException)
         {
             throw new FenceConfigurationException(
-                $"Fence device '{device.Name}': the pattern of its targets, '{device.TargetPattern}', is no regular expression that can be matched in linear time: "
+                $"Fence device '{device.Name}': the pattern of its targets, '{device.TargetPattern}', is not a regular expression that can be matched in linear time: "
                 + $"{error.Message} Write one without back references and look-around, e.g. node-[0-9]+.");
         }
     }

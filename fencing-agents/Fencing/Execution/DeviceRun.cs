@@ -42,7 +42,7 @@ internal static class DeviceRun
                 device,
                 request,
                 FenceFailure.TimedOut,
-                $"The agent '{device.Device.Agent}' ran past its deadline and did not obey its cancellation; the outcome is unknown.");
+                $"The agent '{device.Device.Agent}' ran past its deadline and ignored the cancellation; the outcome is unknown.");
         }
     }
 
@@ -100,7 +100,7 @@ internal static class DeviceRun
                 device,
                 request,
                 FenceFailure.PlugInFault,
-                $"The agent '{device.Device.Agent}' failed with {error.GetType().Name}, which it should not. Report it to its author.");
+                $"The agent '{device.Device.Agent}' failed with an unexpected {error.GetType().Name}. Report it to its author.");
         }
     }
 }

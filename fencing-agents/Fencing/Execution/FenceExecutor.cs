@@ -56,7 +56,7 @@ public sealed class FenceExecutor(FenceDeviceSet devices)
         var (chosen, missing) = Choose(attempt);
         if (missing is not null || chosen.Count == 0)
         {
-            missing ??= $"No fence device can do '{attempt.Action}' on {attempt.Target} at level {attempt.Level}. "
+            missing ??= $"No fence device can do '{attempt.Action.ToString().ToLowerInvariant()}' on {attempt.Target} at level {attempt.Level}. "
                 + $"Configure a device with {attempt.Target} among its targets.";
             return new(FenceResult.Failed(FenceFailure.Configuration, missing), byDevice);
         }
@@ -149,7 +149,7 @@ public sealed class FenceExecutor(FenceDeviceSet devices)
         if (!device.TryUse())
         {
             device.Gate.Leave();
-            return FenceResult.Failed(FenceFailure.Configuration, "The device's configuration was changed at this moment. Try again.");
+            return FenceResult.Failed(FenceFailure.Configuration, "The device's configuration has just changed. Try again.");
         }
 
         var request = new FenceRequest(attempt.Target, attempt.Action, remaining)

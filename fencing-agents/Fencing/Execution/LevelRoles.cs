@@ -42,8 +42,8 @@ internal sealed record LevelRoles(List<ConfiguredDevice> Vetoes, List<Configured
 
     private static FenceResult LeftCut(string target) => FenceResult.Done(
         PowerState.Unknown,
-        $"{target} was cut off and not seen off, so nothing is switched on: it may still run. "
-        + $"It is let in when it joins anew, or by 'clusterctl unfence {target}'.");
+        $"{target} was cut off but not observed off, so nothing is switched on: it may still be running. "
+        + $"It is unfenced when it rejoins, or by 'clusterctl unfence {target}'.");
 
     private static FenceResult OnlyVetoes(FenceAttempt attempt) => FenceResult.Failed(
         FenceFailure.Configuration,

@@ -24,7 +24,7 @@ internal static class IdentityJudge
                 : "Exchange the addresses.";
             return Wrong(
                 probe,
-                $"The device says that it belongs to {other} ({probe.SeenIdentity}) and not to {target}: "
+                $"The device reports that it belongs to {other} ({probe.SeenIdentity}) and not to {target}: "
                     + $"fencing {target} would stop {other}. {remedy}");
         }
 

@@ -24,7 +24,7 @@ internal static class ProbeRun
         if (device.ProbeAtWork)
         {
             device.Gate.EndProbe();
-            return failed(FenceFailure.TimedOut, $"The agent '{device.Device.Agent}' is still at work on an earlier question, past its deadline.");
+            return failed(FenceFailure.TimedOut, $"The agent '{device.Device.Agent}' is still running an earlier request, past its deadline.");
         }
 
         if (!device.TryUse())
@@ -73,7 +73,7 @@ internal static class ProbeRun
         catch (Exception error)
         {
             return failed(
-                FenceFailure.Device, $"The agent '{device.Device.Agent}' failed with {error.GetType().Name}, which it should not. Report it to its author.");
+                FenceFailure.Device, $"The agent '{device.Device.Agent}' failed with an unexpected {error.GetType().Name}. Report it to its author.");
         }
         finally
         {

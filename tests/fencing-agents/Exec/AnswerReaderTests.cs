@@ -50,14 +50,14 @@ public sealed class AnswerReaderTests
     public void An_agents_own_error_is_shown_without_its_interpreters_warnings()
     {
         var answer = new AgentAnswer(1, "", "x.py:5: DeprecationWarning: old\n2024 ERROR: no such plug\n");
-        Assert.Equal("ended with exit code 1: 2024 ERROR: no such plug", AnswerReader.Words(answer, new SecretCleaner([])));
+        Assert.Equal("exited with code 1: 2024 ERROR: no such plug", AnswerReader.Words(answer, new SecretCleaner([])));
     }
 
     [Fact]
     public void Of_a_page_of_calls_the_error_itself_is_shown()
     {
         var answer = new AgentAnswer(1, "", "Traceback (most recent call last):\n  File \"x\", line 1\nModuleNotFoundError: No module named 'boto3'\n");
-        Assert.Equal("ended with exit code 1: ModuleNotFoundError: No module named 'boto3'", AnswerReader.Words(answer, new SecretCleaner([])));
+        Assert.Equal("exited with code 1: ModuleNotFoundError: No module named 'boto3'", AnswerReader.Words(answer, new SecretCleaner([])));
     }
 
     [Fact]

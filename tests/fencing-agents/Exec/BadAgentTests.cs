@@ -37,7 +37,7 @@ public sealed class BadAgentTests
     public async Task Metadata_that_is_no_description_is_refused_with_what_it_is(string printed, string told)
     {
         var error = await DescribeFailsAsync($"cat <<'EOF'\n{printed}\nEOF");
-        Assert.Contains("does not describe itself", error, StringComparison.Ordinal);
+        Assert.Contains("did not return valid fence agent metadata", error, StringComparison.Ordinal);
         Assert.Contains(told, error, StringComparison.Ordinal);
     }
 
@@ -56,7 +56,7 @@ public sealed class BadAgentTests
             <resource-agent name="x"><longdesc>&d;</longdesc><actions><action name="off"/></actions></resource-agent>
             EOF
             """);
-        Assert.Contains("does not describe itself", error, StringComparison.Ordinal);
+        Assert.Contains("did not return valid fence agent metadata", error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -68,7 +68,7 @@ public sealed class BadAgentTests
             <resource-agent name="x"><longdesc>&f;</longdesc><actions><action name="off"/></actions></resource-agent>
             EOF
             """);
-        Assert.Contains("does not describe itself", error, StringComparison.Ordinal);
+        Assert.Contains("did not return valid fence agent metadata", error, StringComparison.Ordinal);
     }
 
     [Fact]

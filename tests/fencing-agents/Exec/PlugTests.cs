@@ -53,7 +53,7 @@ public sealed class PlugTests
     {
         var device = new FenceDevice("pdu", agent, [], new Dictionary<string, string> { [name] = value }) { TargetsListedByDevice = true };
         var error = Assert.Throws<FenceConfigurationException>(() => agent == "exec" ? ExecOptions.From(device) : (object)Cluster.Fencing.Exec.External.StonithOptions.From(device));
-        Assert.Contains("passed over", error.Message, StringComparison.Ordinal);
+        Assert.Contains("would be ignored", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

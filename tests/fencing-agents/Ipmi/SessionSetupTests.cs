@@ -128,7 +128,7 @@ public sealed class SessionSetupTests
         await using var bmc = new SimulatedBmc(_options);
         Array.ForEach(faults, fault => typeof(BmcFaults).GetProperty(fault)!.SetValue(bmc.Faults, true));
         await using var stranger = new IpmiDevice(bmc.Port, password: "wrong", more: s_noRepeats);
-        HasFailed(await stranger.RunAsync(FenceAction.Off), bmc, FenceFailure.Authentication, "another password");
+        HasFailed(await stranger.RunAsync(FenceAction.Off), bmc, FenceFailure.Authentication, "the password is wrong");
         await using var device = new IpmiDevice(bmc.Port, more: s_noRepeats);
         await IsFencedAsync(bmc, device);
     }

@@ -17,11 +17,11 @@ public sealed class PlugInEndTests
         await using IFenceAgent crashing = bench.Unruly("crash", secret: "file:key");
         FenceResult crashed = await PlugInBench.OffAsync(crashing);
         Assert.Equal((false, FenceFailure.TimedOut), (crashed.Succeeded, crashed.Failure));
-        Assert.Contains("ended with code 134); the outcome is unknown", crashed.Detail, StringComparison.Ordinal);
+        Assert.Contains("exited with code 134); the outcome is unknown", crashed.Detail, StringComparison.Ordinal);
 
         FenceResult after = await PlugInBench.OffAsync(good);
         Assert.True(after.Succeeded, after.Detail);
-        Assert.Contains("At work were: unruly", bench.Told, StringComparison.Ordinal);
+        Assert.Contains("with unknown outcome: unruly", bench.Told, StringComparison.Ordinal);
         Assert.Contains("unruly, and gives ***", bench.Told, StringComparison.Ordinal);
         Assert.Contains("*** away", bench.Told, StringComparison.Ordinal);
         Assert.DoesNotContain("pl4nted", bench.Told, StringComparison.Ordinal);
@@ -40,7 +40,7 @@ public sealed class PlugInEndTests
 
         FenceResult hasty = await PlugInBench.OffAsync(crashing, TimeSpan.FromMilliseconds(50));
         Assert.Equal(FenceFailure.Device, hasty.Failure);
-        Assert.Contains("has ended 4 times in a row; it is started again in ", hasty.Detail, StringComparison.Ordinal);
+        Assert.Contains("has exited 4 times in a row; it restarts in ", hasty.Detail, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -54,7 +54,7 @@ public sealed class PlugInEndTests
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
         FenceResult late = await PlugInBench.OffAsync(agent, TimeSpan.FromMilliseconds(10));
         Assert.Equal((FenceFailure.TimedOut, "The agent was cancelled past its deadline; the outcome is unknown."), (late.Failure, late.Detail));
-        Assert.DoesNotContain("ended", bench.Told, StringComparison.Ordinal);
+        Assert.DoesNotContain("exited", bench.Told, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -66,11 +66,11 @@ public sealed class PlugInEndTests
         Task<FenceResult> beside = PlugInBench.OffAsync(other);
         FenceResult ended = await PlugInBench.OffAsync(hanging, TimeSpan.FromMilliseconds(10));
         Assert.Equal(FenceFailure.TimedOut, ended.Failure);
-        Assert.StartsWith("The agent 'unruly' ran past its deadline and did not obey its cancellation, so its process was ended; the outcome is unknown.", ended.Detail, StringComparison.Ordinal);
+        Assert.StartsWith("The agent 'unruly' ran past its deadline and ignored the cancellation, so its process was killed; the outcome is unknown.", ended.Detail, StringComparison.Ordinal);
         FenceResult others = await Eventually.Ends(beside, "the other action has an end");
         Assert.Equal(FenceFailure.TimedOut, others.Failure);
-        Assert.Contains("it was ended because 'unruly' did not end); the outcome is unknown", others.Detail, StringComparison.Ordinal);
-        Assert.Contains("did not end 1 s after it had to", bench.Told, StringComparison.Ordinal);
+        Assert.Contains("it was killed because 'unruly' did not return); the outcome is unknown", others.Detail, StringComparison.Ordinal);
+        Assert.Contains("is still running 1 s after its deadline", bench.Told, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -86,10 +86,10 @@ public sealed class PlugInEndTests
         try
         {
             await cancellation.CancelAsync();
-            await Eventually.Holds(() => bench.Told.Contains("did not end 1 s after it had to", StringComparison.Ordinal), "the process is killed");
+            await Eventually.Holds(() => bench.Told.Contains("is still running 1 s after its deadline", StringComparison.Ordinal), "the process is killed");
             FenceResult after = await PlugInBench.OffAsync(other);
             Assert.True(after.Succeeded, after.Detail);
-            Assert.Contains("has not ended within 3 s", bench.Told, StringComparison.Ordinal);
+            Assert.Contains("has not exited within 3 s", bench.Told, StringComparison.Ordinal);
             Assert.False(stuck.IsCompleted);
         }
         finally
@@ -121,10 +121,10 @@ public sealed class PlugInEndTests
     {
         await using PlugInBench bench = await PlugInBench.StartAsync(options => options with { MakeLimit = TimeSpan.FromSeconds(2) });
         string message = Assert.Throws<FenceConfigurationException>(() => bench.Unruly("hang-when-made")).Message;
-        Assert.Equal("The plug-in 'unruly' did not make an agent within 2 s. Report it to its author.", message);
+        Assert.Equal("The plug-in 'unruly' did not create an agent within 2 s. Report it to its author.", message);
         long started = Stopwatch.GetTimestamp();
         message = Assert.Throws<FenceConfigurationException>(() => bench.Unruly("good")).Message;
-        Assert.Contains("is still at work on making an agent", message, StringComparison.Ordinal);
+        Assert.Contains("is still creating an agent", message, StringComparison.Ordinal);
         Assert.True(Stopwatch.GetElapsedTime(started) < TimeSpan.FromSeconds(2));
 
         // Its process is ended, and the next one makes agents.

@@ -18,7 +18,7 @@ public sealed class PlugInFolderTests : IDisposable
 
     [Fact]
     public void A_folder_that_is_not_there_is_told() =>
-        Assert.Contains("not there", Refusal(Path.Combine(_folder.Path, "none")), StringComparison.Ordinal);
+        Assert.Contains("does not exist", Refusal(Path.Combine(_folder.Path, "none")), StringComparison.Ordinal);
 
     [Fact]
     public void An_empty_folder_has_no_plug_ins() => Assert.Empty(PlugInFolder.Load(_folder.Path));
@@ -35,7 +35,7 @@ public sealed class PlugInFolderTests : IDisposable
     {
         Directory.CreateDirectory(Path.Combine(_folder.Path, "acme"));
         File.WriteAllText(Path.Combine(_folder.Path, "acme", "acme.dll"), "not an assembly");
-        Assert.Contains("no .NET assembly", Refusal(), StringComparison.Ordinal);
+        Assert.Contains("not a .NET assembly", Refusal(), StringComparison.Ordinal);
     }
 
     [Fact]

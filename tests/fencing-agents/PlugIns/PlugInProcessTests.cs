@@ -87,7 +87,7 @@ public sealed class PlugInProcessTests
         bench.Folder.Secret("key", "pl4nted");
         await using IFenceAgent agent = bench.Unruly(does, secret: "file:key");
         FenceResult result = await PlugInBench.OffAsync(agent);
-        Assert.Equal((FenceFailure.PlugInFault, $"The agent 'unruly' failed with {error}, which it should not. Report it to its author."), (result.Failure, result.Detail));
+        Assert.Equal((FenceFailure.PlugInFault, $"The agent 'unruly' failed with an unexpected {error}. Report it to its author."), (result.Failure, result.Detail));
     }
 
     [Fact]
@@ -98,7 +98,7 @@ public sealed class PlugInProcessTests
         FenceResult result = await PlugInBench.OffAsync(agent);
         Assert.True(result.Succeeded, result.Detail);
         await Eventually.Holds(() => bench.Told.Contains("line 40 xxx", StringComparison.Ordinal), "the log has what was printed", () => bench.Told);
-        Assert.Contains("says: this is no message", bench.Told, StringComparison.Ordinal);
+        Assert.Contains("output: this is no message", bench.Told, StringComparison.Ordinal);
         Assert.Contains("a child prints too", bench.Told, StringComparison.Ordinal);
         Assert.Contains("0 letters were read", bench.Told, StringComparison.Ordinal);
         await bench.Process.DisposeAsync();
@@ -122,11 +122,11 @@ public sealed class PlugInProcessTests
     public async Task A_program_that_is_not_there_or_ends_at_once_is_told()
     {
         string none = (await Assert.ThrowsAsync<FenceConfigurationException>(() => PlugInBench.StartAsync(options => options with { Program = "/none/clusterd-plugins" }))).Message;
-        Assert.StartsWith("The program /none/clusterd-plugins, which loads fencing plug-ins, is not there.", none, StringComparison.Ordinal);
+        Assert.StartsWith("The program /none/clusterd-plugins, which loads fencing plug-ins, was not found", none, StringComparison.Ordinal);
         using var folder = new TemporaryFolder();
         string script = folder.Script("clusterd-plugins", "#!/bin/sh\necho 'You must install .NET' >&2\nexit 131\n");
         string ended = (await Assert.ThrowsAsync<FenceConfigurationException>(() => PlugInBench.StartAsync(options => options with { Program = script }))).Message;
-        Assert.Contains("ended with code 131; it said: You must install .NET", ended, StringComparison.Ordinal);
+        Assert.Contains("exited with code 131; its last output: You must install .NET", ended, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -136,6 +136,6 @@ public sealed class PlugInProcessTests
         PlugInFiles.Install(folder.Path, "acme");
         PlugInFiles.Install(folder.Path, "again", Path.Combine(folder.Path, "acme", "acme.dll"));
         string message = (await Assert.ThrowsAsync<FenceConfigurationException>(() => PlugInProcess.StartAsync(new PlugInOptions(folder.Path)))).Message;
-        Assert.Contains("call themselves 'acme-socket'", message, StringComparison.Ordinal);
+        Assert.Contains("have the name 'acme-socket'", message, StringComparison.Ordinal);
     }
 }

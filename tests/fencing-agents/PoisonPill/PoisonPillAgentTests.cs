@@ -134,13 +134,13 @@ public sealed class PoisonPillAgentTests
         FenceResult result = await world.RunAsync(world.Off());
 
         Assert.Equal((false, FenceFailure.Configuration), (result.Succeeded, result.Failure));
-        Assert.Contains("no watchdog guards it", result.Detail, StringComparison.Ordinal);
+        Assert.Contains("reports no watchdog", result.Detail, StringComparison.Ordinal);
     }
 
     [Theory]
     [InlineData(16, 10, "set fencing.attemptDeadline to at least 22 s")]
-    [InlineData(20, 0, "no watchdog guards it")]
-    [InlineData(20, 10, "looks for pills on 1 of 1")]
+    [InlineData(20, 0, "reports no watchdog")]
+    [InlineData(20, 10, "watches for pills on 1 of 1")]
     public async Task A_probe_finds_what_would_keep_an_attempt_from_waiting_the_pill_out(int deadline, int guard, string words)
     {
         var world = new PillWorld(1);

@@ -192,7 +192,7 @@ public sealed class BadAnswerTests : RedfishTest
         await StartAsync();
         Faults.BadPath = "*";
         Faults.BadAnswer = BadAnswer.Html;
-        HasFailed(await Device().RunAsync(FenceAction.Off, TimeSpan.FromSeconds(1)), FenceFailure.Device, "no Redfish service root");
+        HasFailed(await Device().RunAsync(FenceAction.Off, TimeSpan.FromSeconds(1)), FenceFailure.Device, "other than a Redfish service root");
         Assert.DoesNotContain(Service.Requests, each => each.StartsWith("POST", StringComparison.Ordinal));
     }
 

@@ -112,7 +112,7 @@ public sealed class LoginTests : RedfishTest
         await StartAsync(options => options with { MostSessions = 0 });
         var result = await Device().RunAsync(FenceAction.Off);
         IsObservedOff(result);
-        Assert.Contains("no session was to be had", result.Detail, StringComparison.Ordinal);
+        Assert.Contains("no session was available", result.Detail, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -218,7 +218,7 @@ public sealed class SwitchingTests : RedfishTest
     {
         await StartAsync();
         Faults.HasNoReset = true;
-        HasFailed(await Device().RunAsync(FenceAction.Off), FenceFailure.Configuration, "no way to reset");
+        HasFailed(await Device().RunAsync(FenceAction.Off), FenceFailure.Configuration, "no reset action");
     }
 
     [Fact]
@@ -233,7 +233,7 @@ public sealed class SwitchingTests : RedfishTest
     public async Task A_manager_is_never_reset_in_place_of_its_machine()
     {
         await StartAsync();
-        HasFailed(await Device(("system", "/redfish/v1/Managers/BMC")).RunAsync(FenceAction.Off, TimeSpan.FromSeconds(2)), FenceFailure.Configuration, "no way to reset");
+        HasFailed(await Device(("system", "/redfish/v1/Managers/BMC")).RunAsync(FenceAction.Off, TimeSpan.FromSeconds(2)), FenceFailure.Configuration, "no reset action");
         Assert.DoesNotContain(Service.Requests, each => each.Contains("Manager.Reset", StringComparison.Ordinal));
     }
 

@@ -61,7 +61,7 @@ public sealed class TaskTests : RedfishTest
         await StartAsync();
         Faults.MakesTasks = true;
         Faults.TasksNeverEnd = true;
-        HasFailed(await Device().RunAsync(FenceAction.Off, TimeSpan.FromSeconds(2)), FenceFailure.StillOn, "task says Running");
+        HasFailed(await Device().RunAsync(FenceAction.Off, TimeSpan.FromSeconds(2)), FenceFailure.StillOn, "task reports Running");
     }
 
     [Fact]

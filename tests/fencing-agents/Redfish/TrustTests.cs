@@ -52,7 +52,7 @@ public sealed class TrustTests : RedfishTest
 
     [Theory]
     [InlineData(Address, 3, true, "expired")]
-    [InlineData("10.0.0.1", 0, true, "not made out to 127.0.0.1")]
+    [InlineData("10.0.0.1", 0, true, "not issued for 127.0.0.1")]
     [InlineData(Address, 0, false, "not trusted")]
     public async Task A_certificate_of_the_wrong_date_name_or_ca_is_refused_with_the_reason(string name, int endedDays, bool rightAuthority, string reason)
     {

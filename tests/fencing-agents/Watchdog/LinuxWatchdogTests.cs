@@ -38,7 +38,7 @@ public sealed class LinuxWatchdogTests : IDisposable
 
         var error = Assert.Throws<WatchdogException>(() => Open(5));
 
-        Assert.Contains("stops when the program that opened it ends", error.Message, StringComparison.Ordinal);
+        Assert.Contains("stops when the program that opened it exits", error.Message, StringComparison.Ordinal);
         Assert.True(_driver.IsClosed);
     }
 

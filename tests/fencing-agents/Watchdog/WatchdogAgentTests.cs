@@ -59,7 +59,7 @@ public sealed class WatchdogAgentTests
         FenceResult result = await Agent().ExecuteAsync(Off(known ? s_known with { Guard = TimeSpan.Zero } : null), CancellationToken.None);
 
         Assert.Equal((false, FenceEvidence.None, FenceFailure.Configuration), (result.Succeeded, result.Evidence, result.Failure));
-        Assert.Contains("n2 did not say", result.Detail, StringComparison.Ordinal);
+        Assert.Contains("n2 did not report", result.Detail, StringComparison.Ordinal);
         Assert.Contains("Configure 'watchdog' on n2", result.Detail, StringComparison.Ordinal);
     }
 

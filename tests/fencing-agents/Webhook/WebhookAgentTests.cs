@@ -261,7 +261,7 @@ public sealed class WebhookAgentTests
     [Theory]
     [InlineData("pin", "fingerprint")]
     [InlineData("authority", "is not trusted")]
-    [InlineData("name", "not made out to")]
+    [InlineData("name", "not issued for")]
     [InlineData("system", "is not trusted")]
     [InlineData("no file", "cannot be read")]
     public async Task Another_server_is_not_believed_and_is_sent_nothing(string way, string told)
@@ -298,7 +298,7 @@ public sealed class WebhookAgentTests
         hook.WriteSecret(HookService.Secret);
         hook.Distort = answer => answer["detail"] = $"got {HookService.Secret} \u001b[31m\nthere";
         var status = await hook.RunAsync(FenceAction.Status);
-        Assert.EndsWith("It said: got *** [31m there", status.Detail, StringComparison.Ordinal);
+        Assert.EndsWith("It answered: got *** [31m there", status.Detail, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -72,7 +72,7 @@ internal static class AgentCatalog
         { Refusal: not null } => traits,
         _ when settings.IsYes("network_fencing") => traits with { Kind = FenceAgentKind.Fabric, ReadsPower = false },
         _ when settings.IsYes("baremetalsolution") =>
-            Refused("with 'baremetalsolution' makes its status up, and never reports off. Remove it, or use the machine's BMC"),
+            Refused("with 'baremetalsolution' reads no status, and never reports off. Remove it, or use the machine's BMC"),
         _ when settings.Is("vmware_type", "server1") =>
             Refused("with 'vmware_type' server1 reports every VM that it does not find as off. Use fence_vmware_rest"),
         _ when settings.Is("drac_version", "DRAC 5") => traits with { Selectors = ["drac_version"] },

@@ -87,7 +87,7 @@ internal sealed class StonithAgent(StonithOptions options, ISecretSource secrets
             return FenceResult.Failed(
                 FenceFailure.Configuration,
                 $"Fence device '{options.Device}' would use the host of {other} for {request.Target}, "
-                + $"so nothing was asked of it. Name the host of {request.Target} in 'hostMap'.");
+                + $"so it was not called. Name the host of {request.Target} in 'hostMap'.");
         }
 
         var (listed, failed) = await run.HostsAsync().ConfigureAwait(false);
@@ -109,18 +109,18 @@ internal sealed class StonithAgent(StonithOptions options, ISecretSource secrets
 
         var answer = await run.CallAsync("status", null, run.Remaining).ConfigureAwait(false);
         return answer.ExitCode == 0
-            ? FenceResult.Done(PowerState.Unknown, $"{run.Plugin} says that its device is well.")
+            ? FenceResult.Done(PowerState.Unknown, $"{run.Plugin} reports that its device is healthy.")
             : run.Failed("status", answer);
     }
 
     // The health of the device tells nothing of the target.
     private async Task<FenceResult> StatusAsync(StonithRun run, FenceRequest request, CancellationToken cancellation) => verifier is null
         ? FenceResult.Done(
-            PowerState.Unknown, $"{run.Plugin} cannot tell the power of {request.Target}, and no verify.agent is set: a person will have to look after an 'off'.")
+            PowerState.Unknown, $"{run.Plugin} cannot read the power state of {request.Target}, and no verify.agent is set: an operator must confirm each 'off'.")
         : await LookAsync(run, request, cancellation).ConfigureAwait(false);
 
     private Task<FenceResult> LookAsync(StonithRun run, FenceRequest request, CancellationToken cancellation) => run.Remaining <= TimeSpan.Zero
-        ? Task.FromResult(FenceResult.Failed(FenceFailure.TimedOut, "No time was left to look at the target's power."))
+        ? Task.FromResult(FenceResult.Failed(FenceFailure.TimedOut, "No time was left to read the target's power state."))
         : verifier!.ExecuteAsync(new FenceRequest(request.Target, FenceAction.Status, run.Remaining), cancellation);
 
     private async Task<FenceResult> SwitchAsync(StonithRun run, FenceRequest request, PowerState wanted, CancellationToken cancellation)
@@ -161,11 +161,11 @@ internal sealed class StonithAgent(StonithOptions options, ISecretSource secrets
         }
 
         return wanted == PowerState.On
-            ? FenceResult.Done(PowerState.Unknown, $"{run.Plugin} was ordered to switch {request.Target} on; it cannot tell whether it is.")
+            ? FenceResult.Done(PowerState.Unknown, $"{run.Plugin} was ordered to switch {request.Target} on; it cannot verify the result.")
             : FenceResult.Failed(
                 FenceFailure.NeedsHuman,
-                $"{run.Plugin} was ordered to switch {request.Target} off and reported no error, but it cannot tell whether the target is off. "
-                + "Go and see that it is, and confirm it; or set verify.agent.");
+                $"{run.Plugin} was ordered to switch {request.Target} off and reported no error, but it cannot verify that the target is off. "
+                + "Check that it is and confirm it, or set verify.agent.");
     }
 
     private async Task<FenceResult> VerifyAsync(

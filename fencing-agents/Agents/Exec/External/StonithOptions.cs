@@ -28,9 +28,9 @@ internal sealed record StonithOptions(
     public static readonly IReadOnlyList<FenceParameter> Parameters =
     [
         new("plugin", Required: true, Secret: false, null, "Name of an external plug-in of cluster-glue, as external/ipmi, or its absolute path."),
-        new("hostMap", Required: false, Secret: false, null, "What each target is called by the plug-in, where that differs: n1:web1;n2:web2."),
+        new("hostMap", Required: false, Secret: false, null, "Each target's host name for the plug-in, where it differs from the node name: n1:web1;n2:web2."),
         new("evidence", Required: false, Secret: false, "verify where verify.agent is set, else human",
-            "Who observes that the target is off, which these plug-ins cannot: verify, the agent that the parameters verify.* configure; or human.")
+            "How off is verified, since these plug-ins cannot do it: verify (by the agent that the verify.* parameters configure) or human.")
         { Type = FenceParameterType.Choice, Choices = EvidenceWords },
         new("verify.agent", Required: false, Secret: false, null,
             "Name of a fence_* agent whose status observes that the target is off. Its own parameters follow as verify.ip, verify.username and so on."),
@@ -91,7 +91,7 @@ internal sealed record StonithOptions(
 
         if (path is null || !Path.IsPathRooted(path) || !File.Exists(path))
         {
-            throw read.Wrong("plugin", $"is '{plugin}', which is not there. Install it (Debian's package cluster-glue), or write its absolute path.");
+            throw read.Wrong("plugin", $"is '{plugin}', which was not found. Install it (Debian's package cluster-glue), or write its absolute path.");
         }
 
         ProgramFile.Check(read, "plugin", path);
@@ -106,8 +106,8 @@ internal sealed record StonithOptions(
     {
         if (read.Optional("evidence", "") == "trust-exit-code")
         {
-            throw read.Wrong("evidence", "is 'trust-exit-code'. An exit code tells that an order was given, not that the target is stopped, so it "
-                + "is never taken for evidence. Configure verify.agent, or write 'human'.");
+            throw read.Wrong("evidence", "is 'trust-exit-code'. An exit code shows that an order was given, not that the target is stopped, so it "
+                + "never counts as evidence. Configure verify.agent, or write 'human'.");
         }
 
         var evidence = verifies ? read.OneOf("evidence", "verify", "human") : read.OneOf("evidence", EvidenceWords);
@@ -123,13 +123,13 @@ internal sealed record StonithOptions(
     {
         if (name.Length == 0 || char.IsAsciiDigit(name[0]) || !name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_'))
         {
-            throw read.Wrong(name, "has a name that no environment variable can have. Use letters, digits and _.");
+            throw read.Wrong(name, "is not a valid environment variable name. Use letters, digits and _.");
         }
 
         if (ForbiddenNames.Contains(name, StringComparer.Ordinal)
             || Array.Exists(ForbiddenPrefixes, prefix => name.StartsWith(prefix, StringComparison.Ordinal)))
         {
-            throw read.Wrong(name, "is a name that decides how programs run. Remove it.");
+            throw read.Wrong(name, "is an environment variable that changes how programs run. Remove it.");
         }
 
         if (value.Contains('\0', StringComparison.Ordinal))
@@ -139,7 +139,7 @@ internal sealed record StonithOptions(
 
         if (name == "passwd_method" && value == "param")
         {
-            throw read.Wrong(name, "is 'param': the plug-in would put the password where everybody on this machine can read it. Write 'env' or 'file'.");
+            throw read.Wrong(name, "is 'param': the plug-in would put the password where every user of this machine can read it. Write 'env' or 'file'.");
         }
 
         if (ExecOptions.IsSecret(name) && !SecretSource.IsReference(value))

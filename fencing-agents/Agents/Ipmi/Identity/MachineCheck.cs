@@ -62,7 +62,7 @@ internal sealed class MachineCheck(IpmiConnection bmc, IpmiOptions options, stri
         {
             return FenceResult.Failed(
                 FenceFailure.WrongTarget,
-                $"{bmc.Name} belongs to {other} ({seen}) and not to {target}, so nothing was asked of it. Check 'address'.");
+                $"{bmc.Name} belongs to {other} ({seen}) and not to {target}, so no command was sent to it. Check 'address'.");
         }
 
         var verdict = Verdict(seen);
@@ -77,18 +77,18 @@ internal sealed class MachineCheck(IpmiConnection bmc, IpmiOptions options, stri
             return FenceResult.Failed(
                 FenceFailure.TimedOut,
                 $"{bmc.Name} reports no GUID of {target}{(seen.IsEmpty ? "" : $" but {seen}")}, and was too slow with the "
-                + "inventory that holds its serial numbers, so nothing was asked of it. "
-                + "If that goes on, set 'identity' to its GUID.");
+                + "inventory that holds its serial numbers, so no command was sent to it. "
+                + "If that persists, set 'identity' to its GUID.");
         }
 
         return verdict == ProbeVerdict.Bad
             ? FenceResult.Failed(
                 FenceFailure.WrongTarget,
-                $"{bmc.Name} belongs to {seen} and not to {target}, which is known as {string.Join(", ", Expected)}, so nothing "
-                + "was asked of it. Check 'address', or set 'identity' when this BMC reports another GUID than its system does.")
+                $"{bmc.Name} belongs to {seen} and not to {target}, which is known as {string.Join(", ", Expected)}, so no "
+                + "command was sent to it. Check 'address', or set 'identity' if this BMC and its system report different GUIDs.")
             : FenceResult.Failed(
                 FenceFailure.Configuration,
-                $"{bmc.Name} reports {(seen.IsEmpty ? "nothing of its machine" : $"only {seen}")}, which cannot be compared with "
-                + "'identity'. Write there what it reports, or remove it.");
+                $"{bmc.Name} reports {(seen.IsEmpty ? "no machine identity" : $"only {seen}")}, which cannot be compared with "
+                + "'identity'. Set that to what it reports, or remove it.");
     }
 }

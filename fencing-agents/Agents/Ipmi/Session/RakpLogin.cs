@@ -17,7 +17,7 @@ internal sealed class RakpLogin(
     CancellationToken cancellation)
 {
     private const int Tries = 2;
-    private const string CheckLogin = "Check 'user' and the secret behind 'password'.";
+    private const string CheckLogin = "Check 'user' and the secret in 'password'.";
 
     private readonly CipherSuite _suite = granted.Offer.Suite;
     private readonly uint _bmcSession = granted.Reply.BmcSession ?? 0;
@@ -38,7 +38,7 @@ internal sealed class RakpLogin(
             if (granted.Reply.OpenedWith(_suite) is null)
             {
                 throw Broken(
-                    Recovery.None, $"answered Open Session with other algorithms than cipher suite {_suite.Id}, or cut short");
+                    Recovery.None, $"answered Open Session with other algorithms than cipher suite {_suite.Id}, or truncated");
             }
 
             var exchange = await IdentifyAsync(credentials.Password).ConfigureAwait(false);
@@ -65,7 +65,7 @@ internal sealed class RakpLogin(
         }
 
         var (random, guid, proof) = reply.Rakp2(_suite)
-            ?? throw Broken(Recovery.Reconnect, "sent a RAKP 2 message that is cut short");
+            ?? throw Broken(Recovery.Reconnect, "sent a truncated RAKP 2 message");
         var nonces = new RakpNonces(granted.ConsoleSession, _bmcSession, consoleRandom, random, guid);
         foreach (var (name, form) in new[] { (user, _form), (_paddedUser, LoginForm.PaddedName) })
         {
@@ -80,7 +80,7 @@ internal sealed class RakpLogin(
         // No other suite or form is tried: repeating a wrong password locks accounts.
         _releaseStatus = RmcpStatus.WrongProof;
         throw new IpmiException(FenceFailure.Authentication, Recovery.None,
-            $"{options.Bmc} refused the login: it has another password for this user. {CheckLogin}");
+            $"{options.Bmc} refused the login: the password is wrong for this user. {CheckLogin}");
     }
 
     private async Task<IpmiSession> ActivateAsync(RakpExchange exchange, IpmiCredentials credentials)
@@ -101,7 +101,7 @@ internal sealed class RakpLogin(
                 : BrokenOff(reply);
         }
 
-        var proof = reply.Rakp4(_suite) ?? throw Broken(Recovery.Reconnect, "sent a RAKP 4 message that is cut short");
+        var proof = reply.Rakp4(_suite) ?? throw Broken(Recovery.Reconnect, "sent a truncated RAKP 4 message");
         if (RakpExchange.Matches(proof, exchange.SessionProof(sessionKey)))
         {
             return session;
@@ -111,7 +111,7 @@ internal sealed class RakpLogin(
         throw new IpmiException(FenceFailure.Authentication, Recovery.None,
             $"{options.Bmc} accepted the password but derived another session key. " + (credentials.BmcKey is null
                 ? "If it has a BMC key (K_g), set 'bmcKey'."
-                : "Check the secret behind 'bmcKey', or remove the parameter if the BMC has no key (K_g)."));
+                : "Check the secret in 'bmcKey', or remove the parameter if the BMC has no key (K_g)."));
     }
 
     // A BMC without K_g is not used when one is configured, but its session can be closed with the key that it did derive.
@@ -193,7 +193,7 @@ internal sealed class RakpLogin(
 
     // The BMC proved in RAKP 2 that it has our password, so it computes our proof differently or has dropped the session.
     private IpmiException BrokenOff(SetupReply reply) => new(FenceFailure.Device, Recovery.Reconnect,
-        $"{options.Bmc} broke the session set-up off at RAKP 3: {RmcpStatus.Text(reply.Status)} (0x{reply.Status:X2}). "
+        $"{options.Bmc} aborted the session set-up at RAKP 3: {RmcpStatus.Text(reply.Status)} (0x{reply.Status:X2}). "
         + "Check its log.")
     {
         MayBeSuite = true,

@@ -20,7 +20,7 @@ internal static class Frame
         byte[] json = JsonSerializer.SerializeToUtf8Bytes(message, type);
         if (json.Length > LongestBytes)
         {
-            throw new InvalidDataException($"A message of {json.Length} bytes is longer than the {LongestBytes} that it may be.");
+            throw new InvalidDataException($"A message of {json.Length} bytes exceeds the limit of {LongestBytes}.");
         }
 
         var frame = new byte[LengthBytes + json.Length];
@@ -43,7 +43,7 @@ internal static class Frame
         int bytes = BinaryPrimitives.ReadInt32LittleEndian(length);
         if (bytes is <= 0 or > LongestBytes)
         {
-            throw new InvalidDataException($"A message says that it has {bytes} bytes.");
+            throw new InvalidDataException($"A message has an invalid length of {bytes} bytes.");
         }
 
         var json = new byte[bytes];
@@ -59,7 +59,7 @@ internal static class Frame
         catch (Exception error) when (error is JsonException or NotSupportedException)
         {
             // Without the error's own words, which may quote the message.
-            throw new InvalidDataException("A message can't be understood.");
+            throw new InvalidDataException("A message can't be parsed.");
         }
     }
 }

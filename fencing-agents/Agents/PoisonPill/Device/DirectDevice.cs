@@ -46,7 +46,7 @@ internal sealed unsafe partial class DirectDevice : IBlockDevice
         {
             if (IsDevice(path))
             {
-                throw new IOException($"{path} can't be read past the cache (O_DIRECT), so what other nodes write would not be seen; use another device");
+                throw new IOException($"{path} can't be read with direct I/O (O_DIRECT), so what other nodes write would not be seen; use another device");
             }
 
             descriptor = OpenFile(path, access);
@@ -62,7 +62,7 @@ internal sealed unsafe partial class DirectDevice : IBlockDevice
         if (bytes < 0)
         {
             file.Dispose();
-            throw new IOException($"{path} is nothing that has a size; name a block device or a file");
+            throw new IOException($"{path} has no size; name a block device or a file");
         }
 
         return new DirectDevice(path, file, bytes);

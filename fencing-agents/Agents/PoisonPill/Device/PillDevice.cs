@@ -28,7 +28,7 @@ internal sealed class PillDevice : IDisposable
             if (cluster is not null && superblock.Cluster != cluster)
             {
                 throw new PoisonPillException(
-                    $"{device.Path} belongs to the cluster '{superblock.Cluster}', but this one is '{cluster}'; name the right device, or initialise it anew if nobody else uses it");
+                    $"{device.Path} belongs to the cluster '{superblock.Cluster}', but this one is '{cluster}'; name the right device, or reinitialise it if no other cluster uses it");
             }
 
             return new PillDevice(device, superblock);
@@ -133,6 +133,6 @@ internal sealed class PillDevice : IDisposable
             }
         }
 
-        throw new PoisonPillException($"{device.Path} holds no poison-pill format, or a damaged one; 'clusterctl disk init' makes it ready, and erases what is on it");
+        throw new PoisonPillException($"{device.Path} holds no poison-pill format, or a damaged one; 'clusterctl disk init' initialises it, and erases what is on it");
     }
 }

@@ -44,7 +44,7 @@ internal sealed record Superblock(string Cluster, Guid Set, int Index, int Count
         if (version != Version || bytes != DiskLayout.BlockBytes)
         {
             throw new PoisonPillException(
-                $"{path} has poison-pill format {version} with blocks of {bytes} bytes; this release knows format {Version} with {DiskLayout.BlockBytes}: upgrade it, or initialise the device anew");
+                $"{path} has poison-pill format {version} with blocks of {bytes} bytes; this release knows format {Version} with {DiskLayout.BlockBytes}: upgrade it, or reinitialise the device");
         }
 
         var slots = (int)reader.Number();

@@ -13,7 +13,7 @@ internal sealed record PillOptions(IReadOnlyList<string> Devices, PillAction Act
     public static IReadOnlyList<FenceParameter> Parameters { get; } =
     [
         new FenceParameter("devices", Required: true, Secret: false, null, "The shared block devices by absolute paths, one to three, separated by commas."),
-        new FenceParameter("action", Required: false, Secret: false, "reset", "What the pill asks for: reset (the machine starts again by itself) or off.")
+        new FenceParameter("action", Required: false, Secret: false, "reset", "What the target does on a pill: reset (the machine reboots) or off.")
         {
             Type = FenceParameterType.Choice,
             Choices = ["reset", "off"],

@@ -54,7 +54,7 @@ internal sealed class PillSender(string cluster, string sender, Func<string, IBl
         {
             return LeftMessage.Failed(
                 FenceFailure.Configuration,
-                $"on {device.Path} {target} does not say that this life of it looks for pills, so leaving one would prove nothing; configure poisonPill and watchdog on {target}");
+                $"on {device.Path}, the current incarnation of {target} is not registered as watching for pills, so writing one would prove nothing; configure poisonPill and watchdog on {target}");
         }
 
         if (objection(set, owner) is { } why)

@@ -18,10 +18,10 @@ internal sealed class PoisonPillAgent(PillOptions options, string cluster, strin
     {
         FenceAction.Off => await OffAsync(request, cancellation).ConfigureAwait(false),
         FenceAction.On => options.Action == PillAction.Reset
-            ? FenceResult.Done(PowerState.Unknown, $"The pill has {request.Target} reset its machine, which starts again by itself; there is nothing to be switched on.")
+            ? FenceResult.Done(PowerState.Unknown, $"The pill makes {request.Target} reboot by itself; there is nothing to switch on.")
             : FenceResult.Failed(FenceFailure.Configuration, $"A pill can't switch {request.Target} on again. Set action to reset, or switch it on by hand."),
         FenceAction.Monitor => Of(await ProbeAsync(new ProbeRequest(request.Target, request.Deadline), cancellation).ConfigureAwait(false)),
-        _ => FenceResult.Failed(FenceFailure.Configuration, $"Nobody can read the power state of {request.Target} from its poison-pill devices. Ask a power switch."),
+        _ => FenceResult.Failed(FenceFailure.Configuration, $"The power state of {request.Target} can't be read from poison-pill devices. Use a power device."),
     };
 
     /// <inheritdoc />
@@ -35,7 +35,7 @@ internal sealed class PoisonPillAgent(PillOptions options, string cluster, strin
         var good = seen.Count(look => look.Failure == FenceFailure.None);
         if (good >= Majority)
         {
-            return Probe(ProbeVerdict.Good, FenceFailure.None, string.Create(CultureInfo.InvariantCulture, $"{request.Target} looks for pills on {good} of {options.Devices.Count} devices."));
+            return Probe(ProbeVerdict.Good, FenceFailure.None, string.Create(CultureInfo.InvariantCulture, $"{request.Target} watches for pills on {good} of {options.Devices.Count} devices."));
         }
 
         var bad = seen.Find(look => look.Failure != FenceFailure.None);
@@ -78,7 +78,7 @@ internal sealed class PoisonPillAgent(PillOptions options, string cluster, strin
         {
             using var device = PillDevice.Open(open(path), cluster);
             var owner = device.ReadOwners().Find(each => each.Name == request.Target && each.Life != 0 && (request.SelfFencing is not { } known || known.Life == each.Life));
-            var trouble = owner is null ? $"on {path} {request.Target} does not say that its present life looks for pills"
+            var trouble = owner is null ? $"on {path}, the current incarnation of {request.Target} is not registered as watching for pills"
                 : request.SelfFencing is { } target ? Objection(request.Target, request.OffWithin ?? TimeSpan.MaxValue, target, device.Superblock, owner)
                 : null;
             return trouble is null ? (FenceFailure.None, "") : (FenceFailure.Configuration, trouble);
@@ -94,7 +94,7 @@ internal sealed class PoisonPillAgent(PillOptions options, string cluster, strin
         var started = time.GetTimestamp();
         if (request.SelfFencing is not { Life: > 0 } target)
         {
-            return FenceResult.Failed(FenceFailure.Configuration, $"Nothing is known of the life of {request.Target} that is to be stopped, so no pill can be addressed to it.");
+            return FenceResult.Failed(FenceFailure.Configuration, $"The incarnation of {request.Target} to stop is not known, so no pill can be addressed to it.");
         }
 
         var leaving = options.Devices.Select(path => _sender.LeaveAsync(
@@ -112,7 +112,7 @@ internal sealed class PoisonPillAgent(PillOptions options, string cluster, strin
             var wait = stood.Max(left => WaitFor(target, left.Device!.Superblock, left.Owner!));
             if (time.GetElapsedTime(started) + wait > request.Deadline)
             {
-                return FenceResult.Failed(FenceFailure.TimedOut, $"Leaving the pill for {request.Target} took so long that it can't be waited out any more within the attempt. It stands; try again.");
+                return FenceResult.Failed(FenceFailure.TimedOut, $"Writing the pill for {request.Target} took so long that the attempt has no time left to wait for its effect. The pill remains; try again.");
             }
 
             for (var waited = TimeSpan.Zero; waited < wait; waited = time.GetElapsedTime(since))
@@ -124,10 +124,10 @@ internal sealed class PoisonPillAgent(PillOptions options, string cluster, strin
             return stands >= Majority
                 ? FenceResult.SelfFenced(string.Create(
                     CultureInfo.InvariantCulture,
-                    $"The pill for {request.Target} stood on {stands} of {options.Devices.Count} devices for {wait.TotalSeconds:0.###} s: by then it has stopped, or its watchdog has reset it."))
+                    $"The pill for {request.Target} was on {stands} of {options.Devices.Count} devices for {wait.TotalSeconds:0.###} s: by then it has stopped, or its watchdog has reset it."))
                 : FenceResult.Failed(
                     FenceFailure.Device,
-                    string.Create(CultureInfo.InvariantCulture, $"The pill for {request.Target} does not stand on a majority of the devices any more ({stands} of {options.Devices.Count}), so it may have been missed. Try again."));
+                    string.Create(CultureInfo.InvariantCulture, $"The pill for {request.Target} is no longer on a majority of the devices ({stands} of {options.Devices.Count}), so it may have been missed. Try again."));
         }
         finally
         {
@@ -145,13 +145,13 @@ internal sealed class PoisonPillAgent(PillOptions options, string cluster, strin
     {
         if (owner.Guard <= TimeSpan.Zero)
         {
-            return $"{name} says that no watchdog guards it, so a pill that it can't obey would prove nothing; configure 'watchdog' on it";
+            return $"{name} reports no watchdog, so a pill would prove nothing if it hangs; configure 'watchdog' on it";
         }
 
         var wait = WaitFor(target, set, owner);
         return wait <= deadline ? null : string.Create(
             CultureInfo.InvariantCulture,
-            $"a pill for {name} must be waited out for {wait.TotalSeconds:0.###} s, but the attempt may take {deadline.TotalSeconds:0.###} s; set fencing.attemptDeadline to at least "
+            $"a pill for {name} needs a wait of {wait.TotalSeconds:0.###} s, but the attempt may take only {deadline.TotalSeconds:0.###} s; set fencing.attemptDeadline to at least "
             + $"{Math.Ceiling(wait.TotalSeconds) + 2:0} s (and the device's off timeout, if it has one), or give {name} a shorter watchdog.timeout");
     }
 
@@ -193,6 +193,6 @@ internal sealed class PoisonPillAgent(PillOptions options, string cluster, strin
 
         return FenceResult.Failed(
             failed?.Failure ?? FenceFailure.TimedOut,
-            $"No pill could be left for {request.Target} on a majority of {options.Devices.Count} devices: {Told(troubles)}");
+            $"No pill could be written for {request.Target} to a majority of {options.Devices.Count} devices: {Told(troubles)}");
     }
 }

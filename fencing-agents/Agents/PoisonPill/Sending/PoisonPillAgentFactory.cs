@@ -17,7 +17,7 @@ public sealed class PoisonPillAgentFactory(string cluster, string node) : IFence
     /// <inheritdoc />
     public Task<FenceAgentDescription> DescribeAsync(FenceDevice? device, CancellationToken cancellation) => Task.FromResult(new FenceAgentDescription(
         AgentType,
-        "Leaves a target a poison pill on shared block devices, and waits until it must have stopped itself.",
+        "Writes a poison pill for the target to shared block devices, and waits until it must have stopped itself.",
         Kind,
         [FenceAction.Off, FenceAction.On, FenceAction.Monitor],
         Parameters)

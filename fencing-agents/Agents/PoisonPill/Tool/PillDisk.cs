@@ -30,7 +30,7 @@ public static class PillDisk
                 if (!force && Of(devices[^1]) is { } former)
                 {
                     throw new PoisonPillException(
-                        $"{path} is a poison-pill device of the cluster '{former}' already; say --force to erase it, when none of its nodes runs");
+                        $"{path} is a poison-pill device of the cluster '{former}' already; use --force to erase it, when none of its nodes runs");
                 }
             }
 
@@ -143,7 +143,7 @@ public static class PillDisk
 
         if (slots is < 1 or > DiskLayout.MostSlots)
         {
-            throw new PoisonPillException($"{slots} slots were asked for; choose 1 to {DiskLayout.MostSlots}, at least the greatest node number");
+            throw new PoisonPillException($"{slots} slots were asked for; choose 1 to {DiskLayout.MostSlots}, at least the highest node number");
         }
 
         if (readTimeout < TimeSpan.FromSeconds(1) || readTimeout > TimeSpan.FromMinutes(1))

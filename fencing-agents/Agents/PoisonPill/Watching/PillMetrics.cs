@@ -14,8 +14,8 @@ public sealed class PillMetrics : IDisposable
             "cluster.poison.pill.read.age",
             () => watcher.Status.Where(device => device.ReadAge is not null).Select(device => new Measurement<double>(device.ReadAge!.Value.TotalSeconds, Of(device))),
             "s",
-            "Time since the newest good read of the device began; absent before the first");
-        _meter.CreateObservableCounter("cluster.poison.pill.reads", () => watcher.Status.Select(device => new Measurement<long>(device.Reads, Of(device))), null, "Good reads of the device");
+            "Time since the last successful read of the device began; absent before the first");
+        _meter.CreateObservableCounter("cluster.poison.pill.reads", () => watcher.Status.Select(device => new Measurement<long>(device.Reads, Of(device))), null, "Successful reads of the device");
         _meter.CreateObservableCounter(
             "cluster.poison.pill.failures", () => watcher.Status.Select(device => new Measurement<long>(device.Failures, Of(device))), null, "Reads and writes of the device that failed");
         _meter.CreateObservableGauge("cluster.poison.pill.poisoned", () => watcher.IsPoisoned ? 1 : 0, null, "1 once a poison pill for this node was read");

@@ -97,7 +97,7 @@ public sealed partial class PillWatcher : IPillGuard, IDisposable
 
             if (set is null || indexes.Count < set.Majority)
             {
-                throw new PoisonPillException($"no majority of the poison-pill devices can be read: {string.Join("; ", troubles)}; see that this node reaches them");
+                throw new PoisonPillException($"no majority of the poison-pill devices can be read: {string.Join("; ", troubles)}; check this node's access to them");
             }
         }
         catch
@@ -185,7 +185,7 @@ public sealed partial class PillWatcher : IPillGuard, IDisposable
             // First of all: from now on nobody pets the watchdog.
             if (Interlocked.Exchange(ref _poisoned, 1) == 0)
             {
-                LogPoisoned(_logger, device.Path, message.Sender, message.Action);
+                LogPoisoned(_logger, device.Path, message.Sender, message.Action.ToString().ToLowerInvariant());
                 _stopper.Stop(message.Action);
             }
 
@@ -231,9 +231,9 @@ public sealed partial class PillWatcher : IPillGuard, IDisposable
     [LoggerMessage(5701, LogLevel.Warning, "poison-pill devices: {Trouble}")]
     private static partial void LogTrouble(ILogger logger, string trouble);
 
-    [LoggerMessage(5702, LogLevel.Information, "poison-pill devices: {Device} is read again")]
+    [LoggerMessage(5702, LogLevel.Information, "poison-pill devices: {Device} is readable again")]
     private static partial void LogReadAgain(ILogger logger, string device);
 
-    [LoggerMessage(5703, LogLevel.Critical, "{Device} holds a poison pill of {Sender} for this node ({Action}): it stops now")]
-    private static partial void LogPoisoned(ILogger logger, string device, string sender, PillAction action);
+    [LoggerMessage(5703, LogLevel.Critical, "{Device} holds a poison pill from {Sender} for this node ({Action}): stopping now")]
+    private static partial void LogPoisoned(ILogger logger, string device, string sender, string action);
 }

@@ -35,12 +35,12 @@ internal sealed class WatchedDevice(string path, Func<string, IBlockDevice> open
 
             if (expected is not null && (found.Set != expected.Set || found.ReadTimeout != expected.ReadTimeout))
             {
-                throw new PoisonPillException($"{path} was not initialised together with the other devices; name devices of one set, or initialise all of them anew");
+                throw new PoisonPillException($"{path} was not initialised together with the other devices; name devices of one set, or reinitialise all of them");
             }
 
             if (options.Slot > found.Slots)
             {
-                throw new PoisonPillException($"{path} has room for the nodes 1 to {found.Slots}, but this one has number {options.Slot}; initialise the devices anew with more slots");
+                throw new PoisonPillException($"{path} has room for the nodes 1 to {found.Slots}, but this one has number {options.Slot}; reinitialise the devices with more slots");
             }
         }
         catch

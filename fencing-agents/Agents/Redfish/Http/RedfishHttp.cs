@@ -182,16 +182,16 @@ internal sealed class RedfishHttp : IDisposable
         {
             HttpRequestError.SecureConnectionError when _complaint is { } complaint => new RedfishException(
                 FenceFailure.Configuration, Recovery.None,
-                $"{_options.Bmc} is not trusted and was not told the password: {complaint}. If it is the right BMC, set caFile or fingerprint, or give it a good certificate."),
+                $"{_options.Bmc} is not trusted and was not sent the password: {complaint}. If it is the right BMC, set caFile or fingerprint, or give it a valid certificate."),
             HttpRequestError.SecureConnectionError => CipherSuites.Explain(error, _options),
             HttpRequestError.NameResolutionError => Unreachable("its name cannot be resolved. Configure an IP address, or check the name service."),
             HttpRequestError.ConnectionError when refused => Unreachable("it refuses connections. Check the port, and that Redfish is enabled there."),
             HttpRequestError.ConnectionError => Unreachable(
                 $"no connection could be made ({error.GetBaseException().Message}). Check address and network."),
             HttpRequestError.ConfigurationLimitExceeded => new RedfishException(
-                FenceFailure.Device, Recovery.None, $"{_options.Bmc} sent a head of more than {LargestHeadKilobytes} KiB. Check the address, and the BMC."),
+                FenceFailure.Device, Recovery.None, $"{_options.Bmc} sent more than {LargestHeadKilobytes} KiB of headers. Check the address, and the BMC."),
             HttpRequestError.ResponseEnded or HttpRequestError.Unknown => Broken(),
-            _ => new RedfishException(FenceFailure.Device, Recovery.Repeat, $"{_options.Bmc} answers with what is not HTTP ({error.HttpRequestError}). Check address and port."),
+            _ => new RedfishException(FenceFailure.Device, Recovery.Repeat, $"{_options.Bmc} did not answer with valid HTTP. Check address and port."),
         };
     }
 

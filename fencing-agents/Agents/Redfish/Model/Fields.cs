@@ -55,7 +55,7 @@ internal static class Fields
 
     private static JsonElement OnlyOne(JsonElement? before, JsonElement now, string name) =>
         before is { } first && !JsonElement.DeepEquals(first, now)
-            ? throw new RedfishException(FenceFailure.Device, Recovery.None, $"'{name}' stands twice in one answer, with different values, so nothing is known. Check the BMC's firmware.")
+            ? throw new RedfishException(FenceFailure.Device, Recovery.None, $"'{name}' appears twice in one answer, with different values, so nothing is known. Check the BMC's firmware.")
             : now;
 
     // A text with half a surrogate pair is JSON by its grammar, and no text.

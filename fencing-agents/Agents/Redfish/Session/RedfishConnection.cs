@@ -23,7 +23,7 @@ internal sealed class RedfishConnection(
     /// <summary>The path of a link.</summary>
     /// <exception cref="RedfishException">It is none.</exception>
     public string PathOf(string link) => http.PathOf(link)
-        ?? throw new RedfishException(FenceFailure.Device, Recovery.None, $"{options.Bmc} gave the link '{shield.Clean(link)}', which is none. Check its firmware.");
+        ?? throw new RedfishException(FenceFailure.Device, Recovery.None, $"{options.Bmc} returned the invalid link '{shield.Clean(link)}'. Check its firmware.");
 
     /// <summary>Logs in, if that has not been done.</summary>
     public Task LoginAsync() => AgainAsync(() => login.EnsureAsync(deadline, cancellation), lasting: true);
@@ -96,7 +96,7 @@ internal sealed class RedfishConnection(
             catch (RedfishException error) when (error.Recovery == Recovery.NewSession)
             {
                 throw new RedfishException(
-                    FenceFailure.Privilege, Recovery.None, $"{error.Message} It says so in a new session too: check that the account may do this over Redfish.");
+                    FenceFailure.Privilege, Recovery.None, $"{error.Message} A new session gets the same answer: check that the account may do this over Redfish.");
             }
             catch (RedfishException error) when (lasting && error.Recovery == Recovery.Repeat)
             {
@@ -129,5 +129,5 @@ internal sealed class RedfishConnection(
     }
 
     private RedfishException NoJson(string link) => new(
-        FenceFailure.Device, Recovery.Repeat, $"{options.Bmc} answered GET {shield.Clean(link)} with what is no JSON object. Check that the address is a Redfish service.");
+        FenceFailure.Device, Recovery.Repeat, $"{options.Bmc} answered GET {shield.Clean(link)} with something other than a JSON object. Check that the address is a Redfish service.");
 }

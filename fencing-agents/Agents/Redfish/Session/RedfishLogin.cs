@@ -50,7 +50,7 @@ internal sealed class RedfishLogin(
         {
             throw new RedfishException(
                 FenceFailure.Authentication, Recovery.None,
-                $"{options.Bmc} refused user '{options.User}' a moment ago, and is not asked again for {Math.Ceiling(hold.TotalSeconds):0} s, lest it lock the account. Correct user or password.");
+                $"{options.Bmc} refused user '{options.User}' a moment ago, and is not asked again for {Math.Ceiling(hold.TotalSeconds):0} s, so that it does not lock the account. Correct user or password.");
         }
 
         if (options.Authentication == AuthenticationKind.Session || (options.Authentication == AuthenticationKind.Auto && Root.HasSessions && !IsBasic))
@@ -164,7 +164,7 @@ internal sealed class RedfishLogin(
             if (body is not { } root || !ServiceRoot.Is(root))
             {
                 throw new RedfishException(
-                    FenceFailure.Device, Recovery.Repeat, $"{options.Bmc} answered GET {ServiceRoot.Path} with what is no Redfish service root. Check address and port.");
+                    FenceFailure.Device, Recovery.Repeat, $"{options.Bmc} answered GET {ServiceRoot.Path} with something other than a Redfish service root. Check address and port.");
             }
 
             Root = ServiceRoot.From(root);

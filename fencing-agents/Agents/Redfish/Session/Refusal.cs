@@ -63,7 +63,7 @@ internal static class Refusal
 
         if (answer.Status == 401 || words.Has(s_notLoggedIn))
         {
-            return Because(FenceFailure.Authentication, Recovery.NewSession, "The session is over although it was used; check the BMC's session timeout.");
+            return Because(FenceFailure.Authentication, Recovery.NewSession, "The session expired although it was in use; check the BMC's session timeout.");
         }
 
         if (words.Has(s_cannot) || answer.Status is 405 or 501)
@@ -78,7 +78,7 @@ internal static class Refusal
 
         if (words.Has(s_busy) || answer.Status is 408 or 409 or 412 or 423 or 425 or 428 or 429 || answer.Status >= 500)
         {
-            return Because(FenceFailure.Device, canSpareSession ? Recovery.WithoutSession : Recovery.Repeat, "It was asked again until the time was over; check the BMC.");
+            return Because(FenceFailure.Device, canSpareSession ? Recovery.WithoutSession : Recovery.Repeat, "The request was retried until the deadline; check the BMC.");
         }
 
         // Vendors have many ways to say that no session is left. Whatever is not about the login is worth a try without one.

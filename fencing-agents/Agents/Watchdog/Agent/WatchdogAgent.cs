@@ -13,11 +13,11 @@ internal sealed class WatchdogAgent(WatchdogOptions options, TimeProvider time, 
     {
         FenceAction.Off => await WaitAsync(request, cancellation).ConfigureAwait(false),
         FenceAction.On => FenceResult.Done(
-            PowerState.Unknown, $"A watchdog resets its machine, which starts again by itself; there is nothing to be switched on for {request.Target}."),
+            PowerState.Unknown, $"A watchdog reboots its machine; there is nothing to switch on for {request.Target}."),
         FenceAction.Monitor => Judge(request.Target, request.SelfFencing, request.Deadline) is { } failure && request.SelfFencing is not null
             ? failure
-            : FenceResult.Done(PowerState.Unknown, "There is no device to be reached: the target's own watchdog stops it."),
-        _ => FenceResult.Failed(FenceFailure.Configuration, $"Nobody can read the power state of {request.Target} from its watchdog. Ask a power switch."),
+            : FenceResult.Done(PowerState.Unknown, "There is no device to contact: the target's own watchdog stops it."),
+        _ => FenceResult.Failed(FenceFailure.Configuration, $"The power state of {request.Target} can't be read from its watchdog. Use a power device."),
     };
 
     /// <inheritdoc />
@@ -42,7 +42,7 @@ internal sealed class WatchdogAgent(WatchdogOptions options, TimeProvider time, 
 
     private static string Words(ProbeRequest request) => request.SelfFencing is { } guard
         ? string.Create(CultureInfo.InvariantCulture, $"The watchdog of {request.Target} stops it within {GuardOf(guard).TotalSeconds:0.###} s of the end of its lease.")
-        : $"There is no device to be reached; whether a watchdog guards {request.Target} is what it said when it joined.";
+        : $"There is no device to contact; {request.Target} reports whether it has a watchdog when it joins.";
 
     /// <summary>Why a target can't be fenced so; null when it can.</summary>
     private FenceResult? Judge(string target, SelfFencing? known, TimeSpan deadline)
@@ -51,7 +51,7 @@ internal sealed class WatchdogAgent(WatchdogOptions options, TimeProvider time, 
         {
             return FenceResult.Failed(
                 FenceFailure.Configuration,
-                $"{target} did not say, when it joined, that an armed watchdog guards it, so waiting would prove nothing. Configure 'watchdog' on {target} and start its clusterd anew; "
+                $"{target} did not report an armed watchdog when it joined, so waiting would prove nothing. Configure 'watchdog' on {target} and restart its clusterd; "
                 + "this time, stop it by another device or confirm by hand that it is stopped.");
         }
 
@@ -60,7 +60,7 @@ internal sealed class WatchdogAgent(WatchdogOptions options, TimeProvider time, 
             FenceFailure.Configuration,
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"The watchdog of {target} must be waited out for {wait.TotalSeconds:0.###} s, but the attempt may take {deadline.TotalSeconds:0.###} s. Set fencing.attemptDeadline to at least "
+                $"The watchdog of {target} needs a wait of {wait.TotalSeconds:0.###} s, but the attempt may take only {deadline.TotalSeconds:0.###} s. Set fencing.attemptDeadline to at least "
                 + $"{Math.Ceiling(wait.TotalSeconds) + 1:0} s (and the device's off timeout, if it has one), or give {target} a shorter watchdog.timeout."));
     }
 

@@ -17,7 +17,7 @@ public sealed class WatchdogAgentFactory : IFenceAgentFactory
     /// <inheritdoc />
     public Task<FenceAgentDescription> DescribeAsync(FenceDevice? device, CancellationToken cancellation) => Task.FromResult(new FenceAgentDescription(
         AgentType,
-        "Waits until a target that is guarded by its own watchdog must have been reset by it.",
+        "Waits until the target's own watchdog must have reset it.",
         Kind,
         [FenceAction.Off, FenceAction.On, FenceAction.Monitor],
         Parameters));

@@ -57,7 +57,7 @@ public sealed class LinuxWatchdog : IWatchdogDevice
         {
             throw new WatchdogException(
                 $"the watchdog {path} can't be opened: {error.Message}; load the driver of the machine's watchdog (softdog where there is none), run clusterd as root, "
-                + "and see that no other program (systemd's RuntimeWatchdogSec, watchdogd, sbd) has it",
+                + "and check that no other program (systemd's RuntimeWatchdogSec, watchdogd, sbd) has it open",
                 error);
         }
 
@@ -70,7 +70,7 @@ public sealed class LinuxWatchdog : IWatchdogDevice
         catch (Exception error) when (error is WatchdogException or IOException)
         {
             GiveBack(driver, info);
-            throw error as WatchdogException ?? new WatchdogException($"the watchdog {path} does not do what it must: {error.Message}; use another driver", error);
+            throw error as WatchdogException ?? new WatchdogException($"the watchdog {path} failed a required call: {error.Message}; use another driver", error);
         }
     }
 
@@ -108,7 +108,7 @@ public sealed class LinuxWatchdog : IWatchdogDevice
         if (info.IsIpmi && driver.IpmiParameter("action") == "none")
         {
             throw new WatchdogException(
-                $"the watchdog {path} ({info.Identity}) does nothing when its time is over; load ipmi_watchdog with action=reset");
+                $"the watchdog {path} ({info.Identity}) does nothing when it expires; load ipmi_watchdog with action=reset");
         }
 
         // For ipmi_watchdog, /sys/class/watchdog/watchdog0 would be another driver's.
@@ -117,7 +117,7 @@ public sealed class LinuxWatchdog : IWatchdogDevice
         {
             // Its timer stops when the daemon dies, and a node that is taken for stopped would run on.
             throw new WatchdogException(
-                $"the watchdog {path} ({info.Identity}) stops when the program that opened it ends, so it would not reset a machine whose clusterd was killed; "
+                $"the watchdog {path} ({info.Identity}) stops when the program that opened it exits, so it would not reset a machine whose clusterd was killed; "
                 + "load its driver with nowayout=1, or use another driver");
         }
 

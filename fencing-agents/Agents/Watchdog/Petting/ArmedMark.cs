@@ -17,7 +17,7 @@ public sealed class ArmedMark(string path, string bootId)
             if (File.Exists(path) && BoundedFile.ReadText(path, FileLimit.Record).Trim() == bootId)
             {
                 throw new WatchdogException(
-                    $"the clusterd before this one ended without disarming its watchdog, and the machine has not booted since ({path}): it is about to be reset, and the other nodes may count "
+                    $"the previous clusterd exited without disarming its watchdog, and the machine has not rebooted since ({path}): it is about to be reset, and the other nodes may count "
                     + "on that; wait for it. If it does not come, the watchdog does not work: reset the machine by hand");
             }
 
@@ -28,7 +28,7 @@ public sealed class ArmedMark(string path, string bootId)
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new WatchdogException($"the mark of an armed watchdog can't be kept: {error.Message}; see that clusterd may write {path}", error);
+            throw new WatchdogException($"can't record that the watchdog is armed: {error.Message}; check that clusterd may write {path}", error);
         }
     }
 

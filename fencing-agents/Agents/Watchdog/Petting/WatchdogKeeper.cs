@@ -202,8 +202,8 @@ public sealed partial class WatchdogKeeper : IDisposable
     private static string Words(PetVerdict verdict) => verdict switch
     {
         PetVerdict.NoLease => "this node has no lease",
-        PetVerdict.LostLife => "this node was declared down, and the others count on its being reset",
-        PetVerdict.CoreStuck => "the core does not move",
+        PetVerdict.LostLife => "this node was declared down, and the other nodes rely on its reset",
+        PetVerdict.CoreStuck => "the main loop is stalled",
         PetVerdict.Poisoned => "a poison pill for this node was read",
         _ => verdict.ToString(),
     };
@@ -211,7 +211,7 @@ public sealed partial class WatchdogKeeper : IDisposable
     [LoggerMessage(5601, LogLevel.Information, "the watchdog {Identity} is armed: without being petted it resets this machine after {Seconds} s")]
     private static partial void LogArmed(ILogger logger, string identity, double seconds);
 
-    [LoggerMessage(5602, LogLevel.Critical, "the watchdog {Identity} is not petted any more: {Why}; this machine is reset within {Seconds} s unless that changes")]
+    [LoggerMessage(5602, LogLevel.Critical, "the watchdog {Identity} is no longer petted: {Why}; this machine is reset within {Seconds} s unless that changes")]
     private static partial void LogWithheld(ILogger logger, string identity, string why, double seconds);
 
     [LoggerMessage(5603, LogLevel.Warning, "the watchdog {Identity} is petted again")]
@@ -226,13 +226,13 @@ public sealed partial class WatchdogKeeper : IDisposable
     [LoggerMessage(5606, LogLevel.Error, "the watchdog {Identity} could not be disarmed: {Error}; this machine is about to be reset")]
     private static partial void LogNotDisarmed(ILogger logger, string identity, string error);
 
-    [LoggerMessage(5607, LogLevel.Critical, "the watchdog {Identity} stays armed, because what this node holds was not left in good order: this machine is reset within {Seconds} s")]
+    [LoggerMessage(5607, LogLevel.Critical, "the watchdog {Identity} stays armed, because this node did not leave gracefully: this machine is reset within {Seconds} s")]
     private static partial void LogLeftArmed(ILogger logger, string identity, double seconds);
 
-    [LoggerMessage(5608, LogLevel.Warning, "the watchdog {Identity} reset this machine the last time")]
+    [LoggerMessage(5608, LogLevel.Warning, "the watchdog {Identity} caused this machine's last reset")]
     private static partial void LogResetLast(ILogger logger, string identity);
 
-    [LoggerMessage(5609, LogLevel.Warning, "the watchdog {Identity} can't be disarmed (nowayout): this machine is reset after clusterd has ended, in good order too")]
+    [LoggerMessage(5609, LogLevel.Warning, "the watchdog {Identity} can't be disarmed (nowayout): this machine is reset after clusterd exits, even gracefully")]
     private static partial void LogNoWayOut(ILogger logger, string identity);
 
     private sealed record State(TimeSpan PettedAt, TimeSpan WorstGap, PetVerdict Verdict, long Pets);

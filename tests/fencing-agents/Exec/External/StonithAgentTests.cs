@@ -64,7 +64,7 @@ public sealed class StonithAgentTests
         await using var device = new StonithDevice("[ $1 = off ] && { echo off > $HERE/power; echo busy >&2; exit 1; }; exit 0", verified: true);
         var off = await device.RunAsync(FenceAction.Off);
         Assert.True(off is { Succeeded: false, Evidence: FenceEvidence.None, IsOffUnfinished: true }, off.Detail);
-        Assert.Contains("exit code 1: busy", off.Detail, StringComparison.Ordinal);
+        Assert.Contains("exited with code 1: busy", off.Detail, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -12,7 +12,7 @@ public sealed class AgentNameTests : IAsyncDisposable
     {
         var missing = AgentRack.Device("true1", "fence_missing") with { Targets = ["n3"] };
         var found = await _rack.Registry.CheckAsync(missing, new SecretSource("/"), TestContext.Current.CancellationToken);
-        Assert.Contains("'fence_missing', which is not there", Assert.Single(found.Errors), StringComparison.Ordinal);
+        Assert.Contains("'fence_missing', which was not found", Assert.Single(found.Errors), StringComparison.Ordinal);
 
         _rack.Put(missing);
         _rack.Add("true2");
@@ -32,7 +32,7 @@ public sealed class AgentNameTests : IAsyncDisposable
         var on = await _rack.RunAsync(FenceAction.On, "true1", isAfterCut: true);
 
         Assert.True(on.Succeeded, on.Detail);
-        Assert.Contains("not seen off", on.Detail, StringComparison.Ordinal);
+        Assert.Contains("not observed off", on.Detail, StringComparison.Ordinal);
         Assert.Equal(["off n3", "status n3"], _rack.Calls("true1"));
     }
 
