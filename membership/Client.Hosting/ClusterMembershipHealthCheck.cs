@@ -19,10 +19,10 @@ internal sealed class ClusterMembershipHealthCheck(IMembershipClient client) : I
         HealthCheckResult result = now switch
         {
             { IsConnected: false } => new HealthCheckResult(
-                context.Registration.FailureStatus, "no daemon is connected: nothing renews this node's lease; start clusterd", data: data),
+                context.Registration.FailureStatus, "not connected to clusterd, so this node's lease is not renewed; start clusterd", data: data),
             _ when client.Lease.IsHeld => HealthCheckResult.Healthy("this node holds its lease", data),
             _ => HealthCheckResult.Degraded(
-                "the daemon is connected, but this node holds no lease: it is no member, or sees no majority", data: data),
+                "the daemon is connected, but this node holds no lease: it is not a member, or has no quorum", data: data),
         };
         return Task.FromResult(result);
     }

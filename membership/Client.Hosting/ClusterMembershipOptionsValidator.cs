@@ -17,7 +17,7 @@ internal sealed class ClusterMembershipOptionsValidator : IValidateOptions<Clust
 
         if (options.WaitForDaemon < TimeSpan.Zero || options.WaitForDaemon > LongestWait)
         {
-            complaints.Add($"{nameof(options.WaitForDaemon)}: {options.WaitForDaemon} makes no sense; give zero (do not wait) up to {LongestWait}");
+            complaints.Add($"{nameof(options.WaitForDaemon)}: {options.WaitForDaemon} is out of range; use zero (do not wait) up to {LongestWait}");
         }
 
         return complaints.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(complaints);

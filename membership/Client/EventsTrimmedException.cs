@@ -7,7 +7,7 @@ namespace Cluster.Client;
 /// go on from its position.
 /// </summary>
 public sealed class EventsTrimmedException(EventPosition asked, EventPosition oldest)
-    : Exception($"events after {asked} were asked for, but events up to {oldest} are not retained any more; "
+    : Exception($"events after {asked} were requested, but events up to {oldest} are no longer retained; "
         + "take a snapshot and watch from its position")
 {
     /// <summary>The position that was asked for.</summary>

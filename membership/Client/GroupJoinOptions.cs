@@ -74,7 +74,7 @@ public sealed record GroupJoinOptions(string Group, string Endpoint, Evidence Re
         if (GraceAfterExit < TimeSpan.Zero || GraceAfterExit > TimeSpan.FromMinutes(1))
         {
             throw new ArgumentOutOfRangeException(
-                nameof(GraceAfterExit), GraceAfterExit, $"group {Group} can't be joined with a grace of {GraceAfterExit} after the end of the process: give it at most a minute");
+                nameof(GraceAfterExit), GraceAfterExit, $"group {Group} can't be joined with a grace period of {GraceAfterExit} after process exit: use at most a minute");
         }
     }
 

@@ -13,9 +13,9 @@ internal static class SocketPaths
     {
         null or "" => "the member socket's path is missing; give the one in the daemon's configuration (members.socket)",
         _ when !Path.IsPathFullyQualified(path) =>
-            $"the member socket's path '{path}' is relative; give the whole path, as in the daemon's configuration (members.socket)",
+            $"the member socket's path '{path}' is relative; give the absolute path, as in the daemon's configuration (members.socket)",
         _ when Encoding.UTF8.GetByteCount(path) > MaxBytes =>
-            $"the member socket's path '{path}' has {Encoding.UTF8.GetByteCount(path)} bytes; at most {MaxBytes} are possible: choose a shorter one",
+            $"the member socket's path '{path}' has {Encoding.UTF8.GetByteCount(path)} bytes; the limit is {MaxBytes}: choose a shorter one",
         _ => null,
     };
 

@@ -162,7 +162,7 @@ public interface IReplicatedLog
     /// <returns>False, with the reason, when this node does not lead, the other is no voter, or another transfer is under way.</returns>
     bool TryTransfer(NodeId to, MonotonicTime now, out string refusal)
     {
-        refusal = Traits.Refusal(EngineCapabilities.Transfer, $"the transfer to {to}") ?? "this engine does not implement transfers";
+        refusal = Traits.Refusal(EngineCapabilities.Transfer, $"the transfer to node {to.Value}") ?? "this engine does not implement transfers";
         return false;
     }
 
@@ -192,7 +192,7 @@ public interface IReplicatedLog
     /// </returns>
     bool TryGoAlone(NodeId stopped, MonotonicTime now, out string refusal)
     {
-        refusal = Traits.Refusal(EngineCapabilities.TwoNode, $"going on without {stopped}") ?? "this engine does not implement it";
+        refusal = Traits.Refusal(EngineCapabilities.TwoNode, $"continuing without node {stopped.Value}") ?? "this engine does not implement it";
         return false;
     }
 

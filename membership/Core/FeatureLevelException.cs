@@ -6,8 +6,8 @@ namespace Cluster.Membership;
 /// <param name="needed">The level of the cluster.</param>
 /// <param name="understood">The highest level that this build understands.</param>
 public sealed class FeatureLevelException(uint needed, uint understood) : Exception(
-    $"the cluster runs at feature level {needed}, but this build of clusterd understands only levels up to {understood}: "
-    + "install the release that the other nodes run, then start this node again; its data folder stays as it is")
+    $"the cluster runs at feature level {needed}, but this build of clusterd supports only levels up to {understood}: "
+    + "install the release that the other nodes run, then start this node again; its data folder is unchanged")
 {
     /// <summary>The level of the cluster.</summary>
     public uint Needed { get; } = needed;

@@ -70,6 +70,9 @@ public static class FeatureLevels
     /// </summary>
     public const uint EarnedEvidence = 11;
 
+    /// <summary>Events give some reasons in other words (<see cref="EventReasons"/>). Came with the same release.</summary>
+    public const uint PlainReasons = EarnedEvidence;
+
     /// <summary>
     /// Group members publish their keys and report whom they wait for, and a group waits for the holders of a member that is gone.
     /// Came with the same release.

@@ -96,7 +96,7 @@ public sealed record MembershipTiming
         if (problems.Count > 0)
         {
             throw new ArgumentException(
-                $"the timing does not fit together: {string.Join("; ", problems)}; change the settings or choose a profile ({string.Join(", ", ClusterSettings.Profiles)})");
+                $"the timing settings conflict: {string.Join("; ", problems)}; change the settings or choose a profile ({string.Join(", ", ClusterSettings.Profiles)})");
         }
     }
 }

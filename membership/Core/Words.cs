@@ -38,7 +38,7 @@ public static class Words
     /// <summary>How long members have to acknowledge, and what becomes of late ones.</summary>
     internal static string Deadline(TimeSpan? within, LateMember late)
     {
-        string span = within is { } given ? SettingsForms.Ms(given) : "the cluster's time";
+        string span = within is { } given ? SettingsForms.Ms(given) : "the cluster's default time";
         return late switch
         {
             LateMember.Expel => $"{span} (late ones are expelled)",

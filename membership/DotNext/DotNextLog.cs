@@ -169,8 +169,8 @@ public sealed class DotNextLog : IReplicatedLog, IAsyncDisposable
         index = LogIndex.Zero;
         string? problem = Leading is { } tenure
             ? VoterChange.Begin(_replica, tenure, change, out index)
-            : "this node does not lead: ask the leader";
-        refusal = problem is null ? "" : $"the change ({change}) was refused: {problem}";
+            : "this node is not the leader: ask the leader";
+        refusal = problem is null ? "" : $"the change ({change.Describe()}) was refused: {problem}";
         if (problem is null)
         {
             (Configuration, ConfigurationIndex, Status) = (_replica.Log.Configuration, index, Status with { LastIndex = index });

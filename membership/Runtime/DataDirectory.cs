@@ -31,7 +31,7 @@ internal static class DataDirectory
         Sync(directory);
         if (WhyOvertaken(directory) is { } why)
         {
-            throw new InvalidOperationException($"{directory} is not to be used any more: {why}");
+            throw new InvalidOperationException($"{directory} must not be used any more: {why}");
         }
 
         string path = Path.Combine(directory, MarkName);
@@ -41,7 +41,7 @@ internal static class DataDirectory
             if (Directory.Exists(LogOf(directory)) && Directory.EnumerateFiles(LogOf(directory)).Any())
             {
                 throw new InvalidOperationException(
-                    $"{directory} holds a log but no {MarkName} file, so it can't be told whose it is; restore the file "
+                    $"{directory} holds a log but no {MarkName} file, so its cluster and node are unknown; restore the file "
                     + $"with the lines 'cluster=...' and 'node=...', or use an empty folder");
             }
 
@@ -84,7 +84,7 @@ internal static class DataDirectory
             && node.StartsWith("node=", StringComparison.Ordinal)
             && uint.TryParse(node["node=".Length..], NumberStyles.None, CultureInfo.InvariantCulture, out uint number)
                 ? (cluster["cluster=".Length..], new NodeId(number))
-                : throw new InvalidOperationException($"{path} does not say 'cluster=...' and 'node=...', a line each; restore it");
+                : throw new InvalidOperationException($"{path} lacks the lines 'cluster=...' and 'node=...'; restore it");
     }
 
     /// <summary>Leaves the mark.</summary>

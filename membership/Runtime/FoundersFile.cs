@@ -37,13 +37,13 @@ internal static class FoundersFile
         {
             throw new InvalidOperationException(
                 $"node {self.Id.Value} is {self.Name} in the cluster, but {options.Own.Name} is configured; a node can't be renamed: "
-                + "correct the configuration, or remove the node and add it anew under another number with an empty data folder");
+                + "correct the configuration, or remove the node and add it again under another number with an empty data folder");
         }
 
         if (Difference(kept, configured) is { Length: > 0 } difference)
         {
-            warn($"the configured list of nodes differs from the founders that {path} keeps ({difference}); it is ignored: the cluster's own list counts, "
-                + "which is changed by adding and removing nodes while it runs");
+            warn($"the configured node list differs from the initial members recorded in {path} ({difference}); it is ignored: the cluster uses its own list, "
+                + "which changes when nodes are added or removed at run time");
         }
 
         return [.. kept.Select(node => node with { Addresses = Addresses(options, node) })];
@@ -76,7 +76,7 @@ internal static class FoundersFile
         string[] before = [.. kept.Select(Described)];
         string[] now = [.. configured.Select(Described)];
         return string.Join("; ", before.Except(now).Select(node => $"{node} is not configured")
-            .Concat(now.Except(before).Select(node => $"{node} is configured and no founder")));
+            .Concat(now.Except(before).Select(node => $"{node} is configured but is not an initial member")));
     }
 
     private static string Described(ConfiguredNode node) => string.Create(CultureInfo.InvariantCulture, $"node {node.Id.Value} {node.Name}");
@@ -102,7 +102,7 @@ internal static class FoundersFile
             {
                 throw new InvalidOperationException(
                     $"{path} has a line '{line}' that names no node; restore the file (one line a node: number, addresses, name) from another node's data folder: "
-                    + "it is the same on all, but for addresses");
+                    + "it is the same on all, except for addresses");
             }
 
             nodes.Add(new ConfiguredNode(new NodeId(number), words[2]) { Addresses = words[1].Split(',', StringSplitOptions.RemoveEmptyEntries) });

@@ -42,7 +42,7 @@ public sealed partial class NodeRuntime
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            RuntimeLog.BackgroundFailed(_logger, "noting which founding of the cluster this node refuses: until that one is ended, do not restart this node", e.Message);
+            RuntimeLog.BackgroundFailed(_logger, "recording which recovered copy of the cluster this node refuses (do not restart this node until that cluster is stopped)", e.Message);
         }
     }
 
@@ -55,9 +55,9 @@ public sealed partial class NodeRuntime
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             // It ends all the same, and will find out again when it is started.
-            RuntimeLog.BackgroundFailed(_logger, "noting that the cluster was founded anew", e.Message);
+            RuntimeLog.BackgroundFailed(_logger, "recording that the cluster was recovered or restored", e.Message);
         }
 
-        Fail("going on with this data folder", new OvertakenException(why));
+        Fail("continuing with this data folder", new OvertakenException(why));
     }
 }

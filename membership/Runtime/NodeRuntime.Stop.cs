@@ -75,11 +75,11 @@ public sealed partial class NodeRuntime
     private async Task<bool> LeaveAsync(CancellationToken cancellation)
     {
         _members.RefuseJoins();
-        string undecided = "no majority decided in time about its join, which may take effect yet";
+        string undecided = "no majority decided on its join in time, and the join may still take effect";
         try
         {
             Incarnation incarnation = await EndJoiningAsync(cancellation).ConfigureAwait(false);
-            undecided = "no majority took the farewell in time";
+            undecided = "no majority committed the graceful leave in time";
             if (incarnation == Incarnation.None && !await HasLeftAsync().ConfigureAwait(false))
             {
                 return true;
@@ -210,15 +210,15 @@ public sealed partial class NodeRuntime
             {
                 if (record.Member.Incarnation == node.Incarnation)
                 {
-                    members.Add($"{group.Name}/{record.Member.Id} of process {record.ProcessId}");
+                    members.Add($"member {record.Member.Id.Value} of {group.Name} (process {record.ProcessId})");
                 }
             }
 
             foreach (DepartedMember departed in group.Departed.Where(each => !each.Clean && each.Member.Incarnation == node.Incarnation))
             {
                 members.Add(departed.Holders.Count > 0
-                    ? $"holders of {group.Name}/{departed.Member.Id}: {string.Join(", ", departed.Holders)}"
-                    : $"{group.Name}/{departed.Member.Id} of process {departed.ProcessId}");
+                    ? $"holders of member {departed.Member.Id.Value} of {group.Name}: {string.Join(", ", departed.Holders)}"
+                    : $"member {departed.Member.Id.Value} of {group.Name} (process {departed.ProcessId})");
             }
         }
 

@@ -240,7 +240,7 @@ public sealed partial class NodeRuntime : IAsyncDisposable
         int size = command.CalculateSize();
         if (size > MaxCommandBytes)
         {
-            throw new ArgumentException($"a command of {size} bytes was submitted; at most {MaxCommandBytes} are taken", nameof(command));
+            throw new ArgumentException($"a command of {size} bytes was submitted; the limit is {MaxCommandBytes}", nameof(command));
         }
 
         var call = new SubmitCall(command.Clone());

@@ -143,7 +143,7 @@ public sealed record NodeRuntimeOptions
             if (node.Id.IsNone || Nodes.Count(other => ReferenceEquals(other, node) || Clashes(other)) != 1)
             {
                 throw new ArgumentException(
-                    $"node {node.Id.Value} ({node.Name}) is not named once: give each node a number from 1 on and a name of its own");
+                    $"node {node.Id.Value} ({node.Name}) is invalid or listed twice: give each node a number from 1 on and a name of its own");
             }
 
             if (node.Addresses.Count is 0 or > LinkIdentity.MaxAddresses)

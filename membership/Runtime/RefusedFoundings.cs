@@ -47,5 +47,5 @@ internal sealed class RefusedFoundings
     private ulong Parse(string line) => ulong.TryParse(line, NumberStyles.None, CultureInfo.InvariantCulture, out ulong value)
         ? value
         : throw new InvalidOperationException(
-            $"{_path} has a line '{line}' that is the number of no founding; remove the line, after you have ended any other cluster that was recovered or restored from this one's data");
+            $"{_path} has a line '{line}' that is not a recovery number; remove the line, after you have stopped any other cluster that was recovered or restored from this one's data");
 }

@@ -5,13 +5,13 @@ namespace Cluster.Runtime;
 /// <summary>What the runtime logs. Event ids are stable.</summary>
 internal static partial class RuntimeLog
 {
-    [LoggerMessage(1001, LogLevel.Information, "Node {Name} of cluster {Cluster} runs: {Entries} log entries in {Directory}, peers on {EndPoint}")]
+    [LoggerMessage(1001, LogLevel.Information, "Node {Name} of cluster {Cluster} started: {Entries} log entries in {Directory}, peers on {EndPoint}")]
     public static partial void Started(ILogger logger, string name, string cluster, int entries, string directory, string endPoint);
 
-    [LoggerMessage(1002, LogLevel.Critical, "{What} failed; this process ends now, because it can't be trusted any more (S7)")]
+    [LoggerMessage(1002, LogLevel.Critical, "{What} failed; exiting, because this process can no longer be trusted")]
     public static partial void Fatal(ILogger logger, string what, Exception reason);
 
-    [LoggerMessage(1003, LogLevel.Warning, "The loop was not run for {Milliseconds} ms: the machine or this process was stalled")]
+    [LoggerMessage(1003, LogLevel.Warning, "The main loop did not run for {Milliseconds} ms: the machine or this process was stalled")]
     public static partial void Stalled(ILogger logger, double milliseconds);
 
     [LoggerMessage(1004, LogLevel.Warning, "This node's incarnation {Incarnation} ended: {Reason}")]
@@ -20,64 +20,64 @@ internal static partial class RuntimeLog
     [LoggerMessage(1005, LogLevel.Information, "This node is a member as incarnation {Incarnation}")]
     public static partial void IncarnationBegan(ILogger logger, ulong incarnation);
 
-    [LoggerMessage(1006, LogLevel.Information, "Term {Term}: {Role}, {Leader}")]
+    [LoggerMessage(1006, LogLevel.Information, "Term {Term}: this node has the role {Role}; {Leader}")]
     public static partial void Role(ILogger logger, ulong term, string role, string leader);
 
-    [LoggerMessage(1007, LogLevel.Information, "Stops: waits for local members to leave: {Members}")]
+    [LoggerMessage(1007, LogLevel.Information, "Stopping: waiting for local members to leave: {Members}")]
     public static partial void WaitsForMembers(ILogger logger, string members);
 
-    [LoggerMessage(1008, LogLevel.Warning, "Stops without leaving, so the cluster will declare this node down and fence it: {Reason}")]
+    [LoggerMessage(1008, LogLevel.Warning, "Stopping without a graceful leave, so the cluster will declare this node down and fence it: {Reason}")]
     public static partial void StopsWithoutLeaving(ILogger logger, string reason);
 
-    [LoggerMessage(1009, LogLevel.Information, "This node has left the cluster in good order")]
+    [LoggerMessage(1009, LogLevel.Information, "This node has left the cluster gracefully")]
     public static partial void Left(ILogger logger);
 
-    [LoggerMessage(1070, LogLevel.Information, "This node has left the cluster, which goes on to what this build does not understand (feature level {Level})")]
+    [LoggerMessage(1070, LogLevel.Information, "This node has left the cluster, which moves to feature level {Level}; this build does not support that level")]
     public static partial void LeftBehind(ILogger logger, uint level);
 
-    [LoggerMessage(1010, LogLevel.Information, "Waits for the end of process {Process}, which is member {Member} of this node's former life")]
-    public static partial void WaitsForExit(ILogger logger, string member, int process);
+    [LoggerMessage(1010, LogLevel.Information, "Waiting for process {Process} to exit: it is member {Member} from this node's previous incarnation")]
+    public static partial void WaitsForExit(ILogger logger, ulong member, int process);
 
-    [LoggerMessage(1011, LogLevel.Warning, "The cluster does not take this node as a member yet: {Reason}")]
+    [LoggerMessage(1011, LogLevel.Warning, "The cluster does not accept this node as a member yet: {Reason}")]
     public static partial void JoinRefused(ILogger logger, string reason);
 
-    [LoggerMessage(1033, LogLevel.Information, "Waits to take part in the cluster: {Reason}")]
+    [LoggerMessage(1033, LogLevel.Information, "Waiting to take part in the cluster: {Reason}")]
     public static partial void WaitsToTakePart(ILogger logger, string reason);
 
-    [LoggerMessage(1012, LogLevel.Information, "The cluster runs at feature level {Level}; this build understands {Understood}")]
+    [LoggerMessage(1012, LogLevel.Information, "The cluster runs at feature level {Level}; this build supports {Understood}")]
     public static partial void FeatureLevelReached(ILogger logger, uint level, uint understood);
 
-    [LoggerMessage(1013, LogLevel.Information, "Goes on from the snapshot of everything through entry {Index}: {Bytes} bytes of state")]
+    [LoggerMessage(1013, LogLevel.Information, "Loaded the snapshot at log index {Index}: {Bytes} bytes of state")]
     public static partial void Restored(ILogger logger, ulong index, long bytes);
 
-    [LoggerMessage(1014, LogLevel.Information, "Saved the snapshot of everything through entry {Index}: {Bytes} bytes of state in {Milliseconds:0} ms")]
+    [LoggerMessage(1014, LogLevel.Information, "Saved a snapshot at log index {Index}: {Bytes} bytes of state in {Milliseconds:0} ms")]
     public static partial void SnapshotSaved(ILogger logger, ulong index, long bytes, double milliseconds);
 
-    [LoggerMessage(1015, LogLevel.Warning, "{Problem}; it is tried again with a later one")]
+    [LoggerMessage(1015, LogLevel.Warning, "{Problem}; retrying with a later snapshot")]
     public static partial void SnapshotNotSaved(ILogger logger, string problem);
 
-    [LoggerMessage(1047, LogLevel.Error, "The state of the cluster has {Bytes} bytes, too many to be saved, so the log grows: lower limits.eventsRetained (clusterctl settings set); it is tried again")]
+    [LoggerMessage(1047, LogLevel.Error, "The cluster state has {Bytes} bytes, too many for a snapshot, so the log keeps growing: lower limits.eventsRetained (clusterctl settings set). The snapshot will be retried")]
     public static partial void StateTooLarge(ILogger logger, long bytes);
 
-    [LoggerMessage(1016, LogLevel.Debug, "Breaks off saving the snapshot of everything through entry {Index}: {Reason}")]
+    [LoggerMessage(1016, LogLevel.Debug, "Cancelled the snapshot at log index {Index}: {Reason}")]
     public static partial void SnapshotBrokenOff(ILogger logger, ulong index, string reason);
 
-    [LoggerMessage(1017, LogLevel.Error, "The log goes on for now, but needs an operator: {Problem}")]
+    [LoggerMessage(1017, LogLevel.Error, "The log still works, but needs an operator: {Problem}")]
     public static partial void LogTrouble(ILogger logger, string problem);
 
-    [LoggerMessage(1046, LogLevel.Warning, "Ends the stays of local members: {Reason}")]
+    [LoggerMessage(1046, LogLevel.Warning, "Removing local processes from their groups: {Reason}")]
     public static partial void StaysEnded(ILogger logger, string reason);
 
-    [LoggerMessage(1018, LogLevel.Warning, "Read the configuration: {Difference}")]
+    [LoggerMessage(1018, LogLevel.Warning, "Check the configuration: {Difference}")]
     public static partial void NodesIgnored(ILogger logger, string difference);
 
-    [LoggerMessage(1060, LogLevel.Information, "Goes by version {Version} of the settings: lease {LeaseMs} ms, heartbeat {HeartbeatMs} ms")]
+    [LoggerMessage(1060, LogLevel.Information, "Applied settings version {Version}: lease {LeaseMs} ms, heartbeat {HeartbeatMs} ms")]
     public static partial void TimingStored(ILogger logger, ulong version, double leaseMs, double heartbeatMs);
 
-    [LoggerMessage(1061, LogLevel.Error, "The new timing can't be written to {Path}, so the former one is kept for now: {Problem}")]
+    [LoggerMessage(1061, LogLevel.Error, "The new timing can't be written to {Path}, so the previous one is kept for now: {Problem}")]
     public static partial void TimingNotStored(ILogger logger, string path, string problem);
 
-    [LoggerMessage(1019, LogLevel.Warning, "Ends although it still votes: the others did not take its vote from it in time, and go on missing it until it comes back or is removed")]
+    [LoggerMessage(1019, LogLevel.Warning, "Exiting while still a voter: the cluster did not demote this node in time, and lacks its vote until it returns or is removed")]
     public static partial void EndsAsVoter(ILogger logger);
 
     [LoggerMessage(1020, LogLevel.Information, "{Link} connection to {Description}")]
@@ -95,14 +95,14 @@ internal static partial class RuntimeLog
     [LoggerMessage(
         1024,
         LogLevel.Warning,
-        "Peer links are PLAIN: neither encrypted nor authenticated; whoever reaches {EndPoint} can speak as any node and have machines "
+        "Peer links are PLAIN: neither encrypted nor authenticated; any host that reaches {EndPoint} can impersonate any node and have machines "
         + "switched off. Configure peerTls with certificates (clusterctl pki)")]
     public static partial void PlainLinks(ILogger logger, string endPoint);
 
-    [LoggerMessage(1025, LogLevel.Information, "Peer links take mutual TLS; the certificate of {Name} is good until {NotAfter:u}")]
+    [LoggerMessage(1025, LogLevel.Information, "Peer links use mutual TLS; the certificate of {Name} is valid until {NotAfter:u}")]
     public static partial void SecuredLinks(ILogger logger, string name, DateTimeOffset notAfter);
 
-    [LoggerMessage(1026, LogLevel.Error, "The changed certificate files can't be used, the former ones stay in use until {NotAfter:u}: {Problem}")]
+    [LoggerMessage(1026, LogLevel.Error, "The changed certificate files can't be used; the previous ones stay in use until {NotAfter:u}: {Problem}")]
     public static partial void CertificateUnusable(ILogger logger, DateTimeOffset notAfter, string problem);
 
     [LoggerMessage(
@@ -120,7 +120,7 @@ internal static partial class RuntimeLog
     [LoggerMessage(1050, LogLevel.Information, "Peers: {Peers}")]
     public static partial void PeersChanged(ILogger logger, string peers);
 
-    [LoggerMessage(1051, LogLevel.Information, "Node {Node} is not known here yet; it proved to belong to the cluster, and is listened to while it is connected")]
+    [LoggerMessage(1051, LogLevel.Information, "Node {Node} is not known here yet; it proved that it belongs to the cluster, so its messages are accepted while it is connected")]
     public static partial void PeerKept(ILogger logger, string node);
 
     [LoggerMessage(1052, LogLevel.Warning, "Traffic to {Peer} moves from {From} to {To}")]
@@ -129,31 +129,31 @@ internal static partial class RuntimeLog
     [LoggerMessage(1053, LogLevel.Error, "Failed: {What}: {Problem}")]
     public static partial void BackgroundFailed(ILogger logger, string what, string problem);
 
-    [LoggerMessage(1055, LogLevel.Error, "{Reason}; this node had long had a quorum when it first met that one, so it goes on, and refuses it for good: see which of the two clusters is the right one, and end the other")]
+    [LoggerMessage(1055, LogLevel.Error, "{Reason}; this node had long had quorum when it first met that one, so it continues and refuses it permanently: decide which of the two clusters is the right one, and stop the other")]
     public static partial void NotOvertaken(ILogger logger, string reason);
 
     [LoggerMessage(1054, LogLevel.Warning, "{Problem}")]
     public static partial void NoPulse(ILogger logger, string problem);
 
-    [LoggerMessage(1030, LogLevel.Warning, "Fence attempt {Operation}/{Attempt}: {Action} {Target} at level {Level}")]
-    public static partial void FenceBegins(ILogger logger, string operation, uint attempt, string action, string target, int level);
+    [LoggerMessage(1030, LogLevel.Warning, "Fence operation {Operation}, attempt {Attempt}: switching {Action} {Target} at level {Level}")]
+    public static partial void FenceBegins(ILogger logger, ulong operation, uint attempt, string action, string target, int level);
 
-    [LoggerMessage(1031, LogLevel.Warning, "Fence attempt {Operation}/{Attempt} on {Target}: {Outcome}, {Detail}")]
-    public static partial void FenceEnded(ILogger logger, string operation, uint attempt, string target, string outcome, string detail);
+    [LoggerMessage(1031, LogLevel.Warning, "Fence operation {Operation}, attempt {Attempt} on {Target} {Outcome}: {Detail}")]
+    public static partial void FenceEnded(ILogger logger, ulong operation, uint attempt, string target, string outcome, string detail);
 
-    [LoggerMessage(1032, LogLevel.Warning, "Fence attempt {Operation}/{Attempt} on {Target} was broken off: it is not this node's to do any more")]
-    public static partial void FenceCancelled(ILogger logger, string operation, uint attempt, string target);
+    [LoggerMessage(1032, LogLevel.Warning, "Fence operation {Operation}, attempt {Attempt} on {Target} was cancelled: this node is no longer its executor")]
+    public static partial void FenceCancelled(ILogger logger, ulong operation, uint attempt, string target);
 
-    [LoggerMessage(1040, LogLevel.Information, "Process {Process} joined group {Group} as {Member}")]
-    public static partial void MemberJoined(ILogger logger, int process, string group, string member);
+    [LoggerMessage(1040, LogLevel.Information, "Process {Process} joined group {Group} as member {Member}")]
+    public static partial void MemberJoined(ILogger logger, int process, string group, ulong member);
 
-    [LoggerMessage(1041, LogLevel.Information, "Process {Process} left group {Group} ({Member})")]
-    public static partial void MemberLeft(ILogger logger, int process, string group, string member);
+    [LoggerMessage(1041, LogLevel.Information, "Process {Process} left group {Group} (member {Member})")]
+    public static partial void MemberLeft(ILogger logger, int process, string group, ulong member);
 
-    [LoggerMessage(1042, LogLevel.Warning, "Process {Process} has ended without leaving; takes {Members} out of their groups")]
+    [LoggerMessage(1042, LogLevel.Warning, "Process {Process} exited without leaving its groups; removing {Members}")]
     public static partial void MemberProcessEnded(ILogger logger, int process, string members);
 
-    [LoggerMessage(1043, LogLevel.Warning, "Process {Process} closed its connection but lives; {Members} stay members until it ends or comes back")]
+    [LoggerMessage(1043, LogLevel.Warning, "Process {Process} closed its connection but is still running; keeping {Members} until it exits or reconnects")]
     public static partial void MemberDetached(ILogger logger, int process, string members);
 
     [LoggerMessage(1044, LogLevel.Warning, "Refused a client: {Reason}")]

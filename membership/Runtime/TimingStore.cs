@@ -90,8 +90,8 @@ internal sealed class TimingStore : IAsyncDisposable
         catch (Exception e) when (e is FormatException or OverflowException or IndexOutOfRangeException or ArgumentException or InvalidProtocolBufferException)
         {
             throw new InvalidOperationException(
-                $"{path} can't be read ({e.Message}); it says for how long this node promised not to help another leader. Restore it, or remove it when this "
-                + "node's daemon has not run for ten minutes, longer than any promise lasts",
+                $"{path} can't be read ({e.Message}); it records how long this node must wait before it votes for another leader. Restore it, or remove it when this "
+                + "node's daemon has not run for ten minutes, which is longer than any election timeout",
                 e);
         }
     }

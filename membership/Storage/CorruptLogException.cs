@@ -7,8 +7,8 @@ namespace Cluster.Storage;
 public sealed class CorruptLogException : IOException
 {
     private const string DamageWayOut = "Keep the folder and check the disk. "
-        + "An exact copy from after this node's last stop may take its place; an older one forgets votes and is as bad as "
-        + "none. Else remove the node from the cluster and let it join again as a new member with an empty folder";
+        + "An exact copy from after this node's last stop may replace it; an older one has lost votes and is as bad as "
+        + "none. Otherwise remove the node from the cluster and let it join again as a new member with an empty folder";
 
     /// <summary>Names the place and the finding; the message adds what to do.</summary>
     public CorruptLogException(string file, long offset, string finding)

@@ -11,7 +11,7 @@ public sealed class LogFailedException : IOException
     /// <summary>Says which operation failed.</summary>
     public LogFailedException(string operation, Exception cause)
         : base(cause is DiskFullException
-            ? $"the log can't go on: {operation} failed: {cause.Message}. Nothing that was acknowledged is lost. This process must stop; "
+            ? $"the log can't continue: {operation} failed: {cause.Message}. Nothing that was acknowledged is lost. This process must stop; "
                 + "start it again when there is space"
             : $"the log can't be trusted any more: {operation} failed: {cause.Message}. Stop this process, check the disk "
                 + "(kernel log, SMART), then start it again", cause)

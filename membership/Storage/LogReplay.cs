@@ -168,7 +168,7 @@ internal sealed class LogReplay(
         }
         else if (header.FirstSequence != _sequence + 1 || header.Previous != _chain)
         {
-            finding = $"the segment begins with record {header.FirstSequence}, but the one before it ends with {_sequence}";
+            finding = $"the segment begins with record {header.FirstSequence}, but the one before it ends with record {_sequence}";
         }
         else if (!State.IsAsIn(header))
         {

@@ -8,7 +8,7 @@ public sealed class SnapshotNotSavedException : IOException
 {
     /// <summary>Names the snapshot and what failed.</summary>
     public SnapshotNotSavedException(string snapshot, Exception cause)
-        : base($"{snapshot} was not saved, and the log is not shortened by it: {cause.Message}", cause)
+        : base($"{snapshot} was not saved, so the log is not compacted: {cause.Message}", cause)
     {
     }
 

@@ -17,8 +17,8 @@ public sealed partial class WriteAheadLog
                 LogWriteKind.Append => CheckAppend(write, ref bounds),
                 LogWriteKind.Truncate => bounds.TryTruncate(write.From.Value)
                     ? null
-                    : $"the entries from {write.From.Value} on were to be forgotten, but the log ends at {bounds.Last} and stands on a snapshot "
-                        + $"of everything through {bounds.SnapshotIndex}",
+                    : $"can't truncate the log from index {write.From.Value}: it ends at {bounds.Last} and starts from a snapshot "
+                        + $"at index {bounds.SnapshotIndex}",
                 LogWriteKind.UseSnapshot => CheckUse(write, ref bounds),
                 _ => $"a write of unknown kind {write.Kind}",
             };
@@ -56,12 +56,12 @@ public sealed partial class WriteAheadLog
 
         if (!bounds.TryUse(snapshot.Index.Value, write.From.Value, write.ReplacesLog))
         {
-            return $"the snapshot of everything through {snapshot.Index.Value} was to be used and entries from {write.From.Value} on to be kept, but "
-                + $"the log goes from {bounds.KeepFrom} to {bounds.Last} and stands on a snapshot of everything through {bounds.SnapshotIndex}";
+            return $"can't use the snapshot at index {snapshot.Index.Value} and keep entries from {write.From.Value} on: "
+                + $"the log goes from {bounds.KeepFrom} to {bounds.Last} and starts from a snapshot at index {bounds.SnapshotIndex}";
         }
 
         return Snapshots.Has(snapshot)
             ? null
-            : $"the snapshot of everything through {snapshot.Index.Value} was to be used, but it is not saved: save it first";
+            : $"can't use the snapshot at index {snapshot.Index.Value}: it is not saved; save it first";
     }
 }

@@ -118,7 +118,7 @@ public sealed partial class WriteAheadLog
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new LogFailedException("writing the end of the log anew at start", e);
+            throw new LogFailedException("rewriting the end of the log at start", e);
         }
     }
 }

@@ -28,7 +28,7 @@ internal sealed partial class ClientSession
                 case ServerMessage.KindOneofCase.Refused:
                     throw new MembershipException(message.Refused.Detail);
                 case ServerMessage.KindOneofCase.Lease:
-                    TakeLease(message.Lease, "the node has begun another incarnation");
+                    TakeLease(message.Lease, "the node has rejoined as a new incarnation");
                     break;
                 case ServerMessage.KindOneofCase.Event:
                     TakeEvent(message.Event);
@@ -183,7 +183,7 @@ internal sealed partial class ClientSession
             }
             else if (stay.Incarnation != _incarnation)
             {
-                stay.End("the node's incarnation ended while it joined", outlived: true);
+                stay.End("the node's incarnation ended during the join", outlived: true);
                 UpdateUsable();
             }
 

@@ -148,7 +148,7 @@ internal sealed class GroupStay(ClientSession session, string group, MemberId id
                 GroupStartEvent start = clusterEvent.GroupStart;
                 if (!start.Members.Any(member => member.Member == id.Value))
                 {
-                    End($"not a member any more since generation {start.Generation}", outlived: false);
+                    End($"no longer a member since generation {start.Generation}", outlived: false);
                     return;
                 }
 

@@ -15,7 +15,7 @@ internal static class Inspection
         var answer = new Inspected { Inspection = asked.Inspection };
         if (stay?.Inspect is not { } inspect)
         {
-            answer.Problem = stay is null ? $"m{asked.Member} is no stay of this process any more" : "this member tells nothing of itself";
+            answer.Problem = stay is null ? $"member {asked.Member} no longer belongs to this process" : "this member does not support inspection";
             return answer;
         }
 
@@ -24,7 +24,7 @@ internal static class Inspection
             string text = inspect(asked.Question);
             int bytes = Encoding.UTF8.GetByteCount(text);
             answer.Answer = bytes <= MaxAnswerBytes ? text : "";
-            answer.Problem = bytes <= MaxAnswerBytes ? "" : $"the answer has {bytes} bytes, at most {MaxAnswerBytes} can be told; ask for less at a time";
+            answer.Problem = bytes <= MaxAnswerBytes ? "" : $"the answer has {bytes} bytes, more than the limit of {MaxAnswerBytes}; request less at a time";
         }
         catch (Exception e)
         {

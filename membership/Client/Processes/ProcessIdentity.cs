@@ -78,7 +78,7 @@ internal readonly partial record struct ProcessIdentity(int Id, ulong StartTicks
         string[] fields = stat[(stat.LastIndexOf(')') + 1)..].Split(' ', StringSplitOptions.RemoveEmptyEntries);
         if (fields.Length < 20)
         {
-            throw new FormatException($"'{stat}' is no line of /proc/PID/stat; is /proc that of proc(5)?");
+            throw new FormatException($"cannot parse '{stat}' as a line of /proc/PID/stat; check that /proc is a procfs mount");
         }
 
         bool dead = fields[0] is "Z" or "X" or "x" && int.Parse(fields[17], CultureInfo.InvariantCulture) <= 1;

@@ -83,12 +83,12 @@ public sealed partial class ClusterConfiguration
     {
         for (int i = 0; i < voters.Length; i++)
         {
-            Require(votes[i] is >= 1 and <= MaxVotes, $"{voters[i]} has {votes[i]} votes: give it 1 to {MaxVotes}");
+            Require(votes[i] is >= 1 and <= MaxVotes, $"node {voters[i].Value} has {votes[i]} votes: give it 1 to {MaxVotes}");
         }
 
         foreach (NodeId node in given?.Keys ?? [])
         {
-            Require(Has(voters, node), $"{node} is given votes, but is no voter");
+            Require(Has(voters, node), $"node {node.Value} is given votes, but is not a voter");
         }
     }
 }

@@ -151,23 +151,23 @@ public sealed partial class ClusterConfiguration : IEquatable<ClusterConfigurati
             for (int i = 0; i < set.Length; i++)
             {
                 Require(!set[i].IsNone, "it names node number 0, which means no node");
-                Require(i == 0 || set[i] != set[i - 1], $"it names {set[i]} twice in one set");
+                Require(i == 0 || set[i] != set[i - 1], $"it names node {set[i].Value} twice in one set");
             }
         }
 
         foreach (NodeId node in Learners)
         {
-            Require(!IsVoter(node), $"{node} is named as voter and as learner");
+            Require(!IsVoter(node), $"node {node.Value} is named as voter and as learner");
         }
 
         foreach (NodeId node in LearnersNext)
         {
             Require(
                 Has(OutgoingVoters, node) && !Has(Voters, node),
-                $"{node} is to become a learner, but is not a voter that goes out");
+                $"node {node.Value} is to become a learner, but is not an outgoing voter");
         }
 
-        Require(!IsJoint || !Voters.IsEmpty, "nobody is to vote once the change is done");
+        Require(!IsJoint || !Voters.IsEmpty, "no voter would be left once the change is done");
         Require(!Voters.IsEmpty || Learners.IsEmpty, "there are learners but no voters to learn from");
     }
 
@@ -175,7 +175,7 @@ public sealed partial class ClusterConfiguration : IEquatable<ClusterConfigurati
     {
         if (!condition)
         {
-            throw new ArgumentException($"the configuration ({this}) can't be: {problem}");
+            throw new ArgumentException($"the configuration ({this}) is invalid: {problem}");
         }
     }
 }

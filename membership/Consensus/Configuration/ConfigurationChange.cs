@@ -18,4 +18,9 @@ public sealed record ConfigurationChange(IReadOnlyList<ConfigurationStep> Steps)
 
     /// <inheritdoc/>
     public override string ToString() => Steps.Count == 0 ? "no step" : string.Join(", ", Steps);
+
+    /// <summary>The change as a refusal names it, e.g. <c>demote node 3, promote node 4</c>.</summary>
+    internal string Describe() => Steps.Count == 0
+        ? "no step"
+        : string.Join(", ", Steps.Select(step => $"{step.Kind.ToString().ToLowerInvariant()} node {step.Node.Value}"));
 }

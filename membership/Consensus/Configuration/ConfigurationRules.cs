@@ -34,7 +34,7 @@ internal static class ConfigurationRules
         {
             if (!named.Add(step.Node))
             {
-                return $"it names {step.Node} twice: each node takes part in one step only";
+                return $"it names node {step.Node.Value} twice: each node takes part in one step only";
             }
 
             if (Take(current, step, voters, learners, learnersNext) is { } problem)
@@ -95,43 +95,43 @@ internal static class ConfigurationRules
         bool hasVotes = step.Kind is ConfigurationStepKind.Promote or ConfigurationStepKind.Reweigh;
         if (hasVotes && step.Votes is < 1 or > ClusterConfiguration.MaxVotes)
         {
-            return $"{node} is to have {step.Votes} votes: give it 1 to {ClusterConfiguration.MaxVotes}, or demote it if it is to have none";
+            return $"node {node.Value} is to have {step.Votes} votes: give it 1 to {ClusterConfiguration.MaxVotes}, or demote it if it is to have none";
         }
 
         switch (step.Kind)
         {
             case ConfigurationStepKind.Add when current.IsMember(node):
-                return $"{node} is to be added, but takes part already ({current})";
+                return $"node {node.Value} can't be added: it takes part already ({current})";
             case ConfigurationStepKind.Add:
                 learners.Add(node);
                 return null;
             case ConfigurationStepKind.Promote when !current.IsLearner(node):
-                return $"{node} is to be promoted, but is no learner ({current}): add it first and let it catch up";
+                return $"node {node.Value} can't be promoted: it is not a learner ({current}); add it first and let it catch up";
             case ConfigurationStepKind.Promote:
                 learners.Remove(node);
                 voters.Add(node, step.Votes);
                 return null;
             case ConfigurationStepKind.Reweigh when !current.IsVoter(node):
-                return $"{node} is to have {step.Votes} votes, but is no voter ({current}): promote it with them";
+                return $"node {node.Value} can't have {step.Votes} votes: it is not a voter ({current}); promote it with them";
             case ConfigurationStepKind.Reweigh when current.VotesOf(node) == step.Votes:
-                return $"{node} is to have {step.Votes} votes, and has them already ({current})";
+                return $"node {node.Value} already has {step.Votes} votes ({current})";
             case ConfigurationStepKind.Reweigh:
                 voters[node] = step.Votes;
                 return null;
             case ConfigurationStepKind.Demote when !current.IsVoter(node):
-                return $"{node} is to be demoted, but is no voter ({current})";
+                return $"node {node.Value} can't be demoted: it is not a voter ({current})";
             case ConfigurationStepKind.Demote:
                 voters.Remove(node);
                 learnersNext.Add(node);
                 return null;
             case ConfigurationStepKind.Remove when !current.IsMember(node):
-                return $"{node} is to be removed, but takes no part ({current})";
+                return $"node {node.Value} can't be removed: it takes no part ({current})";
             case ConfigurationStepKind.Remove:
                 voters.Remove(node);
                 learners.Remove(node);
                 return null;
             default:
-                return $"the step for {node} says neither add nor promote, reweigh, demote or remove";
+                return $"the step for node {node.Value} is none of add, promote, reweigh, demote and remove";
         }
     }
 }

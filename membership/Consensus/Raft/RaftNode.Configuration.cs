@@ -35,7 +35,7 @@ public sealed partial class RaftNode
         string? problem = WhyNoChange()
             ?? ConfigurationRules.Enter(Configuration, change, out next, _options.Mutations)
             ?? WhyNotCaughtUp(change);
-        refusal = problem is null ? "" : $"the change ({change}) was refused: {problem}";
+        refusal = problem is null ? "" : $"the change ({change.Describe()}) was refused: {problem}";
         if (problem is not null)
         {
             return false;
@@ -50,7 +50,7 @@ public sealed partial class RaftNode
     {
         if (_role != LogRole.Leader)
         {
-            return _leader.IsNone ? "no leader is known: try again later" : $"this node does not lead: ask {_leader}";
+            return _leader.IsNone ? "no leader is known: try again later" : $"this node is not the leader: ask node {_leader.Value}";
         }
 
         if (_commit < _barrier)
@@ -62,10 +62,10 @@ public sealed partial class RaftNode
         bool isUnderWay = _commit < _changeIndex || Configuration.IsJoint;
         if (isUnderWay && !(Breaks(RaftMutations.ChangesDuringChange) && !Configuration.IsJoint))
         {
-            return $"another change is under way ({Configuration} at {ConfigurationIndex}): wait until it is done";
+            return $"another change is in progress ({Configuration} at index {ConfigurationIndex.Value}): wait until it is done";
         }
 
-        return IsHandingOver ? $"leadership is being handed to {_successor}: ask the next leader" : null;
+        return IsHandingOver ? $"leadership is being transferred to node {_successor.Value}: ask the next leader" : null;
     }
 
     private string? WhyNotCaughtUp(ConfigurationChange change)
@@ -76,14 +76,14 @@ public sealed partial class RaftNode
             {
                 if (!IsAnswering(peer))
                 {
-                    return $"{step.Node} does not answer: only a learner that is up can be promoted";
+                    return $"node {step.Node.Value} does not answer: only a learner that is up can be promoted";
                 }
 
                 if (!HasCaughtUp(peer))
                 {
                     ulong lag = _log.LastIndex.Value - peer.Progress.Match.Value;
-                    return $"{step.Node} is {lag} entries behind: let it come within {_options.MaxPromotionLag}, and past "
-                        + $"{ConfigurationIndex}, where the present configuration stands";
+                    return $"node {step.Node.Value} is {lag} entries behind: let it come within {_options.MaxPromotionLag}, and past "
+                        + $"index {ConfigurationIndex.Value}, which holds the current configuration";
                 }
             }
         }

@@ -114,7 +114,7 @@ public sealed partial class RaftNode
     private void BecomeCandidate(bool isSuccessor = false)
     {
         Invariant.Check(
-            isSuccessor || _now >= _quietUntil, "a voter that promised patience stands for election only when it is asked to");
+            isSuccessor || _now >= _quietUntil, "a voter within its minimum election timeout stands for election only when it is asked to");
         AdoptTerm(_term.Next, votedFor: _self);
         _role = LogRole.Candidate;
         _isSuccessor = isSuccessor;

@@ -50,7 +50,7 @@ public sealed partial class RaftNode
     {
         Observe(now);
         string? problem = WhyNoTransfer(to);
-        refusal = problem is null ? "" : $"the transfer of leadership to {to} was refused: {problem}";
+        refusal = problem is null ? "" : $"the transfer of leadership to node {to.Value} was refused: {problem}";
         if (problem is null && !IsHandingOver)
         {
             BeginHandover(to);
@@ -64,22 +64,22 @@ public sealed partial class RaftNode
     {
         if (_role != LogRole.Leader)
         {
-            return _leader.IsNone ? "no leader is known: try again later" : $"this node does not lead: ask {_leader}";
+            return _leader.IsNone ? "no leader is known: try again later" : $"this node is not the leader: ask node {_leader.Value}";
         }
 
         if (to == _self)
         {
-            return "this node leads already";
+            return "this node is already the leader";
         }
 
         if (!Configuration.Voters.Contains(to))
         {
-            return $"it is no voter that stays ({Configuration}): name another";
+            return $"it is not a voter in the new configuration ({Configuration}): name another";
         }
 
         if (IsHandingOver && _successor != to)
         {
-            return $"leadership is being handed to {_successor}: wait until that is done";
+            return $"leadership is being transferred to node {_successor.Value}: wait until that is done";
         }
 
         return _peers.Find(to) is { } peer && IsAnswering(peer) ? null : "it does not answer: name another";

@@ -60,7 +60,7 @@ public sealed partial class RaftNode
         Observe(now);
         bool isOnItsWay = _role == LogRole.Candidate && _goesWithout == stopped && !stopped.IsNone;
         string? problem = isOnItsWay ? null : WhyNotAlone(stopped);
-        refusal = problem is null ? "" : $"going on without {stopped} was refused: {problem}";
+        refusal = problem is null ? "" : $"continuing without the other node was refused: {problem}";
         if (problem is null && !isOnItsWay)
         {
             AdoptTerm(_term.Next, votedFor: _self);
@@ -80,31 +80,31 @@ public sealed partial class RaftNode
         NodeId partner = Configuration.PartnerOf(_self);
         if (_isNewcomer || partner.IsNone || partner != stopped)
         {
-            return $"only one of exactly two voters can go on without the other, and only if it keeps its vote ({Configuration} at {ConfigurationIndex})";
+            return $"a node can continue alone only if it is one of exactly two voters and keeps its vote ({Configuration})";
         }
 
         if (Configuration.HasMajorityInAnyHalf(stopped))
         {
-            return $"{stopped} has the majority of the votes by itself ({Configuration}), so it may have decided what is not known here: bring it back";
+            return $"the other node has a majority of the votes by itself ({Configuration}), so it may have committed entries that this node lacks: bring it back";
         }
 
         if (!_isInStep && !Breaks(RaftMutations.GoesAloneOutOfStep))
         {
-            return $"this node has not been in step with {stopped} since it started, so {stopped} may have gone on without it: wait until they meet";
+            return "this node has not been in sync with the other node since it started, so that node may have continued alone: wait until they connect";
         }
 
         if (_standoff.Peer != stopped || !IsStandoffDurable)
         {
-            return $"the intent is not on disk (the standoff noted is {_standoff}): note it, wait until it is durable, and have {stopped} stopped after that";
+            return $"the intent to fence node {stopped.Value} is not on disk (recorded: node {_standoff.Peer.Value}, attempt {_standoff.Attempt}): record it, wait until it is durable, then fence the node";
         }
 
         if (!_isStandoffQuiet)
         {
-            return $"{stopped} has been heard since attempt {_standoff.Attempt} was noted: note another one, and have {stopped} stopped after that";
+            return $"the other node has been heard since attempt {_standoff.Attempt} was recorded: record a new attempt, then fence it again";
         }
 
         return IsQuiet && !Breaks(RaftMutations.GoesAloneImpatiently)
-            ? $"it has promised to help nobody to lead yet: try again in {(MonotonicTime.Max(_quietUntil, PromiseAsLeader()) - _now).TotalMilliseconds:F0} ms"
+            ? $"this node's minimum election timeout has not passed yet: try again in {(MonotonicTime.Max(_quietUntil, PromiseAsLeader()) - _now).TotalMilliseconds:F0} ms"
             : null;
     }
 

@@ -18,7 +18,7 @@ public sealed partial record RaftOptions
         Require(MaxUncommittedBytes > 0, $"{nameof(MaxUncommittedBytes)} is {MaxUncommittedBytes}: set it to at least 1 byte");
         Require(
             CommitNoticeDelay >= TimeSpan.Zero && CommitNoticeDelay < HeartbeatInterval,
-            $"{nameof(CommitNoticeDelay)} is {Ms(CommitNoticeDelay)} ms: set it to 0 or more, below {nameof(HeartbeatInterval)} ({Ms(HeartbeatInterval)} ms), which tells it anyway");
+            $"{nameof(CommitNoticeDelay)} is {Ms(CommitNoticeDelay)} ms: set it to 0 or more, below {nameof(HeartbeatInterval)} ({Ms(HeartbeatInterval)} ms), which carries the commit index anyway");
         Require(MaxPromotionLag >= 0, $"{nameof(MaxPromotionLag)} is {MaxPromotionLag}: set it to 0 or more entries");
         ValidateSnapshots();
     }
@@ -61,7 +61,7 @@ public sealed partial record RaftOptions
             Require(!Voters[i].IsNone, $"{nameof(Voters)} holds node number 0, which means no node: number the voters from 1 on");
             for (int j = 0; j < i; j++)
             {
-                Require(Voters[i] != Voters[j], $"{nameof(Voters)} names {Voters[i]} twice: name each voter once");
+                Require(Voters[i] != Voters[j], $"{nameof(Voters)} names node {Voters[i].Value} twice: name each voter once");
             }
         }
     }
@@ -80,12 +80,12 @@ public sealed partial record RaftOptions
             $"({Ms(ElectionTimeoutMin)} ms): without a range between them votes split for ever");
         Require(
             ElectionTimeoutMax <= LongestTimeout,
-            $"{nameof(ElectionTimeoutMax)} is {Ms(ElectionTimeoutMax)} ms: the most is {Ms(LongestTimeout)} ms");
+            $"{nameof(ElectionTimeoutMax)} is {Ms(ElectionTimeoutMax)} ms: the maximum is {Ms(LongestTimeout)} ms");
 
         Require(
             NewcomerPatience >= ElectionTimeoutMin && NewcomerPatience <= LongestTimeout,
             $"{nameof(NewcomerPatience)} is {Ms(NewcomerPatience)} ms: set it to at least {nameof(ElectionTimeoutMin)} ({Ms(ElectionTimeoutMin)} ms), and " +
-            $"to at most {Ms(LongestTimeout)} ms; or leave it out when no former life was more patient");
+            $"to at most {Ms(LongestTimeout)} ms; or leave it out if no previous incarnation had a longer election timeout");
 
         // One heartbeat may be lost, and the follower's clock may run slower than the leader's, without a break in the lease.
         double neededMs = 2 * HeartbeatInterval.TotalMilliseconds * ClockRateBound;

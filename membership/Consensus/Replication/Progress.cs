@@ -175,7 +175,7 @@ internal sealed class Progress(RaftOptions options)
     /// <summary>The follower has what the snapshot would have brought: entries follow on <see cref="Match"/>.</summary>
     public void EndSnapshot()
     {
-        Invariant.Check(State == ProgressState.Snapshot, "only a snapshot on its way ends");
+        Invariant.Check(State == ProgressState.Snapshot, "only a snapshot that is being sent ends");
         BecomeProbe(Match.Next);
         BecomeReplicate();
     }

@@ -81,7 +81,7 @@ internal sealed class OutgoingSnapshot
     /// <summary>Takes note of a chunk sent.</summary>
     public void Sent(int length, MonotonicTime now)
     {
-        Invariant.Check(Phase == TransferPhase.Streaming && length > 0, "chunks are sent once the receiver has said from where");
+        Invariant.Check(Phase == TransferPhase.Streaming && length > 0, "chunks are sent once the receiver has reported its offset");
         Next += length;
         Moved(now);
     }

@@ -84,7 +84,7 @@ internal sealed class FenceGovernor(
         {
             if (cause != operation.Hold)
             {
-                Propose(operation, new FenceHold { Operation = operation.Id.Value, Cause = operation.Hold, Released = true, Detail = "the reason has gone" }, now, wallClockMs);
+                Propose(operation, new FenceHold { Operation = operation.Id.Value, Cause = operation.Hold, Released = true, Detail = "the limit no longer applies" }, now, wallClockMs);
             }
 
             return false;
@@ -123,7 +123,7 @@ internal sealed class FenceGovernor(
             bool isTwo = log.Configuration.Voters.Length == 2;
             return (
                 isTwo ? HoldCause.TwoNode : HoldCause.Quorum,
-                $"without {operation.NodeName} fewer than {state.VotesNeeded} of {state.VotesTotal} votes would run; bring another voter back");
+                $"without {operation.NodeName} fewer than {state.VotesNeeded} of {state.VotesTotal} votes would be up; bring another voter back");
         }
 
         return any;
@@ -136,14 +136,14 @@ internal sealed class FenceGovernor(
         bool isLimited = state.FeatureLevel >= FeatureLevels.Fencing && policy.AttemptsMax > 0 && !options.Mutations.HasFlag(MembershipMutations.IgnoreAttemptsMax);
         if (isLimited && failures >= policy.AttemptsMax)
         {
-            return (HoldCause.Attempts, $"{failures} attempts have failed, and after {policy.AttemptsMax} an operator is waited for");
+            return (HoldCause.Attempts, $"{failures} attempts have failed; after {policy.AttemptsMax}, an operator must decide");
         }
 
         // What this node did by its own intent, and is about to record, has begun to act already.
         int begun = state.FencesInWindow.Count + (standoff.IsAboutToCount ? 1 : 0);
         if (ClusterState.IsGoverned(operation) && state.IsFull(begun))
         {
-            return (HoldCause.Window, $"{begun} operations have begun within {policy.Window.TotalSeconds:0.###} s, as many as may by themselves");
+            return (HoldCause.Window, $"{begun} operations started within {policy.Window.TotalSeconds:0.###} s, which is the limit for automatic fencing");
         }
 
         return (HoldCause.None, "");

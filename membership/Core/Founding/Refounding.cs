@@ -59,10 +59,10 @@ public static class Refounding
         if (saved.FeatureLevel < FeatureLevels.Fencing)
         {
             throw new InvalidOperationException(
-                $"the state is of feature level {saved.FeatureLevel}, when the cluster still had a node of an old release; a cluster can be founded anew from level {FeatureLevels.Fencing} on");
+                $"the state has feature level {saved.FeatureLevel}, from a time when a node ran an old release; recovery and restore need level {FeatureLevels.Fencing} or later");
         }
 
-        Invariant.Check(plan.Founding.Start.Value > saved.AppliedIndex && plan.Founding.Number > former, "a later founding leaves all indexes of the earlier ones behind");
+        Invariant.Check(plan.Founding.Start.Value > saved.AppliedIndex && plan.Founding.Number > former, "a later recovery starts beyond all indexes of the earlier ones");
         List<string> unproven = [];
         foreach (SavedNode node in saved.Nodes)
         {
@@ -194,7 +194,7 @@ public static class Refounding
         if (group.Generation > Founding.GreatestGeneration - Founding.GenerationsLeftOut)
         {
             throw new InvalidOperationException(
-                $"group {group.Name} would begin with generation {group.Generation}, and tokens end with generation {Founding.GreatestGeneration}; found a new cluster under another name, with new lock spaces");
+                $"group {group.Name} would start at generation {group.Generation}, but fencing tokens end at generation {Founding.GreatestGeneration}; create a new cluster under another name, with new lock spaces");
         }
 
         if (group.Members.Count == 0 && group.Departed.All(departed => departed.Clean))

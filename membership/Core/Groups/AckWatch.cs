@@ -81,12 +81,12 @@ internal sealed class AckWatch(MemberPenalties penalties, MembershipMutations mu
             late = [.. owing.Take(1)];
         }
 
-        string how = $"did not acknowledge generation {group.Generation} within {(long)waited.TotalMilliseconds} ms";
+        string how = $"did not acknowledge generation {group.Generation.Value} within {(long)waited.TotalMilliseconds} ms";
         foreach (GroupMemberRecord member in late)
         {
             if (penalties.Fences(group))
             {
-                penalties.Fence(member.Member, $"{member.Member.Id} of group {group.Name} {how}", now, wallClockMs);
+                penalties.Fence(member.Member, $"member {member.Member.Id.Value} of group {group.Name} {how}", now, wallClockMs);
             }
             else
             {

@@ -63,7 +63,8 @@ internal sealed class BlameWatch(MemberPenalties penalties)
         }
 
         bool isFenced = IsFenced(group, stall);
-        return penalties.Describe(group, now - wait.Since, isFenced ? stall.Member.NodeName : $"{wait.Blamed}", "is", isFenced);
+        string subject = isFenced ? stall.Member.NodeName : $"member {wait.Blamed.Value}";
+        return penalties.Describe(group, now - wait.Since, subject, "is", isFenced);
     }
 
     // A broken link does not show which of its ends is at fault, so it never costs a node its power.

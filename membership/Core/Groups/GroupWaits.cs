@@ -19,13 +19,13 @@ internal static class GroupWaits
             if (IsExpelled(departed, state) && departed.Holders.Count > 0)
             {
                 reasons.Add(
-                    $"end of {GroupBlame.Describe(departed)} (holding locks of {departed.Member.Id}) or fencing of {departed.Member.NodeName}");
+                    $"exit of {GroupBlame.Describe(departed)} (holding locks of member {departed.Member.Id.Value}) or fencing of {departed.Member.NodeName}");
             }
             else if (IsExpelled(departed, state))
             {
                 string cause = departed.Cause.Length > 0 ? departed.Cause : "it did not acknowledge in time";
                 reasons.Add(
-                    $"end of process {departed.ProcessId} on {departed.Member.NodeName} ({departed.Member.Id}, expelled: {cause}) "
+                    $"exit of process {departed.ProcessId} on {departed.Member.NodeName} (member {departed.Member.Id.Value}, expelled: {cause}) "
                     + $"or fencing of {departed.Member.NodeName}");
             }
             else if (!departed.Clean && departed.Member.NodeName != lastNode)
@@ -41,7 +41,7 @@ internal static class GroupWaits
             {
                 if (member.Acknowledged != group.Generation)
                 {
-                    reasons.Add($"ack of {member.Member.NodeName} ({member.Member.Id})");
+                    reasons.Add($"ack of {member.Member.NodeName} (member {member.Member.Id.Value})");
                 }
             }
         }
@@ -57,11 +57,11 @@ internal static class GroupWaits
 
     private static string Fencing(DepartedMember departed, GroupRecord group, ClusterState state)
     {
-        string what = $"fencing of {departed.Member.NodeName} (demands at least {Words.Of(group.RequiredEvidence)}";
+        string what = $"fencing of {departed.Member.NodeName} (requires at least {Words.Of(group.RequiredEvidence)}";
         if (state.FindNode(departed.Member.Node) is { } node && node.Incarnation == departed.Member.Incarnation && state.IsLeftToAnOperator(node))
         {
             string ways = group.RequiredEvidence <= Evidence.ConfirmedByHuman ? "fence it, confirm that it is stopped, or end its maintenance" : "fence it, or end its maintenance";
-            return $"{what}; {node.Name} is in maintenance, so the cluster does not switch it off by itself: {ways})";
+            return $"{what}; {node.Name} is in maintenance, so the cluster does not fence it automatically: {ways})";
         }
 
         FenceOperation? operation = state.OpenOperation(departed.Member.Node, departed.Member.Incarnation);
@@ -78,12 +78,12 @@ internal static class GroupWaits
         FenceAttempt last = operation.Attempts[^1];
         return last.Ended
             ? $"{what}; attempt {last.Number} failed: {last.Failure}: {last.Detail})"
-            : $"{what}; attempt {last.Number} is under way)";
+            : $"{what}; attempt {last.Number} is in progress)";
     }
 
     private static string Held(string what, FenceOperation operation)
     {
-        string then = operation.Hold is HoldCause.Window or HoldCause.Attempts ? "; an operator can let it go on" : "";
-        return $"{what}; operation {operation.Id} is held back ({Words.Of(operation.Hold)}): {operation.HoldDetail}{then})";
+        string then = operation.Hold is HoldCause.Window or HoldCause.Attempts ? "; an operator can override that" : "";
+        return $"{what}; operation {operation.Id.Value} is held back ({Words.Of(operation.Hold)}): {operation.HoldDetail}{then})";
     }
 }

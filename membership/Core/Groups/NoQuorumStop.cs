@@ -33,7 +33,7 @@ internal sealed class NoQuorumStop(SettingsInForce settings, MembershipMutations
             IsStopped = true;
             effects.StaysEnded = string.Create(
                 CultureInfo.InvariantCulture,
-                $"this node has known of no quorum for {policy.NoQuorumStopAfter.TotalSeconds:0.#} s; give up everything, and join again when there is one");
+                $"this node has had no quorum for {policy.NoQuorumStopAfter.TotalSeconds:0.#} s; release everything, and join again when quorum is back");
         }
     }
 }

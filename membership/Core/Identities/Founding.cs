@@ -61,5 +61,5 @@ public readonly record struct Founding(ulong Value)
     public ulong StandInFor(NodeId node) => Start.Value - node.Value;
 
     /// <inheritdoc/>
-    public override string ToString() => $"founding {Number}";
+    public override string ToString() => $"recovery number {Number}";
 }

@@ -24,7 +24,7 @@ internal sealed class NodeMap<T>
     /// <exception cref="KeyNotFoundException">Nothing is kept of a node that is read.</exception>
     public T this[NodeId node]
     {
-        get => TryGetValue(node, out T? value) ? value : throw new KeyNotFoundException($"nothing is known of node {node}");
+        get => TryGetValue(node, out T? value) ? value : throw new KeyNotFoundException($"node {node.Value} is not known");
         set
         {
             if (TryFind(node, out int at))
@@ -43,7 +43,7 @@ internal sealed class NodeMap<T>
     {
         if (TryFind(node, out int at))
         {
-            throw new ArgumentException($"node {node} is named twice", nameof(node));
+            throw new ArgumentException($"node {node.Value} is named twice", nameof(node));
         }
 
         _keys.Insert(at, node);

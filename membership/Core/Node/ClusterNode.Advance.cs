@@ -80,7 +80,7 @@ public sealed partial class ClusterNode
             Effects.PeersChanged = true;
             if (State.IsRemoved(_options.Self))
             {
-                Effects.JoinRefused = $"node {_options.Self} was removed from the cluster, and its number is never used again; "
+                Effects.JoinRefused = $"node {_options.Self.Value} was removed from the cluster, and its number is never used again; "
                     + "to bring this machine back, add it as a new node with an empty data folder";
             }
         }
@@ -227,7 +227,7 @@ public sealed partial class ClusterNode
             Effects.IncarnationEnded = _hasLeft ? "this node left the cluster"
                 : isMine ? $"this node was declared down: {own!.DownReason}"
                 : own is null ? "this node was removed from the cluster"
-                : $"another life of this node, {own.Incarnation}, has begun";
+                : $"this node has joined again, as incarnation {own.Incarnation.Value}";
             _joiner.BeginNewLife();
         }
     }

@@ -28,10 +28,10 @@ public sealed partial class ClusterNode
     public string WaitsToTakePart => Log.FoundingWait switch
     {
         null => "",
-        { IsClusterThere: true } => "its data folder is empty, and the cluster is there already: once it is on the list of nodes a leader brings it in as a new one",
-        { Unheard: { Count: > 0 } unheard } => "the cluster has yet to begin, and waits until all founders have said that their data folders are empty too: nothing heard from "
+        { IsClusterThere: true } => "its data folder is empty, and the cluster already exists: once the node is on the node list, the leader adds it as a new member",
+        { Unheard: { Count: > 0 } unheard } => "the cluster has not bootstrapped yet, and waits until all initial members report an empty data folder: nothing heard from "
             + string.Join(", ", unheard.Select(id => State.FindNode(id)?.Name ?? id.ToString())),
-        _ => "the cluster is about to begin",
+        _ => "the cluster is about to bootstrap",
     };
 
     /// <summary>On the leader: the voters, by name, that have come back with an empty data folder and have yet to be brought in anew; their votes count for nothing.</summary>

@@ -64,12 +64,12 @@ public sealed partial class ClusterNode
         _settings = new SettingsInForce(options, State);
         if (SettingsRules.Validate(_settings.Configured) is { Count: > 0 } problems)
         {
-            throw new ArgumentException($"the configured settings do not fit together: {string.Join("; ", problems)}", nameof(options));
+            throw new ArgumentException($"the configured settings conflict: {string.Join("; ", problems)}", nameof(options));
         }
 
         if (State.FindNode(options.Self) is null && options.Name.Length == 0)
         {
-            throw new ArgumentException($"this node, {options.Self}, is not among the configured nodes; add it or correct its number");
+            throw new ArgumentException($"this node (number {options.Self.Value}) is not among the configured nodes; add it or correct its number");
         }
 
         _peersTold = State.PeersVersion;
@@ -330,12 +330,12 @@ public sealed partial class ClusterNode
 
         if (MissingNodes is { Count: > 0 } missing)
         {
-            reasons.Add($"all nodes: {string.Join(", ", missing)} not seen since the cluster started; start what is missing, have it fenced, or assemble the cluster without it");
+            reasons.Add($"all nodes: {string.Join(", ", missing)} not seen since the cluster started; start or fence the missing nodes, or assemble the cluster without them");
         }
 
         foreach (string name in NodesLeftToAnOperator.Where(name => group.Members.Any(member => member.Member.NodeName == name)))
         {
-            reasons.Add($"an operator: nobody has heard {name} since the cluster started; have it fenced, or start it");
+            reasons.Add($"an operator: {name} has not been seen since the cluster started; fence it, or start it");
         }
 
         reasons.AddRange(GroupWaits.Of(group, State));
@@ -348,7 +348,7 @@ public sealed partial class ClusterNode
         {
             if (_supervisor.IsPostponed(node.Id) && group.Departed.Any(departed => !departed.Clean && departed.Member.Node == node.Id))
             {
-                reasons.Add($"{node.Name} not being switched off now: without it fewer than {State.VotesNeeded} of {State.VotesTotal} votes would run; bring another node back first");
+                reasons.Add($"another voter: fencing {node.Name} now would leave fewer than {State.VotesNeeded} of {State.VotesTotal} votes up; bring another node back first");
             }
         }
 

@@ -40,15 +40,15 @@ public sealed record QuorumDesign
         {
             Require(node.Name.Length > 0, "a node has no name; name every node");
             Require(names.Add(node.Name), $"'{node.Name}' is given twice; every node needs a name of its own");
-            Require(node.Votes is >= 1 and <= MostVotes, $"{node.Name} has {node.Votes} votes; write 1 to {MostVotes}, and say of one that does not vote that it is a learner");
-            Require(!node.IsArbiter || !node.IsLearner, $"{node.Name} is an arbiter and a learner; an arbiter is there to vote, so let it");
+            Require(node.Votes is >= 1 and <= MostVotes, $"{node.Name} has {node.Votes} votes; use 1 to {MostVotes}, or mark a node that does not vote as a learner");
+            Require(!node.IsArbiter || !node.IsLearner, $"{node.Name} is an arbiter and a learner; an arbiter must vote, so choose one of the two");
             any |= !node.IsLearner;
         }
 
-        Require(any, "no node votes; let at least one vote");
+        Require(any, "no node votes; make at least one a voter");
         Require(
             Favoured is null || Nodes.Any(node => node.Name == Favoured && !node.IsLearner),
-            $"'{Favoured}' is favoured but is no voter; name one of the two voters");
+            $"'{Favoured}' is favoured but is not a voter; name one of the two voters");
     }
 
     private static void Require(bool condition, string problem)

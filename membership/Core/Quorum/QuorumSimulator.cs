@@ -272,7 +272,7 @@ public sealed partial class QuorumSimulator
             if (places[number] < 0)
             {
                 throw new ArgumentException(
-                    $"'{name}' is none of the nodes ({string.Join(", ", _nodes.Take(12).Select(node => node.Name))}{(_nodes.Length > 12 ? ", ..." : "")}); name one of them");
+                    $"'{name}' is not one of the nodes ({string.Join(", ", _nodes.Take(12).Select(node => node.Name))}{(_nodes.Length > 12 ? ", ..." : "")}); name one of them");
             }
 
             if (Array.IndexOf(places, places[number], 0, number) >= 0)

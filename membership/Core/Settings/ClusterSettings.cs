@@ -48,7 +48,7 @@ public sealed record ClusterSettings
         IReadOnlyList<string> problems = SettingsRules.Validate(settings);
         return problems.Count == 0
             ? SettingsForms.Read(settings)
-            : throw new ArgumentException($"the settings do not fit together: {string.Join("; ", problems)}");
+            : throw new ArgumentException($"the settings conflict: {string.Join("; ", problems)}");
     }
 
     /// <summary>The shortest form: the profile that fits best, and what differs from it and from the defaults. Durations are rounded up to milliseconds.</summary>

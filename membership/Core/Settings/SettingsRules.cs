@@ -54,11 +54,11 @@ public static class SettingsRules
         FenceKind onDown = settings.Fencing?.OnDown ?? default;
         if (onDown == FenceKind.On)
         {
-            problems.Add("what is done to a node that is down: letting it in stops nobody; choose off or reboot");
+            problems.Add("action for a node that is down: 'on' does not stop a node; choose off or reboot");
         }
 
-        Known("what is done to a node that is down", onDown, problems);
-        Known("what is done to a late member", settings.Groups?.LateMember ?? default, problems);
+        Known("action for a node that is down", onDown, problems);
+        Known("action for a late member", settings.Groups?.LateMember ?? default, problems);
     }
 
     private static void Known<T>(string what, T value, List<string> problems)
@@ -66,7 +66,7 @@ public static class SettingsRules
     {
         if (!Enum.IsDefined(value))
         {
-            problems.Add($"{what}: this release knows no value {value:D}");
+            problems.Add($"{what}: this release does not support the value {value:D}");
         }
     }
 
@@ -96,15 +96,15 @@ public static class SettingsRules
 
         if (quorum.TwoNodePriority.Length > 0 && !NodeRules.IsLabelKey(quorum.TwoNodePriority, level))
         {
-            problems.Add($"two-node priority '{quorum.TwoNodePriority}' can name no label; a label has {NodeRules.LabelKeyRuleAt(level)}");
+            problems.Add($"two-node priority '{quorum.TwoNodePriority}' is not a valid label name; a label has {NodeRules.LabelKeyRuleAt(level)}");
         }
 
         // A mere change of the leader must not end anybody's stay.
         Least(
-            "time without quorum until stays are ended",
+            "time without quorum before processes are removed from their groups",
             quorum.NoQuorumStopAfter,
             2 * timing.ElectionTimeoutMax,
-            $"2 × greatest election timeout {Ms(timing.ElectionTimeoutMax)}",
+            $"2 × maximum election timeout {Ms(timing.ElectionTimeoutMax)}",
             problems);
     }
 
@@ -117,13 +117,13 @@ public static class SettingsRules
 
         if (fencing.RetryMin <= TimeSpan.Zero || fencing.RetryMin > fencing.RetryMax)
         {
-            problems.Add($"least pause between fence attempts {Ms(fencing.RetryMin)} must be positive and at most the greatest, {Ms(fencing.RetryMax)}");
+            problems.Add($"minimum pause between fence attempts {Ms(fencing.RetryMin)} must be positive and at most the maximum, {Ms(fencing.RetryMax)}");
         }
 
-        Between("failed fence attempts until an operator is waited for", fencing.AttemptsMax, 0, MostAttempts, problems);
+        Between("failed fence attempts before an operator must decide", fencing.AttemptsMax, 0, MostAttempts, problems);
         Between("fence operations in a window", fencing.WindowMax, 1, MostInAWindow, problems);
         Between("tries of a fence action", fencing.Tries, 1, MostTries, problems);
-        Between("window of the fencing governor", fencing.Window, s_leastWindow, s_mostWindow, problems);
+        Between("window of the limit on automatic fencing", fencing.Window, s_leastWindow, s_mostWindow, problems);
         Between("time between probes of a fencing path", fencing.ProbeEvery, s_leastProbe, s_mostProbe, problems);
     }
 
@@ -131,12 +131,12 @@ public static class SettingsRules
     {
         if (span < least || span > most)
         {
-            problems.Add($"{what} {Ms(span)} must lie in [{Ms(least)}, {Ms(most)}]");
+            problems.Add($"{what} {Ms(span)} must be between {Ms(least)} and {Ms(most)}");
         }
     }
 
     private static string DetectionOf(MembershipTiming timing) =>
-        $"(greatest election timeout {Ms(timing.ElectionTimeoutMax)} + lease {Ms(timing.Lease)} × clock-rate bound)";
+        $"(maximum election timeout {Ms(timing.ElectionTimeoutMax)} + lease {Ms(timing.Lease)} × clock-rate bound)";
 
     private static void Least(string what, TimeSpan span, TimeSpan least, string arithmetic, List<string> problems)
     {
@@ -150,7 +150,7 @@ public static class SettingsRules
     {
         if (count < least || count > most)
         {
-            problems.Add($"{what} {count} must lie in [{least}, {most}]");
+            problems.Add($"{what} {count} must be between {least} and {most}");
         }
     }
 }

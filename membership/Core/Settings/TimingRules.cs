@@ -26,17 +26,17 @@ internal static class TimingRules
         Require(heartbeat > TimeSpan.Zero, $"heartbeat interval {Ms(heartbeat)} must be positive", problems);
         Require(
             timing.ElectionTimeoutMin >= 3 * heartbeat,
-            $"least election timeout {Ms(timing.ElectionTimeoutMin)} must be at least 3 × heartbeat interval {Ms(heartbeat)} = {Ms(3 * heartbeat)}",
+            $"minimum election timeout {Ms(timing.ElectionTimeoutMin)} must be at least 3 × heartbeat interval {Ms(heartbeat)} = {Ms(3 * heartbeat)}",
             problems);
         Require(
             timing.ElectionTimeoutMax > timing.ElectionTimeoutMin,
-            $"greatest election timeout {Ms(timing.ElectionTimeoutMax)} must exceed the least {Ms(timing.ElectionTimeoutMin)}",
+            $"maximum election timeout {Ms(timing.ElectionTimeoutMax)} must exceed the minimum, {Ms(timing.ElectionTimeoutMin)}",
             problems);
         Require(
             timing.ClockRateBound is >= LeastClockRateBound and <= MostClockRateBound,
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"clock-rate bound {timing.ClockRateBound} must lie in [{LeastClockRateBound}, {MostClockRateBound}]: a clock can be off by 0.05 % and be slewed by another 0.05 %, so two differ by up to 1.001 / 0.999 = 1.00201"),
+                $"clock-rate bound {timing.ClockRateBound} must be between {LeastClockRateBound} and {MostClockRateBound}: a clock can be off by 0.05 % and be slewed by another 0.05 %, so two differ by up to 1.001 / 0.999 = 1.00201"),
             problems);
 
         // The engine's own rule: one heartbeat may be lost, and the follower's clock run slower than the leader's. It takes settings while it runs, so they are
@@ -46,7 +46,7 @@ internal static class TimingRules
             timing.ElectionTimeoutMin >= twoHeartbeats,
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"least election timeout {Ms(timing.ElectionTimeoutMin)} must be at least 2 × heartbeat interval {Ms(heartbeat)} × clock-rate bound {timing.ClockRateBound} = {Ms(twoHeartbeats)}"),
+                $"minimum election timeout {Ms(timing.ElectionTimeoutMin)} must be at least 2 × heartbeat interval {Ms(heartbeat)} × clock-rate bound {timing.ClockRateBound} = {Ms(twoHeartbeats)}"),
             problems);
         Require(
             timing.Lease >= 4 * heartbeat,
@@ -57,11 +57,11 @@ internal static class TimingRules
         TimeSpan change = timing.ElectionTimeoutMax + (2 * heartbeat);
         Require(
             timing.Lease >= change,
-            $"lease {Ms(timing.Lease)} must outlast a change of the leader: greatest election timeout {Ms(timing.ElectionTimeoutMax)} "
+            $"lease {Ms(timing.Lease)} must outlast a leader change: maximum election timeout {Ms(timing.ElectionTimeoutMax)} "
             + $"+ 2 × heartbeat interval {Ms(heartbeat)} = {Ms(change)}",
             problems);
         CheckStall(timing, problems);
-        Longest("greatest election timeout", timing.ElectionTimeoutMax, problems);
+        Longest("maximum election timeout", timing.ElectionTimeoutMax, problems);
         Longest("lease", timing.Lease, problems);
         Longest("startup grace", timing.StartupGrace, problems);
     }
@@ -80,7 +80,7 @@ internal static class TimingRules
         // A leader that was stalled for so long that another may lead must notice it.
         Require(
             timing.StallThreshold < timing.ElectionTimeoutMin,
-            $"stall threshold {Ms(timing.StallThreshold)} must be below the least election timeout {Ms(timing.ElectionTimeoutMin)}",
+            $"stall threshold {Ms(timing.StallThreshold)} must be below the minimum election timeout {Ms(timing.ElectionTimeoutMin)}",
             problems);
     }
 

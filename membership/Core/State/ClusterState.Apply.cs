@@ -44,7 +44,7 @@ public sealed partial class ClusterState
                 case ProposalVerdict.Known:
                     return (command, earlier!);
                 case ProposalVerdict.Forgotten:
-                    return (command, Refused(OutcomeCode.Stale, "the request is so old that its outcome is forgotten; look what became of it and ask anew"));
+                    return (command, Refused(OutcomeCode.Stale, "the request is so old that its outcome is no longer recorded; check whether it took effect before you repeat it"));
                 case ProposalVerdict.New:
                     break;
             }

@@ -14,18 +14,18 @@ public sealed partial class ClusterState
     {
         if (mark.Archive.Length == 0 || mark.Hash.Length != ChainHashBytes)
         {
-            return Refused(OutcomeCode.Malformed, $"a mark of the archive needs the archive's identity and the hash of its chain ({ChainHashBytes} bytes)");
+            return Refused(OutcomeCode.Malformed, $"an archive mark needs the archive's identity and the hash of its chain ({ChainHashBytes} bytes)");
         }
 
         EventPosition through = new(mark.Index, mark.Ordinal);
         if (through > Events.Last)
         {
-            return Refused(OutcomeCode.Malformed, $"the archive is said to reach {through}, but the last event is {Events.Last}");
+            return Refused(OutcomeCode.Malformed, $"the archive mark is at {through}, but the last event is {Events.Last}");
         }
 
         if (Events.ArchivedThrough is { } present && through < present)
         {
-            return Refused(OutcomeCode.Stale, $"events are archived through {present} already, so a mark at {through} says nothing new");
+            return Refused(OutcomeCode.Stale, $"events are already archived through {present}, so a mark at {through} changes nothing");
         }
 
         KeepFor(mark);

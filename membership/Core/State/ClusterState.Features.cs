@@ -50,7 +50,7 @@ public sealed partial class ClusterState
             {
                 return Refused(
                     OutcomeCode.Unsupported,
-                    $"the cluster can't go to feature level {raise.Level}: {node.Name} ({node.Incarnation}) understands only level {node.FeatureLevel}; "
+                    $"the cluster can't go to feature level {raise.Level}: {node.Name} supports only level {node.FeatureLevel}; "
                     + $"upgrade clusterd on {node.Name}");
             }
         }
@@ -64,8 +64,8 @@ public sealed partial class ClusterState
         {
             // What was applied so far may have come out otherwise here than elsewhere (S1).
             throw new InvalidOperationException(
-                $"the cluster began with the nodes {Words.Of(raise.Founders)}, but this node with {Words.Of(Founders())}; "
-                + "give it the list of the others, and, if it was added later, start it with an empty data folder");
+                $"the cluster's initial members are {Words.Of(raise.Founders)}, but this node started with {Words.Of(Founders())}; "
+                + "give it the same node list as the others, and, if it was added later, start it with an empty data folder");
         }
 
         FeatureLevel = raise.Level;
@@ -88,7 +88,7 @@ public sealed partial class ClusterState
         ? null
         : Refused(
             OutcomeCode.Unsupported,
-            $"{node.Name} can't join: its clusterd understands feature level {understands}, the cluster runs at {FeatureLevel}; "
+            $"{node.Name} can't join: its clusterd supports feature level {understands}, the cluster runs at {FeatureLevel}; "
             + $"install the other nodes' release on {node.Name}");
 
     /// <summary>Why a command may not be carried out yet; null when it may. The same on every build, whether it knows the command's kind or not.</summary>

@@ -21,18 +21,18 @@ public sealed partial class ClusterState
         {
             string present = Settings.Version == 0 ? "they were never changed (version 0)" : $"version {Settings.Version}, by {Settings.Who}, is in force";
             return Refused(
-                OutcomeCode.Conflict, $"the settings were to be changed from version {change.BasedOn}, but {present}; look at them and change them anew");
+                OutcomeCode.Conflict, $"the change of the settings is based on version {change.BasedOn}, but {present}; read them and try again");
         }
 
         if (change.Who.Length == 0 || change.Settings is null)
         {
-            return Refused(OutcomeCode.Malformed, "a change of the settings needs the settings, and who changes them; give both");
+            return Refused(OutcomeCode.Malformed, "a change of the settings needs the settings and the requester's name; give both");
         }
 
         IReadOnlyList<string> problems = SettingsRules.Validate(change.Settings, FeatureLevel);
         if (problems.Count > 0)
         {
-            return Refused(OutcomeCode.Malformed, $"the settings do not fit together: {string.Join("; ", problems)}");
+            return Refused(OutcomeCode.Malformed, $"the settings conflict: {string.Join("; ", problems)}");
         }
 
         NodeId favoured = new(change.Settings.Quorum?.TwoNodeFavoured ?? 0);

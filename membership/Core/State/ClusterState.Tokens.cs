@@ -24,7 +24,7 @@ public sealed partial class ClusterState
         {
             return Refused(
                 OutcomeCode.Malformed,
-                $"a token needs a name ({NodeRules.NameRule}), the SHA-256 of its secret ({Sha256Bytes} bytes), and who issues it");
+                $"a token needs a name ({NodeRules.NameRule}), the SHA-256 of its secret ({Sha256Bytes} bytes), and the issuer's name");
         }
 
         if (_tokens.TryGetValue(issue.Id, out TokenRecord? known))
@@ -51,7 +51,7 @@ public sealed partial class ClusterState
 
         if (_tokens.Count >= TokenLimit)
         {
-            return Refused(OutcomeCode.Conflict, $"{TokenLimit} tokens are good already; revoke some first");
+            return Refused(OutcomeCode.Conflict, $"the limit of {TokenLimit} valid tokens is reached; revoke some first");
         }
 
         _tokens.Add(issue.Id, new TokenRecord(issue.Id, issue.SecretSha256.ToByteArray())

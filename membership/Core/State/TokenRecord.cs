@@ -43,6 +43,6 @@ public sealed class TokenRecord
     public string? WhyUseless(long atUnixMs) =>
         IsRevoked ? "was revoked"
         : atUnixMs > ExpiresAtUnixMs ? "has expired"
-        : Uses > 0 && Used >= Uses ? $"has been used {Used} times, as often as it may"
+        : Uses > 0 && Used >= Uses ? $"has been used {Used} times, which is its limit"
         : null;
 }

@@ -32,12 +32,12 @@ internal sealed partial class TwoNodeStandoff
         FenceOperation? operation = state.OpenOperation(peer.Id, peer.Incarnation);
         if (operation?.Hold == HoldCause.Attempts && !Breaks(MembershipMutations.ForgetHolds))
         {
-            return $"operation {operation.Id} is held back, as {operation.HoldDetail}";
+            return $"operation {operation.Id.Value} is held back: {operation.HoldDetail}";
         }
 
         bool isGoverned = operation is null || ClusterState.IsGoverned(operation);
         return isGoverned && _window.IsFull(now)
-            ? $"as many nodes as may by themselves were switched off within {state.Settings.Values.Fencing.Window.TotalSeconds:0.###} s, and that time is not over"
+            ? $"the limit on automatic fencing within {state.Settings.Values.Fencing.Window.TotalSeconds:0.###} s is reached"
             : "";
     }
 
@@ -54,6 +54,6 @@ internal sealed partial class TwoNodeStandoff
         Operation = operation.Id.Value,
         Cause = operation.Hold,
         Released = true,
-        Detail = $"{name} goes on alone",
+        Detail = $"{name} continues alone",
     };
 }

@@ -69,8 +69,8 @@ internal sealed partial class TwoNodeStandoff
                 Node = _peer.Value,
                 Incarnation = _life.Value,
                 Reason = _word is null
-                    ? $"silent, and switched off by {state.FindNode(options.Self)?.Name}, which goes on alone"
-                    : $"silent, and stopped on the word of {_word.Who}; {state.FindNode(options.Self)?.Name} goes on alone",
+                    ? $"silent, and switched off by {state.FindNode(options.Self)?.Name}, which continues alone"
+                    : $"silent, and confirmed stopped by {_word.Who}; {state.FindNode(options.Self)?.Name} continues alone",
                 SilentMs = (long)(now - _heard.GetValueOrDefault(_peer, _durableAt)).TotalMilliseconds,
                 FenceKind = settings.Fencing.OnDown,
             };

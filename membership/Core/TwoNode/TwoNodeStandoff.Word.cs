@@ -76,22 +76,22 @@ internal sealed partial class TwoNodeStandoff
     {
         if (life != Incarnation.None && life != peer.Incarnation)
         {
-            return $"life {life} of {peer.Name} is over; its newest is {peer.Incarnation}";
+            return $"incarnation {life.Value} of {peer.Name} has ended; its newest is {peer.Incarnation.Value}";
         }
 
         if (now <= Over(peer.Id))
         {
-            return $"{peer.Name} was heard a moment ago, or its lease may still last; wait until it has been silent for longer";
+            return $"{peer.Name} was heard a moment ago, or its lease may still be valid; wait until it has been silent for longer";
         }
 
         if (!HasSay(peer.Id))
         {
-            return $"{peer.Name} may have decided what is not known here, as its vote is the majority by itself, and nothing is decided without it: bring {peer.Name} back";
+            return $"{peer.Name} has a majority of the votes by itself, so it may have committed entries that this node lacks: bring {peer.Name} back";
         }
 
         return !MayAct(peer.Id, ownLife)
-            ? $"this node has not met {peer.Name} since its daemon started, so {peer.Name} may have gone on without it and know more: that {peer.Name} is off now does not say what it "
-                + $"did before. Bring {peer.Name} back, if only until the two have met"
+            ? $"this node has not connected to {peer.Name} since its daemon started, so {peer.Name} may have continued alone and have newer data, even if it is off "
+                + $"now. Bring {peer.Name} back, at least until the two have connected"
             : null;
     }
 

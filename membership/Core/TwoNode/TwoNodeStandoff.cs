@@ -65,15 +65,15 @@ internal sealed partial class TwoNodeStandoff(
         string trouble = _trouble.Length == 0 ? "" : $" ({_trouble})";
         return _phase switch
         {
-            Phase.Noted => $"the intent to have {name} switched off being on disk",
-            Phase.Ordered => $"proof that {name} is off: attempt {_intent.Attempt} is under way",
-            Phase.Proven => $"going on without {name}, which is proven off{trouble}",
+            Phase.Noted => $"the intent to fence {name} to reach the disk",
+            Phase.Ordered => $"proof that {name} is off: attempt {_intent.Attempt} is in progress",
+            Phase.Proven => $"continuing without {name}, which is proven off{trouble}",
             Phase.Recording => "",
             _ when Other() is { IsNone: false } other && !HasMet(other) && !HasQuorum(now) =>
-                $"{state.FindNode(other)?.Name ?? other.ToString()} to come back: this daemon has not met it since it started, and never has it switched off before",
+                $"{state.FindNode(other)?.Name ?? other.ToString()} to come back: this daemon has not connected to it since it started, and does not fence it before that",
             _ when Opponent(now) is { } peer => Waiting(peer, now),
             _ when Other() is { IsNone: false } other && !HasSay(other) && !HasQuorum(now) =>
-                $"{state.FindNode(other)?.Name ?? other.ToString()} to come back: its vote is the majority by itself, so nothing is decided without it",
+                $"{state.FindNode(other)?.Name ?? other.ToString()} to come back: it has a majority of the votes by itself, so nothing is committed without it",
             _ => "",
         };
     }
@@ -122,7 +122,7 @@ internal sealed partial class TwoNodeStandoff(
         }
         else
         {
-            Fail($"attempt {attempt} failed: {(outcome.Succeeded ? $"{Words.Of(outcome.Evidence)} is no proof that it is off" : outcome.Detail)}", now);
+            Fail($"attempt {attempt} failed: {(outcome.Succeeded ? $"{Words.Of(outcome.Evidence)} does not prove that it is off" : outcome.Detail)}", now);
         }
     }
 
@@ -249,11 +249,11 @@ internal sealed partial class TwoNodeStandoff(
 
     private string Waiting(NodeRecord peer, MonotonicTime now)
     {
-        string why = LevelsOf(peer.Id).Count == 0 ? "no fencing level is configured for it; see that it comes back, or that it is off, and confirm that"
-            : _trouble.Length > 0 ? $"{_trouble}; see that it comes back, or that it is off, and confirm that"
-            : WhyHeldBack(peer, now) is { Length: > 0 } held ? $"{held}; see that it comes back, or that it is off, and confirm that"
-            : now < Patience(peer) + Delay(peer) ? "the other side is favoured and has the first turn"
-            : "it is being seen to";
+        string why = LevelsOf(peer.Id).Count == 0 ? "no fencing level is configured for it; bring it back, or make sure that it is off and confirm that"
+            : _trouble.Length > 0 ? $"{_trouble}; bring it back, or make sure that it is off and confirm that"
+            : WhyHeldBack(peer, now) is { Length: > 0 } held ? $"{held}; bring it back, or make sure that it is off and confirm that"
+            : now < Patience(peer) + Delay(peer) ? "the other node is favoured and may fence first"
+            : "fencing is about to start";
         return $"{peer.Name} to come back or to be proven off: {why}";
     }
 

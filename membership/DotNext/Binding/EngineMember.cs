@@ -119,7 +119,7 @@ internal sealed class EngineMember : IRaftClusterMember, IDisposable
 
     private PeerFeed FeedIn(long term) =>
         (_replica.Tenure is { } tenure && tenure.Term.Value == (ulong)term ? tenure.Find(Node) : null)
-        ?? throw new MemberUnavailableException(this, "this node no longer leads");
+        ?? throw new MemberUnavailableException(this, "this node is no longer the leader");
 
     private HeartbeatResult ResultOf(RoundAnswer answer) => answer switch
     {

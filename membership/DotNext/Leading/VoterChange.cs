@@ -60,7 +60,7 @@ internal static class VoterChange
         LocalLog log = replica.Log;
         return !tenure.IsBarrierCommitted ? "this leader has not committed anything in its term yet: try again shortly"
             : log.Configurations.NewestIndex > log.Commit
-                ? $"another change is under way ({log.Configuration}): wait until it is done"
+                ? $"another change is in progress ({log.Configuration}): wait until it is done"
             : replica.Now < tenure.Published && tenure.PromisedUntil() < tenure.Published
                 ? "the present voters have yet to confirm this leader: try again shortly"
             : null;
@@ -77,6 +77,6 @@ internal static class VoterChange
 
     private static string? WhyNotCaughtUp(Replica replica, Tenure tenure, ConfigurationChange change) => change.Steps
         .Where(step => step.Kind == ConfigurationStepKind.Promote && !IsCaughtUp(replica, tenure, step.Node))
-        .Select(step => $"{step.Node} does not answer or has not caught up: start it, and try again")
+        .Select(step => $"node {step.Node.Value} does not answer or has not caught up: start it, and try again")
         .FirstOrDefault();
 }

@@ -95,7 +95,7 @@ internal sealed class FenceRunner(IFenceDriver driver, Action<FenceOrder, Attemp
     private async Task RunAsync(FenceOrder order, CancellationToken over)
     {
         RuntimeLog.FenceBegins(
-            logger, order.Operation.ToString(), order.Attempt, order.Action.ToString(), order.Target, order.Level);
+            logger, order.Operation.Value, order.Attempt, Words.Of(order.Action), order.Target, order.Level);
         long start = Stopwatch.GetTimestamp();
         AttemptOutcome outcome;
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(over);
@@ -109,7 +109,7 @@ internal sealed class FenceRunner(IFenceDriver driver, Action<FenceOrder, Attemp
         {
             // Which of the token's listeners runs first is not certain: the driver must hear of it before its own token is disposed of.
             await deadline.CancelAsync().ConfigureAwait(false);
-            RuntimeLog.FenceCancelled(logger, order.Operation.ToString(), order.Attempt, order.Target);
+            RuntimeLog.FenceCancelled(logger, order.Operation.Value, order.Attempt, order.Target);
             return;
         }
         catch (Exception e)
@@ -120,20 +120,25 @@ internal sealed class FenceRunner(IFenceDriver driver, Action<FenceOrder, Attemp
                 Evidence.None,
                 late ? AttemptFailures.TimedOut : AttemptFailures.PlugInFault,
                 // Without the message: the ledger keeps it and all may read it, and nobody vouches for what a stranger's exception quotes.
-                late ? $"the agent gave no result within {order.Deadline.TotalSeconds:0.###} s" : $"the agent failed with {e.GetType().Name}, which it should not. Report it to its author.",
+                late ? $"the agent gave no result within {order.Deadline.TotalSeconds:0.###} s" : $"the agent failed with an unexpected {e.GetType().Name}. Report it to its author.",
                 Device: "",
                 Stopwatch.GetElapsedTime(start));
         }
 
         RuntimeLog.FenceEnded(
             logger,
-            order.Operation.ToString(),
+            order.Operation.Value,
             order.Attempt,
             order.Target,
-            outcome.Succeeded ? $"succeeded ({outcome.Evidence})" : $"failed ({outcome.Failure})",
+            Describe(outcome),
             outcome.Detail);
         finished(order, outcome);
     }
+
+    private static string Describe(AttemptOutcome outcome) =>
+        !outcome.Succeeded ? $"failed ({outcome.Failure})"
+        : outcome.Evidence == Evidence.None ? "succeeded"
+        : $"succeeded ({Words.Of(outcome.Evidence)})";
 
     private sealed record Run(Task Task, CancellationTokenSource Over);
 }

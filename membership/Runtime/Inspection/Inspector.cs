@@ -47,7 +47,7 @@ internal sealed class Inspector(NodeId self, PeerLinks links, MemberSocketServer
             try
             {
                 string answer = await AskAsync(member.Node, member.Id, question, deadline.Token).ConfigureAwait(false);
-                return answer.Length == 0 ? null : $"the member on {member.NodeName} ({member.Id}) objects: {answer}";
+                return answer.Length == 0 ? null : $"member {member.Id.Value} on {member.NodeName} objects: {answer}";
             }
             catch (Exception e) when (e is InspectionException or OperationCanceledException)
             {
@@ -99,7 +99,7 @@ internal sealed class Inspector(NodeId self, PeerLinks links, MemberSocketServer
             var ask = new InspectAsk { Inspection = number, Member = member.Value, Question = question };
             if (!links.TrySend(node, new PeerEnvelope { InspectAsk = ask }))
             {
-                throw new InspectionException($"there is no way to node {node.Value} at the moment");
+                throw new InspectionException($"there is no connection to node {node.Value} at the moment");
             }
 
             return await answer.Task.WaitAsync(cancellation).ConfigureAwait(false);

@@ -183,10 +183,10 @@ internal sealed class EffectCarrier(
         }
 
         TellOfWaiting(node, now);
-        LogChangeOf(node.Stall);
+        LogChangeOf(node.Stall, node.State);
     }
 
-    private void LogChangeOf(LogStall? stall)
+    private void LogChangeOf(LogStall? stall, ClusterState state)
     {
         if (ReferenceEquals(stall, _stall))
         {
@@ -200,7 +200,7 @@ internal sealed class EffectCarrier(
         }
         else
         {
-            RuntimeLog.LogStalled(logger, stall.ToString());
+            RuntimeLog.LogStalled(logger, stall.Describe(id => state.FindNode(id)?.Name));
         }
     }
 
@@ -215,7 +215,7 @@ internal sealed class EffectCarrier(
         if (node.WaitsToTakePart is var waits && waits != _waits)
         {
             (_waits, _waitsToldAt) = (waits, now);
-            RuntimeLog.WaitsToTakePart(logger, waits.Length == 0 ? "no more" : waits);
+            RuntimeLog.WaitsToTakePart(logger, waits.Length == 0 ? "the wait has ended" : waits);
         }
     }
 
@@ -320,8 +320,10 @@ internal sealed class EffectCarrier(
 
         if (status.Term != old.Log.Term || status.Role != old.Log.Role || status.Leader != old.Log.Leader)
         {
-            string leader = status.Leader.Value == 0 ? "no leader is known" : $"the leader is node {status.Leader.Value}";
-            RuntimeLog.Role(logger, status.Term.Value, status.Role.ToString(), leader);
+            string leader = status.Leader.Value == 0 ? "no leader is known"
+                : $"the leader is {node.State.FindNode(status.Leader)?.Name ?? $"node {status.Leader.Value}"}";
+            string role = status.Role == LogRole.PreCandidate ? "pre-candidate" : status.Role.ToString().ToLowerInvariant();
+            RuntimeLog.Role(logger, status.Term.Value, role, leader);
         }
 
         if (node.State.FeatureLevel != old.FeatureLevel)

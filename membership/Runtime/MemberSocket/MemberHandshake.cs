@@ -19,7 +19,7 @@ internal sealed class MemberHandshake(IMemberHost host)
         ReadOnlyMemory<byte>? frame = await connection.Incoming.ReadAsync(patience.Token).ConfigureAwait(false);
         if (frame is null)
         {
-            throw new IOException("the client closed the connection before it said hello");
+            throw new IOException("the client closed the connection before it sent Hello");
         }
 
         if (ClientMessage.Parser.ParseFrom(frame.Value.Span) is not { KindCase: ClientMessage.KindOneofCase.Hello } message)

@@ -21,12 +21,12 @@ internal sealed class MemberInspections(MemberSessions sessions)
     {
         if (sessions.FindConnection(member) is not { } connection)
         {
-            throw new InspectionException($"{member} is not connected to its daemon at the moment");
+            throw new InspectionException($"member {member.Value} is not connected to its daemon at the moment");
         }
 
         if (connection.WaitingCount >= MostWaiting)
         {
-            throw new InspectionException($"{member} does not read what its daemon tells it");
+            throw new InspectionException($"member {member.Value} does not read its daemon's messages");
         }
 
         ulong number = Interlocked.Increment(ref _last);

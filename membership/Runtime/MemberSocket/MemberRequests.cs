@@ -32,7 +32,7 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
             return Refused(
                 join.Request,
                 $"group {join.Group} can't be joined like this: an endpoint has at most {MaxEndpointLength} characters, and the required "
-                + "evidence and the fate of late members are such that this release knows");
+                + "evidence and the action for late members must be ones that this release supports");
         }
 
         if (join.KeyFingerprint.Length > MaxFingerprintLength || join.Admission.Length > MaxAdmissionLength
@@ -41,7 +41,7 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
             return Refused(
                 join.Request,
                 $"group {join.Group} can't be joined like this: a key's fingerprint has at most {MaxFingerprintLength} characters, an "
-                + $"admission question {MaxAdmissionLength}, and the action for late holders is one that this release knows");
+                + $"admission question {MaxAdmissionLength}, and the action for late holders must be one that this release supports");
         }
 
         // Members get it the way that they get operators' orders, such as to end a session. Those are JSON objects.
@@ -63,7 +63,7 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
                 TimeSpan grace = TimeSpan.FromMilliseconds(join.Holders is null ? Math.Min(join.GraceAfterExitMs, MaxGraceMs) : 0);
                 stay = new MemberSession.Stay(join.Group, new MemberId(outcome.Id), incarnation, grace) { Join = join };
                 host.Report(new LocalMemberReport(join.Group, stay.Member, join.KeyFingerprint, join.Reports, [], []));
-                RuntimeLog.MemberJoined(logger, session.Process.Id, join.Group, stay.Member.ToString());
+                RuntimeLog.MemberJoined(logger, session.Process.Id, join.Group, stay.Member.Value);
             }
 
             return new RequestResult
@@ -92,7 +92,7 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
         {
             return Refused(
                 acknowledge.Request,
-                $"m{acknowledge.Member} is not a stay of this client in the node's present life; "
+                $"member {acknowledge.Member} does not belong to this client in the node's current incarnation; "
                 + "join again");
         }
 
@@ -128,8 +128,8 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
         var member = new MemberId(change.Member);
         var named = new ProcessIdentity(change.ProcessId, change.ProcessStart);
         ProcessIdentity[] found = PidNamespace.Find(client.Process, named);
-        string foreign = $"{member} belongs to another user; only that user or root may change its holders";
-        string ended = $"{member} can't take a holder: it joined without a holder policy, or its membership has ended";
+        string foreign = $"member {member.Value} belongs to another user; only that user or root may change its holders";
+        string ended = $"member {member.Value} can't take a holder: it joined without a holder policy, or its membership has ended";
         string? refusal = change.Change switch
         {
             Client.Protocol.ChangeHolder.Types.Change.Add => Add(),
@@ -152,7 +152,7 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
 
             if (found is not [var process])
             {
-                return $"clusterd can't identify {named}, and would miss its exit: it has ended, or runs in another time namespace";
+                return $"clusterd can't identify {named}, and would miss its exit: it has exited, or runs in another time namespace";
             }
 
             var policy = new HolderPolicy((LateHolder)rules.Action, TimeSpan.FromMilliseconds((long)Math.Min(rules.TimeoutMs, int.MaxValue)));
@@ -186,7 +186,7 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
             session.Remove(member);
             if (outcome.Accepted)
             {
-                RuntimeLog.MemberLeft(logger, session.Process.Id, stay.Group, member.ToString());
+                RuntimeLog.MemberLeft(logger, session.Process.Id, stay.Group, member.Value);
                 return new RequestResult { Request = leave.Request, Accepted = true };
             }
         }

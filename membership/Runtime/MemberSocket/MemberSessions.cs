@@ -35,7 +35,7 @@ internal sealed class MemberSessions(IMemberHost host, ILogger logger) : IAsyncD
                         null,
                         null,
                         $"client number {number:x} belongs to {known.Session.Process}; "
-                        + "draw a number at random for each client");
+                        + "choose a random number for each client");
                 }
 
                 (bool attached, MemberConnection? before) = known.Session.Attach(connection);
@@ -77,7 +77,7 @@ internal sealed class MemberSessions(IMemberHost host, ILogger logger) : IAsyncD
         lock (_gate)
         {
             return [.. _sessions.Values.SelectMany(
-                known => known.Session.Stays().Select(stay => $"{stay.Group}/{stay.Member} of process {known.Session.Process.Id}"))];
+                known => known.Session.Stays().Select(stay => $"member {stay.Member.Value} of {stay.Group} (process {known.Session.Process.Id})"))];
         }
     }
 
@@ -235,5 +235,5 @@ internal sealed class MemberSessions(IMemberHost host, ILogger logger) : IAsyncD
     }
 
     private static string Words(IReadOnlyList<MemberSession.Stay> stays) =>
-        string.Join(", ", stays.Select(stay => $"{stay.Group}/{stay.Member}"));
+        string.Join(", ", stays.Select(stay => $"member {stay.Member.Value} of {stay.Group}"));
 }

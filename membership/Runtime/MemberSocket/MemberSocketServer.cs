@@ -177,7 +177,7 @@ internal sealed class MemberSocketServer : IAsyncDisposable
         {
             throw new ClientRefusedException(
                 RefusalReason.Protocol,
-                $"process {credentials.Process} can't be seen by this daemon, so its end could not be; "
+                $"process {credentials.Process} is not visible to this daemon, which would miss its exit; "
                 + "run it in the daemon's PID namespace");
         }
 

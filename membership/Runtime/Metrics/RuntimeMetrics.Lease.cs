@@ -18,7 +18,7 @@ internal sealed partial class RuntimeMetrics
         Histogram<double> margins = _meter.CreateHistogram(
             "cluster.lease.margin.ratio",
             null,
-            "Which share of the lease was left when it was renewed; 0 when it had run out",
+            "Fraction of the lease that was left at renewal; 0 when it had expired",
             advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = [0, 0.1, 0.25, 0.5, 0.75, 0.9, 1] });
         runtime.Lease.Renewed = left => margins.Record(left);
     }

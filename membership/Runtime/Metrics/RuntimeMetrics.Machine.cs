@@ -15,6 +15,6 @@ internal sealed partial class RuntimeMetrics
             "cluster.clock.rate.ratio",
             () => rate.Measure(),
             null,
-            "How fast the clock that leases go by ran since the scrape before, against the machine's clock as no time service corrects it; 1 is right");
+            "Rate of the lease clock against the machine's uncorrected clock since the previous scrape; 1 is normal");
     }
 }

@@ -11,7 +11,7 @@ internal sealed partial class RuntimeMetrics
         Histogram<double> lengths = _meter.CreateHistogram(
             "cluster.stall.duration",
             "s",
-            "How long something stood still, from 1 ms on: the loop (how late it ticks), the pulse thread (how long a datagram waited for it), the process for the "
+            "Duration of stalls of 1 ms or more: the main loop (how late it ticks), the heartbeat thread (how long a datagram waited for it), pauses of the "
                 + "garbage collector, the log's disk",
             advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = [0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5] });
         runtime.Stalls.Noted = (place, length) =>
@@ -21,6 +21,6 @@ internal sealed partial class RuntimeMetrics
             () => StallBoard.Names.Select((name, place) => new Measurement<double>(
                 runtime.Stalls.Worst((StallPlace)place).TotalSeconds, new KeyValuePair<string, object?>("where", name))),
             "s",
-            "The longest of these since the start; 0 when none was longer than 1 ms");
+            "The longest stall since the start; 0 when none was longer than 1 ms");
     }
 }

@@ -31,7 +31,7 @@ internal sealed partial class RuntimeMetrics : IDisposable
                 HistogramBucketBoundaries = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10],
             });
         _snapshotSaves = _meter.CreateHistogram<double>(
-            "cluster.snapshot.save.duration", "s", "Time to make the replicated state a file, apart from the log's writes");
+            "cluster.snapshot.save.duration", "s", "Time to write a snapshot of the replicated state, excluding log writes");
 
         // Read off a field rather than added up by the listener: a counter that begins with its first stall would hide that one from rate().
         _meter.CreateObservableCounter(
@@ -51,16 +51,16 @@ internal sealed partial class RuntimeMetrics : IDisposable
     {
         Gauge("cluster.raft.term", () => (long)runtime.Status.Log.Term.Value, "Current Raft term");
         Gauge("cluster.raft.commit.index", () => (long)runtime.Status.Log.CommitIndex.Value, "Last log entry known to be committed");
-        Gauge("cluster.raft.first.index", () => (long)runtime.Status.Log.FirstIndex.Value, "First log entry on this node: what is before is in a snapshot");
+        Gauge("cluster.raft.first.index", () => (long)runtime.Status.Log.FirstIndex.Value, "First log entry on this node: earlier ones are in a snapshot");
         Gauge("cluster.raft.last.index", () => (long)runtime.Status.Log.LastIndex.Value, "Last log entry on this node");
         Gauge("cluster.raft.leading", () => runtime.Status.Log.IsLeader ? 1 : 0, "1 on the leader");
         Gauge("cluster.raft.leader.known", () => runtime.Status.Log.Leader.IsNone ? 0 : 1, "1 when a leader is known");
         Gauge("cluster.member", () => runtime.Status.Incarnation == Incarnation.None ? 0 : 1, "1 while this node is a member");
-        Gauge("cluster.quorate", () => runtime.IsQuorate ? 1 : 0, "1 while this node knows itself to belong to a majority");
+        Gauge("cluster.quorate", () => runtime.IsQuorate ? 1 : 0, "1 while this node has quorum");
         Gauge("cluster.groups.waiting", () => runtime.Status.GroupsWaiting, "Groups with members that are not ready");
-        Gauge("cluster.fence.operations.open", () => runtime.Status.OpenFenceOperations, "Fence operations without an end");
+        Gauge("cluster.fence.operations.open", () => runtime.Status.OpenFenceOperations, "Open fence operations");
         Gauge("cluster.feature.level", () => runtime.Status.FeatureLevel, "Feature level that the cluster has reached");
-        Gauge("cluster.feature.level.understood", () => FeatureLevels.Understood, "Highest feature level that this build understands");
+        Gauge("cluster.feature.level.understood", () => FeatureLevels.Understood, "Highest feature level that this build supports");
         Gauge("cluster.log.trouble", () => runtime.IsLogInTrouble ? 1 : 0, "1 while the log needs an operator: no space for its next file, or old files can not be deleted");
         ObserveSnapshots(runtime);
         ObserveLease(runtime);
@@ -69,11 +69,11 @@ internal sealed partial class RuntimeMetrics : IDisposable
         _meter.CreateObservableGauge(
             "cluster.loop.gap.max", () => runtime.WorstLoopGap.TotalSeconds, "s", "Longest time between two ticks since the start");
         _meter.CreateObservableCounter("cluster.messages.sent", () => runtime.MessagesSent, null, "Messages handed to peer links");
-        _meter.CreateObservableCounter("cluster.messages.received", () => runtime.MessagesReceived, null, "Messages of peers understood");
+        _meter.CreateObservableCounter("cluster.messages.received", () => runtime.MessagesReceived, null, "Messages received from peers and decoded");
         ObservePeers(runtime);
         ObserveStalls(runtime);
         Gauge(
-            "cluster.peer.links.plain", () => runtime.PlainPeerLinks, "Links to peers that are neither encrypted nor authenticated; 0 is right");
+            "cluster.peer.links.plain", () => runtime.PlainPeerLinks, "Links to peers that are neither encrypted nor authenticated; should be 0");
         _meter.CreateObservableGauge(
             "cluster.peer.certificate.remaining",
             () => runtime.PeerCertificateNotAfter is { } end
@@ -97,8 +97,8 @@ internal sealed partial class RuntimeMetrics : IDisposable
             () => runtime.Snapshots is { Index.Value: > 0 } newest ? Math.Max(0, (DateTimeOffset.UtcNow - newest.SavedAt).TotalSeconds) : 0,
             "s",
             "Time since the newest snapshot was saved; 0 without one");
-        Counter("cluster.log.compactions", () => runtime.Snapshots.Compactions, null, "Times the log was shortened to begin with a snapshot");
-        Counter("cluster.snapshot.restores", () => runtime.Snapshots.Restores, null, "Times the state was replaced by a snapshot's, the start included");
+        Counter("cluster.log.compactions", () => runtime.Snapshots.Compactions, null, "Times the log was compacted after a snapshot");
+        Counter("cluster.snapshot.restores", () => runtime.Snapshots.Restores, null, "Times the state was restored from a snapshot, including at start");
         Counter("cluster.snapshot.failures", () => runtime.Snapshots.Failures, null, "Snapshots that could not be saved");
         Counter("cluster.snapshot.sent", () => runtime.SnapshotBytesSent, "By", "Bytes of snapshots handed to peer links");
         Counter("cluster.snapshot.received", () => runtime.SnapshotBytesReceived, "By", "Bytes of snapshots that peers sent");

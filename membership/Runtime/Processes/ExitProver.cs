@@ -75,7 +75,7 @@ internal sealed class ExitProver(Action<MemberId> answer, ILogger logger, Holder
     {
         if (!question.Process.HasEnded())
         {
-            RuntimeLog.WaitsForExit(logger, member.ToString(), question.Process.Id);
+            RuntimeLog.WaitsForExit(logger, member.Value, question.Process.Id);
         }
 
         try

@@ -61,7 +61,7 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
         // Also keeps 0 and negative numbers, which name groups of processes, away from kill(2).
         if (holder.Process.Id <= 0)
         {
-            return $"{holder.Process.Id} is no process id";
+            return $"{holder.Process.Id} is not a process id";
         }
 
         lock (_gate)
@@ -76,7 +76,7 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
             int count = _members.GetValueOrDefault(holder.Member)?.Count ?? 0;
             if (count % SweepEvery == 0 && Living(holder.Member).Length >= MaxPerMember)
             {
-                return $"{holder.Member} has {MaxPerMember} holders already; release those that hold nothing";
+                return $"member {holder.Member.Value} has {MaxPerMember} holders already; release those that hold nothing";
             }
 
             try
@@ -133,7 +133,7 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
             {
                 logged = living.Length;
                 string processes = string.Join(", ", living);
-                LogWaits(_logger, member, processes);
+                LogWaits(_logger, member.Value, processes);
             }
 
             if (living.Length != told && await remaining(living).ConfigureAwait(false))
@@ -152,11 +152,11 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
         _stop.Dispose();
     }
 
-    [LoggerMessage(1080, LogLevel.Warning, "{Member} is gone; its locks stay blocked until processes {Ids} let go or end")]
-    private static partial void LogWaits(ILogger logger, MemberId member, string ids);
+    [LoggerMessage(1080, LogLevel.Warning, "Member {Member} is gone; its locks wait for processes {Ids} to release them or exit")]
+    private static partial void LogWaits(ILogger logger, ulong member, string ids);
 
-    [LoggerMessage(1081, LogLevel.Warning, "Process {Id} has not let go of the locks of {Member}: {Action}")]
-    private static partial void LogLate(ILogger logger, int id, MemberId member, string action);
+    [LoggerMessage(1081, LogLevel.Warning, "Process {Id} has not released the locks of member {Member}: {Action}")]
+    private static partial void LogLate(ILogger logger, int id, ulong member, string action);
 
     private bool TryChange(MemberId member, ProcessIdentity process, uint user, Action<Entry> change)
     {
@@ -234,14 +234,14 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
                 {
                     string action = holder.MayBeKilled() && holder.Process.TryKill()
                         ? "killed it"
-                        : "clusterd may not kill it, as when it has neither the member's user nor its group; end it yourself";
-                    LogLate(_logger, holder.Process.Id, holder.Member, action);
+                        : "clusterd may not kill it (it may have neither the member's user nor its group); kill it yourself";
+                    LogLate(_logger, holder.Process.Id, holder.Member.Value, action);
                     return;
                 }
             }
 
-            LogLate(_logger, holder.Process.Id, holder.Member, "asking for this node to be fenced");
-            string reason = $"process {holder.Process.Id} did not let go of the locks of {holder.Member}";
+            LogLate(_logger, holder.Process.Id, holder.Member.Value, "asking for this node to be fenced");
+            string reason = $"process {holder.Process.Id} did not release the locks of member {holder.Member.Value}";
             if (!await _fence(holder.Member, reason, _stop.Token).ConfigureAwait(false))
             {
                 return;

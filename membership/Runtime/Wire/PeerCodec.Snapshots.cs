@@ -9,7 +9,7 @@ internal static partial class PeerCodec
 {
     private static SnapshotPart ToPart(in RaftMessage message)
     {
-        SnapshotMeta meta = message.Snapshot ?? throw new ArgumentException("a part of a snapshot was to be sent that does not say of which");
+        SnapshotMeta meta = message.Snapshot ?? throw new ArgumentException("can't send a snapshot chunk that does not name its snapshot");
         var head = new SnapshotHead
         {
             Index = meta.Index.Value,

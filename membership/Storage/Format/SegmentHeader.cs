@@ -159,7 +159,7 @@ internal sealed record SegmentHeader
         long segmentBytes = BinaryPrimitives.ReadInt64LittleEndian(page[48..]);
         if (segmentBytes < PageBytes || segmentBytes > Array.MaxLength)
         {
-            throw new CorruptLogException(file, 48, $"the segment header says that the segment has {segmentBytes} bytes");
+            throw new CorruptLogException(file, 48, $"the segment header gives an invalid segment size of {segmentBytes} bytes");
         }
 
         return new SegmentHeader
@@ -177,5 +177,5 @@ internal sealed record SegmentHeader
         };
     }
 
-    private static CorruptLogException FailsCheck(string file) => new(file, 0, "the segment header fails its check");
+    private static CorruptLogException FailsCheck(string file) => new(file, 0, "the segment header fails its checksum");
 }

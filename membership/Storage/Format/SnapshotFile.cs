@@ -93,7 +93,7 @@ internal static class SnapshotFile
         if (check != snapshot.Meta.Checksum || state.Length != snapshot.Meta.Bytes)
         {
             throw new ArgumentException(
-                $"the state has {state.Length} bytes with check {check:x8}, its description says {snapshot.Meta.Bytes} with "
+                $"the state has {state.Length} bytes with checksum {check:x8}, but its metadata has {snapshot.Meta.Bytes} with "
                     + $"{snapshot.Meta.Checksum:x8}: it was changed after it was handed over, or this machine's memory is bad",
                 nameof(snapshot));
         }
@@ -127,7 +127,7 @@ internal static class SnapshotFile
             if (!whole || check != BinaryPrimitives.ReadUInt32LittleEndian(stored))
             {
                 throw new CorruptLogException(
-                    file, at, $"bytes {from} to {from + chunk.Length - 1} of the snapshot's state fail their check");
+                    file, at, $"bytes {from} to {from + chunk.Length - 1} of the snapshot's state fail their checksum");
             }
 
             at += chunk.Length + 4;
@@ -135,7 +135,7 @@ internal static class SnapshotFile
 
         return check == meta.Checksum
             ? new Snapshot(meta, state)
-            : throw new CorruptLogException(file, 0, "the snapshot's state is not the one that its head describes");
+            : throw new CorruptLogException(file, 0, "the snapshot's state does not match its header");
     }
 
     /// <summary>Reads and verifies the head only.</summary>
@@ -145,7 +145,7 @@ internal static class SnapshotFile
         Span<byte> prefix = stackalloc byte[PrefixBytes];
         if (source.Read(0, prefix) < PrefixBytes || !prefix.StartsWith(Magic))
         {
-            throw new CorruptLogException(file, 0, "the snapshot's head is missing");
+            throw new CorruptLogException(file, 0, "the snapshot's header is missing");
         }
 
         uint version = BinaryPrimitives.ReadUInt32LittleEndian(prefix[8..]);
@@ -159,7 +159,7 @@ internal static class SnapshotFile
         if (source.Read(PrefixBytes, description) < length
             || Crc32C.Of(description, Crc32C.Of(prefix[..16])) != BinaryPrimitives.ReadUInt32LittleEndian(prefix[16..]))
         {
-            throw new CorruptLogException(file, 0, "the snapshot's head fails its check");
+            throw new CorruptLogException(file, 0, "the snapshot's header fails its checksum");
         }
 
         try
@@ -167,7 +167,7 @@ internal static class SnapshotFile
             SnapshotHeaderRecord record = SnapshotHeaderRecord.Parser.ParseFrom(description);
             if (record.ChunkBytes is 0 or > int.MaxValue || record.Bytes > (ulong)Array.MaxLength)
             {
-                throw new CorruptLogException(file, PrefixBytes, "the snapshot's head makes no sense");
+                throw new CorruptLogException(file, PrefixBytes, "the snapshot's header is invalid");
             }
 
             stateAt = PrefixBytes + length;
@@ -181,7 +181,7 @@ internal static class SnapshotFile
         }
         catch (Exception e) when (e is InvalidProtocolBufferException or ArgumentException)
         {
-            throw new CorruptLogException(file, PrefixBytes, $"the snapshot's head can't be decoded ({e.Message})");
+            throw new CorruptLogException(file, PrefixBytes, $"the snapshot's header can't be decoded ({e.Message})");
         }
     }
 

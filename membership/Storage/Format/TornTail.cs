@@ -51,7 +51,7 @@ internal static class TornTail
             if (header.BodyIsWhole(image[offset..]))
             {
                 throw new CorruptLogException(
-                    file, offset, $"record {header.Sequence} is whole but does not follow record {sequence - 1}");
+                    file, offset, $"record {header.Sequence} is intact but does not follow record {sequence - 1}");
             }
 
             extent = header.RecordBytes;
@@ -61,7 +61,7 @@ internal static class TornTail
         if (image[offset + extent - 1] != 0 && !HasZeroSector(image, offset, extent))
         {
             throw new CorruptLogException(
-                file, offset, $"record {sequence} fails its check, and no interrupted write explains it");
+                file, offset, $"record {sequence} fails its checksum, and no interrupted write explains it");
         }
 
         for (int at = offset + RecordHeader.Alignment; at + RecordHeader.Bytes <= image.Length; at += RecordHeader.Alignment)

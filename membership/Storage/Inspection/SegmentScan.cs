@@ -128,7 +128,7 @@ internal sealed class SegmentScan(SegmentImage image, bool isLast)
                     ReplacesLog = reference.ReplacesLog,
                 };
             default:
-                return described with { Problem = $"a whole record of type {(byte)record.Type} that can't be decoded" };
+                return described with { Problem = $"an intact record of type {(byte)record.Type} that can't be decoded" };
         }
     }
 

@@ -58,7 +58,7 @@ internal static class SegmentSummary
                 image.File,
                 used,
                 inUse ? "the end is being written" : "the last write was interrupted, and nothing of it was ever acknowledged",
-                inUse ? "Nothing: look again when the daemon is stopped" : "Nothing: the next start cuts it off"));
+                inUse ? "Nothing: check again when the daemon is stopped" : "Nothing: the next start truncates it"));
         }
 
         return new WalSegment

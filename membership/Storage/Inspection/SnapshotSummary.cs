@@ -54,7 +54,7 @@ internal static class SnapshotSummary
             _ = SnapshotFile.Read(file, path);
             if (reference is not null && !reference.Means(meta))
             {
-                throw new CorruptLogException(path, 0, "this is not the snapshot that the log references: its checks differ");
+                throw new CorruptLogException(path, 0, "this is not the snapshot that the log references: its checksums differ");
             }
 
             return new WalSnapshot(path, file.Length, reference is not null, meta, IsSound: true);
@@ -63,7 +63,7 @@ internal static class SnapshotSummary
         {
             findings.Add(reference is not null
                 ? WalInspector.Damage(e)
-                : new WalFinding(WalSeverity.Note, path, e.Offset, e.Finding, "Nothing: the log does not stand on it"));
+                : new WalFinding(WalSeverity.Note, path, e.Offset, e.Finding, "Nothing: the log does not use it"));
             return new WalSnapshot(path, file.Length, reference is not null, meta, IsSound: false);
         }
     }
@@ -72,6 +72,6 @@ internal static class SnapshotSummary
         WalSeverity.Note,
         device.Describe(name),
         0,
-        inUse ? "the log does not stand on this file: it is being saved or deleted" : "the log does not stand on this file: a crash left it",
+        inUse ? "the log does not use this file: it is being saved or deleted" : "the log does not use this file: a crash left it",
         inUse ? "Nothing" : "Nothing: the next start removes it");
 }

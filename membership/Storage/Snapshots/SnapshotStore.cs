@@ -142,7 +142,7 @@ public sealed class SnapshotStore
         return reference.Means(snapshot.Meta)
             ? snapshot
             : throw new CorruptLogException(
-                _device.Describe(reference.FileName), 0, "this is not the snapshot that the log references: its checks differ");
+                _device.Describe(reference.FileName), 0, "this is not the snapshot that the log references: its checksums differ");
     }
 
     /// <summary>
@@ -205,7 +205,7 @@ public sealed class SnapshotStore
         return reference.Means(snapshot.Meta)
             ? true
             : throw new SnapshotNotSavedException(
-                NameOf(snapshot), new IOException($"the log stands on the one through entry {reference.Index.Value} already"));
+                NameOf(snapshot), new IOException($"the log already starts from the snapshot at index {reference.Index.Value}"));
     }
 
     private void Write(Snapshot snapshot, string name)
@@ -253,7 +253,7 @@ public sealed class SnapshotStore
         Thread.Sleep((int)Math.Min(restMs, LongestRestMs));
     }
 
-    private static string NameOf(Snapshot snapshot) => $"the snapshot of everything through entry {snapshot.Meta.Index.Value}";
+    private static string NameOf(Snapshot snapshot) => $"the snapshot at index {snapshot.Meta.Index.Value}";
 
     private void RemoveUnfinished()
     {

@@ -12,14 +12,14 @@ public class RaftOptionsTests
     public static TheoryData<string, RaftOptions> Bad() => new()
     {
         { "number 0", Good with { Self = NodeId.None } },
-        { "names #2 twice", Good with { Voters = [new NodeId(1), new NodeId(2), new NodeId(2)] } },
+        { "names node 2 twice", Good with { Voters = [new NodeId(1), new NodeId(2), new NodeId(2)] } },
         { "number 0", Good with { Voters = [new NodeId(1), NodeId.None] } },
         { "MaxPromotionLag is -1", Good with { MaxPromotionLag = -1 } },
         { "from 1.0 to 2.0", Good with { ClockRateBound = 0.9 } },
         { "from 1.0 to 2.0", Good with { ClockRateBound = double.NaN } },
         { "must be positive", Good with { HeartbeatInterval = TimeSpan.Zero } },
         { "not above ElectionTimeoutMin (200 ms)", Good with { ElectionTimeoutMax = TimeSpan.FromMilliseconds(200) } },
-        { "the most is 3600000 ms", Good with { ElectionTimeoutMax = TimeSpan.FromHours(2) } },
+        { "the maximum is 3600000 ms", Good with { ElectionTimeoutMax = TimeSpan.FromHours(2) } },
         { "at least ElectionTimeoutMin (200 ms)", Good with { NewcomerPatience = TimeSpan.FromMilliseconds(199) } },
         { "at most 3600000 ms", Good with { NewcomerPatience = TimeSpan.FromHours(2) } },
         { "2 × 100 ms × 1.11 = 222", Good with { HeartbeatInterval = TimeSpan.FromMilliseconds(100) } },

@@ -41,7 +41,7 @@ public sealed class AckWatchTests
 
         FenceOperation operation = Assert.Single(_driver.Node.State.OpenOperations);
         Assert.Equal((new NodeId(2), FenceKind.Reboot), (operation.Node, operation.Kind));
-        Assert.Contains("of group locks did not acknowledge generation g2 within", operation.Reason, StringComparison.Ordinal);
+        Assert.Contains("of group locks did not acknowledge generation 2 within", operation.Reason, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -65,7 +65,7 @@ public sealed partial class AssemblyTests
 
         IReadOnlyList<string> reasons = driver.Node.WaitsFor(driver.Node.State.FindGroup("g")!, driver.Now);
 
-        Assert.Contains("all nodes: n2, n3 not seen since the cluster started; start what is missing, have it fenced, or assemble the cluster without it", reasons);
+        Assert.Contains("all nodes: n2, n3 not seen since the cluster started; start or fence the missing nodes, or assemble the cluster without them", reasons);
     }
 
     [Fact]

@@ -44,7 +44,7 @@ public sealed class BlameTests
         Report(2, hung: true);
         Assert.Equal((GroupStallCause.Hung, "n2"), (Group.Stall?.Cause, Group.Stall?.Member.NodeName));
         Assert.Contains(
-            $"a member: the member on n2 (m{_members[2]}, process 102) is hung", _driver.Node.WaitsFor(Group, _driver.Now));
+            $"a member: member {_members[2]} on n2 (process 102) is hung", _driver.Node.WaitsFor(Group, _driver.Now));
 
         Run(s_deadline + s_moment);
 

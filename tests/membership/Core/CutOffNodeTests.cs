@@ -26,7 +26,7 @@ public sealed class CutOffNodeTests
         // It may have booted and joined again after the copy was made, and have been cut off on this very boot.
         CommandOutcome first = _driver.Join(3, nonce: 93, boot: "b2");
         Assert.Equal(OutcomeCode.NotProvenStopped, first.Code);
-        Assert.Contains("boot the machine anew", first.Detail, StringComparison.Ordinal);
+        Assert.Contains("reboot the machine", first.Detail, StringComparison.Ordinal);
         Assert.Equal(OutcomeCode.NotProvenStopped, _driver.Join(3, nonce: 94, boot: "b2").Code);
         Assert.Equal(NodeLifeState.Fenced, _driver.Node(3).State);
 

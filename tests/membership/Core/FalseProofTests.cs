@@ -23,7 +23,7 @@ public sealed class FalseProofTests
         CommandOutcome outcome = _driver.Join(3, nonce: 30, boot: "b1");
 
         Assert.Equal(OutcomeCode.NotProvenStopped, outcome.Code);
-        Assert.Contains("n3 can't join yet: bmc-n3 reported it off, but its machine has not booted since", outcome.Detail, StringComparison.Ordinal);
+        Assert.Contains("n3 can't join yet: bmc-n3 reported it off, but its machine has not rebooted since", outcome.Detail, StringComparison.Ordinal);
         Assert.True(_driver.Join(3, nonce: 31, boot: "b2").Accepted);
     }
 
@@ -50,8 +50,8 @@ public sealed class FalseProofTests
 
         Assert.Empty(Levels);
         Assert.Equal(["readiness n3 NotReady"], _driver.TakeEvents());
-        Assert.Equal("level 1 needs bmc-n3, which reported n3 off while it ran on", _driver.State.ReadinessOf(new(3)).Because);
-        Assert.Equal("level 1 needs bmc-n3, which reported n3 off while it ran on", _driver.Copy().ReadinessOf(new(3)).Because);
+        Assert.Equal("level 1 needs bmc-n3, which reported n3 off while it was running", _driver.State.ReadinessOf(new(3)).Because);
+        Assert.Equal("level 1 needs bmc-n3, which reported n3 off while it was running", _driver.Copy().ReadinessOf(new(3)).Because);
 
         FenceDeviceConfig mended = StateDriver.Device("bmc-n3", "n3");
         mended.Parameters.Add(new DeviceParameter { Name = "address", Value = "10.1.0.3" });

@@ -34,7 +34,7 @@ public sealed class FeatureLevelTests
         CommandOutcome outcome = Raise(state, 2);
 
         Assert.Equal(OutcomeCode.Unsupported, outcome.Code);
-        Assert.Contains("n2 (i2) understands only level 1; upgrade clusterd on n2", outcome.Detail, StringComparison.Ordinal);
+        Assert.Contains("n2 supports only level 1; upgrade clusterd on n2", outcome.Detail, StringComparison.Ordinal);
         Assert.Equal(1U, state.FeatureLevel);
         Assert.Equal(1U, state.CommonFeatureLevel);
     }
@@ -83,7 +83,7 @@ public sealed class FeatureLevelTests
         CommandOutcome outcome = Join(state, 2, 0);
 
         Assert.Equal(OutcomeCode.Unsupported, outcome.Code);
-        Assert.Contains("understands feature level 1, the cluster runs at 2", outcome.Detail, StringComparison.Ordinal);
+        Assert.Contains("supports feature level 1, the cluster runs at 2", outcome.Detail, StringComparison.Ordinal);
         Assert.Equal(NodeLifeState.Absent, state.FindNode(new NodeId(2))!.State);
     }
 
@@ -125,7 +125,7 @@ public sealed class FeatureLevelTests
 
         var e = Assert.Throws<FeatureLevelException>(() => Raise(state, 3));
 
-        Assert.Contains("understands only levels up to 2", e.Message, StringComparison.Ordinal);
+        Assert.Contains("supports only levels up to 2", e.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -200,7 +200,7 @@ public sealed class FeatureLevelTests
 
         var e = Assert.Throws<InvalidOperationException>(() => Apply(state, new Command { FeatureRaise = raise }));
 
-        Assert.Contains("began with the nodes 1 n1, but this node with 1 n1, 2 n2, 3 n3", e.Message, StringComparison.Ordinal);
+        Assert.Contains("initial members are 1 n1, but this node started with 1 n1, 2 n2, 3 n3", e.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -40,7 +40,7 @@ public class FenceDeviceTests
 
         Assert.Equal(OutcomeCode.Conflict, outcome.Code);
         Assert.Equal(
-            $"fence device bmc-2 was to be changed from version {version - 1}, but version {version}, by ann, is in force; look at it and change it anew", outcome.Detail);
+            $"fence device bmc-2 was to be changed from version {version - 1}, but version {version}, by ann, is in force; read it and try again", outcome.Detail);
         Assert.Equal(OutcomeCode.Conflict, _driver.Put(StateDriver.Device("bmc-2", "n2", "n3"), basedOn: 0).Code);
     }
 
@@ -49,14 +49,14 @@ public class FenceDeviceTests
         { "name", "a device's name has 1 to 64 characters" },
         { "agent", "name its agent" },
         { "targets", "it names no targets" },
-        { "pattern", "is no regular expression" },
+        { "pattern", "is not a regular expression" },
         { "backtracking", "can't be matched in linear time" },
         { "level", "levels go from 1 to 9, not 10" },
-        { "delay", "its greatest delay 5 ms is less than its base 10 ms" },
-        { "timeout", "its time for off lies in [1, 3600000] ms, not 0" },
-        { "twice", "the parameter 'address' can't be" },
-        { "line", "the value of parameter password can't be" },
-        { "plugs", "the plugs of n2 can't be" },
+        { "delay", "its maximum delay 5 ms is less than its base 10 ms" },
+        { "timeout", "its timeout for off must be 1 to 3600000 ms, not 0" },
+        { "twice", "the parameter 'address' is invalid" },
+        { "line", "the value of parameter password is invalid" },
+        { "plugs", "the plugs of n2 are invalid" },
         { "target delay", "the delay of n2 is 3600000 ms" },
         { "target delays", "name each target once" },
         { "size", "keep it within 65536" },

@@ -18,7 +18,7 @@ public class FenceGovernorTests
         fencing.Run(3);
         Assert.Empty(fencing.Operation.Attempts);
         Assert.Equal((HoldCause.Window, 1), (fencing.Operation.Hold, fencing.Told(Held).Count()));
-        Assert.Contains("1 operations have begun within 5 s", fencing.Operation.HoldDetail, StringComparison.Ordinal);
+        Assert.Contains("1 operations started within 5 s", fencing.Operation.HoldDetail, StringComparison.Ordinal);
 
         fencing.Run(3);
 
@@ -53,8 +53,8 @@ public class FenceGovernorTests
         fencing.Run(0.5);
 
         string reason = Assert.Single(fencing.Driver.Node.WaitsFor(fencing.State.Groups.Single(), fencing.Driver.Now), each => each.Contains("n3", StringComparison.Ordinal));
-        Assert.Contains($"operation {fencing.Operation.Id} is held back (window)", reason, StringComparison.Ordinal);
-        Assert.Contains("an operator can let it go on", reason, StringComparison.Ordinal);
+        Assert.Contains($"operation {fencing.Operation.Id.Value} is held back (window)", reason, StringComparison.Ordinal);
+        Assert.Contains("an operator can override that", reason, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -16,7 +16,7 @@ public class FenceHoldTests
         _driver.Down(3);
         ulong id = Operation.Id.Value;
         Assert.True(_driver.Hold(id, HoldCause.Quorum).Accepted);
-        Assert.Equal($"operation f{id} is held back (quorum): so it is", _driver.Start(id, 1, 1).Detail);
+        Assert.Equal($"operation {id} is held back (quorum): so it is", _driver.Start(id, 1, 1).Detail);
         Assert.Equal(OutcomeCode.Stale, _driver.Hold(id, HoldCause.Window).Code);
 
         Assert.True(_driver.Hold(id, HoldCause.Quorum, released: true).Accepted);

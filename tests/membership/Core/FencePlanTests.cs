@@ -60,7 +60,7 @@ public class FencePlanTests
         planner = new FencePlanner(driver.Node.State, driver.Node.Settings, new NodeId(1));
         Assert.Contains(planner.Plan(target, FenceKind.Off).Obstacles, obstacle => obstacle.Contains("no majority", StringComparison.Ordinal));
         Assert.Contains(
-            planner.Plan(driver.Node.State.FindNode(new NodeId(2))!, FenceKind.Off).Obstacles, obstacle => obstacle.Contains("under way already", StringComparison.Ordinal));
+            planner.Plan(driver.Node.State.FindNode(new NodeId(2))!, FenceKind.Off).Obstacles, obstacle => obstacle.Contains("already in progress", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -87,7 +87,7 @@ public class FencePlanTests
         NodeDriver driver = Configured(0, "");
         FencePlan plan = new FencePlanner(driver.Node.State, driver.Node.Settings, new NodeId(1)).Plan(driver.Node.State.FindNode(new NodeId(1))!, FenceKind.Off);
         Assert.False(plan.IsPossible);
-        Assert.Contains(plan.Obstacles, obstacle => obstacle.Contains("only a human's word", StringComparison.Ordinal));
+        Assert.Contains(plan.Obstacles, obstacle => obstacle.Contains("only an operator could confirm", StringComparison.Ordinal));
     }
 
     private static NodeDriver Configured(uint delay, string reports)

@@ -19,7 +19,7 @@ public sealed class NoQuorumStopTests
         Assert.False(driver.Node.IsStoppedWithoutQuorum);
         driver.Run(TimeSpan.FromSeconds(3));
 
-        Assert.Contains("known of no quorum for 2 s", Assert.Single(driver.StaysEnded), StringComparison.Ordinal);
+        Assert.Contains("had no quorum for 2 s", Assert.Single(driver.StaysEnded), StringComparison.Ordinal);
         Assert.True(driver.Node.IsStoppedWithoutQuorum);
         Assert.NotEqual(Incarnation.None, driver.Node.Incarnation);
     }

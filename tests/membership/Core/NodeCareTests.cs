@@ -23,7 +23,7 @@ public sealed class NodeCareTests
         Assert.Equal(["down n2 i3", "stop g2 [6]"], _driver.TakeEvents());
         Assert.Empty(_driver.State.OpenOperations);
         Assert.Contains(
-            "n2 is in maintenance, so the cluster does not switch it off by itself: fence it, confirm that it is stopped, or end its maintenance",
+            "n2 is in maintenance, so the cluster does not fence it automatically: fence it, confirm that it is stopped, or end its maintenance",
             Assert.Single(GroupWaits.Of(_driver.State.FindGroup("locks")!, _driver.State)),
             StringComparison.Ordinal);
     }
@@ -78,10 +78,10 @@ public sealed class NodeCareTests
         _driver.JoinGroup(2, 2, Evidence.ObservedOff);
         Maintain(2, true);
         _driver.Down(2);
-        Assert.Contains("by itself: fence it, or end its maintenance)", WhatTheGroupWaitsFor(), StringComparison.Ordinal);
+        Assert.Contains("automatically: fence it, or end its maintenance)", WhatTheGroupWaitsFor(), StringComparison.Ordinal);
 
         _driver.Confirm(2);
-        Assert.Contains("by itself: fence it, or end its maintenance)", WhatTheGroupWaitsFor(), StringComparison.Ordinal);
+        Assert.Contains("automatically: fence it, or end its maintenance)", WhatTheGroupWaitsFor(), StringComparison.Ordinal);
     }
 
     [Fact]

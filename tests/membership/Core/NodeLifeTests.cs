@@ -39,7 +39,7 @@ public class NodeLifeTests
         CommandOutcome outcome = _driver.Join(3, nonce: 99);
 
         Assert.Equal(OutcomeCode.NotProvenStopped, outcome.Code);
-        Assert.Contains($"m{member}", outcome.Detail, StringComparison.Ordinal);
+        Assert.Contains($"member {member}", outcome.Detail, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -119,7 +119,7 @@ public class NodeLifeTests
         CommandOutcome after = _driver.Join(3, nonce: 9, boot: "b2");
 
         Assert.Equal(OutcomeCode.WrongState, atWork.Code);
-        Assert.Contains("at work on its former life", atWork.Detail, StringComparison.Ordinal);
+        Assert.Contains("in progress on its previous incarnation", atWork.Detail, StringComparison.Ordinal);
         Assert.True(after.Accepted);
     }
 

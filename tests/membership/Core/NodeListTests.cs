@@ -48,8 +48,8 @@ public sealed class NodeListTests
     }
 
     [Theory]
-    [InlineData(2, "other", "node #2 is n2, not other")]
-    [InlineData(4, "n2", "n2 is node #2")]
+    [InlineData(2, "other", "node 2 is n2, not other")]
+    [InlineData(4, "n2", "n2 is node 2")]
     public void A_node_is_not_renamed(uint node, string name, string why)
     {
         CommandOutcome outcome = _driver.Add(node, name);
@@ -108,7 +108,7 @@ public sealed class NodeListTests
         CommandOutcome outcome = _driver.Remove(3);
 
         Assert.Equal(OutcomeCode.WrongState, outcome.Code);
-        Assert.Contains("a group waits for proof about it", outcome.Detail, StringComparison.Ordinal);
+        Assert.Contains("a group waits for evidence that it is stopped", outcome.Detail, StringComparison.Ordinal);
     }
 
     [Fact]

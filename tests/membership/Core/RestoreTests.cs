@@ -72,7 +72,7 @@ public sealed class RestoreTests
 
         driver.Restore(elsewhere);
 
-        Assert.Equal($"another life of this node, {other}, has begun", driver.Ended);
+        Assert.Equal($"this node has joined again, as incarnation {other.Value}", driver.Ended);
     }
 
     [Fact]

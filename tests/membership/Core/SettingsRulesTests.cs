@@ -10,11 +10,11 @@ public sealed class SettingsRulesTests
     {
         {
             """{ "timing": { "heartbeatMs": 80 } }""",
-            "least election timeout 200 ms must be at least 3 × heartbeat interval 80 ms = 240 ms"
+            "minimum election timeout 200 ms must be at least 3 × heartbeat interval 80 ms = 240 ms"
         },
         {
             """{ "timing": { "electionTimeoutMaxMs": 200 } }""",
-            "greatest election timeout 200 ms must exceed the least 200 ms"
+            "maximum election timeout 200 ms must exceed the minimum, 200 ms"
         },
         {
             """{ "timing": { "profile": "wan", "leaseMs": 790 } }""",
@@ -22,38 +22,38 @@ public sealed class SettingsRulesTests
         },
         {
             """{ "timing": { "leaseMs": 440 } }""",
-            "greatest election timeout 350 ms + 2 × heartbeat interval 50 ms = 450 ms"
+            "maximum election timeout 350 ms + 2 × heartbeat interval 50 ms = 450 ms"
         },
         { """{ "timing": { "stallThresholdMs": 700 } }""", "stall threshold 700 ms must be below the lease 700 ms" },
-        { """{ "timing": { "stallThresholdMs": 200 } }""", "stall threshold 200 ms must be below the least election timeout 200 ms" },
+        { """{ "timing": { "stallThresholdMs": 200 } }""", "stall threshold 200 ms must be below the minimum election timeout 200 ms" },
         { """{ "timing": { "stallThresholdMs": 9 } }""", "stall threshold 9 ms must be at least 10 ms" },
-        { """{ "timing": { "clockRateBoundPermille": 2001 } }""", "clock-rate bound 2.001 must lie in [1.003, 2]" },
-        { """{ "timing": { "clockRateBoundPermille": 999 } }""", "clock-rate bound 0.999 must lie in [1.003, 2]" },
+        { """{ "timing": { "clockRateBoundPermille": 2001 } }""", "clock-rate bound 2.001 must be between 1.003 and 2" },
+        { """{ "timing": { "clockRateBoundPermille": 999 } }""", "clock-rate bound 0.999 must be between 1.003 and 2" },
         {
             """{ "timing": { "clockRateBoundPermille": 1000 } }""",
-            "clock-rate bound 1 must lie in [1.003, 2]: a clock can be off by 0.05 % and be slewed by another 0.05 %, so two differ by up to 1.001 / 0.999 = 1.00201"
+            "clock-rate bound 1 must be between 1.003 and 2: a clock can be off by 0.05 % and be slewed by another 0.05 %, so two differ by up to 1.001 / 0.999 = 1.00201"
         },
-        { """{ "timing": { "clockRateBoundPermille": 1002 } }""", "clock-rate bound 1.002 must lie in [1.003, 2]" },
+        { """{ "timing": { "clockRateBoundPermille": 1002 } }""", "clock-rate bound 1.002 must be between 1.003 and 2" },
         {
             """{ "timing": { "heartbeatMs": 60, "clockRateBoundPermille": 1700 } }""",
-            "least election timeout 200 ms must be at least 2 × heartbeat interval 60 ms × clock-rate bound 1.7 = 204 ms"
+            "minimum election timeout 200 ms must be at least 2 × heartbeat interval 60 ms × clock-rate bound 1.7 = 204 ms"
         },
         { """{ "timing": { "leaseMs": 600001 } }""", "lease 600001 ms must be at most 600000 ms" },
         { """{ "timing": { "profile": "lam" } }""", "there is no profile 'lam'; choose one of lan, fast, wan" },
-        { """{ "quorum": { "votersWanted": 102 } }""", "voters wanted 102 must lie in [1, 101]" },
+        { """{ "quorum": { "votersWanted": 102 } }""", "voters wanted 102 must be between 1 and 101" },
         {
             """{ "quorum": { "twoNode": true, "twoNodeDelayMs": 1126 } }""",
-            "two-node delay 1126 ms must be at least (greatest election timeout 350 ms + lease 700 ms × clock-rate bound) = 1127 ms"
+            "two-node delay 1126 ms must be at least (maximum election timeout 350 ms + lease 700 ms × clock-rate bound) = 1127 ms"
         },
         { """{ "quorum": { "lastManStandingWindowMs": 1126 } }""", "last-man-standing window 1126 ms must be at least" },
-        { """{ "quorum": { "noQuorumStopAfterMs": 699 } }""", "must be at least 2 × greatest election timeout 350 ms = 700 ms" },
-        { """{ "quorum": { "noQuorum": 7 } }""", "no-quorum policy: this release knows no value 7" },
-        { """{ "quorum": { "twoNodePriority": "a b" } }""", "two-node priority 'a b' can name no label" },
-        { """{ "groups": { "lateMember": 7 } }""", "what is done to a late member: this release knows no value 7" },
-        { """{ "groups": { "ackDeadlineMs": 2253 } }""", "acknowledgement deadline 2253 ms must be at least 2 × (greatest election timeout 350 ms" },
-        { """{ "fencing": { "retryMinMs": 30001 } }""", "least pause between fence attempts 30001 ms must be positive and at most the greatest, 30000 ms" },
-        { """{ "limits": { "eventsRetained": 999 } }""", "events retained 999 must lie in [1000, 1000000]" },
-        { """{ "limits": { "operationsRetained": 99 } }""", "fence operations retained 99 must lie in [100, 100000]" },
+        { """{ "quorum": { "noQuorumStopAfterMs": 699 } }""", "must be at least 2 × maximum election timeout 350 ms = 700 ms" },
+        { """{ "quorum": { "noQuorum": 7 } }""", "no-quorum policy: this release does not support the value 7" },
+        { """{ "quorum": { "twoNodePriority": "a b" } }""", "two-node priority 'a b' is not a valid label name" },
+        { """{ "groups": { "lateMember": 7 } }""", "action for a late member: this release does not support the value 7" },
+        { """{ "groups": { "ackDeadlineMs": 2253 } }""", "acknowledgement deadline 2253 ms must be at least 2 × (maximum election timeout 350 ms" },
+        { """{ "fencing": { "retryMinMs": 30001 } }""", "minimum pause between fence attempts 30001 ms must be positive and at most the maximum, 30000 ms" },
+        { """{ "limits": { "eventsRetained": 999 } }""", "events retained 999 must be between 1000 and 1000000" },
+        { """{ "limits": { "operationsRetained": 99 } }""", "fence operations retained 99 must be between 100 and 100000" },
     };
 
     public static TheoryData<string> Fitting() =>

@@ -28,7 +28,7 @@ public sealed class SettingsTests
         CommandOutcome second = Change(0, """{ "timing": { "profile": "fast" } }""", "bob");
 
         Assert.Equal(OutcomeCode.Conflict, second.Code);
-        Assert.Contains("from version 0, but version 1, by ann, is in force", second.Detail, StringComparison.Ordinal);
+        Assert.Contains("based on version 0, but version 1, by ann, is in force", second.Detail, StringComparison.Ordinal);
         Assert.Equal(MembershipTiming.Lan, _driver.State.Settings.Values.Timing);
     }
 

@@ -16,7 +16,7 @@ public sealed class TwoNodeLimitsTests
         driver.Run(s_window - TimeSpan.FromSeconds(5));
 
         Assert.Empty(OwnOrders(driver));
-        Assert.Contains("as many nodes as may by themselves were switched off within 60 s", driver.Node.StandoffState(driver.Now), StringComparison.Ordinal);
+        Assert.Contains("the limit on automatic fencing within 60 s is reached", driver.Node.StandoffState(driver.Now), StringComparison.Ordinal);
         Assert.Contains("confirm that", driver.Node.StandoffState(driver.Now), StringComparison.Ordinal);
 
         driver.Run(TimeSpan.FromSeconds(6));
@@ -98,7 +98,7 @@ public sealed class TwoNodeLimitsTests
         driver.Run(TimeSpan.FromMinutes(1));
 
         Assert.Empty(OwnOrders(driver));
-        Assert.Contains($"operation {operation.Id} is held back", driver.Node.StandoffState(driver.Now), StringComparison.Ordinal);
+        Assert.Contains($"operation {operation.Id.Value} is held back", driver.Node.StandoffState(driver.Now), StringComparison.Ordinal);
     }
 
     [Fact]

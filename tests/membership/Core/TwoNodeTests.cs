@@ -24,7 +24,7 @@ public sealed class TwoNodeTests
         FenceOrder order = Assert.Single(driver.Orders);
         Assert.Equal((default(OperationId), 1U, "n2", 1, AttemptAction.SwitchOff), (order.Operation, order.Attempt, order.Target, order.Level, order.Action));
         Assert.Empty(driver.Log.WentAlone);
-        Assert.Contains("proof that n2 is off: attempt 1 is under way", driver.Node.WaitsFor(driver.Node.State.FindGroup("g")!, driver.Now));
+        Assert.Contains("proof that n2 is off: attempt 1 is in progress", driver.Node.WaitsFor(driver.Node.State.FindGroup("g")!, driver.Now));
 
         driver.Node.AttemptFinished(default, 1, Off, driver.Now);
         driver.Run(TimeSpan.FromSeconds(0.5));
@@ -76,7 +76,7 @@ public sealed class TwoNodeTests
         Lose(driver);
         driver.Run(driver.Timing.LeaseBound + TimeSpan.FromSeconds(4.8));
         Assert.Empty(driver.Log.Noted);
-        Assert.Contains("the other side is favoured and has the first turn", driver.Node.StandoffState(driver.Now), StringComparison.Ordinal);
+        Assert.Contains("the other node is favoured and may fence first", driver.Node.StandoffState(driver.Now), StringComparison.Ordinal);
 
         driver.Run(TimeSpan.FromSeconds(0.4));
 
@@ -114,7 +114,7 @@ public sealed class TwoNodeTests
         driver.Run(TimeSpan.FromMinutes(1));
 
         Assert.Empty(driver.Log.Noted);
-        Assert.Contains("has not met it since it started", driver.Node.StandoffState(driver.Now), StringComparison.Ordinal);
+        Assert.Contains("has not connected to it since it started", driver.Node.StandoffState(driver.Now), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -266,7 +266,7 @@ public sealed class TwoNodeTests
         driver.Log.RefusesAlone = "not yet";
         driver.Node.AttemptFinished(default, 1, Off, driver.Now);
         driver.Run(TimeSpan.FromSeconds(1));
-        Assert.Contains("going on without n2, which is proven off (not yet)", driver.Node.StandoffState(driver.Now), StringComparison.Ordinal);
+        Assert.Contains("continuing without n2, which is proven off (not yet)", driver.Node.StandoffState(driver.Now), StringComparison.Ordinal);
 
         driver.Log.RefusesAlone = "";
         driver.Run(TimeSpan.FromSeconds(0.1));
@@ -336,8 +336,8 @@ public sealed class TwoNodeTests
                 : new ClusterConfiguration([new(1), new(2)], learners: [new(3)], votes: heavy));
         driver.Run(TimeSpan.FromSeconds(20));
         Assert.Empty(driver.Log.Noted);
-        Assert.Contains("its vote is the majority by itself", driver.Node.StandoffState(driver.Now), StringComparison.Ordinal);
-        Assert.Contains("its vote is the majority by itself", driver.Confirm(2, Incarnation.None), StringComparison.Ordinal);
+        Assert.Contains("it has a majority of the votes by itself", driver.Node.StandoffState(driver.Now), StringComparison.Ordinal);
+        Assert.Contains("n2 has a majority of the votes by itself", driver.Confirm(2, Incarnation.None), StringComparison.Ordinal);
 
         driver.Log.Configure(new ClusterConfiguration([new(1), new(2)], learners: [new(3)]));
         driver.Run(TimeSpan.FromSeconds(1));
@@ -444,7 +444,7 @@ public sealed class TwoNodeTests
         Lose(driver);
         driver.Run(TimeSpan.FromMinutes(1));
         Assert.Empty(driver.Log.Noted);
-        Assert.Contains("has not met it since it started", driver.Node.StandoffState(driver.Now), StringComparison.Ordinal);
+        Assert.Contains("has not connected to it since it started", driver.Node.StandoffState(driver.Now), StringComparison.Ordinal);
 
         driver.Receive(new Ping(new NodeId(2), new NodeId(1), new NodeId(2), 1));
         driver.Run(2 * driver.Timing.LeaseBound);

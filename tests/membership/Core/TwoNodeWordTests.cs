@@ -33,7 +33,7 @@ public sealed class TwoNodeWordTests
         Assert.Equal([new NodeId(2)], driver.Log.WentAlone);
         NodeRecord two = driver.Node.State.FindNode("n2")!;
         Assert.Equal((NodeLifeState.Fenced, Evidence.ConfirmedByHuman, "ann"), (two.State, two.Evidence, two.ConfirmedBy));
-        Assert.Contains("on the word of ann", two.DownReason, StringComparison.Ordinal);
+        Assert.Contains("confirmed stopped by ann", two.DownReason, StringComparison.Ordinal);
         Assert.Equal(GroupPhase.Empty, driver.Node.State.FindGroup("g")!.Phase);
         Assert.Empty(driver.Node.State.OpenOperations);
         Assert.True(driver.Node.IsQuorate(driver.Now));
@@ -114,8 +114,8 @@ public sealed class TwoNodeWordTests
 
     [Theory]
     [InlineData("just heard", "was heard a moment ago")]
-    [InlineData("booted", "may have gone on without it and know more")]
-    [InlineData("former life", "is over; its newest is")]
+    [InlineData("booted", "may have continued alone and have newer data")]
+    [InlineData("former life", "has ended; its newest is")]
     [InlineData("quorum", null)]
     [InlineData("off", null)]
     [InlineData("another", null)]

@@ -26,7 +26,7 @@ public class UnfencingTests
         Rejoin();
         Assert.True(_driver.Node(3).AwaitsUnfencing);
         Assert.Equal((FenceKind.On, FencePhase.SwitchingOn, "cluster"), (Operation.Kind, Operation.Phase, Operation.Requester));
-        Assert.Contains("has not been let in yet by san", _driver.JoinGroup(3, 1).Detail, StringComparison.Ordinal);
+        Assert.Contains("has not been unfenced yet by san", _driver.JoinGroup(3, 1).Detail, StringComparison.Ordinal);
         Assert.True(_driver.JoinGroup(2, 2).Accepted);
 
         _driver.Start(Operation.Id.Value, 1, 3, AttemptAction.SwitchOn);

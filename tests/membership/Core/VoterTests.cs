@@ -135,7 +135,7 @@ public sealed class VoterTests
         driver.Leave(1);
         driver.Configure(new ClusterConfiguration([new(1)], learners: [new(2), new(3)]));
 
-        Assert.Contains("nobody else votes", driver.Remove(1).Detail, StringComparison.Ordinal);
+        Assert.Contains("no other node votes", driver.Remove(1).Detail, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -147,7 +147,7 @@ public sealed class VoterTests
         Dictionary<NodeId, int> votes = new() { [new(1)] = 2, [new(2)] = 1, [new(3)] = 1 };
         driver.Configure(new ClusterConfiguration(votes.Keys, votes: new SortedDictionary<NodeId, int>(votes)));
 
-        Assert.Contains("(2 of 4) the others on the list are no majority", driver.Remove(1).Detail, StringComparison.Ordinal);
+        Assert.Contains("(2 of 4) the other nodes have no majority", driver.Remove(1).Detail, StringComparison.Ordinal);
 
         driver.Configure(new ClusterConfiguration([new(1), new(2), new(3)]));
         Assert.True(driver.Remove(1).Accepted);
@@ -202,7 +202,7 @@ public sealed class VoterTests
         driver.Log.FoundingWait = new FoundingWait(IsClusterThere: false, [new(2), new(3)]);
         Assert.EndsWith("nothing heard from n2, n3", driver.Node.WaitsToTakePart, StringComparison.Ordinal);
         driver.Log.FoundingWait = new FoundingWait(IsClusterThere: true, []);
-        Assert.Contains("the cluster is there already", driver.Node.WaitsToTakePart, StringComparison.Ordinal);
+        Assert.Contains("the cluster already exists", driver.Node.WaitsToTakePart, StringComparison.Ordinal);
     }
 
     [Fact]

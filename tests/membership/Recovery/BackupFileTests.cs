@@ -57,6 +57,6 @@ public sealed class BackupFileTests : IDisposable
     {
         string file = Path.Combine(_cluster.Root, "letter");
         File.WriteAllText(file, string.Concat(Enumerable.Repeat("Dear Ada, ", 50)), Encoding.UTF8);
-        Assert.Contains("is no backup", Assert.Throws<RecoveryException>(() => BackupFile.Read(file)).Message, StringComparison.Ordinal);
+        Assert.Contains("is not a cluster backup", Assert.Throws<RecoveryException>(() => BackupFile.Read(file)).Message, StringComparison.Ordinal);
     }
 }

@@ -73,7 +73,7 @@ public sealed class FreshFolderTests : IDisposable
         ulong[] generations = [.. new[] { "first", "second" }.Select(folder => Assert.Single(OldCluster.StateIn(New(folder)).Groups).Generation)];
         Assert.Equal(generations[0] + (4 * Founding.GenerationsLeftOut), generations[1]);
 
-        Assert.Contains("none left", Assert.Throws<RecoveryException>(() => FreshFolder.Make(New("x"), backup, Options("n1") with { After = ulong.MaxValue })).Message, StringComparison.Ordinal);
+        Assert.Contains("no recovery number is left", Assert.Throws<RecoveryException>(() => FreshFolder.Make(New("x"), backup, Options("n1") with { After = ulong.MaxValue })).Message, StringComparison.Ordinal);
         Assert.False(Directory.Exists(New("x")));
     }
 
@@ -113,7 +113,7 @@ public sealed class FreshFolderTests : IDisposable
         Assert.Contains("no node n9", Assert.Throws<RecoveryException>(() => FreshFolder.Make(New("x"), backup, Options("n9"))).Message, StringComparison.Ordinal);
         Assert.Contains("no node n8", Assert.Throws<RecoveryException>(() => FreshFolder.Make(New("x"), backup, Options("n1") with { Stopped = ["n8"] })).Message, StringComparison.Ordinal);
         Assert.Contains(
-            "does not begin", Assert.Throws<RecoveryException>(() => FreshFolder.Make(New("x"), backup, Options("n3") with { Founders = ["n1", "n2"] })).Message, StringComparison.Ordinal);
+            "is not an initial member", Assert.Throws<RecoveryException>(() => FreshFolder.Make(New("x"), backup, Options("n3") with { Founders = ["n1", "n2"] })).Message, StringComparison.Ordinal);
         Assert.False(Directory.Exists(New("x")));
     }
 

@@ -50,7 +50,7 @@ public sealed class SurvivorFolderTests : IDisposable
         Assert.Equal(["n2", "n3"], done.Unproven);
         Assert.Equal(before.Entries.Select(entry => entry.Index), WalInspector.Load(done.FormerLog).Entries.Select(entry => entry.Index));
         Assert.True(SurvivorFolder.Look(folder).IsOnlyVoter);
-        Assert.Contains("made ready already", Assert.Throws<RecoveryException>(() => SurvivorFolder.Recover(folder, "ann", 6, s_now)).Message, StringComparison.Ordinal);
+        Assert.Contains("already prepared", Assert.Throws<RecoveryException>(() => SurvivorFolder.Recover(folder, "ann", 6, s_now)).Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -132,7 +132,7 @@ public class FailoverTests
         await node.StartDaemonAsync();
         await Eventually.Ends(member.Following, "the end of the stay");
         await Eventually.Holds(
-            () => node.Log.Lines.Any(line => line.Contains("Waits for the end of process", StringComparison.Ordinal)),
+            () => node.Log.Lines.Any(line => line.Contains("Waiting for process", StringComparison.Ordinal)),
             "the question about the former life");
         Assert.Equal(Incarnation.None, node.Runtime.Status.Incarnation);
 

@@ -86,7 +86,7 @@ public sealed class FeatureLevelTests
 
         Assert.True(await old.StopAsync(), string.Join('\n', old.Log.Lines));
         Assert.Empty(failures);
-        Assert.Contains(old.Log.Lines, line => line.Contains("has left the cluster, which goes on to what this build does not understand", StringComparison.Ordinal));
+        Assert.Contains(old.Log.Lines, line => line.Contains("has left the cluster, which moves to feature level", StringComparison.Ordinal));
         await Eventually.Holds(
             () => new[] { cluster[1], cluster[2] }.All(node => node.Runtime.Status.FeatureLevel == FeatureLevels.Understood), "the level to be raised");
         await farewell.ContinueWith(static _ => { }, TaskScheduler.Default);

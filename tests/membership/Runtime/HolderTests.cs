@@ -74,7 +74,7 @@ public sealed class HolderTests : IDisposable
         await Eventually.Ends(server.Following, "the member to learn of its end");
         await server.Stay.LeaveAsync(CancellationToken.None);
         await Eventually.Holds(
-            () => cluster[2].Log.Lines.Any(line => line.Contains("stay blocked", StringComparison.Ordinal)), "the wait");
+            () => cluster[2].Log.Lines.Any(line => line.Contains("locks wait for", StringComparison.Ordinal)), "the wait");
 
         Assert.Equal(Incarnation.None, cluster[2].Runtime.Status.Incarnation);
         Assert.Equal(2, other.Changes().OfType<GroupChange.Started>().Last().Members.Count);
@@ -154,7 +154,7 @@ public sealed class HolderTests : IDisposable
 
         await cluster[1].WaitForEventAsync(
             each => each.FenceOpened is { Node: 2 } opened
-                && opened.Reason.StartsWith($"process {_process.Id} did not let go", StringComparison.Ordinal),
+                && opened.Reason.StartsWith($"process {_process.Id} did not release", StringComparison.Ordinal),
             "an operation against n2");
         await Eventually.Holds(() => cluster.Nodes.Any(node => !node.Driver.Orders.IsEmpty), "an order to its device");
         Assert.False(_process.HasExited);

@@ -45,7 +45,7 @@ public sealed class InspectionTests
             return "";
         });
 
-        Assert.Contains("tells nothing", (await Assert.ThrowsAsync<InspectionException>(() => AskAsync(silent.Id))).Message, StringComparison.Ordinal);
+        Assert.Contains("does not support inspection", (await Assert.ThrowsAsync<InspectionException>(() => AskAsync(silent.Id))).Message, StringComparison.Ordinal);
         Assert.Contains("not connected", (await Assert.ThrowsAsync<InspectionException>(() => AskAsync(new MemberId(1)))).Message, StringComparison.Ordinal);
         using var patience = new CancellationTokenSource(TimeSpan.FromMilliseconds(200));
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => cluster[1].Runtime.InspectAsync(cluster[2].Id, stuck.Id, "", patience.Token));

@@ -9,7 +9,7 @@ namespace Cluster.Runtime.Tests;
 [Tier(Tier.Default)]
 public sealed class LaterFoundingTests
 {
-    private const string Refusal = "refuses it for good";
+    private const string Refusal = "refuses it permanently";
     private static readonly TimeSpan s_settledAfter = TimeSpan.FromSeconds(1);
 
     [Fact]

@@ -86,7 +86,7 @@ public sealed class MemberProcessTests
         }
 
         await Eventually.Holds(
-            () => cluster[1].Log.Lines.Any(line => line.Contains("closed its connection but lives", StringComparison.Ordinal)),
+            () => cluster[1].Log.Lines.Any(line => line.Contains("closed its connection but is still running", StringComparison.Ordinal)),
             "the server to notice the closed connection");
         Assert.Single(cluster[1].Runtime.LocalMembers);
         Assert.DoesNotContain(cluster[1].Seen(), each => each.GroupStop is not null);

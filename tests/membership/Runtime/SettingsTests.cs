@@ -41,6 +41,6 @@ public class SettingsTests
         await cluster[3].WaitUntilUpAsync();
         ClusterSettings settings = await cluster[3].Runtime.ReadAsync((node, _) => node.Settings, CancellationToken.None);
         Assert.Equal(slower, settings.Timing);
-        Assert.Contains(cluster[3].Log.Lines, line => line.Contains("Goes by version 2 of the settings", StringComparison.Ordinal));
+        Assert.Contains(cluster[3].Log.Lines, line => line.Contains("Applied settings version 2", StringComparison.Ordinal));
     }
 }

@@ -23,9 +23,9 @@ public class StopTests
 
         await Task.WhenAll(cluster[2].KillAsync(), cluster[3].KillAsync());
         await Eventually.Ends(member.Following, "the end of the stay");
-        Assert.Contains("known of no quorum", Assert.IsType<GroupChange.Ended>(member.Changes()[^1]).Reason, StringComparison.Ordinal);
+        Assert.Contains("had no quorum", Assert.IsType<GroupChange.Ended>(member.Changes()[^1]).Reason, StringComparison.Ordinal);
         Assert.False(member.Client.Lease.IsHeld);
-        Assert.Contains(lonely.Log.Lines, line => line.Contains("Ends the stays of local members", StringComparison.Ordinal));
+        Assert.Contains(lonely.Log.Lines, line => line.Contains("Removing local processes from their groups", StringComparison.Ordinal));
         Task leaving = member.Stay.LeaveAsync(CancellationToken.None);
         await Task.WhenAll(cluster[2].StartAsync(), cluster[3].StartAsync());
 

@@ -68,7 +68,7 @@ public sealed class TwoNodeTests
 
         await cluster[1].StartAsync();
         await Eventually.Holds(
-            () => cluster[1].Runtime.ReadAsync((node, now) => node.StandoffState(now).Contains("has not met it since it started", StringComparison.Ordinal), CancellationToken.None),
+            () => cluster[1].Runtime.ReadAsync((node, now) => node.StandoffState(now).Contains("has not connected to it since it started", StringComparison.Ordinal), CancellationToken.None),
             "the reason to be said");
         Assert.False(cluster[1].Runtime.IsQuorate);
 

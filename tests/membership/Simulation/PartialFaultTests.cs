@@ -62,8 +62,8 @@ public sealed class PartialFaultTests
     {
         List<string> missing =
         [
-            "expelled: the member", "is hung", "is cut off from", "did not acknowledge", "\"holders\"", "\"awaited\"",
-            "UnreachableJoiner", "to be fenced: in group", "commits have stopped", "commits go on",
+            "expelled: member ", "is hung", "is cut off from", "did not acknowledge", "\"holders\"", "\"awaited\"",
+            "UnreachableJoiner", "to be fenced: in group", "commits have stopped", "commits continue",
         ];
         for (ulong number = 0; number < 60; number++)
         {

@@ -179,12 +179,12 @@ public sealed class CompactionTests
             LogWrite Write(Snapshot snapshot, ulong keepFrom, bool replaces = false) =>
                 LogWrite.UseSnapshot(9, snapshot.Meta, new LogIndex(keepFrom), replaces);
             Refused(log, "not saved", Write(unsaved, 3));
-            Refused(log, "from 4 on to be kept", Write(unsaved, 4));
+            Refused(log, "keep entries from 4 on", Write(unsaved, 4));
             Refused(log, "goes from 1 to 3", Write(LogModel.SnapshotOf(4, 1, [1]), 5));
-            Refused(log, "was to be used", Write(LogModel.SnapshotOf(9, 1, [1]), 9, replaces: true));
+            Refused(log, "can't use the snapshot", Write(LogModel.SnapshotOf(9, 1, [1]), 9, replaces: true));
             Use(log, model, 2, 2, [5]);
-            Refused(log, "through 2", LogWrite.Truncate(9, new LogIndex(2)));
-            Refused(log, "through 1", Write(LogModel.SnapshotOf(1, 1, [1]), 2));
+            Refused(log, "snapshot at index 2", LogWrite.Truncate(9, new LogIndex(2)));
+            Refused(log, "snapshot at index 1", Write(LogModel.SnapshotOf(1, 1, [1]), 2));
             log.Write([model.Append(1, [4])]);
             log.Sync();
         }

@@ -186,7 +186,7 @@ public sealed class SnapshotStoreTests
         log.Write([model.Use(snapshot, 2)]);
         log.Sync();
         log.Snapshots.Save(snapshot);
-        Assert.Contains("entry 2 already", Assert.Throws<SnapshotNotSavedException>(
+        Assert.Contains("already starts from the snapshot at index 2", Assert.Throws<SnapshotNotSavedException>(
             () => log.Snapshots.Save(LogModel.SnapshotOf(2, 1, [2]))).Message);
         Assert.Throws<SnapshotNotSavedException>(() => log.Snapshots.Save(LogModel.SnapshotOf(1, 1, [2])));
         Assert.Equal(new byte[] { 1 }, log.Snapshots.Load(new LogIndex(2), new Term(1)).State.ToArray());
@@ -279,7 +279,7 @@ public sealed class SnapshotStoreTests
             Snapshot snapshot = model.Snapshot(2, new byte[9_000_000]);
             SnapshotNotSavedException refusal = Assert.Throws<SnapshotNotSavedException>(() => log.Snapshots.Save(snapshot));
             Assert.False(refusal.IsDiskFull);
-            Assert.Contains("through entry 2", refusal.Message);
+            Assert.Contains("at index 2", refusal.Message);
             Assert.DoesNotContain(disk.Names(), name => name.StartsWith("snapshot", StringComparison.Ordinal));
             log.Write([model.Append(1, [3])]);
             log.Sync();

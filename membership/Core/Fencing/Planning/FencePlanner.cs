@@ -125,13 +125,13 @@ public sealed class FencePlanner(ClusterState state, ClusterSettings settings, N
         List<string> obstacles = [];
         if (leader.IsNone)
         {
-            obstacles.Add("there is no leader to order anything: it waits for quorum");
+            obstacles.Add("there is no leader, so fencing waits for quorum");
         }
 
         if (steps.Count == 0)
         {
             string why = string.Join("; ", state.Topology.PlanOf(target).Unusable);
-            obstacles.Add($"no fence device can do it{(why.Length == 0 ? "" : $": {why}")}; only a human's word could prove {target.Name} stopped");
+            obstacles.Add($"no fence device can do it{(why.Length == 0 ? "" : $": {why}")}; only an operator could confirm that {target.Name} is stopped");
         }
         else if (steps.All(step => step.Executor is null))
         {
@@ -145,7 +145,7 @@ public sealed class FencePlanner(ClusterState state, ClusterSettings settings, N
 
         if (target.State != NodeLifeState.Up && !state.IsToBeProven(target))
         {
-            obstacles.Add($"{target.Name} is {target.State.ToString().ToLowerInvariant()}: there is no life of it to stop");
+            obstacles.Add($"{target.Name} is {target.State.ToString().ToLowerInvariant()}: it has no incarnation to fence");
         }
         else if (target.State == NodeLifeState.Up && state.WouldLoseQuorum(target))
         {
@@ -154,22 +154,22 @@ public sealed class FencePlanner(ClusterState state, ClusterSettings settings, N
 
         if (leadsOn)
         {
-            obstacles.Add($"{target.Name} leads, and no other voter could take over: it is stopped once one can");
+            obstacles.Add($"{target.Name} is the leader, and no other voter could take over: it is fenced once one can");
         }
 
         FenceOperation? open = state.OpenOperations.FirstOrDefault(operation => operation.Node == target.Id && operation.Kind != FenceKind.On);
         if (open is not null)
         {
             obstacles.Add(open.Hold == HoldCause.None
-                ? $"operation {open.Id} for {target.Name} is under way already and would be joined"
-                : $"operation {open.Id} for {target.Name} is held back ({Words.Of(open.Hold)}): {open.HoldDetail}");
+                ? $"operation {open.Id.Value} for {target.Name} is already in progress; the request would join it"
+                : $"operation {open.Id.Value} for {target.Name} is held back ({Words.Of(open.Hold)}): {open.HoldDetail}");
         }
 
         if (state.IsWindowFull)
         {
             obstacles.Add(
-                $"{state.FencesInWindow.Count} nodes were fenced within the window of {SettingsForms.Ms(settings.Fencing.Window)}, as many as may be: what the cluster decides "
-                + "by itself waits; what an operator asks for does not");
+                $"{state.FencesInWindow.Count} nodes were fenced within {SettingsForms.Ms(settings.Fencing.Window)}, which is the limit: automatic fencing "
+                + "waits, but an operator's request does not");
         }
 
         return obstacles;

@@ -125,7 +125,7 @@ internal sealed class EvidenceJudge(
                 && listener.RanAfter(attempt.Target, attempt.FinishedAt + settings.Timing.Lease))
             {
                 string remedy = wrong.Evidence == Evidence.SelfFenced
-                    ? "Its watchdog has not reset it: stop the machine another way, then test the watchdog."
+                    ? "Its watchdog has not reset it: stop the machine by other means, then test the watchdog."
                     : $"Another machine may have been switched off: check the address and plug of {wrong.Device}.";
                 string detail = $"{attempt.Order.Target} still answers after it was reported as stopped. {remedy} {wrong.Detail}";
                 IEnumerable<DeviceUse> blamed = wrong.Evidence == Evidence.ObservedOff ? wrong.Uses : [];

@@ -33,7 +33,7 @@ internal sealed record DrillFailure(string Cause, string Remedy)
         return drill.Phase switch
         {
             DrillPhase.DrillDraining when DrillRules.WhyNotDrained(node, state) is { } why => new(
-                $"{why} {after}", "make the lock holders give way or raise the drain timeout; nothing was switched off"),
+                $"{why} {after}", "have the locks released, or raise the drain timeout; nothing was switched off"),
             DrillPhase.DrillDraining or DrillPhase.DrillChecking => new(
                 $"the leader has not heard {string.Join(", ", step.Unheard.DefaultIfEmpty("every other node"))} {after}",
                 "check 'clusterctl links', then run the drill again"),

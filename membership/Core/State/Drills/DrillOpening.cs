@@ -23,7 +23,7 @@ internal static class DrillOpening
 
         if (open.Incarnation != 0 && open.Incarnation != node.Incarnation.Value)
         {
-            return (null, OutcomeCode.Stale, $"incarnation i{open.Incarnation} of {node.Name} has ended; check it and ask again");
+            return (null, OutcomeCode.Stale, $"incarnation {open.Incarnation} of {node.Name} has ended; check it and ask again");
         }
 
         if (state.Drills.Running is { } running)

@@ -26,7 +26,7 @@ internal static class DrillRules
 
         if (state.OpenOperations.FirstOrDefault() is { } open)
         {
-            return (OutcomeCode.Conflict, $"fence operation {open.Id} for {open.NodeName} is open; wait until it has ended");
+            return (OutcomeCode.Conflict, $"fence operation {open.Id.Value} for {open.NodeName} is open; wait until it ends");
         }
 
         if (state.WouldLoseQuorum(node) || state.Nodes.Count == 1)

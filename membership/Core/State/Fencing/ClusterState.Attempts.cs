@@ -14,7 +14,7 @@ public sealed partial class ClusterState
         if (!_openOperations.TryGetValue(start.Operation, out FenceOperation? operation)
             || start.Attempt != operation.AttemptList.Count + 1)
         {
-            return Refused(OutcomeCode.Stale, $"attempt {start.Attempt} of operation f{start.Operation} is not the next one");
+            return Refused(OutcomeCode.Stale, $"attempt {start.Attempt} of operation {start.Operation} is not the next one");
         }
 
         NodeRecord target = _nodes[operation.Node];
@@ -22,7 +22,7 @@ public sealed partial class ClusterState
         AttemptAction expected = operation.Phase == FencePhase.SwitchingOn ? AttemptAction.SwitchOn : AttemptAction.SwitchOff;
         if (start.Action != expected || (letsIn ? IsOvertaken(operation) : target.State == NodeLifeState.Up))
         {
-            return Refused(OutcomeCode.WrongState, $"operation {operation.Id} is not ready for this action");
+            return Refused(OutcomeCode.WrongState, $"operation {operation.Id.Value} is not ready for this action");
         }
 
         if (start.Action == AttemptAction.SwitchOff && RefuseToAct(operation, start) is { } notNow)
@@ -36,7 +36,7 @@ public sealed partial class ClusterState
             || (executor == target && !letsIn && !Breaks(MembershipMutations.LetTargetExecute))
             || !(leadsOnly || Breaks(MembershipMutations.LetTargetExecute) || IsStillUp(executor.Id, new Incarnation(start.ExecutorIncarnation))))
         {
-            return Refused(OutcomeCode.Stale, $"the executor #{start.Executor} named for operation {operation.Id} is not up");
+            return Refused(OutcomeCode.Stale, $"the executor of operation {operation.Id.Value}, {FindNode(new NodeId(start.Executor))?.Name ?? $"node {start.Executor}"}, is not up");
         }
 
         if (operation.Running is { } lost)
@@ -89,7 +89,7 @@ public sealed partial class ClusterState
             || operation.Running is not { } attempt
             || attempt.Number != end.Attempt)
         {
-            return Refused(OutcomeCode.Stale, $"attempt {end.Attempt} of operation f{end.Operation} is over");
+            return Refused(OutcomeCode.Stale, $"attempt {end.Attempt} of operation {end.Operation} has already ended");
         }
 
         TakeNotes(end.Notes);
@@ -128,7 +128,7 @@ public sealed partial class ClusterState
     private void EvidenceFound(FenceOperation operation, Evidence evidence)
     {
         NodeRecord node = _nodes[operation.Node];
-        Invariant.Check(node.Incarnation == operation.Incarnation, "an open operation is about the newest life of its node");
+        Invariant.Check(node.Incarnation == operation.Incarnation, "an open operation is for the newest incarnation of its node");
         operation.Evidence = evidence > operation.Evidence ? evidence : operation.Evidence;
         MarkFenced(node, evidence, operation.Id, "");
         if (AnybodyWaitsFor(node))

@@ -46,7 +46,7 @@ public sealed partial class ClusterState
     {
         if (change.Device is not { } device || change.Who.Length == 0)
         {
-            return Refused(OutcomeCode.Malformed, "configuring a fence device needs the device, and who configures it; give both");
+            return Refused(OutcomeCode.Malformed, "configuring a fence device needs the device and the requester's name; give both");
         }
 
         if (DeviceRules.Fault(device, FeatureLevel) is { } fault)
@@ -68,7 +68,7 @@ public sealed partial class ClusterState
 
         if (present is null && Topology.Devices.Count >= DeviceRules.MaxDevices)
         {
-            return Refused(OutcomeCode.WrongState, $"there are {Topology.Devices.Count} fence devices, as many as can be; remove one first");
+            return Refused(OutcomeCode.WrongState, $"the limit of {Topology.Devices.Count} fence devices is reached; remove one first");
         }
 
         Topology.Put(new FenceDeviceRecord(device.Clone(), _applying.Value, change.Who, _applyingAtUnixMs));
@@ -90,12 +90,12 @@ public sealed partial class ClusterState
     {
         if (change.Who.Length == 0)
         {
-            return Refused(OutcomeCode.Malformed, $"removing fence device '{change.Name}' needs a name: who does it");
+            return Refused(OutcomeCode.Malformed, $"removing fence device '{change.Name}' needs the requester's name");
         }
 
         if (Topology.FindDevice(change.Name) is not { } present)
         {
-            return Refused(OutcomeCode.NotFound, $"there is no fence device '{change.Name}'; the present ones are {DeviceNames()}");
+            return Refused(OutcomeCode.NotFound, $"there is no fence device '{change.Name}'; the configured ones are {DeviceNames()}");
         }
 
         if (Conflict($"fence device {present.Name}", present.Version, change.HasBasedOn ? change.BasedOn : null, present.Who) is { } conflict)
@@ -122,7 +122,7 @@ public sealed partial class ClusterState
     {
         if (change.Who.Length == 0)
         {
-            return Refused(OutcomeCode.Malformed, "changing the fencing topology needs a name: who changes it");
+            return Refused(OutcomeCode.Malformed, "changing the fencing topology needs the requester's name");
         }
 
         if (Conflict("the fencing topology", Topology.Version, change.HasBasedOn ? change.BasedOn : null, Topology.Who) is { } conflict)
@@ -156,15 +156,15 @@ public sealed partial class ClusterState
 
         if (!IsStillUp(reporter, new Incarnation(report.Incarnation)))
         {
-            return Refused(OutcomeCode.Stale, $"life i{report.Incarnation} of {node.Name} is over; what it found counts no more");
+            return Refused(OutcomeCode.Stale, $"incarnation {report.Incarnation} of {node.Name} has ended, so its probe results no longer count");
         }
 
         string? fault = report.Paths.Count > DeviceRules.MaxPathsInAReport
-            ? $"it is about {report.Paths.Count} paths; report at most {DeviceRules.MaxPathsInAReport} at once"
+            ? $"it covers {report.Paths.Count} paths; report at most {DeviceRules.MaxPathsInAReport} at once"
             : DeviceRules.Fault(report.Identities) ?? report.Paths.Select(DeviceRules.Fault).FirstOrDefault(each => each is not null);
         if (fault is not null)
         {
-            return Refused(OutcomeCode.Malformed, $"the report of {node.Name} about its fencing paths can't be taken: {fault}");
+            return Refused(OutcomeCode.Malformed, $"the report of {node.Name} about its fencing paths was refused: {fault}");
         }
 
         if (report.Identities.Count > 0)
@@ -197,7 +197,7 @@ public sealed partial class ClusterState
 
         string found = present == 0 ? "there is none" : $"version {present}, by {who}, is in force";
         string from = wanted == 0 ? "as a new one" : $"from version {wanted}";
-        return Refused(OutcomeCode.Conflict, $"{what} was to be changed {from}, but {found}; look at it and change it anew");
+        return Refused(OutcomeCode.Conflict, $"{what} was to be changed {from}, but {found}; read it and try again");
     }
 
     private void EmitDevices(string device, bool removed, string who) => Emit(new ClusterEvent

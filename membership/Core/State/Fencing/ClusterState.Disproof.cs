@@ -22,10 +22,10 @@ public sealed partial class ClusterState
         {
             // Its processes may run on, with what they believe to hold; only what they shared was taken from them, and joining gives it back (S3).
             NoteBoot(node, join);
-            string onceMore = IsFromBefore(node) ? " (once more if it has booted since it was cut off: the cluster was founded anew, and does not know on which boot that was)" : "";
+            string onceMore = IsFromBefore(node) ? " (once more if it has rebooted since it was cut off: the cluster was recovered or restored, and does not know on which boot that was)" : "";
             return Refused(
                 OutcomeCode.NotProvenStopped,
-                $"{node.Name} can't join yet: its former life {node.Incarnation} was only cut off from what it shared, and may still run; boot the machine anew, it joins by itself then{onceMore}");
+                $"{node.Name} can't join yet: its previous incarnation {node.Incarnation.Value} was only cut off from shared resources, and may still be running; reboot the machine, and it joins automatically{onceMore}");
         }
 
         bool isSameBoot = node.BootId.Length > 0 && node.BootId == join.BootId;
@@ -39,14 +39,14 @@ public sealed partial class ClusterState
             // It may have been asked before the machine was switched off, and says nothing of the device then. A daemon that runs asks again, and knows by then.
             return Refused(
                 OutcomeCode.NotProvenStopped,
-                $"{node.Name} can't join yet: its machine was observed off, perhaps after this was asked; if it runs, its daemon asks again");
+                $"{node.Name} can't join yet: its machine was observed off, perhaps after this request; if it is running, its daemon retries");
         }
 
         string devices = Disprove(node);
         return Refused(
             OutcomeCode.NotProvenStopped,
-            $"{node.Name} can't join yet: {devices} reported it off, but its machine has not booted since, so its former life {node.Incarnation} may still run, with what others were given; "
-            + $"boot the machine anew, it joins by itself then, and find out whose power {devices} switches");
+            $"{node.Name} can't join yet: {devices} reported it off, but its machine has not rebooted since, so its previous incarnation {node.Incarnation.Value} may still be using locks that others now hold; "
+            + $"reboot the machine (it then joins automatically), and find out whose power {devices} switches");
     }
 
     /// <summary>

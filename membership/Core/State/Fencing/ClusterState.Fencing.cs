@@ -57,12 +57,12 @@ public sealed partial class ClusterState
                 ? Accepted(earlier.Operation.Value)
                 : Refused(
                     OutcomeCode.Conflict,
-                    $"{KeyReused} (operation {earlier.Operation}); use a new key");
+                    $"{KeyReused} (operation {earlier.Operation.Value}); use a new key");
         }
 
         if (open.Incarnation != 0 && open.Incarnation != node.Incarnation.Value && FeatureLevel >= FeatureLevels.Preconditions)
         {
-            return Refused(OutcomeCode.Stale, $"life i{open.Incarnation} of {node.Name} was meant, and its newest is {node.Incarnation}; look at it, and decide anew");
+            return Refused(OutcomeCode.Stale, $"the request is for incarnation {open.Incarnation} of {node.Name}, but its newest is {node.Incarnation.Value}; check the node and decide again");
         }
 
         if (letsIn)
@@ -72,7 +72,7 @@ public sealed partial class ClusterState
 
         if (node.IsMaintained && open.Requester == FenceOperation.ByCluster && FeatureLevel >= FeatureLevels.Maintenance && !Breaks(MembershipMutations.IgnoreMaintenance))
         {
-            return Refused(OutcomeCode.WrongState, $"{node.Name} is in maintenance: only a person has it switched off");
+            return Refused(OutcomeCode.WrongState, $"{node.Name} is in maintenance: only an operator can fence it");
         }
 
         if (Tolerated(node, open) is { } done)
@@ -92,7 +92,7 @@ public sealed partial class ClusterState
             {
                 return Refused(
                     OutcomeCode.Conflict,
-                    $"operation {operation.Id} is under way and will leave {node.Name} switched {(open.Kind == FenceKind.Off ? "on" : "off")}; "
+                    $"operation {operation.Id.Value} is in progress and will leave {node.Name} switched {(open.Kind == FenceKind.Off ? "on" : "off")}; "
                     + "ask again when it has ended");
             }
 
@@ -106,7 +106,7 @@ public sealed partial class ClusterState
             {
                 return Refused(
                     OutcomeCode.WrongState,
-                    $"{node.Name} can't be fenced: it is {node.State.ToString().ToLowerInvariant()}, no life of it is up, or down and not proven stopped");
+                    $"{node.Name} can't be fenced: it is {node.State.ToString().ToLowerInvariant()}, and only a node that is up, or down and not proven stopped, can be");
             }
 
             if (node.State == NodeLifeState.Up && WouldLoseQuorum(node))
@@ -167,12 +167,12 @@ public sealed partial class ClusterState
 
         if (confirm.Who.Length == 0)
         {
-            return Refused(OutcomeCode.Malformed, $"confirming that {node.Name} is stopped needs a name: who says so");
+            return Refused(OutcomeCode.Malformed, $"confirming that {node.Name} is stopped needs the name of the operator who confirms it");
         }
 
         if (confirm.Incarnation != 0 && confirm.Incarnation != node.Incarnation.Value)
         {
-            return Refused(OutcomeCode.Stale, $"life i{confirm.Incarnation} of {node.Name} is over; its newest is {node.Incarnation}");
+            return Refused(OutcomeCode.Stale, $"incarnation {confirm.Incarnation} of {node.Name} has ended; its newest is {node.Incarnation.Value}");
         }
 
         if (HasTrust && node is { State: NodeLifeState.Fenced, Evidence: Evidence.FabricCut } && OpenOperation(node.Id, node.Incarnation) is null)
@@ -187,13 +187,13 @@ public sealed partial class ClusterState
         {
             return Refused(
                 OutcomeCode.WrongState,
-                $"{node.Name} is {node.State.ToString().ToLowerInvariant()}; a human's word is taken only for a node that is down and not yet proven stopped");
+                $"{node.Name} is {node.State.ToString().ToLowerInvariant()}; a confirmation is accepted only for a node that is down and not yet proven stopped");
         }
 
         FenceOperation? operation = OpenOperation(node.Id, node.Incarnation);
         if (operation?.Running is { } running)
         {
-            End(operation, running, false, Evidence.None, AttemptFailures.Unreported, "a human's word came first", "", 0);
+            End(operation, running, false, Evidence.None, AttemptFailures.Unreported, EventReasons.ConfirmedFirst(FeatureLevel), "", 0);
         }
 
         if (operation is not null && operation.Evidence < Evidence.ConfirmedByHuman)
@@ -268,7 +268,7 @@ public sealed partial class ClusterState
     {
         foreach (FenceOperation waiting in _openOperations.Values.Where(operation => operation.Node == node.Id).ToArray())
         {
-            Invariant.Check(waiting.Phase == FencePhase.SwitchingOn, "a node joins only when its former life needs no more evidence");
+            Invariant.Check(waiting.Phase == FencePhase.SwitchingOn, "a node joins only when its previous incarnation needs no more evidence");
             if (waiting.Running is { } running)
             {
                 End(waiting, running, true, Evidence.None, "", AttemptFailures.JoinedFirst, "", 0);

@@ -15,7 +15,7 @@ public sealed partial class ClusterState
 
         if (node.Incarnation.Value != guard.Incarnation || node.State != NodeLifeState.Up)
         {
-            return Refused(OutcomeCode.Stale, $"life i{guard.Incarnation} of {node.Name} is not up any more");
+            return Refused(OutcomeCode.Stale, $"incarnation {guard.Incarnation} of {node.Name} is no longer up");
         }
 
         node.SelfFencing = TimeSpan.FromMilliseconds(guard.SelfFencingMs);
@@ -36,14 +36,14 @@ public sealed partial class ClusterState
         List<string> guarded = [.. _nodes.Values.Where(node => node.State == NodeLifeState.Up && node.SelfFencing > TimeSpan.Zero).Select(node => node.Name)];
         return guarded.Count == 0 ? null : Refused(
             OutcomeCode.WrongState,
-            $"two-node mode can't begin: the watchdog of {string.Join(" and that of ", guarded)} resets a machine that loses its lease, and when two nodes lose each other neither has one, so both would be "
-            + "reset; add poisonPill to the configuration there, whose devices tell the two apart, or take the watchdog out, and start clusterd anew");
+            $"two-node mode can't begin: the watchdog of {string.Join(" and that of ", guarded)} resets a machine that loses its lease, and when two nodes lose contact both lose theirs, so both would be "
+            + "reset; add poisonPill to the configuration there, so that shared disks decide which node survives, or remove the watchdog; then restart clusterd");
     }
 
     /// <summary>Why a node may not join in two-node mode; null when it may. One that was let in with its watchdog before is let in again: older builds knew no such rule.</summary>
     private CommandOutcome? RefuseToBeReset(NodeRecord node, NodeJoin join) =>
         FeatureLevel < FeatureLevels.Disproof || join.SelfFencingMs == 0 || node.SelfFencing > TimeSpan.Zero || !Settings.Values.Quorum.TwoNode ? null : Refused(
             OutcomeCode.WrongState,
-            $"{node.Name} can't join: its watchdog resets the machine when it loses its lease, and in two-node mode neither has one when the two lose each other, so both would be reset; "
-            + "add poisonPill to its configuration, take the watchdog out, or end two-node mode (quorum.twoNode)");
+            $"{node.Name} can't join: its watchdog resets the machine when it loses its lease, and in two-node mode both nodes lose theirs when they lose contact, so both would be reset; "
+            + "add poisonPill to its configuration, remove the watchdog, or end two-node mode (quorum.twoNode)");
 }

@@ -33,7 +33,7 @@ public sealed partial class ClusterState
             || !Enum.IsDefined(hold.Cause)
             || operation.Hold != (hold.Released ? hold.Cause : HoldCause.None))
         {
-            return Refused(OutcomeCode.Stale, $"operation f{hold.Operation} is not as it was when it was to be {(hold.Released ? "let go on" : "held back")}");
+            return Refused(OutcomeCode.Stale, $"operation {hold.Operation} changed before it could be {(hold.Released ? "released" : "held back")}");
         }
 
         if (hold.Released)
@@ -62,22 +62,22 @@ public sealed partial class ClusterState
     {
         if (!_openOperations.TryGetValue(wish.Operation, out FenceOperation? operation))
         {
-            return Refused(OutcomeCode.NotFound, $"there is no open fence operation f{wish.Operation}; look at the open ones");
+            return Refused(OutcomeCode.NotFound, $"there is no open fence operation {wish.Operation}; 'clusterctl status' lists the open ones");
         }
 
         if (wish.Who.Length == 0 || wish.Reason.Length == 0)
         {
-            return Refused(OutcomeCode.Malformed, $"letting operation {operation.Id} go on needs a reason, and who says so; give both");
+            return Refused(OutcomeCode.Malformed, $"overriding the hold on operation {operation.Id.Value} needs a reason and the requester's name; give both");
         }
 
         switch (operation.Hold)
         {
             case HoldCause.None:
-                return Refused(OutcomeCode.WrongState, $"operation {operation.Id} on {operation.NodeName} is not held back; there is nothing to override");
+                return Refused(OutcomeCode.WrongState, $"operation {operation.Id.Value} on {operation.NodeName} is not held back; there is nothing to override");
             case HoldCause.Quorum or HoldCause.TwoNode:
                 return Refused(
                     OutcomeCode.WouldLoseQuorum,
-                    $"operation {operation.Id} can't be let go on: without {operation.NodeName} no majority would be left to record what was done to it; "
+                    $"the hold on operation {operation.Id.Value} can't be overridden: without {operation.NodeName} no majority would be left to record the result; "
                     + "bring another voter back first, or stop the node by hand and confirm it");
             case HoldCause.Window:
                 operation.IsWindowWaived = true;
@@ -97,7 +97,7 @@ public sealed partial class ClusterState
     private CommandOutcome ApplyFenceWindowPassed(FenceWindowPassed passed) =>
         _fencesInWindow.RemoveWhere(index => index <= passed.Through) > 0
             ? Accepted()
-            : Refused(OutcomeCode.Stale, $"nothing that began at {passed.Through} or before is in the window any more");
+            : Refused(OutcomeCode.Stale, $"no operation that began at or before index {passed.Through} is still in the window");
 
     private void Release(FenceOperation operation, string who, string reason)
     {
@@ -129,11 +129,11 @@ public sealed partial class ClusterState
 
         if (operation.Hold != HoldCause.None && !Breaks(MembershipMutations.ForgetHolds))
         {
-            return Refused(OutcomeCode.WrongState, $"operation {operation.Id} is held back ({Words.Of(operation.Hold)}): {operation.HoldDetail}");
+            return Refused(OutcomeCode.WrongState, $"operation {operation.Id.Value} is held back ({Words.Of(operation.Hold)}): {operation.HoldDetail}");
         }
 
         return IsGoverned(operation) && IsWindowFull
-            ? Refused(OutcomeCode.WrongState, $"operation {operation.Id} must wait: {_fencesInWindow.Count} operations have begun within the window")
+            ? Refused(OutcomeCode.WrongState, $"operation {operation.Id.Value} must wait: {_fencesInWindow.Count} operations have begun within the window")
             : null;
     }
 

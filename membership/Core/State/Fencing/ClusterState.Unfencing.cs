@@ -38,13 +38,13 @@ public sealed partial class ClusterState
         if (OpenOperation(node.Id, node.Incarnation) is { } fencing)
         {
             return Refused(
-                OutcomeCode.Conflict, $"{node.Name} can't be let in: fence operation {fencing.Id} is open for it; ask again when it has ended");
+                OutcomeCode.Conflict, $"{node.Name} can't be unfenced: fence operation {fencing.Id.Value} is open for it; ask again when it has ended");
         }
 
         if (node.State == NodeLifeState.Down)
         {
             return Refused(
-                OutcomeCode.WrongState, $"{node.Name} can't be let in: it is down and not proven stopped; fence it, or confirm that it is stopped, first");
+                OutcomeCode.WrongState, $"{node.Name} can't be unfenced: it is down and not proven stopped; fence it, or confirm that it is stopped, first");
         }
 
         FenceOperation operation = OpenUnfencing(node.Id) ?? OpenOn(node, open.Reason, open.Requester, open.IdempotencyKey);
@@ -76,7 +76,7 @@ public sealed partial class ClusterState
         node.AwaitsUnfencing = devices.Count > 0;
         if (node.AwaitsUnfencing)
         {
-            OpenOn(node, $"it joined, and {string.Join(", ", devices)} must let it in", FenceOperation.ByCluster, "");
+            OpenOn(node, EventReasons.UnfenceOnJoin(FeatureLevel, string.Join(", ", devices)), FenceOperation.ByCluster, "");
         }
     }
 

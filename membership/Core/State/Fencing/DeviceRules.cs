@@ -57,14 +57,14 @@ internal static class DeviceRules
     /// <summary>What is wrong with one path of a report; null when nothing is.</summary>
     public static string? Fault(PathState path) =>
         path.Failure.Length > MaxWord || path.Detail.Length > MaxDetail || path.SeenIdentity.Length > MaxDetail
-            ? $"what is said of {path.Device} and {path.Target} is too long; keep the detail within {MaxDetail} characters"
-        : !Enum.IsDefined(path.Verdict) ? $"this release knows no verdict {path.Verdict:D}"
+            ? $"the report on {path.Device} and {path.Target} is too long; keep the detail within {MaxDetail} characters"
+        : !Enum.IsDefined(path.Verdict) ? $"this release does not support the verdict {path.Verdict:D}"
         : null;
 
     /// <summary>What is wrong with what a machine says of itself; null when nothing is.</summary>
     public static string? Fault(IReadOnlyList<string> identities) =>
         identities.Count > MaxIdentities || identities.Any(identity => !IsText(identity, MaxWord))
-            ? $"its machine's identities can't be; give at most {MaxIdentities}, each of 1 to {MaxWord} characters"
+            ? $"its machine's identities are invalid; give at most {MaxIdentities}, each of 1 to {MaxWord} characters"
             : null;
 
     private static string? Fault(TopologyLevel entry, FenceTopology topology, uint level)
@@ -108,13 +108,13 @@ internal static class DeviceRules
         {
             if (!NodeRules.IsName(parameter.Name) || !seen.Add(parameter.Name))
             {
-                return $"the parameter '{parameter.Name}' can't be; a parameter's name has {NodeRules.NameRule} and stands once";
+                return $"the parameter '{parameter.Name}' is invalid; a parameter's name has {NodeRules.NameRule} and appears once";
             }
 
             if (parameter.Value.Length > 0 && !IsText(parameter.Value, MaxValue))
             {
                 // The value itself is not repeated: somebody may have written a secret where a reference belongs.
-                return $"the value of parameter {parameter.Name} can't be; it stands on one line of at most {MaxValue} characters";
+                return $"the value of parameter {parameter.Name} is invalid; it must be one line of at most {MaxValue} characters";
             }
         }
 
@@ -133,12 +133,12 @@ internal static class DeviceRules
         {
             if (!NodeRules.IsName(map.Target) || !seen.Add(map.Target))
             {
-                return $"plugs are mapped for '{map.Target}', which can't be; name each target once";
+                return $"plugs are mapped for '{map.Target}', which is invalid or repeated; name each target once";
             }
 
             if (map.Plugs.Count == 0 || map.Plugs.Any(plug => !IsText(plug, MaxWord)))
             {
-                return $"the plugs of {map.Target} can't be; name at least one, each of 1 to {MaxWord} characters";
+                return $"the plugs of {map.Target} are invalid; name at least one, each of 1 to {MaxWord} characters";
             }
         }
 
@@ -157,7 +157,7 @@ internal static class DeviceRules
         {
             if (!NodeRules.IsName(delay.Target) || !seen.Add(delay.Target))
             {
-                return $"a delay is given for '{delay.Target}', which can't be; name each target once";
+                return $"a delay is given for '{delay.Target}', which is invalid or repeated; name each target once";
             }
 
             if (delay.DelayMs > MaxDelayMs)
@@ -172,17 +172,17 @@ internal static class DeviceRules
     private static string? FaultOfNumbers(FenceDeviceConfig device) =>
         device.Level is < 0 or > HighestLevel ? $"levels go from {LowestLevel} to {HighestLevel}, not {device.Level}"
         : device.DelayBaseMs > MaxDelayMs || device.DelayMaxMs > MaxDelayMs ? $"a delay is at most {MaxDelayMs} ms"
-        : device.DelayMaxMs != 0 && device.DelayMaxMs < device.DelayBaseMs ? $"its greatest delay {device.DelayMaxMs} ms is less than its base {device.DelayBaseMs} ms"
+        : device.DelayMaxMs != 0 && device.DelayMaxMs < device.DelayBaseMs ? $"its maximum delay {device.DelayMaxMs} ms is less than its base {device.DelayBaseMs} ms"
         : FaultOfTimeout("off", device.HasOffTimeoutMs, device.OffTimeoutMs)
             ?? FaultOfTimeout("on", device.HasOnTimeoutMs, device.OnTimeoutMs)
             ?? FaultOfTimeout("status", device.HasStatusTimeoutMs, device.StatusTimeoutMs)
         ?? (device.Tries > MaxTries ? $"an action is tried at most {MaxTries} times"
         : device.Concurrency > MaxConcurrency ? $"at most {MaxConcurrency} actions run at once"
-        : device.ProbeEveryMs is not 0 and (< LeastProbeMs or > MostProbeMs) ? $"it is probed every {LeastProbeMs} to {MostProbeMs} ms"
+        : device.ProbeEveryMs is not 0 and (< LeastProbeMs or > MostProbeMs) ? $"the probe interval must be {LeastProbeMs} to {MostProbeMs} ms"
         : null);
 
     private static string? FaultOfTimeout(string action, bool isGiven, uint timeoutMs) =>
-        isGiven && timeoutMs is 0 or > MaxTimeoutMs ? string.Create(CultureInfo.InvariantCulture, $"its time for {action} lies in [1, {MaxTimeoutMs}] ms, not {timeoutMs}") : null;
+        isGiven && timeoutMs is 0 or > MaxTimeoutMs ? string.Create(CultureInfo.InvariantCulture, $"its timeout for {action} must be 1 to {MaxTimeoutMs} ms, not {timeoutMs}") : null;
 
     private static string? FaultOfTargets(TargetSelector? targets, bool mayBeListed, uint level)
     {
@@ -193,12 +193,12 @@ internal static class DeviceRules
 
         if (targets.ListedByDevice && !mayBeListed)
         {
-            return "a topology names targets by name, pattern or labels; what a device lists is the device's to say";
+            return "a topology names targets by name, pattern or labels; only a device can use its own list";
         }
 
         if (targets.Names.Count > MaxTargets || targets.Names.FirstOrDefault(name => !NodeRules.IsName(name)) is not null)
         {
-            return $"it names a target that can't be, or more than {MaxTargets}; a name has {NodeRules.NameRule}";
+            return $"it names an invalid target, or more than {MaxTargets}; a name has {NodeRules.NameRule}";
         }
 
         return NodeRules.Fault(targets.Labels, level) ?? (targets.Pattern.Length > 0 ? FaultOfPattern(targets.Pattern) : null);
@@ -219,7 +219,7 @@ internal static class DeviceRules
         catch (ArgumentException)
         {
             // What the framework says of it differs from release to release, and all nodes must answer in the same words.
-            return $"the pattern '{pattern}' is no regular expression";
+            return $"the pattern '{pattern}' is not a regular expression";
         }
         catch (NotSupportedException)
         {

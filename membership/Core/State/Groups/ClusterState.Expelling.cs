@@ -23,7 +23,7 @@ public sealed partial class ClusterState
             || !group.MemberMap.TryGetValue(id, out GroupMemberRecord? record)
             || record.Acknowledged == group.Generation)
         {
-            return Refused(OutcomeCode.Stale, $"group {expel.Group} does not wait for m{expel.Member} in generation {expel.Generation}");
+            return Refused(OutcomeCode.Stale, $"group {expel.Group} does not wait for member {expel.Member} in generation {expel.Generation}");
         }
 
         Depart(group, record, clean: _mutations.HasFlag(MembershipMutations.CountExpelledAsClean));
@@ -40,7 +40,7 @@ public sealed partial class ClusterState
     {
         if (FindGroup(name) is not { Stall: { Cause: not GroupStallCause.Holder } stall } group || stall.Member.Id != id)
         {
-            return Refused(OutcomeCode.Stale, $"{id} does not hold up group {name}");
+            return Refused(OutcomeCode.Stale, $"member {id.Value} does not hold up group {name}");
         }
 
         Depart(group, group.MemberMap[id], clean: false);
@@ -53,7 +53,7 @@ public sealed partial class ClusterState
     {
         if (FindGroup(report.Group) is not { } group || !group.MemberMap.TryGetValue(new MemberId(report.Member), out GroupMemberRecord? record))
         {
-            return Refused(OutcomeCode.NotFound, $"m{report.Member} is not in group {report.Group}");
+            return Refused(OutcomeCode.NotFound, $"member {report.Member} is not in group {report.Group}");
         }
 
         record.Health = report.Reports ? new MemberHealth(report.Hung, [.. report.Unreachable], [.. report.Awaited]) : null;

@@ -23,17 +23,17 @@ public sealed partial class ClusterState
         if (join.RequiredEvidence is <= Evidence.None or > Evidence.ObservedOff)
         {
             // A demand beyond the strongest could never be met: the group would wait, and a node of it stay out, for ever.
-            return Refused(OutcomeCode.Malformed, $"joining group {join.Group} needs the weakest evidence it accepts; name one that exists");
+            return Refused(OutcomeCode.Malformed, $"joining group {join.Group} needs the weakest evidence that it accepts; give a valid one");
         }
 
         if (!Enum.IsDefined(join.LateMember))
         {
-            return Refused(OutcomeCode.Malformed, $"joining group {join.Group} names a fate of late members that this release does not know: {join.LateMember:D}");
+            return Refused(OutcomeCode.Malformed, $"joining group {join.Group} names an action for late members that this release does not support: {join.LateMember:D}");
         }
 
         if ((node.State != NodeLifeState.Up || node.Incarnation.Value != join.Incarnation) && !Breaks(MembershipMutations.LetDeadJoinGroups))
         {
-            return Refused(OutcomeCode.Stale, $"life i{join.Incarnation} of {node.Name} is over; join again from its newest life");
+            return Refused(OutcomeCode.Stale, $"incarnation {join.Incarnation} of {node.Name} has ended; join again from its newest incarnation");
         }
 
         if (RefuseToHold(node) is { } mayNot)
@@ -66,7 +66,7 @@ public sealed partial class ClusterState
         {
             return Refused(
                 OutcomeCode.Conflict,
-                $"group {group.Name} demands {Words.Of(group.RequiredEvidence)}, not {Words.Of(join.RequiredEvidence)}; name the same evidence at all members");
+                $"group {group.Name} requires {Words.Of(group.RequiredEvidence)}, not {Words.Of(join.RequiredEvidence)}; configure the same evidence on all members");
         }
         else if (group is { AckDeadline: null, LateMember: LateMember.Unspecified })
         {
@@ -79,7 +79,7 @@ public sealed partial class ClusterState
             return Refused(
                 OutcomeCode.Conflict,
                 $"members of group {group.Name} have {Words.Deadline(group.AckDeadline, group.LateMember)} to acknowledge, "
-                + $"not {Words.Deadline(AckDeadlineOf(join), LateMemberOf(join))}; name the same at all members");
+                + $"not {Words.Deadline(AckDeadlineOf(join), LateMemberOf(join))}; configure the same on all members");
         }
 
         bool isWatched = FeatureLevel >= FeatureLevels.MemberHealth;
@@ -107,7 +107,7 @@ public sealed partial class ClusterState
         GroupRecord? group = FindGroup(leave.Group);
         if (group is null || !group.MemberMap.TryGetValue(id, out GroupMemberRecord? record))
         {
-            return (group is null ? null : ApplyFarewell(group, id, [.. leave.Holders])) ?? Refused(OutcomeCode.NotFound, $"{id} is not in group {leave.Group}");
+            return (group is null ? null : ApplyFarewell(group, id, [.. leave.Holders])) ?? Refused(OutcomeCode.NotFound, $"member {id.Value} is not in group {leave.Group}");
         }
 
         Depart(group, record, clean: leave.Holders.Count == 0);
@@ -125,7 +125,7 @@ public sealed partial class ClusterState
             || group.Generation.Value != ack.Generation
             || !group.MemberMap.TryGetValue(new MemberId(ack.Member), out GroupMemberRecord? record))
         {
-            return Refused(OutcomeCode.Stale, $"group {ack.Group} does not wait for m{ack.Member} in generation {ack.Generation}");
+            return Refused(OutcomeCode.Stale, $"group {ack.Group} does not wait for member {ack.Member} in generation {ack.Generation}");
         }
 
         record.Acknowledged = group.Generation;

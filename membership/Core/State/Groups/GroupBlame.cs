@@ -81,7 +81,7 @@ internal static class GroupBlame
         {
             if (!departed.Clean && departed.Holders.Count > 0)
             {
-                string detail = $"{Describe(departed)} may still use locks of {departed.Member.Id}, which is gone";
+                string detail = $"{Describe(departed)} may still use locks of departed member {departed.Member.Id.Value}";
                 return new GroupStall(GroupStallCause.Holder, departed.Member, detail);
             }
         }
@@ -100,5 +100,5 @@ internal static class GroupBlame
     }
 
     private static string Name(GroupMemberRecord member) =>
-        $"the member on {member.Member.NodeName} ({member.Member.Id}, process {member.ProcessId})";
+        $"member {member.Member.Id.Value} on {member.Member.NodeName} (process {member.ProcessId})";
 }

@@ -42,7 +42,7 @@ public sealed partial class ClusterState
         named.IntersectWith(up);
         if (named.Count == 0)
         {
-            return Refused(OutcomeCode.Stale, "none of the lives that are to be assembled is up; name at least the one that says so");
+            return Refused(OutcomeCode.Stale, "none of the incarnations to assemble is up; name at least that of the requesting node");
         }
 
         bool goesOn = wentOn || _assembled.Overlaps(named);

@@ -27,7 +27,7 @@ public sealed partial class ClusterState
             {
                 return Refused(
                     OutcomeCode.Conflict,
-                    $"a node can't be renamed or numbered anew: {add.Name} is node {named.Id}; choose another name, or remove that node first");
+                    $"a node can't be renamed or renumbered: {add.Name} is node {named.Id.Value}; choose another name, or remove that node first");
             }
 
             if (FeatureLevel >= FeatureLevels.Preconditions && FindToken(add.Token) is { Uses: 1 } replacement && replacement.WhyUseless(_applyingAtUnixMs) is null)
@@ -52,13 +52,13 @@ public sealed partial class ClusterState
         {
             return Refused(
                 OutcomeCode.Conflict,
-                $"a node can't be renamed: node {id} is {numbered.Name}, not {add.Name}; choose another number, or remove that node first");
+                $"a node can't be renamed: node {id.Value} is {numbered.Name}, not {add.Name}; choose another number, or remove that node first");
         }
 
         if (IsRemoved(id) && !Breaks(MembershipMutations.ReuseNumbers))
         {
             return Refused(
-                OutcomeCode.Conflict, $"node {id} was removed, and a number is never used again; choose another one (the next free is {FirstFreeNumber()})");
+                OutcomeCode.Conflict, $"node {id.Value} was removed, and a number is never used again; choose another one (the next free is {FirstFreeNumber().Value})");
         }
 
         if ((EngineRules.RefusalOfVotes(Engine, add.Name, add.Votes) ?? EngineRules.RefusalOf(Engine, Settings.Values.Quorum, _nodes.Count + 1)) is { } lack)
@@ -98,8 +98,8 @@ public sealed partial class ClusterState
     {
         string? fault = !NodeRules.IsNodeName(add.Name, FeatureLevel) ? $"a node's name has {NodeRules.NodeNameRuleAt(FeatureLevel)}"
             : add.Node > NodeRules.MaxNumber ? $"numbers go up to {NodeRules.MaxNumber}; choose a smaller one, or 0 for the next that is free"
-            : add.Votes > ClusterConfiguration.MaxVotes ? $"a vote counts at most {ClusterConfiguration.MaxVotes}"
-            : add.Who.Length == 0 && add.Token.Length == 0 ? "say who adds it, or with which token"
+            : add.Votes > ClusterConfiguration.MaxVotes ? $"a node has at most {ClusterConfiguration.MaxVotes} votes"
+            : add.Who.Length == 0 && add.Token.Length == 0 ? "give the requester's name or a join token"
             : add.Addresses.Count == 0 ? "it has no address; name at least one as host:port"
             : NodeRules.Fault(add.Addresses) ?? NodeRules.Fault(add.Labels, FeatureLevel);
         return fault is null ? null : $"node {add.Name} can't be added: {fault}";
@@ -159,7 +159,7 @@ public sealed partial class ClusterState
 
         if (remove.Who.Length == 0)
         {
-            return Refused(OutcomeCode.Malformed, $"removing {node.Name} needs a name: who does it");
+            return Refused(OutcomeCode.Malformed, $"removing {node.Name} needs the requester's name");
         }
 
         if (FeatureLevel >= FeatureLevels.Preconditions && RefuseOvertaken(node, remove.BasedOn) is { } overtaken)
@@ -171,14 +171,14 @@ public sealed partial class ClusterState
         {
             return Refused(
                 OutcomeCode.WrongState,
-                $"{node.Name} can't be removed: it is {node.State.ToString().ToLowerInvariant()}; let it leave, or see that it is fenced, first");
+                $"{node.Name} can't be removed: it is {node.State.ToString().ToLowerInvariant()}; let it leave or fence it first");
         }
 
         if (AnybodyWaitsFor(node) || OpenOperation(node.Id, node.Incarnation) is not null || OpenUnfencing(node.Id) is not null)
         {
             return Refused(
                 OutcomeCode.WrongState,
-                $"{node.Name} can't be removed: a group waits for proof about it, or a fence operation is open for it; remove it when that has ended");
+                $"{node.Name} can't be removed: a group waits for evidence that it is stopped, or a fence operation is open for it; remove it when that has ended");
         }
 
         if (Configuration.IsVoter(id) && !Configuration.IsDecidedBy(voter => voter != id && FindNode(voter) is not null))
@@ -187,8 +187,8 @@ public sealed partial class ClusterState
             return Refused(
                 OutcomeCode.WrongState,
                 VotesOf(id) == VotesTotal
-                    ? $"{node.Name} can't be removed: nobody else votes; bring another node up first"
-                    : $"{node.Name} can't be removed: without its vote ({VotesOf(id)} of {VotesTotal}) the others on the list are no majority; let it run, drained, until another votes in its "
+                    ? $"{node.Name} can't be removed: no other node votes; bring another node up first"
+                    : $"{node.Name} can't be removed: without its vote ({VotesOf(id)} of {VotesTotal}) the other nodes have no majority; keep it running, drained, until another node votes in its "
                         + "place, or give it fewer votes");
         }
 
@@ -211,8 +211,8 @@ public sealed partial class ClusterState
             return UnknownNode(change.Node);
         }
 
-        string? fault = change.Who.Length == 0 ? "say who changes it"
-            : change.HasVotes && change.Votes is 0 or > ClusterConfiguration.MaxVotes ? $"a vote counts from 1 to {ClusterConfiguration.MaxVotes}"
+        string? fault = change.Who.Length == 0 ? "give the requester's name"
+            : change.HasVotes && change.Votes is 0 or > ClusterConfiguration.MaxVotes ? $"a node has 1 to {ClusterConfiguration.MaxVotes} votes"
             : NodeRules.Fault(change.Addresses) ?? NodeRules.Fault(change.Labels, FeatureLevel);
         if (fault is not null)
         {
@@ -267,7 +267,7 @@ public sealed partial class ClusterState
 
     private CommandOutcome? RefuseOvertaken(NodeRecord node, ulong basedOn) => basedOn == 0 || basedOn == node.Version
         ? null
-        : Refused(OutcomeCode.Conflict, $"another change of {node.Name} came first; read it, and decide anew");
+        : Refused(OutcomeCode.Conflict, $"another change of {node.Name} came first; read it and try again");
 
     /// <summary>
     /// Why a node can't be made an arbiter now; null when it can. Of an arbiter that is gone nothing is in doubt, so it needs no proof: that must be true of the life that it has, and
@@ -277,21 +277,21 @@ public sealed partial class ClusterState
     {
         foreach ((GroupRecord group, MemberId member, _, _) in UnprovenMembers(node.Id, node.Incarnation))
         {
-            return $"{member} is in group {group.Name}; drain it first";
+            return $"member {member.Value} is in group {group.Name}; drain it first";
         }
 
         return IsToBeProven(node) || AnybodyWaitsFor(node) || OpenOperation(node.Id, node.Incarnation) is not null
-            ? "it is to be proven stopped; do it when that has ended"
+            ? "it is waiting to be fenced; try again when that has ended"
             : null;
     }
 
     /// <summary>Why no lock manager may join a group from a node; null when it may.</summary>
     private CommandOutcome? RefuseToHold(NodeRecord node) =>
         Breaks(MembershipMutations.IgnoreDraining) ? null
-        : node.IsArbiter ? Refused(OutcomeCode.WrongState, $"{node.Name} is an arbiter: it votes and holds nothing; run lock managers on other nodes")
+        : node.IsArbiter ? Refused(OutcomeCode.WrongState, $"{node.Name} is an arbiter: it only votes; run lock managers on other nodes")
         : node.IsDraining ? Refused(OutcomeCode.WrongState, $"{node.Name} is being drained: no lock manager may join on it; join on another node, or end the draining")
         : node.AwaitsUnfencing && !Breaks(MembershipMutations.SkipUnfencing)
-            ? Refused(OutcomeCode.WrongState, $"{node.Name} has not been let in yet by {string.Join(", ", Topology.UnfencingOf(node))}; join when it has, or see why it is not")
+            ? Refused(OutcomeCode.WrongState, $"{node.Name} has not been unfenced yet by {string.Join(", ", Topology.UnfencingOf(node))}; join when it has, or see 'clusterctl fence history {node.Name}'")
         : null;
 
     /// <summary>

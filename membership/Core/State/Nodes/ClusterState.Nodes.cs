@@ -44,21 +44,21 @@ public sealed partial class ClusterState
         {
             return Refused(
                 OutcomeCode.Conflict,
-                $"node {node.Id} is configured as {node.Name} but joins as {join.Name}; give all nodes the same configuration");
+                $"node {node.Id.Value} is configured as {node.Name} but joins as {join.Name}; give all nodes the same configuration");
         }
 
         if (node.Nonce == join.Nonce && node.Incarnation != Incarnation.None)
         {
             return node.State == NodeLifeState.Up
                 ? Accepted(node.Incarnation.Value)
-                : Refused(OutcomeCode.Stale, $"this life of {node.Name} ({node.Incarnation}) is over; join with a new nonce");
+                : Refused(OutcomeCode.Stale, $"incarnation {node.Incarnation.Value} of {node.Name} has ended; join with a new nonce");
         }
 
         if (join.HasReplaces && join.Replaces != node.Incarnation.Value)
         {
             return Refused(
                 OutcomeCode.Stale,
-                $"{node.Name} asked to follow its life i{join.Replaces}, but {node.Incarnation} began meanwhile; join again");
+                $"{node.Name} asked to replace its incarnation {join.Replaces}, but incarnation {node.Incarnation.Value} began meanwhile; join again");
         }
 
         uint understands = Math.Max(join.FeatureLevel, FeatureLevels.First);
@@ -125,8 +125,8 @@ public sealed partial class ClusterState
         {
             return Refused(
                 OutcomeCode.NotProvenStopped,
-                $"{node.Name} can't join yet: the cluster was founded anew, and nobody knows what ran on {node.Name} before; "
-                + "wait until it is fenced, or confirm that nothing of before runs there");
+                $"{node.Name} can't join yet: the cluster was recovered or restored, and it is not known what ran on {node.Name} before; "
+                + "wait until it is fenced, or confirm that nothing from before still runs there");
         }
 
         if (RefuseOtherMachine(node, join) is { } other)
@@ -141,15 +141,15 @@ public sealed partial class ClusterState
             {
                 return Refused(
                     OutcomeCode.NotProvenStopped,
-                    $"{node.Name} can't join yet: {member} of group {group.Name} in its former life {node.Incarnation} is not proven gone; "
-                    + "end that process, or wait until the node is fenced");
+                    $"{node.Name} can't join yet: member {member.Value} of group {group.Name}, from its previous incarnation {node.Incarnation.Value}, is not proven stopped; "
+                    + "stop that process, or wait until the node is fenced");
             }
 
             if (Evidence.ProcessExited < group.RequiredEvidence)
             {
                 return Refused(
                     OutcomeCode.NotProvenStopped,
-                    $"{node.Name} can't join yet: group {group.Name} demands {Words.Of(group.RequiredEvidence)} for its former life {node.Incarnation}; "
+                    $"{node.Name} can't join yet: group {group.Name} requires {Words.Of(group.RequiredEvidence)} for its previous incarnation {node.Incarnation.Value}; "
                     + "wait until the node is fenced");
             }
         }
@@ -160,15 +160,15 @@ public sealed partial class ClusterState
         {
             return Refused(
                 OutcomeCode.WrongState,
-                $"{node.Name} can't join now: fence operation {operation!.Id} is at work on its former life; it may join when that has ended");
+                $"{node.Name} can't join now: fence operation {operation!.Id.Value} is in progress on its previous incarnation; it may join when that has ended");
         }
 
         if (operation is { IsAskedFor: true } && !(rebooted && operation.Kind == FenceKind.Reboot))
         {
             return Refused(
                 OutcomeCode.WrongState,
-                $"{node.Name} can't join now: an operator asked to fence it (operation {operation.Id}); "
-                + "it may join when that has ended, or when a human has confirmed that it is stopped");
+                $"{node.Name} can't join now: an operator asked to fence it (operation {operation.Id.Value}); "
+                + "it may join when that has ended, or when an operator has confirmed that it is stopped");
         }
 
         if (AwaitLease(node, join) is { } early)
@@ -178,7 +178,7 @@ public sealed partial class ClusterState
 
         if (node.State == NodeLifeState.Up)
         {
-            MarkDown(node, "its daemon was started anew", 0);
+            MarkDown(node, EventReasons.DaemonRestarted(FeatureLevel), 0);
         }
 
         MarkFenced(node, Evidence.ProcessExited, operation?.Id ?? default, "");
@@ -220,7 +220,7 @@ public sealed partial class ClusterState
 
         if (node.Incarnation.Value != down.Incarnation || node.State != NodeLifeState.Up)
         {
-            return Refused(OutcomeCode.Stale, $"life i{down.Incarnation} of {node.Name} is not up any more");
+            return Refused(OutcomeCode.Stale, $"incarnation {down.Incarnation} of {node.Name} is no longer up");
         }
 
         NodeJoin? successor = node.Successor;
@@ -258,7 +258,7 @@ public sealed partial class ClusterState
 
         if (node.Incarnation.Value != leave.Incarnation || node.State != NodeLifeState.Up)
         {
-            return Refused(OutcomeCode.Stale, $"life i{leave.Incarnation} of {node.Name} is not up any more");
+            return Refused(OutcomeCode.Stale, $"incarnation {leave.Incarnation} of {node.Name} is no longer up");
         }
 
         foreach ((GroupRecord group, MemberId member, _, _) in UnprovenMembers(node.Id, node.Incarnation))
@@ -270,17 +270,17 @@ public sealed partial class ClusterState
 
             return Refused(
                 OutcomeCode.WrongState,
-                $"{node.Name} can't leave: {member} is still in group {group.Name}; stop the lock managers first");
+                $"{node.Name} can't leave: member {member.Value} is still in group {group.Name}; stop the lock managers first");
         }
 
         if (OpenOperation(node.Id, node.Incarnation) is { } operation)
         {
-            return Refused(OutcomeCode.WrongState, $"{node.Name} can't leave: fence operation {operation.Id} is open for it");
+            return Refused(OutcomeCode.WrongState, $"{node.Name} can't leave: fence operation {operation.Id.Value} is open for it");
         }
 
         if (leave.KeepQuorum && FeatureLevel >= FeatureLevels.KeepQuorum && WouldLeaveNoQuorum(node))
         {
-            return Refused(OutcomeCode.WouldLoseQuorum, $"{node.Name} can't leave: those who stay have no majority without its vote");
+            return Refused(OutcomeCode.WouldLoseQuorum, $"{node.Name} can't leave: the remaining nodes have no majority without its vote");
         }
 
         node.State = NodeLifeState.Left;

@@ -22,7 +22,7 @@ public sealed partial class ClusterState
             : null;
         return reason is null ? null : Refused(
             OutcomeCode.NotProvenStopped,
-            $"{node.Name} can't join yet: {reason} its incarnation {node.Incarnation}, which may still run. "
+            $"{node.Name} can't join yet: {reason} its incarnation {node.Incarnation.Value}, which may still run. "
             + $"If this is a copy, stop it. Otherwise wait until {node.Name} is fenced, or confirm that the former machine "
             + "is off");
     }
@@ -41,7 +41,7 @@ public sealed partial class ClusterState
         node.Successor = join.Clone();
         return Refused(
             OutcomeCode.NotProvenStopped,
-            $"{node.Name} can't join yet: its incarnation {node.Incarnation} may still hold its lease; it joins when that "
+            $"{node.Name} can't join yet: its incarnation {node.Incarnation.Value} may still hold its lease; it joins when that "
             + "has ended");
     }
 
@@ -60,7 +60,7 @@ public sealed partial class ClusterState
     {
         if (FindNode(new NodeId(copied.Node)) is not { Successor: not null } node || node.Incarnation.Value != copied.Incarnation)
         {
-            return Refused(OutcomeCode.Stale, $"no other boot waits to replace incarnation i{copied.Incarnation}");
+            return Refused(OutcomeCode.Stale, $"no other boot waits to replace incarnation {copied.Incarnation}");
         }
 
         node.Successor = null;

@@ -133,7 +133,7 @@ public sealed partial class ClusterState
         catch (InvalidProtocolBufferException e)
         {
             throw new InvalidOperationException(
-                $"a snapshot of {bytes.Length} bytes was to be restored, but it holds no state of the membership core ({e.Message}); "
+                $"can't restore a snapshot of {bytes.Length} bytes: it holds no cluster state ({e.Message}); "
                 + "run the release that wrote it, or let this node start with an empty data folder under a new node number", e);
         }
     }
@@ -194,7 +194,7 @@ public sealed partial class ClusterState
             if (!configured && (form.State is SavedLifeState.NodeUp or SavedLifeState.NodeDown || IsWaitedFor(form.Id, saved)))
             {
                 throw new InvalidOperationException(
-                    $"the cluster's state knows node {form.Id} ({form.Name}) with a life that is not over, but it is not configured here; "
+                    $"the cluster's state has node {form.Id} ({form.Name}) with an incarnation that has not ended, but it is not configured here; "
                     + "add it to the list of nodes, and take it out again only after it has left or is fenced");
             }
 

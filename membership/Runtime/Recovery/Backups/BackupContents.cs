@@ -66,12 +66,12 @@ public sealed record BackupContents
         }
         catch (InvalidProtocolBufferException e)
         {
-            throw new RecoveryException("the file is whole, but what it holds is no state of a cluster; it was made by something else", e);
+            throw new RecoveryException("the file is intact, but holds no cluster state; another program made it", e);
         }
 
         return saved.FeatureLevel <= FeatureLevels.Understood
             ? saved
             : throw new RecoveryException(
-                $"the cluster ran at feature level {saved.FeatureLevel}, and this release understands {FeatureLevels.Understood}: use the release that the cluster ran");
+                $"the cluster ran at feature level {saved.FeatureLevel}, and this release supports {FeatureLevels.Understood}: use the release that the cluster ran");
     }
 }

@@ -89,7 +89,7 @@ public static class BackupFile
         byte[] prefix = Take(file, PrefixBytes, hash, path);
         if (!prefix.AsSpan().StartsWith(Magic))
         {
-            throw new RecoveryException($"{path} is no backup of a cluster: it does not begin like one. 'clusterctl backup FILE' makes them");
+            throw new RecoveryException($"{path} is not a cluster backup: its header is wrong. 'clusterctl backup FILE' makes one");
         }
 
         uint version = BinaryPrimitives.ReadUInt32LittleEndian(prefix.AsSpan(8));
@@ -99,7 +99,7 @@ public static class BackupFile
             throw new RecoveryException($"{path} is a backup of version {version}, and this release reads version {Version}: use the release that made it, or a later one");
         }
 
-        BackupHead head = Parse(Take(file, headBytes <= MaxHeadBytes ? (int)headBytes : throw Damaged(path, "its head makes no sense"), hash, path), path);
+        BackupHead head = Parse(Take(file, headBytes <= MaxHeadBytes ? (int)headBytes : throw Damaged(path, "its header is invalid"), hash, path), path);
         if (head.Bytes is < 0 or > MaxStateBytes || file.Length != PrefixBytes + headBytes + head.Bytes + SHA256.HashSizeInBytes)
         {
             throw Damaged(path, $"it has {file.Length} bytes, and {PrefixBytes + headBytes + head.Bytes + SHA256.HashSizeInBytes} were written");
@@ -109,7 +109,7 @@ public static class BackupFile
         byte[] digest = hash.GetHashAndReset();
         byte[] written = new byte[digest.Length];
         file.ReadExactly(written);
-        return written.AsSpan().SequenceEqual(digest) ? new Backup(head, state, digest) : throw Damaged(path, "its checksum does not fit what it holds");
+        return written.AsSpan().SequenceEqual(digest) ? new Backup(head, state, digest) : throw Damaged(path, "its checksum does not match its contents");
     }
 
     private static byte[] Begin(BackupHead head)
@@ -140,13 +140,13 @@ public static class BackupFile
     {
         try
         {
-            return JsonSerializer.Deserialize(json, BackupJson.Default.BackupHead) is { Cluster: not null } head ? head : throw Damaged(path, "its head is empty");
+            return JsonSerializer.Deserialize(json, BackupJson.Default.BackupHead) is { Cluster: not null } head ? head : throw Damaged(path, "its header is empty");
         }
         catch (JsonException)
         {
-            throw Damaged(path, "its head can't be read");
+            throw Damaged(path, "its header can't be read");
         }
     }
 
-    private static RecoveryException Damaged(string path, string how) => new($"{path} is damaged: {how}. Nothing of it can be trusted; use another backup");
+    private static RecoveryException Damaged(string path, string how) => new($"{path} is damaged: {how}. None of it can be trusted; use another backup");
 }

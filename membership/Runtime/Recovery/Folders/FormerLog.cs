@@ -39,7 +39,7 @@ internal static class FormerLog
 
         if (!WalInspector.Inspect(unfinished).IsSound)
         {
-            throw new RecoveryException($"the copy of the log in {unfinished} is damaged: look after the disk. Nothing was changed");
+            throw new RecoveryException($"the copy of the log in {unfinished} is damaged: check the disk. Nothing was changed");
         }
 
         DataDirectory.Sync(DataDirectory.LogOf(unfinished));

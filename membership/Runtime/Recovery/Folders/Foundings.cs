@@ -18,12 +18,12 @@ internal static class Foundings
         if (last != 0 && last < copy.Number)
         {
             throw new RecoveryException(
-                $"founding {last} can't be the last that ran: the data are of {copy} already. With '--after' name the greatest number that 'restore' and 'recover' have told for this cluster");
+                $"recovery number {last} can't be the last: the data already has {copy}. Give '--after' the highest number that 'restore' or 'recover' has printed for this cluster");
         }
 
         ulong before = Math.Max(last, copy.Number);
         return before <= Founding.GreatestNumber - steps
             ? before + steps
-            : throw new RecoveryException($"after founding {before} there is none left: the last is {Founding.GreatestNumber}. If that number is right, begin a new cluster under another name");
+            : throw new RecoveryException($"no recovery number is left after {before}: the last is {Founding.GreatestNumber}. If that number is right, create a new cluster under another name");
     }
 }

@@ -37,7 +37,7 @@ public static class FreshFolder
         if (!founders.Contains(self))
         {
             throw new RecoveryException(
-                $"{self.Name} does not begin the cluster ({string.Join(", ", founders.Select(node => node.Name))} do): start it with an empty data folder when it runs, or name other founders");
+                $"{self.Name} is not an initial member ({string.Join(", ", founders.Select(node => node.Name))} are): start it with an empty data folder once the cluster runs, or name it in --founders");
         }
 
         SavedNode[] stopped = [.. options.Stopped.Select(name => Find(state, name)).DistinctBy(node => node.Id).OrderBy(node => node.Id)];
@@ -103,11 +103,11 @@ public static class FreshFolder
                 $"{directory} is not empty: it holds {Path.GetFileName(first)}. If a daemon ran on it, its data may be all that is left: see 'clusterctl recover {directory}' first, then move it away");
         }
 
-        DataDirectory.WriteDurably(unfinished, "'clusterctl restore' began to make this folder and has not ended: run it again\n");
+        DataDirectory.WriteDurably(unfinished, "'clusterctl restore' began to write this folder and did not finish: run it again\n");
     }
 
     private static SavedNode Find(SavedState state, string name) => state.Nodes.FirstOrDefault(node => node.Name == name)
-        ?? throw new RecoveryException($"the backup knows no node {name}; it has {string.Join(", ", state.Nodes.Select(node => node.Name))}");
+        ?? throw new RecoveryException($"the backup has no node {name}; it has {string.Join(", ", state.Nodes.Select(node => node.Name))}");
 
     private static SavedNode[] Founders(SavedState state, RestoreOptions options)
     {

@@ -59,7 +59,7 @@ public static class SurvivorFolder
         (_, NodeId self) = OwnerOf(directory);
         if (!Readable(directory, () => WalInspector.Inspect(directory)).IsSound)
         {
-            throw new RecoveryException($"the log is damaged: 'clusterctl wal check {directory}' says where. Recover another survivor, or restore a backup");
+            throw new RecoveryException($"the log is damaged: 'clusterctl wal check {directory}' shows where. Recover another survivor, or restore a backup");
         }
 
         RecoveredLog recovered = RecoveredLog.Empty;
@@ -69,7 +69,7 @@ public static class SurvivorFolder
         Founding founding = Founding.In(state);
         if (founding != Founding.First && last == founding.Start)
         {
-            throw new RecoveryException($"{directory} was made ready already ({founding}), and no daemon has run on it since: start clusterd");
+            throw new RecoveryException($"{directory} is already prepared ({founding}), and no daemon has run on it since: start clusterd");
         }
 
         ulong number = Foundings.Next(founding, after, steps: 1);
@@ -107,13 +107,13 @@ public static class SurvivorFolder
 
         if (DataDirectory.WhyOvertaken(directory) is { } why)
         {
-            throw new RecoveryException($"{directory} is not to be used any more: {why}");
+            throw new RecoveryException($"{directory} must not be used any more: {why}");
         }
 
         try
         {
             return DataDirectory.OwnerOf(directory)
-                ?? throw new FileNotFoundException($"{directory} is no data folder of clusterd: it has no file 'identity'. Give the folder that 'dataDirectory' in clusterd.yaml names");
+                ?? throw new FileNotFoundException($"{directory} is not a data folder of clusterd: it has no file 'identity'. Give the folder that 'dataDirectory' in clusterd.yaml names");
         }
         catch (InvalidOperationException e)
         {
@@ -133,7 +133,7 @@ public static class SurvivorFolder
         }
         catch (CorruptLogException e)
         {
-            throw new RecoveryException($"the log is damaged: {e.Message}. 'clusterctl wal check {directory}' says more; recover another survivor, or restore a backup", e);
+            throw new RecoveryException($"the log is damaged: {e.Message}. 'clusterctl wal check {directory}' shows more; recover another survivor, or restore a backup", e);
         }
     }
 

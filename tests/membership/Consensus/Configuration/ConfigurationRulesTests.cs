@@ -10,17 +10,17 @@ public class ConfigurationRulesTests
         { [ConfigurationStep.Add(new(1))], "takes part already" },
         { [ConfigurationStep.Add(new(4))], "takes part already" },
         { [ConfigurationStep.Add(NodeId.None)], "number nodes from 1 on" },
-        { [ConfigurationStep.Promote(new(1))], "is no learner" },
+        { [ConfigurationStep.Promote(new(1))], "is not a learner" },
         { [ConfigurationStep.Promote(new(9))], "add it first" },
-        { [ConfigurationStep.Demote(new(4))], "is no voter" },
+        { [ConfigurationStep.Demote(new(4))], "is not a voter" },
         { [ConfigurationStep.Remove(new(9))], "takes no part" },
-        { [ConfigurationStep.Add(new(5)), ConfigurationStep.Remove(new(5))], "names #5 twice" },
+        { [ConfigurationStep.Add(new(5)), ConfigurationStep.Remove(new(5))], "names node 5 twice" },
         { [ConfigurationStep.Remove(new(1)), ConfigurationStep.Remove(new(2)), ConfigurationStep.Demote(new(3))], "no voter would be left" },
-        { [default(ConfigurationStep) with { Node = new(5) }], "says neither" },
+        { [default(ConfigurationStep) with { Node = new(5) }], "is none of" },
         { [ConfigurationStep.Promote(new(4), 0)], "give it 1 to 1000" },
         { [ConfigurationStep.Reweigh(new(1), 1001)], "give it 1 to 1000" },
-        { [ConfigurationStep.Reweigh(new(4), 2)], "is no voter" },
-        { [ConfigurationStep.Reweigh(new(1), 1)], "has them already" },
+        { [ConfigurationStep.Reweigh(new(4), 2)], "is not a voter" },
+        { [ConfigurationStep.Reweigh(new(1), 1)], "already has" },
     };
 
     [Theory]
@@ -121,12 +121,12 @@ public class ConfigurationRulesTests
         Refuse("twice", () => new ClusterConfiguration(Ids(1, 1)));
         Refuse("number 0", () => new ClusterConfiguration([NodeId.None]));
         Refuse("as voter and as learner", () => new ClusterConfiguration(Ids(1, 2), learners: Ids(2)));
-        Refuse("not a voter that goes out", () => new ClusterConfiguration(Ids(1, 2), Ids(1), learnersNext: Ids(2)));
-        Refuse("nobody is to vote", () => new ClusterConfiguration([], Ids(1)));
+        Refuse("not an outgoing voter", () => new ClusterConfiguration(Ids(1, 2), Ids(1), learnersNext: Ids(2)));
+        Refuse("no voter would be left", () => new ClusterConfiguration([], Ids(1)));
         Refuse("no voters to learn from", () => new ClusterConfiguration([], learners: Ids(1)));
         Refuse("give it 1 to 1000", () => new ClusterConfiguration(Ids(1), votes: new Dictionary<NodeId, int> { [new(1)] = 0 }));
-        Refuse("but is no voter", () => new ClusterConfiguration(Ids(1), votes: new Dictionary<NodeId, int> { [new(2)] = 2 }));
-        Refuse("but is no voter", () => new ClusterConfiguration(Ids(1), outgoingVotes: new Dictionary<NodeId, int> { [new(1)] = 2 }));
+        Refuse("but is not a voter", () => new ClusterConfiguration(Ids(1), votes: new Dictionary<NodeId, int> { [new(2)] = 2 }));
+        Refuse("but is not a voter", () => new ClusterConfiguration(Ids(1), outgoingVotes: new Dictionary<NodeId, int> { [new(1)] = 2 }));
         Assert.False(ConfigurationCodec.TryDecode([0x0A, 0x02, 1, 2, 0x2A, 0x01, 2], out _), "two voters and the votes of one");
         Assert.False(ConfigurationCodec.TryDecode([0x0A, 0x02, 1, 2, 0x2A, 0x02, 2, 0], out _), "no vote");
         Assert.False(ConfigurationCodec.TryDecode([0x0A, 0x02, 0x01, 0x01], out _));

@@ -21,10 +21,10 @@ public class ConfigurationTests
     [Fact]
     public void Only_a_leader_changes_anything_and_one_change_at_a_time()
     {
-        Assert.Contains("ask #2", Follower("a").Change(ConfigurationStep.Add(Four)), StringComparison.Ordinal);
+        Assert.Contains("ask node 2", Follower("a").Change(ConfigurationStep.Add(Four)), StringComparison.Ordinal);
         TestVoter leader = Settled();
         Assert.Equal("", leader.Change(ConfigurationStep.Add(Four)));
-        Assert.Contains("another change is under way", leader.Change(ConfigurationStep.Add(Five)), StringComparison.Ordinal);
+        Assert.Contains("another change is in progress", leader.Change(ConfigurationStep.Add(Five)), StringComparison.Ordinal);
         leader.Sync();
         leader.Receive(Ack(2, 1, 2));
         Assert.Equal("", leader.Change(ConfigurationStep.Add(Five)));

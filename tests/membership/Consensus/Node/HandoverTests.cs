@@ -194,16 +194,16 @@ public class HandoverTests
     [Fact]
     public void A_transfer_that_makes_no_sense_is_refused_with_the_reason()
     {
-        Assert.Contains("ask #2", Follower("a").Transfer(Three), StringComparison.Ordinal);
+        Assert.Contains("ask node 2", Follower("a").Transfer(Three), StringComparison.Ordinal);
         TestVoter leader = Settled();
-        Assert.Contains("leads already", leader.Transfer(One), StringComparison.Ordinal);
-        Assert.Contains("no voter", leader.Transfer(new NodeId(9)), StringComparison.Ordinal);
+        Assert.Contains("already the leader", leader.Transfer(One), StringComparison.Ordinal);
+        Assert.Contains("not a voter", leader.Transfer(new NodeId(9)), StringComparison.Ordinal);
         Assert.Contains("does not answer", leader.Transfer(Three), StringComparison.Ordinal);
         Assert.Equal("", leader.Transfer(Two));
         Assert.Equal("", leader.Transfer(Two));
         leader.Receive(leader.Echo(3, leader.Now, 1, 1));
-        Assert.Contains("being handed to #2", leader.Transfer(Three), StringComparison.Ordinal);
-        Assert.Contains("being handed to #2", leader.Change(ConfigurationStep.Remove(Three)), StringComparison.Ordinal);
+        Assert.Contains("being transferred to node 2", leader.Transfer(Three), StringComparison.Ordinal);
+        Assert.Contains("being transferred to node 2", leader.Change(ConfigurationStep.Remove(Three)), StringComparison.Ordinal);
     }
 
     private static TestVoter Settled()

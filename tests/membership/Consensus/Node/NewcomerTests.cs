@@ -76,7 +76,7 @@ public class NewcomerTests
         Assert.Equal(0UL, BeatTo(Four, leader).Context);
         leader.Receive(leader.Echo(4, leader.Now, 2, 2) with { Session = 1, Context = 77 });
         Assert.Equal(77UL, BeatTo(Four, leader).Context);
-        Assert.Contains("past @2", leader.Change(ConfigurationStep.Promote(Four)), StringComparison.Ordinal);
+        Assert.Contains("past index 2", leader.Change(ConfigurationStep.Promote(Four)), StringComparison.Ordinal);
 
         leader.Receive(leader.Echo(4, leader.Now, 2, 2) with { Session = 1 });
         Assert.Equal("", leader.Change(ConfigurationStep.Promote(Four)));

@@ -77,7 +77,7 @@ public class StandoffTests
         leader.Propose("a");
         leader.Note(First);
         leader.Sync();
-        Assert.Contains("promised to help nobody to lead yet", leader.GoAlone(Two), StringComparison.Ordinal);
+        Assert.Contains("minimum election timeout has not passed yet", leader.GoAlone(Two), StringComparison.Ordinal);
         leader.Skip(200);
         Assert.Equal("", leader.GoAlone(Two));
         leader.Sync();
@@ -112,7 +112,7 @@ public class StandoffTests
         restarted.Sync();
         string refusal = restarted.GoAlone(Two);
         Assert.Equal(expected, refusal.Length == 0);
-        Assert.True(expected || refusal.Contains("has not been in step", StringComparison.Ordinal), refusal);
+        Assert.True(expected || refusal.Contains("has not been in sync", StringComparison.Ordinal), refusal);
     }
 
     [Fact]
@@ -154,12 +154,12 @@ public class StandoffTests
     {
         TestVoter voter = InStep();
         voter.Skip(200);
-        Assert.Contains("the standoff noted is none", voter.GoAlone(Two), StringComparison.Ordinal);
+        Assert.Contains("recorded: node 0", voter.GoAlone(Two), StringComparison.Ordinal);
         voter.Note(First);
         Assert.Contains("wait until it is durable", voter.GoAlone(Two), StringComparison.Ordinal);
         voter.Note(new Standoff(Three, 1));
         voter.Sync();
-        Assert.Contains("with #3", voter.GoAlone(Two), StringComparison.Ordinal);
+        Assert.Contains("recorded: node 3", voter.GoAlone(Two), StringComparison.Ordinal);
 
         // A note of a former life was about another stop.
         voter.Note(First);
@@ -167,7 +167,7 @@ public class StandoffTests
         TestVoter restarted = voter.Restart();
         Meet(restarted);
         restarted.Skip(200);
-        Assert.Contains("note another one", restarted.GoAlone(Two), StringComparison.Ordinal);
+        Assert.Contains("record a new attempt", restarted.GoAlone(Two), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -258,8 +258,8 @@ public class StandoffTests
     [InlineData("2", "1 2", "exactly two voters")]
     [InlineData("1 2", "2", "exactly two voters")]
     [InlineData("1 3", "1 2", "exactly two voters")]
-    [InlineData("1 2x2", "1 2", "has the majority of the votes by itself")]
-    [InlineData("1 2", "1 2x2", "has the majority of the votes by itself")]
+    [InlineData("1 2x2", "1 2", "has a majority of the votes by itself")]
+    [InlineData("1 2", "1 2x2", "has a majority of the votes by itself")]
     public void In_the_middle_of_a_change_in_which_others_can_decide_without_it_it_waits(string voters, string outgoing, string why) =>
         Assert.Contains(why, InChange(voters, outgoing).GoAlone(Two), StringComparison.Ordinal);
 
@@ -294,7 +294,7 @@ public class StandoffTests
         voter.Note(First);
         voter.Sync();
         voter.Skip(200);
-        Assert.Contains("has the majority of the votes by itself", voter.GoAlone(Two), StringComparison.Ordinal);
+        Assert.Contains("has a majority of the votes by itself", voter.GoAlone(Two), StringComparison.Ordinal);
     }
 
     private static LogEntry Configuration(ulong index, ClusterConfiguration configuration) =>

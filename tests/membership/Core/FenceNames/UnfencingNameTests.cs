@@ -30,7 +30,7 @@ public class UnfencingNameTests
 
         Assert.True(_rack.Asked.Count > 1, "it was not tried again");
         Assert.True(Target.AwaitsUnfencing);
-        Assert.Contains("has not been let in yet by false2, true1", JoinGroup().Detail, StringComparison.Ordinal);
+        Assert.Contains("has not been unfenced yet by false2, true1", JoinGroup().Detail, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -116,7 +116,7 @@ public class UnfencingNameTests
         NodeDriver driver = _rack.Fencing.Driver;
         driver.Run(driver.Timing.LeaseBound - TimeSpan.FromMilliseconds(100), () => DetectorTests.KeepAlive(driver, 2));
         Assert.Equal((NodeLifeState.Up, true), (driver.StateOf(3), Target.AwaitsUnfencing));
-        Assert.Contains("has not been let in yet", JoinGroup().Detail, StringComparison.Ordinal);
+        Assert.Contains("has not been unfenced yet", JoinGroup().Detail, StringComparison.Ordinal);
         driver.Run(TimeSpan.FromSeconds(5), () => DetectorTests.KeepAlive(driver, 2));
 
         Assert.Equal(NodeLifeState.Down, driver.StateOf(3));

@@ -151,7 +151,7 @@ public sealed class QuorumSimulatorTests
     [InlineData("'n1' is given twice")]
     [InlineData("no node votes")]
     [InlineData("an arbiter and a learner")]
-    [InlineData("is favoured but is no voter")]
+    [InlineData("is favoured but is not a voter")]
     [InlineData("1001 votes")]
     [InlineData("1001 nodes")]
     public void A_design_that_makes_no_sense_is_refused_with_the_reason(string reason)
@@ -161,7 +161,7 @@ public sealed class QuorumSimulatorTests
             "'n1' is given twice" => new QuorumDesign { Nodes = [new QuorumNode("n1"), new QuorumNode("n1")] },
             "no node votes" => new QuorumDesign { Nodes = [new QuorumNode("n1") { IsLearner = true }] },
             "an arbiter and a learner" => new QuorumDesign { Nodes = [new QuorumNode("n1"), new QuorumNode("q") { IsArbiter = true, IsLearner = true }] },
-            "is favoured but is no voter" => Nodes(2) with { Favoured = "n7" },
+            "is favoured but is not a voter" => Nodes(2) with { Favoured = "n7" },
             "1001 votes" => new QuorumDesign { Nodes = [new QuorumNode("n1", 1001)] },
             _ => Nodes(1001),
         };

@@ -17,7 +17,7 @@ public sealed class FoundersFileTests : IDisposable
         Assert.Equal(["1 n1 a:1", "2 n2 b:2"], Settle([Node(1, "n1", "a"), Node(3, "n3", "c")]));
 
         string warning = Assert.Single(_warnings);
-        Assert.Contains("node 2 n2 is not configured; node 3 n3 is configured and no founder", warning, StringComparison.Ordinal);
+        Assert.Contains("node 2 n2 is not configured; node 3 n3 is configured but is not an initial member", warning, StringComparison.Ordinal);
     }
 
     [Fact]
