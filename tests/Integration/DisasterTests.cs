@@ -62,7 +62,7 @@ public class DisasterTests
         {
             string log = Path.Combine(node.Folder, "clusterd.log");
             await Eventually.Holds(
-                () => File.Exists(Path.Combine(node.Folder, "data", "overtaken")) && File.ReadAllText(log).Contains("is not to be used any more", StringComparison.Ordinal),
+                () => File.Exists(Path.Combine(node.Folder, "data", "overtaken")) && File.ReadAllText(log).Contains("must not be used any more", StringComparison.Ordinal),
                 $"{node.Name} to end for good",
                 () => File.ReadAllText(log));
             Assert.Null(await cluster.TryGetAsync(node));

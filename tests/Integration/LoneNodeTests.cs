@@ -59,7 +59,7 @@ public class LoneNodeTests
                 ProcessResult result = await RunningCluster.TryCtlAsync(lone, "confirm", "n1", "--yes", "--who", "Ada");
                 answer = result.Output + result.Error;
                 Assert.NotEqual(0, result.ExitCode);
-                return answer.Contains("may have gone on without it and know more", StringComparison.Ordinal);
+                return answer.Contains("may have continued alone and have newer data", StringComparison.Ordinal);
             },
             "the reason to be said",
             () => answer);

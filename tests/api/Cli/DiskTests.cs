@@ -43,7 +43,7 @@ public sealed class DiskTests : IDisposable
     {
         Assert.Equal(0, await _terminal.RunAsync("disk", "init", "--cluster", "demo", _folder["a"]));
         Assert.Equal(2, await _terminal.RunAsync("disk", "init", "--cluster", "other", _folder["a"]));
-        Assert.Contains("of the cluster 'demo' already; say --force", _terminal.Error, StringComparison.Ordinal);
+        Assert.Contains("of the cluster 'demo' already; use --force", _terminal.Error, StringComparison.Ordinal);
         Assert.Equal(0, await _terminal.RunAsync("disk", "init", "--cluster", "other", "--force", _folder["a"]));
         Assert.Equal("other", PillDisk.Inspect(_folder["a"]).Cluster);
     }
@@ -102,7 +102,7 @@ public sealed class DiskTests : IDisposable
     {
         Assert.Equal(0, await _terminal.RunAsync("disk", "init", "--cluster", "demo", _folder["a"]));
         Assert.Equal(1, await _terminal.RunAsync("disk", "message", "--node", "n2", _folder["a"]));
-        Assert.Contains("does not say that this life", _terminal.Out, StringComparison.Ordinal);
+        Assert.Contains("is not registered as watching for pills", _terminal.Out, StringComparison.Ordinal);
     }
 
     public void Dispose() => _folder.Dispose();

@@ -52,7 +52,7 @@ public sealed class SimulateTests
     [InlineData("'n1=x' can't be read", "--nodes", "n1=x")]
     [InlineData("none of 'arbiter', 'learner' and 'unfenced'", "--nodes", "n1:abriter")]
     [InlineData("given twice", "--nodes", "n1,n1")]
-    [InlineData("none of the nodes", "--nodes", "n1", "--fail", "n2")]
+    [InlineData("not one of the nodes", "--nodes", "n1", "--fail", "n2")]
     [InlineData("contradict", "--nodes", "n1", "--from-cluster")]
     public async Task What_makes_no_sense_ends_with_2_and_the_reason(string reason, params string[] options)
     {

@@ -133,7 +133,7 @@ public sealed class ConfigurationTests
     [InlineData("quorum: { lastMan: true }", "quorum.lastMan: is not known here")]
     [InlineData("quorum: { twoNode: true, twoNodeDelay: 100ms }", "two-node delay 100 ms must be at least")]
     [InlineData("groups: { ackDeadline: 1s }", "acknowledgement deadline 1000 ms must be at least 2 ×")]
-    [InlineData("limits: { eventsRetained: 5 }", "events retained 5 must lie in [1000, 1000000]")]
+    [InlineData("limits: { eventsRetained: 5 }", "events retained 5 must be between 1000 and 1000000")]
     public void How_a_cluster_can_not_begin_is_said_with_the_arithmetic(string line, string reason) =>
         Assert.Contains(reason, Assert.Throws<ConfigurationException>(() => Parse($"{Good}\n{line}")).Message, StringComparison.Ordinal);
 
@@ -213,7 +213,7 @@ public sealed class ConfigurationTests
     [InlineData("\"http://127.0.0.1:7201\"", "here", "api.advertise: 'here' is not a URL")]
     [InlineData("timing: lan", "timing: lam", "timing: 'lam' is not known; write lan, fast")]
     [InlineData("timing: lan", "timing: { lease: 700 }", "timing.lease: '700' must be a duration with its unit")]
-    [InlineData("timing: lan", "timing: { lease: 10ms }", "the timing does not fit together: lease 10 ms must be at least")]
+    [InlineData("timing: lan", "timing: { lease: 10ms }", "the timing settings conflict: lease 10 ms must be at least")]
     [InlineData("timing: lan", "timing: { leese: 1s }", "timing.leese: is not known here")]
     [InlineData("onDown: off", "onDown: explode", "fencing.onDown: 'explode' is not known; write one of: off, reboot")]
     [InlineData("targets: [n2]", "targets: [n 9]", "fencing.devices[0].targets: 'n 9' is not a node's name")]

@@ -40,7 +40,7 @@ public sealed class CutNodeTests : IDisposable
         Assert.Equal("fabric-cut", operation.GetProperty("evidence").GetString());
         JsonElement on = operation.GetProperty("attempts").EnumerateArray().Last();
         Assert.Equal(("on", "succeeded"), (on.GetProperty("action").GetString(), on.GetProperty("state").GetString()));
-        Assert.Contains("not seen off", on.GetProperty("detail").GetString(), StringComparison.Ordinal);
+        Assert.Contains("not observed off", on.GetProperty("detail").GetString(), StringComparison.Ordinal);
         Assert.Equal(["on", "off"], agent.Orders);
     }
 

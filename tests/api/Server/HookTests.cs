@@ -176,7 +176,7 @@ public sealed class HookTests : IDisposable
         UnixFileMode sound = File.GetUnixFileMode(path);
         File.SetUnixFileMode(path, sound | UnixFileMode.OtherWrite);
         await using HookService service = Start();
-        await _log.UntilAsync("can be written by everybody");
+        await _log.UntilAsync("is world-writable");
         _cluster.EmitDown(1);
         DirectoryInfo positions = new(_folder["positions"]);
         Assert.Empty(positions.Exists ? positions.GetFiles() : []);
@@ -200,7 +200,7 @@ public sealed class HookTests : IDisposable
 
         await using HookService service = Start();
         await _log.UntilAsync("hook node-down/a is not run");
-        Assert.Contains(_log.All, line => line.Contains("give it to root", StringComparison.Ordinal));
+        Assert.Contains(_log.All, line => line.Contains("chown it to root", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -210,7 +210,7 @@ public sealed class HookTests : IDisposable
         await using HookService service = await StartAsync(options => options with { RescanEvery = TimeSpan.FromHours(1) }, "node-down/a");
         File.SetUnixFileMode(Path.Combine(Directory, "node-down/a"), Executable | UnixFileMode.OtherWrite);
         _cluster.EmitDown(1);
-        await _log.UntilAsync("can be written by everybody");
+        await _log.UntilAsync("is world-writable");
         Assert.False(File.Exists(Told));
     }
 

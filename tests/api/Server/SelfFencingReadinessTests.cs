@@ -31,7 +31,7 @@ public sealed class SelfFencingReadinessTests
 
         JsonElement path = two.GetProperty("paths")[0];
         Assert.Equal((false, "configuration"), (path.GetProperty("sound").GetBoolean(), path.GetProperty("failure").GetString()));
-        Assert.Contains("did not say, when it joined, that an armed watchdog guards it", path.GetProperty("detail").GetString(), StringComparison.Ordinal);
+        Assert.Contains("did not report an armed watchdog when it joined", path.GetProperty("detail").GetString(), StringComparison.Ordinal);
     }
 
     [Theory]

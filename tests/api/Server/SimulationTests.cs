@@ -56,7 +56,7 @@ public sealed class SimulationTests
     [Theory]
     [InlineData("""{"nodes":[]}""", "no node votes")]
     [InlineData("""{"nodes":[null]}""", "has no name")]
-    [InlineData("""{"nodes":[{"name":"a"}],"fail":["z"]}""", "none of the nodes (a)")]
+    [InlineData("""{"nodes":[{"name":"a"}],"fail":["z"]}""", "not one of the nodes (a)")]
     [InlineData("""{"nodes":[{"name":"a"}],"fail":[null]}""", "is missing or blank")]
     [InlineData("""{"nodes":[{"name":"a"}],"partition":[["a"],["a"]]}""", "twice")]
     [InlineData("""{"nodes":[{"name":"a"}],"partition":[null]}""", "is missing or blank")]

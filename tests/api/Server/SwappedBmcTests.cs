@@ -39,7 +39,7 @@ public sealed class SwappedBmcTests
         JsonElement refused = await AttemptAsync(nodes, url);
         Assert.Equal("wrong-target", refused.GetProperty("failure").GetString());
         Assert.Contains("belongs to n2", refused.GetProperty("detail").GetString(), StringComparison.Ordinal);
-        Assert.Contains("Nothing was asked of it", refused.GetProperty("detail").GetString(), StringComparison.Ordinal);
+        Assert.Contains("No command was sent to it", refused.GetProperty("detail").GetString(), StringComparison.Ordinal);
         Assert.True(two.PowerIsOn && three.PowerIsOn, "a machine was switched off");
 
         // Put right, the operation that is still open ends by itself. The simulated BMC stops no process.

@@ -280,7 +280,7 @@ public sealed partial class ClusterState
 
         if (leave.KeepQuorum && FeatureLevel >= FeatureLevels.KeepQuorum && WouldLeaveNoQuorum(node))
         {
-            return Refused(OutcomeCode.WouldLoseQuorum, $"{node.Name} can't leave: the remaining nodes have no majority without its vote");
+            return Refused(OutcomeCode.WouldLoseQuorum, $"{node.Name} can't leave: the remaining nodes would lose quorum without its vote");
         }
 
         node.State = NodeLifeState.Left;

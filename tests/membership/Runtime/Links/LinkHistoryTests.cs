@@ -70,7 +70,7 @@ public sealed class LinkHistoryTests
             },
             "the refusals",
             () => $"told: {Volatile.Read(ref told)}; status: {old.StatusOf(2)}; {later.StatusOf(1)}\n{string.Join('\n', old.Log.Lines.Concat(later.Log.Lines))}");
-        Assert.StartsWith("founding 1: ", told, StringComparison.Ordinal);
+        Assert.StartsWith("recovery number 1: ", told, StringComparison.Ordinal);
         Assert.Contains("Move this data folder away", told, StringComparison.Ordinal);
         Assert.Equal((0, 0), (later.ReceivedFrom(1), old.ReceivedFrom(2)));
 

@@ -33,7 +33,7 @@ public sealed class SecuredLinksTests : IDisposable
         Assert.Equal(Membership.Incarnation.None, cluster[3].Runtime.Status.Incarnation);
         Assert.Equal(0, cluster[1].Runtime.PlainPeerLinks);
         Assert.True(cluster[1].Runtime.PeerCertificateNotAfter > DateTimeOffset.UtcNow.AddDays(300));
-        Assert.Contains(cluster[1].Log.Lines, line => line.Contains("Peer links take mutual TLS", StringComparison.Ordinal));
+        Assert.Contains(cluster[1].Log.Lines, line => line.Contains("Peer links use mutual TLS", StringComparison.Ordinal));
     }
 
     [Fact]
