@@ -25,4 +25,14 @@ public sealed record PeerLinkStatus(
     long Received,
     IReadOnlyList<PeerPathStatus> Paths,
     long PulsesReceived,
-    long PulsesRefused);
+    long PulsesRefused)
+{
+    /// <summary>The time since its last message; null if none came since this daemon started.</summary>
+    public TimeSpan? SilentFor { get; init; }
+
+    /// <summary>The time since its first message after the last break in the contact; null if none came.</summary>
+    public TimeSpan? HeardFor { get; init; }
+
+    /// <summary>Why this node is refusing its connections; null if it is not.</summary>
+    public string? Refusal { get; init; }
+}

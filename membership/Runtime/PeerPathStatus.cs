@@ -1,3 +1,5 @@
+using Cluster.Transport;
+
 namespace Cluster.Runtime;
 
 /// <summary>One path to another node, as seen from here.</summary>
@@ -25,4 +27,8 @@ public sealed record PeerPathStatus(
     TimeSpan? LastHeard,
     TimeSpan? RoundTrip,
     long PulsesSent,
-    long PulseErrors);
+    long PulseErrors)
+{
+    /// <summary>Why the urgent connection does not stand; null while it does, and before the first attempt has ended.</summary>
+    public LinkFailure? Failure { get; init; }
+}

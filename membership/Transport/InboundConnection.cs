@@ -91,7 +91,7 @@ internal sealed class InboundConnection(
         }
         catch (OperationCanceledException)
         {
-            reason = _endReason ?? (disposal.IsCancellationRequested ? "the listener was closed" : "no hello came in time");
+            reason = _endReason ?? (disposal.IsCancellationRequested ? "the listener was closed" : "the handshake timed out");
         }
         catch (Exception e)
         {
@@ -151,13 +151,13 @@ internal sealed class InboundConnection(
             _identity = hello.Sender;
             if (!listener.TryReplace(peer, this, out InboundConnection? before))
             {
-                refusal = "a newer connection of the same peer stands; this one was given up by its dialer";
+                refusal = "the same peer has a newer connection";
             }
             else if (before is not null)
             {
                 // The dialer gave it up already. Waiting keeps the order: nothing old is handed over after something new.
                 _before = before.Completion;
-                await before.EndAsync("a newer connection of the same peer took its place").ConfigureAwait(false);
+                await before.EndAsync("replaced by a newer connection of the same peer").ConfigureAwait(false);
                 await _before.WaitAsync(deadline).ConfigureAwait(false);
             }
         }

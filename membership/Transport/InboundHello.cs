@@ -109,6 +109,6 @@ internal sealed class InboundHello(LinkStream link, LinkOptions options)
         // A dialer that refuses this node sends its reason in place of a hello.
         throw new FrameException(LinkAnswer.TryDecode(bytes.Span) is { Refusal: { } reason }
             ? $"the other end refused this node: {reason}"
-            : "the connection did not begin with a hello of this kind");
+            : "the connection did not begin with this protocol's handshake");
     }
 }

@@ -46,7 +46,7 @@ internal sealed record LinkHello(LinkIdentity Sender, uint Receiver, LinkPriorit
         await connection.FlushAsync(deadline).ConfigureAwait(false);
         ReadOnlyMemory<byte>? frame = await connection.ReadAsync(deadline).ConfigureAwait(false);
         LinkAnswer answer = (frame is { } bytes ? LinkAnswer.TryDecode(bytes.Span) : null)
-            ?? throw new FrameException("the hello was not answered by a listener of this kind");
+            ?? throw new FrameException("the other end did not answer with this protocol's handshake");
         return answer.Refusal is null ? answer.Session : throw new LinkRefusedException($"refused: {answer.Refusal}");
     }
 

@@ -230,7 +230,7 @@ public sealed class LinkListener : IAsyncDisposable
                 if (Interlocked.Increment(ref _pending) > _options.MaxPendingHellos)
                 {
                     Interlocked.Decrement(ref _pending);
-                    TurnAway(socket, $"more than {_options.MaxPendingHellos} connections came without a hello");
+                    TurnAway(socket, $"more than {_options.MaxPendingHellos} connections are waiting for their handshake");
                     continue;
                 }
 

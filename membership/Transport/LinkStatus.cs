@@ -32,4 +32,7 @@ public sealed record LinkStatus(
 
     /// <summary>This end of the last connection; null before the first.</summary>
     public IPEndPoint? LocalEndPoint { get; init; }
+
+    /// <summary><see cref="LastError"/> classified; null while the connection stands, and before the first attempt has ended.</summary>
+    public LinkFailure? Failure { get; init; }
 }

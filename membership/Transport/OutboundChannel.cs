@@ -26,6 +26,7 @@ internal sealed class OutboundChannel : IAsyncDisposable
     private ulong _remoteSession;
     private long _connects;
     private string? _lastError;
+    private LinkFailure? _failure;
     private readonly SendCounters _counters = new();
 
     public OutboundChannel(
@@ -55,6 +56,7 @@ internal sealed class OutboundChannel : IAsyncDisposable
     {
         RemoteEndPoint = Volatile.Read(ref _remoteEndPoint),
         LocalEndPoint = Volatile.Read(ref _localEndPoint),
+        Failure = Volatile.Read(ref _failure),
     };
 
     /// <summary>True while a connection stands.</summary>
@@ -139,6 +141,7 @@ internal sealed class OutboundChannel : IAsyncDisposable
                 bool lasted = Environment.TickCount64 - acceptedAt > _options.MaxBackoff.TotalMilliseconds;
                 failures = lasted ? 1 : e is LinkRefusedException ? MostFailures : Math.Min(failures + 1, MostFailures);
                 Volatile.Write(ref _lastError, Explain(e));
+                Volatile.Write(ref _failure, LinkFailure.Of(e));
                 Report();
             }
 
@@ -177,7 +180,7 @@ internal sealed class OutboundChannel : IAsyncDisposable
                 disproof = upgraded.Disproof?.Invoke(_remote);
             }
 
-            step = "waiting for the answer to the hello";
+            step = "the handshake";
             var connection = new FrameConnection(stream, LinkHello.MaxBytes);
             if (disproof is not null)
             {
@@ -215,6 +218,7 @@ internal sealed class OutboundChannel : IAsyncDisposable
         var sender = new FrameSender(_queue, connection, life, _options, _counters);
         Volatile.Write(ref _connects, _connects + 1);
         Volatile.Write(ref _sender, sender);
+        Volatile.Write(ref _failure, null);
         Report();
         Task watch = WatchAsync(connection, life);
         try
@@ -251,7 +255,7 @@ internal sealed class OutboundChannel : IAsyncDisposable
         try
         {
             ReadOnlyMemory<byte>? frame = await connection.ReadAsync(life.Token).ConfigureAwait(false);
-            reason = frame is null ? "the listener closed the connection" : "the listener sent what it must not send";
+            reason = frame is null ? "the listener closed the connection" : "the listener sent unexpected data";
         }
         catch (Exception e)
         {
@@ -269,7 +273,7 @@ internal sealed class OutboundChannel : IAsyncDisposable
         return TimeSpan.FromMilliseconds(longest * (1 - (Random.Shared.NextDouble() / 2)));
     }
 
-    private string Explain(Exception e) => $"node {_remote} at {_endPoint}: {e.Message}";
+    private string Explain(Exception e) => $"node {_remote} at {(_endPoint is DnsEndPoint name ? $"{name.Host}:{name.Port}" : _endPoint.ToString())}: {e.Message}";
 
     private void Report()
     {

@@ -43,13 +43,13 @@ internal readonly record struct LinkHistory(ulong Value)
         // Empty founders and restored ones would take each other for equals, and the empty ones could elect a cluster that knows nothing of what may be held (S3).
         if (IsRestored && peer == None)
         {
-            return $"node {node} has an empty data folder, and this one was restored from a backup and waits for the other founders: "
-                + $"restore node {node} too if it is one; others are let in when the cluster has begun";
+            return $"node {node} has an empty data folder, and this one was restored from a backup and waits for the other initial members: "
+                + $"restore node {node} too if it is one; other nodes can join after the bootstrap";
         }
 
         if (this == None && peer.IsRestored)
         {
-            return $"node {node} was restored from a backup, and this one has an empty data folder: restore this one too if it is a founder; others are let in when the cluster has begun";
+            return $"node {node} was restored from a backup, and this one has an empty data folder: restore this one too if it is an initial member; other nodes can join after the bootstrap";
         }
 
         if (this == None || peer == None || Founding == peer.Founding)
@@ -58,10 +58,10 @@ internal readonly record struct LinkHistory(ulong Value)
         }
 
         return peer.Founding.Number == Founding.Number
-            ? $"node {node} and this one were founded anew apart from each other ({Founding}): keep one of the two clusters, and give the nodes of the other empty data folders"
+            ? $"node {node} and this one were recovered or restored separately ({Founding}): keep one of the two clusters, and give the nodes of the other empty data folders"
             : peer.Founding.Number < Founding.Number
-                ? $"node {node} has data of {peer.Founding} of the cluster, which was founded anew since without them ({Founding}), or an older release: give it an empty data folder and this release"
-                : $"node {node} belongs to {peer.Founding} of the cluster, this node's data are of {Founding}: the cluster was founded anew without them";
+                ? $"node {node} has data of {peer.Founding} of the cluster, which has since been recovered or restored without that data ({Founding}), or an older release: give it an empty data folder and this release"
+                : $"node {node} belongs to {peer.Founding} of the cluster, this node's data is of {Founding}: the cluster was recovered or restored without that data";
     }
 
     /// <summary>Whether a peer shows that the cluster goes on without what this node holds. One that takes no part yet shows nothing: anybody can have restored a backup.</summary>
@@ -69,6 +69,6 @@ internal readonly record struct LinkHistory(ulong Value)
 
     /// <summary>The same in words for whoever looks after this node.</summary>
     public string OvertakenBy(LinkHistory peer, uint node) =>
-        $"its data are of {Founding} of the cluster, but node {node} belongs to {peer.Founding}: the cluster was founded anew without them, by 'clusterctl recover' or 'restore'. "
+        $"its data is of {Founding} of the cluster, but node {node} belongs to {peer.Founding}: the cluster was recovered or restored without that data, by 'clusterctl recover' or 'restore'. "
         + "Move this data folder away and start the node with an empty one";
 }

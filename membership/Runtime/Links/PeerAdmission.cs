@@ -36,6 +36,17 @@ internal sealed class PeerAdmission(PeerTable table)
     /// <summary>Why a peer is not listened to; null admits it.</summary>
     public string? RefusalOf(LinkPeer peer)
     {
+        string? refusal = Judge(peer);
+        if (refusal is not null && table.TryFind(peer.Node, out PeerLink? link))
+        {
+            link.Contact.Refused(Environment.TickCount64, refusal);
+        }
+
+        return refusal;
+    }
+
+    private string? Judge(LinkPeer peer)
+    {
         if (table.RefusalOf(peer.Node) is { } refusal)
         {
             return refusal;

@@ -28,7 +28,7 @@ internal static class PeerEndPoint
         catch (SocketException e)
         {
             throw new IOException(
-                $"this node is to listen at {address}, but the name can't be resolved: {e.Message}; give an address of this machine", e);
+                $"can't listen at {address}: the name can't be resolved: {e.Message}; give an address of this machine", e);
         }
     }
 }

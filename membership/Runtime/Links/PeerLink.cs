@@ -62,6 +62,9 @@ internal sealed class PeerLink
     /// <summary>Pulses to and from it.</summary>
     public PulsePeer Pulse { get; }
 
+    /// <summary>When it was heard.</summary>
+    public PeerContact Contact { get; } = new();
+
     /// <summary>How long a path may be silent before traffic leaves it.</summary>
     public required TimeSpan Patience { get; set; }
 

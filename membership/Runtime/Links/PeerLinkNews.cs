@@ -63,7 +63,7 @@ internal sealed class PeerLinkNews(NodeId self, ILogger logger)
             return;
         }
 
-        string link = $"{status.Priority} link to {peer?.Node.Name ?? "node " + status.Remote}";
+        string link = $"{peer?.Node.Name ?? "node " + status.Remote} {(status.Priority == LinkPriority.Urgent ? "control" : "data")}";
         if (status.IsConnected)
         {
             RuntimeLog.LinkUp(logger, link, path.Address.ToString());

@@ -30,6 +30,7 @@ internal sealed class PeerLinks : IAsyncDisposable
     private readonly PeerLinkNews _news;
     private readonly PeerCredentials? _credentials;
     private readonly BackgroundWork _background;
+    private readonly LoopbackCheck _loopback;
     private readonly NodePeer _own;
     private readonly string _peersFile;
     private TimeSpan _heartbeat;
@@ -75,6 +76,10 @@ internal sealed class PeerLinks : IAsyncDisposable
         _table.Update(PeersFile.Merge(options.Nodes, KnownPeers()));
         Listen();
         _pulse.Start();
+
+        // Not waited for: name lookups may be slow, and delay neither the start nor the end.
+        _loopback = new LoopbackCheck(Dns.GetHostAddressesAsync, logger);
+        _ = _loopback.RunAsync(_own.Addresses[0], _listeners.EndPoints, _table.All.Select(static peer => peer.Node));
         if (_credentials is null)
         {
             RuntimeLog.PlainLinks(logger, EndPoint.ToString()!);
@@ -120,6 +125,9 @@ internal sealed class PeerLinks : IAsyncDisposable
 
     /// <summary>The first address at which this node listens.</summary>
     public EndPoint EndPoint => _listeners.EndPoints[0];
+
+    /// <inheritdoc cref="LoopbackCheck.Found"/>
+    public string? LoopbackListener => _loopback.Found;
 
     /// <summary>How many of the links are plain.</summary>
     public int PlainLinks => _credentials is null ? _table.All.Length : 0;
@@ -187,7 +195,7 @@ internal sealed class PeerLinks : IAsyncDisposable
 
         // Where this machine listens is its own configuration's to say; an address that the cluster was told of is listened at too, if it is this machine's.
         PeerAddress[] listenAt = [.. _own.Addresses.Union(Array.Find(nodes, node => node.Id == _own.Id)?.Addresses ?? [])];
-        _background.Run("the change of the list of nodes", async () =>
+        _background.Run("updating the list of nodes", async () =>
         {
             PeersFile.Write(_peersFile, nodes);
             await _listeners.UpdateAsync(listenAt, NotListening).ConfigureAwait(false);
@@ -213,7 +221,7 @@ internal sealed class PeerLinks : IAsyncDisposable
             peer.Pulse.Reconsider(process => _admission.RefusalOf(process) is null);
         }
 
-        _background.Run("ending connections that are refused by now", _listeners.ReconsiderAsync);
+        _background.Run("closing connections that are no longer admitted", _listeners.ReconsiderAsync);
     }
 
     /// <summary>Queues a message if there is room; <see cref="Flush"/> sends it.</summary>
@@ -240,6 +248,15 @@ internal sealed class PeerLinks : IAsyncDisposable
     {
         (envelope.FeatureLevel, envelope.From, envelope.To) = (PeerCodec.FeatureLevel, _own.Id.Value, to.Value);
         return _table.TryFind(to.Value, out PeerLink? peer) && peer.Current is { } path && path.Link.TrySend(envelope.ToByteArray());
+    }
+
+    /// <summary>Has all paths to a peer connected from here on. From any thread.</summary>
+    public void KeepConnected(NodeId node)
+    {
+        foreach (PeerPath path in _table.TryFind(node.Value, out PeerLink? peer) ? peer.Paths : [])
+        {
+            path.KeepConnected();
+        }
     }
 
     /// <summary>Sends what was queued, as far as possible on this thread; never waits.</summary>
@@ -321,7 +338,7 @@ internal sealed class PeerLinks : IAsyncDisposable
         if (frame.Length > _options.MaxFrameBytes)
         {
             RuntimeLog.MessageDropped(
-                _logger, peer.Node.Id.Value, $"{frame.Length} bytes are more than a link carries ({_options.MaxFrameBytes})");
+                _logger, peer.Node.Id.Value, $"{frame.Length} bytes exceed the maximum message size ({_options.MaxFrameBytes})");
         }
         else if (!(way == Way.Pulse ? peer.Beat(frame) : way == Way.Urgent ? peer.QueueUrgent(frame) : peer.QueueBulk(frame)))
         {

@@ -15,6 +15,7 @@ internal sealed class PeerPath : IAsyncDisposable
     private readonly long[] _missingSinceMs = [long.MaxValue, long.MaxValue, long.MaxValue];
     private volatile bool _connected;
     private int _queuedWhileDown;
+    private int _isKeptConnected;
 
     /// <summary>Makes a path; nothing is connected before the first message.</summary>
     /// <param name="options">Settings of links.</param>
@@ -49,6 +50,15 @@ internal sealed class PeerPath : IAsyncDisposable
 
     /// <summary>Has the connection of a priority made, though there is nothing to say: the frame is empty, and no message.</summary>
     public void Connect(LinkPriority priority) => Link.TrySend(ReadOnlyMemory<byte>.Empty, priority);
+
+    /// <summary>Once is enough: a connection that was tried is tried again whenever it ends (<see cref="PeerLinkNews"/>).</summary>
+    public void KeepConnected()
+    {
+        if (Interlocked.Exchange(ref _isKeptConnected, 1) == 0 && !_connected)
+        {
+            Connect(LinkPriority.Urgent);
+        }
+    }
 
     /// <summary>On the loop's thread.</summary>
     public void Queue(OutgoingFrame frame, LinkPriority priority)

@@ -11,7 +11,7 @@ using Microsoft.Extensions.Logging;
 namespace Cluster.Runtime.Links;
 
 /// <summary>Takes what arrives from peers, and hands messages to the inbox. On the links' threads.</summary>
-internal sealed class PeerReceiver(
+internal sealed partial class PeerReceiver(
     NodeId self, PeerTable table, PeerAdmission admission, Inbox inbox, StallBoard stalls, Action<IReadOnlyList<PeerPath>> over, ILogger logger)
     : ILinkReceiver, IPulseReceiver
 {
@@ -47,6 +47,8 @@ internal sealed class PeerReceiver(
             return;
         }
 
+        // Twenty-five heartbeats: longer than an election, during which nodes have little to say to each other.
+        sender.Contact.Heard(Environment.TickCount64, 10 * sender.Patience);
         try
         {
             Deliver(sender, peer, body, byPulse);
@@ -73,7 +75,7 @@ internal sealed class PeerReceiver(
         if (byPulse && other is null && !PeerCodec.IsPulse(raft))
         {
             // Others may refer to the bytes they came in, and those are used again.
-            RuntimeLog.MessageDropped(logger, peer.Node, $"a {raft.Kind} came by pulse");
+            RuntimeLog.MessageDropped(logger, peer.Node, "a log message arrived as a heartbeat datagram");
             return;
         }
 
@@ -100,7 +102,7 @@ internal sealed class PeerReceiver(
         }
         else if (!sender.Pulse.Accept(offer, peer))
         {
-            RuntimeLog.MessageDropped(logger, peer.Node, "its pulse key is not of the kind that this node's links call for");
+            RuntimeLog.MessageDropped(logger, peer.Node, "its heartbeat key does not match this node's peerTls setting");
         }
     }
 
@@ -131,9 +133,16 @@ internal sealed class PeerReceiver(
     /// <inheritdoc/>
     public void Refused(EndPoint? remote, string reason)
     {
-        if (_refusals.IsDue(remote, reason))
+        if (reason == RefusalReasons.NothingSent)
+        {
+            LogPortCheck(logger, remote);
+        }
+        else if (_refusals.IsDue(remote, reason))
         {
             RuntimeLog.PeerRefused(logger, remote?.ToString() ?? "unknown", reason);
         }
     }
+
+    [LoggerMessage(1058, LogLevel.Debug, "{Remote} connected to the peer port and sent nothing, as a port check does")]
+    private static partial void LogPortCheck(ILogger logger, EndPoint? remote);
 }

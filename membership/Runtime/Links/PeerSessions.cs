@@ -55,8 +55,8 @@ internal sealed class PeerSessions
         lock (_gate)
         {
             return _nodes.TryGetValue(new NodeId(peer.Node), out Processes? known) && known.IsOver(peer.Session)
-                ? $"this process of node {peer.Node} is over: another one of the node has joined since, as incarnation {known.Incarnation.Value}; "
-                    + "end the one that should not run, and start it again if it is the right one"
+                ? $"this process of node {peer.Node} is superseded: another process of that node has joined since, as incarnation {known.Incarnation.Value}; "
+                    + "stop the one that should not run, or restart this one if it is the right one"
                 : null;
         }
     }

@@ -9,6 +9,7 @@ internal static class PeerStatus
     public static PeerLinkStatus Of(PeerLink peer, bool isHeard)
     {
         PeerPathStatus[] paths = [.. peer.Paths.Select(path => Of(peer, path))];
+        long nowMs = Environment.TickCount64;
         return new PeerLinkStatus(
             peer.Node.Id,
             peer.Node.Name,
@@ -20,7 +21,12 @@ internal static class PeerStatus
             Volatile.Read(ref peer.ReceivedCount),
             paths,
             peer.Pulse.Received,
-            peer.Pulse.Refused);
+            peer.Pulse.Refused)
+        {
+            SilentFor = peer.Contact.SilentFor(nowMs),
+            HeardFor = peer.Contact.HeardFor(nowMs),
+            Refusal = peer.Contact.RefusalAt(nowMs),
+        };
     }
 
     private static PeerPathStatus Of(PeerLink peer, PeerPath path)
@@ -40,6 +46,9 @@ internal static class PeerStatus
             pulse?.LastEcho,
             pulse?.RoundTrip,
             pulse?.Sent ?? 0,
-            pulse?.Errors ?? 0);
+            pulse?.Errors ?? 0)
+        {
+            Failure = urgent.Failure,
+        };
     }
 }

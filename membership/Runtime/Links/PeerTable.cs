@@ -34,7 +34,7 @@ internal sealed class PeerTable(NodeId self, Func<NodePeer, bool, PeerLink> make
     {
         if (node == self.Value)
         {
-            return $"node {node} is this node; every node needs a number of its own";
+            return $"node {node} is this node; every node needs its own id";
         }
 
         lock (_gate)
@@ -45,7 +45,7 @@ internal sealed class PeerTable(NodeId self, Func<NodePeer, bool, PeerLink> make
             }
 
             return _all.Count(static peer => peer.IsProvisional) >= MaxProvisional
-                    ? $"node {node} is not known here, and {MaxProvisional} nodes that are not are connected already"
+                    ? $"node {node} is unknown here, and {MaxProvisional} unknown nodes are already connected"
                     : null;
         }
     }

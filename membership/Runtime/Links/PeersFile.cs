@@ -39,7 +39,7 @@ internal static class PeersFile
 
                 if (!TryParse(words, out NodePeer? node))
                 {
-                    problem = $"{path} says '{line}', which is no 'NUMBER NAME HOST:PORT...'; it is left out, and that node is sought where the configuration names it";
+                    problem = $"{path} has the line '{line}', which is not 'NUMBER NAME HOST:PORT...'; it is ignored, and that node's configured address is used";
                     continue;
                 }
 
@@ -48,7 +48,7 @@ internal static class PeersFile
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            problem = $"{path} can't be read: {e.Message}; the nodes are sought where the configuration names them";
+            problem = $"{path} can't be read: {e.Message}; the configured addresses are used";
             return [];
         }
 

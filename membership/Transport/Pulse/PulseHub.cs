@@ -66,7 +66,7 @@ public sealed class PulseHub : IDisposable
         }
         catch (SocketException e)
         {
-            return $"no pulses at {endPoint}: {e.Message}; heartbeats to it go over TCP, which is slower to notice and to recover from losses";
+            return $"can't receive UDP heartbeats at {endPoint}: {e.Message}; heartbeats to it go over TCP, which is slower to notice and to recover from losses";
         }
     }
 

@@ -153,8 +153,8 @@ public sealed class CertificateAuthority : IDisposable
         if (now < Certificate.NotBefore || now >= Certificate.NotAfter)
         {
             throw new CertificateException(
-                $"the CA is good from {CertificateTime.Of(Certificate.NotBefore)} to {CertificateTime.Of(Certificate.NotAfter)}, and it is now "
-                + $"{CertificateTime.Of(now)}; set this machine's clock right, or make a new CA with 'clusterctl pki init'");
+                $"the CA is valid from {CertificateTime.Of(Certificate.NotBefore)} to {CertificateTime.Of(Certificate.NotAfter)}, and it is now "
+                + $"{CertificateTime.Of(now)}; correct this machine's clock, or make a new CA with 'clusterctl pki init'");
         }
     }
 
@@ -207,7 +207,7 @@ public sealed class CertificateAuthority : IDisposable
     {
         if (days is < 1 or > MostDays)
         {
-            throw new CertificateException($"a certificate was to be good for {days} days; give 1 to {MostDays}");
+            throw new CertificateException($"a certificate can't be valid for {days} days; give 1 to {MostDays}");
         }
     }
 }

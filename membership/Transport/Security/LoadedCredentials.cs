@@ -40,7 +40,7 @@ internal sealed class LoadedCredentials
         catch (Exception e) when (e is CryptographicException or ArgumentException)
         {
             throw new CertificateException(
-                $"{files.Key} is no key for the certificate {files.Certificate}: {e.Message}; both must come from the same 'clusterctl pki issue'", e);
+                $"{files.Key} is not the key of the certificate {files.Certificate}: {e.Message}; both must come from the same 'clusterctl pki issue'", e);
         }
 
         chain.RemoveAt(0);

@@ -72,12 +72,12 @@ internal static class PeerCertificateCheck
                 string whose = element == chain.ChainElements[0] ? "it" : $"the CA's certificate '{Printable.Of(element.Certificate.Subject)}'";
                 if (now > element.Certificate.NotAfter)
                 {
-                    return $"{whose} expired at {CertificateTime.Of(element.Certificate.NotAfter)}, and this node's clock says {CertificateTime.Of(now)}";
+                    return $"{whose} expired at {CertificateTime.Of(element.Certificate.NotAfter)}, and this node's clock shows {CertificateTime.Of(now)}";
                 }
 
                 if (now < element.Certificate.NotBefore)
                 {
-                    return $"{whose} is not valid before {CertificateTime.Of(element.Certificate.NotBefore)}, and this node's clock says {CertificateTime.Of(now)}";
+                    return $"{whose} is not valid before {CertificateTime.Of(element.Certificate.NotBefore)}, and this node's clock shows {CertificateTime.Of(now)}";
                 }
             }
         }

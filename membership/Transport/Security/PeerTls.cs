@@ -111,7 +111,7 @@ public sealed class PeerTls
     {
         if (presented.Certificate is not { } certificate)
         {
-            return "no certificate was shown; configure peerTls with one of this cluster's CA";
+            return "no certificate was presented; configure peerTls with one of this cluster's CA";
         }
 
         string? refusal = _nameOf(node) is { } name
@@ -119,14 +119,14 @@ public sealed class PeerTls
             : _isFree is null
                 ? $"node {node} is not configured here; add it to the list of nodes"
                 : _credentials.RefusalOf(certificate, presented.Sent, node: null, usage) ?? NameTaken(certificate, node);
-        return refusal is null ? null : $"the certificate shown proves nothing: {refusal}";
+        return refusal is null ? null : $"the certificate is not accepted: {refusal}";
     }
 
     /// <summary>A certificate that names a known node proves no other one.</summary>
     private string? NameTaken(X509Certificate2 certificate, uint node)
     {
         string name = SubjectNames.Of(certificate).Peer!.Node!;
-        return _isFree!(name) ? null : $"it is that of {name}, which is known here by another number than {node}; a node keeps its number";
+        return _isFree!(name) ? null : $"it is that of {name}, which is known here under an id other than {node}; a node keeps its id";
     }
 
     private static string Innermost(Exception e) => Printable.Of(e.GetBaseException().Message);

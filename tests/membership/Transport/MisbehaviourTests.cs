@@ -60,7 +60,7 @@ public sealed class MisbehaviourTests
         await socket.ConnectAsync(listener.EndPoint);
         Assert.Equal(0, await socket.ReceiveAsync(new byte[1]));
         await Eventually.Holds(() => !receiver.Refusals.IsEmpty, "the report");
-        Assert.Contains("no hello came in time", receiver.Refusals.Single());
+        Assert.Contains("the handshake timed out", receiver.Refusals.Single());
     }
 
     [Fact]
@@ -168,7 +168,7 @@ public sealed class MisbehaviourTests
         dead.Buffer(new LinkHello(Ends.Dialer.Identity, 2, LinkPriority.Bulk).Encode());
         await dead.FlushAsync(default);
         LinkAnswer? answer = LinkAnswer.TryDecode((await dead.ReadAsync(default))!.Value.Span);
-        Assert.Contains("a newer connection of the same peer stands", answer!.Refusal);
+        Assert.Contains("the same peer has a newer connection", answer!.Refusal);
 
         live.Buffer(Ends.Frame("alive"));
         await live.FlushAsync(default);

@@ -59,7 +59,7 @@ public sealed class OverloadTests
         await using var link = new OutboundLink(Ends.Dialer with { GreetingTimeout = TimeSpan.FromMilliseconds(100) }, 2, endPoint);
         link.TrySend(Ends.Frame("x"));
         await Eventually.Holds(() => link.StatusOf(LinkPriority.Bulk).LastError is not null, "the deadline");
-        Assert.Contains("waiting for the answer to the hello took longer than 100 ms", link.StatusOf(LinkPriority.Bulk).LastError);
+        Assert.Contains("the handshake took longer than 100 ms", link.StatusOf(LinkPriority.Bulk).LastError);
         Assert.Equal(1, link.StatusOf(LinkPriority.Bulk).QueuedFrames);
     }
 

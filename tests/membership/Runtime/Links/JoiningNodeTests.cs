@@ -49,7 +49,7 @@ public sealed class JoiningNodeTests : IDisposable
 
     [Theory]
     [InlineData("n4", "other-ca", "is not signed by this cluster's CA")]
-    [InlineData("n2", "ca", "it is that of n2, which is known here by another number than 4")]
+    [InlineData("n2", "ca", "it is that of n2, which is known here under an id other than 4")]
     public async Task An_unknown_node_without_proof_is_kept_out(string name, string authority, string reason)
     {
         NodePeer n2 = new(new NodeId(2), "n2", "127.0.0.1", FreePorts.Take());

@@ -28,8 +28,8 @@ public sealed class LinkHistoryTests
 
         Assert.Null(s_second.RefusalOf(s_waiting, 2));
         Assert.Contains("empty data folder", s_second.RefusalOf(s_first, 2), StringComparison.Ordinal);
-        Assert.Contains("founded anew without them", s_first.RefusalOf(s_second, 2), StringComparison.Ordinal);
-        Assert.Contains("apart from each other", s_second.RefusalOf(s_other, 2), StringComparison.Ordinal);
+        Assert.Contains("recovered or restored without that data", s_first.RefusalOf(s_second, 2), StringComparison.Ordinal);
+        Assert.Contains("restored separately", s_second.RefusalOf(s_other, 2), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -66,7 +66,7 @@ public sealed class LinkHistoryTests
             {
                 old.Ping(2);
                 later.Ping(1);
-                return Volatile.Read(ref told) is not null && old.StatusOf(2).LastError?.Contains("founded anew", StringComparison.Ordinal) == true;
+                return Volatile.Read(ref told) is not null && old.StatusOf(2).LastError?.Contains("recovered or restored", StringComparison.Ordinal) == true;
             },
             "the refusals",
             () => $"told: {Volatile.Read(ref told)}; status: {old.StatusOf(2)}; {later.StatusOf(1)}\n{string.Join('\n', old.Log.Lines.Concat(later.Log.Lines))}");

@@ -17,7 +17,7 @@ public sealed class PeerSessionsTests
         Assert.False(_sessions.Observe(s_n3, 1000UL << 40, new Incarnation(5)));
         Assert.Null(Refusal(1000UL << 40));
         Assert.True(_sessions.Observe(s_n3, 2000UL << 40, new Incarnation(9)));
-        Assert.Contains("another one of the node has joined since, as incarnation 9", Refusal(1000UL << 40));
+        Assert.Contains("another process of that node has joined since, as incarnation 9", Refusal(1000UL << 40));
         Assert.Null(Refusal(2000UL << 40));
     }
 

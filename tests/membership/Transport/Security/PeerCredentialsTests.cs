@@ -48,7 +48,7 @@ public sealed class PeerCredentialsTests : IDisposable
             Assert.Equal(before, credentials.NotAfter);
         }
 
-        Assert.Contains("is no key for the certificate", Assert.Single(_changes).Problem);
+        Assert.Contains("is not the key of the certificate", Assert.Single(_changes).Problem);
         File.Copy(renewed.Key, files.Key, overwrite: true);
         clock.Advance(TimeSpan.FromSeconds(2));
         Assert.True(credentials.NotAfter > before.AddDays(100));
@@ -92,7 +92,7 @@ public sealed class PeerCredentialsTests : IDisposable
 
     [Theory]
     [InlineData("open-key", "chmod 600")]
-    [InlineData("other-key", "is no key for the certificate")]
+    [InlineData("other-key", "is not the key of the certificate")]
     [InlineData("other-node", "it is that of cluster://blue/n2, not of cluster://blue/n1")]
     [InlineData("other-ca", "it is not signed by this cluster's CA")]
     [InlineData("expired", "it expired at")]

@@ -111,7 +111,7 @@ public sealed class TlsLinkTests : IDisposable
     {
         await using LinkListener listener = LinkListener.Start(_pki.Secure(Ends.Listener, "n2"), Ends.AnyPort, new Receiver());
         LinkAnswer? answer = await RawTls.GreetAsync(listener.EndPoint, null);
-        Assert.Contains("no certificate was shown", answer!.Refusal);
+        Assert.Contains("no certificate was presented", answer!.Refusal);
     }
 
     [Fact]
@@ -166,7 +166,7 @@ public sealed class TlsLinkTests : IDisposable
         await Eventually.Holds(() => receiver.Frames.Count == 1, "a frame of somebody else");
         await Eventually.Ends(dripping, "the slow one being closed");
         await Eventually.Holds(() => !receiver.Refusals.IsEmpty, "the report");
-        Assert.Contains("no hello came in time", receiver.Refusals.Single());
+        Assert.Contains("the handshake timed out", receiver.Refusals.Single());
     }
 
     private X509Certificate2 Wrong(string kind, string node, string otherEnd)

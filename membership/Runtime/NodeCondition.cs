@@ -1,0 +1,23 @@
+namespace Cluster.Runtime;
+
+/// <summary>What only this node knows of its own fitness. The default has nothing wrong.</summary>
+public sealed record NodeCondition
+{
+    /// <summary>Why the cluster refused its last join; null if it did not, or the node has joined since.</summary>
+    public string? JoinRefusal { get; init; }
+
+    /// <summary>Where it listens on loopback although its peers are elsewhere; null if it does not.</summary>
+    public string? LoopbackListener { get; init; }
+
+    /// <summary>The rate of the clock that leases use, against the machine's uncorrected clock; 1 is right.</summary>
+    public double ClockRate { get; init; } = 1;
+
+    /// <summary>The median duration of the latest syncs of the log; zero if there were too few lately.</summary>
+    public TimeSpan SyncDuration { get; init; }
+
+    /// <summary>Why the log can't prepare its next file or delete old ones; null if it can.</summary>
+    public string? LogTrouble { get; init; }
+
+    /// <summary>When its certificate for peer links expires; null on plain links.</summary>
+    public DateTimeOffset? CertificateNotAfter { get; init; }
+}

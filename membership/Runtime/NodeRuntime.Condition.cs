@@ -1,0 +1,28 @@
+using Cluster.Consensus;
+using Cluster.Runtime.Metrics;
+
+namespace Cluster.Runtime;
+
+/// <content>What a status needs beyond the replicated state.</content>
+public sealed partial class NodeRuntime
+{
+    private readonly ClockRate _clockRate = new();
+    private readonly RecentSyncs _syncs = new(TimeProvider.System);
+
+    /// <summary>What only this node knows of its own fitness. Waits for neither the loop nor the disk.</summary>
+    public NodeCondition Condition => new()
+    {
+        JoinRefusal = _effects.JoinRefusal,
+        LoopbackListener = _links.LoopbackListener,
+        ClockRate = _clockRate.Measure(),
+        SyncDuration = _syncs.Median,
+        LogTrouble = _logTrouble?.Message,
+        CertificateNotAfter = PeerCertificateNotAfter,
+    };
+
+    /// <summary>
+    /// Has the link to a peer connected although there is nothing to send, so that <see cref="Peers"/> shows whether it works.
+    /// Never waits.
+    /// </summary>
+    public void KeepConnected(NodeId peer) => _links.KeepConnected(peer);
+}

@@ -1,0 +1,25 @@
+using System.Net.Sockets;
+
+namespace Cluster.Transport;
+
+/// <summary>Why a connection was not made, or ended.</summary>
+/// <param name="Kind">The kind of reason.</param>
+/// <param name="Reason">The reason for an operator, without the address.</param>
+public sealed record LinkFailure(LinkFailureKind Kind, string Reason)
+{
+    /// <summary>Classifies what an attempt to connect, or a connection, has thrown.</summary>
+    public static LinkFailure Of(Exception error) => error switch
+    {
+        SocketException { SocketErrorCode: SocketError.ConnectionRefused } =>
+            new(LinkFailureKind.ConnectionRefused, "connection refused"),
+        SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.TryAgain or SocketError.NoData } =>
+            new(LinkFailureKind.NameNotResolved, "the name does not resolve"),
+        _ when IsAboutTls(error.Message) => new(LinkFailureKind.Tls, error.Message),
+        LinkRefusedException => new(LinkFailureKind.Rejected, error.Message),
+        _ => new(LinkFailureKind.Down, error.Message),
+    };
+
+    // A listener's refusal arrives as text alone, also from earlier releases.
+    private static bool IsAboutTls(string message) =>
+        message.Contains(" certificate ", StringComparison.Ordinal) || message.Contains(" TLS ", StringComparison.Ordinal);
+}
