@@ -21,7 +21,7 @@ public sealed record ClusterDocument
     /// <summary>The consensus engine, the same on every node.</summary>
     public EngineKind Engine { get; init; }
 
-    /// <summary>True if there is quorum, every node is up or has left gracefully, nothing is being fenced or is stalled, and every group is ready or empty.</summary>
+    /// <summary>True if nothing needs attention: the node has quorum and a lease, every member is heard and could be fenced, and no group waits.</summary>
     public required bool Healthy { get; init; }
 
     /// <summary>Counts the changes of the set of nodes that are up.</summary>
@@ -47,4 +47,12 @@ public sealed record ClusterDocument
 
     /// <summary>What needs attention, most urgent first, each with a remedy. Empty when the cluster is healthy.</summary>
     public required IReadOnlyList<AttentionDocument> Attention { get; init; }
+
+    /// <summary>The document without what changes while nothing happens: times that run, and places in the log.</summary>
+    public ClusterDocument WithoutRunningValues() => this with
+    {
+        Quorum = Quorum with { CommitIndex = 0, AppliedIndex = 0, Lease = Quorum.Lease with { RemainingMs = 0 }, StaleSince = null, StaleMs = null },
+        Watchdog = Watchdog is { } watchdog ? watchdog with { SincePetMs = 0, MarginMs = 0 } : null,
+        Nodes = [.. Nodes.Select(node => node.Contact is { } contact ? node with { Contact = new NodeContactDocument(contact.Kind) } : node)],
+    };
 }

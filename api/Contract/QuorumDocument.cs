@@ -8,6 +8,18 @@ public sealed record QuorumDocument
     /// <summary>True when the answering node knows itself to belong to a majority: it leads a confirmed majority or holds a lease.</summary>
     public required bool Quorate { get; init; }
 
+    /// <summary>
+    /// True when the node can't know the present replicated state. Nodes, voters, groups and fence operations are then the last
+    /// known ones.
+    /// </summary>
+    public bool Stale { get; init; }
+
+    /// <summary>When (UTC) a stale state was last known to be current; absent if it is current, or never was since the daemon started.</summary>
+    public DateTime? StaleSince { get; init; }
+
+    /// <summary>The same as an age, in milliseconds.</summary>
+    public long? StaleMs { get; init; }
+
     /// <summary>The leader's name; absent when none is known.</summary>
     public string? Leader { get; init; }
 
@@ -23,11 +35,14 @@ public sealed record QuorumDocument
     /// <summary>How many votes make a majority: more than half.</summary>
     public required int Majority { get; init; }
 
-    /// <summary>The total vote weight of the voters that are up.</summary>
+    /// <summary>The total vote weight of the voters that are up and heard; in a stale state, of those that are heard.</summary>
     public int VotesUp { get; init; }
 
-    /// <summary>How many voters are up.</summary>
+    /// <summary>How many voters these are.</summary>
     public required int VotersUp { get; init; }
+
+    /// <summary>The voters that are heard neither by the answering node nor by its leader. Absent from a daemon of 0.6.0.</summary>
+    public IReadOnlyList<string>? NotHeard { get; init; }
 
     /// <summary>The voters, ordered by id; during a change of voters, those of the new configuration.</summary>
     public IReadOnlyList<string> Voters { get; init; } = [];
@@ -59,7 +74,7 @@ public sealed record QuorumDocument
     public string? WaitsToTakePart { get; init; }
 
     /// <summary>
-    /// The voters that came back with an empty data folder: their votes do not count until they have been brought in again.
+    /// The voters that came back with an empty data folder: their votes do not count until they have caught up.
     /// Known only to the leader.
     /// </summary>
     public IReadOnlyList<string> VotersWithoutLog { get; init; } = [];

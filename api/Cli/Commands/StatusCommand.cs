@@ -8,9 +8,23 @@ namespace Cluster.Api.Cli.Commands;
 /// <summary><c>clusterctl status</c>: the whole cluster on one screen, with what to do.</summary>
 internal sealed class StatusCommand(CommonOptions common, CliConsole console)
 {
+    private readonly Option<string[]> _ignore = new("--ignore")
+    {
+        Description = "Exit with 0 despite problems with this cause, such as no-fence-device. They are still shown. Repeatable.",
+        HelpName = "CAUSE",
+    };
+
     public Command Build()
     {
-        var command = new Command("status", "Show nodes, quorum, fencing, groups and suggested actions. Exits with 4 if the cluster is not healthy.");
+        _ignore.CompletionSources.Add([.. AttentionCauses.All]);
+        _ignore.Validators.Add(result =>
+        {
+            if (result.Tokens.FirstOrDefault(token => !AttentionCauses.All.Contains(token.Value)) is { } unknown)
+            {
+                result.AddError($"--ignore: unknown cause '{Words.Safe(unknown.Value)}'. The causes are {string.Join(", ", AttentionCauses.All)}.");
+            }
+        });
+        var command = new Command("status", "Show nodes, quorum, fencing, groups and suggested actions. Exits with 4 if the cluster is not healthy.") { _ignore };
         command.SetAction(RunAsync);
         return command;
     }
@@ -29,6 +43,8 @@ internal sealed class StatusCommand(CommonOptions common, CliConsole console)
             StatusScreen.Write(console.Rich(), cluster);
         }
 
-        return cluster.Healthy ? ExitCode.Ok : ExitCode.NotHealthy;
+        string[] ignored = result.GetValue(_ignore) ?? [];
+        bool isIgnored = cluster.Attention.Count > 0 && cluster.Attention.All(item => item.Cause is { } cause && ignored.Contains(cause));
+        return cluster.Healthy || isIgnored ? ExitCode.Ok : ExitCode.NotHealthy;
     }
 }

@@ -33,7 +33,7 @@ internal sealed class WatchCommand(CommonOptions common, CliConsole console)
             if (result.Tokens.Count > 0
                 && !(double.TryParse(result.Tokens[0].Value, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out double seconds) && seconds is >= 0.1 and <= MostSeconds))
             {
-                result.AddError($"--interval: '{result.Tokens[0].Value}' is no such time. Write seconds, 0.1 to {MostSeconds}.");
+                result.AddError($"--interval: '{result.Tokens[0].Value}' is not a valid interval. Give seconds, 0.1 to {MostSeconds}.");
             }
         });
         var command = new Command("watch", "Show the status and keep it up to date; stop with Ctrl-C. Without a terminal, print it again on each change.") { _interval };
@@ -84,7 +84,7 @@ internal sealed class WatchCommand(CommonOptions common, CliConsole console)
     private async Task LookAsync(ApiClient api, bool json, CancellationToken cancellation)
     {
         (ClusterDocument cluster, string text) = await api.GetAsync("/v1/cluster", ApiJson.Default.ClusterDocument, cancellation).ConfigureAwait(false);
-        string key = JsonSerializer.Serialize(Steady(cluster), ApiJson.Default.ClusterDocument);
+        string key = JsonSerializer.Serialize(cluster.WithoutRunningValues() with { Position = "" }, ApiJson.Default.ClusterDocument);
         bool isNew = key != _key || _isLost;
         (_key, _isLost, _shownAt) = (key, false, Now);
         if (json)
@@ -96,7 +96,7 @@ internal sealed class WatchCommand(CommonOptions common, CliConsole console)
         _shown = Render(screen => StatusScreen.Write(screen, cluster));
         if (console.Interactive)
         {
-            await _screen.DrawAsync($"{_shownAt}, end with Ctrl-C\n{_shown}").ConfigureAwait(false);
+            await _screen.DrawAsync($"{_shownAt}, stop with Ctrl-C\n{_shown}").ConfigureAwait(false);
         }
         else
         {
@@ -108,7 +108,7 @@ internal sealed class WatchCommand(CommonOptions common, CliConsole console)
     {
         if (console.Interactive && !json)
         {
-            string head = Render(screen => screen.WriteLine($"{Now}: {Words.Safe(why)}\nTrying again. What it said last, at {_shownAt}:"));
+            string head = Render(screen => screen.WriteLine($"{Now}: {Words.Safe(why)}\nTrying again. Last known status, from {_shownAt}:"));
             await _screen.DrawAsync(head + _shown).ConfigureAwait(false);
         }
         else if (!_isLost)
@@ -135,12 +135,4 @@ internal sealed class WatchCommand(CommonOptions common, CliConsole console)
             await console.Out.FlushAsync().ConfigureAwait(false);
         }
     }
-
-    /// <summary>Without what changes all the time: times that run down, and places in the log.</summary>
-    private static ClusterDocument Steady(ClusterDocument cluster) => cluster with
-    {
-        Position = "",
-        Quorum = cluster.Quorum with { CommitIndex = 0, AppliedIndex = 0, Lease = cluster.Quorum.Lease with { RemainingMs = 0 } },
-        Watchdog = cluster.Watchdog is { } watchdog ? watchdog with { SincePetMs = 0, MarginMs = 0 } : null,
-    };
 }

@@ -7,18 +7,18 @@ internal static class Diagnosis
 {
     private static readonly Check[] All =
     [
-        new("cluster", StateCheck.Fine, false, StateCheck.Run),
-        new("votes", VotesCheck.Fine, false, VotesCheck.Run),
+        new("cluster", StateCheck.Fine, false, _ => []),
+        new("votes", VotesCheck.Fine, false, VotesCheck.Run) { NeedsQuorum = true },
         new("lease", _ => "every node has quorum and a lease, and renews it in time", true, LeaseCheck.Run),
-        new("links", _ => "the leader and the other nodes reach each other", true, LinksCheck.Run),
-        new("clock", _ => "clocks run at the right rate, and nothing stood still for long", true, ClockCheck.Run),
+        new("links", _ => "the leader and the other nodes reach each other", true, LinksCheck.Run) { NeedsQuorum = true },
+        new("clock", _ => "clocks run at the right rate, and no daemon was paused for long", true, ClockCheck.Run),
         new("disk", _ => "there is room for the logs, and they are written in time", true, DiskCheck.Run),
         new("certificates", _ => "none expires soon", true, CertificateCheck.Run),
-        new("fencing", _ => "every node could be fenced now", false, FencingCheck.Run),
+        new("fencing", _ => "every node could be fenced now", false, FencingCheck.Run) { NeedsQuorum = true },
         new("versions", examination => $"all run {examination.Cluster.Version}", true, VersionCheck.Run),
         new("settings", _ => SettingsCheck.Fine, true, found => SettingsCheck.Run(found.Reports.Select(each => (each.Node, each.Settings)))),
-        new("set-aside", _ => "no node is in maintenance or draining", false, SetAsideCheck.Run),
-        new("reach", _ => "every node that is up answered", false, ReachCheck.Run),
+        new("set-aside", _ => "no node is in maintenance or draining", false, SetAsideCheck.Run) { NeedsQuorum = true },
+        new("reach", _ => "every node that is up answered", false, ReachCheck.Run) { NeedsQuorum = true },
     ];
 
     public static DoctorDocument Of(Examination examination)
@@ -33,8 +33,12 @@ internal static class Diagnosis
 
     private static IEnumerable<Finding> Run(Check check, Examination examination)
     {
-        Finding[] found = [.. check.Run(examination).OrderByDescending(each => each.Severity)];
-        string bound = check.Asks && examination.Silent.Count > 0 ? $" (known of {string.Join(", ", examination.Reports.Select(report => report.Node))} only)" : "";
-        return (found.Length > 0 ? found : [new Finding(Severity.Ok, $"{check.Fine(examination)}{bound}")]).Select(each => each with { Check = check.Name });
+        Finding[] found = [.. Judgements.For(check.Name, examination).Concat(check.Run(examination)).OrderByDescending(each => each.Severity)];
+        bool isStale = examination.Cluster.Quorum is { Stale: true } or { Quorate: false } or { Stall.CommitsStopped: true };
+        string bound = check.Asks && (isStale || examination.Silent.Count > 0) ? $" (checked on {string.Join(", ", examination.Reports.Select(report => report.Node))} only)" : "";
+        Finding nothing = isStale && check.NeedsQuorum
+            ? new Finding(Severity.Notice, $"unknown: the state of {examination.Cluster.AnsweredBy} may be outdated")
+            : new Finding(Severity.Ok, $"{check.Fine(examination)}{bound}");
+        return (found.Length > 0 ? found : [nothing]).Select(each => each with { Check = check.Name });
     }
 }

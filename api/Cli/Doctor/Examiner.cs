@@ -57,7 +57,7 @@ internal sealed class Examiner(ApiClient api, Func<string, ApiClient> connect)
     {
         if (node.ApiUrl is not { } url)
         {
-            return (null, "it says no address of its API");
+            return (null, "it advertises no API address");
         }
 
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);

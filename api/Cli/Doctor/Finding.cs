@@ -8,4 +8,7 @@ internal sealed record Finding(Severity Severity, string What, string? Remedy = 
 {
     /// <summary>The check that found it.</summary>
     public string Check { get; init; } = "";
+
+    /// <summary>The cause code, if a daemon reported it.</summary>
+    public string? Cause { get; init; }
 }

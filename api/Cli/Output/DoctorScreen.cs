@@ -11,7 +11,7 @@ internal static class DoctorScreen
 
     public static void Write(IAnsiConsole console, DoctorDocument document)
     {
-        console.MarkupLine($"[bold]{Screen.Text(document.Cluster)}[/], as {Screen.Text(string.Join(", ", document.Asked))} {(document.Asked.Count == 1 ? "tells" : "tell")} it");
+        console.MarkupLine($"[bold]{Screen.Text(document.Cluster)}[/], as reported by {Screen.Text(string.Join(", ", document.Asked))}");
         console.WriteLine();
         foreach (Finding finding in document.Findings)
         {

@@ -25,6 +25,7 @@ internal static class GroupsScreen
                 Screen.Text(group.Name),
                 group.Stall is { } stall
                     ? $"[red]stalled ({Words.Of(stall.Cause)})[/]"
+                    : group.WaitsFor.Contains("quorum") ? $"[yellow]{State(group)}[/]"
                     : Screen.Coloured(Words.Of(group.State), group.State == GroupState.Ready && group.WaitsFor.Count == 0, group.State == GroupState.Stopped),
                 Number(group.Generation),
                 Screen.Text(string.Join(' ', group.Members.Select(member => member.Node))),
@@ -38,8 +39,8 @@ internal static class GroupsScreen
     {
         string[] lines =
         [
-            $"group {group.Name}: {Words.Of(group.State)}, generation {Number(group.Generation)}",
-            $"  demands of a departed member's node at least {Words.Of(group.RequiredEvidence)}",
+            $"group {group.Name}: {State(group)}, generation {Number(group.Generation)}",
+            $"  evidence required for a departed member's node: at least {Words.Of(group.RequiredEvidence)}",
             string.Create(
                 CultureInfo.InvariantCulture,
                 $"  a member may take {group.AckDeadlineMs} ms to acknowledge; then {(group.LateMember == "fence" ? "its node is fenced" : "it is expelled")}"),
@@ -76,6 +77,9 @@ internal static class GroupsScreen
             console.MarkupLine($"  → {Screen.Text(stall.Remedy)}");
         }
     }
+
+    private static string State(GroupDocument group) =>
+        group.WaitsFor.Contains("quorum") ? $"unknown (last known: {Words.Of(group.State)})" : Words.Of(group.State);
 
     private static string Number(ulong number) => number.ToString(CultureInfo.InvariantCulture);
 }

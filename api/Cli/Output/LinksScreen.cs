@@ -15,7 +15,7 @@ internal static class LinksScreen
             return;
         }
 
-        Table table = Screen.NewTable("node", "reached", "heard", "path", "", "last heard", "there and back", "errors", "why it ended last");
+        Table table = Screen.NewTable("node", "connected", "heard", "path", "", "last heard", "round trip", "errors", "last error");
         foreach (LinkDocument link in links)
         {
             for (int at = 0; at < Math.Max(link.Paths.Count, 1); at++)
@@ -32,7 +32,7 @@ internal static class LinksScreen
     private static string[] Of(PathDocument path) =>
     [
         Screen.Text(path.Address),
-        path.Used ? Screen.Coloured("used", good: true, bad: false) : path.Connected ? "stands by" : Screen.Coloured("down", good: false, bad: true),
+        path is { Used: true, Connected: true } ? Screen.Coloured("used", good: true, bad: false) : path.Connected ? "standby" : Screen.Coloured("down", good: false, bad: true),
         path.LastHeardMs is { } heard ? string.Create(CultureInfo.InvariantCulture, $"{heard} ms ago") : "-",
         path.RoundTripMicros is { } trip ? string.Create(CultureInfo.InvariantCulture, $"{trip / 1000.0:0.00} ms") : "-",
         path.Errors.ToString(CultureInfo.InvariantCulture),

@@ -9,16 +9,16 @@ internal static class NodesScreen
 {
     public static void Write(IAnsiConsole console, IReadOnlyList<NodeDocument> nodes)
     {
-        Table table = Screen.NewTable("id", "node", "state", "part", "addresses", "fence levels", "labels", "");
+        Table table = Screen.NewTable("id", "node", "state", "role", "addresses", "fence levels", "labels", "");
         foreach (NodeDocument node in nodes)
         {
             table.AddRow(
                 Number(node.Id),
                 Screen.Text(node.Name),
-                Screen.Coloured(Words.Of(node.State), node.State is NodeState.Up or NodeState.Left, node.State == NodeState.Down),
+                HealthScreen.State(node),
                 Part(node),
                 Screen.Text(Join(node.Addresses)),
-                node.FenceLevels.Count == 0 ? "[yellow]none[/]" : string.Join(' ', node.FenceLevels),
+                HealthScreen.Levels(node),
                 Screen.Text(Labels(node)),
                 Screen.Text(Flags(node)));
         }
@@ -31,17 +31,18 @@ internal static class NodesScreen
         var rows = new List<(string What, string? Value)>
         {
             ("node", node.Name),
-            ("number", Number(node.Id)),
-            ("state", Words.Of(node.State)),
-            ("part", Part(node)),
+            ("id", Number(node.Id)),
+            ("state", node.Stale ? "unknown" : Words.Of(node.State)),
+            ("heard", node.Contact is null ? null : HealthScreen.Heard(node)),
+            ("role", Part(node)),
             ("addresses", Join(node.Addresses)),
             ("labels", Labels(node)),
             ("flags", Flags(node)),
             ("version", node.Version),
-            ("incarnation", node.Incarnation == 0 ? "never joined" : Number(node.Incarnation)),
+            ("incarnation", node.Incarnation > 0 ? Number(node.Incarnation) : node.Stale ? "unknown" : "never joined"),
             ("feature level", Number(node.FeatureLevel)),
-            ("fence levels", node.FenceLevels.Count == 0 ? "none: only a human's word can prove it stopped" : string.Join(' ', node.FenceLevels)),
-            ("stops itself", node.SelfFencingMs is { } guard ? string.Create(CultureInfo.InvariantCulture, $"within {guard / 1000.0:0.###} s of the end of its lease, by its watchdog") : null),
+            ("fence levels", node.FenceLevels.Count == 0 ? "none: only an operator's confirmation can prove it stopped" : string.Join(' ', node.FenceLevels)),
+            ("self-fencing", node.SelfFencingMs is { } guard ? string.Create(CultureInfo.InvariantCulture, $"within {guard / 1000.0:0.###} s of the end of its lease, by its watchdog") : null),
             ("evidence", node.Evidence == Evidence.None ? null : Words.Of(node.Evidence)),
             ("down because", node.DownReason),
             ("confirmed by", node.ConfirmedBy),
@@ -71,6 +72,7 @@ internal static class NodesScreen
         "; ",
         new[]
         {
+            HealthScreen.LastKnown(node),
             node.Leader ? "leader" : null,
             node.Maintenance ? "maintenance" : null,
             node.Draining ? "draining" : null,

@@ -22,6 +22,7 @@ internal static class StatusScreen
         string health = cluster.Healthy ? "[green]healthy[/]" : "[red]needs attention[/]";
         console.MarkupLine($"[bold]{Screen.Text(cluster.Cluster)}[/]: {health}, as {Screen.Text(cluster.AnsweredBy)} sees it; engine {cluster.Engine.Traits().Word}");
         console.MarkupLine(string.Create(CultureInfo.InvariantCulture, $"{QuorumScreen.Line(cluster.Quorum)}; epoch {cluster.Epoch}"));
+        HealthScreen.WriteAge(console, cluster.Quorum);
         if (cluster.Watchdog is { } watchdog)
         {
             console.MarkupLine(WatchdogLine(cluster.AnsweredBy, watchdog));
@@ -41,20 +42,22 @@ internal static class StatusScreen
 
     private static void Nodes(IAnsiConsole console, ClusterDocument cluster)
     {
-        Table table = Screen.NewTable("node", "state", "incarnation", "evidence", "fence levels", "could be fenced", "since (UTC)", "");
+        Table table = Screen.NewTable("node", "state", "incarnation", "evidence", "fence levels", "could be fenced", "since (UTC)", "heard", "");
         foreach (NodeDocument node in cluster.Nodes)
         {
             string remark = string.Join(
                 "; ",
-                new[] { node.Leader ? "leader" : null, node.State == NodeState.Up ? null : node.DownReason, Draining(cluster, node), By(node) }.Where(each => each is not null));
+                new[] { HealthScreen.LastKnown(node), node.Leader ? "leader" : null, node.State == NodeState.Up ? null : node.DownReason, Draining(cluster, node), By(node) }
+                    .Where(each => each is not null));
             table.AddRow(
                 Screen.Text(node.Name),
-                Screen.Coloured(Words.Of(node.State), node.State is NodeState.Up or NodeState.Left, node.State == NodeState.Down),
+                HealthScreen.State(node),
                 node.Incarnation == 0 ? "-" : node.Incarnation.ToString(CultureInfo.InvariantCulture),
                 node.Evidence == Evidence.None ? "-" : Words.Of(node.Evidence),
-                node.FenceLevels.Count == 0 ? "[yellow]none[/]" : string.Join(' ', node.FenceLevels),
-                node.Readiness == FenceReadiness.Unknown ? "-" : Screen.Coloured(Words.Of(node.Readiness), node.Readiness == FenceReadiness.Ready, node.Readiness == FenceReadiness.NotReady),
+                HealthScreen.Levels(node),
+                node.Arbiter ? "-" : Screen.Coloured(Words.Of(node.Readiness), node.Readiness == FenceReadiness.Ready, node.Readiness == FenceReadiness.NotReady),
                 node.ChangedAt is { } at ? at.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture) : "-",
+                HealthScreen.Heard(node),
                 Screen.Text(remark));
         }
 
@@ -105,7 +108,7 @@ internal static class StatusScreen
         console.MarkupLine("[bold]What to do[/]");
         foreach (AttentionDocument each in cluster.Attention)
         {
-            console.MarkupLine($"  [yellow]{Screen.Text(each.Problem)}[/]");
+            console.MarkupLine(HealthScreen.Problem(each));
             console.MarkupLine($"    → {Screen.Text(each.Remedy)}");
         }
     }
@@ -113,7 +116,7 @@ internal static class StatusScreen
     private static string? Draining(ClusterDocument cluster, NodeDocument node)
     {
         string[] there = Words.GroupsOn(node.Name, cluster.Groups);
-        return node is not { Draining: true, State: NodeState.Up } ? null
+        return node is not { Draining: true, State: NodeState.Up, Stale: false } ? null
             : there.Length == 0 ? "drained: may leave"
             : $"being drained: lock managers still in {string.Join(", ", there)}";
     }

@@ -14,13 +14,16 @@ public sealed record FenceReadinessDocument(string Node, FenceReadiness Readines
 
     /// <summary>Its newest drill; absent if it has had none.</summary>
     public FenceDrillDocument? LastDrill { get; init; }
+
+    /// <summary>True without quorum or commits: the readiness is unknown, and the paths are the last known ones.</summary>
+    public bool Stale { get; init; }
 }
 
 /// <summary>Whether a node could be fenced now.</summary>
 [JsonConverter(typeof(KebabCaseConverter<FenceReadiness>))]
 public enum FenceReadiness
 {
-    /// <summary>Nobody has probed it yet, or it is never fenced.</summary>
+    /// <summary>It has no device or was not probed yet, the probes may be outdated, or it is never fenced.</summary>
     Unknown,
 
     /// <summary>The first level works from two members, or from the only other one.</summary>

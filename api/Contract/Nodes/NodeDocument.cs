@@ -17,6 +17,14 @@ public sealed record NodeDocument
     /// <summary>The state of its latest incarnation.</summary>
     public required NodeState State { get; init; }
 
+    /// <summary>
+    /// True when its state is only the last known one. <c>absent</c> then means unknown: a daemon replays its log only with quorum.
+    /// </summary>
+    public bool Stale { get; init; }
+
+    /// <summary>Whether the answering node hears it, and since when. Absent from a daemon of 0.6.0.</summary>
+    public NodeContactDocument? Contact { get; init; }
+
     /// <summary>Its latest incarnation: the log index of its join. 0 before the first join.</summary>
     public required ulong Incarnation { get; init; }
 
@@ -62,11 +70,14 @@ public sealed record NodeDocument
     /// <summary>The levels of the devices that can fence it, in the order in which they are tried. If empty, only a manual confirmation can.</summary>
     public required IReadOnlyList<int> FenceLevels { get; init; }
 
-    /// <summary>Whether it could be fenced now, according to the members' probes.</summary>
+    /// <summary>Whether it could be fenced now, according to the members' probes. Unknown without quorum or commits.</summary>
     public FenceReadiness Readiness { get; init; }
 
-    /// <summary>Why it is not ready to be fenced; absent when it is, or when nothing is known.</summary>
+    /// <summary>Why it is not ready to be fenced, or why that is unknown; absent when it is ready.</summary>
     public string? ReadinessBecause { get; init; }
+
+    /// <summary>The same as a code, like an attention item's cause; absent if nothing is wrong.</summary>
+    public string? ReadinessCause { get; init; }
 
     /// <summary>Whether a fence device must unfence it before it may hold anything.</summary>
     public bool AwaitsUnfencing { get; init; }

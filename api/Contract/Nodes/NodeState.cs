@@ -18,6 +18,6 @@ public enum NodeState
     /// <summary>Proven stopped.</summary>
     Fenced,
 
-    /// <summary>Left by its own wish.</summary>
+    /// <summary>Left gracefully.</summary>
     Left,
 }

@@ -8,7 +8,7 @@ using Cluster.Membership.Protocol;
 
 namespace Cluster.Api.Server.Cluster;
 
-/// <summary>A node's view of the cluster as one document. Runs on the node's loop: it only copies.</summary>
+/// <summary>A node's view of the cluster as one document. Runs on the node's loop: it only copies, and <see cref="Advisor"/> judges the result.</summary>
 /// <param name="cluster">The cluster's id.</param>
 /// <param name="self">The node that answers.</param>
 /// <param name="policy">Knows which fencing levels each node has.</param>
@@ -35,7 +35,6 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
                 .Select(operation => OperationProjection.Of(operation, state)),
         ];
         GroupDocument[] groups = [.. state.Groups.Select(record => StallProjection.With(Group(record, node, now), record.Stall))];
-        IReadOnlyList<AttentionDocument> attention = Advisor.Advise(quorum, nodes, open, groups);
         return new ClusterDocument
         {
             Cluster = cluster,
@@ -43,14 +42,14 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
             Version = Version,
             FeatureLevel = state.FeatureLevel,
             Engine = EngineKinds.Of(node.Engine),
-            Healthy = attention.Count == 0,
+            Healthy = false,
             Epoch = state.Epoch.Value,
             Position = state.Events.Last.ToString(),
             Quorum = quorum,
             Nodes = nodes,
             OpenFenceOperations = open,
             Groups = groups,
-            Attention = attention,
+            Attention = [],
         };
     }
 
@@ -66,9 +65,8 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
             Role = DocumentMap.Of(log.Role),
             Votes = state.VotesTotal,
             Majority = state.VotesNeeded,
-            VotesUp = state.VotesUp,
             Voters = [.. state.Voters.Select(voter => NameOf(state, voter))],
-            VotersUp = state.Voters.Count(voter => state.FindNode(voter)?.State == NodeLifeState.Up),
+            VotersUp = 0,
             Outgoing = [.. state.Configuration.OutgoingVoters.Select(voter => NameOf(state, voter))],
             Learners = [.. state.Configuration.Learners.Select(learner => NameOf(state, learner))],
             Missing = node.MissingNodes,

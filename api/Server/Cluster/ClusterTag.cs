@@ -12,15 +12,10 @@ internal static class ClusterTag
 {
     public static string Of(ClusterDocument document)
     {
-        ClusterDocument told = document with
-        {
-            Quorum = document.Quorum with { CommitIndex = 0, AppliedIndex = 0, Lease = document.Quorum.Lease with { RemainingMs = 0 } },
-            Watchdog = document.Watchdog is { } watchdog ? watchdog with { SincePetMs = 0, MarginMs = 0 } : null,
-        };
         using var hash = SHA256.Create();
         using (var stream = new CryptoStream(Stream.Null, hash, CryptoStreamMode.Write))
         {
-            JsonSerializer.Serialize(stream, told, ApiJson.Default.ClusterDocument);
+            JsonSerializer.Serialize(stream, document.WithoutRunningValues(), ApiJson.Default.ClusterDocument);
         }
 
         return $"W/\"{Convert.ToHexStringLower(hash.Hash.AsSpan(0, 8))}\"";

@@ -21,6 +21,6 @@ internal static class NodeTag
         return ulong.TryParse(header.Trim('"'), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong version) && version != 0
             ? version
             : throw Problems.InvalidParameter(
-                $"If-Match: {Problems.Shown(header)} makes no sense; write the version in quotes as the ETag of GET {path} has it, or leave it out.");
+                $"If-Match: {Problems.Shown(header)} is not a valid version; pass the ETag of GET {path} with its quotes, or omit the header.");
     }
 }

@@ -51,8 +51,31 @@ internal sealed partial class RuntimeCluster(
     }
 
     /// <inheritdoc/>
-    public async Task<ClusterDocument> ReadAsync(CancellationToken cancellation) =>
-        Advisor.With(await OnLoopAsync(projection.Of, cancellation).ConfigureAwait(false), watchdog?.Invoke());
+    public async Task<ClusterDocument> ReadAsync(CancellationToken cancellation)
+    {
+        (ClusterDocument known, MembershipTiming timing, Dictionary<uint, int> votes) = await OnLoopAsync(
+            (node, state, now) => (projection.Of(node, state, now), node.Settings.Timing, state.Voters.ToDictionary(voter => voter.Value, state.VotesOf)),
+            cancellation).ConfigureAwait(false);
+        if (tried is null && (votes.ContainsKey(self.Value) || !known.Quorum.Quorate))
+        {
+            // Followers connect to each other only for an election. Whether they could should be known before there is one.
+            foreach (uint voter in votes.Keys)
+            {
+                runtime.KeepConnected(new NodeId(voter));
+            }
+        }
+
+        return Advisor.Judge(known, new LocalFacts
+        {
+            Now = DateTime.UtcNow,
+            Timing = timing,
+            SinceQuorum = Freshness.SinceLeader,
+            Peers = runtime.Peers.ToDictionary(peer => peer.Node.Value),
+            Votes = votes,
+            Condition = runtime.Condition,
+            Watchdog = watchdog?.Invoke(),
+        });
+    }
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<FenceOperationDocument>> ReadOperationsAsync(OperationQuery query, CancellationToken cancellation) =>
@@ -167,8 +190,12 @@ internal sealed partial class RuntimeCluster(
 
     /// <inheritdoc/>
     public Task<FencePlanDocument?> PlanFenceAsync(string node, Protocol.FenceKind kind, CancellationToken cancellation) => OnLoopAsync(
-        (own, state, _) => FencingProjection.Plan(
-            own, state, node, kind, (target, level) => [.. fencing.FileDevices.For(target, level).Select(device => device.Name)], policy),
+        (own, state, now) =>
+        {
+            FencePlanDocument? plan = FencingProjection.Plan(
+                own, state, node, kind, (target, level) => [.. fencing.FileDevices.For(target, level).Select(device => device.Name)], policy);
+            return plan is null || own.IsQuorate(now) ? plan : plan with { Readiness = FenceReadiness.Unknown, Because = ReadinessAdvice.WithoutQuorum };
+        },
         cancellation);
 
     /// <inheritdoc/>
@@ -182,7 +209,7 @@ internal sealed partial class RuntimeCluster(
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            throw new InspectionException($"no answer within {ReadDeadline.TotalSeconds} s; it may be stopped, or of a release that tells nothing of itself");
+            throw new InspectionException($"no answer within {ReadDeadline.TotalSeconds} s; it may be stopped, or its release does not support inspection");
         }
     }
 
@@ -206,7 +233,7 @@ internal sealed partial class RuntimeCluster(
     {
         if (tried is not null)
         {
-            throw new InvalidOperationException("a command was to be submitted to what is only a picture of what would be; nothing was done");
+            throw new InvalidOperationException("a command was submitted during a dry run; nothing was done");
         }
 
         try

@@ -10,9 +10,11 @@ internal static class StallAdvice
     {
         if (!stall.CommitsStopped)
         {
-            return stall.Nodes.Select(node => new AttentionDocument(
+            return stall.Nodes.Select(node => Advice.Warning(
+                AttentionCauses.LogStalled,
                 node.Node,
-                $"{Problem(node.Cause, [node.Node], leader)}, so lock managers there can't join, leave or recover",
+                Problem(node.Cause, [node.Node], leader),
+                "lock managers there can't join, leave or recover",
                 Remedy(node.Cause, node.Node, leader)));
         }
 
@@ -21,15 +23,17 @@ internal static class StallAdvice
             .Select(cause => Problem(cause, Nodes(cause), leader));
         return
         [
-            new AttentionDocument(
+            Advice.Serious(
+                AttentionCauses.CommitsStopped,
                 "quorum",
-                $"the leader {leader} can't commit, so no failed node is declared down or fenced: {string.Join("; ", causes)}",
+                $"the leader {leader} can't commit",
+                $"{string.Join("; ", causes)}; no failed node is declared down or fenced",
                 Remedy(stall.Cause, string.Join(", ", Nodes(stall.Cause)), leader)),
         ];
     }
 
     public static AttentionDocument Of(GroupDocument group, GroupStallDocument stall) =>
-        new(group.Name, $"group {group.Name} is stalled: {stall.Detail}", stall.Remedy);
+        Advice.Serious(AttentionCauses.GroupStalled, group.Name, $"group {group.Name} is stalled", stall.Detail, stall.Remedy);
 
     public static string Remedy(GroupDocument group, GroupStallKind cause, string node) => cause switch
     {

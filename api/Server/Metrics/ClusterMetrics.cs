@@ -39,8 +39,9 @@ internal sealed class ClusterMetrics
             "Members of a group that have not acknowledged its newest generation");
         meter.CreateObservableGauge(
             "cluster.group.generation", () => Of(now => now.Groups.Select(group => new Measurement<long>((long)group.Generation, Group(group)))), null, "The newest generation of a group");
-        meter.CreateObservableGauge("cluster.quorum.votes", () => Of(now => One(now.Quorum.Votes)), null, "What all votes count together");
-        meter.CreateObservableGauge("cluster.quorum.votes.up", () => Of(now => One(now.Quorum.VotesUp)), null, "What the votes of voters that are up count together");
+        meter.CreateObservableGauge("cluster.healthy", () => Of(now => One(now.Healthy ? 1 : 0)), null, "1 while this node's status reports nothing that needs attention");
+        meter.CreateObservableGauge("cluster.quorum.votes", () => Of(now => One(now.Quorum.Votes)), null, "The total of all votes");
+        meter.CreateObservableGauge("cluster.quorum.votes.up", () => Of(now => One(now.Quorum.VotesUp)), null, "The votes of voters that are up and heard");
         meter.CreateObservableGauge("cluster.quorum.votes.needed", () => Of(now => One(now.Quorum.Majority)), null, "How many votes make a majority");
         meter.CreateObservableGauge(
             "cluster.quorum.missing", () => Of(now => One(now.Quorum.Missing.Count)), null, "On the leader: nodes that wait-for-all waits for since the whole cluster started");
@@ -49,15 +50,15 @@ internal sealed class ClusterMetrics
             "cluster.fence.readiness",
             () => Of(now => now.Nodes.Where(node => !node.Arbiter).Select(node => new Measurement<int>((int)node.Readiness, new KeyValuePair<string, object?>("node", node.Name)))),
             null,
-            "Whether a node could be fenced, as the members' probes say: 0 unknown, 1 ready, 2 degraded, 3 not ready");
+            "Whether a node could be fenced, according to the members' probes: 0 unknown, 1 ready, 2 degraded, 3 not ready");
         meter.CreateObservableGauge(
             "cluster.fence.operations.held",
             () => Of(now => s_causes.Select(cause => new Measurement<int>(
                 now.OpenFenceOperations.Count(operation => operation.Held?.Cause == cause.Key), new KeyValuePair<string, object?>("cause", cause.Value)))),
             null,
             "Fence operations that are held back, by cause: window, quorum, attempts, two-node");
-        meter.CreateObservableGauge("cluster.fence.open.failures", () => Of(FailedAttempts), null, "Attempts that have failed of the fence operation that is open for a node; absent when none is");
-        meter.CreateObservableGauge("cluster.node.state", () => Of(States), null, "1 for where a node's newest life stands: absent, up, down, fenced, left; 0 otherwise");
+        meter.CreateObservableGauge("cluster.fence.open.failures", () => Of(FailedAttempts), null, "Failed attempts of a node's open fence operation; absent if it has none");
+        meter.CreateObservableGauge("cluster.node.state", () => Of(States), null, "1 for the state of a node's latest incarnation: absent, up, down, fenced, left; 0 otherwise");
         meter.CreateObservableGauge("cluster.build.info", () => Of(Build), null, "Always 1: the answering node, its version, and the highest feature level that it understands");
         meter.CreateObservableGauge(
             "cluster.node.flags",

@@ -22,8 +22,8 @@ internal sealed class LockMetrics
     {
         _cluster = cluster;
         meter.CreateObservableGauge("cluster.lock.held", () => Sum(report => report.Held), null, "Locks that users of this node's lock managers hold");
-        meter.CreateObservableGauge("cluster.lock.waiting", () => Sum(report => report.Waiting), null, "Their requests and conversions that wait");
-        meter.CreateObservableGauge("cluster.lock.mastered", () => Sum(report => report.Mastered), null, "Resources whose locks this node's lock managers decide about");
+        meter.CreateObservableGauge("cluster.lock.waiting", () => Sum(report => report.Waiting), null, "Waiting requests and conversions of this node's users");
+        meter.CreateObservableGauge("cluster.lock.mastered", () => Sum(report => report.Mastered), null, "Resources that this node's lock managers master");
         meter.CreateObservableCounter("cluster.lock.granted", () => Sum(report => report.Granted), null, "Requests and conversions of this node's users that were granted");
         meter.CreateObservableCounter("cluster.lock.deadlocks", () => Sum(report => report.Deadlocks), null, "Requests that this node's lock managers refused to break a deadlock");
         meter.CreateObservableCounter("cluster.lock.recoveries", () => Sum(report => report.Recoveries), null, "Recoveries of lock spaces that this node's lock managers completed");

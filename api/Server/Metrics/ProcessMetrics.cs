@@ -33,7 +33,7 @@ internal static class ProcessMetrics
         double Field(int number) => double.Parse(fields[number - 3], CultureInfo.InvariantCulture);
 
         report(
-            "process_cpu_seconds_total", MetricKind.Counter, "Processor time used, user and system.", (Field(14) + Field(15)) / TicksPerSecond);
+            "process_cpu_seconds_total", MetricKind.Counter, "CPU time used, user and system.", (Field(14) + Field(15)) / TicksPerSecond);
         report("process_threads", MetricKind.Gauge, "Threads of the process.", Field(20));
         report("process_virtual_memory_bytes", MetricKind.Gauge, "Virtual memory size.", Field(23));
         report(

@@ -32,7 +32,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: The cluster waits for nodes after it was down as a whole
-          description: "{{ $labels.job }} grants nothing before it has heard all nodes; missing: {{ $value }}. Run 'clusterctl status' on the leader: it names them, and how to go on without."
+          description: "{{ $labels.job }} grants nothing before it has heard all nodes; missing: {{ $value }}. Run 'clusterctl status' on the leader: it names them, and how to continue without them."
           runbook_url: docs/alerts.md#clusterwaitsforall
 
       - alert: ClusterNodeWithoutQuorum
@@ -81,7 +81,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Node {{ $labels.node }} is down"
-          description: "{{ $labels.node }} failed and has not come back. The cluster survives fewer further failures without it: 'clusterctl quorum simulate'. See 'clusterctl nodes show {{ $labels.node }}', mend the machine and start it."
+          description: "{{ $labels.node }} failed and has not come back. The cluster survives fewer further failures without it: 'clusterctl quorum simulate'. See 'clusterctl nodes show {{ $labels.node }}', fix the machine and start it."
           runbook_url: docs/alerts.md#clusternodedown
 
       - alert: ClusterVoterAway
@@ -93,8 +93,8 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "Node {{ $labels.node }} votes and is not there"
-          description: "{{ $labels.node }} has left in order, or never came, and its vote is missing. The cluster survives fewer failures without it. Start clusterd there before another node is stopped."
+          summary: "Node {{ $labels.node }} is a voter and is not running"
+          description: "{{ $labels.node }} has left gracefully or never joined, and its vote is missing. The cluster survives fewer failures without it. Start clusterd there before another node is stopped."
           runbook_url: docs/alerts.md#clustervoteraway
 
   - name: cluster-fencing
@@ -115,7 +115,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Node {{ $labels.node }} could not be fenced"
-          description: "There is no way to switch {{ $labels.node }} off, or none that works. If it fails now, what it held stays locked until somebody goes there. Run 'clusterctl readiness {{ $labels.node }}' and mend the device that it names."
+          description: "{{ $labels.node }} has no working fence device. If it fails now, its locks stay blocked until an operator confirms that it is off. Run 'clusterctl readiness {{ $labels.node }}' and fix the device that it names."
           runbook_url: docs/alerts.md#clusterfencingnotready
 
       - alert: ClusterFenceDeviceWrong
@@ -132,7 +132,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Fencing of {{ $labels.node }} fails"
-          description: "{{ $value }} attempts to fence {{ $labels.node }} have failed. What it held stays locked. Run 'clusterctl status': it says which device refuses and what to do."
+          description: "{{ $value }} attempts to fence {{ $labels.node }} have failed. What it held stays locked. Run 'clusterctl status': it shows which device fails and what to do."
           runbook_url: docs/alerts.md#clusterfencingfailing
 
       - alert: ClusterFencingHeldBack
@@ -141,7 +141,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Fencing is held back: {{ $labels.cause }}"
-          description: "The governor keeps fence operations from going on, so that a storm does not switch everything off: {{ $value }}. Run 'clusterctl status': it says what each waits for, and whether 'clusterctl fence override' can let it go on."
+          description: "Fence operations held back to prevent a fencing storm: {{ $value }}. Run 'clusterctl status': it shows what each waits for, and whether 'clusterctl fence override' can release it."
           runbook_url: docs/alerts.md#clusterfencingheldback
 
       - alert: ClusterWatchdogNotPetted
@@ -149,7 +149,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} is about to be reset by its watchdog"
-          description: clusterd does not pet the watchdog any more, because the node has lost its lease, or no longer reads its poison-pill devices, or was sent a pill. Run 'clusterctl status' there; it says which.
+          description: clusterd does not pet the watchdog any more, because the node has lost its lease, or no longer reads its poison-pill devices, or was sent a pill. Run 'clusterctl status' there; it shows which.
           runbook_url: docs/alerts.md#clusterwatchdognotpetted
 
       - alert: ClusterPoisonPillUnread
@@ -158,7 +158,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} does not read {{ $labels.device }}"
-          description: A node that reads no majority of its poison-pill devices resets itself when it loses its lease too. Mend the device or the way to it; the daemon's log says what fails.
+          description: A node that reads no majority of its poison-pill devices resets itself when it loses its lease too. Fix the device or the path to it; the daemon's log names the error.
           runbook_url: docs/alerts.md#clusterpoisonpillunread
 
   - name: cluster-locks
@@ -169,7 +169,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Lock space {{ $labels.group }} waits for {{ $labels.for }}"
-          description: "Locks of {{ $labels.group }} that depend on members that are gone are granted to nobody. Run 'clusterctl groups {{ $labels.group }}': it says for whom or what it waits."
+          description: "Locks of {{ $labels.group }} that depend on members that are gone are not granted. Run 'clusterctl groups {{ $labels.group }}': it shows what it waits for."
           runbook_url: docs/alerts.md#clusterlockspacewaiting
 
       - alert: ClusterLockSpaceStalled
@@ -186,7 +186,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Programs deadlock in lock space {{ $labels.group }}"
-          description: "{{ $value | humanize }} requests were refused within ten minutes, because their programs waited for each other. Each was told so and may try again; but work is lost. They take the same locks in different orders: 'clusterctl locks {{ $labels.group }} --waits'."
+          description: "{{ $value | humanize }} requests were refused within ten minutes, because their programs waited for each other. They may retry, but work is lost. They take the same locks in different orders: 'clusterctl locks {{ $labels.group }} --waits'."
           runbook_url: docs/alerts.md#clusterlockdeadlocks
 
       - alert: ClusterGenerationsRunningOut
@@ -215,7 +215,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The disk of {{ $labels.instance }} fills up"
-          description: Only {{ $value | humanizePercentage }} of the file system of the data folder is free. When it is full, clusterd ends and the node is fenced. Make room.
+          description: Only {{ $value | humanizePercentage }} of the file system of the data folder is free. When it is full, clusterd exits and the node is fenced. Make room.
           runbook_url: docs/alerts.md#clusterdiskfilling
 
       - alert: ClusterLogInTrouble
@@ -223,7 +223,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} can't extend its log"
-          description: The log's next file can't be prepared, most likely because the disk is full. When the present one is used up, clusterd ends and the node is fenced. Make room now; the daemon's log names the folder.
+          description: The log's next file can't be prepared, most likely because the disk is full. When the present one is used up, clusterd exits and the node is fenced. Make room now; the daemon's log names the folder.
           runbook_url: docs/alerts.md#clusterlogintrouble
 
       - alert: ClusterCertificateExpiring
@@ -248,8 +248,8 @@ groups:
         expr: increase(cluster_loop_stalls_total[10m]) > 3
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} stands still again and again"
-          description: clusterd was not run for longer than the stall threshold several times within ten minutes. The machine is too busy, or stopped from outside by its hypervisor. The metric cluster_stall_worst_seconds says what stood still.
+          summary: "{{ $labels.instance }} is paused repeatedly"
+          description: clusterd was not run for longer than the stall threshold several times within ten minutes. The machine is too busy, or stopped from outside by its hypervisor. The metric cluster_stall_worst_seconds shows what was paused.
           runbook_url: docs/alerts.md#clusternodestalls
 
       - alert: ClusterMetricsDropped
@@ -275,7 +275,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The history of {{ $labels.job }} is not archived
-          description: "The oldest event that PostgreSQL lacks is {{ $value | humanizeDuration }} old. Nothing else waits for it; but the cluster keeps only so many events, and what is dropped before it is archived is lost. The leader's log says what is wrong."
+          description: "The oldest event that PostgreSQL lacks is {{ $value | humanizeDuration }} old. Nothing else waits for it; but the cluster keeps only so many events, and what is dropped before it is archived is lost. The leader's log names the error."
           runbook_url: docs/alerts.md#clusterarchivelagging
 
       # Whoever leads counts, so any node may. A daemon may count before it is first scraped, and then no increase is seen: all that a young one has counted is new.
@@ -287,7 +287,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: Part of the history of {{ $labels.job }} is lost
-          description: The cluster dropped events or fence operations before they were archived. 'clusterctl history --kind history' says which.
+          description: The cluster dropped events or fence operations before they were archived. 'clusterctl history --kind history' shows which.
           runbook_url: docs/alerts.md#clusterarchivelostevents
 
       - alert: ClusterArchiveBroken
@@ -298,5 +298,5 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The archive of {{ $labels.job }} is not the one that the cluster remembers
-          description: Somebody has changed the history in PostgreSQL, or the database is a new one or an old backup. Archiving goes on. Run 'clusterctl history verify'.
+          description: The history in PostgreSQL was modified, or the database is a new one or an old backup. Archiving continues. Run 'clusterctl history verify'.
           runbook_url: docs/alerts.md#clusterarchivebroken

@@ -2,7 +2,6 @@ using Cluster.Api.Cli.Doctor;
 using Cluster.Api.Cli.Doctor.Checks;
 using Cluster.Api.Contract;
 using Cluster.Api.Planning;
-using Cluster.Api.Server.Cluster;
 using Cluster.Api.Server.Tests.Support;
 
 namespace Cluster.Api.Cli.Tests;
@@ -15,9 +14,9 @@ public sealed class DoctorCheckTests
     [InlineData("cluster_clock_rate_ratio 0.97", "warning: the clock of n1 runs at 0.970 of its right rate")]
     [InlineData("cluster_clock_rate_ratio NaN", "")]
     [InlineData("""cluster_stall_worst_seconds{where="gc"} 0.349""", "")]
-    [InlineData("""cluster_stall_worst_seconds{where="gc"} 0.36""", "warning: n1 once stood still for 360 ms since its start (gc); a lease lasts 700 ms")]
+    [InlineData("""cluster_stall_worst_seconds{where="gc"} 0.36""", "warning: n1 was paused for 360 ms once since its start (garbage collection); a lease lasts 700 ms")]
     [InlineData("""cluster_stall_worst_seconds{where="log"} 3""", "")]
-    [InlineData("cluster_pulse_realtime 0", "notice: heartbeats of n1 have no real-time priority: a busy machine can hold them up")]
+    [InlineData("cluster_pulse_realtime 0", "notice: heartbeats of n1 have no real-time priority: a busy machine can delay them")]
     public async Task Clocks_and_stalls(string metrics, string expected) => Assert.Equal(expected, Told(ClockCheck.Run(await OfAsync(metrics))));
 
     [Theory]
@@ -88,10 +87,10 @@ public sealed class DoctorCheckTests
 
     [Theory]
     [InlineData(1, null)]
-    [InlineData(0, "warning: n2 could not be fenced: no device for it in the daemons' own files answers as it should")]
+    [InlineData(0, "warning: n2 could not be fenced: none of its devices in the daemons' files works")]
     public async Task A_device_in_a_daemons_own_file_is_judged_by_its_probes(int sound, string? expected)
     {
-        var cluster = new FakeCluster();
+        var cluster = new FakeCluster { Self = "n2" };
         cluster.Nodes[1] = cluster.Nodes[1] with { State = NodeState.Up, Readiness = FenceReadiness.Unknown, FenceLevels = [1] };
         Examination examination = await OfAsync($"cluster_fence_path_sound{{device=\"bmc\",node=\"n2\",source=\"file\"}} {sound}", cluster);
         Assert.Equal(expected, Told(FencingCheck.Run(examination)).Split('\n').SingleOrDefault(line => line.Contains("n2 ", StringComparison.Ordinal)));
@@ -108,10 +107,9 @@ public sealed class DoctorCheckTests
     {
         var cluster = new FakeCluster();
         cluster.Nodes[0] = cluster.Nodes[0] with { Readiness = FenceReadiness.NotReady };
-        Examination sound = await OfAsync("", cluster);
-        var watchdog = new WatchdogDocument { Identity = "i6300ESB", TimeoutMs = 5000, SincePetMs = 900, MarginMs = 4100, Petted = false, Verdict = WatchdogVerdict.Poisoned };
-        Examination poisoned = sound with { Reports = [sound.Reports[0] with { Cluster = Advisor.With(sound.Cluster, watchdog) }] };
-        Assert.StartsWith("serious: the watchdog of n1 is not petted", Told(StateCheck.Run(poisoned)), StringComparison.Ordinal);
+        cluster.Watchdog = new WatchdogDocument { Identity = "i6300ESB", TimeoutMs = 5000, SincePetMs = 900, MarginMs = 4100, Petted = false, Verdict = WatchdogVerdict.Poisoned };
+        Examination poisoned = await OfAsync("", cluster);
+        Assert.StartsWith("serious: the watchdog of n1 is not petted", Told(Judgements.For("cluster", poisoned)), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -120,7 +118,7 @@ public sealed class DoctorCheckTests
         Examination examination = await OfAsync("");
         Examination other = await OfAsync("", new FakeCluster { Stall = new LogStallDocument(true, LogStallKind.Unknown, []) });
         examination = examination with { Reports = [examination.Reports[0], other.Reports[0] with { Node = "n2" }] };
-        Assert.Equal("serious: n2 reports that the replicated log is stalled", Told(StateCheck.Run(examination)));
+        Assert.StartsWith("serious: the leader n1 can't commit", Told(Judgements.For("cluster", examination)), StringComparison.Ordinal);
     }
 
     private static async Task<Examination> OfAsync(string metrics, FakeCluster? cluster = null) => new()

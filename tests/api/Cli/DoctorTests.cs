@@ -14,13 +14,13 @@ public sealed class DoctorTests
         Assert.Equal(0, await terminal.RunAsync("doctor"));
         Assert.Equal(
             """
-            test, as n1, n2, n3 tell it
+            test, as reported by n1, n2, n3
 
             ok       cluster       quorate, 3 of 3 votes up, 2 needed; leader n1; no node is down and no group waits
             ok       votes         3 nodes vote; any 1 of them may fail at once
             ok       lease         every node has quorum and a lease, and renews it in time
             ok       links         the leader and the other nodes reach each other
-            ok       clock         clocks run at the right rate, and nothing stood still for long
+            ok       clock         clocks run at the right rate, and no daemon was paused for long
             ok       disk          there is room for the logs, and they are written in time
             ok       certificates  none expires soon
             ok       fencing       every node could be fenced now
@@ -51,9 +51,9 @@ public sealed class DoctorTests
             "serious  lease         n3 has no lease: nothing is granted there",
             "warning  links         n1 reaches n2, but not over 10.1.0.2:7100: refused",
             "warning  fencing       n3 could not be fenced: bmc-n3: authentication",
-            "                       → see what each way says: clusterctl readiness n3",
+            "                       → see the result of each probe: clusterctl readiness n3",
             "warning  versions      versions differ: n1, n3 run 0.1.0; n2 runs 0.2.0",
-            "notice   set-aside     n2 is in maintenance; events say no more since when: if it fails, the cluster does not switch it off by itself",
+            "notice   set-aside     n2 is in maintenance (start unknown): if it fails, the cluster does not power it off automatically",
             "                       → when the work is done: clusterctl maintenance n2 --end",
         ];
         Assert.All(expected, line => Assert.Contains($"{line}\n", terminal.Out, StringComparison.Ordinal));
@@ -73,7 +73,7 @@ public sealed class DoctorTests
         Assert.Equal("n1", Assert.Single(document.RootElement.GetProperty("asked").EnumerateArray()).GetString());
         JsonElement[] silent = [.. document.RootElement.GetProperty("findings").EnumerateArray().Where(each => each.GetProperty("check").GetString() == "reach")];
         Assert.All(silent, each => Assert.Equal("notice", each.GetProperty("severity").GetString()));
-        Assert.Contains("none expires soon (known of n1 only)", terminal.Out, StringComparison.Ordinal);
+        Assert.Contains("none expires soon (checked on n1 only)", terminal.Out, StringComparison.Ordinal);
         Assert.Contains("can't be reached", silent[0].GetProperty("what").GetString(), StringComparison.Ordinal);
         Assert.Contains("leads to n1 of cluster test", silent[1].GetProperty("what").GetString(), StringComparison.Ordinal);
     }

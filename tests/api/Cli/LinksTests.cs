@@ -10,7 +10,7 @@ public sealed class LinksTests
     {
         await using ApiFixture api = await ApiFixture.StartAsync();
         PathDocument good = new() { Address = "10.0.0.2:7100", Connected = true, Used = true, LastHeardMs = 40, RoundTripMicros = 230, BytesSent = 1000, Connects = 1, Errors = 0 };
-        PathDocument bad = new() { Address = "[fd00::2]:7100", Connected = false, Used = false, BytesSent = 0, Connects = 0, Errors = 3, LastError = "refused" };
+        PathDocument bad = new() { Address = "[fd00::2]:7100", Connected = false, Used = true, BytesSent = 0, Connects = 0, Errors = 3, LastError = "refused" };
         LinkDocument link = new() { Node = "n2", Connected = true, Heard = true, MessagesReceived = 5, PulsesReceived = 6, Paths = [good, bad] };
         api.Cluster.Links = [link];
         Terminal terminal = new(api.Address.ToString());

@@ -31,7 +31,7 @@ public sealed class NodesTests : IDisposable
         Assert.Equal(1, await late.RunAsync("nodes", "set", "n4", "--votes", "5", "--based-on", version, "--who", "Ada"));
         Assert.Contains("Another change came first", late.Error, StringComparison.Ordinal);
         string shown = await OutAsync(api, "nodes", "show", "n4");
-        Assert.Contains("only a human's word", shown, StringComparison.Ordinal);
+        Assert.Contains("only an operator's confirmation", shown, StringComparison.Ordinal);
         Assert.DoesNotContain("rack", shown, StringComparison.Ordinal);
         Assert.Contains("is removed", await OutAsync(api, "nodes", "remove", "n4", "--yes", "--who", "Ada"), StringComparison.Ordinal);
         Assert.Equal(1, await new Terminal(api.Address.ToString()).RunAsync("nodes", "show", "n4"));

@@ -18,7 +18,7 @@ public sealed class StallTests
     {
         FakeCluster cluster = Stalled(new LogStall(true, cause, [Node(2, cause), Node(3, LogStallCause.Silent)]));
         await using ApiFixture api = await ApiFixture.StartAsync(cluster);
-        string line = $"the leader n1 can't commit, so no failed node is declared down or fenced: {problem}; n3 does not answer";
+        string line = $"the leader n1 can't commit: {problem}; n3 does not answer; no failed node is declared down or fenced";
 
         await AssertShowsAsync(api, "status", 4, line, remedy);
         await AssertShowsAsync(api, "doctor", 4, $"serious cluster {line}", remedy);
@@ -39,7 +39,7 @@ public sealed class StallTests
     {
         await using ApiFixture api = await ApiFixture.StartAsync(Stalled(new LogStall(true, LogStallCause.Unknown, [])));
 
-        await AssertShowsAsync(api, "status", 4, "fenced: the cause is not known", "wait if a voter is catching up");
+        await AssertShowsAsync(api, "status", 4, "commit: the cause is not known", "wait if a voter is catching up");
         Assert.Equal(["cluster_commit_stalled{cause=\"unknown\"} 1"], await RaisedAsync(api));
     }
 

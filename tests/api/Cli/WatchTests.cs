@@ -24,7 +24,7 @@ public sealed partial class WatchTests
         await Eventually.Holds(() => terminal.Out.Contains("silent for 776 ms", StringComparison.Ordinal), "an event brings a new screen");
 
         await api.DisposeAsync();
-        await Eventually.Holds(() => terminal.Out.Contains("Trying again. What it said last", StringComparison.Ordinal), "the lost daemon is told");
+        await Eventually.Holds(() => terminal.Out.Contains("Trying again. Last known status", StringComparison.Ordinal), "the lost daemon is told");
         Assert.False(watching.IsCompleted);
         Assert.Empty(terminal.Error);
     }

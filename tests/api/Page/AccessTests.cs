@@ -11,7 +11,7 @@ public sealed class AccessTests(Browser browser)
     {
         await using ApiFixture api = await ApiFixture.StartAsync(Scenes.FencingFailed(), anonymous: ApiRole.Viewer);
         await using OpenPage page = await OpenPage.OpenAsync(browser, api.Address, "nodes/n3");
-        await page.SeesAsync("You may look, not act: you are a viewer, and fencing takes an operator.");
+        await page.SeesAsync("Read-only: your role is viewer, and actions require the operator role.");
         Assert.Equal(0, await page.Tab.Locator("main .button").CountAsync());
     }
 

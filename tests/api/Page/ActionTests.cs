@@ -54,7 +54,7 @@ public sealed class ActionTests(Browser browser)
         await page.Field("Type n3 to confirm").FillAsync("n3");
         await page.Button("n3 is off").ClickAsync();
 
-        await page.SeesHeadingAsync("n3 is fenced (confirmed-by-human by night-shift)");
+        await page.SeesAsync("(confirmed-by-human by night-shift)");
         FenceConfirm sent = Assert.Single(cluster.Commands).FenceConfirm;
         Assert.Equal((3u, 13ul, "night-shift", "pulled both power cords"), (sent.Node, sent.Incarnation, sent.Who, sent.Note));
     }
@@ -72,7 +72,7 @@ public sealed class ActionTests(Browser browser)
         await page.Field("How you know").FillAsync("its rack has no power");
         await page.Field("Type n2 to confirm").FillAsync("n2");
         await page.Button("n2 is off").ClickAsync();
-        await page.SeesAsync("a human's word, given by ada");
+        await page.SeesAsync("an operator's confirmation, given by ada");
     }
 
     [Fact]
@@ -97,10 +97,10 @@ public sealed class ActionTests(Browser browser)
         Scenes.HoldBack(cluster);
         await using ApiFixture api = await ApiFixture.StartAsync(cluster, anonymous: ApiRole.Operator);
         await using OpenPage page = await OpenPage.OpenAsync(browser, api.Address);
-        await page.Button("Let fencing go on…").First.ClickAsync();
+        await page.Button("Override the hold…").First.ClickAsync();
         await page.Field("Your name").FillAsync("ada");
         await page.Field("Why").FillAsync("only this one hangs");
-        await page.Button("Let it go on").ClickAsync();
+        await page.Button("Override").ClickAsync();
         await Eventually.Holds(() => cluster.Commands.Any(command => command.FenceOverride is { Who: "ada", Reason: "only this one hangs" }), "the operation is let go on");
     }
 

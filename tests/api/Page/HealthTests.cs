@@ -40,6 +40,8 @@ public sealed class HealthTests(Browser browser)
         await using OpenPage page = await OpenPage.OpenAsync(browser, api.Address);
         await page.SeesAsync("What to do:");
         await page.SeesAsync("clusterctl confirm n3 --who YOUR-NAME");
+        Assert.Equal("n3 is down and could not be fenced.", await page.Tab.Locator("#health").InnerTextAsync());
+        Assert.Equal(1, await page.Tab.GetByText("no answer from 10.9.1.3 within 5 s").CountAsync());
         await page.Tab.GetByRole(AriaRole.Link, new PageGetByRoleOptions { Name = "Fencing", Exact = true }).ClickAsync();
         await page.SeesAsync("10.9.0.3 refused the password of user admin.");
         await page.SeesAsync("Failed; tried again");
@@ -50,7 +52,7 @@ public sealed class HealthTests(Browser browser)
     {
         await using ApiFixture api = await ApiFixture.StartAsync(Scenes.WithoutQuorum(), anonymous: ApiRole.Viewer);
         await using OpenPage page = await OpenPage.OpenAsync(browser, api.Address);
-        await page.SeesHeadingAsync("This node sees no leader: it belongs to no majority, so nothing is granted and nothing can be written here.");
+        await page.SeesHeadingAsync("n1 has no quorum.");
         await page.SeesAsync("n1 has no lease: it grants nothing");
         await page.SeesAsync("accounts and invoices wait");
         await page.Tab.GetByRole(AriaRole.Link, new PageGetByRoleOptions { Name = "Nodes", Exact = true }).ClickAsync();
@@ -66,10 +68,10 @@ public sealed class HealthTests(Browser browser)
         await using ApiFixture api = await ApiFixture.StartAsync(Scenes.Deadlocked(), anonymous: ApiRole.Viewer);
         await using OpenPage page = await OpenPage.OpenAsync(browser, api.Address, "locks/accounts");
         await page.SeesAsync("2 locks on n1 and n2 wait for each other.");
-        await page.SeesAsync("n1 process 4711 (billing) wants EX on stock/42; n2 process 4712 (shop, session 3 ended) holds PR (m11/9 → m12/4)");
-        await page.SeesAsync("n2 wants PR on orders/7431; n1 holds EX (m12/5 → m11/3)");
+        await page.SeesAsync("n1 process 4711 (billing) wants EX on stock/42; n2 process 4712 (shop, session 3 ended) holds PR (lock 9 of member 11 → lock 4 of member 12)");
+        await page.SeesAsync("n2 wants PR on orders/7431; n1 holds EX (lock 5 of member 12 → lock 3 of member 11)");
         await page.Tab.Locator("summary", new PageLocatorOptions { HasText = "stock/42" }).ClickAsync();
-        await page.SeesAsync("m11/9 n1 process 4711 (billing) holds PR, wants EX");
+        await page.SeesAsync("lock 9 of member 11 n1 process 4711 (billing) holds PR, wants EX");
         Assert.Equal(2, await page.Tab.Locator("svg .lock.circle").CountAsync());
         Assert.Equal(2, await page.Tab.Locator("svg .wait.circle").CountAsync());
     }

@@ -1,5 +1,4 @@
 using Cluster.Api.Contract;
-using Cluster.Api.Server.Cluster;
 using Cluster.Api.Server.Tests.Support;
 using Cluster.Membership;
 
@@ -28,10 +27,9 @@ public sealed class AdvisorTests
     [Fact]
     public async Task Nor_is_a_machine_that_is_about_to_be_reset()
     {
-        ClusterDocument sound = await new FakeCluster().ReadAsync(default);
         var watchdog = new WatchdogDocument { Identity = "i6300ESB", TimeoutMs = 5000, SincePetMs = 900, MarginMs = 4100, Petted = true, Verdict = WatchdogVerdict.HasLease };
-        Assert.True(Advisor.With(sound, watchdog).Healthy);
-        ClusterDocument poisoned = Advisor.With(sound, watchdog with { Petted = false, Verdict = WatchdogVerdict.Poisoned });
+        Assert.True((await new FakeCluster { Watchdog = watchdog }.ReadAsync(default)).Healthy);
+        ClusterDocument poisoned = await new FakeCluster { Watchdog = watchdog with { Petted = false, Verdict = WatchdogVerdict.Poisoned } }.ReadAsync(default);
         Assert.False(poisoned.Healthy);
         Assert.Contains("not petted (poisoned)", Assert.Single(poisoned.Attention).Problem, StringComparison.Ordinal);
     }
@@ -78,7 +76,7 @@ public sealed class AdvisorTests
         var cluster = new FakeCluster();
         cluster.Nodes[2] = FakeCluster.Node(3, "n3", NodeState.Down, 1) with { Maintenance = true };
         AttentionDocument advice = Assert.Single((await cluster.ReadAsync(default)).Attention);
-        Assert.Contains("does not switch it off by itself", advice.Problem, StringComparison.Ordinal);
+        Assert.Contains("does not power it off automatically", advice.Problem, StringComparison.Ordinal);
         Assert.Contains("clusterctl maintenance n3 --end", advice.Remedy, StringComparison.Ordinal);
         cluster.AddOperation("n3", FenceOperationPhase.SeekingEvidence);
         Assert.Equal("n3 is down and is being fenced", Assert.Single((await cluster.ReadAsync(default)).Attention).Problem);
@@ -93,12 +91,12 @@ public sealed class AdvisorTests
 
         cluster.Groups.Add(Waiting("fencing of n3 (demands at least observed-off)") with { Departed = [new DepartedMemberDocument(7, 2, "n3", 13, Clean: false)] });
         AttentionDocument advice = (await cluster.ReadAsync(default)).Attention[0];
-        Assert.Contains("n3 is fenced (confirmed-by-human by ann), which is less than a group demands; it is in maintenance", advice.Problem, StringComparison.Ordinal);
+        Assert.Contains("its evidence (confirmed-by-human by ann) is weaker than a group requires; it is in maintenance", advice.Problem, StringComparison.Ordinal);
         Assert.Contains("clusterctl maintenance n3 --end", advice.Remedy, StringComparison.Ordinal);
 
         cluster.AddOperation("n3", FenceOperationPhase.SeekingEvidence, Failed("authentication", "the BMC refused the password of admin"));
         advice = (await cluster.ReadAsync(default)).Attention[0];
-        Assert.Contains("which is less than a group demands, and could not be fenced: authentication failed", advice.Problem, StringComparison.Ordinal);
+        Assert.Contains("n3 could not be fenced: authentication failed", advice.Problem, StringComparison.Ordinal);
         Assert.DoesNotContain("clusterctl confirm", advice.Remedy, StringComparison.Ordinal);
     }
 
@@ -109,7 +107,7 @@ public sealed class AdvisorTests
         cluster.Nodes[2] = FakeCluster.Node(3, "n3", NodeState.Fenced, 1) with { Evidence = Evidence.FabricCut };
         AttentionDocument advice = Assert.Single((await cluster.ReadAsync(default)).Attention);
         Assert.Contains("n3 is fenced (fabric-cut): it was only cut off", advice.Problem, StringComparison.Ordinal);
-        Assert.StartsWith("boot n3 anew", advice.Remedy, StringComparison.Ordinal);
+        Assert.StartsWith("reboot n3", advice.Remedy, StringComparison.Ordinal);
         Assert.Contains("clusterctl unfence n3", advice.Remedy, StringComparison.Ordinal);
         Assert.DoesNotContain("start clusterd", advice.Remedy, StringComparison.Ordinal);
     }
@@ -119,16 +117,17 @@ public sealed class AdvisorTests
     {
         var cluster = new FakeCluster { Quorate = false };
         cluster.Settings.Add(cluster.Settings[0] with { Values = ClusterSettings.Default with { Quorum = new QuorumPolicy { WaitForAll = true } } });
-        Assert.Contains("n1 says whom it waits for", (await cluster.ReadAsync(default)).Attention[0].Remedy, StringComparison.Ordinal);
+        Assert.Contains("status on n1 names the nodes that it waits for", (await cluster.ReadAsync(default)).Attention[0].Remedy, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task Lost_quorum_comes_first()
     {
         var cluster = new FakeCluster { Quorate = false, Leader = null };
-        cluster.Nodes[2] = FakeCluster.Node(3, "n3", NodeState.Absent);
+        cluster.Nodes[2] = FakeCluster.Node(3, "n3", NodeState.Down);
         IReadOnlyList<AttentionDocument> attention = (await cluster.ReadAsync(default)).Attention;
         Assert.Equal(["quorum", "n3"], attention.Select(each => each.Subject));
+        Assert.StartsWith("last known: n3 is down", attention[1].Problem, StringComparison.Ordinal);
         Assert.Contains("at least 2 of the 3 votes", attention[0].Remedy, StringComparison.Ordinal);
     }
 
@@ -137,9 +136,9 @@ public sealed class AdvisorTests
     [InlineData("privilege", "right to switch power")]
     [InlineData("still-on", "power supply")]
     [InlineData("configuration", "correct the configuration")]
-    [InlineData("device", "look at bmc-n3")]
-    [InlineData("timed-out", "look at bmc-n3")]
-    [InlineData("unknown", "look at bmc-n3")]
+    [InlineData("device", "check bmc-n3")]
+    [InlineData("timed-out", "check bmc-n3")]
+    [InlineData("unknown", "check bmc-n3")]
     [InlineData("plug-in-fault", "in the log of n1")]
     public async Task Every_failure_has_its_remedy(string failure, string remedy)
     {

@@ -13,7 +13,7 @@ internal sealed class ReadinessCommand(CommonOptions common, CliConsole console)
     public Command Build()
     {
         Argument<string?> node = new("node") { Description = "Only this node, with all of its fence paths.", HelpName = "NODE", Arity = ArgumentArity.ZeroOrOne };
-        var command = new Command("readiness", "Show whether each node could be fenced now, and if not, why. Exits with 4 if a node could not be fenced or has no device.") { node };
+        var command = new Command("readiness", "Show whether each node could be fenced now, and if not, why. Exits with 4 if a node could not be fenced, has no device, or its readiness is unknown.") { node };
         command.SetAction(async (result, cancellation) =>
         {
             using ApiClient api = common.Connect(result, console);
@@ -24,6 +24,7 @@ internal sealed class ReadinessCommand(CommonOptions common, CliConsole console)
                 throw new CliException(ExitCode.Refused, $"There is no node '{result.GetValue(node)}'. The nodes are {string.Join(", ", list.Nodes.Select(each => each.Node))}.");
             }
 
+            (ClusterDocument cluster, _) = await api.GetAsync("/v1/cluster", ApiJson.Default.ClusterDocument, cancellation).ConfigureAwait(false);
             if (result.GetValue(common.Json))
             {
                 await console.Out.WriteLineAsync(shown.Length == list.Nodes.Count ? text : JsonSerializer.Serialize(new FenceReadinessList(shown), ApiJson.Default.FenceReadinessList)).ConfigureAwait(false);
@@ -31,12 +32,18 @@ internal sealed class ReadinessCommand(CommonOptions common, CliConsole console)
             else
             {
                 FencingScreen.Write(console.Rich(), shown, result.GetValue(node) is not null);
+                HealthScreen.WriteAge(console.Rich(), cluster.Quorum);
+                HealthScreen.WriteProblems(console.Rich(), cluster);
             }
 
-            (NodeList nodes, _) = await api.GetListAsync("/v1/nodes", ApiJson.Default.NodeList, cancellation).ConfigureAwait(false);
-            bool HasNoDevice(string name) => nodes.Nodes.Any(each => each.Name == name && !each.Arbiter && FencingCheck.HasNoDevice(each));
-            return Array.Exists(shown, each => each.Readiness == FenceReadiness.NotReady || HasNoDevice(each.Node)) ? ExitCode.NotHealthy : ExitCode.Ok;
+            bool isBad = !cluster.Quorum.Quorate
+                || Array.Exists(shown, each => each.Readiness == FenceReadiness.NotReady || cluster.Nodes.Any(known => known.Name == each.Node && IsBad(known)));
+            return isBad ? ExitCode.NotHealthy : ExitCode.Ok;
         });
         return command;
     }
+
+    /// <summary>A degraded node could still be fenced. A daemon of 0.6.0 gives no cause.</summary>
+    private static bool IsBad(NodeDocument node) =>
+        node.ReadinessCause is not (null or AttentionCauses.FenceDegraded) || (!node.Arbiter && FencingCheck.HasNoDevice(node));
 }

@@ -118,7 +118,7 @@ internal sealed class NodesCommand(CommonOptions common, CliConsole console)
             };
             if (body is { Addresses: null, Votes: null, Arbiter: null, Labels: null })
             {
-                throw new CliException(ExitCode.Usage, "Nothing is to be changed. Give --address, --votes, --arbiter or --label.");
+                throw new CliException(ExitCode.Usage, "Nothing to change. Give --address, --votes, --arbiter or --label.");
             }
 
             using ApiClient api = common.Connect(result, console);
@@ -162,7 +162,7 @@ internal sealed class NodesCommand(CommonOptions common, CliConsole console)
             await TypedConfirmation.AskAsync(
                 console,
                 node,
-                $"Number {old.Id} of {node} is never used again: the machine that had it can come back only as a new node.",
+                $"Id {old.Id} of {node} is never used again: the machine that had it can come back only as a new node.",
                 result.GetValue(yes),
                 cancellation).ConfigureAwait(false);
             var body = new NodeAddRequest
@@ -185,7 +185,7 @@ internal sealed class NodesCommand(CommonOptions common, CliConsole console)
                 string options = string.Concat(body.Addresses.Select(address => $" --address {address}").Concat(old.Labels.Select(label => $" --label '{label.Key}={label.Value}'")));
                 throw new CliException(
                     error.Code,
-                    Words.Safe($"Node {old.Id} {node} was removed, but its successor is not admitted yet: {error.Message} Go on with: ")
+                    Words.Safe($"Node {old.Id} {node} was removed, but its successor is not admitted yet: {error.Message} Continue with: ")
                         + Words.Safe($"clusterctl nodes add {node}{options} --votes {old.Votes}{(old.Arbiter ? " --arbiter" : "")}"));
             }
         });
@@ -204,7 +204,7 @@ internal sealed class NodesCommand(CommonOptions common, CliConsole console)
             string by = CommonOptions.Who(result, who, console);
             using ApiClient api = common.Connect(result, console);
             await TypedConfirmation.AskAsync(
-                console, node, $"{node} is taken off the list, and its number is never used again.", result.GetValue(yes), cancellation).ConfigureAwait(false);
+                console, node, $"{node} will be removed, and its id is never used again.", result.GetValue(yes), cancellation).ConfigureAwait(false);
             (_, string text) = await RemoveAsync(api, node, by, cancellation).ConfigureAwait(false);
             return await TellAsync(result, text, $"{node} is removed. Its data folder is of no use any more.").ConfigureAwait(false);
         });
@@ -221,7 +221,7 @@ internal sealed class NodesCommand(CommonOptions common, CliConsole console)
             $"{PathOf(node)}?who={Uri.EscapeDataString(who)}&confirm={Uri.EscapeDataString(node)}", ApiJson.Default.NodeDocument, cancellation);
 
     private static string Added(NodeDocument node) =>
-        $"Admitted: {NodesScreen.Line(node)}. Start its daemon with a configuration that says 'joined: true' and lists the founders; "
+        $"Admitted: {NodesScreen.Line(node)}. Start its daemon with a configuration that has 'joined: true' and lists the initial members; "
         + "'clusterctl join' writes one.";
 
     private async Task<int> TellAsync(ParseResult result, string json, string words)

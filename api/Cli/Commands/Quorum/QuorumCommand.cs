@@ -10,7 +10,7 @@ internal sealed class QuorumCommand(CommonOptions common, CliConsole console)
 {
     public Command Build()
     {
-        var command = new Command("quorum", "Show quorum: votes, leader and lease. Exits with 4 without quorum.")
+        var command = new Command("quorum", "Show quorum: votes, who is heard, leader and lease. Exits with 4 without quorum.")
         {
             new AssembleCommand(common, console).Build(),
             new SimulateCommand(common, console).Build(),
@@ -22,14 +22,17 @@ internal sealed class QuorumCommand(CommonOptions common, CliConsole console)
     private async Task<int> ShowAsync(ParseResult result, CancellationToken cancellation)
     {
         using ApiClient api = common.Connect(result, console);
-        (QuorumDocument quorum, string text) = await api.GetAsync("/v1/quorum", ApiJson.Default.QuorumDocument, cancellation).ConfigureAwait(false);
+        QuorumDocument quorum;
         if (result.GetValue(common.Json))
         {
+            (quorum, string text) = await api.GetAsync("/v1/quorum", ApiJson.Default.QuorumDocument, cancellation).ConfigureAwait(false);
             await console.Out.WriteLineAsync(text).ConfigureAwait(false);
         }
         else
         {
-            QuorumScreen.Write(console.Rich(), quorum);
+            (ClusterDocument cluster, _) = await api.GetAsync("/v1/cluster", ApiJson.Default.ClusterDocument, cancellation).ConfigureAwait(false);
+            quorum = cluster.Quorum;
+            QuorumScreen.Write(console.Rich(), cluster);
         }
 
         return quorum.Quorate ? ExitCode.Ok : ExitCode.NotHealthy;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Cluster.Api.Contract;
 
 namespace Cluster.Api.Cli.Doctor.Checks;
 
@@ -17,7 +18,7 @@ internal static class CertificateCheck
             double? api = report.Metrics.Of("cluster_api_certificate_expiry_timestamp_seconds") - new DateTimeOffset(examination.Now).ToUnixTimeSeconds();
             foreach (Finding finding in new[]
             {
-                Judge(report.Metrics.Of("cluster_peer_certificate_remaining_seconds"), report.Node, $"the certificate of {report.Node}", "a link that breaks does not come back"),
+                report.Has(AttentionCauses.CertificateExpired) ? null : Judge(report.Metrics.Of("cluster_peer_certificate_remaining_seconds"), report.Node, $"the certificate of {report.Node}", "a link that breaks does not come back"),
                 Judge(api, report.Node, $"the certificate of {report.Node}'s API", "callers refuse it"),
             }.OfType<Finding>())
             {
@@ -30,7 +31,7 @@ internal static class CertificateCheck
         {
             yield return new Finding(
                 Severity.Notice,
-                $"links of {string.Join(", ", plain)} are neither encrypted nor authenticated: whoever reaches their port can speak as any node",
+                $"links of {string.Join(", ", plain)} are neither encrypted nor authenticated: any host that reaches their port can impersonate a node",
                 "give every node a certificate (peerTls), unless the network is the cluster's own");
         }
     }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Cluster.Api.Contract;
 
 namespace Cluster.Api.Cli.Doctor.Checks;
 
@@ -12,12 +13,12 @@ internal static class ClockCheck
     {
         foreach (NodeReport report in examination.Reports)
         {
-            if (report.Metrics.Of("cluster_clock_rate_ratio") is { } rate && Math.Abs(rate - 1) > MostOff)
+            if (report.Metrics.Of("cluster_clock_rate_ratio") is { } rate && Math.Abs(rate - 1) > MostOff && !report.Has(AttentionCauses.ClockRate))
             {
                 yield return new Finding(
                     Severity.Warning,
                     string.Create(CultureInfo.InvariantCulture, $"the clock of {report.Node} runs at {rate:0.000} of its right rate"),
-                    "see what its time service does (chronyc tracking), and whether the machine was moved or paused");
+                    "check its time service (chronyc tracking), and whether the machine was moved or paused");
             }
 
             // The way of a lease leads through these two; half of it is as near as it should come.
@@ -29,8 +30,8 @@ internal static class ClockCheck
                         Severity.Warning,
                         string.Create(
                             CultureInfo.InvariantCulture,
-                            $"{report.Node} once stood still for {worst * 1000:0} ms since its start ({where}); a lease lasts {examination.Lease.TotalMilliseconds:0} ms"),
-                        "the machine is too busy, or is stopped from outside: give it more room, or choose a longer lease (timing.leaseMs)");
+                            $"{report.Node} was paused for {worst * 1000:0} ms once since its start ({(where == "gc" ? "garbage collection" : "heartbeat thread")}); a lease lasts {examination.Lease.TotalMilliseconds:0} ms"),
+                        "the machine is overloaded, or its hypervisor pauses it: reduce the load, or choose a longer lease (timing.leaseMs)");
                 }
             }
         }
@@ -40,7 +41,7 @@ internal static class ClockCheck
         {
             yield return new Finding(
                 Severity.Notice,
-                $"heartbeats of {string.Join(", ", ordinary)} have no real-time priority: a busy machine can hold them up",
+                $"heartbeats of {string.Join(", ", ordinary)} have no real-time priority: a busy machine can delay them",
                 "give the daemon CAP_SYS_NICE, in systemd LimitRTPRIO=1");
         }
     }

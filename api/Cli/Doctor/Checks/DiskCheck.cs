@@ -1,4 +1,5 @@
 using System.Globalization;
+using Cluster.Api.Contract;
 
 namespace Cluster.Api.Cli.Doctor.Checks;
 
@@ -16,10 +17,10 @@ internal static class DiskCheck
         foreach (NodeReport report in examination.Reports)
         {
             Metrics metrics = report.Metrics;
-            if (metrics.Of("cluster_log_trouble") is 1)
+            if (metrics.Of("cluster_log_trouble") is 1 && !report.Has(AttentionCauses.LogDisk))
             {
                 yield return new Finding(
-                    Severity.Serious, $"the log of {report.Node} has no room for its next file, or can't delete old ones", "make room on the disk of its data folder; its own log says what failed");
+                    Severity.Serious, $"the log of {report.Node} has no room for its next file, or can't delete old ones", "make room on the disk of its data folder; the daemon's log names the error");
             }
 
             if (metrics.Of("cluster_data_filesystem_avail_bytes") is { } free && metrics.Of("cluster_data_filesystem_size_bytes") is { } size and > 0 && free / size < LeastFree)
@@ -27,7 +28,7 @@ internal static class DiskCheck
                 yield return new Finding(
                     Severity.Warning,
                     string.Create(CultureInfo.InvariantCulture, $"{free / size * 100:0.0} % of the disk of {report.Node}'s data folder are free ({free / 1e9:0.0} GB)"),
-                    "make room, but never delete anything in the data folder: when the disk is full the daemon ends and its node is fenced");
+                    "make room, but never delete anything in the data folder: when the disk is full the daemon exits and its node is fenced");
             }
 
             if (metrics.Of("cluster_log_sync_duration_seconds_count") is { } all and >= LeastWrites

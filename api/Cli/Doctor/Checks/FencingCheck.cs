@@ -2,28 +2,28 @@ using Cluster.Api.Contract;
 
 namespace Cluster.Api.Cli.Doctor.Checks;
 
-/// <summary>Whether each node could be fenced if it failed now.</summary>
+/// <summary>
+/// The readiness that the first daemon's judgement leaves open: that of its own node where the devices are in the daemons' files,
+/// that of a cluster of one, and all of it with a daemon of 0.6.0.
+/// </summary>
 internal static class FencingCheck
 {
-    /// <summary>Whether all that the daemon says of a node is that it is not ready to be fenced: then it is told here and not twice.</summary>
-    public static bool TellsAll(ClusterDocument cluster, NodeDocument node) =>
-        node is { State: NodeState.Up, AwaitsUnfencing: false, Readiness: FenceReadiness.NotReady or FenceReadiness.Degraded }
-        && !StateCheck.IsAboutToBeReset(cluster, node.Name)
-        && !cluster.OpenFenceOperations.Any(operation => operation.Node == node.Name)
-        && !cluster.Quorum.VotersWithoutLog.Contains(node.Name)
-        && cluster.Quorum.Stall?.Nodes.Any(stalled => stalled.Node == node.Name) != true
-        && !cluster.Quorum.LeftToOperator.Contains(node.Name)
-        && !cluster.Groups.Any(group => group.Name == node.Name);
-
     public static IEnumerable<Finding> Run(Examination examination)
     {
-        NodeDocument[] up = [.. examination.Cluster.Nodes.Where(node => node.State == NodeState.Up)];
-        string[] without = [.. up.Where(HasNoDevice).Select(node => node.Name)];
-        IEnumerable<Finding> found = up.Where(node => !HasNoDevice(node)).Select(node => Of(node, examination.Reports)).OfType<Finding>();
+        HashSet<string> judged =
+        [
+            .. examination.Reports
+                .SelectMany(report => report.Cluster.Nodes.Where(node => report == examination.Reports[0] || !node.Stale))
+                .Where(node => node.ReadinessCause is not null && examination.Cluster.Nodes.Count > 1)
+                .Select(node => node.Name),
+        ];
+        NodeDocument[] open = [.. examination.Cluster.Nodes.Where(node => node is { State: NodeState.Up, Arbiter: false, Stale: false } && !judged.Contains(node.Name))];
+        string[] without = [.. open.Where(HasNoDevice).Select(node => node.Name)];
+        IEnumerable<Finding> found = open.Where(node => !HasNoDevice(node)).Select(node => Of(node, examination.Reports)).OfType<Finding>();
         return without.Length == 0 ? found : found.Prepend(new Finding(
             Severity.Warning,
-            $"no device can fence {string.Join(", ", without)}: what a node without one held waits for somebody's word when it fails",
-            "give the cluster devices for them: clusterctl device --help"));
+            $"no fence device for {string.Join(", ", without)}",
+            "add a fence device for each: clusterctl device add --help"));
     }
 
     /// <summary>Whether neither the cluster nor the answering daemon's file names a device for it.</summary>
@@ -38,15 +38,15 @@ internal static class FencingCheck
 
     private static Finding? Of(NodeDocument node, IReadOnlyList<NodeReport> reports)
     {
-        string details = $"see what each way says: clusterctl readiness {node.Name}";
+        string details = $"see the result of each probe: clusterctl readiness {node.Name}";
         return node.Readiness switch
         {
             FenceReadiness.Ready => null,
             FenceReadiness.NotReady => new Finding(Severity.Warning, $"{node.Name} could not be fenced: {node.ReadinessBecause}", details),
-            FenceReadiness.Degraded => new Finding(Severity.Warning, $"{node.Name} could be fenced only by a part of what is configured: {node.ReadinessBecause}", details),
+            FenceReadiness.Degraded => new Finding(Severity.Warning, $"only some fence paths to {node.Name} work: {node.ReadinessBecause}", details),
             _ when ByFiles(node, reports) is { } sound => sound ? null : new Finding(
-                Severity.Warning, $"{node.Name} could not be fenced: no device for it in the daemons' own files answers as it should", details),
-            _ => new Finding(Severity.Notice, $"nobody has probed yet whether {node.Name} could be fenced", "ask again in a minute"),
+                Severity.Warning, $"{node.Name} could not be fenced: none of its devices in the daemons' files works", details),
+            _ => new Finding(Severity.Notice, $"it is unknown whether {node.Name} could be fenced", "run clusterctl readiness on another node"),
         };
     }
 }

@@ -10,7 +10,7 @@ internal static class LinksCheck
     /// <summary>Many heartbeats long, whatever the profile.</summary>
     private const long LongestSilenceMs = 10_000;
 
-    private const string Remedy = "look at the network and firewalls on that way, TCP and UDP; both ends say in their logs why they refuse each other";
+    private const string Remedy = "check the network and firewalls on that path, for TCP and UDP; both ends log why they refuse each other";
 
     public static IEnumerable<Finding> Run(Examination examination)
     {
@@ -18,6 +18,7 @@ internal static class LinksCheck
         HashSet<string> up = [.. examination.Cluster.Nodes.Where(node => node.State == NodeState.Up).Select(node => node.Name)];
         return examination.Reports.SelectMany(report => report.Links
             .Where(link => up.Contains(link.Node) && (report.Node == leader || link.Node == leader))
+            .Where(link => !report.Cluster.Attention.Any(item => item.Subject == link.Node && Judgements.CheckOf(item) == "links"))
             .SelectMany(link => Of(report.Node, link, report.Node == leader)));
     }
 

@@ -14,13 +14,13 @@ internal static class SetAsideCheck
         foreach (NodeDocument node in examination.Cluster.Nodes.Where(node => node.Maintenance || node.Draining))
         {
             bool isKnown = examination.SetAsideSince.TryGetValue(node.Name, out DateTime since);
-            string when = isKnown ? since.ToString("' since 'yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture) : "; events say no more since when";
+            string when = isKnown ? since.ToString("' since 'yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture) : " (start unknown)";
             Severity severity = isKnown && examination.Now - since > Long ? Severity.Warning : Severity.Notice;
             if (node.Maintenance)
             {
                 yield return new Finding(
                     severity,
-                    $"{node.Name} is in maintenance{when}: if it fails, the cluster does not switch it off by itself",
+                    $"{node.Name} is in maintenance{when}: if it fails, the cluster does not power it off automatically",
                     $"when the work is done: clusterctl maintenance {node.Name} --end");
             }
 

@@ -15,7 +15,7 @@ internal static class VersionCheck
         ];
         if (versions.Length > 1)
         {
-            yield return new Finding(Severity.Warning, $"versions differ: {string.Join("; ", versions)}", "bring all nodes to the same release, one at a time");
+            yield return new Finding(Severity.Warning, $"versions differ: {string.Join("; ", versions)}", "upgrade all nodes to the same release, one at a time");
         }
 
         // Known of every node, also of those that were not asked.
@@ -28,8 +28,8 @@ internal static class VersionCheck
                 Severity.Warning,
                 string.Create(
                     CultureInfo.InvariantCulture,
-                    $"{string.Join(", ", behind)} can't do all that the others can: the cluster is at feature level {examination.Cluster.FeatureLevel}, and {highest} is possible"),
-                $"bring {string.Join(", ", behind)} to the release of the others");
+                    $"{string.Join(", ", behind)} {(behind.Length == 1 ? "supports" : "support")} fewer features than the others: the cluster is at feature level {examination.Cluster.FeatureLevel}, and {highest} is possible"),
+                $"upgrade {string.Join(", ", behind)} to the release of the others");
         }
     }
 }

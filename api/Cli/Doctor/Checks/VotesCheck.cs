@@ -18,13 +18,13 @@ internal static class VotesCheck
             yield return new Finding(
                 Severity.Warning,
                 $"without {string.Join(" or ", needed)} there is no quorum",
-                "have three nodes or more vote, none with half of the votes; clusterctl quorum simulate says what that gains");
+                "use three or more voters, none with half of the votes; try it with clusterctl quorum simulate");
         }
 
         string[] serving = [.. simulation.SinglePointsOfFailure.Where(each => each.Harm == SinglePointHarm.NobodyServes).Select(each => each.Node)];
         if (serving.Length > 0)
         {
-            yield return new Finding(Severity.Warning, $"without {string.Join(" or ", serving)} only arbiters are left, and they hold no locks", "add a node that is no arbiter");
+            yield return new Finding(Severity.Warning, $"without {string.Join(" or ", serving)} only arbiters are left, and they hold no locks", "add a node that is not an arbiter");
         }
 
         // The simulation is about the cluster as it should be; some of it may be gone already.
@@ -35,7 +35,7 @@ internal static class VotesCheck
                 .Where(node => node is { State: NodeState.Up, Voting: true } && quorum.VotesUp - node.Votes < quorum.Majority && !needed.Contains(node.Name))
                 .Select(node => node.Name),
         ];
-        if (quorum.Quorate && last.Length > 0)
+        if (quorum is { Quorate: true, Stale: false } && last.Length > 0)
         {
             yield return new Finding(
                 Severity.Warning,

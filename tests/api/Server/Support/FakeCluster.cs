@@ -26,7 +26,7 @@ internal sealed partial class FakeCluster : ICluster
 
     public FakeCluster()
     {
-        Nodes = [Node(1, "n1", NodeState.Up), Node(2, "n2", NodeState.Up), Node(3, "n3", NodeState.Up)];
+        Nodes = [.. Enumerable.Range(1, 3).Select(id => Node((uint)id, $"n{id}", NodeState.Up, 1) with { Readiness = FenceReadiness.Ready })];
     }
 
     public string Name { get; init; } = "test";
@@ -159,11 +159,11 @@ internal sealed partial class FakeCluster : ICluster
                 Quorate = Quorate,
                 Leader = Leader,
                 Term = 4,
-                Role = ConsensusRole.Leader,
+                Role = Role,
                 Votes = 3,
                 Majority = 2,
-                VotesUp = Math.Min(3, Nodes.Count(node => node is { Voting: true, State: NodeState.Up })),
-                VotersUp = Math.Min(3, Nodes.Count(node => node is { Voting: true, State: NodeState.Up })),
+                VotersUp = 0,
+                WaitsToTakePart = WaitsToTakePart,
                 Voters = ["n1", "n2", "n3"],
                 Missing = [.. Missing],
                 Stall = Stall,
@@ -174,23 +174,23 @@ internal sealed partial class FakeCluster : ICluster
                 AppliedIndex = 50,
             };
             FenceOperationDocument[] open = [.. _operations.Where(each => each.Phase != FenceOperationPhase.Closed)];
-            IReadOnlyList<AttentionDocument> attention = Advisor.Advise(quorum, Nodes, open, Groups);
-            return Task.FromResult(new ClusterDocument
+            var known = new ClusterDocument
             {
                 Cluster = Name,
                 AnsweredBy = Self,
                 Version = Version,
                 FeatureLevel = FeatureLevel,
                 Engine = Engine,
-                Healthy = attention.Count == 0,
+                Healthy = false,
                 Epoch = 7,
                 Position = (_events.Count == 0 ? DroppedThrough : EventLog.PositionOf(_events[^1])).ToString(),
                 Quorum = quorum,
                 Nodes = [.. Nodes],
                 OpenFenceOperations = open,
                 Groups = [.. Groups],
-                Attention = attention,
-            });
+                Attention = [],
+            };
+            return Task.FromResult(Advisor.Judge(known, Facts()));
         }
     }
 

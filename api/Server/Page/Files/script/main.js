@@ -47,7 +47,7 @@ function draw() {
 
 function content(view, name) {
   if (live.needsToken) {
-    return h('section.card.door', { key: 'door' }, h('h1', {}, 'Who are you?'), h('p', {}, 'This cluster shows itself only to those it knows.'), h('p.quiet', {}, live.needsToken),
+    return h('section.card.door', { key: 'door' }, h('h1', {}, 'Who are you?'), h('p', {}, 'This cluster requires you to sign in.'), h('p.quiet', {}, live.needsToken),
       h('button.button.solid', { type: 'button', onclick: () => signIn(live) }, 'Sign in'));
   }
   if (!live.cluster) return h('p.quiet.waiting', { key: 'waiting' }, live.lost ? `${live.lost.why} Trying again…` : 'Asking the daemon…');
@@ -84,8 +84,8 @@ window.addEventListener('unhandledrejection', ({ reason }) => {
   live.fault ??= String(reason);
   show(link, banner(live));
 });
-// While the daemon is silent, how old everything is grows by the second.
-setInterval(() => live.lost && !document.hidden && draw(), 1000);
+// While the daemon is silent or its state is stale, how old everything is grows by the second.
+setInterval(() => (live.lost || live.cluster?.quorum.stale) && !document.hidden && draw(), 1000);
 onRedraw(draw);
 draw();
 live.start();

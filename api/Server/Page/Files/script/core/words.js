@@ -23,15 +23,15 @@ export const groupStanding = space => (space.state === 'ready' && !grants(space)
 
 export const readiness = {
   ready: { word: 'Ready', tone: 'good' },
-  degraded: { word: 'In part', tone: 'warn' },
+  degraded: { word: 'Degraded', tone: 'warn' },
   'not-ready': { word: 'Not ready', tone: 'bad' },
-  unknown: { word: 'Not known', tone: 'none' },
+  unknown: { word: 'Unknown', tone: 'none' },
 };
 
 export const evidence = {
   none: 'no evidence',
-  'lease-expired': 'its lease ran out',
-  'confirmed-by-human': 'a human\'s word',
+  'lease-expired': 'its lease expired',
+  'confirmed-by-human': 'an operator\'s confirmation',
   'process-exited': 'its processes ended',
   'self-fenced': 'its watchdog reset it',
   'fabric-cut': 'cut off from storage or network',
@@ -42,26 +42,28 @@ export const failures = {
   unreachable: 'the device did not answer',
   authentication: 'the device refused user or password',
   privilege: 'the device\'s user may not switch power',
-  'still-on': 'the device took the order, but the node stayed on',
-  'timed-out': 'time ran out',
-  configuration: 'the device is not configured as it should be',
+  'still-on': 'the device accepted the command, but the node stayed on',
+  'timed-out': 'it timed out',
+  configuration: 'the device is misconfigured',
   device: 'the device reported an error',
   'wrong-target': 'the device belongs to another machine',
-  'needs-human': 'somebody must stop it by hand',
-  'plug-in-fault': 'the plug-in broke down',
-  unknown: 'nobody knows how it ended',
+  unproven: 'the device\'s "off" proves nothing',
+  'off-while-running': 'the device reported the running node as off',
+  'needs-human': 'an operator must stop it by hand',
+  'plug-in-fault': 'the plug-in failed',
+  unknown: 'the outcome is unknown',
 };
 
 export const results = {
   fenced: { word: 'Fenced', tone: 'good' },
   'powered-on': { word: 'Fenced and switched on again', tone: 'good' },
   'on-failed': { word: 'Fenced, but not switched on again', tone: 'warn' },
-  confirmed: { word: 'Confirmed by a human\'s word', tone: 'good' },
+  confirmed: { word: 'Confirmed by an operator', tone: 'good' },
   superseded: { word: 'Not needed any more', tone: 'none' },
-  unfenced: { word: 'Let in again', tone: 'good' },
+  unfenced: { word: 'Unfenced', tone: 'good' },
 };
 
-export const kinds = { reboot: 'Switch off, then on again', off: 'Switch off', on: 'Let in, or switch on' };
+export const kinds = { reboot: 'Switch off, then on again', off: 'Switch off', on: 'Unfence, or switch on' };
 
 /** A word that a newer daemon may have: shown as it is. */
 export const look = (words, word) => words[word] ?? { word: word ?? 'unknown', tone: 'none' };

@@ -10,12 +10,12 @@ export function confirmStopped(state, node) {
   openDialog({
     title: `Is ${node.name} really off?`,
     intro: [
-      h('p.warning', {}, h('strong', {}, `If ${node.name} still runs, data is destroyed. `), 'Your word is taken as proof: nobody checks it, and what the node held is given to others at once.'),
-      h('p', {}, `Go and look, or have somebody look: is its power off, or its machine gone? That it does not answer proves nothing.`),
+      h('p.warning', {}, h('strong', {}, `If ${node.name} still runs, data is destroyed. `), 'Your confirmation counts as proof: it is not verified, and what the node held is given to others at once.'),
+      h('p', {}, `Check that its power is off, or that its machine is gone. That it does not answer proves nothing.`),
       waiting.length > 0 && h('p', {}, `Lock spaces that wait for this: ${listed(waiting)}.`),
     ],
     fields: [
-      line('who', 'Your name', { value: state.me.name ?? '', hint: 'It stays in the ledger beside your word.', longest: 128 }),
+      line('who', 'Your name', { value: state.me.name ?? '', hint: 'It stays in the ledger with your confirmation.', longest: 128 }),
       line('note', 'How you know', { hint: 'For example: pulled both power cords in rack 7.' }),
       typed('node', node.name),
     ],

@@ -17,7 +17,7 @@ export function fence(state, node) {
     try {
       told = plan((await ask(`${node.url}/fence-plan?kind=${kind}`)).value);
     } catch (problem) {
-      told = h('p.trouble', {}, `What would be done can't be told: ${problem.detail}`);
+      told = h('p.trouble', {}, `The plan can't be shown: ${problem.detail}`);
     }
     if (turn === asked) show(place, told);
   };

@@ -11,10 +11,10 @@ const reason = () => line('reason', 'Why', { hint: 'It stays in the ledger.' });
 export function unfence(state, node) {
   const key = newKey();
   openDialog({
-    title: `Switch ${node.name} on, or let it in?`,
-    intro: h('p', {}, `Its fence devices switch it on, or open the way to storage and network again. This proves nothing about the node: what it held stays with others.`),
+    title: `Unfence ${node.name}?`,
+    intro: h('p', {}, `Its fence devices switch it on, or restore its access to storage and network. It does not get its former locks back.`),
     fields: [reason()],
-    action: 'Do it',
+    action: 'Unfence',
     send: async body => {
       await ask(`${node.url}/unfence`, { method: 'POST', key, body });
       state.refresh();
@@ -32,7 +32,7 @@ export function setMaintenance(state, node) {
   turn(state, node, 'maintenance', !node.maintenance, node.maintenance
     ? [`End maintenance of ${node.name}?`, 'From then on the cluster switches it off by itself again when it fails.', 'End maintenance']
     : [`Take ${node.name} into maintenance?`,
-        'The cluster does not switch it off by its own decision. If it goes down, what it holds waits until somebody has it fenced or confirms that it is off.', 'Begin maintenance']);
+        'The cluster does not switch it off by its own decision. If it goes down, what it holds waits until an operator fences it or confirms that it is off.', 'Begin maintenance']);
 }
 
 function turn(state, node, path, on, [title, text, action]) {
@@ -50,11 +50,11 @@ function turn(state, node, path, on, [title, text, action]) {
 
 export function letGoOn(state, operation) {
   openDialog({
-    title: `Let fencing of ${operation.node} go on?`,
+    title: `Override the hold on fencing ${operation.node}?`,
     intro: [h('p', {}, `It is held back: ${ended(operation.held.detail)}`),
-      h('p', {}, 'It goes on this once. Make sure that the node is to be switched off, and that this is no storm that takes one node after the other.')],
+      h('p', {}, 'The override applies once. Make sure that the node should be switched off, and that this is not a fencing storm.')],
     fields: [who(state), reason()],
-    action: 'Let it go on',
+    action: 'Override',
     danger: true,
     send: async body => {
       await ask(`${operation.url}/override`, { method: 'POST', body });

@@ -19,10 +19,10 @@ export function nodeActions(state, node, { urgent = false } = {}) {
   const held = state.cluster.openFenceOperations.find(operation => operation.node === node.name && ['window', 'attempts'].includes(operation.held?.cause));
   const isOver = node.state === 'left' || node.state === 'absent';
   return [
-    held && button(state, held, letGoOn, 'Let fencing go on…'),
+    held && button(state, held, letGoOn, 'Override the hold…'),
     (node.state === 'down' || isLostPeer(state.cluster, node)) && button(state, node, confirmStopped, 'It is off: confirm…', 'danger'),
     !urgent && !isOver && button(state, node, fence, 'Fence…', 'danger'),
-    (node.state === 'fenced' || node.awaitsUnfencing) && button(state, node, unfence, 'Switch on or let in…'),
+    (node.state === 'fenced' || node.awaitsUnfencing) && button(state, node, unfence, 'Unfence…'),
     !urgent && button(state, node, setDraining, node.draining ? 'End draining…' : 'Drain…'),
     !urgent && button(state, node, setMaintenance, node.maintenance ? 'End maintenance…' : 'Maintenance…'),
   ].filter(Boolean);
@@ -31,6 +31,6 @@ export function nodeActions(state, node, { urgent = false } = {}) {
 /** Why there are no buttons. */
 export function whyNone(state, signIn) {
   if (may(state.me, 'operator')) return null;
-  return h('p.quiet.why', {}, `You may look, not act: you are a ${state.me?.role ?? 'guest'}, and fencing takes an operator. `,
+  return h('p.quiet.why', {}, `Read-only: your role is ${state.me?.role ?? 'guest'}, and actions require the operator role. `,
     h('button.link', { type: 'button', onclick: signIn }, 'Sign in with a token'));
 }

@@ -7,31 +7,31 @@ import { mark } from './mark.js';
 
 const by = who => (who ? ` by ${who}` : '');
 
-/** What each kind of event says: its tone, and a sentence. */
+/** What each kind of event says: its tone, a sentence, and maybe a detail. */
 const told = {
   'node-up': data => ['good', `${data.node} is up`],
   'node-down': data => ['bad', `${data.node} is down: ${data.reason}`],
-  'node-left': data => ['step', `${data.node} left by its own wish`],
+  'node-left': data => ['step', `${data.node} left gracefully`],
   'node-fenced': data => ['off', `${data.node} is proven stopped: ${evidence[data.evidence] ?? data.evidence}${by(data.who)}${data.note ? ` (${data.note})` : ''}`],
   'node-added': data => ['step', `${data.node} was admitted${by(data.who)}`],
-  'node-removed': data => ['step', `${data.node} was taken off the list${by(data.who)}`],
+  'node-removed': data => ['step', `${data.node} was removed${by(data.who)}`],
   'node-changed': data => ['step', `${data.node} was changed${by(data.who)}${data.maintenance ? '; it is in maintenance' : ''}${data.draining ? '; it is being drained' : ''}`],
   'fence-opened': data => ['step', `Fencing of ${data.node} ordered by ${data.requester}: ${data.reason}`],
   'fence-attempt-started': data => ['step', `${data.executor} switches ${data.node} ${data.action} (level ${data.level})`],
   'fence-attempt-ended': data => (data.succeeded
     ? ['good', `${data.node} was switched ${data.action} by ${data.device} in ${span(data.tookMs)}`]
-    : ['bad', `Switching ${data.node} ${data.action} failed: ${failures[data.failure] ?? data.failure}: ${data.detail}`]),
-  'fence-closed': data => ['step', `Fencing of ${data.node} is over: ${(results[data.outcome]?.word ?? data.outcome).toLowerCase()}`],
+    : ['bad', `Switching ${data.node} ${data.action} failed: ${failures[data.failure] ?? data.failure}`, data.detail]),
+  'fence-closed': data => ['step', `Fencing of ${data.node} has ended: ${(results[data.outcome]?.word ?? data.outcome).toLowerCase()}`],
   'fence-held-back': data => ['bad', `Fencing of ${data.node} is held back: ${data.detail}`],
-  'fence-released': data => ['step', `Fencing of ${data.node} goes on${by(data.who)}: ${data.reason}`],
+  'fence-released': data => ['step', `Fencing of ${data.node} continues${by(data.who)}: ${data.reason}`],
   'devices-changed': data => ['step', `${data.device ? `Fence device ${data.device}` : 'The fencing topology'} was ${data.removed ? 'removed' : 'changed'}${by(data.who)}`],
   'readiness-changed': data => [readiness[data.readiness]?.tone ?? 'step',
       `Fencing of ${data.node}: ${(readiness[data.readiness]?.word ?? data.readiness).toLowerCase()}${data.because ? `: ${data.because}` : ''}`],
   'group-stop': data => ['warn', `Lock space ${data.group} stopped: ${data.reason}`],
-  'group-start': data => ['step', `Lock space ${data.group} recovers with ${listed(data.members.map(member => member.node)) || 'nobody'}`],
+  'group-start': data => ['step', `Lock space ${data.group} recovers with ${listed(data.members.map(member => member.node)) || 'no members'}`],
   'group-ready': data => ['good', `Lock space ${data.group} grants again`],
   'settings-changed': data => ['step', `Settings were changed${by(data.who)}`],
-  'voters-changed': data => ['step', `Who votes has changed: ${data.voters.length} voters`],
+  'voters-changed': data => ['step', `The voters have changed: there are ${data.voters.length}`],
   'cluster-assembled': data => ['good', `The cluster is assembled${by(data.who)}`],
 };
 
@@ -42,7 +42,17 @@ export function tell(event) {
 }
 
 export function eventLine(event) {
+  const [tone, text, detail] = tell(event);
+  return line(event, tone, detail ? `${text}: ${detail}` : text);
+}
+
+/** Without a device's answer, which the overview has under its headline. */
+export function briefEventLine(event) {
   const [tone, text] = tell(event);
+  return line(event, tone, text);
+}
+
+function line(event, tone, text) {
   return h('li.event', { key: event.id }, mark(tone), h('span.text', {}, ended(text)),
     h('time', { datetime: event.time, title: `${dayOf(event.time)}, position ${event.id}` }, isToday(event.time) ? timeOf(event.time) : `${dayOf(event.time)}, ${timeOf(event.time)}`));
 }

@@ -18,8 +18,8 @@ const fact = (key, href, name, value, note) => h('li', { key }, h('a', { href },
 
 function quorumFact({ quorum, nodes }) {
   const voters = nodes.filter(node => node.voting);
-  const pips = voters.length <= mostPips && h('span.pips', { 'aria-hidden': 'true' }, voters.map(node => h('i', { key: node.name, class: node.state === 'up' ? 'up' : '' })));
-  return fact('quorum', '#/nodes', 'Quorum', quorum.quorate ? ['Yes ', pips] : status({ word: 'Lost', tone: 'bad' }), quorum.quorate ? `${quorum.votesUp} of ${many(quorum.votes, 'vote')} up, ${quorum.majority} needed` : `${quorum.majority} of ${many(quorum.votes, 'vote')} needed`);
+  const pips = voters.length <= mostPips && h('span.pips', { 'aria-hidden': 'true' }, voters.map(node => h('i', { key: node.name, class: node.state === 'up' && node.contact.kind !== 'none' ? 'up' : '' })));
+  return fact('quorum', '#/nodes', 'Quorum', quorum.quorate ? ['Yes ', pips] : status({ word: 'Lost', tone: 'bad' }), `${quorum.votesUp} of ${many(quorum.votes, 'vote')} up, ${quorum.majority} needed`);
 }
 
 function leaderFact({ quorum, answeredBy, engine }) {
@@ -33,16 +33,17 @@ function fencingFact({ nodes, openFenceOperations, quorum }) {
   const lacking = asked.filter(node => ['warn', 'bad'].includes(fencingOf(node).tone)).map(node => node.name);
   const ready = asked.filter(node => fencingOf(node).tone === 'good').length;
   const unproven = asked.length - lacking.length - ready;
-  const note = !quorum.quorate ? 'last known'
-    : openFenceOperations.length > 0 ? `${many(openFenceOperations.length, 'operation')} open`
+  if (quorum.stale) return fact('fencing', '#/fencing', 'Fencing ready', 'Unknown', 'the probes may be outdated');
+  const note = openFenceOperations.length > 0 ? `${many(openFenceOperations.length, 'operation')} open`
     : lacking.length > 0 ? `see ${few(lacking)}`
-    : unproven > 0 ? `${many(unproven, 'node')} configured, not known to work` : 'every node could be fenced';
+    : unproven > 0 ? `${many(unproven, 'node')} not known to be ready` : 'every node could be fenced';
   return fact('fencing', '#/fencing', 'Fencing ready', `${count(ready)} of ${count(asked.length)}`, note);
 }
 
-function locksFact({ groups }) {
+function locksFact({ groups, quorum }) {
   const used = groups.filter(group => group.state !== 'empty');
   const waiting = used.filter(group => !grants(group)).map(group => group.name);
   const note = used.length === 0 ? 'no lock manager has joined' : waiting.length === 0 ? 'all grant locks' : `${few(waiting)} ${waiting.length === 1 ? 'waits' : 'wait'}`;
+  if (quorum.stale && used.length === 0) return fact('locks', '#/locks', 'Lock spaces', 'Unknown', 'this node grants nothing');
   return fact('locks', '#/locks', 'Lock spaces', used.length === 0 ? 'None' : `${used.length - waiting.length} of ${used.length}`, note);
 }

@@ -41,11 +41,19 @@ function account(state) {
 /** Says that what is shown gets old, or that a token was dropped. */
 export function banner(state) {
   if (state.fault) {
-    return h('div.banner.bad', { key: 'fault', role: 'alert' }, h('p', {}, h('strong', {}, 'This page has a fault, and shows nothing new. '), `Load it again, or ask clusterctl status. (${state.fault})`));
+    return h('div.banner.bad', { key: 'fault', role: 'alert' }, h('p', {}, h('strong', {}, 'This page has a fault, and shows nothing new. '), `Reload it, or run clusterctl status. (${state.fault})`));
   }
   if (state.lost && state.cluster) return lostBanner(state);
-  return state.lostToken && h('div.banner', { key: 'token', role: 'alert' }, h('p', {}, h('strong', {}, 'You were signed out. '), state.lostToken),
+  if (!state.lostToken) return state.cluster?.quorum.stale && staleBanner(state.cluster);
+  return h('div.banner', { key: 'token', role: 'alert' }, h('p', {}, h('strong', {}, 'You were signed out. '), state.lostToken),
     h('button.button', { type: 'button', onclick: () => signIn(state) }, 'Sign in'));
+}
+
+function staleBanner({ answeredBy, quorum }) {
+  const age = quorum.staleSince ? `from ${span(Math.max(0, Date.now() - new Date(quorum.staleSince)))} ago`
+    : `not confirmed since ${answeredBy} started`;
+  return h('div.banner', { key: 'stale' },
+    h('p', {}, h('strong', {}, `Last known state, ${age}. `), 'Nodes, fencing and lock spaces may have changed since.'));
 }
 
 function lostBanner(state) {

@@ -8,15 +8,16 @@ import { nodeActions } from './actions.js';
 
 const command = /clusterctl [^;,()]*?(?=\.? *$|\. |\s*[;,()])/g;
 
-/** Pure: { tone, title, remedy, subject, others }. */
+/** Pure: the daemon's judgement as { tone, title, first, others }. */
 export function healthOf(cluster) {
   const [first, ...others] = cluster.attention;
-  if (!first) return { tone: 'good', title: 'Everything is in order.', remedy: wellBeing(cluster), subject: null, others };
-  return { tone: toneOf(cluster), title: problemOf(first), remedy: sentence(first.remedy), subject: first.subject, others };
+  if (!first) return { tone: 'good', title: 'Everything is in order.', first, others };
+  return { tone: toneOf(cluster.attention), title: sentenceIn(cluster, first.headline), first, others };
 }
 
-/** Names of nodes are not to be capitalised. */
-const problemOf = ({ subject, problem }) => (problem.startsWith(subject) ? ended(problem) : sentence(problem));
+/** The name of a node, or an address, is not capitalised. */
+const sentenceIn = ({ nodes, answeredBy }, text) =>
+  (/^\S+:\d+: /.test(text) || [answeredBy, ...nodes.map(node => node.name)].includes(text.split(/[ ,]/)[0]) ? ended(text) : sentence(text));
 
 function wellBeing({ nodes, quorum, groups }) {
   const up = nodes.filter(node => node.state === 'up').length;
@@ -24,23 +25,24 @@ function wellBeing({ nodes, quorum, groups }) {
   return `${listed([`${many(up, 'node')} up`, `${quorum.votesUp} of ${many(quorum.votes, 'vote')} present`, ...(ready > 0 ? [`${many(ready, 'lock space')} granting`] : [])])}.`;
 }
 
-/** Bad: something stands still until somebody does something, or could. */
-function toneOf({ quorum, nodes, groups, openFenceOperations }) {
-  const stuck = openFenceOperations.some(operation => operation.held || operation.attempts.at(-1)?.state === 'failed');
-  const down = nodes.some(node => node.state === 'down');
-  const stalled = quorum.stall?.commitsStopped || groups.some(group => group.stall);
-  if (!quorum.quorate || stuck || stalled || (down && openFenceOperations.length === 0)) return 'bad';
-  return down || openFenceOperations.length > 0 || groups.some(group => group.state === 'starting') ? 'busy' : 'warn';
+/** Bad: work has stopped, and needs an operator. Busy: the cluster is resolving it. */
+function toneOf(attention) {
+  if (attention.some(each => each.severity === 'serious' && !each.transient)) return 'bad';
+  return attention[0].transient ? 'busy' : 'warn';
 }
 
 export function health(state) {
-  const { tone, title, remedy, subject, others } = healthOf(state.cluster);
+  const { cluster } = state;
+  const { tone, title, first, others } = healthOf(cluster);
+  const detail = each => each.detail && h('p.detail', {}, sentenceIn(cluster, each.detail));
   return h(`section.health.${tone}`, { 'aria-labelledby': 'health' },
-    h('div.verdict', {}, mark(tone), h('div', {}, h('h1', { id: 'health' }, title), h('p.remedy', {}, tone === 'good' ? remedy : [h('strong', {}, 'What to do: '), withCommands(remedy)]))),
-    actionsOf(state, subject),
-    others.length > 0 && h('details.others', { open: true }, h('summary', {}, `${many(others.length, 'more thing')} to know`),
-      h('ul', {}, others.slice(0, 20).map(each => h('li', { key: `${each.subject} ${each.problem}` },
-        h('p', {}, problemOf(each)), h('p.quiet', {}, withCommands(sentence(each.remedy))), actionsOf(state, each.subject))))));
+    h('div.verdict', {}, mark(tone), h('div', {}, h('h1', { id: 'health' }, title), first && detail(first),
+      h('p.remedy', {}, first ? [h('strong', {}, 'What to do: '), withCommands(sentence(first.remedy))] : wellBeing(cluster)))),
+    first && actionsOf(state, first.subject),
+    others.length > 0 && h('details.others', { open: true }, h('summary', {}, many(others.length, 'more problem')),
+      h('ul', {}, others.slice(0, 20).map(each => h('li', { key: `${each.subject} ${each.cause}` },
+        h('p', {}, h('strong', {}, sentenceIn(cluster, each.headline))), detail(each),
+        h('p.quiet', {}, withCommands(sentence(each.remedy))), actionsOf(state, each.subject))))));
 }
 
 function actionsOf(state, subject) {

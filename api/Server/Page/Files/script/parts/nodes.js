@@ -18,23 +18,30 @@ export function roleOf(node) {
   return [role, node.maintenance && 'in maintenance', node.draining && 'being drained'].filter(Boolean).join(', ');
 }
 
-/** Pure: whether it could be fenced. Devices in the daemons' own files are probed by each for itself, so of those only this is known here: that there are some. */
+/** Pure: whether it could be fenced. An unknown readiness is never shown as good. */
 export function fencingOf(node) {
-  if (node.readiness !== 'unknown') return look(readiness, node.readiness);
-  return node.fenceLevels.length > 0 ? { word: 'Configured', tone: 'none' } : { word: 'No device', tone: 'warn' };
+  return node.readinessCause === 'no-fence-device' ? { word: 'No device', tone: 'warn' } : look(readiness, node.readiness);
 }
 
-/** Pure: where a node stands. Who belongs to no majority knows of the others only what was so before. */
-export function standingOf(node, { quorum, answeredBy }) {
+/** Pure: a node's state. A stale one is never shown as good. */
+export function standingOf(node) {
   const standing = look(nodeStates, node.state);
-  return quorum.quorate || node.name === answeredBy || node.state !== 'up' ? standing : { word: 'Last known: up', tone: 'none' };
+  if (!node.stale) return standing;
+  return { word: node.state === 'absent' ? 'Unknown' : `Last known: ${standing.word.toLowerCase()}`, tone: 'none' };
 }
 
-export const nodeRow = cluster => node => {
+/** Whether the answering node hears it, and for how long. */
+export function contactOf({ contact }) {
+  const time = contact.since && span(Math.max(0, Date.now() - new Date(contact.since)));
+  const known = { self: 'this node', direct: `heard for ${time}`, 'via-leader': 'heard by the leader' };
+  return known[contact.kind] ?? (time ? `silent for ${time}` : 'not heard');
+}
+
+export const nodeRow = node => {
   return h('li', { key: node.name }, h('a.row.node', { href: nodeUrl(node.name) },
     h('strong.name', {}, node.name),
-    status(standingOf(node, cluster)),
-    h('span.role', {}, roleOf(node)),
+    status(standingOf(node)),
+    h('span.role', {}, roleOf(node), h('span.quiet', {}, ` · ${contactOf(node)}`)),
     h('span.fencing', {}, node.state === 'up' && !node.arbiter && [h('span.quiet', {}, 'Fencing '), fencingOf(node).word.toLowerCase()]),
-    h('span.quiet.end', {}, node.changedAt && `for ${span(Date.now() - new Date(node.changedAt))}`)));
+    h('span.quiet.end', {}, !node.stale && node.changedAt && `for ${span(Date.now() - new Date(node.changedAt))}`)));
 };

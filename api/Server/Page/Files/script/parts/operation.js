@@ -29,7 +29,7 @@ export function operationSteps(operation) {
   return h('ol.timeline', { key: 'steps' },
     step('opened', 'step', when(operation.openedAt), h('strong', {}, kinds[operation.kind] ?? operation.kind), ` ordered by ${operation.requester}: ${operation.reason}`),
     operation.attempts.map(attempt => attemptStep(attempt, operation.openedAt)),
-    operation.overriddenBy && step('override', 'step', null, `${operation.overriddenBy} let it go on: ${operation.overrideReason}`),
+    operation.overriddenBy && step('override', 'step', null, `${operation.overriddenBy} overrode the hold: ${operation.overrideReason}`),
     operation.held && step('held', 'bad', null, h('strong', {}, 'Held back. '), sentence(operation.held.detail)),
     operation.phase === 'closed' && step('closed', standing(operation).tone, after(operation.openedAt, operation.closedAt),
       h('strong', {}, standing(operation).word), operation.evidence !== 'none' && `: ${evidence[operation.evidence] ?? operation.evidence}`));

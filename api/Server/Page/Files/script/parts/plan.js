@@ -9,11 +9,11 @@ export function plan(told) {
     told.obstacles.length > 0 && h('ul.obstacles', { key: 'obstacles' }, told.obstacles.map(each => h('li', {}, sentence(each)))),
     h('h3', { key: 'title' }, told.possible ? 'What would be done' : 'Nothing could be done now'),
     h('ol.steps', { key: 'steps' },
-      leads && step(`It leads now: it gives that up, and ${told.nextLeaders.join(' or ')} leads and sees to it.`),
-      told.waitBeforeMs > 0 && step(`Wait until its lease is over: at most ${span(told.waitBeforeMs)}.`),
-      told.steps.map((each, at) => step(`${at === 0 ? 'Switch' : 'If that fails, switch'} ${stepText(each)}`, each.sound === false && h('strong', {}, ' The last probe of this way failed.'))),
+      leads && step(`It is the leader: it steps down, and ${told.nextLeaders.join(' or ')} takes over and fences it.`),
+      told.waitBeforeMs > 0 && step(`Wait until its lease expires: at most ${span(told.waitBeforeMs)}.`),
+      told.steps.map((each, at) => step(`${at === 0 ? 'Switch' : 'If that fails, switch'} ${stepText(each)}`, each.sound === false && h('strong', {}, ' The last probe of this path failed.'))),
       told.then.length > 0 && step('Then switch it on again. If that fails, it is fenced all the same.')),
-    told.standoff && h('p', { key: 'standoff' }, `${told.standoff.by} can record nothing without ${told.node}, so it goes on alone once that is off.`),
+    told.standoff && h('p', { key: 'standoff' }, `${told.standoff.by} can record nothing without ${told.node}, so it continues alone once that is off.`),
     told.steps.length > 0 && h('p.quiet', { key: 'time' }, `Done, or known to have failed, after at most ${span(told.worstCaseMs)}. Then it is tried again.`),
   ];
 }
@@ -21,7 +21,7 @@ export function plan(told) {
 const step = (...text) => h('li', {}, h('span', {}, text));
 
 function stepText({ action, level, devices, executor, otherExecutors, delayMaxMs, deadlineMs }) {
-  const by = [executor, ...(otherExecutors ?? [])].filter(Boolean).join(' or ') || 'nobody: no member can';
+  const by = [executor, ...(otherExecutors ?? [])].filter(Boolean).join(' or ') || 'no member';
   const delay = delayMaxMs > 0 ? `, after up to ${span(delayMaxMs)}` : '';
   return `${action} by ${listed(devices) || 'its devices'}${level > 0 ? ` (level ${level})` : ''}, run by ${by}${delay}, within ${span(deadlineMs)}.`;
 }

@@ -18,11 +18,11 @@ export const events = {
   draw(state) {
     const { field, fits } = search('events', 'Search');
     const kind = switcher('events', 'Which events', [['all', 'All'], ['nodes', 'Nodes'], ['fencing', 'Fencing'], ['locks', 'Lock spaces']]);
-    const found = state.events.filter(event => kinds[kind.value](event.data.kind) && fits(`${tell(event)[1]} ${event.type} ${event.id}`));
+    const found = state.events.filter(event => kinds[kind.value](event.data.kind) && fits(`${tell(event).slice(1).join(' ')} ${event.type} ${event.id}`));
     return [
       h('header.page', { key: 'head' }, h('div', {}, h('h1', {}, 'Events'), h('p.quiet', {}, 'In the one order that all nodes agree on, newest first. New ones appear by themselves.')),
         h('div.filters', {}, kind.field, field)),
-      h('section.card', { key: 'list' }, found.length > 0 ? bounded('events', found, eventLine, { size: 100, what: 'ul.events' }) : nothing('No event fits.'),
+      h('section.card', { key: 'list' }, found.length > 0 ? bounded('events', found, eventLine, { size: 100, what: 'ul.events' }) : nothing('No event matches.'),
         !state.hasAllEvents && h('p.quiet', { key: 'older' }, 'Older ones: ', h('code', {}, 'clusterctl history'))),
     ];
   },

@@ -24,7 +24,7 @@ export const fencing = {
     return [
       h('header.page', { key: 'head' }, h('div', {}, h('h1', {}, 'Fencing'), h('p.quiet', {}, 'What a failed node held is given to others only when the node is proven stopped.'))),
       h('section.card', { key: 'operations', 'aria-labelledby': 'operations' }, h('header', {}, h('h2', { id: 'operations' }, 'Operations'), ledger?.next && h('span.quiet', {}, 'the newest 100')),
-        ledger?.operations.length > 0 ? bounded('operations', ledger.operations, operationCard, { size: 20, what: 'ul.operations' }) : nothing(ledger ? 'No node was ever fenced.' : 'Asking…')),
+        ledger?.operations.length > 0 ? bounded('operations', ledger.operations, operationCard, { size: 20, what: 'ul.operations' }) : nothing(ledger ? `No fence operation is ${state.cluster.quorum.stale ? 'known' : 'recorded'}.` : 'Asking…')),
       h('section.card', { key: 'readiness', 'aria-labelledby': 'readiness' }, h('header', {}, h('h2', { id: 'readiness' }, 'Could each node be fenced now?'),
         known && h('span.quiet', {}, `${count(ready)} of ${many(known.length, 'node')} ready`)),
         known ? bounded('readiness', [...known].sort((one, other) => urgency[one.readiness] - urgency[other.readiness]), readinessRow, { size: 50, what: 'ul.operations' }) : nothing('Asking…')),
@@ -33,5 +33,5 @@ export const fencing = {
 };
 
 const readinessRow = each => h('li.operation', { key: each.node }, h('details', {},
-  h('summary', {}, status(look(readiness, each.readiness)), h('strong', {}, each.node), h('span.quiet', {}, each.because ? sentence(each.because) : many(each.paths.length, 'way'))),
-  ways(each.node, each.paths), proofs(each), h('a', { href: nodeUrl(each.node) }, `More about ${each.node}`)));
+  h('summary', {}, status(look(readiness, each.readiness)), h('strong', {}, each.node), h('span.quiet', {}, each.because ? sentence(each.because) : many(each.paths.length, 'path'))),
+  ways(each.node, each), proofs(each), h('a', { href: nodeUrl(each.node) }, `More about ${each.node}`)));

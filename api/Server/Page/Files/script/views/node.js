@@ -6,7 +6,7 @@ import { evidence, look, readiness } from '../core/words.js';
 import { nodeActions, whyNone } from '../parts/actions.js';
 import { bounded, nothing } from '../parts/list.js';
 import { status } from '../parts/mark.js';
-import { roleOf, standingOf } from '../parts/nodes.js';
+import { contactOf, roleOf, standingOf } from '../parts/nodes.js';
 import { operationCard } from '../parts/operation.js';
 import { proofs } from '../parts/proofs.js';
 import { ways } from '../parts/ways.js';
@@ -26,12 +26,12 @@ export const node = {
     const operations = state.data.get(operationsPath(name))?.value?.operations;
     return [
       h('header.page', { key: 'head' }, h('div', {}, h('a.back', { href: '#/nodes' }, 'Nodes'), h('h1', {}, found.name),
-        h('p', {}, status(standingOf(found, state.cluster)), h('span.quiet', {}, ` ${roleOf(found)}${found.changedAt ? `, for ${span(Date.now() - new Date(found.changedAt))}` : ''}`))),
+        h('p', {}, status(standingOf(found)), h('span.quiet', {}, ` ${roleOf(found)}${found.changedAt && !found.stale ? `, for ${span(Date.now() - new Date(found.changedAt))}` : ''}`))),
         actions.length > 0 ? h('div.actions', {}, actions) : whyNone(state, () => signIn(state))),
       h('section.card', { key: 'facts' }, h('dl', {}, factsOf(found).filter(([, value]) => value).map(([word, value]) => [h('dt', {}, word), h('dd', {}, value)]))),
       h('section.card', { key: 'ways', 'aria-labelledby': 'ways' }, h('header', {}, h('h2', { id: 'ways' }, 'Could it be fenced now?'), status(look(readiness, found.readiness))),
-        found.readinessBecause && h('p', {}, sentence(found.readinessBecause)), known ? [ways(name, known.paths), ...proofs(known)] : nothing('Asking…')),
-      h('section.card', { key: 'operations', 'aria-labelledby': 'done' }, h('header', {}, h('h2', { id: 'done' }, 'What was done to it')),
+        found.readinessBecause && h('p', {}, sentence(found.readinessBecause)), known ? [ways(name, known), ...proofs(known)] : nothing('Asking…')),
+      h('section.card', { key: 'operations', 'aria-labelledby': 'done' }, h('header', {}, h('h2', { id: 'done' }, 'Fence operations')),
         operations?.length > 0 ? bounded(`operations:${name}`, operations, operationCard, { size: 10, what: 'ul.operations' }) : nothing(operations ? 'It was never fenced.' : 'Asking…')),
     ];
   },
@@ -40,12 +40,13 @@ export const node = {
 function factsOf(found) {
   const api = found.apiUrl && safeUrl(found.apiUrl);
   return [
+    ['Contact', contactOf(found)],
     ['Why it is down', found.downReason && sentence(found.downReason)],
     ['Proof that it is stopped', found.evidence !== 'none' && `${evidence[found.evidence] ?? found.evidence}${found.confirmedBy ? `, given by ${found.confirmedBy}` : ''}`],
-    ['Life', found.incarnation > 0 && `began at ${found.incarnation}`],
+    ['Incarnation', found.incarnation > 0 && String(found.incarnation)],
     ['Addresses', (found.addresses ?? []).join(', ')],
     ['Votes', found.voting && String(found.votes)],
-    ['Fencing levels', found.fenceLevels.length > 0 ? found.fenceLevels.join(', then ') : 'none: only a human\'s word can prove it stopped'],
+    ['Fencing levels', found.fenceLevels.length > 0 ? found.fenceLevels.join(', then ') : 'none: only an operator\'s confirmation can prove it stopped'],
     ['Watchdog', found.selfFencingMs !== undefined && 'resets its machine when it loses its lease'],
     ['Labels', Object.entries(found.labels ?? {}).map(([key, value]) => `${key}=${value}`).join(', ')],
     ['Its own page', api && h('a', { href: api, rel: 'noreferrer' }, api)],

@@ -15,8 +15,8 @@ export const nodes = {
     const found = byUrgency(all).filter(node => fits(`${node.name} ${node.state} ${roleOf(node)} ${Object.entries(node.labels ?? {}).map(label => label.join('=')).join(' ')}`));
     return [
       h('header.page', { key: 'head' }, h('div', {}, h('h1', {}, 'Nodes'),
-        h('p.quiet', {}, `${quorum.quorate ? '' : 'Last known: '}${count(all.filter(node => node.state === 'up').length)} of ${many(all.length, 'node')} up. ${quorum.votesUp} of ${quorum.votes} votes; ${quorum.majority} make a majority.`)), field),
-      h('section.card', { key: 'list' }, found.length > 0 ? bounded('nodes', found, nodeRow(state.cluster), { size: 100 }) : nothing('No node fits.')),
+        h('p.quiet', {}, `${quorum.stale ? 'Last known: ' : ''}${count(all.filter(node => node.state === 'up').length)} of ${many(all.length, 'node')} up. ${quorum.votesUp} of ${quorum.votes} votes are heard; ${quorum.majority} make a majority.`)), field),
+      h('section.card', { key: 'list' }, found.length > 0 ? bounded('nodes', found, nodeRow, { size: 100 }) : nothing('No node matches.')),
     ];
   },
 };

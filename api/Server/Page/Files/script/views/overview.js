@@ -3,7 +3,7 @@
 import { h } from '../core/dom.js';
 import { facts } from '../parts/facts.js';
 import { health } from '../parts/health.js';
-import { eventLine } from '../parts/event.js';
+import { briefEventLine } from '../parts/event.js';
 import { failover } from '../parts/failover.js';
 import { nothing } from '../parts/list.js';
 import { byUrgency, nodeRow } from '../parts/nodes.js';
@@ -21,12 +21,12 @@ export const overview = {
       facts(state),
       h('section.card', { key: 'nodes', 'aria-labelledby': 'nodes' },
         h('header', {}, h('h2', { id: 'nodes' }, 'Nodes'), h('a', { href: '#/nodes' }, nodes.length > mostNodes ? `All ${nodes.length}` : 'Details')),
-        h('ul.rows', {}, byUrgency(nodes).slice(0, mostNodes).map(nodeRow(state.cluster)))),
+        h('ul.rows', {}, byUrgency(nodes).slice(0, mostNodes).map(nodeRow))),
       h('div.pair', { key: 'pair' },
         failover(state),
         h('section.card', { key: 'events', 'aria-labelledby': 'events' },
           h('header', {}, h('h2', { id: 'events' }, 'Latest events'), h('a', { href: '#/events' }, 'All')),
-          state.events.length > 0 ? h('ul.events', {}, state.events.slice(0, mostEvents).map(eventLine)) : nothing('Nothing has happened yet.'))),
+          state.events.length > 0 ? h('ul.events', {}, state.events.slice(0, mostEvents).map(briefEventLine)) : nothing('Nothing has happened yet.'))),
     ];
   },
 };

@@ -41,7 +41,7 @@ export const space = {
 function waitsCard(told, name) {
   return h('section.card', { key: 'waits', 'aria-labelledby': 'waits' }, h('header', {}, h('h2', { id: 'waits' }, 'Who waits for whom'),
     told?.waits.length > 0 && h('span.quiet', {}, many(told.waits.length, 'wait'))),
-    !told ? nothing('Asking…') : told.waits.length === 0 ? nothing('Nobody waits.') : [
+    !told ? nothing('Asking…') : told.waits.length === 0 ? nothing('No request is waiting.') : [
       circleNote(told.waits), graph(told.waits), bounded(`waits:${name}`, told.waits, waitLine, { size: 20, what: 'ul.lines' })],
     (told?.incomplete || told?.next) && h('p.quiet', { key: 'more' }, 'There are more waits than these.'), missing(told));
 }
@@ -65,8 +65,10 @@ function owner(node, process) {
   return [h('strong', {}, node || '?'), process && ` process ${process.id}${notes.length > 0 ? ` (${notes.join(', ')})` : ''}`];
 }
 
+const lockName = id => id.replace(/^m(\d+)\/(\d+)$/, 'lock $2 of member $1');
+
 const waitLine = wait => h('li', { key: `${wait.waiter} ${wait.holder}` }, owner(wait.waiterNode, wait.waiterProcess), ` wants ${wait.wants} on `, h('code', {}, wait.resource), '; ',
-  owner(wait.holderNode, wait.holderProcess), wait.holds ? ` holds ${wait.holds}` : ' is before it in the queue', h('span.quiet', {}, ` (${wait.waiter} → ${wait.holder})`));
+  owner(wait.holderNode, wait.holderProcess), wait.holds ? ` holds ${wait.holds}` : ' is before it in the queue', h('span.quiet', {}, ` (${lockName(wait.waiter)} → ${lockName(wait.holder)})`));
 
 function resourcesCard(known, name) {
   const only = switcher(`resources:${name}`, 'Which resources', which);
@@ -84,7 +86,7 @@ function resourceRow({ master, resource }) {
   const holders = resource.locks.filter(lock => lock.mode);
   return h('li.operation', { key: `${master} ${resource.name}` }, h('details', {},
     h('summary', {}, h('code', {}, resource.name), h('span.quiet', {}, `${many(holders.length, 'holder')}${waiting > 0 ? `, ${count(waiting)} waiting` : ''}`), h('span.quiet.end', {}, `mastered by ${master}`)),
-    h('ul.lines', {}, resource.locks.slice(0, 50).map(lock => h('li', { key: lock.id }, h('code', {}, lock.id), ' ', owner(lock.node, lock.process),
+    h('ul.lines', {}, resource.locks.slice(0, 50).map(lock => h('li', { key: lock.id }, h('code', {}, lockName(lock.id)), ' ', owner(lock.node, lock.process),
       ` ${lock.mode ? `holds ${lock.mode}` : ''}${lock.mode && lock.wants ? ', ' : ''}${lock.wants ? `wants ${lock.wants}` : ''}`,
       lock.orphan && !lock.process?.gone && h('strong', {}, ' orphan'), lock.token !== undefined && h('span.quiet', {}, ` token ${lock.token}`)))),
     (resource.more || resource.locks.length > 50) && h('p.quiet', {}, 'There are more locks on it.')));
@@ -95,4 +97,4 @@ const memberRow = ({ node, report, problem }) => h('li', { key: node }, h('div.r
   h('span.quiet', {}, report ? report.waitsFor ? `Waits for ${ended(report.waitsFor)}` : `${report.manager}, masters ${many(report.mastered, 'resource')}` : sentence(problem ?? '')),
   h('span.end', {}, report && `${count(report.held)} held · ${count(report.waiting)} waiting`)));
 
-const missing = told => told?.missing && h('p.trouble', { key: 'missing' }, `Not everybody answered, so this is not all: ${told.missing.join('; ')}`);
+const missing = told => told?.missing && h('p.trouble', { key: 'missing' }, `Incomplete, because not all members answered: ${told.missing.join('; ')}`);

@@ -1,0 +1,117 @@
+namespace Cluster.Api.Contract;
+
+/// <summary>The values of <see cref="AttentionDocument.Cause"/>.</summary>
+public static class AttentionCauses
+{
+    /// <summary>The answering node is not part of a majority.</summary>
+    public const string NoQuorum = "no-quorum";
+
+    /// <summary>The answering node has an empty data folder and does not take part yet.</summary>
+    public const string Bootstrap = "bootstrap";
+
+    /// <summary>After a cold start, the cluster waits for nodes.</summary>
+    public const string WaitForAll = "wait-for-all";
+
+    /// <summary>The answering node knows a leader, but is not a member with a lease.</summary>
+    public const string NotJoined = "not-joined";
+
+    /// <summary>The cluster refuses the answering node's join.</summary>
+    public const string JoinRefused = "join-refused";
+
+    /// <summary>The leader can't commit.</summary>
+    public const string CommitsStopped = "commits-stopped";
+
+    /// <summary>The log does not advance on a node.</summary>
+    public const string LogStalled = "log-stalled";
+
+    /// <summary>A change of voters can't begin.</summary>
+    public const string VoterChangeBlocked = "voter-change-blocked";
+
+    /// <summary>A voter came back with an empty data folder.</summary>
+    public const string VoterLostLog = "voter-lost-log";
+
+    /// <summary>A member is not heard, and is not declared down.</summary>
+    public const string NotHeard = "not-heard";
+
+    /// <summary>A configured node has never joined.</summary>
+    public const string NeverJoined = "never-joined";
+
+    /// <summary>A node is down and not proven stopped.</summary>
+    public const string NodeDown = "node-down";
+
+    /// <summary>A node is fenced, or about to be.</summary>
+    public const string NodeFenced = "node-fenced";
+
+    /// <summary>A voter has left.</summary>
+    public const string VoterLeft = "voter-left";
+
+    /// <summary>An attempt to fence a node has failed.</summary>
+    public const string FencingFailed = "fencing-failed";
+
+    /// <summary>A fence operation is held back.</summary>
+    public const string FencingHeld = "fencing-held";
+
+    /// <summary>A node waits to be unfenced.</summary>
+    public const string AwaitsUnfencing = "awaits-unfencing";
+
+    /// <summary>A node has no fence device.</summary>
+    public const string NoFenceDevice = "no-fence-device";
+
+    /// <summary>A node's fence devices have not been probed yet.</summary>
+    public const string FenceNotProbed = "fence-not-probed";
+
+    /// <summary>Only some of a node's fence paths work.</summary>
+    public const string FenceDegraded = "fence-degraded";
+
+    /// <summary>None of a node's fence paths works.</summary>
+    public const string FenceNotReady = "fence-not-ready";
+
+    /// <summary>A group is stopped or recovering.</summary>
+    public const string GroupWaiting = "group-waiting";
+
+    /// <summary>A member or a client process stalls a group.</summary>
+    public const string GroupStalled = "group-stalled";
+
+    /// <summary>Nothing listens at a peer's address.</summary>
+    public const string ConnectionRefused = "connection-refused";
+
+    /// <summary>A peer's host name does not resolve.</summary>
+    public const string NameNotResolved = "name-not-resolved";
+
+    /// <summary>A connection to a peer times out, has no route, or was closed.</summary>
+    public const string LinkDown = "link-down";
+
+    /// <summary>A peer link fails because of a certificate or of TLS settings.</summary>
+    public const string LinkTls = "link-tls";
+
+    /// <summary>One end of a peer link rejects the other: another cluster, node, engine or release.</summary>
+    public const string LinkRejected = "link-rejected";
+
+    /// <summary>The answering node listens on loopback only, and its peers are elsewhere.</summary>
+    public const string ListensOnLoopback = "listens-on-loopback";
+
+    /// <summary>The answering node's peer certificate has expired.</summary>
+    public const string CertificateExpired = "certificate-expired";
+
+    /// <summary>The answering node's clock runs at the wrong rate.</summary>
+    public const string ClockRate = "clock-rate";
+
+    /// <summary>The answering node's log writes are slow.</summary>
+    public const string SlowDisk = "slow-disk";
+
+    /// <summary>The answering node can't prepare or delete log files.</summary>
+    public const string LogDisk = "log-disk";
+
+    /// <summary>The answering node's watchdog is not petted.</summary>
+    public const string Watchdog = "watchdog";
+
+    /// <summary>All that this release reports.</summary>
+    public static IReadOnlyList<string> All { get; } =
+    [
+        NoQuorum, Bootstrap, WaitForAll, NotJoined, JoinRefused, CommitsStopped, LogStalled, VoterChangeBlocked,
+        VoterLostLog, NotHeard, NeverJoined, NodeDown, NodeFenced, VoterLeft, FencingFailed, FencingHeld, AwaitsUnfencing,
+        NoFenceDevice, FenceNotProbed, FenceDegraded, FenceNotReady, GroupWaiting, GroupStalled, ConnectionRefused,
+        NameNotResolved, LinkDown, LinkTls, LinkRejected, ListensOnLoopback, CertificateExpired, ClockRate, SlowDisk,
+        LogDisk, Watchdog,
+    ];
+}

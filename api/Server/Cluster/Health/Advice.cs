@@ -1,0 +1,42 @@
+using System.Text.Json;
+using Cluster.Api.Contract;
+
+namespace Cluster.Api.Server.Cluster;
+
+/// <summary>
+/// Makes attention items. A headline holds no text from a device or a peer, so it stays short. No text holds a running time,
+/// which would change the document's ETag with each read.
+/// </summary>
+internal static class Advice
+{
+    private const int MaxNamed = 3;
+
+    public static AttentionDocument Warning(string cause, string subject, string headline, string? detail, string remedy) =>
+        new(subject, string.IsNullOrEmpty(detail) ? headline : $"{headline}: {detail}", remedy)
+        {
+            Cause = cause,
+            Headline = headline,
+            Detail = string.IsNullOrEmpty(detail) ? null : detail,
+        };
+
+    public static AttentionDocument Serious(string cause, string subject, string headline, string? detail, string remedy) =>
+        Warning(cause, subject, headline, detail, remedy) with { Severity = AttentionSeverity.Serious };
+
+    public static AttentionDocument InProgress(this AttentionDocument item) => item with { Transient = true };
+
+    public static AttentionDocument LastKnown(AttentionDocument item) => item with
+    {
+        Problem = $"last known: {item.Problem}",
+        Headline = $"last known: {item.Headline}",
+        Stale = true,
+    };
+
+    /// <summary>The first few names, and how many more there are.</summary>
+    public static string Few(IReadOnlyCollection<string> names) => names.Count <= MaxNamed
+        ? string.Join(", ", names)
+        : $"{string.Join(", ", names.Take(MaxNamed))} and {names.Count - MaxNamed} more";
+
+    /// <summary>An enum's value as JSON has it.</summary>
+    public static string Word<T>(T value)
+        where T : struct, Enum => JsonNamingPolicy.KebabCaseLower.ConvertName(value.ToString());
+}

@@ -1,0 +1,28 @@
+using Cluster.Api.Contract;
+using Cluster.Membership;
+using Cluster.Runtime;
+
+namespace Cluster.Api.Server.Cluster;
+
+/// <summary>What a node observes itself at one moment. Unlike the replicated state, it is current without quorum too.</summary>
+internal sealed record LocalFacts
+{
+    /// <summary>The moment (UTC).</summary>
+    public required DateTime Now { get; init; }
+
+    public required MembershipTiming Timing { get; init; }
+
+    /// <summary>How long ago a majority last confirmed the node's leader; null if none has since the daemon started.</summary>
+    public required TimeSpan? SinceQuorum { get; init; }
+
+    /// <summary>The links, by node id.</summary>
+    public required IReadOnlyDictionary<uint, PeerLinkStatus> Peers { get; init; }
+
+    /// <summary>The voters' weights in the log's configuration, by node id. They follow a change of a node's votes.</summary>
+    public required IReadOnlyDictionary<uint, int> Votes { get; init; }
+
+    public required NodeCondition Condition { get; init; }
+
+    /// <summary>Null if the node has none.</summary>
+    public WatchdogDocument? Watchdog { get; init; }
+}

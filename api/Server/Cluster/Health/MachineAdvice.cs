@@ -1,0 +1,84 @@
+using System.Globalization;
+using Cluster.Api.Contract;
+using Cluster.Runtime;
+
+namespace Cluster.Api.Server.Cluster;
+
+/// <summary>What is wrong with the answering node's own machine: watchdog, address, certificate, clock and disk.</summary>
+internal static class MachineAdvice
+{
+    /// <summary>As the alert ClusterClockOff has it.</summary>
+    private const double MaxClockError = 0.02;
+
+    private static readonly TimeSpan s_slowSync = TimeSpan.FromMilliseconds(250);
+
+    public static IEnumerable<AttentionDocument> Watchdog(ClusterDocument view)
+    {
+        if (view.Watchdog is { Petted: false } watchdog)
+        {
+            yield return Advice.Serious(
+                AttentionCauses.Watchdog,
+                view.AnsweredBy,
+                $"the watchdog of {view.AnsweredBy} is not petted ({Advice.Word(watchdog.Verdict)})",
+                "the machine is about to be reset",
+                "let it happen, and do not stop the watchdog: the other nodes rely on the reset");
+        }
+    }
+
+    public static IEnumerable<AttentionDocument> Of(ClusterDocument view, LocalFacts facts)
+    {
+        (string self, NodeCondition condition) = (view.AnsweredBy, facts.Condition);
+
+        // A proxy may forward to the loopback address: a peer that has connected disproves the finding.
+        if (condition.LoopbackListener is { } listener && !facts.Peers.Values.Any(peer => peer.IsHeard))
+        {
+            yield return Advice.Serious(
+                AttentionCauses.ListensOnLoopback,
+                self,
+                $"{self} listens on loopback, where no peer reaches it",
+                listener,
+                "map the name to the machine's real address in /etc/hosts, or configure that address; then restart clusterd");
+        }
+
+        if (condition.CertificateNotAfter is { } end && end.UtcDateTime <= facts.Now)
+        {
+            yield return Advice.Serious(
+                AttentionCauses.CertificateExpired,
+                self,
+                $"the certificate of {self} has expired",
+                string.Create(CultureInfo.InvariantCulture, $"since {end:u}, a link that breaks does not come back"),
+                $"renew it (clusterctl pki renew {self}.crt --ca DIR --out DIR) and move the new files over the old ones");
+        }
+
+        if (condition.LogTrouble is { } trouble)
+        {
+            yield return Advice.Serious(
+                AttentionCauses.LogDisk,
+                self,
+                $"{self} can't prepare or delete log files",
+                trouble,
+                "free space on the disk of its data folder, but delete nothing in that folder");
+        }
+
+        if (Math.Abs(condition.ClockRate - 1) > MaxClockError)
+        {
+            yield return Advice.Warning(
+                AttentionCauses.ClockRate,
+                self,
+                $"the clock of {self} runs too {(condition.ClockRate > 1 ? "fast" : "slow")}",
+                string.Create(CultureInfo.InvariantCulture, $"its rate is {condition.ClockRate:0.00}, and leases rely on it"),
+                "check its time service (chronyc tracking), and limit the slew rate ('maxslewrate 1000' in chrony.conf)");
+        }
+
+        if (condition.SyncDuration > s_slowSync)
+        {
+            yield return Advice.Warning(
+                AttentionCauses.SlowDisk,
+                self,
+                $"the disk of {self} is slow",
+                $"its latest log writes took {(long)condition.SyncDuration.TotalMilliseconds} ms each, "
+                    + "which delays elections, joins and fencing",
+                "find what else uses the disk, or give the data folder a disk of its own");
+        }
+    }
+}

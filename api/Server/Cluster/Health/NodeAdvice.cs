@@ -1,0 +1,167 @@
+using Cluster.Api.Contract;
+
+namespace Cluster.Api.Server.Cluster;
+
+/// <summary>Nodes that the replicated state shows as not up, or as about to be fenced.</summary>
+internal static class NodeAdvice
+{
+    public static IEnumerable<AttentionDocument> Of(ClusterDocument view)
+    {
+        foreach (NodeDocument node in view.Nodes)
+        {
+            FenceOperationDocument? operation = view.OpenFenceOperations.LastOrDefault(each => each.Node == node.Name);
+            bool isAwaited = view.Groups.Any(group => group.Departed.Any(gone => gone.Node == node.Name && !gone.Clean));
+            if (Of(node, operation, isAwaited) is { } item)
+            {
+                yield return item;
+            }
+
+            if (node is { State: NodeState.Up, AwaitsUnfencing: true })
+            {
+                yield return Advice.Warning(
+                    AttentionCauses.AwaitsUnfencing,
+                    node.Name,
+                    $"{node.Name} waits to be unfenced",
+                    "it can join no lock space until its fabric devices have unfenced it",
+                    $"wait: it is retried; if it persists, check the devices and run: {Unfence(node)}");
+            }
+        }
+    }
+
+    private static AttentionDocument? Of(NodeDocument node, FenceOperationDocument? operation, bool isAwaited) => node switch
+    {
+        // A daemon replays its log only as far as a leader confirms it: until then, members look as if they never joined.
+        { State: NodeState.Absent, Stale: false } => Advice.Warning(
+            AttentionCauses.NeverJoined,
+            node.Name,
+            $"{node.Name} has never joined",
+            null,
+            $"start clusterd on {node.Name}; if it runs, see there why it can't join: clusterctl status"),
+        { State: NodeState.Down or NodeState.Fenced } when operation is { Held: { } held } => Held(node, operation, held),
+        { State: NodeState.Down } => Down(node, operation),
+        { State: NodeState.Fenced } when operation is { Phase: FenceOperationPhase.SwitchingOn } => Fenced(
+            node,
+            $"it is being powered on again{LastFailure(operation)}",
+            "wait; if it does not come back, power it on by hand").InProgress(),
+        { State: NodeState.Fenced } when isAwaited => Unproven(node, operation),
+        { State: NodeState.Fenced, Evidence: Evidence.FabricCut } => Fenced(
+            node,
+            "it was only cut off, and its processes may still run, so it may not join yet",
+            $"reboot {node.Name}: it then joins and is unfenced. If it does not join, read its log; if the cut also separates "
+                + $"it from the other nodes, run: {Unfence(node)}"),
+        { State: NodeState.Fenced } => Fenced(
+            node, "it has not come back", $"once {node.Name} is fixed, power it on or start clusterd; it joins by itself"),
+        { State: NodeState.Left, Voting: true } => Advice.Warning(
+            AttentionCauses.VoterLeft,
+            node.Name,
+            $"{node.Name} has left and its vote is missing",
+            "the cluster survives fewer failures without it",
+            $"start clusterd on {node.Name} before another node is stopped; if it is gone for good: "
+                + $"clusterctl nodes remove {node.Name}"),
+        { State: NodeState.Up } when operation is not null => Advice.Warning(
+            AttentionCauses.NodeFenced,
+            node.Name,
+            $"{node.Name} is about to be fenced",
+            $"{operation.Reason}{LastFailure(operation)}",
+            "wait").InProgress(),
+        _ => null,
+    };
+
+    private static AttentionDocument Fenced(NodeDocument node, string detail, string remedy) =>
+        Advice.Warning(AttentionCauses.NodeFenced, node.Name, $"{node.Name} is fenced ({Proof(node)})", detail, remedy);
+
+    private static AttentionDocument Down(NodeDocument node, FenceOperationDocument? operation)
+    {
+        string name = node.Name;
+        if (node.Maintenance && operation is null)
+        {
+            return Item(
+                "is down and in maintenance",
+                "the cluster does not power it off automatically",
+                $"start clusterd on {name}, end its maintenance (clusterctl maintenance {name} --end), "
+                    + $"fence it (clusterctl fence), or, {Confirm(node)}");
+        }
+
+        if (node.FenceLevels.Count == 0)
+        {
+            return Item(
+                "is down and has no fence device",
+                "its locks stay blocked until an operator confirms that it is off",
+                $"{Confirm(node)}. Add a fence device for {name}, so that the next failure needs no operator");
+        }
+
+        return LastFailed(operation) is { } failed
+            ? Advice.Serious(
+                AttentionCauses.FencingFailed,
+                name,
+                $"{name} is down and could not be fenced",
+                FenceFailureText.Of(failed),
+                $"{FenceFailureText.Remedy(name, failed)} (fencing is retried), or, {Confirm(node)}")
+            : operation is null ? Item("is down and not proven stopped", null, "wait: this takes seconds")
+            : Item("is down and is being fenced", null, "wait: this takes seconds").InProgress();
+
+        AttentionDocument Item(string state, string? detail, string remedy) =>
+            Advice.Serious(AttentionCauses.NodeDown, name, $"{name} {state}", detail, remedy);
+    }
+
+    private static AttentionDocument Unproven(NodeDocument node, FenceOperationDocument? operation)
+    {
+        string name = node.Name;
+        if (operation is null)
+        {
+            return Advice.Serious(
+                AttentionCauses.NodeDown,
+                name,
+                $"{name} is not proven stopped",
+                $"{TooWeak(node)}; it is in maintenance, so the cluster does not power it off automatically",
+                $"fence it (clusterctl fence {name} --reason TEXT), or end its maintenance "
+                    + $"(clusterctl maintenance {name} --end); until then it can't join");
+        }
+
+        return LastFailed(operation) is { } failed
+            ? Advice.Serious(
+                AttentionCauses.FencingFailed,
+                name,
+                $"{name} could not be fenced",
+                $"{FenceFailureText.Of(failed)}; {TooWeak(node)}",
+                $"{FenceFailureText.Remedy(name, failed)} (fencing is retried)")
+            : Advice.Serious(AttentionCauses.NodeDown, name, $"{name} is being fenced", TooWeak(node), "wait: this takes seconds")
+                .InProgress();
+    }
+
+    private static AttentionDocument Held(NodeDocument node, FenceOperationDocument operation, FenceHoldDocument held)
+    {
+        bool isDown = node.State == NodeState.Down;
+        string release = $"clusterctl fence override {operation.Id} --reason TEXT";
+        return Advice.Serious(
+            AttentionCauses.FencingHeld,
+            node.Name,
+            isDown ? $"{node.Name} is down, and its fencing is held back" : $"fencing of {node.Name} is held back",
+            isDown ? held.Detail : $"{held.Detail}; {TooWeak(node)}",
+            held.Cause switch
+            {
+                FenceHoldCause.Window =>
+                    $"wait until the window has passed; or, if you are sure that this is no fencing storm, run: {release}",
+                FenceHoldCause.Attempts =>
+                    $"fix the cause ({FenceFailureText.Of(LastFailed(operation)?.Failure)}), then run: {release}"
+                        + (isDown ? $"; or, {Confirm(node)}" : ""),
+                _ => "bring another voter up, and fencing continues; this hold can't be overridden",
+            });
+    }
+
+    private static string TooWeak(NodeDocument node) => $"its evidence ({Proof(node)}) is weaker than a group requires";
+
+    private static string Proof(NodeDocument node) =>
+        Advice.Word(node.Evidence) + (node.ConfirmedBy is { } who ? $" by {who}" : "");
+
+    private static string Confirm(NodeDocument node) =>
+        $"after you made sure that {node.Name} is off, run: clusterctl confirm {node.Name} --who YOUR-NAME";
+
+    private static string Unfence(NodeDocument node) => $"clusterctl unfence {node.Name} --reason TEXT";
+
+    private static FenceAttemptDocument? LastFailed(FenceOperationDocument? operation) =>
+        operation?.Attempts.LastOrDefault(attempt => attempt.State == FenceAttemptState.Failed);
+
+    private static string LastFailure(FenceOperationDocument operation) =>
+        LastFailed(operation) is { } failed ? $"; the last attempt failed: {FenceFailureText.Of(failed)}" : "";
+}

@@ -1,0 +1,99 @@
+using Cluster.Api.Contract;
+using Cluster.Runtime;
+
+namespace Cluster.Api.Server.Cluster;
+
+/// <summary>Why the answering node has no quorum or no lease, and what is wrong with the log or the voters.</summary>
+internal static class QuorumAdvice
+{
+    private const string Subject = "quorum";
+
+    public static IEnumerable<AttentionDocument> Of(ClusterDocument view, NodeCondition condition)
+    {
+        QuorumDocument quorum = view.Quorum;
+
+        // A stall comes first: whatever else waits, waits for commits.
+        List<AttentionDocument> all = [.. quorum.Stall is { } stall ? StallAdvice.Of(stall, quorum.Leader ?? "(unknown)") : []];
+        if (Standing(view.AnsweredBy, quorum, condition.JoinRefusal) is { } standing)
+        {
+            all.Add(standing);
+        }
+
+        if (quorum.VotersHeldUp is { } reason)
+        {
+            all.Add(Advice.Serious(
+                AttentionCauses.VoterChangeBlocked,
+                Subject,
+                "a change of voters is blocked",
+                reason,
+                "wait: it is retried; if it persists, check that the nodes reach each other"));
+        }
+
+        all.AddRange(quorum.VotersWithoutLog.Select(name => Advice.Warning(
+            AttentionCauses.VoterLostLog,
+            name,
+            $"{name} came back with an empty data folder",
+            "its vote does not count until it has caught up",
+            "wait: it catches up as a learner and votes again; if it persists, check the other voters: clusterctl quorum")));
+        all.AddRange(quorum.LeftToOperator.Select(name => Advice.Warning(
+            AttentionCauses.NotHeard,
+            name,
+            $"{name} has not been heard since the cluster started",
+            "quorum.startupFencing leaves it to an operator",
+            $"start clusterd on {name}, or fence it: clusterctl fence {name} --reason TEXT")));
+        return all;
+    }
+
+    private static AttentionDocument? Standing(string self, QuorumDocument quorum, string? refusal) => quorum switch
+    {
+        { WaitsToTakePart: { } waits } => Advice.Serious(
+            AttentionCauses.Bootstrap,
+            Subject,
+            $"{self} does not take part in the cluster yet",
+            waits,
+            "start clusterd on all initial members and check that they reach each other; mark one that does not exist yet "
+                + "'absent: true' in every configuration. If the cluster exists and this node lost its data folder, the leader "
+                + "adds it again; without a leader, start more nodes, and never empty another data folder"),
+        { Missing.Count: > 0 } => WaitForAll(quorum.Missing),
+        { Lease.Held: false } when refusal is not null => Advice.Serious(
+            AttentionCauses.JoinRefused,
+            Subject,
+            $"the cluster refuses to let {self} join",
+            refusal,
+            $"fix that cause; to see what the cluster waits for, run on {quorum.Leader ?? "a member"}: clusterctl status"),
+        { Quorate: false } => NoQuorum(self, quorum),
+        { Lease.Held: false } => Advice.Serious(
+            AttentionCauses.NotJoined,
+            Subject,
+            $"{self} has not joined yet",
+            "it has no lease, and grants nothing",
+            $"wait a moment; if it persists, run on {quorum.Leader ?? "the leader"}: clusterctl status").InProgress(),
+        _ => null,
+    };
+
+    private static AttentionDocument WaitForAll(IReadOnlyList<string> missing) => Advice.Serious(
+        AttentionCauses.WaitForAll,
+        Subject,
+        $"the cluster waits for {Advice.Few(missing)}",
+        "after a cold start it grants nothing until it has seen every node (wait-for-all)",
+        $"start clusterd on {string.Join(", ", missing)}; or, after you made sure that "
+            + $"{(missing.Count == 1 ? "it is" : "they are")} not running: clusterctl quorum assemble --force");
+
+    private static AttentionDocument NoQuorum(string self, QuorumDocument quorum)
+    {
+        string why = quorum.Leader is null ? "it sees no leader"
+            : quorum.Leader == self ? "it leads, but no majority answers"
+            : $"it has no lease from the leader {quorum.Leader}";
+        string silent = quorum.NotHeard is { Count: > 0 } names ? $", and does not hear {Advice.Few(names)}" : "";
+        string waits = quorum is { Leader: { } leader, Policy.WaitForAll: true }
+            ? $". After a cold start, status on {leader} names the nodes that it waits for"
+            : "";
+        return Advice.Serious(
+            AttentionCauses.NoQuorum,
+            Subject,
+            $"{self} has no quorum",
+            $"{why}{silent}; it grants nothing and accepts no changes",
+            $"check that nodes with at least {quorum.Majority} of the {quorum.Votes} votes run clusterd and reach each other"
+                + waits);
+    }
+}

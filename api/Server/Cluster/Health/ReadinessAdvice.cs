@@ -1,0 +1,91 @@
+using Cluster.Api.Contract;
+
+namespace Cluster.Api.Server.Cluster;
+
+/// <summary>Whether each member could be fenced if it failed now.</summary>
+internal static class ReadinessAdvice
+{
+    /// <summary>Why nothing is known of any node's readiness on a node without quorum.</summary>
+    public const string WithoutQuorum = "this node has no quorum, so what it knows of the probes may be outdated";
+
+    /// <summary>Adds the cause to a readiness that is not good, and replaces a stale one with unknown.</summary>
+    public static NodeDocument Qualify(NodeDocument node, ClusterDocument view)
+    {
+        return node switch
+        {
+            { Arbiter: true } => node,
+            { Stale: true } => Unknown(AttentionCauses.NoQuorum, WithoutQuorum),
+            _ when view.Quorum.Stall is { CommitsStopped: true } =>
+                Unknown(AttentionCauses.CommitsStopped, "commits have stopped, so no probe is recorded and no node is fenced"),
+            { Readiness: FenceReadiness.Ready } => node,
+            { Readiness: FenceReadiness.Degraded } => node with { ReadinessCause = AttentionCauses.FenceDegraded },
+            { Readiness: FenceReadiness.NotReady } => node with { ReadinessCause = AttentionCauses.FenceNotReady },
+            { FenceLevels.Count: 0 } => Unknown(AttentionCauses.NoFenceDevice, "it has no fence device"),
+
+            // Probes of the devices in the daemons' files are not replicated, and no daemon probes the paths to itself.
+            { ReadinessBecause: null } when node.Name == view.AnsweredBy =>
+                Unknown(null, "a node does not probe its own fence devices; ask another node"),
+            _ => Unknown(AttentionCauses.FenceNotProbed, "not probed yet"),
+        };
+
+        NodeDocument Unknown(string? cause, string because) =>
+            node with { Readiness = FenceReadiness.Unknown, ReadinessCause = cause, ReadinessBecause = because };
+    }
+
+    /// <summary>Gives the readiness list the same judgement as the nodes have.</summary>
+    public static FenceReadinessList Qualify(IEnumerable<FenceReadinessDocument> all, ClusterDocument judged)
+    {
+        ILookup<string, NodeDocument> nodes = judged.Nodes.ToLookup(node => node.Name);
+        return new FenceReadinessList(
+        [
+            .. all.Select(each => nodes[each.Node].FirstOrDefault() switch
+            {
+                { ReadinessCause: AttentionCauses.NoQuorum or AttentionCauses.CommitsStopped } node =>
+                    each with { Readiness = FenceReadiness.Unknown, Because = node.ReadinessBecause, Stale = true },
+                { } node when each.Readiness == FenceReadiness.Unknown =>
+                    each with { Because = each.Because ?? node.ReadinessBecause },
+                _ => each,
+            }),
+        ]);
+    }
+
+    public static IEnumerable<AttentionDocument> Of(ClusterDocument view)
+    {
+        ILookup<string?, NodeDocument> members =
+            view.Nodes.Where(node => node.State == NodeState.Up).ToLookup(node => node.ReadinessCause);
+        foreach (NodeDocument node in members[AttentionCauses.FenceNotReady].Concat(members[AttentionCauses.FenceDegraded]))
+        {
+            yield return Advice.Warning(
+                node.ReadinessCause!,
+                node.Name,
+                node.Readiness == FenceReadiness.NotReady
+                    ? $"{node.Name} could not be fenced"
+                    : $"only some fence paths to {node.Name} work",
+                node.ReadinessBecause,
+                $"see the result of each probe: clusterctl readiness {node.Name}");
+        }
+
+        // In a cluster of one there is no node that could use a device, and none that would wait for it.
+        if (Names(AttentionCauses.NoFenceDevice) is { Length: > 0 } without && view.Nodes.Count > 1)
+        {
+            yield return Advice.Warning(
+                AttentionCauses.NoFenceDevice,
+                "fencing",
+                $"no fence device for {Advice.Few(without)}",
+                "if such a node fails, its locks stay blocked until an operator confirms that it is off",
+                "add a fence device for each: clusterctl device add --help");
+        }
+
+        if (Names(AttentionCauses.FenceNotProbed) is { Length: > 0 } unknown)
+        {
+            yield return Advice.Warning(
+                AttentionCauses.FenceNotProbed,
+                "fencing",
+                $"fencing of {Advice.Few(unknown)} is not probed yet",
+                "it is unknown whether the fence devices work",
+                "wait for the first probes, or run one: clusterctl device probe DEVICE").InProgress();
+        }
+
+        string[] Names(string cause) => [.. members[cause].Select(node => node.Name)];
+    }
+}
