@@ -323,6 +323,7 @@ public sealed partial class NodeRuntime : IAsyncDisposable
     {
         _options.WithEachSync?.Invoke();
         _metrics.LogSynced(took);
+        _syncs.Add(took);
         _stalls.Note(StallPlace.Log, took);
         Exception? trouble = _log.Trouble;
         if (trouble is not null && _logTrouble is null)

@@ -28,10 +28,13 @@ internal sealed class EffectCarrier(
     private static readonly TimeSpan s_waitsPause = TimeSpan.FromSeconds(5);
 
     private NodeRuntimeStatus _status = new(default, Incarnation.None, MonotonicTime.DistantPast, false, 0, 0, FeatureLevels.First);
-    private string? _refusal;
+    private volatile string? _refusal;
     private LogStall? _stall;
     private string _waits = "";
     private MonotonicTime _waitsToldAt = MonotonicTime.DistantPast;
+
+    /// <summary>Why the last join was refused; null once the node is a member. From any thread.</summary>
+    public string? JoinRefusal => _refusal;
 
     /// <summary>What was last published. From any thread.</summary>
     public NodeRuntimeStatus Status => Volatile.Read(ref _status);
@@ -173,6 +176,11 @@ internal sealed class EffectCarrier(
         if (effects.IncarnationEnded is not null && node.HasLeft)
         {
             Left.TrySetResult();
+        }
+
+        if (_refusal is not null && node.Incarnation != Incarnation.None)
+        {
+            _refusal = null;
         }
 
         if (effects.JoinRefused is { } refusal && refusal != _refusal)

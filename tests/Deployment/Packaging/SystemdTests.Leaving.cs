@@ -49,7 +49,7 @@ public sealed partial class SystemdTests
         await using Container machine = await InstallAsync();
         await ConfigureAsync(machine, "n1", "n2");
         await machine.RunAsync("systemctl start n2 clusterd");
-        await machine.UntilAsync("clusterctl status");
+        await machine.UntilAsync("clusterctl status --ignore no-fence-device");
         await machine.RunAsync("systemctl stop n2");
 
         await RefusedAsync(machine, $"{Dpkg} --remove clusterd", "quorum");

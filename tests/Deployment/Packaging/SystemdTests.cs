@@ -182,7 +182,7 @@ public sealed partial class SystemdTests(BuiltPackages packages)
 
     /// <summary>Waits until the cluster is healthy and a lock manager of the space answers.</summary>
     private static Task ServesAsync(Container machine, string space = "mine") =>
-        machine.UntilAsync($"clusterctl status; clusterctl locks {space} --json | grep '\"report\"'");
+        machine.UntilAsync($"clusterctl status --ignore no-fence-device; clusterctl locks {space} --json | grep '\"report\"'");
 
     /// <summary>The kinds of the events that tell how lives of nodes began and ended, oldest first.</summary>
     private static async Task<string[]> LivesAsync(Container machine) =>

@@ -139,6 +139,7 @@ public sealed class FencingTests
         Terminal one = New(api);
         Assert.Equal(4, await one.RunAsync("readiness", "n2"));
         Assert.Contains("bmc from n3: wrong-target: It belongs to n3.", one.Out, StringComparison.Ordinal);
+        api.Cluster.Nodes[0] = FakeCluster.Node(1, "n1", NodeState.Up);
         Terminal without = New(api);
         Assert.Equal(4, await without.RunAsync("readiness", "n1", "--json"));
         Assert.Equal("n1", Assert.Single(JsonDocument.Parse(without.Out).RootElement.GetProperty("nodes").EnumerateArray()).GetProperty("node").GetString());

@@ -76,8 +76,9 @@ internal static class FencePathEndpoints
     {
         FencingView view = await cluster.ReadFencingAsync(cancellation).ConfigureAwait(false);
         DrillsView drills = await cluster.ReadDrillsAsync(cancellation).ConfigureAwait(false);
-        return TypedResults.Ok(new FenceReadinessList(
-            [.. view.Targets.Select(target => DrillReadiness.Add(Of(target, view, engine), target, drills, engine))]));
+        return TypedResults.Ok(ReadinessAdvice.Qualify(
+            view.Targets.Select(target => DrillReadiness.Add(Of(target, view, engine), target, drills, engine)),
+            await cluster.ReadAsync(cancellation).ConfigureAwait(false)));
     }
 
     private static FenceReadinessDocument Of(KnownTarget target, FencingView view, FenceEngine engine)

@@ -29,7 +29,7 @@ public sealed class StrangerLimitTests
             Assert.Contains("were waiting for admission", cluster[0].Logger.ToString(), StringComparison.Ordinal);
             await cluster.AddAsync();
             await cluster.UntilReadyAsync();
-            Assert.DoesNotContain("without a hello", cluster[0].Logger.ToString(), StringComparison.Ordinal);
+            Assert.DoesNotContain("waiting for their handshake", cluster[0].Logger.ToString(), StringComparison.Ordinal);
             Assert.True(IsClosed(silent[Excess]), "the joiner's connection takes the place of the oldest");
         }
         finally
