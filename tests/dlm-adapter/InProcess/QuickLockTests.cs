@@ -224,10 +224,13 @@ public sealed class QuickLockTests
             }
         }
 
-        await Eventually.Ends(
-            Task.WhenAll(Task.Run(WithQuickLocks), Task.Run(WithQuickLocks), Task.Run(() => WithLocks(cluster[0])), Task.Run(() => WithLocks(cluster[1]))),
-            "all users to finish",
-            cluster.Describe);
+        // The first user masters the resource, and only the master has quick locks.
+        QuickLock first = await TakeAsync(cluster[0], LockMode.EX);
+        Task users = Task.WhenAll(
+            Task.Run(WithQuickLocks), Task.Run(WithQuickLocks), Task.Run(() => WithLocks(cluster[0])), Task.Run(() => WithLocks(cluster[1])));
+        await Eventually.Holds(() => cluster[1].Space.Status.Counters.Waiting > 0, "the other member to wait");
+        first.Unlock();
+        await Eventually.Ends(users, "all users to finish", cluster.Describe);
         Assert.Equal(2 * Each, quick);
         Assert.True(others > 0);
         Assert.Equal(quick + others, counter);
