@@ -141,7 +141,7 @@ internal static class NodeFiles
         script.AppendLine("  export CLUSTER_BOOT_ID=$(</proc/sys/kernel/random/uuid)");
         if (node.NamespacePath is not null)
         {
-            script.AppendLine("  # Whoever switched it on, test or BMC, is in another namespace. The process and its group stay the same.");
+            script.AppendLine("  # The test or BMC that switched it on is in another namespace. The process and its group stay the same.");
             script.AppendLine($"  exec nsenter --net='{node.NamespacePath}' -- \"$0\"");
         }
 

@@ -71,7 +71,7 @@ internal static class QuorumRemarks
         }
         else if (voters.Length == 2 && voters[0].Votes != voters[1].Votes)
         {
-            remarks.Add("Two-node mode needs equal votes: whoever outvotes the other may have decided what the other never saw.");
+            remarks.Add("Two-node mode needs equal votes: a node with more votes may commit entries that the other never saw.");
         }
         else if (voters.Length == 2 && !voters.Any(node => node.CanBeFenced))
         {

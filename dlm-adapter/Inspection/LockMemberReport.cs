@@ -30,10 +30,10 @@ public sealed record LockMemberReport
     /// <summary>Resources that it masters.</summary>
     public required long Mastered { get; init; }
 
-    /// <summary>Locks on these, whoever holds them.</summary>
+    /// <summary>The locks on those resources, of all members.</summary>
     public required long MasteredLocks { get; init; }
 
-    /// <summary>Those of the resources that it masters on which somebody waits.</summary>
+    /// <summary>The resources that it masters and that have waiting requests.</summary>
     public required long Contended { get; init; }
 
     /// <summary>Resources of which it knows the master for all others.</summary>
@@ -57,6 +57,6 @@ public sealed record LockMemberReport
     /// <summary>Requests, of any member, that it refused as master to break a deadlock.</summary>
     public long Deadlocks { get; init; }
 
-    /// <summary>How long its users waited for what was granted; absent from releases that do not tell.</summary>
+    /// <summary>How long granted requests waited; absent from releases that do not report it.</summary>
     public LockWaitTimes? Waits { get; init; }
 }

@@ -6,9 +6,9 @@ public enum ResourceFilter
     /// <summary>All that have locks.</summary>
     Used,
 
-    /// <summary>Those on which somebody waits.</summary>
+    /// <summary>Resources with waiting requests.</summary>
     Contended,
 
-    /// <summary>Those with locks whose owner is gone. The member that keeps these locks tells of them, whoever masters the resource.</summary>
+    /// <summary>Resources with orphaned locks. The member that keeps those locks reports them, not the master.</summary>
     Orphaned,
 }

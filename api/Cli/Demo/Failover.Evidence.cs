@@ -73,7 +73,7 @@ internal sealed partial class Failover
                     // On a machine that is very busy the time may be over before the agent has said what it saw last.
                     if (ended.Succeeded || ended.Failure is not ("still-on" or "timed-out"))
                     {
-                        throw new DemoFailedException($"attempt {ended.Attempt} ended with {ended.Failure ?? "success"} although its BMC accepts off and stays on");
+                        throw new DemoFailedException($"the result of attempt {ended.Attempt} is {ended.Failure ?? "success"} although its BMC accepts off and stays on");
                     }
 
                     if (takeOvers.First("in-process", stopped) is not null || takeOvers.First("user-space", stopped) is not null)

@@ -40,6 +40,6 @@ public sealed class CommandPowerSwitch(string command) : IPowerSwitch
 
         return process.ExitCode == 0
             ? output.Result
-            : throw new InvalidOperationException($"'{command} {verb}' ended with exit code {process.ExitCode}.");
+            : throw new InvalidOperationException($"'{command} {verb}' exited with {process.ExitCode}.");
     }
 }

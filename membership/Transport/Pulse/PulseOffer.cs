@@ -23,5 +23,5 @@ public sealed record PulseOffer(ulong Id, ReadOnlyMemory<byte> Key, ulong First)
         1);
 
     /// <inheritdoc/>
-    public override string ToString() => $"pulse key {Id:x}";
+    public override string ToString() => $"heartbeat key {Id:x}";
 }

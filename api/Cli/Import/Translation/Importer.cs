@@ -125,7 +125,7 @@ internal static class Importer
         ];
         foreach ((Place place, string subject) in differences)
         {
-            notes.Dropped(place, subject, "The CIB takes precedence, and does not say the same.", "Check which one is current.");
+            notes.Dropped(place, subject, "The CIB takes precedence, and differs.", "Check which one is current.");
         }
     }
 }

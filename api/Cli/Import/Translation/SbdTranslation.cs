@@ -111,8 +111,8 @@ internal sealed class SbdTranslation
         {
             if (_sbd is not null || wasRunning)
             {
-                string reason = _sbd is null ? "The CIB says that sbd ran, and its settings were not given."
-                    : wasRunning ? Obstacle! : "The CIB says that sbd was not running.";
+                string reason = _sbd is null ? "The CIB shows that sbd ran, and its settings were not given."
+                    : wasRunning ? Obstacle! : "The CIB shows that sbd was not running.";
                 notes.Dropped(place, "sbd", reason, "To arm a watchdog, add 'watchdog' to cluster.yaml.");
             }
 

@@ -117,7 +117,7 @@ internal sealed class TopologyTranslation(PacemakerConfig pacemaker, ImportedClu
                 cluster.Notes.Changed(
                     device.Source.Place,
                     $"device {device.Source.Id}",
-                    "It is not asked for its list of machines: the topology says which nodes it is used for.",
+                    "It is not asked for its list of machines: the topology names the nodes that it is used for.",
                     "Check with 'clusterctl readiness' that it knows them.");
                 continue;
             }

@@ -21,6 +21,8 @@ public sealed class ImportSettingsTests
 
         Assert.Equal(expected, imported.Settings("quorum"));
         string[] keys = [.. imported.Result.Notes.All.Select(note => note.Subject).Where(subject => subject.Contains('.'))];
+        Assert.Contains("totem.token (default)", keys);
+        keys = [.. keys.Where(key => !key.StartsWith("totem.token", StringComparison.Ordinal))];
         Assert.True(listed is null ? keys.Length == 0 : keys.Contains(listed), imported.Report);
     }
 
