@@ -1,4 +1,3 @@
-using Cluster.Consensus;
 using Cluster.Runtime.Metrics;
 
 namespace Cluster.Runtime;
@@ -16,13 +15,7 @@ public sealed partial class NodeRuntime
         LoopbackListener = _links.LoopbackListener,
         ClockRate = _clockRate.Measure(),
         SyncDuration = _syncs.Median,
-        LogTrouble = _logTrouble?.Message,
+        LogTrouble = _log.Trouble?.Message,
         CertificateNotAfter = PeerCertificateNotAfter,
     };
-
-    /// <summary>
-    /// Has the link to a peer connected although there is nothing to send, so that <see cref="Peers"/> shows whether it works.
-    /// Never waits.
-    /// </summary>
-    public void KeepConnected(NodeId peer) => _links.KeepConnected(peer);
 }

@@ -94,7 +94,7 @@ public sealed partial class NodeRuntime : IAsyncDisposable
 
             _links.History = LinkHistory.Of(node, node.Log.Status.LastIndex);
             NoteSnapshot(recovered.Snapshot?.Meta);
-            _loop = new NodeLoop(node, Inbox, _effects, timing.Timing, _stalls, Stalled, CoreFailed);
+            _loop = new NodeLoop(node, Inbox, _effects, timing.Timing, _stalls, Stalled, CoreFailed) { Ticked = _clockRate.Tick };
             _members = new MemberSocketServer(options.MemberSocketPath, new MemberHost(this), _logger);
             _inspector = new Inspector(options.Self, _links, _members, _logger);
             _links.Aside = _inspector.Take;
@@ -151,7 +151,7 @@ public sealed partial class NodeRuntime : IAsyncDisposable
     public long SnapshotBytesReceived => _board.BytesReceived;
 
     /// <summary>Whether the log needs an operator: no space for its next file, most likely, so that it fails when this one is full.</summary>
-    public bool IsLogInTrouble => _logTrouble is not null;
+    public bool IsLogInTrouble => _log.Trouble is not null;
 
     /// <summary>The longest time between two ticks of the loop since the start: how badly it was ever stalled.</summary>
     public TimeSpan WorstLoopGap => _loop.WorstGap;

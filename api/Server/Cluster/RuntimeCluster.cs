@@ -56,15 +56,6 @@ internal sealed partial class RuntimeCluster(
         (ClusterDocument known, MembershipTiming timing, Dictionary<uint, int> votes) = await OnLoopAsync(
             (node, state, now) => (projection.Of(node, state, now), node.Settings.Timing, state.Voters.ToDictionary(voter => voter.Value, state.VotesOf)),
             cancellation).ConfigureAwait(false);
-        if (tried is null && (votes.ContainsKey(self.Value) || !known.Quorum.Quorate))
-        {
-            // Followers connect to each other only for an election. Whether they could should be known before there is one.
-            foreach (uint voter in votes.Keys)
-            {
-                runtime.KeepConnected(new NodeId(voter));
-            }
-        }
-
         return Advisor.Judge(known, new LocalFacts
         {
             Now = DateTime.UtcNow,

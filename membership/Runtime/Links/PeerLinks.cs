@@ -123,6 +123,9 @@ internal sealed class PeerLinks : IAsyncDisposable
         set => _receiver.Aside = value;
     }
 
+    /// <summary>This node.</summary>
+    public NodeId Self => _own.Id;
+
     /// <summary>The first address at which this node listens.</summary>
     public EndPoint EndPoint => _listeners.EndPoints[0];
 

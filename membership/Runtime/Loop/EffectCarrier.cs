@@ -27,6 +27,7 @@ internal sealed class EffectCarrier(
 {
     private static readonly TimeSpan s_waitsPause = TimeSpan.FromSeconds(5);
 
+    private readonly VoterLinks _voters = new(links.Self, links.KeepConnected);
     private NodeRuntimeStatus _status = new(default, Incarnation.None, MonotonicTime.DistantPast, false, 0, 0, FeatureLevels.First);
     private volatile string? _refusal;
     private LogStall? _stall;
@@ -171,6 +172,7 @@ internal sealed class EffectCarrier(
             links.Update([.. node.State.Nodes.Select(PeerOf)]);
         }
 
+        _voters.Observe(node);
         PublishLease(node, now, effects.IncarnationEnded, effects.StaysEnded);
         PublishStatus(node, now, effects.Events.Count > 0 || effects.Restored is not null);
         if (effects.IncarnationEnded is not null && node.HasLeft)

@@ -40,6 +40,9 @@ internal sealed class NodeLoop : ILoopCore
     /// <summary>The node. On the loop's thread only.</summary>
     public ClusterNode Node { get; }
 
+    /// <summary>Runs with each tick, for periodic work that is not worth a wake-up of its own. Must not wait.</summary>
+    public Action<MonotonicTime>? Ticked { get; init; }
+
     /// <summary>Submitted commands by request number. On the loop's thread only.</summary>
     public Dictionary<ulong, SubmitCall> Requests { get; } = [];
 
@@ -72,6 +75,7 @@ internal sealed class NodeLoop : ILoopCore
         Node.Tick(now, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
         CarryOutNews(now);
         _slack = Node.IsCalm ? SlackOf(_timing) : TimeSpan.Zero;
+        Ticked?.Invoke(now);
     }
 
     void ILoopCore.Persisted(ulong ticket, MonotonicTime now)

@@ -64,6 +64,21 @@ public sealed class NodeConditionTests
         Assert.Null(contact.RefusalAt(10_000));
     }
 
+    [Fact]
+    public void The_clock_rate_is_the_present_one_after_an_hour_without_a_reader()
+    {
+        (long Steered, long Raw) clocks = default;
+        var rate = new ClockRate(() => clocks);
+        MonotonicTime now = default;
+        for (int second = 0; second < 3610; second++)
+        {
+            clocks = (clocks.Steered + (second < 3600 ? 1_000_000_000 : 1_080_000_000), clocks.Raw + 1_000_000_000);
+            rate.Tick(now + TimeSpan.FromSeconds(second));
+        }
+
+        Assert.Equal(1.08, rate.Measure(), 3);
+    }
+
     private sealed class ManualTime : TimeProvider
     {
         public long Seconds { get; set; }

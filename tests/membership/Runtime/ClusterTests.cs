@@ -19,8 +19,8 @@ public sealed class ClusterTests
             await Eventually.Holds(() => node.Runtime.IsQuorate, $"{node.Name} to be quorate");
             Assert.Equal(2, node.Runtime.Peers.Count);
             await Eventually.Holds(
-                () => node.Runtime.Peers.Where(peer => node == leader || peer.Node == leader.Id).All(peer => peer is { IsConnected: true, IsHeard: true }),
-                $"{node.Name} to hear whom it has to",
+                () => node.Runtime.Peers.All(peer => peer is { IsConnected: true, IsHeard: true }),
+                $"{node.Name} to be connected to every other voter",
                 () => string.Join("; ", node.Runtime.Peers));
         }
 

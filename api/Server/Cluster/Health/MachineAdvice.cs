@@ -57,7 +57,8 @@ internal static class MachineAdvice
                 self,
                 $"{self} can't prepare or delete log files",
                 trouble,
-                "free space on the disk of its data folder, but delete nothing in that folder");
+                "free space on the disk of its data folder, but delete nothing in that folder; "
+                    + "this clears only with the next write to the log, or for old files with the next snapshot");
         }
 
         if (Math.Abs(condition.ClockRate - 1) > MaxClockError)
