@@ -55,12 +55,12 @@ internal static class QuorumAdvice
                 + "'absent: true' in every configuration. If the cluster exists and this node lost its data folder, the leader "
                 + "adds it again; without a leader, start more nodes, and never empty another data folder"),
         { Missing.Count: > 0 } => WaitForAll(quorum.Missing),
-        { Lease.Held: false } when refusal is not null => Advice.Serious(
+        { Lease.Held: false, Leader: { } leader } when refusal is not null => Advice.Serious(
             AttentionCauses.JoinRefused,
             Subject,
             $"the cluster refuses to let {self} join",
             refusal,
-            $"fix that cause; to see what the cluster waits for, run on {quorum.Leader ?? "a member"}: clusterctl status"),
+            $"fix that cause; to see what the cluster waits for, run on {leader}: clusterctl status"),
         { Quorate: false } => NoQuorum(self, quorum),
         { Lease.Held: false } => Advice.Serious(
             AttentionCauses.NotJoined,

@@ -26,6 +26,11 @@ internal static class BadStates
             (cluster.LeaseHeld, cluster.Role, cluster.Leader) = (false, ConsensusRole.Follower, "n2");
             cluster.Condition = new NodeCondition { JoinRefusal = "its former processes still run" };
         }, Readiness: 4),
+        ["quorum lost after a refused join"] = new(NoQuorum, "sees no leader", cluster =>
+        {
+            LoseQuorum(cluster);
+            cluster.Condition = new NodeCondition { JoinRefusal = "its former processes still run" };
+        }, 4, 4),
         ["own name on loopback"] = new(ListensOnLoopback, "resolves to 127.0.1.1", cluster =>
         {
             Restart(cluster);
