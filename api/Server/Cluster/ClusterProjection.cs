@@ -18,6 +18,9 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
     public static readonly string Version =
         typeof(ClusterProjection).Assembly.GetName().Version?.ToString(3) ?? "0.0.0";
 
+    /// <summary>The readiness of a node whose devices are in this daemon's file, while it has probed none of them.</summary>
+    public static readonly TargetReadiness NotProbed = new(Readiness.Unknown, "");
+
     /// <summary>By node name, the readiness that this daemon's own devices give; null where they give none.</summary>
     public Func<string, TargetReadiness?> FileReadiness { get; init; } = _ => null;
 
@@ -147,6 +150,9 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
         WaitsFor = [.. node.WaitsFor(record, now)],
     };
 
+    /// <summary>The replicated state knows nothing of the devices in the daemons' files, so it can't judge their targets.</summary>
     private TargetReadiness ReadinessOf(NodeRecord record, ClusterState state) =>
-        (state.Topology.Names(record) || record.IsArbiter ? null : FileReadiness(record.Name)) ?? state.ReadinessOf(record.Id);
+        state.Topology.Names(record) || record.IsArbiter ? state.ReadinessOf(record.Id)
+        : FileReadiness(record.Name)
+            ?? (policy.Levels.GetValueOrDefault(record.Id) is { Count: > 0 } ? NotProbed : state.ReadinessOf(record.Id));
 }

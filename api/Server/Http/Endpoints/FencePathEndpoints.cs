@@ -95,7 +95,10 @@ internal static class FencePathEndpoints
         // Devices of daemons' own files are nobody's business but theirs: what this one found is all that can be said here.
         FencePathDocument[] own = [.. engine.FilePaths.Findings.Where(finding => finding.Path.Target == target.Node.Name).Select(finding => DeviceDocuments.Of(finding, view.Self))];
         (Membership.Protocol.Readiness readiness, string because) =
-            FileReadiness.Of(engine, target.Node.Name, view.Self) ?? new(target.Readiness, target.Because);
+            FileReadiness.Of(engine, target.Node.Name, view.Self)
+            ?? (engine.FileDevices.Levels(target.Node.Name).Count > 0
+                ? ClusterProjection.NotProbed
+                : new(target.Readiness, target.Because));
         return new FenceReadinessDocument(target.Node.Name, FencingProjection.Of(readiness), DocumentMap.Optional(because), own);
     }
 
