@@ -124,6 +124,19 @@ public sealed class BadStateTests
         Assert.Empty((await cluster.ReadAsync(default)).Attention);
     }
 
+    [Theory]
+    [InlineData(false, 4)]
+    [InlineData(true, 0)]
+    public async Task The_answering_nodes_unknown_readiness_counts_only_if_it_is_named(bool isArbiter, int exitCode)
+    {
+        FakeCluster cluster = BadStates.Healthy();
+        cluster.Nodes[0] = cluster.Nodes[0] with { Readiness = FenceReadiness.Unknown, Arbiter = isArbiter };
+        await using ApiFixture api = await ApiFixture.StartAsync(cluster);
+
+        await RunAsync(api, 0, "readiness");
+        await RunAsync(api, exitCode, "readiness", "n1");
+    }
+
     private static Task<string> RunAsync(ApiFixture api, int exitCode, params string[] args) =>
         Surfaces.RunAsync(api.Address.ToString(), exitCode, args);
 }
