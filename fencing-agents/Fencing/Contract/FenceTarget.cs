@@ -19,10 +19,13 @@ public sealed record FenceTarget(string Plug, string Alias, PowerState Power)
     public IReadOnlyList<string> Candidates(IEnumerable<string> nodes)
     {
         string[] alike = [.. nodes.Where(IsFor)];
-        var full = Array.FindAll(alike, node => node.Equals(Plug, StringComparison.OrdinalIgnoreCase)
-            || node.Equals(Alias, StringComparison.OrdinalIgnoreCase));
+        var full = Array.FindAll(alike, IsNamed);
         return full.Length > 0 ? full : alike;
     }
+
+    /// <summary>Whether plug or alias is the node's full name.</summary>
+    internal bool IsNamed(string node) =>
+        node.Equals(Plug, StringComparison.OrdinalIgnoreCase) || node.Equals(Alias, StringComparison.OrdinalIgnoreCase);
 
     private static bool Is(string word, string node) =>
         word.Length > 0

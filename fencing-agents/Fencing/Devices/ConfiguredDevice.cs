@@ -70,12 +70,21 @@ internal sealed class ConfiguredDevice
         new(Device, Agent!, () => Agent!, Gate) { Trouble = reason, IsRefused = true };
 
     /// <summary>What a target is called at the device: as the configuration says, else as the device lists it, else empty.</summary>
-    public IReadOnlyList<string> PlugsOf(string target, IReadOnlyList<FenceNode> nodes)
+    /// <returns>With <c>Doubt</c> set, the agent must not be called: without plugs it would use the target's name.</returns>
+    public (IReadOnlyList<string> Plugs, string? Doubt) PlugsOf(string target, IReadOnlyList<FenceNode> nodes)
     {
         var plugs = Device.PlugsOf(target);
-        return plugs.Count > 0 || !Device.TargetsListedByDevice || Listed is not { } list
-            ? plugs
-            : ListedTargets.Of(list, nodes.Count > 0 ? nodes : [new FenceNode(target)]).GetValueOrDefault(target) ?? [];
+        if (plugs.Count > 0 || !Device.TargetsListedByDevice || Listed is not { } list)
+        {
+            return (plugs, null);
+        }
+
+        plugs = ListedTargets.PlugsOf(target, list, nodes);
+        string[] alike = [.. list.Targets.Where(entry => entry.IsFor(target)).Select(entry => $"'{entry.Plug}'").Take(8)];
+        return plugs.Count > 0 || alike.Length == 0
+            ? (plugs, null)
+            : (plugs, $"Fence device '{Device.Name}' lists {string.Join(", ", alike)}, which does not identify {target} "
+                + $"for certain, so it was not called. Name the plugs of {target} with --plug.");
     }
 
     /// <summary>Whoever is about to use an agent says so; false when the device was replaced.</summary>

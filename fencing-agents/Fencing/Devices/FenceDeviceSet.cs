@@ -16,6 +16,7 @@ public sealed class FenceDeviceSet : IAsyncDisposable
     private readonly ISecretSource _secrets;
     private readonly Lock _change = new();
     private ImmutableList<ConfiguredDevice> _devices = [];
+    private volatile IReadOnlyList<FenceNode> _nodes = [];
 
     /// <summary>A set without devices, to be told of them by <see cref="Apply"/>.</summary>
     public FenceDeviceSet(FenceAgentRegistry registry, ISecretSource secrets)
@@ -30,6 +31,13 @@ public sealed class FenceDeviceSet : IAsyncDisposable
     /// <summary>All nodes that at least one device names, by name.</summary>
     public IReadOnlyList<string> Targets =>
         [.. Now.SelectMany(configured => configured.Device.Targets).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
+
+    /// <summary>All nodes, as the prober knows them; empty before. Probes and actions match a device's list with the same ones.</summary>
+    internal IReadOnlyList<FenceNode> Nodes
+    {
+        get => _nodes;
+        set => _nodes = value;
+    }
 
     private ImmutableList<ConfiguredDevice> Now => Volatile.Read(ref _devices);
 
@@ -91,7 +99,14 @@ public sealed class FenceDeviceSet : IAsyncDisposable
                     continue;
                 }
 
-                next.Add(Make(device, known));
+                var made = Make(device, known);
+                if (known is not null && FenceDeviceComparer.AreAlike(known.Device with { Targets = device.Targets }, device))
+                {
+                    // The prober does not ask for the list again when only the targets change.
+                    made.Listed = known.Listed;
+                }
+
+                next.Add(made);
                 _ = known?.RetireAsync(s_patience);
             }
 

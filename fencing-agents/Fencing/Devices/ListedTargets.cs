@@ -16,13 +16,29 @@ internal static class ListedTargets
             {
                 string[] plugs = [.. node.Select(pair => pair.entry.Plug).Distinct(StringComparer.Ordinal)];
 
-                // A device that lists both db and DB has two machines.
-                found[node.Key] = plugs.Contains(node.Key)
-                    ? Array.FindAll(plugs, plug => plug == node.Key || !plug.Equals(node.Key, StringComparison.OrdinalIgnoreCase))
-                    : plugs;
+                // db and DB may be two machines, or two supplies of one.
+                if (plugs.Distinct(StringComparer.OrdinalIgnoreCase).Count() == plugs.Length)
+                {
+                    found[node.Key] = plugs;
+                }
             }
         }
 
         return found;
+    }
+
+    /// <summary>
+    /// The plugs of one node; empty if the list has none that is certainly its own. While the nodes are not known, only entries
+    /// with its full name count: any other may be another node's.
+    /// </summary>
+    public static IReadOnlyList<string> PlugsOf(string target, FenceTargetList list, IReadOnlyList<FenceNode> nodes)
+    {
+        if (!nodes.Any(node => node.Name == target))
+        {
+            list = new FenceTargetList([.. list.Targets.Where(entry => entry.IsNamed(target))], list.Failure, list.Detail);
+            nodes = [.. nodes, new FenceNode(target)];
+        }
+
+        return Of(list, nodes).GetValueOrDefault(target) ?? [];
     }
 }

@@ -67,6 +67,14 @@ public sealed class FenceExecutor(FenceDeviceSet devices)
             return new(outcome, byDevice);
         }
 
+        // A level that can't succeed switches nothing off.
+        if (attempt.Action == FenceAction.Off
+            && chosen.Select(device => device.PlugsOf(attempt.Target, devices.Nodes).Doubt).FirstOrDefault(text => text is not null)
+                is { } doubt)
+        {
+            return new(FenceResult.Failed(FenceFailure.Configuration, doubt), byDevice);
+        }
+
         // A veto owes no evidence, so it is judged as a reading is.
         if (roles.Vetoes.Count > 0
             && await RunAllAsync(roles.Vetoes, FenceAction.Status).ConfigureAwait(false) is { Succeeded: false } veto)
@@ -117,13 +125,13 @@ public sealed class FenceExecutor(FenceDeviceSet devices)
         return (chosen, null);
     }
 
-    private static async Task<FenceResult> RunAsync(ConfiguredDevice device, FenceAttempt attempt, CancellationToken cancellation)
+    private async Task<FenceResult> RunAsync(ConfiguredDevice device, FenceAttempt attempt, CancellationToken cancellation)
     {
         using var span = FenceActivity.Begin(device, attempt);
         return FenceActivity.End(span, await RunOnceFreeAsync(device, attempt, cancellation).ConfigureAwait(false));
     }
 
-    private static async Task<FenceResult> RunOnceFreeAsync(ConfiguredDevice device, FenceAttempt attempt, CancellationToken cancellation)
+    private async Task<FenceResult> RunOnceFreeAsync(ConfiguredDevice device, FenceAttempt attempt, CancellationToken cancellation)
     {
         if (device.Trouble is { } trouble && !(device.IsRefused && attempt.Action == FenceAction.On))
         {
@@ -146,6 +154,13 @@ public sealed class FenceExecutor(FenceDeviceSet devices)
             return FenceResult.Failed(FenceFailure.TimedOut, "The device became free only when the deadline had passed. Try again.");
         }
 
+        var (plugs, doubt) = device.PlugsOf(attempt.Target, devices.Nodes);
+        if (doubt is not null)
+        {
+            device.Gate.Leave();
+            return FenceResult.Failed(FenceFailure.Configuration, doubt);
+        }
+
         if (!device.TryUse())
         {
             device.Gate.Leave();
@@ -154,7 +169,7 @@ public sealed class FenceExecutor(FenceDeviceSet devices)
 
         var request = new FenceRequest(attempt.Target, attempt.Action, remaining)
         {
-            Plugs = device.PlugsOf(attempt.Target, []),
+            Plugs = plugs,
             SelfFencing = attempt.SelfFencing,
             Machine = attempt.Machines.GetValueOrDefault(device.Device.Name, KnownMachine.None),
         };

@@ -80,6 +80,7 @@ public sealed class PathProber
             var told = MachineIdentity.WithoutShared(nodes);
             var hasNewIdentities = !told.SelectMany(node => node.Identities).SequenceEqual(_nodes.SelectMany(node => node.Identities));
             (_self, _nodes, _granted) = (self, told, granted);
+            _devices.Nodes = told;
 
             // A device that passed while nothing could be compared may now turn out to be another node's.
             foreach (var (key, finding) in _findings.Where(pair => hasNewIdentities && pair.Value.Probe.SeenIdentity.Length > 0).ToArray())
@@ -325,15 +326,16 @@ public sealed class PathProber
         var nodes = _nodes;
         var deadline = configured.Device.TimeFor(FenceAction.Monitor, _options.Deadline);
         var target = nodes.FirstOrDefault(node => node.Name == path.Target);
+        var (plugs, doubt) = configured.PlugsOf(path.Target, nodes);
         var request = new ProbeRequest(path.Target, deadline)
         {
-            Plugs = configured.PlugsOf(path.Target, nodes),
+            Plugs = plugs,
             KnownIdentities = target?.Identities ?? [],
             SelfFencing = target?.SelfFencing,
             OffWithin = _granted is { } granted ? configured.Device.TimeFor(FenceAction.Off, granted(path.Device, path.Target)) : null,
         };
         var took = TimeSpan.Zero;
-        var probe = configured.Trouble is { } trouble ? ProbeRun.Failed(FenceFailure.Configuration, trouble)
+        var probe = (configured.Trouble ?? doubt) is { } trouble ? ProbeRun.Failed(FenceFailure.Configuration, trouble)
             : Witness is { } witness ? await witness.WatchAsync(path, RunAsync, cancellation).ConfigureAwait(false)
             : await RunAsync(readsPower: false).ConfigureAwait(false);
         return probe is null ? null : Remember(path, probe, took);

@@ -9,7 +9,7 @@ public sealed class ForeignNameTests
     [InlineData("db.east db.west", "DB.east db.west", "db.east=DB.east db.west=db.west")]
     [InlineData("db db.west", "db db.west", "db=db db.west=db.west")]
     [InlineData("db.east web.east", "db web.east.example", "db.east=db web.east=web.east.example")]
-    [InlineData("DB", "db DB", "DB=DB")]
+    [InlineData("DB", "db DB", "")]
     [InlineData("10.0.0.1", "10", "")]
     public void A_listed_plug_never_stands_for_a_node_that_it_may_not_be(string nodes, string plugs, string expected)
     {

@@ -1,0 +1,71 @@
+namespace Cluster.Fencing.Tests;
+
+/// <summary>Which entries of a device's own list are probed and switched for a node.</summary>
+public sealed class ListedPlugTests
+{
+    private const string Refused = "refused";
+
+    [Theory]
+    [InlineData("db db.west", "db db.west", "db", "db")]
+    [InlineData("db db.west", "db db.west", "db.west", "db.west")]
+    [InlineData("db db.west", "db.west", "db", Refused)]
+    [InlineData("db.east db.west", "db", "db.east", Refused)]
+    [InlineData("db.east db.west", "db", "db.west", Refused)]
+    [InlineData("n1 n2", "n1.a n1.b n2", "n1", "n1.a n1.b")]
+    [InlineData("n1 n2", "n1 N1", "n1", Refused)]
+    [InlineData("n1 n2", "n2", "n1", "")]
+    [InlineData("", "db db.west", "db", "db")]
+    [InlineData("", "db.west", "db", Refused)]
+    [InlineData("", "db", "db.east", Refused)]
+    [InlineData("", "n1 N1", "n1", Refused)]
+    public async Task An_agent_gets_only_plugs_that_are_certainly_the_targets(
+        string nodes, string listed, string target, string expected)
+    {
+        var cancellation = TestContext.Current.CancellationToken;
+        var pdu = new Pdu(listed);
+        var device = new FenceDevice("pdu", "test", [], new Dictionary<string, string>()) { TargetsListedByDevice = true };
+        await using var set = new FenceDeviceSet(new FenceAgentRegistry([pdu]), new SecretSource("/"));
+        set.Apply([device]);
+        var prober = new PathProber(set, new ProberOptions(), TimeProvider.System);
+        prober.Know("self", [.. nodes.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(name => new FenceNode(name))], 3);
+        await prober.RefreshListsAsync(cancellation);
+
+        // The list outlasts a change of the targets.
+        set.Apply([device with { Targets = [target] }]);
+        foreach (var action in new[] { FenceAction.Off, FenceAction.On })
+        {
+            pdu.Calls.Clear();
+            var result = await new FenceExecutor(set).ExecuteAsync(target, 1, action, TimeSpan.FromSeconds(60), cancellation);
+            Assert.Equal(expected == Refused ? [] : [expected], pdu.Calls);
+            Assert.Equal(expected == Refused ? FenceFailure.Configuration : FenceFailure.None, result.Failure);
+            Assert.Equal(expected == Refused, result.Detail.Contains("--plug", StringComparison.Ordinal));
+        }
+
+        var finding = await prober.ProbeAsync("pdu", target, cancellation);
+        Assert.Equal(expected == Refused, finding!.Probe.Failure == FenceFailure.Configuration);
+    }
+
+    private sealed class Pdu(string listed) : IFenceAgentFactory, IFenceAgent
+    {
+        public List<string> Calls { get; } = [];
+
+        public string AgentType => "test";
+
+        public IReadOnlyList<FenceParameter> Parameters => [];
+
+        public IFenceAgent Create(FenceDevice device, ISecretSource secrets) => this;
+
+        public Task<FenceResult> ExecuteAsync(FenceRequest request, CancellationToken cancellation)
+        {
+            Calls.Add(string.Join(' ', request.Plugs));
+            return Task.FromResult(
+                request.Action == FenceAction.Off ? FenceResult.ObservedOff("off") : FenceResult.Done(PowerState.On, "on"));
+        }
+
+        public Task<FenceTargetList> ListAsync(TimeSpan deadline, CancellationToken cancellation) => Task.FromResult(
+            new FenceTargetList(
+                [.. listed.Split(' ').Select(plug => new FenceTarget(plug, "", PowerState.On))], FenceFailure.None, ""));
+
+        public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+    }
+}
