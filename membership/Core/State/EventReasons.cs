@@ -16,4 +16,8 @@ internal static class EventReasons
     public static string UnfenceOnJoin(uint level, string devices) => level >= FeatureLevels.PlainReasons
         ? $"it joined, and {devices} must unfence it"
         : $"it joined, and {devices} must let it in";
+
+    /// <summary>Part of the reason of a readiness event, at every level.</summary>
+    public static string Disproved(int fenceLevel, string device, string node) =>
+        $"level {fenceLevel} needs {device}, which reported {node} off while it ran on";
 }

@@ -50,8 +50,10 @@ public sealed class FalseProofTests
 
         Assert.Empty(Levels);
         Assert.Equal(["readiness n3 NotReady"], _driver.TakeEvents());
-        Assert.Equal("level 1 needs bmc-n3, which reported n3 off while it was running", _driver.State.ReadinessOf(new(3)).Because);
-        Assert.Equal("level 1 needs bmc-n3, which reported n3 off while it was running", _driver.Copy().ReadinessOf(new(3)).Because);
+
+        // The event carries these words, so they are those of the release (S1).
+        Assert.Equal("level 1 needs bmc-n3, which reported n3 off while it ran on", _driver.State.ReadinessOf(new(3)).Because);
+        Assert.Equal("level 1 needs bmc-n3, which reported n3 off while it ran on", _driver.Copy().ReadinessOf(new(3)).Because);
 
         FenceDeviceConfig mended = StateDriver.Device("bmc-n3", "n3");
         mended.Parameters.Add(new DeviceParameter { Name = "address", Value = "10.1.0.3" });

@@ -174,7 +174,7 @@ public sealed class FenceTopology
             }
             else if (devices.Find(name => _devices[name].IsDisprovedFor(node.Name)) is { } disproved)
             {
-                unusable.Add($"level {number} needs {disproved}, which reported {node.Name} off while it was running");
+                unusable.Add(EventReasons.Disproved(number, disproved, node.Name));
             }
             else
             {
