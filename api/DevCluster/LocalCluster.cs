@@ -119,22 +119,14 @@ public sealed class LocalCluster : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        // BMCs first: none of them may switch a node on behind our back.
-        foreach (IAsyncDisposable bmc in _bmcs)
+        try
         {
-            await bmc.DisposeAsync().ConfigureAwait(false);
+            // BMCs first: none of them may switch a node on behind our back.
+            await Task.WhenAll(_bmcs.Select(async bmc => await bmc.DisposeAsync().ConfigureAwait(false))).ConfigureAwait(false);
         }
-
-        // Again and again: an order that a BMC had just given may still boot a node.
-        long deadline = Environment.TickCount64 + 30_000;
-        while (Nodes.Where(node => File.Exists(node.Power.CommandLine) && node.Power.IsOn).ToArray() is { Length: > 0 } on && Environment.TickCount64 < deadline)
+        finally
         {
-            foreach (NodeDefinition node in on)
-            {
-                node.Power.Off();
-            }
-
-            await Task.Delay(20).ConfigureAwait(false);
+            await PowerSwitch.AllOffAsync([.. Nodes.Select(node => node.Power)]).ConfigureAwait(false);
         }
 
         s_running.TryRemove(this, out _);

@@ -34,6 +34,45 @@ public sealed partial class PowerSwitch(string nodeFolder)
     /// <summary>Kills the node's processes.</summary>
     public void Off() => Run("set", "power", "0");
 
+    /// <summary>
+    /// Switches nodes off until all are off: an order that a BMC had just given may still boot one, and a terminal's Ctrl-C may
+    /// kill the script.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">A script still fails after 30 seconds.</exception>
+    public static async Task AllOffAsync(IReadOnlyList<PowerSwitch> switches)
+    {
+        long deadline = Environment.TickCount64 + 30_000;
+        InvalidOperationException? failure;
+        bool again;
+        do
+        {
+            (failure, again) = (null, false);
+            foreach (PowerSwitch power in switches.Where(each => File.Exists(each.CommandLine)))
+            {
+                try
+                {
+                    if (power.IsOn)
+                    {
+                        again = true;
+                        power.Off();
+                    }
+                }
+                catch (InvalidOperationException error)
+                {
+                    (failure, again) = (error, true);
+                }
+            }
+
+            await Task.Delay(again ? 20 : 0).ConfigureAwait(false);
+        }
+        while (again && Environment.TickCount64 < deadline);
+
+        if (failure is not null)
+        {
+            throw failure;
+        }
+    }
+
     /// <summary>Kills the node's processes at this instant: <see cref="Off"/> asks the script, which takes a while.</summary>
     public void Kill() => Signal(SigKill);
 

@@ -56,16 +56,30 @@ internal static class DemoCommand
             if (cluster is not null)
             {
                 bool good = problems.Count == 0 && !interrupted;
-                if (!interrupted)
+                try
                 {
-                    await StopWorkloadsAsync(cluster).ConfigureAwait(false);
-                }
+                    if (!interrupted)
+                    {
+                        await StopWorkloadsAsync(cluster).ConfigureAwait(false);
+                    }
 
-                left = settings.Keep && good;
-                if (!left)
+                    left = settings.Keep && good;
+                    if (!left)
+                    {
+                        await cluster.ShutdownAsync(TimeSpan.FromSeconds(good ? 8 : 1)).ConfigureAwait(false);
+                    }
+                }
+                catch (Exception) when (cancellation.IsCancellationRequested)
                 {
-                    await cluster.ShutdownAsync(TimeSpan.FromSeconds(good ? 8 : 1)).ConfigureAwait(false);
-                    await cluster.DisposeAsync().ConfigureAwait(false);
+                    // Ctrl-C also kills a power script that is running.
+                    interrupted = true;
+                }
+                finally
+                {
+                    if (!left)
+                    {
+                        await cluster.DisposeAsync().ConfigureAwait(false);
+                    }
                 }
             }
         }
