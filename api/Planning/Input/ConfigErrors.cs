@@ -14,6 +14,9 @@ public sealed class ConfigErrors(string file)
 
     public bool Any => _errors.Count > 0;
 
+    /// <summary>Whether the file is that of a node with data, which an upgrade must not keep from starting.</summary>
+    public bool IsInUse { get; set; }
+
     /// <summary>What is accepted, but may not be meant; a line each, in the order of the file.</summary>
     public IReadOnlyList<string> Warnings => Listed(_warnings);
 
@@ -23,6 +26,11 @@ public sealed class ConfigErrors(string file)
     public void Add(Mark at, string key, string problem) => Add(at, key.Length == 0 ? problem : $"{key}: {problem}");
 
     public void Add(Mark at, string text) => _errors.Add((at.Line, text));
+
+    /// <summary>A mistake that a release accepted: an error in a new file, a warning in one that <see cref="IsInUse"/>.</summary>
+    public void AddUnlessInUse(Mark at, string key, string problem) => AddUnlessInUse(at.Line, $"{key}: {problem}");
+
+    public void AddUnlessInUse(long line, string text) => (IsInUse ? _warnings : _errors).Add((line, text));
 
     public void Warn(Mark at, string key, string problem) => _warnings.Add((at.Line, $"{key}: {problem}"));
 

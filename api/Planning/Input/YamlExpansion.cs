@@ -18,13 +18,14 @@ internal sealed class YamlExpansion : IParser
     private ParsingEvent? _outermostAlias;
     private int _values;
     private int _characters;
+    private ISet<(long Line, string Cause)>? _mistakes;
 
     public ParsingEvent? Current { get; private set; }
 
     /// <exception cref="YamlRuleException">The document breaks a rule, or grows beyond a limit.</exception>
-    public static YamlNode Of(YamlTree root)
+    public static YamlNode Of(YamlTree root, ISet<(long Line, string Cause)>? mistakes)
     {
-        var expansion = new YamlExpansion();
+        var expansion = new YamlExpansion { _mistakes = mistakes };
         expansion.Add(root, 0);
         expansion._events.Enqueue(new DocumentEnd(isImplicit: true));
         expansion._events.Enqueue(new StreamEnd());
@@ -133,19 +134,28 @@ internal sealed class YamlExpansion : IParser
         }
     }
 
-    /// <summary>The standard tag without its prefix; empty for none. Any other is refused, not ignored.</summary>
-    private static string TagOf(NodeEvent node) => node.Tag switch
+    /// <summary>The standard tag without its prefix; empty for none. Any other is a mistake.</summary>
+    private string TagOf(NodeEvent node) => node.Tag switch
     {
         { IsEmpty: true } => "",
         { Value: "!" } => "str",
         { Value: var tag } when tag.StartsWith(StandardTag, StringComparison.Ordinal)
             && tag[StandardTag.Length..] is "str" or "int" or "float" or "bool" or "null" or "map" or "seq" or "merge"
             => tag[StandardTag.Length..],
-        _ => throw new YamlRuleException(node, "this tag is not supported; write the value, in quotes if it begins with '!'"),
+        _ => UnknownTag(node),
     };
 
+    private string UnknownTag(NodeEvent node)
+    {
+        Mistake(node, "this tag is not supported; write the value, in quotes if it begins with '!'");
+        return "";
+    }
+
+    private void Mistake(ParsingEvent at, string cause) =>
+        (_mistakes ?? throw new YamlRuleException(at, cause)).Add((at.Start.Line, cause));
+
     /// <summary>The scalar without tag. Only the plain style can mean null; a block loses its final line break.</summary>
-    private static Scalar Plain(Scalar scalar, string tag)
+    private Scalar Plain(Scalar scalar, string tag)
     {
         string value = scalar.Style is ScalarStyle.Literal or ScalarStyle.Folded ? scalar.Value.TrimEnd('\n') : scalar.Value;
         string? mistake = value switch
@@ -158,7 +168,7 @@ internal sealed class YamlExpansion : IParser
         };
         if (mistake is not null)
         {
-            throw new YamlRuleException(scalar, mistake);
+            Mistake(scalar, mistake);
         }
 
         (value, ScalarStyle style) = tag switch

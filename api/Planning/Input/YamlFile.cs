@@ -23,7 +23,8 @@ public static class YamlFile
     public static YamlNode? Read(string path) => Read(path, "");
 
     /// <summary>The same, with advice for a file that can't be read.</summary>
-    public static YamlNode? Read(string path, string advice)
+    /// <remarks>See <see cref="Parse"/> for the mistakes.</remarks>
+    public static YamlNode? Read(string path, string advice, ISet<(long Line, string Cause)>? mistakes = null)
     {
         string text;
         try
@@ -35,12 +36,16 @@ public static class YamlFile
             throw new ConfigurationException($"{path}: can't be read: {error.Message} {advice}".TrimEnd());
         }
 
-        return Parse(text, path);
+        return Parse(text, path, mistakes);
     }
 
     /// <summary>The same for a text; <paramref name="path"/> names it in messages.</summary>
     /// <exception cref="ConfigurationException">The text is beyond a limit, or is not YAML.</exception>
-    public static YamlNode? Parse(string text, string path)
+    /// <remarks>
+    /// Given <paramref name="mistakes"/>, those that a release accepted are added to it instead of refused: an unknown tag is
+    /// ignored, and a stray character stays in its value.
+    /// </remarks>
+    public static YamlNode? Parse(string text, string path, ISet<(long Line, string Cause)>? mistakes = null)
     {
         // DOS editors end a file with Ctrl-Z.
         text = text.TrimStart('\uFEFF').TrimEnd('\0', '\u001A');
@@ -53,7 +58,7 @@ public static class YamlFile
         try
         {
             return YamlTree.Read(new Parser(scanner)) is { } root
-                ? YamlExpansion.Of(root)
+                ? YamlExpansion.Of(root, mistakes)
                 : throw Refusal(1, "is empty; it must hold one YAML document");
         }
         catch (YamlRuleException error)

@@ -68,6 +68,10 @@ public sealed class YamlMap
         }
     }
 
+    /// <summary>Only a warning if <see cref="ConfigErrors.IsInUse"/>: the caller keeps the value.</summary>
+    public void ErrorUnlessInUse(string name, string problem, Mark? at = null) =>
+        _errors.AddUnlessInUse(at ?? At(name), Key(name), problem);
+
     /// <summary>An error at a key's line, in a text that names the key itself.</summary>
     public void ErrorAt(string name, string text) => _errors.Add(At(name), text);
 
@@ -151,6 +155,12 @@ public sealed class YamlMap
     public string? FullPath(string name, string directory, string? whatToDo = null)
     {
         string? text = whatToDo is null ? Text(name) : RequiredText(name, whatToDo);
+        if (text?.Contains('\0', StringComparison.Ordinal) == true)
+        {
+            Error(name, $"'{ConfigErrors.Shown(text)}' has a control character, NUL, which no path can have; remove it");
+            return directory;
+        }
+
         string? problem = text switch
         {
             null => null,
@@ -162,10 +172,10 @@ public sealed class YamlMap
         };
         if (problem is not null)
         {
-            Error(name, $"'{ConfigErrors.Shown(text!)}' {problem}");
+            ErrorUnlessInUse(name, $"'{ConfigErrors.Shown(text!)}' {problem}");
         }
 
-        return text is null ? null : problem is null ? Path.GetFullPath(text, directory) : directory;
+        return text is null ? null : Path.GetFullPath(text, directory);
     }
 
     /// <summary>The mapping under a key; an empty one when it is not there.</summary>
@@ -195,7 +205,7 @@ public sealed class YamlMap
         return [];
     }
 
-    /// <summary>A mapping of free keys to single values, each as it is written; null is the empty text.</summary>
+    /// <summary>A mapping of free keys to single values, each as it is written, <c>null</c> and <c>~</c> too.</summary>
     public IReadOnlyDictionary<string, string> StringMap(string name)
     {
         var values = new SortedDictionary<string, string>(StringComparer.Ordinal);
@@ -203,7 +213,7 @@ public sealed class YamlMap
         {
             if (value is YamlScalarNode scalar)
             {
-                values[key] = IsNull(scalar) ? "" : scalar.Value!;
+                values[key] = scalar.Value ?? "";
             }
             else
             {

@@ -26,10 +26,15 @@ internal static partial class ConfigurationFile
         ApiTlsFiles? tls = map.Has("tls") ? ReadApiTls(map.Map("tls"), directory) : null;
         int connections = map.Number("maxConnections", 16, ApiConfiguration.MostConnections) ?? ApiConfiguration.MostConnections;
         map.Close();
-        if (!IPEndPoint.TryParse(listenText, out IPEndPoint? listen) || (listen.Port == 0 && !listenText.EndsWith(":0", StringComparison.Ordinal)))
+        if (!IPEndPoint.TryParse(listenText, out IPEndPoint? listen) || !listenText.Contains(':', StringComparison.Ordinal))
         {
             map.Error("listen", $"'{listenText}' is not an address; write IP:port, e.g. 127.0.0.1:7201 or \"[::1]:7201\"");
             return null;
+        }
+
+        if (listen.Port == 0 && !listenText.EndsWith(":0", StringComparison.Ordinal))
+        {
+            map.ErrorUnlessInUse("listen", $"'{listenText}' is not an address with a port; write IP:port, e.g. \"[::1]:7201\"");
         }
 
         bool isLoopback = IPAddress.IsLoopback(listen.Address);
@@ -64,7 +69,7 @@ internal static partial class ConfigurationFile
         IEnumerable<NodeEntry> local = IPAddress.IsLoopback(api.Listen.Address) ? nodes : [];
         if (local.Prepend(self).FirstOrDefault(node => node?.Addresses.Any(peer => AddressRules.Collide(api.Listen, peer)) == true) is { } user)
         {
-            map.Error("listen", $"{api.Listen} uses port {api.Listen.Port}, which is the peer port of {user.Name}; give the API another port");
+            map.ErrorUnlessInUse("listen", $"{api.Listen} uses port {api.Listen.Port}, which is the peer port of {user.Name}; give the API another port");
         }
     }
 

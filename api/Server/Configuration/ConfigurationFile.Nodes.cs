@@ -13,7 +13,7 @@ internal static partial class ConfigurationFile
         var nodes = new List<NodeEntry>();
         Dictionary<string, string> names = new(StringComparer.OrdinalIgnoreCase);
         HashSet<int> ids = [];
-        HashSet<PeerAddress> taken = [];
+        HashSet<(PeerAddress Address, bool IsCanonical)> taken = [];
         IReadOnlyList<YamlMap> maps = root.Maps("nodes");
         foreach (YamlMap map in maps)
         {
@@ -85,7 +85,7 @@ internal static partial class ConfigurationFile
     }
 
     /// <summary>Where the other nodes reach a node: <c>address</c> for one, <c>addresses</c> for several, the preferred one first.</summary>
-    private static List<PeerAddress> ReadAddresses(YamlMap map, bool mayBeWildcard, HashSet<PeerAddress> taken)
+    private static List<PeerAddress> ReadAddresses(YamlMap map, bool mayBeWildcard, HashSet<(PeerAddress Address, bool IsCanonical)> taken)
     {
         bool several = map.Has("addresses");
         string key = several ? "addresses" : "address";
@@ -104,15 +104,21 @@ internal static partial class ConfigurationFile
 
         List<PeerAddress> addresses = [];
         HashSet<PeerAddress> own = [];
-        foreach ((int index, string text) in texts.Index().Where(each => several || each.Item.Length > 0))
+        foreach ((int index, string text) in texts.Index().Where(each => several || each.Item.Length > 0).Take(LinkIdentity.MaxAddresses))
         {
-            string? problem = !PeerAddress.TryParse(text, out PeerAddress address)
-                    ? "is not an address; write host:port, e.g. 10.0.0.1:7101, or in quotes \"[fd00::1]:7101\""
-                : AddressRules.IsWildcard(address) && !mayBeWildcard
-                    ? "is a wildcard, to which no other node can connect; write the address at which they reach this one"
-                : !own.Add(AddressRules.Canonical(address)) ? "is given twice; each address of a node is a path of its own"
-                : !taken.Add(AddressRules.Canonical(address)) ? "is given twice; every node needs addresses of its own"
-                : AddressRules.Fault(text, address);
+            const string OwnTwice = "is given twice; each address of a node is a path of its own";
+            const string TakenTwice = "is given twice; every node needs addresses of its own";
+            const string NoAddress = "is not an address; write host:port, e.g. 10.0.0.1:7101, or in quotes \"[fd00::1]:7101\"";
+            if (text.Length == 0)
+            {
+                map.ErrorUnlessInUse(key, $"'' {NoAddress}", map.At(key, index));
+                continue;
+            }
+
+            string? problem = !PeerAddress.TryParse(text, out PeerAddress address) ? NoAddress
+                : addresses.Contains(address) ? OwnTwice
+                : !taken.Add((address, IsCanonical: false)) ? TakenTwice
+                : null;
             if (problem is not null)
             {
                 map.Error(key, map.At(key, index), $"'{ConfigErrors.Shown(text)}' {problem}");
@@ -120,7 +126,16 @@ internal static partial class ConfigurationFile
             }
 
             addresses.Add(address);
-            if (AddressRules.IsWildcard(address))
+            string? mistake = AddressRules.IsWildcard(address) && !mayBeWildcard
+                    ? "is a wildcard, to which no other node can connect; write the address at which they reach this one"
+                : !own.Add(AddressRules.Canonical(address)) ? OwnTwice
+                : !taken.Add((AddressRules.Canonical(address), IsCanonical: true)) ? TakenTwice
+                : AddressRules.Fault(text, address);
+            if (mistake is not null)
+            {
+                map.ErrorUnlessInUse(key, $"'{ConfigErrors.Shown(text)}' {mistake}", map.At(key, index));
+            }
+            else if (AddressRules.IsWildcard(address))
             {
                 map.Warn(key, $"'{text}' is a wildcard; write this node's own address before another node joins");
             }

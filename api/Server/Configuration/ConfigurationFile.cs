@@ -51,18 +51,31 @@ internal static partial class ConfigurationFile
     };
 
     /// <exception cref="ConfigurationException">The file can't be read, or something in it is wrong.</exception>
-    public static DaemonConfiguration Load(string path) => Parse(YamlFile.Read(path, "Name a readable file with --config."), path);
+    public static DaemonConfiguration Load(string path) =>
+        Parse(mistakes => YamlFile.Read(path, "Name a readable file with --config.", mistakes), path);
 
     /// <summary>The words that <c>--log-level</c> and <c>logLevel</c> take.</summary>
     public static IReadOnlyDictionary<string, LogLevel> LogLevelWords => LogLevels;
 
-    internal static DaemonConfiguration Parse(string text, string path) => Parse(YamlFile.Parse(text, path), path);
+    internal static DaemonConfiguration Parse(string text, string path) => Parse(mistakes => YamlFile.Parse(text, path, mistakes), path);
 
-    private static DaemonConfiguration Parse(YamlNode? document, string path)
+    private static DaemonConfiguration Parse(Func<ISet<(long, string)>, YamlNode?> read, string path)
     {
+        HashSet<(long, string)> mistakes = [];
+        YamlNode? document = read(mistakes);
         var errors = new ConfigErrors(path);
         var root = new YamlMap(document, "", errors);
         string directory = Path.GetDirectoryName(Path.GetFullPath(path)) ?? "/";
+        errors.IsInUse = HasData(root, directory);
+        foreach ((long line, string cause) in mistakes)
+        {
+            errors.AddUnlessInUse(line, cause);
+        }
+
+        if (mistakes.Count > 0)
+        {
+            errors.ThrowIfAny();
+        }
 
         string cluster = root.RequiredText("cluster", "name the cluster, the same on every node");
         if (cluster.Length > 0 && !PeerName.IsName(cluster))
@@ -94,7 +107,7 @@ internal static partial class ConfigurationFile
             CheckListeners(apiMap, api, self, joined ? [] : nodes);
             if (api.Socket == memberSocket)
             {
-                members.Error("socket", $"{memberSocket} is api.socket too; give each socket its own path");
+                members.ErrorUnlessInUse("socket", $"{memberSocket} is api.socket too; give each socket its own path");
             }
         }
 
@@ -165,6 +178,20 @@ internal static partial class ConfigurationFile
             Settings = settings,
             Warnings = errors.Warnings,
         };
+    }
+
+    private static bool HasData(YamlMap root, string directory)
+    {
+        try
+        {
+            return root.Text("dataDirectory") is { } folder && !folder.Contains('\0', StringComparison.Ordinal)
+                && Runtime.DataFolders.OwnerOf(Path.GetFullPath(folder, directory)) is not null;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or InvalidOperationException)
+        {
+            // The identity file is there; the start reports what is wrong with it.
+            return true;
+        }
     }
 
     private static string DataDirectory(YamlMap root, string directory)

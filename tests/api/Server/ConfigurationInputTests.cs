@@ -71,7 +71,7 @@ public sealed class ConfigurationInputTests
                 - { <<: *second, level: 4, parameters: { <<: *shared, port: "null" } }
             """);
         Assert.Equal(
-            ["a ipmi 2 n2 [plug, 010] [port, ]", "unused manual 4 n2 [plug, 010] [port, null]"],
+            ["a ipmi 2 n2 [plug, 010] [port, ~]", "unused manual 4 n2 [plug, 010] [port, null]"],
             read.Devices.Select(
                 each => $"{each.Name} {each.Agent} {each.Level} {each.Targets[0]} {string.Join(' ', each.Parameters)}"));
     }
@@ -151,6 +151,41 @@ public sealed class ConfigurationInputTests
         Assert.Contains(warning, Assert.Single(Parse(With(from, to)).Warnings), StringComparison.Ordinal);
         Assert.Empty(Parse(Good).Warnings);
     }
+
+    [Theory]
+    [InlineData("127.0.0.1:7101", "0.0.0.0:7101", "wildcard", "0.0.0.0:7101")]
+    [InlineData("127.0.0.1:7101", "fd00::1:700", "without a port", "[fd00::1]:700")]
+    [InlineData("address: 127.0.0.1:7101", "addresses: ['', 'a:1']", "is not an address", "<a:1>")]
+    [InlineData("address: 127.0.0.1:7101", "addresses: ['10.0.0.1:1', '10.1:1']", "given twice", "<10.0.0.1:1,10.1:1>")]
+    [InlineData("127.0.0.1:7201", "'::1'", "with a port", "[::1]:0")]
+    [InlineData("127.0.0.1:7201", "127.0.0.1:7102", "peer port of n2", "127.0.0.1:7102")]
+    [InlineData(": data", ": ~/data", "begins with '~'", "/~/data")]
+    [InlineData("api.sock", "!path a.sock", "tag is not supported", "/a.sock")]
+    [InlineData("api.sock", "\u201Ca\u201D", "typographic quotes", "/\u201Ca\u201D")]
+    [InlineData("api.sock", "$X/a", "has a variable", "/$X/a")]
+    public void What_the_release_took_is_refused_only_for_a_node_without_data(string from, string to, string cause, string kept)
+    {
+        using var folder = new TemporaryFolder();
+        File.WriteAllText(folder["n1.yaml"], With(from, to) + "members: { socket: /m }");
+        string data = Directory.CreateDirectory(folder[from == ": data" ? "~/data" : "data"]).FullName;
+        string refusal = Assert.Throws<ConfigurationException>(() => ConfigurationFile.Load(folder["n1.yaml"])).Message;
+        Assert.Contains(cause, refusal, StringComparison.Ordinal);
+
+        File.WriteAllText(Path.Combine(data, "identity"), "cluster=demo\nnode=1\n");
+        DaemonConfiguration read = ConfigurationFile.Load(folder["n1.yaml"]);
+        Assert.Equal(refusal, Assert.Single(read.Warnings));
+        Assert.Contains(kept, $"<{string.Join(',', read.Self.Addresses)}> {Meaning(read)}", StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("null")]
+    [InlineData("Null")]
+    [InlineData("NULL")]
+    [InlineData("~")]
+    public void A_parameter_that_looks_like_null_keeps_its_text(string text) => Assert.Equal(
+        text,
+        Parse($"{Good}fencing: {{ devices: [{{ name: a, agent: ipmi, targets: [n2], parameters: {{ user: {text} }} }}] }}")
+            .Devices[0].Parameters["user"]);
 
     [Fact]
     public void What_is_beyond_a_limit_is_refused_with_the_limit()
