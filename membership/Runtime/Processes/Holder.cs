@@ -8,7 +8,7 @@ namespace Cluster.Runtime.Processes;
 /// <param name="Member">The member.</param>
 /// <param name="Process">The process.</param>
 /// <param name="User">The member's user, who may release it.</param>
-/// <param name="Group">The group named after that user, or none. Only processes of either are killed on the member's word.</param>
+/// <param name="Group">The group named after that user, or none. The policy kills only processes of either.</param>
 /// <param name="Policy">What becomes of it if it does not let go.</param>
 internal sealed record Holder(MemberId Member, ProcessIdentity Process, uint User, uint Group, HolderPolicy Policy)
 {
