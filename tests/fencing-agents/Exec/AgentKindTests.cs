@@ -28,6 +28,7 @@ public sealed class AgentKindTests
     [Theory]
     [InlineData("fence_sbd", "n1", "", "'poison-pill'")]
     [InlineData("fence_sbd", "n1", "agentKind=power", "'poison-pill'")]
+    [InlineData("fence_legacy", "n1", "", "stonith")]
     [InlineData("fence_crosslink", "n1", "", "ping")]
     [InlineData("fence_evacuate", "n1", "", "stops nothing")]
     [InlineData("fence_gce", "n1", "baremetalsolution=1", "'baremetalsolution'")]

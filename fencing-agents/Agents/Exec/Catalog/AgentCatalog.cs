@@ -38,6 +38,7 @@ internal static class AgentCatalog
         ("heuristics_ping", new(FenceAgentKind.Veto) { Lists = ["ping_targets"] }),
         ("sbd", Refused("reports a node as off as soon as its message is on the disk. Use the agent 'poison-pill'")),
         ("watchdog", Refused("only stands for Pacemaker's watchdog timeout. Use the agent 'watchdog'")),
+        ("legacy", Refused("answers 'status' for the device, not for the node. Use the agent 'stonith'")),
         ("compute evacuate", Refused($"only reports to OpenStack Nova that a host is down, and stops nothing. {UsePower}")),
         ("crosslink", Refused($"reports a node as off when it does not answer a ping. {UsePower}")),
         ("ovh rcd_serial", Refused($"resets a node and has no action 'status' to show that it stopped. {UsePower}")),
