@@ -86,10 +86,10 @@ public sealed class AgainstIpmiSim : IAsyncLifetime
     [InlineData(FenceAction.Monitor)]
     public async Task A_wrong_password_is_an_authentication_failure_and_switches_nothing(FenceAction action)
     {
-        await using var device = new IpmiDevice(Bmc.Port, password: "wrong");
+        await using var device = new IpmiDevice(Bmc.Port, password: "pl4nted");
         var result = await device.RunAsync(action);
         Assert.Equal((false, FenceEvidence.None, FenceFailure.Authentication), (result.Succeeded, result.Evidence, result.Failure));
-        Assert.DoesNotContain("wrong", result.Detail, StringComparison.Ordinal);
+        Assert.DoesNotContain("pl4nted", result.Detail, StringComparison.Ordinal);
         Assert.True(Bmc.PowerIsOn);
     }
 

@@ -113,7 +113,7 @@ public sealed class SwitchingTests : RedfishTest
     {
         await StartAsync();
         Faults.SaysPowerStateTwice = true;
-        HasFailed(await Device().RunAsync(FenceAction.Off), FenceFailure.Device, "'PowerState' stands twice");
+        HasFailed(await Device().RunAsync(FenceAction.Off), FenceFailure.Device, "'PowerState' appears twice");
     }
 
     [Fact]
