@@ -17,7 +17,7 @@ internal static class SettingsScreen
         Screen.Table(
             console,
             ["setting", "value", ""],
-            SettingsKeys.Flatten(settings.Values).Select(each => new[] { each.Key, each.Value.Length == 0 ? "-" : each.Value, given.Contains(each.Key) ? "said" : "" }));
+            SettingsKeys.Flatten(settings.Values).Select(each => new[] { each.Key, each.Value.Length == 0 ? "-" : each.Value, given.Contains(each.Key) ? "explicit" : "" }));
     }
 
     public static void Write(IAnsiConsole console, SettingsChangeDocument change)

@@ -21,7 +21,7 @@ public sealed class SettingsTests
         string history = await OutAsync(api, 0, "settings", "history");
         Assert.Contains("Ben", history, StringComparison.Ordinal);
         Assert.Contains("quorum.lastManStanding false → true", history, StringComparison.Ordinal);
-        Assert.Contains("said", await OutAsync(api, 0, "settings"), StringComparison.Ordinal);
+        Assert.Contains("explicit", await OutAsync(api, 0, "settings"), StringComparison.Ordinal);
     }
 
     [Theory]
