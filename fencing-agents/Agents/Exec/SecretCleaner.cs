@@ -12,14 +12,12 @@ internal sealed class SecretCleaner(IEnumerable<string> secrets)
         [.. secrets.SelectMany(WithItsLines).Where(secret => secret.Length > 0).Distinct(StringComparer.Ordinal).OrderByDescending(secret => secret.Length)];
 
     /// <summary>The text on one line, without secrets, cut where it becomes a burden.</summary>
+    public string Masked(string text) =>
+        _secrets.Aggregate(text, (masked, secret) => masked.Replace(secret, Mask, StringComparison.Ordinal));
+
     public string OneLine(string text)
     {
-        foreach (var secret in _secrets)
-        {
-            text = text.Replace(secret, Mask, StringComparison.Ordinal);
-        }
-
-        var line = string.Join(' ', text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
+        var line = string.Join(' ', Masked(text).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
         return line.Length <= LongestText ? line : string.Concat(line.AsSpan(0, LongestText), " [...]");
     }
 

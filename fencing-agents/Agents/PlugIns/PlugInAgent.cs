@@ -28,7 +28,7 @@ internal sealed class PlugInAgent(PlugInProcess process, string word, FenceDevic
                 number => new ExecuteOrder(number, _number, request with { Deadline = left }),
                 left,
                 cancellation).ConfigureAwait(false);
-            return reply.Result;
+            return reply.Result with { Detail = life.Secrets.Mask(reply.Result.Detail) };
         }
         catch (PlugInException error)
         {
@@ -43,7 +43,7 @@ internal sealed class PlugInAgent(PlugInProcess process, string word, FenceDevic
             var life = await HomeAsync(request.Deadline, cancellation).ConfigureAwait(false);
             var reply = await life.AskAsync<ProbedReply>(
                 word, isAction: false, number => new ProbeOrder(number, _number, request), request.Deadline, cancellation).ConfigureAwait(false);
-            return reply.Probe;
+            return reply.Probe with { Detail = life.Secrets.Mask(reply.Probe.Detail) };
         }
         catch (PlugInException error)
         {
@@ -59,7 +59,7 @@ internal sealed class PlugInAgent(PlugInProcess process, string word, FenceDevic
             var life = await HomeAsync(deadline, cancellation).ConfigureAwait(false);
             var reply = await life.AskAsync<ListedReply>(
                 word, isAction: false, number => new ListOrder(number, _number, deadline), deadline, cancellation).ConfigureAwait(false);
-            return reply.List;
+            return reply.List with { Detail = life.Secrets.Mask(reply.List.Detail) };
         }
         catch (PlugInException error)
         {

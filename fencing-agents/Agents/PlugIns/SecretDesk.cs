@@ -49,4 +49,7 @@ internal sealed class SecretDesk
 
     /// <summary>A line without any secret that was told, and short enough for a log.</summary>
     public string Clean(string line) => new SecretCleaner(_told.Keys).OneLine(line);
+
+    /// <summary>A plug-in's detail without its secrets: details reach the replicated log and every node's journal.</summary>
+    public string Mask(string detail) => new SecretCleaner(_told.Keys).Masked(detail);
 }

@@ -108,6 +108,15 @@ public sealed class PlugInProcessTests
     }
 
     [Fact]
+    public async Task A_secret_that_a_plug_in_quotes_in_its_result_is_masked()
+    {
+        await using PlugInBench bench = await PlugInBench.StartAsync();
+        bench.Folder.Secret("key", "pl4nted");
+        await using IFenceAgent agent = bench.Unruly("quote", secret: "file:key");
+        Assert.Equal("logged in with ***", (await PlugInBench.OffAsync(agent)).Detail);
+    }
+
+    [Fact]
     public async Task The_daemons_variables_stay_with_the_daemon()
     {
         Environment.SetEnvironmentVariable("PLANTED_FOR_PLUGINS", "s3cret");

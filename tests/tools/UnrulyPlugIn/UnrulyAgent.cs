@@ -49,6 +49,8 @@ internal sealed class UnrulyAgent(string does, string file, string secret) : IFe
                 break;
             case "echo":
                 return new FenceResult(true, FenceEvidence.FabricCut, PowerState.On, FenceFailure.None, JsonSerializer.Serialize(request));
+            case "quote":
+                return FenceResult.ObservedOff($"logged in with {secret}");
             case "variables":
                 return FenceResult.ObservedOff(string.Join(' ', Environment.GetEnvironmentVariables().Keys.Cast<string>()));
         }
