@@ -33,9 +33,8 @@ internal sealed class AckWatch(MemberPenalties penalties, MembershipMutations mu
             }
         }
 
-        if (now - wait.Since > penalties.DeadlineOf(group) && now >= wait.ProposeAgainAt)
+        if (now - wait.Since > penalties.DeadlineOf(group) && wait.Turn.TryTake(penalties, now))
         {
-            wait.ProposeAgainAt = now + MemberPenalties.ProposeAgain;
             Penalize(group, wait, now, wallClockMs);
         }
     }
@@ -111,6 +110,6 @@ internal sealed class AckWatch(MemberPenalties penalties, MembershipMutations mu
 
         public SortedDictionary<MemberId, MonotonicTime> LastWaited { get; } = [];
 
-        public MonotonicTime ProposeAgainAt { get; set; } = MonotonicTime.DistantPast;
+        public PenaltyTurn Turn { get; } = new();
     }
 }

@@ -38,12 +38,11 @@ internal sealed class BlameWatch(MemberPenalties penalties)
             }
         }
 
-        if (now - wait.Since <= penalties.DeadlineOf(group) || now < wait.ProposeAgainAt)
+        if (now - wait.Since <= penalties.DeadlineOf(group) || !wait.Turn.TryTake(penalties, now))
         {
             return;
         }
 
-        wait.ProposeAgainAt = now + MemberPenalties.ProposeAgain;
         if (IsFenced(group, stall))
         {
             penalties.Fence(stall.Member, $"in group {group.Name}, {stall.Detail}", now, wallClockMs);
@@ -78,6 +77,6 @@ internal sealed class BlameWatch(MemberPenalties penalties)
 
         public SortedDictionary<MemberId, MonotonicTime> HungSince => hungSince;
 
-        public MonotonicTime ProposeAgainAt { get; set; } = MonotonicTime.DistantPast;
+        public PenaltyTurn Turn { get; } = new();
     }
 }

@@ -6,13 +6,24 @@ using Google.Protobuf;
 namespace Cluster.Membership;
 
 /// <summary>How long a member may hold up its group, and the leader's proposals once that time is over.</summary>
-internal sealed class MemberPenalties(NodeId self, ClusterState state, SettingsInForce settings, DutyLog log)
+internal sealed class MemberPenalties(
+    NodeId self, ClusterState state, SettingsInForce settings, DutyLog log, MembershipMutations mutations)
 {
-    /// <summary>The pause before a proposal that had no effect is repeated.</summary>
-    public static readonly TimeSpan ProposeAgain = TimeSpan.FromSeconds(5);
-
     // Reports take some seconds to name a cause; until then a member that waits looks like one that is late.
     private static readonly TimeSpan s_minWithReports = MemberWatch.HungAfter + TimeSpan.FromSeconds(3);
+
+    public LogIndex LastIndex => log.Status.LastIndex;
+
+    public bool HasApplied(LogIndex index)
+    {
+        bool isApplied = state.AppliedIndex >= index;
+        if (mutations.HasFlag(MembershipMutations.CountWhileCommitsStopped))
+        {
+            isApplied = true;
+        }
+
+        return isApplied;
+    }
 
     /// <summary>Never so short that a member of a dead node is taken for a late one: its node is declared down first.</summary>
     public TimeSpan DeadlineOf(GroupRecord group)

@@ -91,7 +91,8 @@ public sealed partial class ClusterNode
             Ahead = options.Mutations.HasFlag(MembershipMutations.ActBeforeCommit) ? Effects.FenceOrders : null,
         };
         _features = new FeatureSteward(options, _settings, State, duties, _grantor);
-        _groups = new GroupSupervisor(State, _grantor, new MemberPenalties(options.Self, State, _settings, duties), options.Mutations);
+        _groups = new GroupSupervisor(
+            State, _grantor, new MemberPenalties(options.Self, State, _settings, duties, options.Mutations), options.Mutations);
         _members = new MemberWatch(State, options.Mutations);
         _voters = new VoterSteward(options.Self, _settings, State, duties, _grantor, guard, options.Mutations);
         _handovers = new HandoverSteward(options.Self, _settings, State, duties, _contacts, _grantor);

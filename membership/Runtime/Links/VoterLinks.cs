@@ -12,8 +12,8 @@ internal sealed class VoterLinks(NodeId self, Action<NodeId> keepConnected)
     private LogIndex _applied;
 
     /// <summary>
-    /// Waits for the join, because a log that is being replayed names former voters. A voter that is not up is left to the
-    /// leader, since failing attempts cost CPU time.
+    /// Waits for the join, because a log that is being replayed names former voters. A voter that is not up is not dialled for
+    /// the first time, since failing attempts cost CPU time.
     /// </summary>
     public void Observe(ClusterNode node)
     {

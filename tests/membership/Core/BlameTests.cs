@@ -145,6 +145,23 @@ public sealed class BlameTests
     }
 
     [Fact]
+    public void An_acknowledgement_that_is_in_the_log_at_the_deadline_counts()
+    {
+        Begin(LateMember.Fence);
+        Acknowledge(1);
+        Acknowledge(2);
+        Run(s_deadline - s_moment);
+        _driver.Log.Status = _driver.Log.Status with { LastIndex = _driver.Node.State.AppliedIndex.Next };
+
+        Run(2 * s_moment);
+        Acknowledge(3);
+        Run(s_moment);
+
+        Assert.Empty(Fenced);
+        Assert.Equal(GroupPhase.Ready, Group.Phase);
+    }
+
+    [Fact]
     public void A_chain_of_waits_is_blamed_on_its_end()
     {
         Begin(LateMember.Fence);
