@@ -105,7 +105,7 @@ public sealed class HolderTests : IDisposable
         await Eventually.Gives(() => StallAtAsync(cluster[2]), "the holder to be recorded");
 
         Task<bool> stopping = cluster[2].StopAsync();
-        await Eventually.Holds(() => cluster[2].Log.Lines.Any(line => line.Contains("g/m", StringComparison.Ordinal)
+        await Eventually.Holds(() => cluster[2].Log.Lines.Any(line => line.Contains(" of g", StringComparison.Ordinal)
             && line.Contains("holders", StringComparison.Ordinal)), "the daemon to wait");
         _process.Kill();
 

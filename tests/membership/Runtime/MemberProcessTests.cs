@@ -133,9 +133,9 @@ public sealed class MemberProcessTests
         try
         {
             Assert.False(await node.StopAsync());
-            Assert.Contains(node.Log.Lines, line => line.Contains("g/m", StringComparison.Ordinal)
+            Assert.Contains(node.Log.Lines, line => line.Contains(" of g", StringComparison.Ordinal)
                 && line.Contains($"process {process.Id}", StringComparison.Ordinal)
-                && line.Contains("without leaving", StringComparison.Ordinal));
+                && line.Contains("without a graceful leave", StringComparison.Ordinal));
             await cluster.Nodes.First(each => each != node)
                 .WaitForEventAsync(each => each.NodeDown?.Node == node.Id.Value, "down");
         }
