@@ -9,7 +9,6 @@ namespace Cluster.Api.Cli.Http;
 /// <summary>Talks to one daemon. Every call ends within its deadline, and every failure is a <see cref="CliException"/>.</summary>
 internal sealed class ApiClient : IDisposable
 {
-    private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(15);
     private readonly Endpoint _endpoint;
     private readonly HttpClient _http;
 
@@ -29,6 +28,9 @@ internal sealed class ApiClient : IDisposable
             throw new CliException(ExitCode.Usage, "The access token contains invalid characters. Use it exactly as 'clusterctl token issue --role' printed it.");
         }
     }
+
+    /// <summary>How long one call may take.</summary>
+    public TimeSpan Deadline { get; set; } = TimeSpan.FromSeconds(15);
 
     public Endpoint Endpoint => _endpoint;
 

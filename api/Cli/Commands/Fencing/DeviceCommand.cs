@@ -9,6 +9,9 @@ namespace Cluster.Api.Cli.Commands.Fencing;
 /// <summary><c>clusterctl device add|set|apply|remove|list|show|probe|list-targets|metadata</c>.</summary>
 internal sealed class DeviceCommand(CommonOptions common, CliConsole console)
 {
+    // A silent device takes a probe's whole 10 s for each target, after the daemon's own probe that is under way.
+    private static readonly TimeSpan s_deviceDeadline = TimeSpan.FromMinutes(2);
+
     private const string Path = "/v1/fencing/devices";
 
     public Command Build() => new("device", "Show and change the cluster's fence devices.")
@@ -118,6 +121,7 @@ internal sealed class DeviceCommand(CommonOptions common, CliConsole console)
         command.SetAction(async (result, cancellation) =>
         {
             using ApiClient api = common.Connect(result, console);
+            api.Deadline = s_deviceDeadline;
             string query = result.GetValue(target) is { } node ? $"?target={Uri.EscapeDataString(node)}" : "";
             (FenceProbeDocument probe, string text) = await api.PostAsync(
                 $"{Path}/{Uri.EscapeDataString(result.GetRequiredValue(name))}/probe{query}", ApiJson.Default.FenceProbeDocument, cancellation).ConfigureAwait(false);
@@ -134,6 +138,7 @@ internal sealed class DeviceCommand(CommonOptions common, CliConsole console)
         command.SetAction(async (result, cancellation) =>
         {
             using ApiClient api = common.Connect(result, console);
+            api.Deadline = s_deviceDeadline;
             (FenceTargetListDocument list, string text) = await api.GetAsync(
                 $"{Path}/{Uri.EscapeDataString(result.GetRequiredValue(name))}/targets", ApiJson.Default.FenceTargetListDocument, cancellation).ConfigureAwait(false);
             await ShowAsync(result, text, () => FencingScreen.Write(console.Rich(), list)).ConfigureAwait(false);
