@@ -84,7 +84,10 @@ internal sealed class RunningCluster : IAsyncDisposable
 
         await UntilAsync($"{prober.Name} knows that {target.Name} is up", [prober], document =>
             document.Nodes.Any(node => node.Name == target.Name && node.State == NodeState.Up));
-        using HttpResponseMessage answer = await _http.PostAsync(
+
+        // With a silent BMC, the daemon's own probe and then this one run into their timeouts.
+        using HttpClient http = Cluster.NewHttpClient(s_limit);
+        using HttpResponseMessage answer = await http.PostAsync(
             new Uri(prober.ApiUrl, $"/v1/fencing/devices/bmc-{target.Name}/probe"), null, TestContext.Current.CancellationToken);
     }
 

@@ -99,7 +99,8 @@ internal sealed class BareMachines : IAsyncDisposable
             string root = RootOf(node);
             File.WriteAllText(Path.Combine(root, "namespace"), _network.Node(node).Path);
             ExecutableFile.Write(
-                Path.Combine(root, "power-switch"), File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "power-switch.sh")));
+                Path.Combine(root, "power-switch"),
+                File.ReadAllText(Path.Combine(RepositoryLayout.Root, "api", "DevCluster", "power-switch.sh")));
             ExecutableFile.Write(Path.Combine(root, "boot"), $$"""
                 #!/bin/bash
                 if [ -z "${CLUSTER_BOOT_ID:-}" ]; then
