@@ -18,6 +18,7 @@ public class ChaosTests(ITestOutputHelper output)
     private static readonly TimeSpan s_killPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_longestOutage = TimeSpan.FromSeconds(2);
 
+    [Tier(Tier.Full)]
     [Fact]
     public Task Every_acknowledged_proposal_survives_kills_and_changes_of_configuration_in_order_on_all_nodes() =>
         RunAsync(seconds: 30, ["--voters", "1,2,3", "--compact-every", "3000", "--trailing", "300"], oneAtATime: false, leastPerSecond: 100);

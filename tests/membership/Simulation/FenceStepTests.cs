@@ -9,7 +9,7 @@ namespace Cluster.Simulation.Tests;
 /// The leader or the executor dies after each thing that happens to a fence operation: no fence is lost, none succeeds without evidence, and nobody's death
 /// costs more than one action more of each switch.
 /// </summary>
-[Tier(Tier.Default)]
+[Tier(Tier.Full)]
 public sealed class FenceStepTests
 {
     public static TheoryData<string> Stories { get; } =
@@ -26,7 +26,6 @@ public sealed class FenceStepTests
     public void Whoever_dies_at_whichever_step_no_fence_is_lost(string story) => DieAtEachStep(story, isLong: false);
 
     /// <summary>The same where each attempt is delayed, the first level's devices fail, the second's do it, and the target must be let in again.</summary>
-    [Tier(Tier.Full)]
     [Theory]
     [MemberData(nameof(Stories))]
     public void Whoever_dies_at_whichever_step_no_fence_is_lost_on_the_long_way_through_levels_devices_and_delays(string story) => DieAtEachStep(story, isLong: true);

@@ -11,7 +11,7 @@ using Microsoft.AspNetCore.Http;
 namespace Cluster.Api.Server.Tests.Operations;
 
 /// <summary>Every operation of the OpenAPI document: success, a dry run, bad input, a role that is too low, and no quorum.</summary>
-[Tier(Tier.Default)]
+[Tier(Tier.Full)]
 public sealed class OperationTests
 {
     public static TheoryData<string> Rows => [.. OperationRows.All.Select(row => row.Operation)];
@@ -147,7 +147,6 @@ public sealed class OperationTests
         Assert.Equal(row.Status, (int)allowed.StatusCode);
     }
 
-    [Tier(Tier.Full)]
     [Theory]
     [MemberData(nameof(Rows))]
     public async Task Without_quorum_reads_are_marked_stale_and_writes_are_refused_in_time(string operation)

@@ -14,7 +14,7 @@ namespace Cluster.Api.Server.Tests.Operations.Fuzzing;
 /// Requests made out of the OpenAPI document against a real node: each is answered soon, never with a fault, and as the document says; whatever was refused or only tried has
 /// changed nothing in the whole replicated state. <c>CLUSTER_FUZZ_SECONDS</c> makes it go on for longer, <c>CLUSTER_FUZZ_SEED</c> repeats one seed.
 /// </summary>
-[Tier(Tier.Default)]
+[Tier(Tier.Full)]
 public sealed class DocumentFuzzTests(ITestOutputHelper output)
 {
     private const int Rounds = 300;
