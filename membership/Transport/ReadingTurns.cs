@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 
 namespace Cluster.Transport;
@@ -6,41 +7,51 @@ namespace Cluster.Transport;
 /// Two threads that take turns at reading one connection: what arrives for somebody who waits is handed to him on the thread that has read it, without
 /// waking another one first (the leader/followers pattern: Schmidt et al., 2000). When the other thread is busy, the pool gets the work.
 /// </summary>
+/// <remarks>
+/// Short work costs less than a change of threads, so the reader keeps its turn meanwhile, and the other thread takes over only if the work
+/// lasts for a millisecond or two. While work tends to be long, it takes over at once.
+/// </remarks>
 /// <param name="read">Reads until there is work, and returns it; null at the end. Never called by both at once.</param>
 [SuppressMessage("Design", "CA1001", Justification = "A semaphore whose wait handle nobody asks for holds nothing that needs an end.")]
 internal sealed class ReadingTurns(Func<IThreadPoolWorkItem?> read)
 {
-    private readonly SemaphoreSlim _turn = new(0);
+    private const int WatchMs = 1;
+    private const int LongWorkUs = 100;
+    private const int LongestCountedUs = 2000;
+
+    private readonly SemaphoreSlim _wake = new(0);
     private readonly TaskCompletionSource _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _hasOther;
-    private int _isOtherFree;
+    private volatile bool _isOtherFree;
+    private int _isOtherAsleep;
+    private long _works;
+
+    // The number of the work that keeps the reader from reading; 0: none. Whoever clears it has the turn.
+    private long _busyWith;
+
+    // A moving average. Both threads write it; a lost update does no harm.
+    private volatile int _workUs;
+
+    private bool IsWorkLong => _workUs > LongWorkUs;
 
     /// <summary>Reads on one thread, and on two from the first work on. Completes with the end of reading, though work may still be under way.</summary>
     /// <exception cref="Exception">What reading threw.</exception>
     public Task RunAsync()
     {
-        StartThread();
+        StartThread(hasTurn: true);
         return _end.Task;
     }
 
-    private void StartThread() => new Thread(TakeTurns) { IsBackground = true, Name = "link reader" }.Start();
+    private void StartThread(bool hasTurn) => new Thread(() => TakeTurns(hasTurn)) { IsBackground = true, Name = "link reader" }.Start();
 
-    private void TakeTurns()
+    private void TakeTurns(bool hasTurn)
     {
-        while (!_end.Task.IsCompleted && TryRead(out IThreadPoolWorkItem? work))
+        while ((hasTurn || WaitForTurn()) && TryRead(out IThreadPoolWorkItem? work))
         {
-            if (!TryPassOn())
-            {
-                ThreadPool.UnsafeQueueUserWorkItem(work!, preferLocal: false);
-                continue;
-            }
-
-            work!.Execute();
-            Volatile.Write(ref _isOtherFree, 1);
-            _turn.Wait();
+            hasTurn = Run(work!);
         }
 
-        _turn.Release(); // the other one ends too
+        _wake.Release(); // the other one ends too
     }
 
     private bool TryRead(out IThreadPoolWorkItem? work)
@@ -62,22 +73,62 @@ internal sealed class ReadingTurns(Func<IThreadPoolWorkItem?> read)
         return work is not null;
     }
 
-    // Whoever passes the turn on does not read before it is given back.
-    private bool TryPassOn()
+    /// <returns>False when the other thread has taken the turn meanwhile.</returns>
+    private bool Run(IThreadPoolWorkItem work)
     {
         if (!_hasOther)
         {
-            _hasOther = true;
-            StartThread();
+            _hasOther = _isOtherFree = true;
+            StartThread(hasTurn: false);
+        }
+        else if (!_isOtherFree)
+        {
+            ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal: false);
             return true;
         }
 
-        if (Interlocked.Exchange(ref _isOtherFree, 0) == 0)
+        long number = Interlocked.Increment(ref _works);
+        Interlocked.Exchange(ref _busyWith, number);
+        if (Interlocked.Exchange(ref _isOtherAsleep, 0) == 1 || IsWorkLong)
         {
-            return false;
+            _wake.Release();
         }
 
-        _turn.Release();
-        return true;
+        long start = Stopwatch.GetTimestamp();
+        work.Execute();
+        _workUs += ((int)Math.Min(Stopwatch.GetElapsedTime(start).TotalMicroseconds, LongestCountedUs) - _workUs) / 16;
+        return Interlocked.CompareExchange(ref _busyWith, 0, number) == number;
+    }
+
+    /// <returns>False at the end of reading.</returns>
+    private bool WaitForTurn()
+    {
+        long seen = 0;
+        _isOtherFree = true;
+        while (!_end.Task.IsCompleted)
+        {
+            long busyWith = Volatile.Read(ref _busyWith);
+            if (busyWith != 0 && (busyWith == seen || IsWorkLong))
+            {
+                _isOtherFree = false; // first: once the turn is taken, the other thread may set it
+                if (Interlocked.CompareExchange(ref _busyWith, 0, busyWith) == busyWith)
+                {
+                    return true;
+                }
+
+                _isOtherFree = true;
+            }
+
+            long works = Volatile.Read(ref _works);
+            if (works == seen)
+            {
+                Interlocked.Exchange(ref _isOtherAsleep, 1);
+            }
+
+            _wake.Wait(works == seen && Volatile.Read(ref _busyWith) == 0 ? Timeout.Infinite : WatchMs);
+            seen = works;
+        }
+
+        return false;
     }
 }
