@@ -58,6 +58,9 @@ public sealed record LinkOptions
     /// </summary>
     public int ReaderThreads { get; init; }
 
+    /// <summary>On a listener: the <see cref="ReaderThreads"/> use <see cref="BriefPolling"/>, trading processor time for latency.</summary>
+    public bool PollsBriefly { get; init; }
+
     /// <summary>
     /// Frames that a thread of the pool sends wait until everybody who is ready to run in the pool has had the chance to add some: fewer and longer writes.
     /// What is sent by <see cref="OutboundLink.Flush"/> does not wait.

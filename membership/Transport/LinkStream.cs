@@ -12,6 +12,9 @@ internal sealed class LinkStream(Socket socket, bool blocks) : NetworkStream(soc
     /// <summary>May be cleared between two calls, but never set again.</summary>
     public bool Blocks { get; set; } = blocks;
 
+    /// <summary>Null: a read that blocks sleeps at once.</summary>
+    public BriefPolling? Polling { get; init; }
+
     /// <inheritdoc/>
     /// <remarks>SslStream reads zero bytes before each record. Waiting there too would double the system calls.</remarks>
     public override int Read(Span<byte> buffer) => buffer.IsEmpty ? 0 : Receive(buffer, SocketFlags.None);
@@ -54,7 +57,15 @@ internal sealed class LinkStream(Socket socket, bool blocks) : NetworkStream(soc
     {
         try
         {
-            Socket.Poll(Timeout.InfiniteTimeSpan, SelectMode.SelectRead);
+            if (Polling is null)
+            {
+                Socket.Poll(Timeout.InfiniteTimeSpan, SelectMode.SelectRead);
+            }
+            else
+            {
+                Polling.WaitUntilReadable(Socket);
+            }
+
             return Socket.Receive(buffer, flags);
         }
         catch (SocketException e)

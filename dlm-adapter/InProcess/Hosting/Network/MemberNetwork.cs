@@ -67,6 +67,7 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
             // The cores send again what was not acknowledged: what waits longest is worth most.
             Overflow = QueueOverflow.DropNewest,
             ReaderThreads = MaxReaderThreads,
+            PollsBriefly = true,
             GathersFrames = true,
             LendsFrames = true,
         };

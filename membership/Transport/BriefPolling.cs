@@ -1,0 +1,43 @@
+using System.Diagnostics;
+using System.Net.Sockets;
+
+namespace Cluster.Transport;
+
+/// <summary>
+/// Waits until a socket can be read. While data follows data closely it polls for a moment before it sleeps, because waking a
+/// thread takes as long as a round trip on loopback. A connection that is idle, or whose peer is far away, is never polled.
+/// </summary>
+/// <remarks>For one reader at a time.</remarks>
+public sealed class BriefPolling
+{
+    // A poll in vain may have kept the sender off this processor. So many waits go without one afterwards.
+    private const int WaitsAfterMiss = 8;
+
+    private static readonly TimeSpan s_longestPoll = TimeSpan.FromMicroseconds(60);
+    private static readonly TimeSpan s_shortWait = TimeSpan.FromMicroseconds(100);
+
+    private int _waitsWithout = 1;
+
+    /// <summary>Returns when a read would not block.</summary>
+    /// <exception cref="SocketException">The socket has failed.</exception>
+    public void WaitUntilReadable(Socket socket)
+    {
+        long start = Stopwatch.GetTimestamp();
+        if (_waitsWithout == 0 && Environment.ProcessorCount > 1)
+        {
+            do
+            {
+                if (socket.Poll(0, SelectMode.SelectRead))
+                {
+                    return;
+                }
+            }
+            while (Stopwatch.GetElapsedTime(start) < s_longestPoll);
+
+            _waitsWithout = WaitsAfterMiss;
+        }
+
+        socket.Poll(Timeout.InfiniteTimeSpan, SelectMode.SelectRead);
+        _waitsWithout = Math.Max(_waitsWithout - 1, Stopwatch.GetElapsedTime(start) < s_shortWait ? 0 : 1);
+    }
+}
