@@ -18,7 +18,6 @@ internal static class RemotePart
 
     public static async Task<RemoteReport> RunAsync(LocksOptions options)
     {
-        LatencySummary raw = LoopbackRoundTrip.Measure(RequestBytes, options.Each).Summary;
         await using LockRig rig = await LockRig.StartAsync(2);
         string[] names = [.. Enumerable.Range(0, Outstanding).Select(i => $"remote-{i}")];
         foreach (string name in names)
@@ -27,7 +26,8 @@ internal static class RemotePart
         }
 
         LockSpace space = rig[0].Space;
-        await OneByOneAsync(space, names[0], options.Each / 2);
+        await OneByOneAsync(space, names[0], 2 * options.Each); // the tiered compiler takes about 3 s for this path
+        LatencySummary raw = LoopbackRoundTrip.Measure(RequestBytes, options.Each).Summary;
         LatencySummary lockOnly = (await OneByOneAsync(space, names[0], options.Each)).Summary;
         await PairsPerSecondAsync(space, names, options.Each);
         TimeSpan cpu = Environment.CpuUsage.TotalTime;
