@@ -39,7 +39,7 @@ public static class LockManager
         }
     }
 
-    /// <summary>For tests: with a network that they can take away and a clock that they move.</summary>
+    /// <summary>With a network and a clock of the caller's, who disposes the network if this fails.</summary>
     internal static async Task<LockSpace> JoinAsync(
         IMembershipClient membership,
         LockSpaceSettings settings,
@@ -53,6 +53,7 @@ public static class LockManager
             Policy = MasteringPolicy.Directory,
             RequiredEvidence = settings.RequiredEvidence,
             Advertise = settings.Advertise,
+            Link = settings.Link,
             ValueBlockSize = settings.ValueBlockSize,
             DeadlockInterval = settings.DeadlockInterval,
             Weight = settings.Weight,

@@ -105,5 +105,8 @@ public sealed class LockSpace : ILockSpace
         await _notices.DisposeAsync().ConfigureAwait(false);
     }
 
+    /// <summary>Everything held is lost, and signalled so before this returns.</summary>
+    internal void End(string reason) => _host.End(reason);
+
     internal static void Check(LockMode mode) => ManagedLock.Check(mode);
 }

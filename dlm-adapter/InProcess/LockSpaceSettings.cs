@@ -32,6 +32,11 @@ public sealed record LockSpaceSettings
     /// </summary>
     public string? Advertise { get; init; }
 
+    /// <summary>
+    /// Members in this process that have the same link exchange their messages in memory. Null: all members are reached by TCP.
+    /// </summary>
+    public InMemoryLink? Link { get; init; }
+
     /// <summary>The weakest evidence on which the space goes on without a member's node; the same at all members.</summary>
     public Evidence RequiredEvidence { get; init; } = Evidence.ConfirmedByHuman;
 

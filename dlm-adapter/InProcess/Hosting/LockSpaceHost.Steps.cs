@@ -1,7 +1,6 @@
 using Cluster.Consensus;
 using Cluster.Locks.Contract;
 using Cluster.Locks.Mastering;
-using Cluster.Locks.Mastering.Wire;
 using Cluster.Membership;
 using Microsoft.Extensions.Logging;
 
@@ -104,7 +103,7 @@ internal sealed partial class LockSpaceHost
                 else if (messages < effects.Messages.Count)
                 {
                     OutgoingMessage message = effects.Messages[messages++];
-                    _port.TryQueue(message.To, new EncodedMessage(message.Message));
+                    _port.Queue(message);
                 }
                 else
                 {

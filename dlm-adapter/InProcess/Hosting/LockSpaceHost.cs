@@ -45,6 +45,7 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
         _network = network;
         Endpoint = endpoint;
         _core = new LockSpaceCore(OptionsOfCore(options, group.Id));
+        _inbox = network.Inbox;
         _port = network.Open(group.Id, this);
     }
 
@@ -85,6 +86,7 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
         _ = new LockSpaceCore(OptionsOfCore(options, new MemberId(1)));
         LockSpaceHost? host = null;
         string endpoint = options.Advertise ?? NodeAddresses.ToAdvertise(network.EndPoint, membership.Current);
+        network.Attach(options.Link, endpoint);
         GroupJoinOptions join = new(options.Name, endpoint, options.RequiredEvidence)
         {
             KeyFingerprint = network.KeyFingerprint,
@@ -108,6 +110,7 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
         }
 
         host.Start();
+        host._inbox?.Start(host);
         return host;
     }
 
@@ -121,6 +124,7 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
     public void Request(
         HostedLock asked, ResourceName resource, LockMode mode, LockFlags flags, in WaitTerms terms, HostedLock? parent = null)
     {
+        using Courier.Round round = BeginRound();
         lock (_gate)
         {
             _counters.Requests++;
@@ -190,6 +194,7 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
     /// </summary>
     public bool Convert(HostedLock held, LockMode mode, LockFlags flags, in WaitTerms terms, ValueContents value = default)
     {
+        using Courier.Round round = BeginRound();
         lock (_gate)
         {
             if (held.State != HostedLockState.Held)
@@ -216,6 +221,7 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
     /// </summary>
     public void Cancel(HostedLock held)
     {
+        using Courier.Round round = BeginRound();
         lock (_gate)
         {
             if (!_ended && held.State == HostedLockState.Converting)
@@ -236,6 +242,7 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
     /// <param name="value">With ValBlk: what to leave there.</param>
     public void Release(HostedLock held, LockFlags flags = LockFlags.None, ValueContents value = default)
     {
+        using Courier.Round round = BeginRound();
         lock (_gate)
         {
             if (held.State is HostedLockState.New or HostedLockState.Gone)

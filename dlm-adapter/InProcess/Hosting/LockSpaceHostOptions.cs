@@ -21,6 +21,9 @@ internal sealed record LockSpaceHostOptions
     /// <summary>What other members are told instead of the network's own address; null: that address.</summary>
     public string? Advertise { get; init; }
 
+    /// <summary>Members on this link are reached without the network, which must then serve this member alone.</summary>
+    public InProcess.InMemoryLink? Link { get; init; }
+
     /// <summary>How many bytes a value block has; the same at all members.</summary>
     public int ValueBlockSize { get; init; } = 32;
 

@@ -42,14 +42,14 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
     private readonly LogBudget _refusals = new(TimeProvider.System);
     private readonly ILogger _logger;
     private readonly LinkOptions _options;
-    private readonly LinkListener _listener;
+    private readonly LinkListener? _listener;
     private readonly Lock _gate = new();
     private readonly Dictionary<LinkAddress, SharedLink> _links = [];
     private readonly List<Task> _closing = [];
     private long _refused;
     private bool _disposed;
 
-    private MemberNetwork(IPEndPoint endPoint, NodeId self, ILogger logger)
+    private MemberNetwork(IPEndPoint? endPoint, NodeId self, ILogger logger)
     {
         _logger = logger;
         Span<byte> session = stackalloc byte[8];
@@ -79,11 +79,11 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
             MaxPendingHellos = MaxPendingHellos,
             EvictsPendingHellos = true,
         };
-        _listener = LinkListener.Start(listening, endPoint, this);
+        _listener = endPoint is null ? null : LinkListener.Start(listening, endPoint, this);
     }
 
     /// <summary>Where this process listens.</summary>
-    public IPEndPoint EndPoint => (IPEndPoint)_listener.EndPoint;
+    public IPEndPoint EndPoint => (IPEndPoint)_listener!.EndPoint;
 
     /// <summary>What this process sends in its hellos.</summary>
     public LinkIdentity Identity => _options.Identity;
@@ -92,10 +92,13 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
     public string KeyFingerprint => _key.Fingerprint;
 
     /// <summary>The processes that are connected to this one.</summary>
-    public IReadOnlyList<LinkPeer> Peers => _listener.Peers;
+    public IReadOnlyList<LinkPeer> Peers => _listener?.Peers ?? [];
 
     /// <summary>Frames that came for nobody here.</summary>
     public long Refused => Interlocked.Read(ref _refused);
+
+    /// <summary>Its end of an in-memory link; null without one.</summary>
+    public Inbox? Inbox { get; private set; }
 
     /// <summary>Opens the listener.</summary>
     /// <param name="endPoint">Where to listen; port 0 takes a free one.</param>
@@ -103,6 +106,14 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
     /// <param name="logger">Where to log.</param>
     /// <exception cref="IOException">The address cannot be used.</exception>
     public static MemberNetwork Listen(IPEndPoint endPoint, NodeId self, ILogger logger) => new(endPoint, self, logger);
+
+    /// <summary>Makes a network that neither listens nor connects: its member reaches only those on its in-memory link.</summary>
+    public static MemberNetwork WithoutSockets(NodeId self, ILogger logger) => new(null, self, logger);
+
+    /// <summary>Puts the member that is about to join with this endpoint on an in-memory link, if one is given.</summary>
+    /// <exception cref="ArgumentException">Another member on the link has that endpoint.</exception>
+    public void Attach(InProcess.InMemoryLink? link, string endpoint) =>
+        Inbox = link?.Open(new LinkAddress(new NodeId(Identity.Node), endpoint));
 
     /// <summary>Gives a member of this process its way to the others. Frames for it are dropped until then.</summary>
     public MemberPort Open(MemberId self, IMemberPortReceiver receiver)
@@ -130,6 +141,7 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
     /// <summary>Cuts all links; what waits is dropped.</summary>
     public async ValueTask DisposeAsync()
     {
+        Inbox?.Close();
         List<Task> closing;
         lock (_gate)
         {
@@ -139,7 +151,11 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
             _closing.Clear();
         }
 
-        await _listener.DisposeAsync().ConfigureAwait(false);
+        if (_listener is not null)
+        {
+            await _listener.DisposeAsync().ConfigureAwait(false);
+        }
+
         await Task.WhenAll(closing).ConfigureAwait(false);
     }
 
@@ -203,7 +219,7 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
     /// <summary>Replaces the processes that may connect for a port's sake, and ends connections that no port needs.</summary>
     internal void Expect(MemberPort port, LinkAddress[] peers)
     {
-        if (_admission.Expect(port.Self, peers))
+        if (_admission.Expect(port.Self, peers) && _listener is not null)
         {
             _ = Task.Run(() => _listener.ReconsiderAsync().AsTask());
         }
@@ -216,7 +232,7 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
     {
         lock (_gate)
         {
-            if (_disposed)
+            if (_disposed || _listener is null)
             {
                 return null;
             }

@@ -1,3 +1,4 @@
+using Cluster.Locks.Mastering;
 using Cluster.Locks.Mastering.Wire;
 using Cluster.Membership;
 
@@ -8,6 +9,9 @@ namespace Cluster.Locks.Hosting;
 internal sealed class MemberPort(MemberNetwork network, MemberId self, IMemberPortReceiver receiver)
 {
     private readonly SortedDictionary<MemberId, SharedLink> _links = [];
+
+    // The members on the same in-memory link. They have no entry above.
+    private readonly Dictionary<MemberId, Inbox> _inboxes = [];
 
     // What was queued for them has still to be sent. There are few, mostly one.
     private readonly List<SharedLink> _unsent = [];
@@ -30,7 +34,11 @@ internal sealed class MemberPort(MemberNetwork network, MemberId self, IMemberPo
         foreach (GroupMember member in members)
         {
             _newestMember = Math.Max(_newestMember, member.Id.Value);
-            if (_peers.TryGetValue(member.Id, out LinkAddress peer) && !_links.ContainsKey(member.Id)
+            if (member.Id != Self && network.Inbox?.Find(member) is { } inbox)
+            {
+                _inboxes.Add(member.Id, inbox);
+            }
+            else if (_peers.TryGetValue(member.Id, out LinkAddress peer) && !_links.ContainsKey(member.Id)
                 && network.Borrow(member, peer, this) is { } link)
             {
                 _links.Add(member.Id, link);
@@ -61,8 +69,26 @@ internal sealed class MemberPort(MemberNetwork network, MemberId self, IMemberPo
             return SenderCheck.Mismatch;
         }
 
+        if (sender.IsInMemory)
+        {
+            return SenderCheck.Matches;
+        }
+
         // A later start may give a member a fingerprint, but never changes or removes one.
         return peer.Key == sender.Key ? SenderCheck.Matches : peer.Key is null ? SenderCheck.TooEarly : SenderCheck.Mismatch;
+    }
+
+    /// <summary>Queues a message: as it is for a member on the same in-memory link, else encoded.</summary>
+    public void Queue(in OutgoingMessage message)
+    {
+        if (_inboxes.TryGetValue(message.To, out Inbox? inbox))
+        {
+            network.Inbox!.Send(Self, inbox, message);
+        }
+        else
+        {
+            TryQueue(message.To, new EncodedMessage(message.Message));
+        }
     }
 
     /// <summary>
@@ -122,6 +148,7 @@ internal sealed class MemberPort(MemberNetwork network, MemberId self, IMemberPo
     private void SetPeers(Dictionary<MemberId, LinkAddress> peers)
     {
         _peers = peers;
+        _inboxes.Clear();
         foreach ((MemberId id, SharedLink link) in _links.Where(l => peers.GetValueOrDefault(l.Key) != l.Value.Address).ToList())
         {
             _links.Remove(id);

@@ -1,0 +1,32 @@
+using System.Runtime.CompilerServices;
+using Cluster.Client;
+using Cluster.Membership;
+using Cluster.Membership.Protocol;
+
+namespace Cluster.Locks.InProcess.Testing;
+
+/// <summary>What a lock manager needs of its daemon, from an <see cref="InMemoryCluster"/>. Users never get one.</summary>
+internal sealed class InMemoryClient(InMemoryCluster cluster, InMemoryNode node, ILease lease) : IMembershipClient
+{
+    public ILease Lease => lease;
+
+    public MembershipSnapshot Current => cluster.SnapshotAt(node);
+
+    /// <summary>Only the first: a lock manager follows them to notice a drain, and these nodes are never drained.</summary>
+    public async IAsyncEnumerable<MembershipSnapshot> SnapshotsAsync([EnumeratorCancellation] CancellationToken cancellation)
+    {
+        yield return Current;
+        await Task.Delay(Timeout.Infinite, cancellation).ConfigureAwait(false);
+    }
+
+    public IAsyncEnumerable<ClusterEvent> WatchAsync(EventPosition after, CancellationToken cancellation) =>
+        throw new NotSupportedException("an in-memory cluster keeps no events");
+
+    public Task<IGroupMembership> JoinGroupAsync(GroupJoinOptions options, CancellationToken cancellation)
+    {
+        cancellation.ThrowIfCancellationRequested();
+        return Task.FromResult<IGroupMembership>(cluster.Join(node, options));
+    }
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+}

@@ -1,0 +1,120 @@
+using System.Buffers;
+using Cluster.Client;
+using Cluster.Consensus;
+using Cluster.Membership;
+
+namespace Cluster.Locks.InProcess.Testing;
+
+/// <summary>
+/// A cluster for tests of code that takes locks: no daemon, no socket and no disk. Its members are the real in-process manager,
+/// connected by an <see cref="InMemoryLink"/>. The test takes the place of failure detection and of the fence device: nothing
+/// that a failed node held is granted before <see cref="InMemoryNode.Fence"/>. Thread-safe.
+/// </summary>
+public sealed class InMemoryCluster : IAsyncDisposable
+{
+    private const int MaxNameLength = 64;
+    private static readonly SearchValues<char> s_nameCharacters = SearchValues.Create("abcdefghijklmnopqrstuvwxyz0123456789._-");
+
+    private readonly List<InMemoryNode> _nodes = [];
+    private readonly Dictionary<string, InMemoryGroup> _groups = [];
+
+    // Stands for the position in the replicated log, from which incarnations and members get their numbers.
+    private ulong _index;
+    private bool _isDisposed;
+
+    /// <summary>Guards the nodes and the groups. No lock manager is called under it.</summary>
+    internal Lock Gate { get; } = new();
+
+    internal InMemoryLink Link { get; } = new();
+
+    /// <summary>For benchmarks: members use TLS on loopback instead of the link, and a failure does not cut it.</summary>
+    internal bool UsesSockets { get; init; }
+
+    /// <summary>Adds a node that is up and holds its lease.</summary>
+    /// <param name="name">Its name in messages and logs.</param>
+    /// <exception cref="ArgumentException">The name is empty, or another node has it.</exception>
+    /// <exception cref="ObjectDisposedException">The cluster was disposed.</exception>
+    public InMemoryNode AddNode(string name)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(name);
+        lock (Gate)
+        {
+            ThrowIfDisposed();
+            if (_nodes.Exists(node => node.Name == name))
+            {
+                throw new ArgumentException($"cannot add node {name}: it exists; choose another name", nameof(name));
+            }
+
+            InMemoryNode added = new(this, new NodeId((uint)_nodes.Count + 1), name, new Incarnation(++_index));
+            _nodes.Add(added);
+            return added;
+        }
+    }
+
+    /// <summary>Disposes all lock spaces that were joined on its nodes.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        LockSpace[] spaces;
+        lock (Gate)
+        {
+            _isDisposed = true;
+            spaces = [.. _nodes.SelectMany(node => node.Spaces)];
+        }
+
+        // All at once, and first: no waiter is to get a lock just because its holder was disposed a moment earlier.
+        Array.ForEach(spaces, space => space.End("the in-memory cluster was disposed"));
+        foreach (LockSpace space in spaces)
+        {
+            await space.DisposeAsync().ConfigureAwait(false);
+        }
+    }
+
+    internal void ThrowIfDisposed() => ObjectDisposedException.ThrowIf(_isDisposed, this);
+
+    internal MembershipSnapshot SnapshotAt(InMemoryNode self)
+    {
+        lock (Gate)
+        {
+            NodeSnapshot[] nodes = [.. _nodes.Select(node => new NodeSnapshot(node.Id, node.Name, node.Incarnation, node.State))];
+            return new MembershipSnapshot(EventPosition.AfterIndex(_index), new Epoch(_index), self.Id, nodes);
+        }
+    }
+
+    /// <exception cref="MembershipException">A daemon would refuse the join.</exception>
+    internal InMemoryMember Join(InMemoryNode node, GroupJoinOptions options)
+    {
+        if (options.Group is not { Length: > 0 and <= MaxNameLength }
+            || options.Group.AsSpan().ContainsAnyExcept(s_nameCharacters))
+        {
+            throw new MembershipException(
+                $"cannot join '{options.Group}': a lock space's name has 1 to {MaxNameLength} characters of a-z 0-9 . _ -");
+        }
+
+        lock (Gate)
+        {
+            ThrowIfDisposed();
+            if (node.State != NodeLifeState.Up)
+            {
+                throw new MembershipException($"cannot join {options.Group}: node {node.Name} has failed; add another node");
+            }
+
+            if (!_groups.TryGetValue(options.Group, out InMemoryGroup? group))
+            {
+                _groups.Add(options.Group, group = new InMemoryGroup(options.Group, Gate));
+            }
+
+            return group.Join(new MemberId(++_index), node, options);
+        }
+    }
+
+    /// <summary>Sets a node's state, and has the groups act on it. Called under the gate.</summary>
+    internal void Change(InMemoryNode node, NodeLifeState state)
+    {
+        _index++;
+        node.State = state;
+        foreach (InMemoryGroup group in _groups.Values)
+        {
+            group.OnChanged(node);
+        }
+    }
+}

@@ -1,0 +1,55 @@
+using Cluster.Client;
+using Cluster.Consensus;
+
+namespace Cluster.Locks.InProcess.Testing;
+
+/// <summary>
+/// A lease that renews itself until a test lets it lapse, and the node's clock. A deadline that was given out can't be taken
+/// back, so a lapse moves the clock past it.
+/// </summary>
+internal sealed class InMemoryLease : ILease
+{
+    private const long TermNs = 120_000_000_000;
+
+    private readonly Lock _gate = new();
+    private long _aheadNs;
+    private long _deadlineNs = BootTime.Now.Nanoseconds + TermNs;
+    private bool _hasLapsed;
+
+    public MonotonicTime Deadline => new(Volatile.Read(ref _deadlineNs));
+
+    public bool IsHeld => ReadClock().Nanoseconds + (TermNs / 2) < Deadline.Nanoseconds || TryExtend();
+
+    public MonotonicTime ReadClock() => new(BootTime.Now.Nanoseconds + Volatile.Read(ref _aheadNs));
+
+    public void Lapse()
+    {
+        lock (_gate)
+        {
+            _hasLapsed = true;
+            Volatile.Write(ref _aheadNs, _aheadNs + Math.Max(0, _deadlineNs - ReadClock().Nanoseconds));
+        }
+    }
+
+    public void Renew()
+    {
+        lock (_gate)
+        {
+            _hasLapsed = false;
+            TryExtend();
+        }
+    }
+
+    private bool TryExtend()
+    {
+        lock (_gate)
+        {
+            if (!_hasLapsed)
+            {
+                Volatile.Write(ref _deadlineNs, ReadClock().Nanoseconds + TermNs);
+            }
+
+            return !_hasLapsed;
+        }
+    }
+}
