@@ -128,6 +128,9 @@ internal sealed class ResourceMaster(
         return true;
     }
 
+    /// <summary>Counts a use by this member that never reached the table.</summary>
+    public void CountOwnUse(ResourceName root) => usage.CountOwnUse(root);
+
     /// <inheritdoc cref="LockSpaceCore.CountTokens"/>
     public void CountTokens(FencingToken last)
     {
