@@ -45,6 +45,25 @@ internal sealed class LocalLock : ManagedLock
         ResourceName resource, LockMode mode, LockRequestOptions? options, CancellationToken cancellation) =>
         new LocalLock(_host, resource, this, options, _owner, _notices).RequestAsync(mode, cancellation);
 
+    protected override bool TryTakeAtOnce(LockMode mode, LockRequestOptions options)
+    {
+        if (!_host.GrantsAtOnce)
+        {
+            return false;
+        }
+
+        lock (_host.Gate)
+        {
+            bool isGranted = _host.TryGrantAtOnce(_seat, _name, mode, options.Flags, TermsOf(options, _owner));
+            if (isGranted)
+            {
+                HoldAtOnce(_seat.Held!.Value);
+            }
+
+            return isGranted;
+        }
+    }
+
     protected override void SendCancel() => _host.Cancel(_seat);
 
     protected override void SendRelease(LockFlags flags, ValueContents value) => _host.Release(_seat, flags, value);

@@ -7,12 +7,15 @@ namespace Cluster.Locks.Contract;
 internal sealed class LockOperation(LockMode mode) : IThreadPoolWorkItem
 {
     private LockWaiter? _waiter;
-    private bool _done;
+    private volatile bool _done;
 
     public LockMode Mode { get; } = mode;
 
     /// <summary>The conversion leaves in the value block what its user has set.</summary>
     public bool LeavesValue { get; init; }
+
+    /// <summary>May be read without the gate; if true, so may <see cref="Error"/>.</summary>
+    public bool IsDone => _done;
 
     public Exception? Error { get; private set; }
 
@@ -26,8 +29,8 @@ internal sealed class LockOperation(LockMode mode) : IThreadPoolWorkItem
             return;
         }
 
-        _done = true;
         Error = error;
+        _done = true;
         if (_waiter is not null)
         {
             Completions.Add(this);

@@ -22,7 +22,9 @@ internal abstract partial class ManagedLock
             : RequestBelowAsync(resource, mode, options, cancellation);
     }
 
-    public override async ValueTask UnlockSubLocksAsync()
+    public override ValueTask UnlockSubLocksAsync() => Volatile.Read(ref _subLocks) is null ? default : DisposeSubLocksAsync();
+
+    private async ValueTask DisposeSubLocksAsync()
     {
         ManagedLock[] below;
         lock (_gate)

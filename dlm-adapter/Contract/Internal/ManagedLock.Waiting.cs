@@ -3,8 +3,23 @@ namespace Cluster.Locks.Contract;
 /// <content>Waiting for an answer, and giving up. Who waits keeps the deadline: it holds whatever becomes of the master.</content>
 internal abstract partial class ManagedLock
 {
+    /// <summary>A manager's shorter way to a lock on a root: true if it has called <see cref="HoldAtOnce"/>.</summary>
+    protected virtual bool TryTakeAtOnce(LockMode mode, LockRequestOptions options) => false;
+
+    /// <summary>Takes a grant without the gate. So the manager must make no report about this lock meanwhile.</summary>
+    protected void HoldAtOnce(LockGrant held)
+    {
+        _held = held;
+        _state = State.Held;
+    }
+
     private LockWaiter? WaitOf(LockOperation operation)
     {
+        if (operation.IsDone)
+        {
+            return null;
+        }
+
         lock (_gate)
         {
             return operation.Wait(this);

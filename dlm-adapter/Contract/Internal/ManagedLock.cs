@@ -92,6 +92,11 @@ internal abstract partial class ManagedLock : HeldLock
     public ValueTask<HeldLock> RequestAsync(LockMode mode, CancellationToken cancellation)
     {
         Check(mode);
+        if (_parent is null && TryTakeAtOnce(mode, _options))
+        {
+            return new ValueTask<HeldLock>(this);
+        }
+
         LockOperation operation = new(mode);
         _operation = operation;
         _parent?.Adopt(this);

@@ -25,6 +25,7 @@ internal sealed partial class LockSpaceHost
 
             _ended = true;
             Loss.TrySignal(reason);
+            _unrecorded.HandOver(_locks);
             foreach (HostedLock held in _locks.Values.ToArray())
             {
                 held.OnLost(reason);

@@ -33,6 +33,7 @@ internal sealed partial class LockSpaceHost
         string? staysFor = StaysFor(); // not under the gate: it asks the users
         lock (_gate)
         {
+            RecordGrants();
             LockSpaceStatus status = GetStatus();
             Mastering.LockSpaceCounters core = _core.Counters;
             return new LockMemberReport
@@ -74,6 +75,7 @@ internal sealed partial class LockSpaceHost
         IReadOnlyList<ResourceName>? last = null;
         lock (_gate)
         {
+            RecordGrants();
             if (question.Name is { } name)
             {
                 _core.LookAt(ResourceName.Create(name), limit, found);

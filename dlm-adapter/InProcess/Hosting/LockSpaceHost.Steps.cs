@@ -29,9 +29,12 @@ internal sealed partial class LockSpaceHost
             return;
         }
 
+        _steps++;
         try
         {
+            _unrecorded.Record(_locks);
             MonotonicTime now = _options.Clock();
+            _steppedAt = now;
             if (!RefreshLease(now))
             {
                 End("the node's incarnation has ended: its lease was withdrawn");
@@ -52,6 +55,10 @@ internal sealed partial class LockSpaceHost
             _broken = true;
             LogCoreFailed(e, Name, Id.Value);
             End($"internal error in the lock manager: {e.Message}");
+        }
+        finally
+        {
+            _steps--;
         }
     }
 

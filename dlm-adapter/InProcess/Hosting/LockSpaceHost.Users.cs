@@ -11,7 +11,7 @@ internal sealed partial class LockSpaceHost
     public IGroupMembership GroupMembership => _group;
 
     /// <summary>This member's locks, waiting requests and orphans. Read without the gate, so it may lag.</summary>
-    public int LockCount => _locks.Count;
+    public int LockCount => _locks.Count + _unrecorded.Count;
 
     /// <summary>Answers an order to end sessions, or its dry run; null: this member has no sessions.</summary>
     public Func<LockQuestion, EndedSessionsReport>? EndSessions { get; set; }

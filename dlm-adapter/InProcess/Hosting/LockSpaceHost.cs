@@ -45,6 +45,7 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
         _network = network;
         Endpoint = endpoint;
         _core = new LockSpaceCore(OptionsOfCore(options, group.Id));
+        _unrecorded = new UnrecordedGrants(_core);
         _inbox = network.Inbox;
         _port = network.Open(group.Id, this);
     }
@@ -135,6 +136,11 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
             }
 
             Observer?.OnRequest(resource);
+            if (parent is null && TryGrantUnrecorded(asked, resource, mode, flags, terms))
+            {
+                asked.OnGranted(asked.Held!.Value);
+                return;
+            }
 
             Step(
                 (Host: this, asked, resource, mode, flags, terms, parent),
@@ -175,6 +181,7 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
     {
         lock (_gate)
         {
+            RecordGrants();
             return !_ended && _core.TryKeepAlone(held.Id);
         }
     }
@@ -184,6 +191,7 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
     {
         lock (_gate)
         {
+            RecordGrants();
             _core.CountTokens(last);
         }
     }
@@ -256,6 +264,11 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
             if (!_ended)
             {
                 _counters.Release(isHeld: held.Held is not null, isIdle);
+                if (_unrecorded.TryRelease(held))
+                {
+                    return;
+                }
+
                 Step((Host: this, held, flags, value), static (s, now) => s.Host.Unlock(s.held, s.flags, s.value, now));
             }
             else

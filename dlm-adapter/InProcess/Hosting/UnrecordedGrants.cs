@@ -1,0 +1,126 @@
+using Cluster.Consensus;
+using Cluster.Locks.Contract;
+using Cluster.Locks.Mastering;
+
+namespace Cluster.Locks.Hosting;
+
+/// <summary>
+/// Locks that were granted since the core's latest input, and that the core does not know yet. Most uncontended locks are
+/// released before the next input, and then it never has to. Guarded by the host's gate.
+/// </summary>
+internal sealed class UnrecordedGrants(LockSpaceCore core)
+{
+    // Each request searches them all.
+    private const int MaxCount = 32;
+
+    // In the order of their tokens.
+    private readonly Entry[] _entries = new Entry[MaxCount];
+    private ulong _issued;
+
+    /// <summary>How many are held.</summary>
+    public int Count { get; private set; }
+
+    /// <summary>True when <see cref="Record"/> has nothing to do: no token was issued since it was last called.</summary>
+    public bool IsEmpty => _issued == 0;
+
+    /// <summary>True when the request is a plain one on a root that this member masters, and that has no other lock.</summary>
+    public bool CanGrant(ResourceName resource, LockMode mode, LockFlags flags, in WaitTerms terms, MonotonicTime now) =>
+        (flags & ~LockFlags.NoQueue) == 0
+        && Count < MaxCount
+        && core.CanGrantAtOnce(resource, now)
+        && LockCompatibility.IsDefined(mode)
+        && terms == new WaitTerms(terms.Owner)
+        && terms.Owner is null or { Length: > 0 and <= WaitTerms.MaxOwnerLength }
+        && !IsLocked(resource);
+
+    /// <summary>Makes the lock a held one. The caller has checked <see cref="CanGrant"/> and the lease.</summary>
+    public void Grant(HostedLock asked, ResourceName resource, LockMode mode, string? owner)
+    {
+        asked.Held = new LockGrant(mode, core.TokenAhead(_issued + 1), Demoted: false);
+        _issued++;
+        _entries[Count++] = new Entry(asked, owner);
+        asked.Resource = resource;
+        asked.State = HostedLockState.Held;
+    }
+
+    /// <summary>Forgets a lock; false when it is none of these.</summary>
+    public bool TryRelease(HostedLock held)
+    {
+        for (int at = Count - 1; at >= 0; at--)
+        {
+            if (_entries[at].Lock == held)
+            {
+                for (Count--; at < Count; at++)
+                {
+                    _entries[at] = _entries[at + 1];
+                }
+
+                _entries[Count] = default;
+                core.CountUnrecorded(held.Resource);
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Gives the core the held locks and the tokens that were used up, and adds the locks to the host's.</summary>
+    public void Record(Dictionary<LockId, HostedLock> locks)
+    {
+        if (IsEmpty)
+        {
+            return;
+        }
+
+        FencingToken last = core.TokenAhead(_issued);
+        foreach ((HostedLock held, string? owner) in _entries.AsSpan(0, Count))
+        {
+            LockGrant grant = held.Held!.Value;
+            held.Id = core.RecordGrant(held.Resource, grant.Mode, owner, grant.Token);
+            locks.Add(held.Id, held);
+        }
+
+        core.CountTokens(last);
+        Clear();
+    }
+
+    /// <summary>
+    /// The space ends, perhaps because the core has failed: adds the locks to the host's under numbers that the core never uses.
+    /// </summary>
+    public void HandOver(Dictionary<LockId, HostedLock> locks)
+    {
+        for (int at = 0; at < Count; at++)
+        {
+            HostedLock held = _entries[at].Lock;
+            if (held.Id == default)
+            {
+                held.Id = new LockId(core.Self, ulong.MaxValue - (ulong)at);
+                locks.Add(held.Id, held);
+            }
+        }
+
+        Clear();
+    }
+
+    private bool IsLocked(ResourceName resource)
+    {
+        for (int at = 0; at < Count; at++)
+        {
+            if (_entries[at].Lock.Resource == resource)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private void Clear()
+    {
+        Array.Clear(_entries, 0, Count);
+        Count = 0;
+        _issued = 0;
+    }
+
+    private readonly record struct Entry(HostedLock Lock, string? Owner);
+}
