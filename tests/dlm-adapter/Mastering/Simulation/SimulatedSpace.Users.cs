@@ -48,8 +48,10 @@ internal sealed partial class SimulatedSpace
             : [];
         UserLock? parent = parents.Length == 0 ? null : parents[(int)_random.Below((ulong)parents.Length)];
         string name = parent is null ? Roots[(int)_random.Below((ulong)Roots.Length)] : SubResource;
+        FencingToken? foreseen = parent is null ? Foresee(member, name) : null;
         LockId id = member.Core.Request(ResourceName.Create(name), mode, flags, _now, parent: parent?.Id ?? default);
         Ledger.Requested(id, parent is null ? name : $"{parent.Resource}/{name}", mode, flags, parent);
+        CheckForeseen(member, id, foreseen);
     }
 
     private void Use(SimulatedMember member, UserLock user)
