@@ -28,6 +28,8 @@ internal static class LocalPart
 
         double machine = PerSecond(options.Each / 2, [Count, Count]) / PerSecond(options.Each / 2, [Count]);
 
+        await UseFullAsync(space, "full", 1); // masters it from here on
+        OperationCost.Measure(options.Each, times => UseFullAsync(space, "full", times)); // for the tiered compiler
         OperationCost full = OperationCost.Measure(options.Each, times => UseFullAsync(space, "full", times));
         HeldLock held = await space.LockAsync("full", LockMode.PR);
         OperationCost fullConvert = OperationCost.Measure(options.Each, times => ConvertFullAsync(held, times));

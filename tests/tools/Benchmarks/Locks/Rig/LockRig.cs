@@ -1,33 +1,36 @@
 using Cluster.Locks.Contract;
-using Cluster.Locks.Tests.Support;
+using Cluster.Locks.InProcess;
+using Cluster.Locks.InProcess.Testing;
 using Cluster.Tests.Support;
 
 namespace Cluster.Benchmarks.Locks.Rig;
 
 /// <summary>
-/// A lock space over several members in this process: the product's members and their TLS links on loopback. Only the word of who is a member comes
-/// from memory instead of a daemon.
+/// A lock space over several members in this process: the product's members and their TLS links on loopback, or the in-memory
+/// link. Their membership comes from memory instead of a daemon; asking the lease costs one reading of the real clock.
 /// </summary>
 internal sealed class LockRig : IAsyncDisposable
 {
-    private readonly FakeCluster _cluster = new();
+    // Locks at another member are measured as such, however much they are used.
+    private static readonly LockSpaceSettings s_settings = new() { Name = "bench", MovesTrees = false };
+
+    private readonly InMemoryCluster _cluster;
     private readonly List<RigMember> _members = [];
 
-    private LockRig()
-    {
-    }
+    private LockRig(bool inMemory) => _cluster = new InMemoryCluster { UsesSockets = !inMemory };
 
     public RigMember this[int index] => _members[index];
 
-    public static async Task<LockRig> StartAsync(int members)
+    public static async Task<LockRig> StartAsync(int members, bool inMemory = false)
     {
-        LockRig rig = new();
+        LockRig rig = new(inMemory);
         for (int i = 0; i < members; i++)
         {
-            rig._members.Add(await RigMember.JoinAsync(rig._cluster, $"n{i + 1}"));
+            InMemoryNode node = rig._cluster.AddNode($"n{i + 1}");
+            rig._members.Add(new RigMember(node, await node.JoinAsync(s_settings)));
         }
 
-        await rig.UntilGrantingAsync();
+        await rig.UntilAllAreAsync(LockSpaceState.Granting);
         return rig;
     }
 
@@ -35,24 +38,18 @@ internal sealed class LockRig : IAsyncDisposable
     public async Task KillAsync(RigMember victim)
     {
         _members.Remove(victim);
-        victim.EndLease();
-        _cluster.DeclareDown(victim.Node);
-        await Eventually.Holds(
-            () => victim.Space.LostReason is not null && _members.TrueForAll(m => m.Space.Status.State == LockSpaceState.Stopped), "the survivors to stop");
-        await victim.DisposeAsync();
+        victim.Node.Fail();
+        await UntilAllAreAsync(LockSpaceState.Stopped);
+        await victim.Space.DisposeAsync();
     }
 
     /// <summary>There is evidence that it is stopped: recovery begins.</summary>
-    public void ProveStopped(RigMember victim) => _cluster.ProveStopped(victim.Node);
+    public void ProveStopped(RigMember victim) => victim.Node.Fence();
 
-    public Task UntilGrantingAsync() =>
-        Eventually.Holds(() => _members.TrueForAll(m => m.Space.Status.State == LockSpaceState.Granting), "all members granting", _cluster.Describe);
+    public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
-    public async ValueTask DisposeAsync()
-    {
-        foreach (RigMember member in _members)
-        {
-            await member.DisposeAsync();
-        }
-    }
+    private Task UntilAllAreAsync(LockSpaceState state) => Eventually.Holds(
+        () => _members.TrueForAll(member => member.Space.Status.State == state),
+        $"all members to be {state}",
+        () => string.Join("; ", _members.Select(member => member.Space.Status)));
 }
