@@ -39,6 +39,7 @@ internal static class LocksBenchmark
         "local, remote: members of one lock space in one process, each on a node of its own, linked by mutual TLS 1.3 on loopback; who is a member is told from memory instead of by a daemon, the lease is asked by the real clock; the process has server garbage collection, as ASP.NET Core hosts have",
         "local: a resource that one process uses; medians of batches of a thousand on one thread; LockAsync is what costs more and can everything (waiting, notices, other members)",
         "remote: the resource is mastered by the other member; from the call to the continuation of its caller; many at once: so many callers, each with a resource of its own",
+        MemoryLinkPart.Method,
         "table: the mean of 10,000 locks, one after the other, all of them held in the end; locks of another member in a space of three; Linux: its lock manager's own figures on the machines of 2001",
         "recovery: three members; one dies that mastered all of so many resources, on each of which a survivor holds a lock; from the proof that it is stopped until the survivors have the locks for which they waited; all members share the processors and one heap",
         "others: clients with a connection and a lock of their own each; etcd: one member, its lock service through the JSON gateway, synced to disk; PostgreSQL: session advisory locks, prepared statements; "
@@ -58,6 +59,12 @@ internal static class LocksBenchmark
         {
             report.Remote = await RemotePart.RunAsync(options);
             Console.Write(LocksText.Of(report.Remote));
+        }
+
+        if (options.Has("memory"))
+        {
+            report.Memory = await MemoryLinkPart.RunAsync(options);
+            Console.Write(report.Memory.ToText());
         }
 
         if (options.Has("table"))

@@ -19,6 +19,8 @@ internal sealed class LocksReport
 
     public RemoteReport? Remote { get; set; }
 
+    public MemoryLinkReport? Memory { get; set; }
+
     public IReadOnlyList<TableRow>? Table { get; set; }
 
     public IReadOnlyList<RecoveryRow>? Recovery { get; set; }

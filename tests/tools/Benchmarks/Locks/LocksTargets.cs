@@ -8,6 +8,8 @@ namespace Cluster.Benchmarks.Locks;
 internal static class LocksTargets
 {
     private const double LocalNs = 100;
+    private const double LocalLockAsyncNs = 250;
+    private const double TimesTcp = 5;
     private const double TimesRoundTrip = 2;
     private const double RemotePairsPerSecond = 250_000;
     private const int ManyLocks = 1_000_000;
@@ -20,6 +22,16 @@ internal static class LocksTargets
         if (report.Local is { TryLock: { } quick })
         {
             report.Add("local lock + unlock", Inv($"<= {LocalNs:0} ns, 0 B"), Inv($"{quick.Ns:0} ns, {quick.Bytes:0.#} B"), quick.Ns <= LocalNs && quick.Bytes == 0);
+        }
+
+        if (report.Local is { LockAsync: { } full })
+        {
+            report.Add("local LockAsync + UnlockAsync", Inv($"<= {LocalLockAsyncNs:0} ns"), Inv($"{full.Ns:0} ns"), full.Ns <= LocalLockAsyncNs);
+        }
+
+        foreach (MemoryLinkRow row in report.Memory?.Rows ?? [])
+        {
+            report.Add(Inv($"in-memory link, times loopback TCP, {row.Callers} at once"), Inv($">= {TimesTcp:0}"), Inv($"{row.Times:0.0}"), row.Times >= TimesTcp);
         }
 
         if (report.Remote is { } remote)
