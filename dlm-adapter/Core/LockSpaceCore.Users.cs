@@ -107,7 +107,7 @@ public sealed partial class LockSpaceCore
     public ValueContents ValueOf(LockId id, out bool isValid) => _requester.ValueOf(id, out isValid);
 
     /// <summary>True when a request for this resource would go to another member, as far as is known here.</summary>
-    public bool IsMasteredElsewhere(ResourceName resource) => _view.Options.Policy == MasteringPolicy.LowestSlot
+    public bool IsMasteredElsewhere(ResourceName resource) => _view.Policy == MasteringPolicy.LowestSlot
         ? _view.Server != Self
         : _routes.Find(resource) is { } route && route.Master != MemberId.None && route.Master != Self;
 

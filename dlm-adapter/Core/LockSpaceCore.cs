@@ -189,6 +189,7 @@ public sealed partial class LockSpaceCore
         _sender.AskAgain(_answers.TakeRefused());
         _idle.GiveBack();
         _routes.ForgetIdle();
+        EndIfUnfit();
     }
 
     /// <summary>

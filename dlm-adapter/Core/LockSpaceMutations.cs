@@ -53,6 +53,12 @@ public enum LockSpaceMutations
     /// <summary>Do not tell the new master of a tree how far its tokens have counted (S6).</summary>
     LeaveTokensBehind = 1 << 13,
 
+    /// <summary>Master by use beside a member that takes the lowest slot for the master of everything (S8).</summary>
+    IgnoreOlderMembers = 1 << 14,
+
+    /// <summary>Keep what was mastered by use when the lowest slot masters everything again.</summary>
+    KeepTableOnFallback = 1 << 15,
+
     /// <summary>Do not tell a new master what was in the value blocks.</summary>
     LoseValues = 1 << 16,
 

@@ -18,6 +18,20 @@ internal sealed class LockSpaceView(LockSpaceOptions options)
 
     public LockSpaceEffects Effects { get; } = new();
 
+    public MemberAbilities Abilities => field ??= new MemberAbilities(this);
+
+    public MemberLoads Loads => field ??= new MemberLoads(this);
+
+    /// <summary>The generation's policy, directory or lowest slot; see <see cref="PolicySwitch"/>.</summary>
+    public MasteringPolicy Policy { get; set; } =
+        options.Policy == MasteringPolicy.Directory ? MasteringPolicy.Directory : MasteringPolicy.LowestSlot;
+
+    /// <summary>The lowest slot masters everything because a member can't do otherwise.</summary>
+    public bool HasFallenBack => Options.Policy == MasteringPolicy.DirectoryIfAllCan && Policy == MasteringPolicy.LowestSlot;
+
+    public LockMessageBody.Introduction Introduction =>
+        new(Options.Weight) { Abilities = Abilities.Own, IsBusy = Loads.Own.IsBusy };
+
     /// <summary>The time of the current input. It never goes back.</summary>
     public MonotonicTime Now { get; private set; } = MonotonicTime.DistantPast;
 
@@ -90,6 +104,8 @@ internal sealed class LockSpaceView(LockSpaceOptions options)
         Invariant.Check(IsMember(Self), "a process that is notified of a start is a member of that generation");
         Server = Members[0].Id;
         State = LockSpaceState.Recovering;
+        Abilities.BeginGeneration();
+        Loads.BeginGeneration();
     }
 
     public void CompleteGeneration()

@@ -11,4 +11,10 @@ public enum MasteringPolicy
 
     /// <summary>The member with the lowest slot masters everything; the others stand by.</summary>
     LowestSlot,
+
+    /// <summary>
+    /// <see cref="Directory"/> in a generation in which all members can, else <see cref="LowestSlot"/>, which a lockd of release
+    /// 0.6.0 uses.
+    /// </summary>
+    DirectoryIfAllCan,
 }

@@ -22,7 +22,7 @@ internal sealed class IdleResources(LockSpaceView view, LockTable table, Resourc
             }
 
             table.RemoveIdle(resource);
-            if (options.Policy == MasteringPolicy.LowestSlot)
+            if (view.Policy == MasteringPolicy.LowestSlot)
             {
                 continue;
             }

@@ -268,7 +268,7 @@ internal sealed class ResourceMaster(
     }
 
     private bool Masters(ResourceName resource) =>
-        view.Options.Policy == MasteringPolicy.LowestSlot ? view.Server == view.Self : table.Contains(resource);
+        view.Policy == MasteringPolicy.LowestSlot ? view.Server == view.Self : table.Contains(resource);
 
     // What is still below it was given up before it, and that is on its way.
     private void ServeUnlock(LockId id, LockFlags flags, ValueContents value)

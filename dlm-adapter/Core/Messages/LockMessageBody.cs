@@ -116,7 +116,14 @@ public abstract record LockMessageBody
     /// Recovery, to a member that does not know the sender: who it is. See <see cref="LockSpaceOptions.Weight"/>. Repeated as the
     /// heartbeat of an idle link.
     /// </summary>
-    public sealed record Introduction(int Weight) : LockMessageBody;
+    public sealed record Introduction(int Weight) : LockMessageBody
+    {
+        /// <summary>What the sender can do; the same in all its introductions.</summary>
+        public Abilities Abilities { get; init; }
+
+        /// <summary>The sender's node is busy. It repeats its introduction when that changes.</summary>
+        public bool IsBusy { get; init; }
+    }
 
     /// <summary>
     /// Recovery: nobody can say who masters these, because they were moving. Forget them; their holders tell the directory's member what they hold.
@@ -136,5 +143,9 @@ public abstract record LockMessageBody
     /// name="ValueBlockSize"/> how many bytes its value blocks have.
     /// </summary>
     public sealed record PhaseDone(
-        RecoveryPhase Phase, Generation LastCompleted, Generation MasteringSince, int ValueBlockSize) : LockMessageBody;
+        RecoveryPhase Phase, Generation LastCompleted, Generation MasteringSince, int ValueBlockSize) : LockMessageBody
+    {
+        /// <summary>What the sender depends on and a member of the generation lacks.</summary>
+        public Abilities Needs { get; init; }
+    }
 }

@@ -23,6 +23,9 @@ public sealed record MovingOptions
     /// <summary>How many trees this member gives away at a time; 0: none ever.</summary>
     public int MostAtOnce { get; init; } = 8;
 
+    /// <summary>How a node's load counts against its member.</summary>
+    public LoadOptions Load { get; init; } = new();
+
     /// <summary>How long the users of a tree may take to pause; after that it stays, for the others wait.</summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromMilliseconds(100);
 }

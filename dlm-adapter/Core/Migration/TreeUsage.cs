@@ -5,7 +5,7 @@ namespace Cluster.Locks.Mastering;
 
 /// <summary>
 /// Who uses the trees that this member masters. One that somebody else uses clearly more goes there: the rule of the VMS lock manager, with
-/// its weights.
+/// its weights, and with a handicap for a busy node (<see cref="MemberLoads"/>).
 /// </summary>
 internal sealed class TreeUsage(LockSpaceView view, LockTable table, ResourceDirectory directory)
 {
@@ -18,7 +18,7 @@ internal sealed class TreeUsage(LockSpaceView view, LockTable table, ResourceDir
     private readonly List<TreeActivity> _watched = [];
     private MonotonicTime _weighAt = MonotonicTime.DistantPast;
 
-    private bool MovesTrees => view.Options is { Policy: MasteringPolicy.Directory, Moving.MostAtOnce: > 0 };
+    private bool MovesTrees => view.Policy == MasteringPolicy.Directory && view.Options.Moving.MostAtOnce > 0;
 
     public void Clear()
     {
@@ -100,15 +100,18 @@ internal sealed class TreeUsage(LockSpaceView view, LockTable table, ResourceDir
     {
         MemberId best = MemberId.None;
         (int Weight, double Use) most = default;
+        double ownUse = view.Loads.Discount(view.Self, activity.Of(view.Self));
         foreach (TreeActivity.Share share in activity.Shares)
         {
+            double use = view.Loads.Discount(share.Member, share.Smoothed);
             if (share.Member != view.Self
+                && share.Smoothed >= view.Options.Moving.LeastRate * view.Options.Moving.Period.TotalSeconds
                 && directory.WeightOf(share.Member) is { } weight
-                && IsAheadOfMaster(weight, share.Smoothed, activity.Of(view.Self))
-                && (weight, share.Smoothed).CompareTo(most) > 0)
+                && IsAheadOfMaster(weight, use, ownUse)
+                && (weight, use).CompareTo(most) > 0)
             {
                 best = share.Member;
-                most = (weight, share.Smoothed);
+                most = (weight, use);
             }
         }
 
@@ -120,6 +123,5 @@ internal sealed class TreeUsage(LockSpaceView view, LockTable table, ResourceDir
     private bool IsAheadOfMaster(int weight, double use, double ownUse) =>
         weight > 0
         && weight >= view.Options.Weight
-        && use >= view.Options.Moving.LeastRate * view.Options.Moving.Period.TotalSeconds
         && (weight > view.Options.Weight || use > ownUse * MasterBonus);
 }

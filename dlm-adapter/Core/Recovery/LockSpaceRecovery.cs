@@ -40,7 +40,14 @@ internal sealed class LockSpaceRecovery(
     /// <summary>Why this member can't be one; null while it can.</summary>
     public string? Unfit { get; private set; }
 
+    /// <summary>This member has joined on demand, and no older member has introduced itself.</summary>
+    public bool IsAmongStrangers => view.Options.IsOnDemand && IsRecovering && view.MemberIds[0] != view.Self
+        && !Array.Exists(view.Peers, peer => peer < view.Self && directory.WeightOf(peer) is not null);
+
     private bool IsRecovering => view.State == LockSpaceState.Recovering;
+
+    public void LeaveStrangers() =>
+        Unfit = "no member of the group of that name answers as a lock manager; choose another name, or see 'clusterctl groups'";
 
     public void NoteDeparted(IReadOnlyList<MemberId> departed) => _departed = [.. departed];
 
@@ -51,7 +58,7 @@ internal sealed class LockSpaceRecovery(
         BeginPhase(RecoveryPhase.Introduction);
         foreach (MemberId newcomer in peers.BeginGeneration())
         {
-            channel.Send(newcomer, new LockMessageBody.Introduction(view.Options.Weight));
+            channel.Send(newcomer, view.Introduction);
         }
 
         table.StartGeneration(view.Mutated(LockSpaceMutations.ForgetGenerationInTokens) ? new Generation(1) : view.Generation);
@@ -74,12 +81,14 @@ internal sealed class LockSpaceRecovery(
 
     public void OnIntroduction(MemberId from, LockMessageBody.Introduction introduction)
     {
+        view.Loads.Learn(from, introduction.IsBusy);
         if (directory.WeightOf(from) is not null)
         {
             return; // a heartbeat, which the channel acknowledges
         }
 
         directory.SetWeight(from, introduction.Weight);
+        view.Abilities.Learn(from, introduction.Abilities);
 
         // It listens only since its join was answered. What was sent to it before is lost, and it refuses everything behind that.
         channel.ResendAll(from);
@@ -139,6 +148,10 @@ internal sealed class LockSpaceRecovery(
         {
             PassBarriers();
         }
+        else if (from == view.MemberIds[0] && done.ValueBlockSize == MemberAbilities.DismissingSize)
+        {
+            Unfit = "this lock space uses features of a later release; upgrade this member";
+        }
         else if (from == view.MemberIds[0])
         {
             Unfit = $"its value blocks have {view.Options.ValueBlockSize} bytes, but those of this lock space have "
@@ -150,11 +163,23 @@ internal sealed class LockSpaceRecovery(
     {
         if (_phase == RecoveryPhase.Introduction && AllHaveDone())
         {
+            Unfit ??= view.Abilities.Agree();
+            if (Unfit is not null)
+            {
+                return;
+            }
+
+            PolicySwitch.Choose(view, table, peers);
             BeginPhase(RecoveryPhase.Directory);
             directory.Divide();
             unsettled.TellPeers();
             TellDirectory();
             channel.SendToPeers(peers.OwnPhaseDone(_phase));
+        }
+
+        if (_phase == RecoveryPhase.Directory)
+        {
+            view.Abilities.Dismiss(channel);
         }
 
         if (_phase == RecoveryPhase.Directory && AllHaveDone())
@@ -198,6 +223,8 @@ internal sealed class LockSpaceRecovery(
 
     private string DescribeMissing(GroupMember member) => peers.OtherValueBlockSize(member.Id) is { } size
         ? $"{Describe(member)} (which has to leave: its value blocks have {size} bytes, not {view.Options.ValueBlockSize})"
+        : view.Abilities.MissingIn(member.Id) is not Abilities.None and var missing
+        ? $"{Describe(member)} (which has to leave: its release lacks {missing})"
         : Describe(member);
 
     private void BeginPhase(RecoveryPhase phase)
@@ -225,7 +252,7 @@ internal sealed class LockSpaceRecovery(
 
     private void TellDirectory()
     {
-        if (view.Options.Policy == MasteringPolicy.LowestSlot)
+        if (view.Policy == MasteringPolicy.LowestSlot)
         {
             return;
         }

@@ -38,8 +38,11 @@ internal sealed class RecoveryPeers(LockSpaceView view)
     /// <summary>This member masters nothing that was granted up to the current generation.</summary>
     public void NoteOwnLocksDropped() => _masteringSince = view.Generation.Next;
 
+    /// <summary>This member masters nothing that was granted before the current generation.</summary>
+    public void NoteEarlierLocksDropped() => _masteringSince = view.Generation;
+
     public LockMessageBody.PhaseDone OwnPhaseDone(RecoveryPhase phase) =>
-        new(phase, view.LastCompleted, _masteringSince, view.Options.ValueBlockSize);
+        new(phase, view.LastCompleted, _masteringSince, view.Options.ValueBlockSize) { Needs = view.Abilities.OwnNeeds };
 
     /// <summary>False when the peer's value blocks have another size: then its phase does not count as done.</summary>
     public bool TryRecord(MemberId peer, LockMessageBody.PhaseDone done)
@@ -51,13 +54,16 @@ internal sealed class RecoveryPeers(LockSpaceView view)
             return false;
         }
 
+        view.Abilities.LearnNeeds(done.Needs);
         progress.Done = done.Phase;
         progress.LastCompleted = done.LastCompleted;
         progress.MasteringSince = done.MasteringSince;
         return true;
     }
 
-    public bool HasDone(MemberId peer, RecoveryPhase phase) => _peers[peer].Done >= phase;
+    /// <summary>Never for a peer that lacks an ability which is in use: it has to leave.</summary>
+    public bool HasDone(MemberId peer, RecoveryPhase phase) =>
+        _peers[peer].Done >= phase && view.Abilities.MissingIn(peer) == Abilities.None;
 
     /// <summary>The size of the peer's value blocks, if it is known to differ from this member's.</summary>
     public int? OtherValueBlockSize(MemberId peer) =>
@@ -66,7 +72,7 @@ internal sealed class RecoveryPeers(LockSpaceView view)
     /// <summary>True when the master is in order and has what it granted, or adopted, in that generation.</summary>
     public bool HasKeptLocks(MemberId master, Generation granted)
     {
-        bool serves = view.Options.Policy == MasteringPolicy.Directory || master == view.Server;
+        bool serves = view.Policy == MasteringPolicy.Directory || master == view.Server;
         Generation completed = view.LastCompleted;
         Generation since = _masteringSince;
         if (_peers.TryGetValue(master, out Progress? peer))

@@ -48,7 +48,7 @@ internal sealed class Remastering(
         Invariant.Check(
             held.Token < FencingToken.Compose(view.Generation, 0) || view.Options.Mutations != LockSpaceMutations.None,
             "an adopted lock was granted in an earlier generation, so every later token is greater");
-        if (view.Options.Policy == MasteringPolicy.Directory && held.Parent == 0)
+        if (view.Policy == MasteringPolicy.Directory && held.Parent == 0)
         {
             directory.Enter(held.Resource, view.Self);
         }
@@ -111,7 +111,7 @@ internal sealed class Remastering(
     }
 
     private MemberId NewMasterOf(ResourceName root) =>
-        view.Options.Policy == MasteringPolicy.LowestSlot ? view.Server : directory.MemberFor(root);
+        view.Policy == MasteringPolicy.LowestSlot ? view.Server : directory.MemberFor(root);
 
     private void MoveToNewMaster(LocalLock local, MessageBatches<AdoptedLock> batches)
     {

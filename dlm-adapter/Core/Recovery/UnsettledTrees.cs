@@ -39,6 +39,11 @@ internal sealed class UnsettledTrees(LockSpaceView view, LockTable table, Reliab
 
     public void TellPeers()
     {
+        if (view.HasFallenBack)
+        {
+            return; // all trees are rebuilt: see PolicySwitch
+        }
+
         if (view.Mutated(LockSpaceMutations.ForgetMoves))
         {
             return;
@@ -53,6 +58,11 @@ internal sealed class UnsettledTrees(LockSpaceView view, LockTable table, Reliab
     /// <summary>A tree's new master may hear of it from a third member only after the first holder has sent its locks.</summary>
     public void TellNewMasters()
     {
+        if (view.HasFallenBack)
+        {
+            Clear(); // all members have reported that they dropped their tables
+        }
+
         foreach (ResourceName root in _roots)
         {
             if (directory.MemberFor(root) is var master && master != view.Self)

@@ -26,7 +26,7 @@ internal sealed class OperationSender(
             return;
         }
 
-        MemberId master = view.Options.Policy == MasteringPolicy.LowestSlot ? view.Server : route.Master;
+        MemberId master = view.Policy == MasteringPolicy.LowestSlot ? view.Server : route.Master;
         if (master == MemberId.None)
         {
             route.Waiting.Add(asking.Number);

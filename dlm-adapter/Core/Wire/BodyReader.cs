@@ -69,7 +69,10 @@ internal static class BodyReader
             Phase(wire.PhaseDone.Phase),
             new Generation(wire.PhaseDone.LastCompleted),
             new Generation(wire.PhaseDone.MasteringSince),
-            (int)Math.Min(wire.PhaseDone.ValueBlockSize, int.MaxValue)),
+            (int)Math.Min(wire.PhaseDone.ValueBlockSize, int.MaxValue))
+        {
+            Needs = (Abilities)wire.PhaseDone.Needs,
+        },
         Proto.LockSpaceMessage.BodyOneofCase.Probe => new LockMessageBody.Probe(
             Positive(wire.Probe.Search, "search"),
             EdgeCodec.Read(wire.Probe.Edges, endsOpen: true),
@@ -79,7 +82,11 @@ internal static class BodyReader
             wire.Confirm.Step < wire.Confirm.Cycle.Count ? (int)wire.Confirm.Step : throw Bad("step", wire.Confirm.Step),
             wire.Confirm.Role <= (uint)ConfirmingRole.Master ? (ConfirmingRole)wire.Confirm.Role : throw Bad("role", wire.Confirm.Role)),
         Proto.LockSpaceMessage.BodyOneofCase.Introduction => new LockMessageBody.Introduction(
-            wire.Introduction.Weight <= LockSpaceOptions.MaxWeight ? (int)wire.Introduction.Weight : throw Bad("weight", wire.Introduction.Weight)),
+            wire.Introduction.Weight <= LockSpaceOptions.MaxWeight ? (int)wire.Introduction.Weight : throw Bad("weight", wire.Introduction.Weight))
+        {
+            Abilities = (Abilities)wire.Introduction.Abilities,
+            IsBusy = wire.Introduction.IsBusy,
+        },
         Proto.LockSpaceMessage.BodyOneofCase.Unsettled => new LockMessageBody.Unsettled(Names(wire.Unsettled)),
         _ => MoveCodec.Read(wire) ?? throw Bad("kind of message", (ulong)wire.BodyCase),
     };

@@ -82,6 +82,7 @@ internal static class BodyWriter
                     LastCompleted = done.LastCompleted.Value,
                     MasteringSince = done.MasteringSince.Value,
                     ValueBlockSize = (uint)done.ValueBlockSize,
+                    Needs = (long)done.Needs,
                 };
                 break;
             case LockMessageBody.Probe probe:
@@ -95,6 +96,8 @@ internal static class BodyWriter
                 break;
             case LockMessageBody.Introduction introduction:
                 wire.Introduction = new Proto.Introduction { Weight = (uint)introduction.Weight };
+                wire.Introduction.Abilities = (long)introduction.Abilities;
+                wire.Introduction.IsBusy = introduction.IsBusy;
                 break;
             case LockMessageBody.Mastered or LockMessageBody.Unsettled:
                 WriteBatch(body, wire);

@@ -201,6 +201,7 @@ internal sealed partial class LockSpaceHost
             {
                 reportedAt = Stopwatch.GetTimestamp();
                 ReportHealth();
+                ReportLoad();
             }
         }
     }

@@ -299,6 +299,8 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
     {
         Self = self,
         Policy = options.Policy,
+        Abilities = options.Abilities,
+        IsOnDemand = options.IsOnDemand,
         ValueBlockSize = options.ValueBlockSize,
         DeadlockInterval = options.DeadlockInterval,
         Weight = options.Weight,

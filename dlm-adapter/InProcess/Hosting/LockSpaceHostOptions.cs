@@ -15,6 +15,15 @@ internal sealed record LockSpaceHostOptions
     /// <summary>Who masters resources.</summary>
     public required MasteringPolicy Policy { get; init; }
 
+    /// <summary>See <see cref="LockSpaceOptions.Abilities"/>.</summary>
+    public Abilities Abilities { get; init; } = Abilities.All;
+
+    /// <summary>See <see cref="LockSpaceOptions.IsOnDemand"/>.</summary>
+    public bool IsOnDemand { get; init; }
+
+    /// <summary>Returns the node's load in percent.</summary>
+    public Func<int> MeasureLoad { get; init; } = NodeLoad.OfThisMachine.Measure;
+
     /// <summary>The weakest evidence on which the group goes on without a member's node.</summary>
     public required Evidence RequiredEvidence { get; init; }
 
