@@ -3,4 +3,7 @@ using Cluster.Locks.Hosting;
 namespace Cluster.Locks.UserSpace.Server;
 
 /// <summary>This lockd's member of one lock space, and the processes that hold locks through it.</summary>
-internal sealed record ServedSpace(LockSpaceHost Host, HolderTickets Holders);
+internal sealed record ServedSpace(LockSpaceHost Host, HolderTickets Holders)
+{
+    public required LockSpaceRules Settings { get; init; }
+}

@@ -1,4 +1,4 @@
-using Cluster.Locks.Hosting;
+using Cluster.Client;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Locks.UserSpace.Server;
@@ -7,25 +7,22 @@ namespace Cluster.Locks.UserSpace.Server;
 /// Finds when lockd may leave a node that is being drained. Clients are told; those that hold nothing are sent away; the others keep their locks for as long as they want. It may leave when
 /// nobody holds anything.
 /// </summary>
-internal sealed class Departure(IReadOnlyCollection<LockSpaceHost> spaces, OpenSessions sessions, ILogger logger)
+internal sealed class Departure(IMembershipClient membership, ServedSpaces spaces, OpenSessions sessions, ILogger logger)
 {
     /// <summary>What clients are told.</summary>
     public const string Reason = "this node is being drained, so its lockd is shutting down; take locks on another node, or here after lockd restarts";
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
-    // All spaces are on the same node.
-    private LockSpaceHost Any => spaces.First();
-
     /// <summary>Ends when lockd is to leave and nothing is held here any more; nobody can come after that.</summary>
     /// <exception cref="OperationCanceledException">Given up.</exception>
     public async Task WaitAsync(CancellationToken stop)
     {
-        while (true)
+        await foreach (MembershipSnapshot seen in membership.SnapshotsAsync(stop).ConfigureAwait(false))
         {
-            using (CancellationTokenSource asked = CancellationTokenSource.CreateLinkedTokenSource(stop, Any.Leave.Token))
+            if (seen.Find(seen.Self) is not { IsDraining: true })
             {
-                await Task.Delay(Timeout.Infinite, asked.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                continue;
             }
 
             if (await IsOverAsync(stop).ConfigureAwait(false))
@@ -38,13 +35,15 @@ internal sealed class Departure(IReadOnlyCollection<LockSpaceHost> spaces, OpenS
                 session.AskToLeave(false);
             }
         }
+
+        throw new OperationCanceledException(stop); // The snapshots end in no other way.
     }
 
     /// <summary>False: the draining was ended before.</summary>
     private async Task<bool> IsOverAsync(CancellationToken stop)
     {
         bool isTold = false;
-        while (Any.Leave.IsRequested)
+        while (spaces.IsDraining)
         {
             stop.ThrowIfCancellationRequested();
             foreach (Session session in sessions.All())
@@ -53,7 +52,7 @@ internal sealed class Departure(IReadOnlyCollection<LockSpaceHost> spaces, OpenS
                 session.TryDismiss(Reason);
             }
 
-            if (sessions.TryClose(() => spaces.All(space => space.GetOrphans().Count == 0)))
+            if (sessions.TryClose(() => spaces.All(space => space.Host.GetOrphans().Count == 0)))
             {
                 await Task.Delay(Pause, stop).ConfigureAwait(false); // The last releases, and the value blocks with them, are still on their way to the masters.
                 return true;

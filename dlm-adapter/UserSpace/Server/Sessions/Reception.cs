@@ -11,22 +11,19 @@ namespace Cluster.Locks.UserSpace.Server;
 /// Identifies the process behind a new connection and handles its first message. It works before lockd has joined its lock
 /// spaces, because the join may have to wait until the holders of a former lockd are released.
 /// </summary>
-/// <param name="spaces">The lock spaces by name, once all are joined.</param>
+/// <param name="spaces">The lock spaces.</param>
 /// <param name="sessions">The open sessions.</param>
 /// <param name="limits">What a client may use.</param>
 /// <param name="releases">Handles <see cref="ReleaseHolder"/>.</param>
 /// <param name="logger">Where to log.</param>
 internal sealed class Reception(
-    Task<IReadOnlyDictionary<string, ServedSpace>> spaces,
+    ServedSpaces spaces,
     OpenSessions sessions,
     ClientLimits limits,
     HolderReleases releases,
     ILogger logger)
 {
     private static readonly TimeSpan GreetingTimeout = TimeSpan.FromSeconds(5);
-
-    // Shorter than a client's default connect timeout, so that the client gets the reason.
-    private static readonly TimeSpan JoinTimeout = TimeSpan.FromSeconds(4);
 
     private ulong _lastSession;
 
@@ -91,9 +88,7 @@ internal sealed class Reception(
                 : $"the first message must be Hello or ReleaseHolder, not {first.KindCase}";
         }
 
-        ServedSpace? own = spaces.IsCompletedSuccessfully
-            ? spaces.Result.Values.FirstOrDefault(space => space.Host.Id.Value == request.Member)
-            : null;
+        ServedSpace? own = spaces.FirstOrDefault(space => space.Host.Id.Value == request.Member);
         string? problem = await releases.HandleAsync(client, request, own, stop).ConfigureAwait(false);
         HolderReleased answer = new() { IsDone = problem is null, Reason = LockdProtocol.Cut(problem ?? "") };
         connection.TrySend(new ServerMessage { HolderReleased = answer });
@@ -108,16 +103,10 @@ internal sealed class Reception(
             return $"the client speaks version {hello.Version}, this lockd {LockdProtocol.Version}; upgrade the older one";
         }
 
-        await ((Task)spaces).WaitAsync(JoinTimeout, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!spaces.IsCompletedSuccessfully)
+        using SpaceUse use = await spaces.UseAsync(hello.Space, stop).ConfigureAwait(false);
+        if (use.Space is not { } space)
         {
-            return "lockd has not joined its lock spaces yet; try again, and see 'clusterctl status' if this lasts";
-        }
-
-        if (!spaces.Result.TryGetValue(hello.Space, out ServedSpace? space))
-        {
-            return $"this lockd does not serve lock space '{hello.Space}', only {string.Join(", ", spaces.Result.Keys)}; "
-                + "start it with --space";
+            return use.Refusal;
         }
 
         string? refusal = space.Host.Loss.Reason
