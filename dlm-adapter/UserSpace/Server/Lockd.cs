@@ -13,26 +13,28 @@ public sealed class Lockd : IAsyncDisposable
 
     private readonly LockdSettings _settings;
     private readonly MemberNetwork _network;
-    private readonly SortedDictionary<string, ServedSpace> _spaces = new(StringComparer.Ordinal);
-    private readonly TaskCompletionSource<IReadOnlyDictionary<string, ServedSpace>> _joined =
-        new(TaskCreationOptions.RunContinuationsAsynchronously);
-
+    private readonly ServedSpaces _spaces;
     private readonly TaskCompletionSource<string> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _drained = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly List<CancellationTokenRegistration> _watches = [];
     private readonly OpenSessions _open = new();
     private readonly CancellationTokenSource _stop = new();
     private readonly ILogger _logger;
     private SessionListener? _sessions;
-    private LockSpaceHost[] _hosts = [];
     private Task _loops = Task.CompletedTask;
     private int _disposed;
 
-    private Lockd(MemberNetwork network, LockdSettings settings, ILogger logger)
+    private Lockd(IMembershipClient membership, MemberNetwork network, LockdSettings settings, ILogger logger)
     {
         _settings = settings;
         _network = network;
         _logger = logger;
+        _spaces = new ServedSpaces(
+            settings,
+            membership,
+            (space, cancellation) => JoinAsync(membership, settings, space, cancellation),
+            reason => _ended.TrySetResult(reason),
+            logger,
+            _stop.Token);
     }
 
     /// <summary>
@@ -45,12 +47,14 @@ public sealed class Lockd : IAsyncDisposable
     public Task Drained => _drained.Task;
 
     /// <summary>True when it has ended because its settings are not those of the other members: a new lockd with the same ones would fare no better.</summary>
-    public bool IsMisconfigured => _hosts.Any(space => space.IsMisconfigured);
+    public bool IsMisconfigured => Hosts.Any(space => space.IsMisconfigured && _settings.Spaces.Contains(space.Name));
 
     /// <summary>Where other members reach this one.</summary>
     public IPEndPoint MemberEndPoint => _network.EndPoint;
 
-    /// <summary>Listens, joins the lock spaces, then opens sessions.</summary>
+    private IEnumerable<LockSpaceHost> Hosts => _spaces.Select(space => space.Host);
+
+    /// <summary>Listens, and joins the lock spaces that the settings name. Others are joined when a client asks for them.</summary>
     /// <param name="membership">The connection to this node's daemon; stays the caller's.</param>
     /// <param name="settings">What to serve.</param>
     /// <param name="logger">Where to log.</param>
@@ -60,33 +64,29 @@ public sealed class Lockd : IAsyncDisposable
     public static async Task<Lockd> StartAsync(
         IMembershipClient membership, LockdSettings settings, ILogger logger, CancellationToken cancellation)
     {
-        if (settings.Spaces.Count == 0)
-        {
-            throw new ArgumentException("lockd needs at least one lock space; name it with --space");
-        }
+        ArgumentOutOfRangeException.ThrowIfLessThan(settings.LeaveAfter, TimeSpan.FromMilliseconds(1));
 
         // Before anything is joined: a join stops the spaces of all members for a moment, and one in vain would do so twice.
         SessionListener.SocketFileAt(settings.ClientSocket).Prepare();
         Lockd lockd = new(
+            membership,
             MemberNetwork.Listen(settings.Listen, membership.Current.Self, logger),
             settings,
             logger);
         try
         {
+            lockd._loops = lockd._spaces.RunAsync();
+
             // Before the joins, which may wait until the clients of a former lockd have released their locks through this one.
             ClientLimits limits = new(settings, lockd.CountLocks, logger);
             HolderReleases releases = new(membership, lockd._open, logger);
-            Reception reception = new(lockd._joined.Task, lockd._open, limits, releases, logger);
+            Reception reception = new(lockd._spaces, lockd._open, limits, releases, logger);
             lockd._sessions = new SessionListener(settings.ClientSocket, reception, settings.FarewellTimeout, logger);
-            foreach (string space in settings.Spaces.Distinct(StringComparer.Ordinal))
-            {
-                await lockd.JoinAsync(membership, settings, space, cancellation).ConfigureAwait(false);
-            }
-
-            lockd._joined.SetResult(lockd._spaces);
+            await lockd._spaces.JoinNamedAsync(cancellation).ConfigureAwait(false);
             lockd._loops = Task.WhenAll(
-                Task.Run(lockd.DepartAsync, CancellationToken.None),
-                new SessionWatch(lockd._open, lockd._spaces.Values, logger).RunAsync(lockd._stop.Token));
+                lockd._loops,
+                Task.Run(() => lockd.DepartAsync(membership), CancellationToken.None),
+                new SessionWatch(lockd._open, lockd._spaces, logger).RunAsync(lockd._stop.Token));
             return lockd;
         }
         catch
@@ -96,8 +96,8 @@ public sealed class Lockd : IAsyncDisposable
         }
     }
 
-    /// <summary>Where a space stands at this member; null for one it does not serve.</summary>
-    public Contract.LockSpaceStatus? GetStatus(string space) => _spaces.GetValueOrDefault(space)?.Host.GetStatus();
+    /// <summary>Where a space stands at this member; null for one that it has not joined.</summary>
+    public Contract.LockSpaceStatus? GetStatus(string space) => _spaces.Find(space)?.Host.GetStatus();
 
     /// <summary>
     /// Leaves in order: the clients are told that what they hold is lost, and have <see cref="LockdSettings.FarewellTimeout"/> to finish; then the spaces
@@ -111,23 +111,17 @@ public sealed class Lockd : IAsyncDisposable
         }
 
         await _stop.CancelAsync().ConfigureAwait(false);
-        _joined.TrySetCanceled();
         await _loops.ConfigureAwait(false);
-        foreach (CancellationTokenRegistration watch in _watches)
-        {
-            watch.Unregister();
-        }
-
-        foreach (LockSpaceHost space in _hosts)
+        foreach (LockSpaceHost space in Hosts)
         {
             space.End("lockd is shutting down");
         }
 
-        if (_settings.LingerTimeout > TimeSpan.Zero && _spaces.Values.All(space => space.Holders.IsTracking)
+        if (_settings.LingerTimeout > TimeSpan.Zero && _spaces.All(space => space.Holders.IsTracking)
             && !await UntilUnusedAsync(_settings.FarewellTimeout).ConfigureAwait(false))
         {
             // The daemon waits for the holders. It may be stopped next, with no new lockd to pass their releases on.
-            await Task.WhenAll(_hosts.Select(space => space.DisposeAsync().AsTask())).ConfigureAwait(false);
+            await Task.WhenAll(Hosts.Select(space => space.DisposeAsync().AsTask())).ConfigureAwait(false);
             await UntilUnusedAsync(_settings.LingerTimeout).ConfigureAwait(false);
         }
 
@@ -136,9 +130,9 @@ public sealed class Lockd : IAsyncDisposable
             await _sessions.DisposeAsync().ConfigureAwait(false);
         }
 
-        await Task.WhenAll(_spaces.Values.Select(space => space.Holders.RetryReleases()))
+        await Task.WhenAll(_spaces.Select(space => space.Holders.RetryReleases()))
             .WaitAsync(ReleaseTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        foreach (LockSpaceHost space in _hosts)
+        foreach (LockSpaceHost space in Hosts)
         {
             await space.DisposeAsync().ConfigureAwait(false);
         }
@@ -166,24 +160,28 @@ public sealed class Lockd : IAsyncDisposable
     private long CountLocks()
     {
         long locks = 0;
-        foreach (LockSpaceHost space in _hosts)
+        foreach (ServedSpace space in _spaces.Joined)
         {
-            locks += space.LockCount;
+            locks += space.Host.LockCount;
         }
 
         return locks;
     }
 
-    private async Task DepartAsync()
+    private async Task DepartAsync(IMembershipClient membership)
     {
         try
         {
-            await new Departure(_hosts, _open, _logger).WaitAsync(_stop.Token).ConfigureAwait(false);
+            await new Departure(membership, _spaces, _open, _logger).WaitAsync(_stop.Token).ConfigureAwait(false);
             _drained.TrySetResult();
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)
         {
             // It leaves anyway.
+        }
+        catch (MembershipException e)
+        {
+            _ended.TrySetResult(e.Message); // The daemon refuses this process for good, and no lock space may be there to notice.
         }
         catch (Exception e)
         {
@@ -191,32 +189,33 @@ public sealed class Lockd : IAsyncDisposable
         }
     }
 
-    private async Task JoinAsync(
+    private async Task<ServedSpace> JoinAsync(
         IMembershipClient membership, LockdSettings settings, string space, CancellationToken cancellation)
     {
+        LockSpaceRules rules = _spaces.SettingsOf(space);
         LockSpaceHostOptions options = new()
         {
             Name = space,
-            Policy = MasteringPolicy.LowestSlot,
-            RequiredEvidence = settings.RequiredEvidence,
+            Policy = MasteringPolicy.DirectoryIfAllCan,
+            IsOnDemand = !settings.Spaces.Contains(space),
+            Weight = rules.Weight,
+            RequiredEvidence = rules.RequiredEvidence,
             Advertise = settings.Advertise,
-            ValueBlockSize = settings.ValueBlockSize,
+            ValueBlockSize = rules.ValueBlockSize,
             KeepsOrphans = true,
-            DeadlockInterval = settings.DeadlockInterval,
+            DeadlockInterval = rules.DeadlockInterval,
             GraceAfterExit = settings.FarewellTimeout,
             Holders = settings.Holders,
             Logger = _logger,
         };
+        options = settings.AdjustMember?.Invoke(options) ?? options;
         LockSpaceHost host = await LockSpaceHost.JoinAsync(membership, _network, options, cancellation).ConfigureAwait(false);
         host.DescribeUsers = () => _open.Describe(host);
         host.EndSessions = order => _open.End(host, order, _logger);
-        _spaces.Add(space, new ServedSpace(host, new HolderTickets(membership, host.GroupMembership, _logger, host.Loss.Token)));
-        _hosts = [.. _hosts, host];
-        _watches.Add(host.Loss.Token.Register(() =>
-        {
-            Log.SpaceEnded(_logger, space, host.Loss.Reason!);
-            _ended.TrySetResult($"lock space '{space}' has ended: {host.Loss.Reason}");
-        }));
         Log.Serving(_logger, space, host.Id.Value, host.Endpoint, settings.ClientSocket);
+        return new ServedSpace(host, new HolderTickets(membership, host.GroupMembership, _logger, host.Loss.Token))
+        {
+            Settings = rules,
+        };
     }
 }

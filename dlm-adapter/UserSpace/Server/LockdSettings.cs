@@ -19,8 +19,29 @@ public sealed record LockdSettings
     /// </summary>
     public string? Advertise { get; init; }
 
-    /// <summary>The lock spaces to serve; each is a group of the cluster.</summary>
-    public required IReadOnlyList<string> Spaces { get; init; }
+    /// <summary>The lock spaces that are joined at the start and never left; each is a group of the cluster.</summary>
+    public IReadOnlyList<string> Spaces { get; init; } = [];
+
+    /// <summary>Which others are joined on first use: names, or beginnings of names followed by <c>*</c>. Default: any.</summary>
+    public IReadOnlyList<string> AllowedSpaces { get; init; } = ["*"];
+
+    /// <summary>How many of those may be joined at a time.</summary>
+    public int MaxSpaces { get; init; } = 64;
+
+    /// <summary>
+    /// How long one of those stays joined without a session or lock. Long, because each join and leave stops the other members
+    /// for a moment and uses up one of the four million generations that a fencing token can name.
+    /// </summary>
+    public TimeSpan LeaveAfter { get; init; } = TimeSpan.FromHours(1);
+
+    /// <summary>How single lock spaces differ from these settings; a later one wins.</summary>
+    public IReadOnlyList<SpaceOverride> Overrides { get; init; } = [];
+
+    /// <summary>This node's share of the mastering, 0 to 10; see <see cref="InProcess.LockSpaceSettings.Weight"/>.</summary>
+    public int Weight { get; init; } = 1;
+
+    /// <summary>For tests: changes the options of each member.</summary>
+    internal Func<Hosting.LockSpaceHostOptions, Hosting.LockSpaceHostOptions>? AdjustMember { get; init; }
 
     /// <summary>The weakest evidence on which a space goes on without a member's node; the same at all members.</summary>
     public Evidence RequiredEvidence { get; init; } = Evidence.ConfirmedByHuman;

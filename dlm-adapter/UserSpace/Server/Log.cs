@@ -106,6 +106,15 @@ internal static partial class Log
             + "released when the process releases them or exits")]
     public static partial void SessionEndedByOperator(ILogger logger, ulong session, int processId, string space, int locks);
 
+    [LoggerMessage(EventId = 4351, Level = LogLevel.Information, Message = "Leaving lock space {Space}: {Reason}")]
+    public static partial void LeavingSpace(ILogger logger, string space, string reason);
+
+    [LoggerMessage(
+        EventId = 4352,
+        Level = LogLevel.Warning,
+        Message = "Lock space {Space}, which a client asked for, can't be served: {Reason}")]
+    public static partial void SpaceRejected(ILogger logger, string space, string reason);
+
     [LoggerMessage(EventId = 4211, Level = LogLevel.Information, Message = "Connecting to the daemon at {Socket}")]
     public static partial void Connecting(ILogger logger, string socket);
 }

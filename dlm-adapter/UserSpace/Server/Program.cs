@@ -62,8 +62,7 @@ internal static class Program
         };
         Option<string[]> space = new("--space")
         {
-            Description = "A lock space to serve; repeat it for several.",
-            Required = true,
+            Description = "A lock space to join at the start and never leave; repeat it for several. Others are joined on first use.",
         };
         WordOption<Evidence> evidence = new("--evidence", Evidence.ConfirmedByHuman)
         {
@@ -98,10 +97,12 @@ internal static class Program
         {
             Description = "Minimum log level. The log goes to standard error.",
         };
-        RootCommand root = new("lockd, the user-space lock server. One runs on each node; the member with the lowest slot masters a lock space's resources.")
+        RootCommand root = new("lockd, the user-space lock server. One runs on each node, and masters the resources that its clients use most.")
         {
             membershipSocket, clientSocket, listen, advertise, space, evidence, valueBlockSize, deadlockInterval, logLevel,
         };
+        SpaceOptions spaces = new();
+        spaces.AddTo(root);
         ClientOptions clients = new();
         clients.AddTo(root);
         root.SetAction(async (parsed, cancellation) =>
@@ -112,13 +113,14 @@ internal static class Program
                 Listen = parsed.GetRequiredValue(listen),
                 Advertise = parsed.GetValue(advertise),
                 LingerTimeout = TimeSpan.FromSeconds(12),
-                Spaces = parsed.GetRequiredValue(space),
+                Spaces = parsed.GetValue(space) ?? [],
                 RequiredEvidence = evidence.Read(parsed),
                 ValueBlockSize = parsed.GetValue(valueBlockSize),
                 DeadlockInterval = parsed.GetValue(deadlockInterval) is > 0 and double seconds
                     ? TimeSpan.FromSeconds(seconds)
                     : Timeout.InfiniteTimeSpan,
             };
+            settings = spaces.Apply(parsed, settings);
             settings = clients.Apply(parsed, settings);
             return await RunAsync(parsed.GetRequiredValue(membershipSocket), settings, logLevel.Read(parsed), cancellation)
                 .ConfigureAwait(false);

@@ -1,0 +1,276 @@
+using System.Collections;
+using Cluster.Client;
+using Microsoft.Extensions.Logging;
+
+namespace Cluster.Locks.UserSpace.Server;
+
+/// <summary>
+/// The lock spaces of one lockd: those that the operator has named and those that clients use. No list is stored. After a restart
+/// the first client that returns to a lock space has it joined again, and until then the daemon waits for the holders in it.
+/// </summary>
+/// <param name="settings">Which lock spaces may be served, and how many.</param>
+/// <param name="membership">The connection to the daemon.</param>
+/// <param name="join">Joins a lock space.</param>
+/// <param name="end">Called with the reason when lockd can't go on.</param>
+/// <param name="logger">Where to log.</param>
+/// <param name="stop">Signalled when lockd stops: nothing is joined or left after that.</param>
+internal sealed class ServedSpaces(
+    LockdSettings settings,
+    IMembershipClient membership,
+    Func<string, CancellationToken, Task<ServedSpace>> join,
+    Action<string> end,
+    ILogger logger,
+    CancellationToken stop) : IReadOnlyCollection<ServedSpace>
+{
+    /// <summary>The cluster never forgets a group, so clients create none once it knows so many.</summary>
+    public const int MaxGroups = 1024;
+
+    // Each join that ends at once has stopped the other members twice, so it is not repeated sooner.
+    private const long RejoinAfterMs = 5000;
+
+    // Shorter than a client's default connect timeout, so that the client gets the reason.
+    private static readonly TimeSpan ClientTimeout = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan JoinTimeout = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan SweepInterval = TimeSpan.FromSeconds(1);
+
+    // Taken before a lock space's gate, never after.
+    private readonly Lock _gate = new();
+    private readonly Dictionary<string, SpaceEntry> _entries = [];
+    private readonly Dictionary<string, Task> _leaving = [];
+    private volatile ServedSpace[] _joined = [];
+
+    /// <summary>Those that are joined at this moment; the array never changes.</summary>
+    public ServedSpace[] Joined => _joined;
+
+    public int Count => _joined.Length;
+
+    /// <summary>Stays true until every lock space has seen the end of a drain.</summary>
+    public bool IsDraining =>
+        (membership.Current is var seen && seen.Find(seen.Self) is { IsDraining: true })
+        || Array.Exists(_joined, space => space.Host.Leave.IsRequested);
+
+    public ServedSpace? Find(string name) => Array.Find(_joined, space => space.Host.Name == name);
+
+    public LockSpaceRules SettingsOf(string name) => LockSpaceRules.Of(settings, name);
+
+    public IEnumerator<ServedSpace> GetEnumerator() => _joined.AsEnumerable().GetEnumerator();
+
+    IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+
+    /// <summary>Joins the lock spaces that the operator has named.</summary>
+    /// <exception cref="MembershipException">The daemon refused a join.</exception>
+    public async Task JoinNamedAsync(CancellationToken cancellation)
+    {
+        foreach (string name in settings.Spaces)
+        {
+            SpaceEntry entry;
+            lock (_gate)
+            {
+                entry = _entries.GetValueOrDefault(name) ?? Add(name);
+            }
+
+            await entry.Joining.WaitAsync(cancellation).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>A lock space for a client, which is joined if need be.</summary>
+    /// <param name="name">As the client sent it.</param>
+    /// <param name="cancellation">Gives up waiting, which is a refusal; the join goes on.</param>
+    /// <param name="isReplay">The client holds locks in it from a former lockd, so no limit keeps it out.</param>
+    public async Task<SpaceUse> UseAsync(string name, CancellationToken cancellation, bool isReplay = false)
+    {
+        SpaceEntry? entry;
+        lock (_gate)
+        {
+            if (!_entries.TryGetValue(name, out entry))
+            {
+                if (RefuseToJoin(name, isReplay) is { } refused)
+                {
+                    return refused;
+                }
+
+                entry = Add(name);
+            }
+
+            entry.BeginUse();
+        }
+
+        Task joining = entry.Joining;
+        await joining.WaitAsync(ClientTimeout, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (entry.Joining.IsCompletedSuccessfully)
+        {
+            return new SpaceUse(entry);
+        }
+
+        entry.EndUse();
+        return entry.Joining.Exception?.InnerException is { } failure
+            ? new SpaceUse($"lockd can't join lock space '{name}': {failure.Message}")
+            : new SpaceUse(
+                $"lockd has not joined lock space '{name}' yet; try again, and see 'clusterctl status' if this lasts",
+                mayRetry: true);
+    }
+
+    /// <summary>Leaves unused lock spaces until lockd stops; then waits until none is being joined or left. Never fails.</summary>
+    public async Task RunAsync()
+    {
+        TimeSpan interval = settings.LeaveAfter < SweepInterval ? settings.LeaveAfter : SweepInterval;
+        while (!stop.IsCancellationRequested)
+        {
+            Sweep();
+            await Task.Delay(interval, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        Task[] pending;
+        lock (_gate)
+        {
+            pending = [.. _entries.Values.Select(entry => entry.Joining), .. _leaving.Values];
+        }
+
+        await Task.WhenAll(pending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private SpaceUse? RefuseToJoin(string name, bool isReplay)
+    {
+        if (stop.IsCancellationRequested)
+        {
+            return new SpaceUse("lockd is shutting down", mayRetry: true);
+        }
+
+        if (settings.Spaces.Contains(name))
+        {
+            return null;
+        }
+
+        if (!SpaceNames.IsValid(name))
+        {
+            return new SpaceUse($"this lockd does not serve a lock space of that name: use {SpaceNames.Rule}");
+        }
+
+        if (settings.MaxSpaces == 0 || !settings.AllowedSpaces.Any(pattern => SpaceNames.Matches(pattern, name)))
+        {
+            return new SpaceUse($"this lockd does not serve lock space '{name}'; see --space, --allow-space and --max-spaces");
+        }
+
+        return isReplay ? null
+            : IsDraining ? new SpaceUse(Departure.Reason)
+            : membership.Current is { Groups.Count: >= MaxGroups } cluster && cluster.Find(name) is null
+            ? new SpaceUse($"lock space '{name}' is not created: the cluster has {MaxGroups} groups; use one of them, or --space")
+            : TryMakeRoom() ? null
+            : new SpaceUse(
+                $"lock space '{name}' is not joined: {settings.MaxSpaces} others are in use at this lockd; raise --max-spaces");
+    }
+
+    private bool TryMakeRoom()
+    {
+        SpaceEntry[] onDemand = [.. _entries.Values.Where(entry => entry.IsOnDemand)];
+        if (onDemand.Length < settings.MaxSpaces)
+        {
+            return true;
+        }
+
+        if (onDemand.Where(entry => entry.IsUnused).MinBy(entry => entry.UsedAtMs) is not { } oldest)
+        {
+            return false;
+        }
+
+        Leave(oldest, "another needs its place");
+        return true;
+    }
+
+    private SpaceEntry Add(string name)
+    {
+        SpaceEntry entry = new(name, isOnDemand: !settings.Spaces.Contains(name));
+        Task left = _leaving.GetValueOrDefault(name, Task.CompletedTask);
+        entry.Joining = Task.Run(() => JoinAsync(entry, left), CancellationToken.None);
+        _entries.Add(name, entry);
+        return entry;
+    }
+
+    private async Task<ServedSpace> JoinAsync(SpaceEntry entry, Task left)
+    {
+        using CancellationTokenSource deadline = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        deadline.CancelAfter(entry.IsOnDemand ? JoinTimeout : Timeout.InfiniteTimeSpan);
+        ServedSpace space;
+        try
+        {
+            await left.WaitAsync(deadline.Token).ConfigureAwait(false);
+            space = await join(entry.Name, deadline.Token).ConfigureAwait(false);
+        }
+        catch
+        {
+            lock (_gate)
+            {
+                _entries.Remove(entry.Name);
+            }
+
+            throw;
+        }
+
+        lock (_gate)
+        {
+            _joined = [.. _joined, space];
+        }
+
+        entry.Watch = space.Host.Loss.Token.Register(() => OnEnded(entry, space));
+        return space;
+    }
+
+    private void OnEnded(SpaceEntry entry, ServedSpace space)
+    {
+        string reason = space.Host.Loss.Reason!;
+        if (entry.IsOnDemand && space.Host.IsMisconfigured)
+        {
+            Log.SpaceRejected(logger, entry.Name, reason); // The name that one client chose must not end the others' sessions.
+        }
+        else if (!stop.IsCancellationRequested)
+        {
+            Log.SpaceEnded(logger, entry.Name, reason);
+            end($"lock space '{entry.Name}' has ended: {reason}");
+        }
+    }
+
+    private void Sweep()
+    {
+        lock (_gate)
+        {
+            foreach (string left in _leaving.Where(each => each.Value.IsCompleted).Select(each => each.Key).ToArray())
+            {
+                _leaving.Remove(left);
+            }
+
+            long now = Environment.TickCount64;
+            foreach (SpaceEntry entry in _entries.Values.Where(entry => entry.IsOnDemand).ToArray())
+            {
+                if (!entry.IsUnused)
+                {
+                    entry.Touch();
+                }
+                else if (entry.Joining.Result.Host.Loss.IsLost && now - (entry.EndedAtMs ??= now) >= RejoinAfterMs)
+                {
+                    Leave(entry, "it has ended");
+                }
+                else if (now - entry.UsedAtMs >= settings.LeaveAfter.TotalMilliseconds)
+                {
+                    Leave(entry, "it is unused");
+                }
+            }
+        }
+    }
+
+    // Uses begin under the gate, so an unused lock space stays so.
+    private void Leave(SpaceEntry entry, string why)
+    {
+        ServedSpace space = entry.Joining.Result;
+        entry.Watch.Unregister();
+        _entries.Remove(entry.Name);
+        _joined = Array.FindAll(_joined, other => other.Host != space.Host);
+        Log.LeavingSpace(logger, entry.Name, why);
+        _leaving[entry.Name] = Task.Run(
+            async () =>
+            {
+                await space.Holders.RetryReleases().ConfigureAwait(false);
+                await space.Host.DisposeAsync().ConfigureAwait(false);
+            },
+            CancellationToken.None);
+    }
+}

@@ -1,0 +1,36 @@
+namespace Cluster.Locks.UserSpace.Server;
+
+/// <summary>A lock space from the beginning of its join until it is left, and who uses it.</summary>
+internal sealed class SpaceEntry(string name, bool isOnDemand)
+{
+    private int _uses;
+    private long _usedAtMs = Environment.TickCount64;
+
+    public string Name => name;
+
+    /// <summary>False for a lock space that the operator has named, which is never left for being unused.</summary>
+    public bool IsOnDemand => isOnDemand;
+
+    public Task<ServedSpace> Joining { get; set; } = null!;
+
+    /// <summary>Waits for the end of the lock space.</summary>
+    public CancellationTokenRegistration Watch { get; set; }
+
+    /// <summary>When the lock space was first seen to have ended.</summary>
+    public long? EndedAtMs { get; set; }
+
+    public long UsedAtMs => Volatile.Read(ref _usedAtMs);
+
+    public bool IsUnused => Volatile.Read(ref _uses) == 0 && Joining.IsCompletedSuccessfully && Joining.Result.Host.IsUnused;
+
+    public void Touch() => Volatile.Write(ref _usedAtMs, Environment.TickCount64);
+
+    public void BeginUse() => Interlocked.Increment(ref _uses);
+
+    /// <summary>Takes no lock, so it may be called under a lock space's gate.</summary>
+    public void EndUse()
+    {
+        Touch();
+        Interlocked.Decrement(ref _uses);
+    }
+}

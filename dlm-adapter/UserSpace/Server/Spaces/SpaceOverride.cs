@@ -1,0 +1,20 @@
+using Cluster.Membership.Protocol;
+
+namespace Cluster.Locks.UserSpace.Server;
+
+/// <summary>Settings in which some lock spaces differ from <see cref="LockdSettings"/>; null: no difference.</summary>
+/// <param name="Pattern">A lock space's name, or the beginning of names followed by <c>*</c>.</param>
+public sealed record SpaceOverride(string Pattern)
+{
+    /// <summary>See <see cref="LockdSettings.RequiredEvidence"/>.</summary>
+    public Evidence? RequiredEvidence { get; init; }
+
+    /// <summary>See <see cref="LockdSettings.ValueBlockSize"/>.</summary>
+    public int? ValueBlockSize { get; init; }
+
+    /// <summary>See <see cref="LockdSettings.DeadlockInterval"/>.</summary>
+    public TimeSpan? DeadlockInterval { get; init; }
+
+    /// <summary>See <see cref="LockdSettings.Weight"/>.</summary>
+    public int? Weight { get; init; }
+}
