@@ -22,7 +22,7 @@ internal sealed partial class SimulatedSpace
         }
 
         var id = new MemberId(++_lastId);
-        var joined = new SimulatedMember(id, slot, _log.Count, new LockSpaceCore(_template with { Self = id, Weight = id.Value % 4 == 0 ? 0 : 1 + (int)(id.Value % 2) }));
+        var joined = new SimulatedMember(id, slot, _log.Count, new LockSpaceCore(WithRelease(_template with { Self = id, Weight = id.Value % 4 == 0 ? 0 : 1 + (int)(id.Value % 2) })));
         foreach (SimulatedMember other in _members)
         {
             var link = new SimulatedLink(other, joined);
@@ -80,6 +80,7 @@ internal sealed partial class SimulatedSpace
 
         _othersChanged = true;
         bool isServedByAnother = _template.Policy == MasteringPolicy.LowestSlot && next[0] != _current.FirstOrDefault();
+        isServedByAnother |= next.Exists(IsOld);
         if (departed.Count > 0 || isServedByAnother || _template.Moving.MostAtOnce > 0)
         {
             Ledger.Rebuilding(Roots.SelectMany(root => (string[])[root, $"{root}/{SubResource}", $"{root}/{SubResource}/{SubResource}"]));

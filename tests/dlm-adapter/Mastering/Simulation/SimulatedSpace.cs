@@ -86,6 +86,7 @@ internal sealed partial class SimulatedSpace
         {
             _now += TimeSpan.FromMicroseconds(_random.Below(1500));
             Step();
+            ChangeReleasesAndLoads();
         }
 
         Heal();
@@ -249,6 +250,7 @@ internal sealed partial class SimulatedSpace
     private void CarryOut(SimulatedMember member)
     {
         JudgeDeadlocks(member);
+        CheckAgreement(member);
         LockSpaceEffects effects = member.Core.Effects;
         bool hasLease = _now < member.Lease;
         foreach (OutgoingMessage outgoing in effects.Messages)
