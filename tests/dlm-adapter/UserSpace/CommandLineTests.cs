@@ -15,7 +15,6 @@ public sealed class CommandLineTests
     [InlineData("--membership-socket")]
     [InlineData("--client-socket")]
     [InlineData("--listen")]
-    [InlineData("--space")]
     public void What_is_missing_is_named(string option)
     {
         int at = Array.IndexOf(Needed, option);

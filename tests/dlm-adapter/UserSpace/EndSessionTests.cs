@@ -66,7 +66,7 @@ public sealed class EndSessionTests
     private static string[] LocksAtMaster(TrackedNode node)
     {
         LockQuestion question = new() { Topic = LockTopic.Resources, Name = "r" };
-        string answer = node.Others.Cluster.Inspect(node.Others.Cluster.Joined[0], question.ToText());
+        string answer = node.Others.Cluster.Inspect(node.Others.Cluster.Joined[1], question.ToText());
         ResourcePage page = JsonSerializer.Deserialize(answer, InspectionJson.Default.ResourcePage)!;
         return [.. page.Resources.SelectMany(resource => resource.Locks).Select(each => each.Id)];
     }

@@ -12,8 +12,8 @@ public sealed class FailoverTests
     [InlineData(2)]
     public async Task What_clients_of_a_dead_node_held_is_given_on_only_after_the_evidence(int dead)
     {
-        // The lowest slot serves: node 0 is the server, node 2 a stand-by.
         await using TestCluster cluster = await TestCluster.StartAsync(3);
+        await (await cluster[0].ConnectAsync()).LockAsync("r", LockMode.NL); // node 0 masters it, as its first user
         TestNode victim = cluster[dead];
         LockdClient doomed = await victim.ConnectAsync();
         HeldLock lost = await doomed.LockAsync("r", LockMode.EX);

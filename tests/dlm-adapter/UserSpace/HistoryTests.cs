@@ -17,7 +17,6 @@ public sealed class HistoryTests
     [InlineData(2)]
     public async Task While_a_node_dies_all_happens_as_if_in_one_order(int dead)
     {
-        // The lowest slot serves: node 0 is the server, node 2 a stand-by.
         await using TestCluster cluster = await TestCluster.StartAsync(3);
         LockHistory history = new();
         List<LockUsers> users = [];

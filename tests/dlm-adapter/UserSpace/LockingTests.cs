@@ -150,6 +150,7 @@ public sealed class LockingTests
         LockdClient client = await cluster[1].ConnectAsync();
         LockSpaceStatus running = await client.GetStatusAsync();
         Assert.Equal((LockSpaceState.Granting, 2, true), (running.State, running.Members, running.LeaseHeld));
+        await (await cluster[0].ConnectAsync()).LockAsync("r", LockMode.NL); // the first user masters it
         await using TestNode master = await cluster.LoseAsync(cluster[0]);
         Task<HeldLock> asked = client.LockAsync("r", LockMode.EX).AsTask();
         LockSpaceStatus stopped = await client.GetStatusAsync();

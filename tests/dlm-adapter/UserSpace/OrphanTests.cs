@@ -38,8 +38,11 @@ public sealed class OrphanTests
     public async Task An_orphan_moves_to_a_new_master_with_everything_else()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);
+        LockdClient first = await cluster[0].ConnectAsync(); // the first user masters a resource
+        await first.LockAsync("r", LockMode.NL);
         LockdClient leaves = await cluster[1].ConnectAsync();
         await leaves.LockAsync("r", LockMode.PW, Persistent);
+        await first.DisposeAsync();
         HeldLock reader = await leaves.LockAsync("shared", LockMode.PR, Persistent);
         Task up = reader.ConvertAsync(LockMode.EX, new() { Flags = LockFlags.ValBlk }).AsTask();
         await Eventually.Ends(up, "the conversion");
@@ -65,6 +68,7 @@ public sealed class OrphanTests
     public async Task An_adoption_that_is_given_up_leaves_the_orphan()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(2);
+        await (await cluster[0].ConnectAsync()).LockAsync("r", LockMode.NL); // the first user masters it
         LockdClient leaves = await cluster[1].ConnectAsync();
         await leaves.LockAsync("r", LockMode.EX, Persistent);
         await leaves.DisposeAsync();

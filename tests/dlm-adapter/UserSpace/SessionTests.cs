@@ -80,8 +80,8 @@ public sealed class SessionTests
     public async Task Greetings_that_do_not_fit_are_refused_with_the_reason()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(1);
-        LockdConnectException unknown = await Assert.ThrowsAsync<LockdConnectException>(() => cluster[0].ConnectAsync("nowhere"));
-        Assert.Contains("does not serve lock space 'nowhere'", unknown.Message, StringComparison.Ordinal);
+        LockdConnectException unknown = await Assert.ThrowsAsync<LockdConnectException>(() => cluster[0].ConnectAsync("No Where"));
+        Assert.Contains("does not serve a lock space of that name", unknown.Message, StringComparison.Ordinal);
 
         await using RawClient old = new(cluster[0].Socket);
         old.Send(new ClientMessage { Hello = new Hello { Version = 99, Space = "s" } });

@@ -8,7 +8,7 @@ using Cluster.Locks.UserSpace.Server;
 
 namespace Cluster.Locks.UserSpace.Tests;
 
-/// <summary>A node whose daemon tracks holders and whose lockd can be restarted, beside a node that is the master.</summary>
+/// <summary>A node whose daemon tracks holders and whose lockd can be restarted, beside another node.</summary>
 internal sealed class TrackedNode : IAsyncDisposable
 {
     private readonly List<LockdClient> _clients = [];
