@@ -1,0 +1,158 @@
+using Cluster.Locks.Contract;
+using Cluster.Locks.UserSpace.Client;
+using Cluster.Locks.UserSpace.Server;
+using Cluster.Membership.Protocol;
+
+namespace Cluster.Locks.UserSpace.Tests;
+
+/// <summary>Lock spaces that are joined when a client asks for them, and left when none does.</summary>
+public sealed class FirstUseTests : IAsyncDisposable
+{
+    private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(30);
+
+    private readonly SeveralLockds _lockds = new();
+
+    public ValueTask DisposeAsync() => _lockds.DisposeAsync();
+
+    [Fact]
+    public async Task Clients_on_two_nodes_meet_in_a_space_that_no_operator_has_named()
+    {
+        await _lockds.StartAsync();
+        await _lockds.StartAsync();
+        Assert.False(_lockds.Cluster.HasGroup("new"));
+        LockdClient[] first = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => _lockds.ConnectAsync(0, "new")));
+        Assert.Single(_lockds.Cluster.MembersOf("new"));
+        HeldLock held = await Eventually.Ends(first[0].LockAsync("r", LockMode.EX).AsTask(), "the first lock");
+
+        LockdClient second = await _lockds.ConnectAsync(1, "new");
+        await Assert.ThrowsAsync<LockNotAvailableException>(
+            () => Eventually.Ends(second.LockAsync("r", LockMode.EX, LockRequestOptions.NoQueue).AsTask(), "the refusal"));
+        await held.UnlockAsync();
+        Assert.True((await Eventually.Ends(second.LockAsync("r", LockMode.EX).AsTask(), "the second lock")).Token > held.Token);
+    }
+
+    [Theory]
+    [InlineData("", "a-z 0-9")]
+    [InlineData("Jobs-1", "a-z 0-9")]
+    [InlineData("jobs-/x", "a-z 0-9")]
+    [InlineData("jobs", "--allow-space")]
+    [InlineData("only2", "--allow-space")]
+    public async Task A_name_that_is_invalid_or_not_allowed_is_refused_and_creates_nothing(string space, string hint)
+    {
+        await _lockds.StartAsync(settings => settings with { AllowedSpaces = ["jobs-*", "only"], Spaces = ["named"] });
+        Assert.Contains(hint, await RefusalAsync(0, space), StringComparison.Ordinal);
+        Assert.False(_lockds.Cluster.HasGroup(space));
+        await Task.WhenAll(_lockds.ConnectAsync(0, "jobs-1"), _lockds.ConnectAsync(0, "only"), _lockds.ConnectAsync(0, "named"));
+    }
+
+    [Fact]
+    public async Task At_the_limit_a_new_space_takes_the_place_of_an_unused_one_only()
+    {
+        await _lockds.StartAsync(settings => settings with { MaxSpaces = 1, Spaces = ["named"] });
+        LockdClient first = await _lockds.ConnectAsync(0, "a");
+        Assert.Contains("--max-spaces", await RefusalAsync(0, "b"), StringComparison.Ordinal);
+        await first.DisposeAsync();
+        await Eventually.Holds(async () => await Record.ExceptionAsync(() => _lockds.ConnectAsync(0, "b")) is null, "room for b");
+        await UntilLeftAsync("a");
+        Assert.Single(_lockds.Cluster.MembersOf("named"));
+    }
+
+    [Fact]
+    public async Task A_space_is_left_without_sessions_and_orphans_and_joined_again_with_greater_tokens()
+    {
+        Lockd lockd = await _lockds.StartAsync(settings => settings with { LeaveAfter = Soon, Spaces = ["named"] });
+        await _lockds.ConnectAsync(0, "session");
+        await TakeAndGoAsync(0, "orphan", new LockRequestOptions { Flags = LockFlags.Persistent });
+        FencingToken before = await TakeAndGoAsync(0, "unused");
+        await UntilLeftAsync("unused");
+        Assert.All(["named", "session", "orphan"], space => Assert.Single(_lockds.Cluster.MembersOf(space)));
+        Assert.True(await TakeAndGoAsync(0, "unused") > before);
+        Assert.False(lockd.Ended.IsCompleted);
+    }
+
+    [Fact]
+    public async Task A_space_is_not_left_while_it_masters_another_nodes_lock()
+    {
+        await _lockds.StartAsync(settings => settings with { LeaveAfter = Soon });
+        await _lockds.StartAsync();
+        LockdClient first = await _lockds.ConnectAsync(0, "s");
+        await first.LockAsync("r", LockMode.NL);
+        HeldLock held = await (await _lockds.ConnectAsync(1, "s")).LockAsync("r", LockMode.EX);
+        await first.DisposeAsync();
+        await TakeAndGoAsync(0, "later");
+        await UntilLeftAsync("later");
+        Assert.Equal(2, _lockds.Cluster.MembersOf("s").Count);
+        await held.UnlockAsync();
+        await Eventually.Holds(() => _lockds.Cluster.MembersOf("s").Count == 1, "the first lockd to leave");
+    }
+
+    [Fact]
+    public async Task Settings_differ_by_space_and_a_mismatch_ends_only_that_space()
+    {
+        await _lockds.StartAsync(settings => settings with { Spaces = ["wide"] });
+        Evidence? ofWide = null;
+        Lockd lockd = await _lockds.StartAsync(settings => settings with
+        {
+            Overrides = [new("w*") { ValueBlockSize = 64, RequiredEvidence = Evidence.LeaseExpired }],
+            AdjustMember = options =>
+            {
+                ofWide = options.Name == "wide" ? options.RequiredEvidence : ofWide;
+                return options;
+            },
+        });
+        LockdClient other = await _lockds.ConnectAsync(1, "other");
+        Assert.Equal((32, 64), (other.ValueBlockSize, (await _lockds.ConnectAsync(1, "wider")).ValueBlockSize));
+
+        // Refused, or ended right after its welcome.
+        Exception? failure = await Record.ExceptionAsync(
+            () => Eventually.Ends(TakeAndGoAsync(1, "wide"), "the end of the session"));
+        Assert.Contains("64 bytes", failure?.Message, StringComparison.Ordinal);
+        Assert.Equal(Evidence.LeaseExpired, ofWide);
+        await Eventually.Holds(() => _lockds.Cluster.IsReady("wide", 1), "the first lockd to go on alone");
+        await Eventually.Ends(other.LockAsync("r", LockMode.EX).AsTask(), "a lock in another space");
+        Assert.False(lockd.Ended.IsCompleted || lockd.IsMisconfigured);
+    }
+
+    [Fact]
+    public async Task The_end_of_the_incarnation_ends_lockd()
+    {
+        Lockd lockd = await _lockds.StartAsync();
+        await _lockds.ConnectAsync(0, "s");
+        _lockds.Cluster.EndIncarnation(_lockds.Nodes[0], "declared down");
+        Assert.Contains("'s' has ended", await Eventually.Ends(lockd.Ended, "its end"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_drain_ends_a_lockd_without_spaces()
+    {
+        Lockd lockd = await _lockds.StartAsync();
+        _lockds.Nodes[0].Drain(true);
+        await Eventually.Ends(lockd.Drained, "lockd to be free to leave");
+        Assert.Contains("being drained", await RefusalAsync(0, "s"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_drain_waits_for_a_lock_in_a_space_that_was_joined_on_first_use()
+    {
+        Lockd lockd = await _lockds.StartAsync();
+        LockdClient client = await _lockds.ConnectAsync(0, "s");
+        HeldLock held = await client.LockAsync("r", LockMode.EX);
+        _lockds.Nodes[0].Drain(true);
+        await Eventually.Holds(() => client.LeaveRequested.IsCancellationRequested, "the holder to be asked to leave");
+        Assert.False(lockd.Drained.IsCompleted);
+        await held.UnlockAsync();
+        await Eventually.Ends(lockd.Drained, "lockd to be free to leave");
+    }
+
+    private async Task<string> RefusalAsync(int node, string space) =>
+        (await Assert.ThrowsAsync<LockdConnectException>(() => _lockds.ConnectAsync(node, space))).Message;
+
+    private Task UntilLeftAsync(string space) =>
+        Eventually.Holds(() => _lockds.Cluster.MembersOf(space).Count == 0, $"{space} to be left", _lockds.Cluster.Describe);
+
+    private async Task<FencingToken> TakeAndGoAsync(int node, string space, LockRequestOptions? options = null)
+    {
+        await using LockdClient client = await _lockds.ConnectAsync(node, space);
+        return (await client.LockAsync("r", LockMode.EX, options)).Token;
+    }
+}

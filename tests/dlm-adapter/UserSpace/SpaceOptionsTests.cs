@@ -1,0 +1,60 @@
+using System.CommandLine;
+using Cluster.Locks.UserSpace.Server;
+using Cluster.Membership.Protocol;
+
+namespace Cluster.Locks.UserSpace.Tests;
+
+public sealed class SpaceOptionsTests
+{
+    private const string Required = "--membership-socket m --client-socket c --listen 127.0.0.1:0";
+
+    private static readonly LockdSettings Defaults = new() { ClientSocket = "c", Listen = new(0, 0) };
+
+    [Fact]
+    public void No_space_need_be_named_and_any_is_allowed()
+    {
+        Assert.Empty(Server.Program.Command().Parse(Required).Errors);
+        LockdSettings settings = Read("");
+        Assert.Equal(["*"], settings.AllowedSpaces);
+        Assert.Equal(Defaults, settings with { Overrides = Defaults.Overrides });
+    }
+
+    [Fact]
+    public void The_options_reach_the_settings_and_a_later_override_wins()
+    {
+        LockdSettings settings = Read(
+            "--allow-space a --allow-space jobs-* --max-spaces 0 --leave-after 7 --weight 3 "
+            + "--per-space jobs-*:evidence=lease-expired,weight=0,deadlock-interval=0 "
+            + "--per-space jobs-db:evidence=observed-off,value-block-size=64");
+        Assert.Equal(["a", "jobs-*"], settings.AllowedSpaces);
+        Assert.Equal((0, TimeSpan.FromSeconds(7)), (settings.MaxSpaces, settings.LeaveAfter));
+        Assert.Equal(new(Evidence.ConfirmedByHuman, 32, TimeSpan.FromSeconds(1), 3), LockSpaceRules.Of(settings, "jobs"));
+        Assert.Equal(new(Evidence.LeaseExpired, 32, Timeout.InfiniteTimeSpan, 0), LockSpaceRules.Of(settings, "jobs-1"));
+        Assert.Equal(new(Evidence.ObservedOff, 64, Timeout.InfiniteTimeSpan, 0), LockSpaceRules.Of(settings, "jobs-db"));
+    }
+
+    [Theory]
+    [InlineData("--allow-space a*b", "is no pattern")]
+    [InlineData("--max-spaces 1025", "from 0 to 1024")]
+    [InlineData("--leave-after 0", "from 1 to")]
+    [InlineData("--weight 11", "from 0 to 10")]
+    [InlineData("--per-space a", "PATTERN:KEY=VALUE")]
+    [InlineData("--per-space A:weight=1", "is no pattern")]
+    [InlineData("--per-space a:", "is not KEY=VALUE")]
+    [InlineData("--per-space a:colour=red", "is not KEY=VALUE")]
+    [InlineData("--per-space a:evidence=none", "lease-expired")]
+    [InlineData("--per-space a:value-block-size=12", "multiple of 8")]
+    [InlineData("--per-space a:deadlock-interval=NaN", "86400")]
+    [InlineData("--per-space a:weight=-1", "0 to 10")]
+    public void What_makes_no_sense_is_refused_with_the_rule(string option, string rule) => Assert.Contains(
+        Server.Program.Command().Parse($"{Required} {option}").Errors,
+        error => error.Message.Contains(rule, StringComparison.Ordinal));
+
+    private static LockdSettings Read(string line)
+    {
+        RootCommand root = [];
+        SpaceOptions options = new();
+        options.AddTo(root);
+        return options.Apply(root.Parse(line), Defaults);
+    }
+}
