@@ -15,7 +15,7 @@ namespace Cluster.Locks.Contract;
 /// <param name="DeadlockSearches">Searches for deadlocks that requests of this member's users began.</param>
 /// <param name="Deadlocks">Requests, of any member, that this one refused as master to break a deadlock.</param>
 /// <param name="TreesGiven">Trees of resources that moved from this member to one that uses them more.</param>
-/// <param name="TreesTaken">Trees of resources that moved to this member. Those of lockd never move.</param>
+/// <param name="TreesTaken">Trees of resources that moved to this member.</param>
 public sealed record LockSpaceCounters(
     long Held,
     long Waiting,
