@@ -95,6 +95,21 @@ public class BenchTests
     }
 
     [Fact]
+    public async Task The_lockd_benchmark_measures_every_node_and_writes_it_down()
+    {
+        using TemporaryFolder folder = new();
+        string program = RepositoryLayout.Program("tests/tools/Benchmarks", "cluster-bench");
+
+        ProcessResult result = await ProcessRunner.RunAsync(
+            program, ["locks", "--only", "lockd", "--quick", "--json", folder["report.json"]], s_limit);
+
+        Assert.True(result.ExitCode == 0, result.Output + result.Error);
+        using JsonDocument report = JsonDocument.Parse(await File.ReadAllTextAsync(folder["report.json"]));
+        JsonElement[] rows = [.. report.RootElement.GetProperty("lockd").EnumerateArray()];
+        Assert.Equal(6, rows.Count(row => row.GetProperty("kind").GetString() == "Lockd"));
+    }
+
+    [Fact]
     public async Task The_api_benchmark_measures_every_part_and_writes_it_down()
     {
         using TemporaryFolder folder = new();

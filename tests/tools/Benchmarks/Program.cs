@@ -4,6 +4,7 @@ using Cluster.Benchmarks.Consensus;
 using Cluster.Benchmarks.Detection;
 using Cluster.Benchmarks.Fencing;
 using Cluster.Benchmarks.Locks;
+using Cluster.Benchmarks.Locks.Servers;
 using Cluster.Benchmarks.Scale;
 using Cluster.Benchmarks.Scale.FanOut;
 using Cluster.Tests.DevCluster;
@@ -33,6 +34,8 @@ try
         case ["locks", ..]:
             LocksOptions locks = LocksOptions.Parse(args[1..]);
             return locks.Help ? Help(LocksOptions.Usage) : await LocksBenchmark.RunAsync(locks);
+        case [ClientProgram.Command]:
+            return await ClientProgram.RunAsync();
         case ["api", ..]:
             ApiOptions api = ApiOptions.Parse(args[1..]);
             return api.Help ? Help(ApiOptions.Usage) : await ApiBenchmark.RunAsync(api);

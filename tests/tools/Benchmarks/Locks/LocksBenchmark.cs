@@ -2,6 +2,7 @@ using System.Text.Json;
 using Cluster.Benchmarks.Consensus;
 using Cluster.Benchmarks.Locks.Deaths;
 using Cluster.Benchmarks.Locks.Others;
+using Cluster.Benchmarks.Locks.Servers;
 
 namespace Cluster.Benchmarks.Locks;
 
@@ -44,6 +45,7 @@ internal static class LocksBenchmark
         "recovery: three members; one dies that mastered all of so many resources, on each of which a survivor holds a lock; from the proof that it is stopped until the survivors have the locks for which they waited; all members share the processors and one heap",
         "others: clients with a connection and a lock of their own each; etcd: one member, its lock service through the JSON gateway, synced to disk; PostgreSQL: session advisory locks, prepared statements; "
             + "Redis: SET NX PX and DEL, no persistence; only etcd's locks, and ours, survive a failure of the server",
+        ServersPart.Method,
         "deaths: the members' cores in one thread, messages handed over in memory, a virtual clock; a member dies every second of it under users' work, and another takes its place; every grant is checked against all holders and the tokens before",
     ];
 
@@ -81,6 +83,12 @@ internal static class LocksBenchmark
         if (options.Has("others"))
         {
             report.Services = await OthersPart.RunAsync(options, folder, row => Console.Write(LocksText.Of(row)));
+        }
+
+        if (options.Has("lockd"))
+        {
+            report.Lockd = await ServersPart.RunAsync(options, folder);
+            Console.Write(string.Concat(report.Lockd.Select(row => row.ToText())));
         }
 
         if (options.Has("deaths"))

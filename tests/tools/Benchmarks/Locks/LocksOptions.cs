@@ -9,6 +9,7 @@ internal sealed record LocksOptions
 
           The in-process lock manager: locks on the local master, locks on another member over TCP, what each operation costs with 10,000 locks, how long
           recovery takes by the number of locks, the same work on etcd, PostgreSQL and Redis, and many members that die one after the other.
+          And lockd on each node of a real cluster, beside Redis and PostgreSQL, with clients in processes of their own.
 
           --json FILE      write the results as JSON too (its form: tests/tools/Benchmarks/README.md)
           --quick          little of everything; the numbers mean nothing
@@ -17,12 +18,12 @@ internal sealed record LocksOptions
           --deaths N       deaths there, one a second (default 60)
           --seed N         of the random numbers there
           --mutant         there too: give away what a dead member held without waiting for the proof that it is stopped; violations must be found
-          --only PART,...  only these parts: local, remote, memory, table, recovery, others, deaths
+          --only PART,...  only these parts: local, remote, memory, table, recovery, others, lockd, deaths
 
         exit code: 0 when everything was measured, 1 when something failed, 2 when the command is not understood
         """;
 
-    private static readonly string[] s_parts = ["local", "remote", "memory", "table", "recovery", "others", "deaths"];
+    private static readonly string[] s_parts = ["local", "remote", "memory", "table", "recovery", "others", "lockd", "deaths"];
 
     public string? JsonFile { get; init; }
 

@@ -27,6 +27,8 @@ internal sealed class LocksReport
 
     public IReadOnlyList<ServiceRow>? Services { get; set; }
 
+    public IReadOnlyList<Servers.ServerRow>? Lockd { get; set; }
+
     public DeathsReport? Deaths { get; set; }
 
     public List<Verdict> Verdicts { get; } = [];

@@ -57,6 +57,7 @@ internal static class LocksTargets
             }
         }
 
+        report.Verdicts.AddRange(Servers.ServerRow.Judge(report.Lockd ?? []));
         if (report.Deaths is { } deaths)
         {
             report.Add("deaths: violations, and locks lost", "0, 0", Inv($"{deaths.Violations}, {deaths.Lost}"), deaths.Violations + deaths.Lost == 0);

@@ -20,6 +20,9 @@ internal sealed class PostgresLocks : ILockService
 
     public string Name { get; }
 
+    /// <summary>The connection string for its Unix socket.</summary>
+    public required string ByUnixSocket { get; init; }
+
     /// <summary>Null when it is not installed.</summary>
     public static async Task<ILockService?> StartAsync(string folder)
     {
@@ -42,7 +45,10 @@ internal sealed class PostgresLocks : ILockService
         string[] serve = [.. asUser, $"{Programs15}/postgres", "-D", data, "-p", $"{port}", "-k", data, "-c", "listen_addresses=127.0.0.1"];
         ServerProcess server = await ServerProcess.StartAsync(port, Cluster.Tests.Support.Programs.Find(serve[0]) ?? serve[0], serve[1..]);
         ProcessResult version = await ProcessRunner.RunAsync($"{Programs15}/postgres", ["--version"], TimeSpan.FromSeconds(10));
-        return new PostgresLocks(server, port, $"PostgreSQL {version.Output.Split(' ')[2]}");
+        return new PostgresLocks(server, port, $"PostgreSQL {version.Output.Split(' ')[2]}")
+        {
+            ByUnixSocket = $"Host={data};Port={port};Username=postgres;Database=postgres;Pooling=false",
+        };
     }
 
     public async Task<ILockClient> ConnectAsync(int number)

@@ -22,6 +22,9 @@ internal sealed class RedisLocks : ILockService
 
     public string Name { get; }
 
+    /// <summary>Where it listens besides its port.</summary>
+    public required string UnixSocket { get; init; }
+
     /// <summary>Null when it is not installed.</summary>
     public static async Task<ILockService?> StartAsync(string folder)
     {
@@ -33,10 +36,16 @@ internal sealed class RedisLocks : ILockService
         ProcessResult version = await ProcessRunner.RunAsync(program, ["--version"], TimeSpan.FromSeconds(10));
         string number = version.Output.Split(' ').FirstOrDefault(word => word.StartsWith("v=", StringComparison.Ordinal))?[2..] ?? "";
         int port = FreePorts.Take();
+        string socket = Path.Combine(folder, "redis.sock");
         ServerProcess server = await ServerProcess.StartAsync(
-            port, program, "--port", $"{port}", "--bind", "127.0.0.1", "--dir", folder, "--save", "", "--appendonly", "no");
-        return new RedisLocks(server, port, $"Redis {number}");
+            port, program, "--port", $"{port}", "--bind", "127.0.0.1", "--dir", folder, "--save", "", "--appendonly", "no",
+            "--unixsocket", socket);
+        return new RedisLocks(server, port, $"Redis {number}") { UnixSocket = socket };
     }
+
+    // The Redis serialization protocol: an array of strings, each with its length.
+    public static byte[] Command(params string[] words) =>
+        Encoding.ASCII.GetBytes($"*{words.Length}\r\n" + string.Concat(words.Select(word => $"${word.Length}\r\n{word}\r\n")));
 
     public async Task<ILockClient> ConnectAsync(int number)
     {
@@ -68,10 +77,6 @@ internal sealed class RedisLocks : ILockService
             socket.Dispose();
             return ValueTask.CompletedTask;
         }
-
-        // The Redis serialization protocol: an array of strings, each with its length.
-        private static byte[] Command(params string[] words) =>
-            Encoding.ASCII.GetBytes($"*{words.Length}\r\n" + string.Concat(words.Select(word => $"${word.Length}\r\n{word}\r\n")));
 
         private async ValueTask AskAsync(byte[] command, string expected)
         {

@@ -1,0 +1,111 @@
+using System.Diagnostics;
+using Cluster.Benchmarks.Locks.Others;
+using Cluster.Locks.Contract;
+using Cluster.Locks.UserSpace.Client;
+using Cluster.Tests.DevCluster;
+
+namespace Cluster.Benchmarks.Locks.Servers;
+
+/// <summary>
+/// Each lockd of a real cluster, beside Redis and PostgreSQL. The servers take turns in short rounds, so that a change of the
+/// machine's speed hits all alike, and the median round counts.
+/// </summary>
+internal static class ServersPart
+{
+    public const string Method =
+        "lockd: three daemons and three lockds; client processes with a Unix socket and a lock of their own each, no cache; each "
+        + "node's clients use their own names, so their lockd masters them; lockd's unlock has no answer, Redis is measured with "
+        + "and without waiting for that of DEL; the clients of Redis and PostgreSQL block; the median of three rounds";
+
+    private static readonly TimeSpan s_startLimit = TimeSpan.FromMinutes(1);
+
+    public static async Task<IReadOnlyList<ServerRow>> RunAsync(LocksOptions options, string parent)
+    {
+        string folder = Directory.CreateDirectory(Path.Combine(parent, "servers")).FullName;
+        LocalClusterOptions nodes = new() { Folder = folder, WithFenceDevices = false, BmcTrouble = BmcTrouble.Unreachable };
+        await using LocalCluster cluster = await LocalCluster.StartAsync(nodes, CancellationToken.None);
+        await using RedisLocks? redis = (RedisLocks?)await RedisLocks.StartAsync(folder);
+        await using PostgresLocks? postgres = (PostgresLocks?)await PostgresLocks.StartAsync(folder);
+        int[] counts = [1, options.Quick ? 2 : 16];
+        using ClientProcesses clients = new(counts[^1]);
+        List<ClientTarget> targets = [];
+        foreach (NodeDefinition node in cluster.Nodes)
+        {
+            await UntilGrantingAsync(node, cluster.Nodes.Count);
+            targets.Add(new ClientTarget($"lockd on {node.Name}", ClientKind.Lockd, node.LockdSocket));
+        }
+
+        if (redis is not null)
+        {
+            targets.Add(new ClientTarget(redis.Name, ClientKind.Redis, redis.UnixSocket));
+            targets.Add(new ClientTarget($"{redis.Name}, DEL not awaited", ClientKind.RedisUnawaited, redis.UnixSocket));
+        }
+
+        if (postgres is not null)
+        {
+            await (await postgres.ConnectAsync(0)).DisposeAsync(); // waits until it is ready
+            targets.Add(new ClientTarget(postgres.Name, ClientKind.Postgres, postgres.ByUnixSocket));
+        }
+
+        // The clients connect, and their code is compiled and optimized.
+        foreach (ClientTarget target in targets)
+        {
+            bool isNewCode = target == targets[0] || target.Kind == ClientKind.Postgres;
+            await clients.MeasureAsync(target, counts[^1], TimeSpan.Zero, TimeSpan.FromMilliseconds(1));
+            await clients.MeasureAsync(target, counts[^1], TimeSpan.Zero, options.Each * (isNewCode ? 1.75 : 0.25));
+        }
+
+        Task<ServerRow> MeasureAsync(ClientTarget target, int count) =>
+            clients.MeasureAsync(target, count, options.Each / 14, options.Quick ? options.Each : options.Each / 4);
+        List<ServerRow> rounds = [];
+        for (int round = 0; round < (options.Quick ? 1 : 3); round++)
+        {
+            foreach ((int count, ClientTarget target) in counts.SelectMany(count => targets.Select(target => (count, target))))
+            {
+                rounds.Add(await MeasureAsync(target, count));
+            }
+        }
+
+        // Last and once: the resources that it leaves are forgotten later, which would disturb other rounds.
+        foreach (int count in counts)
+        {
+            ClientTarget fresh = targets[0] with { Name = $"{targets[0].Name}, new names", Kind = ClientKind.LockdNewNames };
+            rounds.Add(await MeasureAsync(fresh, count));
+        }
+
+        return
+        [
+            .. rounds.GroupBy(row => (row.Server, row.Clients))
+                .Select(same => same.OrderBy(row => row.PairsPerSecond).ElementAt(same.Count() / 2))
+                .OrderBy(row => row.Clients),
+        ];
+    }
+
+    private static async Task UntilGrantingAsync(NodeDefinition node, int members)
+    {
+        long began = Stopwatch.GetTimestamp();
+        string problem = "";
+        while (Stopwatch.GetElapsedTime(began) < s_startLimit)
+        {
+            try
+            {
+                await using LockdClient client = await LockdClient.ConnectAsync(node.LockdSocket, LocalCluster.UserSpaceSpace);
+                LockSpaceStatus status = await client.GetStatusAsync();
+                if (status.State == LockSpaceState.Granting && status.Members == members)
+                {
+                    return;
+                }
+
+                problem = $"it has {status.Members} members and waits for '{status.WaitsFor}'";
+            }
+            catch (Exception e) when (e is LockdConnectException or LockException)
+            {
+                problem = e.Message;
+            }
+
+            await Task.Delay(100);
+        }
+
+        throw new TimeoutException($"the lockd of {node.Name} did not grant within a minute: {problem}");
+    }
+}
