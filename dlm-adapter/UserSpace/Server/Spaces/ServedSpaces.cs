@@ -110,7 +110,7 @@ internal sealed class ServedSpaces(
                 mayRetry: true);
     }
 
-    /// <summary>Leaves unused lock spaces until lockd stops; then waits until none is being joined or left. Never fails.</summary>
+    /// <summary>Leaves unused lock spaces until lockd stops, then waits for joins and leaves. Never fails.</summary>
     public async Task RunAsync()
     {
         TimeSpan interval = settings.LeaveAfter < SweepInterval ? settings.LeaveAfter : SweepInterval;
