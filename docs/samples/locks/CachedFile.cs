@@ -1,5 +1,3 @@
-// docs/developing/locks.md shows what stands between the marks; a test compares the two and runs it.
-// <sample>
 using Cluster.Locks;
 using Cluster.Locks.Contract;
 
@@ -70,4 +68,3 @@ internal sealed class CachedFile(ILockSpace space, string path) : IAsyncDisposab
         }
     }
 }
-// </sample>

@@ -1,5 +1,3 @@
-// docs/developing/locks.md shows what stands between the marks; a test compares the two and runs it.
-// <sample>
 using Cluster.Locks;
 using Cluster.Locks.Contract;
 
@@ -41,4 +39,3 @@ internal sealed class DeviceOwner(ILockSpace space, SharedDevice device)
         }
     }
 }
-// </sample>

@@ -1,5 +1,3 @@
-// docs/developing/locks.md shows what stands between the marks; a test compares the two and runs it.
-// <sample>
 using System.Buffers.Binary;
 using Cluster.Locks;
 using Cluster.Locks.Contract;
@@ -61,4 +59,3 @@ internal sealed class ReplicatedCache(HeldLock place, Func<Task<string>> load, F
 
     public ValueTask DisposeAsync() => place.DisposeAsync();
 }
-// </sample>

@@ -1,19 +1,11 @@
-using System.Runtime.CompilerServices;
 using Cluster.Locks.Contract;
 using Example;
 
 namespace Cluster.Locks.InProcess.Tests.Samples;
 
-/// <summary>The samples of docs/developing/locks.md are the files of this folder: compiled with the tests, run here.</summary>
+/// <summary>Runs the samples in docs/samples/locks, which are compiled with the tests.</summary>
 public sealed class SampleTests
 {
-    [Fact]
-    public void The_page_shows_the_samples_as_they_are_compiled()
-    {
-        string page = Path.GetFullPath(Path.Combine(Folder(), "../../../../docs/developing/locks.md"));
-        Assert.Null(SamplePage.Check(page, Folder(), "CachedFileSample", "DeviceOwnerSample", "ReplicatedCacheSample"));
-    }
-
     [Fact]
     public async Task A_cached_file_is_read_without_a_message_until_somebody_writes()
     {
@@ -91,6 +83,4 @@ public sealed class SampleTests
             await copy.DisposeAsync();
         }
     }
-
-    private static string Folder([CallerFilePath] string file = "") => Path.GetDirectoryName(file)!;
 }

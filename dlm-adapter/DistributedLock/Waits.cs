@@ -1,0 +1,27 @@
+namespace Cluster.Locks.DistributedLock;
+
+/// <summary>DistributedLock's rules for timeouts, and its four forms of each acquisition.</summary>
+internal static class Waits
+{
+    /// <summary>Whole milliseconds; null is infinite. Asynchronous methods call it before they return a task.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">It is out of the range of <see cref="Task.Wait(TimeSpan)"/>.</exception>
+    public static TimeSpan Checked(TimeSpan? timeout)
+    {
+        long milliseconds = timeout is { } given ? (long)given.TotalMilliseconds : Timeout.Infinite;
+        return milliseconds is >= Timeout.Infinite and <= int.MaxValue
+            ? TimeSpan.FromMilliseconds(milliseconds)
+            : throw new ArgumentOutOfRangeException(nameof(timeout), timeout, "a timeout is 0 to 24 days, or InfiniteTimeSpan");
+    }
+
+    public static async ValueTask<T?> OrNull<T>(this ValueTask<FencedHandle?> attempt)
+        where T : class => await attempt.ConfigureAwait(false) as T;
+
+    public static async ValueTask<T> OrThrow<T>(this ValueTask<T?> attempt, string name)
+        where T : class => await attempt.ConfigureAwait(false) ?? throw TimedOut(name);
+
+    public static TimeoutException TimedOut(string name) => new($"'{name}' was not acquired within the timeout");
+
+    public static T Block<T>(this ValueTask<T> task) => task.AsTask().GetAwaiter().GetResult();
+
+    public static void Block(this ValueTask task) => task.AsTask().GetAwaiter().GetResult();
+}
