@@ -39,6 +39,16 @@ internal sealed record CliConsole(
             terminal ? Console.WindowHeight : 0);
     }
 
+    /// <summary>For when the terminal is another program's: asking .NET about it switches its keypad mode.</summary>
+    public static CliConsole WithoutTerminal() => new(
+        new StreamWriter(Console.OpenStandardOutput()) { AutoFlush = true },
+        new StreamWriter(Console.OpenStandardError()) { AutoFlush = true },
+        TextReader.Null,
+        Interactive: false,
+        Colours: false,
+        NoTerminalWidth,
+        System.Environment.GetEnvironmentVariable);
+
     /// <summary>A console for tables and colours over <see cref="Out"/>.</summary>
     public IAnsiConsole Rich()
     {

@@ -11,6 +11,7 @@ using Cluster.Api.Cli.Completion;
 using Cluster.Api.Cli.Demo;
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Cli.Import;
+using Cluster.Api.Cli.Locking;
 using Cluster.Api.Cli.Output;
 using Cluster.Api.Cli.Setup;
 
@@ -46,6 +47,7 @@ internal static class CommandLine
             new ReadinessCommand(common, console).Build(),
             new QuorumCommand(common, console).Build(),
             new GroupsCommand(common, console).Build(),
+            new LockCommand(console).Build(),
             new LocksCommand(common, console).Build(),
             new PurgeOrphansCommand(common, console).Build(),
             new SettingsCommand(common, console).Build(),

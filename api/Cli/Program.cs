@@ -1,3 +1,5 @@
 using Cluster.Api.Cli;
+using Cluster.Api.Cli.Locking;
 
-return await CommandLine.RunAsync(args, CliConsole.ForProcess()).ConfigureAwait(false);
+CliConsole console = args is [LockCommand.Name, ..] ? CliConsole.WithoutTerminal() : CliConsole.ForProcess();
+return await CommandLine.RunAsync(args, console).ConfigureAwait(false);

@@ -1,0 +1,137 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Text;
+using Cluster.Api.Cli.Http;
+using Cluster.Locks;
+using Cluster.Locks.Contract;
+using Cluster.Locks.UserSpace.Client;
+
+namespace Cluster.Api.Cli.Locking;
+
+/// <summary>
+/// The process that the user started. It holds no lock: lockd gives a lock away when its holder has ended, and SIGKILL leaves
+/// a process no time to stop a command first. The holder is its child, the <see cref="LockKeeper"/>. Whichever is killed, the
+/// lock does not pass on before the command's processes are gone:
+/// <list type="bullet">
+/// <item>This process: the keeper sees its pipe close, ends them, and unlocks.</item>
+/// <item>The keeper: its lock is persistent and stays as an orphan. This process inherits them, ends them, and unlocks.</item>
+/// <item>Both: the orphan stays, because no process is left to prove the command's end.</item>
+/// <item>
+/// A keeper that is PID 1 of a namespace needs no orphan: the kernel kills and reaps all other processes of the namespace
+/// before that one counts as ended (pid_namespaces(7)). It is not the default, because it hides the machine's processes.
+/// </item>
+/// </list>
+/// A cgroup would add nothing: it does not end with a process, lockd does not watch it, and few users may create one.
+/// </summary>
+internal static class LockFront
+{
+    // lockd makes the orphan once it has seen the keeper's end. There is none if the keeper still waited, or had unlocked.
+    private static readonly TimeSpan s_orphanAfterKill = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_orphanAfterLoss = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_orphanPause = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan s_releaseTimeout = TimeSpan.FromSeconds(30);
+
+    public static int Run(LockJob job)
+    {
+        Children children = new();
+        (int keeper, KeeperLink link) = StartKeeper(job);
+        int[] awaited = [Signals.Child, .. Signals.Passed.Where(signal => !Signals.IsIgnored(signal))];
+        bool isInterrupted = false;
+        int? code;
+        while ((code = children.Reap(keeper)) is null)
+        {
+            if (Signals.Wait(awaited, Timeout.InfiniteTimeSpan) is { Number: not Signals.Child } signal)
+            {
+                isInterrupted |= signal.Number == Signals.Interrupt;
+                link.Send(signal);
+            }
+        }
+
+        KeeperReport report = link.TryReceiveReport() ?? CleanUp(job, children, keeper, code.Value);
+        if (report.IsLost && !job.InPidNamespace)
+        {
+            ReleaseOrphanAsync(job, keeper, s_orphanAfterLoss).GetAwaiter().GetResult(); // The unlock may not have arrived.
+        }
+
+        if (isInterrupted && report.Code == LockJob.Signalled + Signals.Interrupt)
+        {
+            Signals.DieOf(Signals.Interrupt); // A shell leaves its loop only if the child died of the signal.
+        }
+
+        return report.Complaint.Length == 0 ? report.Code : throw new CliException(report.Code, report.Complaint);
+    }
+
+    private static (int Process, KeeperLink Link) StartKeeper(LockJob job)
+    {
+        // A group of its own saves the keeper from a signal to the whole job. But the command must get back into this group
+        // to use the terminal, and a group has no number inside a PID namespace that it was not made in.
+        int group = job.InPidNamespace ? 0 : Libc.GetProcessGroup();
+        byte[][] own = OwnProcess.Arguments();
+        string[] user = Environment.IsPrivilegedProcess ? [] : ["--user", "--map-current-user"];
+        string[] start = job.InPidNamespace
+            ? ["unshare", .. user, "--pid", "--fork", "--mount-proc", "--propagation", "slave", "--", OwnProcess.Path]
+            : [LockKeeper.ProcessName];
+        string program = job.InPidNamespace ? start[0] : OwnProcess.Path;
+        try
+        {
+            return KeeperLink.Open(group, variable => Launch.Spawn(
+                Encoding.UTF8.GetBytes(program),
+                [.. start.Select(Encoding.UTF8.GetBytes), .. own[1..]],
+                OwnProcess.Variables((KeeperLink.Variable, variable)),
+                group: group == 0 ? null : 0,
+                Signals.Blocked));
+        }
+        catch (Win32Exception e)
+        {
+            throw new CliException(LockJob.Failed, $"Can't start {program} to hold the lock: {e.Message}.");
+        }
+    }
+
+    private static KeeperReport CleanUp(LockJob job, Children children, int keeper, int code)
+    {
+        children.End(job.KillAfter, onStuck: _ => { });
+        string complaint = $"The holder of lock '{job.Name}' exited with {code}; no process of the command is left.";
+        if (job.InPidNamespace)
+        {
+            complaint += " --pid-namespace needs CAP_SYS_ADMIN for root, and user namespaces for other users.";
+        }
+        else if (!ReleaseOrphanAsync(job, keeper, s_orphanAfterKill).GetAwaiter().GetResult())
+        {
+            complaint += $" If 'clusterctl locks {job.Space} --orphaned' lists the lock, release it with purge-orphans.";
+        }
+
+        return new KeeperReport(LockJob.Failed, complaint);
+    }
+
+    private static async Task<bool> ReleaseOrphanAsync(LockJob job, int keeper, TimeSpan within)
+    {
+        using CancellationTokenSource deadline = new(s_releaseTimeout);
+        try
+        {
+            LockdClient client = await LockdClient.ConnectAsync(job.Socket, job.Space, deadline.Token).ConfigureAwait(false);
+            await using (client.ConfigureAwait(false))
+            {
+                long started = Stopwatch.GetTimestamp();
+                OrphanedLock left = new(job.Name, job.Mode, keeper);
+                while (!(await client.GetOrphansAsync(deadline.Token).ConfigureAwait(false)).Contains(left))
+                {
+                    if (Stopwatch.GetElapsedTime(started) > within)
+                    {
+                        return false;
+                    }
+
+                    await Task.Delay(s_orphanPause, deadline.Token).ConfigureAwait(false);
+                }
+
+                LockRequestOptions adopt = new() { Flags = LockFlags.Orphan };
+                HeldLock held = await client.LockAsync(job.Name, job.Mode, adopt, deadline.Token).ConfigureAwait(false);
+                await held.UnlockAsync().ConfigureAwait(false);
+                return true;
+            }
+        }
+        catch (Exception e) when (e is LockdConnectException or LockException or OperationCanceledException)
+        {
+            return false;
+        }
+    }
+}
