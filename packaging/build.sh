@@ -1,28 +1,34 @@
 #!/usr/bin/env bash
-# Builds the Debian packages: ./cluster package [--out DIR]. Exit codes: 0 done, 1 failed, 2 wrong usage, 3 the compiler or the .NET runtime that is needed could not be fetched.
+# Builds the Debian and NuGet packages: ./cluster package [--out DIR] [--only debian|nuget]. Exit codes: 0 done, 1 failed, 2 wrong usage, 3 the compiler or the .NET runtime that is needed could not be fetched.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 usage() {
   cat <<'TEXT'
-usage: ./cluster package [--out DIR]
+usage: ./cluster package [--out DIR] [--only debian|nuget]
 
   Builds clusterd_VERSION_amd64.deb with clusterd, lockd and clusterctl, and clusterd-plugins_VERSION_amd64.deb, which only
-  nodes with third-party fencing plug-ins need. Prints their paths. DIR defaults to artifacts/.
+  nodes with third-party fencing plug-ins need; then the NuGet packages of the libraries, for which DIR is a local feed.
+  Prints their paths. DIR defaults to artifacts/.
 TEXT
 }
 
-out=artifacts
+out=artifacts only=
 while [ $# -gt 0 ]; do
   case "$1" in
     --out)
       [ $# -ge 2 ] && [ -n "$2" ] || { echo "cluster: --out needs a folder" >&2; exit 2; }
       out=$2
       shift 2 ;;
+    --only)
+      [[ ${2:-} =~ ^(debian|nuget)$ ]] || { echo "cluster: --only needs debian or nuget" >&2; exit 2; }
+      only=$2
+      shift 2 ;;
     -h | --help | '-?') usage; exit 0 ;;
     *) echo "cluster: package has no option '$1'" >&2; usage >&2; exit 2 ;;
   esac
 done
+[ "$only" != nuget ] || exec packaging/nuget/pack.sh "$out"
 command -v dpkg-deb >/dev/null || { echo "cluster: dpkg-deb is needed to build a Debian package; install dpkg" >&2; exit 1; }
 
 work=$(mktemp -d)
@@ -87,3 +93,4 @@ package() {
 mkdir -p "$out"
 package clusterd "$tree"
 package clusterd-plugins "$plugins"
+[ "$only" = debian ] || packaging/nuget/pack.sh "$out"

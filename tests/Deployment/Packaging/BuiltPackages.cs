@@ -29,7 +29,7 @@ public sealed class BuiltPackages : IDisposable
     {
         Assert.SkipUnless(Programs.Installed("dpkg", "dpkg-deb"), Programs.Missing("dpkg", "dpkg-deb"));
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "only root can install a package");
-        ProcessResult built = await ProcessRunner.RunAsync(Source("cluster"), ["package", "--out", _made.Path], TimeSpan.FromMinutes(10));
+        ProcessResult built = await ProcessRunner.RunAsync(Source("cluster"), ["package", "--only", "debian", "--out", _made.Path], TimeSpan.FromMinutes(10));
         Assert.SkipWhen(built.ExitCode == NoRuntime, "the compiler or the .NET runtime can't be fetched here");
         Assert.True(built.ExitCode == 0, built.Output + built.Error);
         string[] packages = built.Output.Trim().Split('\n');

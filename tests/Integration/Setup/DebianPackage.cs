@@ -29,7 +29,9 @@ public sealed class DebianPackage : IDisposable
         ProcessResult built = Environment.GetEnvironmentVariable("CLUSTER_PACKAGE") == "development"
             ? await LinkAsync()
             : await ProcessRunner.RunAsync(
-                Path.Combine(RepositoryLayout.Root, "cluster"), ["package", "--out", _folder.Path], TimeSpan.FromMinutes(10));
+                Path.Combine(RepositoryLayout.Root, "cluster"),
+                ["package", "--only", "debian", "--out", _folder.Path],
+                TimeSpan.FromMinutes(10));
         Assert.SkipWhen(built.ExitCode == NoRuntime, "the compiler or the .NET runtime can't be fetched here");
         Assert.True(built.ExitCode == 0, built.Output + built.Error);
         return Directory.GetFiles(_folder.Path, "clusterd_*.deb").Single();
