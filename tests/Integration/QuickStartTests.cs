@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Cluster.Integration.Tests.Setup;
 using Cluster.Tests.Support;
 using Cluster.Tests.Support.Network;
@@ -37,6 +38,10 @@ public sealed class QuickStartTests(DebianPackage package)
         Assert.True(result.ExitCode == 0, $"exit code {result.ExitCode}\n{output}");
         TestContext.Current.TestOutputHelper?.WriteLine(output);
         Assert.Contains("Every running node with a device can be fenced", output, StringComparison.Ordinal);
+        Match tokens = Regex.Match(output, @"(?s)n3 has token (\d+).*n1 has to wait.*n1 has token (\d+)");
+        Assert.True(tokens.Success, output);
+        ulong[] values = [.. tokens.Groups.Values.Skip(1).Select(group => group.Value).Select(ulong.Parse)];
+        Assert.True(values[0] < values[1], output);
         Assert.Matches("n3.*observed.off", output);
     }
 }
