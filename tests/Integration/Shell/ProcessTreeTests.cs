@@ -1,0 +1,89 @@
+using Cluster.Tests.DevCluster;
+using Cluster.Tests.Support;
+
+namespace Cluster.Integration.Tests.Shell;
+
+/// <summary>
+/// The lock of <c>clusterctl lock</c> passes on only when all of the command's processes have ended. They all inherit one
+/// flock(2) lock, so the next holder can see whether any is left, also across PID namespaces.
+/// </summary>
+[Tier(Tier.Full)]
+public sealed class ProcessTreeTests(LockServer server) : IClassFixture<LockServer>
+{
+    private const string OrdinaryUser = "setpriv --reuid 65534 --regid 65534 --clear-groups";
+
+    // It ignores SIGTERM, and has a child, a daemon in a session of its own, and that one's child.
+    private const string Tree = """
+        cat > tree <<'END'
+        exec 9> alive; flock 9; trap '' TERM
+        echo $PPID > parent
+        (setsid bash -c 'await test -e never & touch ready; wait' &)
+        await test -e never &
+        await test -e finish
+        END
+        next() { clusterctl lock $name "$@" -- sh -c 'flock -n alive echo dead || echo alive'; }
+        is_awaited() { clusterctl locks default --resources --json | grep -qi '"waiting"[,}]'; }
+        """;
+
+    [Theory]
+    [InlineData("touch finish", "0")]
+    [InlineData("kill -9 $front", "137")]
+    [InlineData("kill -9 -- -$front", "137")]
+    [InlineData("kill -9 $(cat parent)", "125")]
+    [InlineData("clusterctl locks end-session default --node $node --process $(cat parent) > /dev/null", "125")]
+    public async Task No_process_outlasts_the_lock(string end, string exitCode) =>
+        Assert.Equal(["dead", exitCode], await RunAsync("", "", end));
+
+    [Theory]
+    [InlineData("")]
+    [InlineData(OrdinaryUser)]
+    public async Task In_a_PID_namespace_none_outlasts_it_when_all_of_clusterctl_is_killed(string user)
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "only root can act as another user");
+        ProcessResult allowed = await ProcessRunner.RunAsync(
+            "sh", ["-c", $"{user} unshare -Ucpf --mount-proc {ProgramPaths.Clusterctl} --version"],
+            Eventually.Deadline);
+        Assert.SkipUnless(allowed.ExitCode == 0, $"this user can't run clusterctl in a namespace: {allowed.Error}");
+
+        string[] output = await RunAsync(
+            user, "--pid-namespace", "middle=$(pgrep -P $front); kill -9 $(pgrep -P $middle) $middle $front");
+
+        Assert.Equal(["dead", "137"], output);
+    }
+
+    // The purge takes the lock from a command that still runs. That also shows that these tests can see one.
+    [Fact]
+    public async Task Without_a_namespace_the_lock_stays_when_all_of_clusterctl_is_killed() => Assert.Equal(
+        ["1", "alive"],
+        await server.RunAsync($"""
+            {Tree}
+            clusterctl lock $name -- bash tree &
+            await test -e ready
+            kill -STOP $! && kill -9 "$(cat parent)" $!
+            await sh -c 'clusterctl locks default --orphaned | grep -q $name'
+            code next --no-wait
+            clusterctl purge-orphans default --resource $name > /dev/null
+            next
+            touch finish never && flock alive true
+            """));
+
+    [Fact]
+    public async Task A_child_that_the_calling_shell_left_behind_is_not_the_commands() => Assert.Equal(
+        ["125", "spared"],
+        await server.RunAsync("""
+            code bash -c '(await test -e go; touch spared) & exec clusterctl lock $name -- sh -c "kill -9 \$PPID; exec sleep 60"'
+            touch go && await test -e spared && echo spared
+            """));
+
+    private Task<string[]> RunAsync(string user, string option, string end) => server.RunAsync($"""
+        {Tree}
+        setsid {user} clusterctl lock $name {option} -- bash tree &
+        front=$!
+        await test -e ready
+        next &
+        await is_awaited
+        {end}
+        wait $!
+        code wait $front
+        """);
+}
