@@ -27,4 +27,7 @@ public readonly record struct AdoptedLock(
 
     /// <summary>See <see cref="LockClaim.ValueSequence"/>.</summary>
     public ulong ValueSequence { get; init; }
+
+    /// <summary>Its range; null for a plain lock.</summary>
+    public RangeTerms? Range { get; init; }
 }

@@ -65,6 +65,7 @@ internal sealed class Remastering(
             Flags = held.Flags,
             Value = held.Value.Span,
             ValueSequence = held.ValueSequence,
+            Range = held.Range,
         });
     }
 
@@ -132,6 +133,7 @@ internal sealed class Remastering(
         var claim = new AdoptedLock(local.Resource, local.Number, local.Mode, local.Token, local.Operation, requested, flags)
         {
             Parent = view.Mutated(LockSpaceMutations.ForgetParents) ? 0 : local.Branch?.ParentNumber ?? 0,
+            Range = local.Range,
         };
         TellMaster(master, view.Mutated(LockSpaceMutations.LoseValues) ? claim : HolderValues.AddTo(claim, local), batches);
     }
