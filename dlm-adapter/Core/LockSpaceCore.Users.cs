@@ -22,7 +22,7 @@ public sealed partial class LockSpaceCore
     /// <param name="mode">The mode wanted.</param>
     /// <param name="flags">How to treat it.</param>
     /// <param name="now">The time.</param>
-    /// <param name="terms">What happens when it is part of a deadlock.</param>
+    /// <param name="terms">Its range, and what happens when it is part of a deadlock.</param>
     /// <param name="parent">A lock that this member's user holds: the new one becomes its sub-lock.</param>
     public LockId Request(
         ResourceName resource,
@@ -46,6 +46,11 @@ public sealed partial class LockSpaceCore
         if (!LockFlagRules.FitRequest(mode, flags) || !Requester.IsCarried(flags))
         {
             throw new ArgumentException($"a new lock in mode {mode} cannot be requested with the flags {flags}", nameof(flags));
+        }
+
+        if (terms.Range is { } range && RangeTerms.FindFault(range.Range, flags) is { } fault)
+        {
+            throw new ArgumentException(fault);
         }
 
         terms.Check();
@@ -105,6 +110,9 @@ public sealed partial class LockSpaceCore
     /// <param name="id">A lock of this member's.</param>
     /// <param name="isValid">False when the contents are not to be relied on.</param>
     public ValueContents ValueOf(LockId id, out bool isValid) => _requester.ValueOf(id, out isValid);
+
+    /// <summary>The range of a lock of this member's: as granted, or as requested before that. Null for a plain lock.</summary>
+    public RangeTerms? RangeOf(LockId id) => _requester.RangeOf(id);
 
     /// <summary>True when a request for this resource would go to another member, as far as is known here.</summary>
     public bool IsMasteredElsewhere(ResourceName resource) => _view.Policy == MasteringPolicy.LowestSlot

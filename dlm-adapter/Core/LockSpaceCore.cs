@@ -43,6 +43,7 @@ public sealed partial class LockSpaceCore
         {
             ValueBlockSize = options.ValueBlockSize,
             Mutations = trustsTheDead ? LockTableMutations.ValidAfterDeath : LockTableMutations.None,
+            RangeMutations = options.RangeMutations,
         });
 
         // Each part calls only parts that are made before it, except that the master hands a move's messages to the mover.
@@ -55,8 +56,9 @@ public sealed partial class LockSpaceCore
         var usage = new TreeUsage(_view, _table, _directory);
         _master = new ResourceMaster(_view, _table, _channel, _directory, _answers, usage);
         _idle = new IdleResources(_view, _table, _directory, _routes);
-        _sender = new OperationSender(_view, locks, _routes, _channel, _directory, _master);
+        _sender = new OperationSender(_view, locks, _routes, _channel, _directory, _master, _answers);
         _requester = new Requester(_view, locks, _routes, waits, _answers, _sender, _table.MaxDepth);
+        _view.Abilities.Require(Abilities.Ranges, _requester.UsesRanges);
 
         var unsettled = new UnsettledTrees(_view, _table, _channel, _directory);
         var paused = new PausedTrees(_view, locks, _routes, waits, _channel, _sender);

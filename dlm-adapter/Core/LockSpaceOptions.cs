@@ -79,6 +79,9 @@ public sealed record LockSpaceOptions
     /// <summary>Deliberate faults, for canaries only.</summary>
     public LockSpaceMutations Mutations { get; init; }
 
+    /// <summary>Deliberate faults in range locks, for tests only.</summary>
+    public RangeMutations RangeMutations { get; init; }
+
     /// <exception cref="ArgumentException">An option is out of its bounds.</exception>
     internal static void Check(LockSpaceOptions options)
     {

@@ -17,6 +17,9 @@ public readonly record struct WaitTerms(string? Owner = null, int Priority = 0, 
     /// <summary>The interval with which nobody searches.</summary>
     public static readonly TimeSpan Never = TimeSpan.FromMilliseconds(-1);
 
+    /// <summary>The part of the resource that a new lock is to cover; null for all of it. A conversion ignores it.</summary>
+    public RangeTerms? Range { get; init; }
+
     internal void Check()
     {
         if (Owner is { Length: 0 or > MaxOwnerLength })

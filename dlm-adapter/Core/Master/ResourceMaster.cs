@@ -249,12 +249,13 @@ internal sealed class ResourceMaster(
         else if (request.Parent != 0)
         {
             // When the parent is gone, so is the wish.
-            table.Request(request.Resource, id, request.Mode, request.Flags, operation, new LockId(from, request.Parent));
+            var parent = new LockId(from, request.Parent);
+            table.Request(request.Resource, id, request.Mode, request.Flags, operation, parent, range: request.Range);
             DrainTable();
         }
         else if (Masters(request.Resource) && !_mover.IsPausedFor(from, request.Resource))
         {
-            table.Request(request.Resource, id, request.Mode, request.Flags, operation);
+            table.Request(request.Resource, id, request.Mode, request.Flags, operation, range: request.Range);
             DrainTable();
         }
         else if (from == view.Self)
@@ -285,6 +286,7 @@ internal sealed class ResourceMaster(
     private void Complete(in LockCompletion completion, ValueContents value)
     {
         IReadOnlyList<WaitEdge>? deadlock = completion.Status == LockStatus.Deadlock ? _breaking : null;
+        RangeTerms? range = completion.IsRange ? RangeOf(completion.Id) : null;
         if (completion.Id.Owner != view.Self)
         {
             channel.Send(
@@ -301,12 +303,23 @@ internal sealed class ResourceMaster(
                     Value = value,
                     ValueSequence = completion.ValueSequence,
                     ValueNotValid = completion.ValueNotValid,
+                    Range = range,
                 });
         }
-        else if (!answers.TryComplete(view.Self, view.Generation, completion, value, deadlock))
+        else if (!answers.TryComplete(view.Self, view.Generation, completion, value, deadlock, range))
         {
             TakeBack(completion.Id.Number);
         }
+    }
+
+    // The holder that a test names may have departed: it stays among the members as long as its locks stay in the table.
+    private RangeTerms? RangeOf(LockId id)
+    {
+        RangeTerms? range = table.RangeOf(id);
+        return range?.Conflict is { } conflict ? range with { Conflict = WithNode(conflict) } : range;
+
+        LockConflict WithNode(LockConflict found) =>
+            found with { Node = view.Members.FirstOrDefault(member => member.Id == found.Member)?.Node ?? default };
     }
 
     // A grant that its user on this member has given up.
@@ -327,7 +340,10 @@ internal sealed class ResourceMaster(
     // A member that asked before a recovery, and could not know whether it was heard, is answered once more.
     private void CompleteAgain(LockId id, in TableLockView known)
     {
-        var completion = new LockCompletion(id, known.Operation, LockStatus.Granted, known.Granted, known.Token, known.Demoted);
+        var completion = new LockCompletion(id, known.Operation, LockStatus.Granted, known.Granted, known.Token, known.Demoted)
+        {
+            IsRange = known.Range is not null,
+        };
         if ((known.Attributes & LockAttributes.UsesValue) == 0)
         {
             Complete(completion, default);

@@ -28,6 +28,9 @@ public abstract record LockMessageBody
     {
         /// <summary>The sender's lock that it is to be a sub-lock of; 0 for none.</summary>
         public ulong Parent { get; init; }
+
+        /// <summary>The range wanted; null for a plain lock.</summary>
+        public RangeTerms? Range { get; init; }
     }
 
     /// <summary>To the master: another mode, please.</summary>
@@ -71,6 +74,9 @@ public abstract record LockMessageBody
 
         /// <summary>See <see cref="LockCompletion.ValueNotValid"/>.</summary>
         public bool ValueNotValid { get; init; }
+
+        /// <summary>The range granted; null for a plain lock, and without a grant.</summary>
+        public RangeTerms? Range { get; init; }
     }
 
     /// <summary>From somebody taken for the master: I am not; look again.</summary>

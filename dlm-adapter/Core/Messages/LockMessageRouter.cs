@@ -123,7 +123,7 @@ internal sealed class LockMessageRouter(
             ValueSequence = completed.ValueSequence,
             ValueNotValid = completed.ValueNotValid,
         };
-        if (!answers.TryComplete(from, generation, completion, completed.Value, completed.Deadlock))
+        if (!answers.TryComplete(from, generation, completion, completed.Value, completed.Deadlock, completed.Range))
         {
             channel.Send(from, new LockMessageBody.Unlock(completed.Number));
         }

@@ -23,7 +23,8 @@ internal sealed class AnswerReceiver(LockSpaceView view, LocalLocks locks, Route
         Generation generation,
         in LockCompletion completion,
         ValueContents value,
-        IReadOnlyList<WaitEdge>? deadlock)
+        IReadOnlyList<WaitEdge>? deadlock,
+        RangeTerms? range = null)
     {
         if (!locks.TryGetValue(completion.Id.Number, out LocalLock? local))
         {
@@ -62,6 +63,11 @@ internal sealed class AnswerReceiver(LockSpaceView view, LocalLocks locks, Route
             return true;
         }
 
+        if (range is not null && local is LocalRangeLock ranged)
+        {
+            ranged.Terms = range;
+        }
+
         HolderValues.Learn(local, completion, value, view.Options.ValueBlockSize);
         local.IsHeld = true;
         local.Mode = completion.Mode;
@@ -80,6 +86,15 @@ internal sealed class AnswerReceiver(LockSpaceView view, LocalLocks locks, Route
         }
 
         return true;
+    }
+
+    /// <summary>Ends a new request that no master was sent, because a member would not understand it.</summary>
+    public void Refuse(LocalLock refused)
+    {
+        waits.End(refused);
+        refused.State = LocalLockState.Held;
+        Report(refused, LockStatus.Unsupported);
+        routes.Unlink(refused);
     }
 
     public void OnBlocking(ulong number, LockMode blocked)
@@ -167,6 +182,7 @@ internal sealed class AnswerReceiver(LockSpaceView view, LocalLocks locks, Route
                 AltMode = status == LockStatus.Granted && mode != local.Requested,
                 ValueNotValid = usesValue && local.Value is not { IsValid: true },
                 ValueSequence = usesValue ? local.Value!.Sequence : 0,
+                IsRange = local is LocalRangeLock,
             });
     }
 

@@ -3,7 +3,7 @@ using Cluster.Membership;
 namespace Cluster.Locks.Mastering;
 
 /// <summary>One lock of one of this member's users.</summary>
-internal sealed class LocalLock(ulong number, Route route, string? owner)
+internal class LocalLock(ulong number, Route route, string? owner)
 {
     public readonly ulong Number = number;
     public readonly Route Route = route;
@@ -24,6 +24,9 @@ internal sealed class LocalLock(ulong number, Route route, string? owner)
 
     /// <summary>What it is on; for a sub-lock the name below its parent's resource.</summary>
     public ResourceName Resource => Branch?.Name ?? Route.Name;
+
+    /// <summary>Null for a plain lock.</summary>
+    public RangeTerms? Range => (this as LocalRangeLock)?.Terms;
 
     /// <summary>True once the first request was granted.</summary>
     public bool IsHeld;
@@ -62,6 +65,7 @@ internal sealed class LocalLock(ulong number, Route route, string? owner)
     public bool IsAtRest =>
         this is { State: LocalLockState.Held, Undelivered: false, Demoted: false, KeepsTree: false, SubLocks: 0, Branch: null, Value: null, Wait: null }
         && SentOperation == Operation
+        && Range is null
         && Route.IsAtRest;
 
     // Its neighbours: see LocalLocks.
@@ -72,7 +76,7 @@ internal sealed class LocalLock(ulong number, Route route, string? owner)
     public bool IsUnsent => State == LocalLockState.Asking && SentTo == MemberId.None;
 
     public LockMessageBody.Request ToRequest() =>
-        new(Resource, Number, Operation, Requested, Flags) { Parent = Branch?.ParentNumber ?? 0 };
+        new(Resource, Number, Operation, Requested, Flags) { Parent = Branch?.ParentNumber ?? 0, Range = Range };
 
     /// <summary>Makes it a sub-lock, on the resource of this name below the parent's.</summary>
     public void Attach(ResourceName resource, LocalLock parent)

@@ -12,13 +12,20 @@ internal sealed class OperationSender(
     RouteCache routes,
     ReliableChannel channel,
     ResourceDirectory directory,
-    ResourceMaster ownMaster)
+    ResourceMaster ownMaster,
+    AnswerReceiver answers)
 {
     private bool _lettingGo;
 
     /// <summary>Sends the operation under way to the master, or finds out first who that is.</summary>
     public void Ask(LocalLock asking)
     {
+        if (asking is LocalRangeLock { IsHeld: false, SentOperation: 0 } && !view.Abilities.AllHave(Abilities.Ranges))
+        {
+            answers.Refuse(asking);
+            return;
+        }
+
         Route route = asking.Route;
         if (route.IsPaused)
         {

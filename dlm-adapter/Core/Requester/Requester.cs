@@ -26,7 +26,11 @@ internal sealed class Requester(
     {
         LocalLock? above = FindParent(parent, resource);
         Route route = above?.Route ?? routes.Use(resource);
-        var asked = new LocalLock(++_lastNumber, route, terms.Owner) { Requested = mode, Flags = flags };
+        LocalLock asked = terms.Range is { } range
+            ? new LocalRangeLock(++_lastNumber, route, terms.Owner, range)
+            : new LocalLock(++_lastNumber, route, terms.Owner);
+        asked.Requested = mode;
+        asked.Flags = flags;
         if (above is not null)
         {
             asked.Attach(resource, above);
@@ -57,6 +61,7 @@ internal sealed class Requester(
         bool writes = HolderValues.Writes(ValueBlockRules.OnGrant(converted.Mode, mode), flags);
         if (!LockFlagRules.FitConversion(converted.Mode, mode, flags)
             || !IsCarried(flags)
+            || !FitsRange(converted, flags)
             || (writes && value.Length != view.Options.ValueBlockSize))
         {
             return LockCallResult.InvalidArgument;
@@ -97,7 +102,9 @@ internal sealed class Requester(
 
         // Its master may have granted a conversion under way to what writes.
         bool writes = HolderValues.Writes(isIdle ? ValueBlockRules.OnUnlock(released.Mode) : ValueTransfer.Written, flags);
-        if (!LockFlagRules.FitUnlock(flags) || (writes && value.Length != view.Options.ValueBlockSize))
+        if (!LockFlagRules.FitUnlock(flags)
+            || !FitsRange(released, flags)
+            || (writes && value.Length != view.Options.ValueBlockSize))
         {
             return LockCallResult.InvalidArgument;
         }
@@ -156,6 +163,25 @@ internal sealed class Requester(
         return known?.Contents ?? default;
     }
 
+    public RangeTerms? RangeOf(LockId id) => Find(id)?.Range;
+
+    /// <summary>
+    /// True when a master may have a range lock of this member's. A member without ranges must not take part then: it could
+    /// become their master. A request that was never sent does not count, since it can still be refused.
+    /// </summary>
+    public bool UsesRanges()
+    {
+        for (LocalLock? local = locks.First; local is not null; local = local.Next)
+        {
+            if (local is LocalRangeLock && (local.IsHeld || local.SentOperation != 0))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     /// <summary>Keeps the lock's tree with its master until the lock is given up. False while the tree moves.</summary>
     public bool TryKeepTree(LockId id)
     {
@@ -172,6 +198,9 @@ internal sealed class Requester(
 
         return true;
     }
+
+    private static bool FitsRange(LocalLock local, LockFlags flags) =>
+        (flags & RangeTerms.InvalidFlags) == 0 || local.Range is null;
 
     // Whatever the master does with the request from now on, the user does not get the lock: so it is over for the user at once,
     // and the master is told to forget it, granted or not.

@@ -10,6 +10,7 @@ public sealed partial class LockTable
     {
         TableResource resource = asked.Resource!;
         bool inTurn = resource.Queued is null || asked.Has(LockFlags.NoOrder) || Mutated(LockTableMutations.RequestsOvertake);
+        inTurn = inTurn || PassesQueue(asked);
         if (asked.Has(LockFlags.Expedite))
         {
             Grant(asked, asked.Requested, isQueued: false);
@@ -95,6 +96,7 @@ public sealed partial class LockTable
         bool inTurn = !converted.Has(LockFlags.QueCvt)
             || !resource.HasConversions
             || converted.Has(LockFlags.NoOrder)
+            || PassesQueue(converted)
             || Mutated(LockTableMutations.QueuedConversionsOvertake);
         if (!inTurn || !IsCompatible(converted, out LockMode mode))
         {
@@ -129,7 +131,9 @@ public sealed partial class LockTable
         bool inOrder = !newcomer.Has(LockFlags.NoOrder) && !newcomer.Has(LockFlags.HeadQue);
         for (TableLock? queued = newcomer.Resource!.Queued?.Converting.Head; queued is not null; queued = queued.Next)
         {
-            if (queued.IsBlockedBy(newcomer.Granted) && (inOrder || newcomer.IsBlockedBy(queued.Granted)))
+            if (queued.IsBlockedBy(newcomer.Granted)
+                && (inOrder || newcomer.IsBlockedBy(queued.Granted))
+                && Meet(newcomer, queued))
             {
                 return !Mutated(LockTableMutations.DeadlocksUnseen);
             }
@@ -143,7 +147,7 @@ public sealed partial class LockTable
     {
         for (TableLock? queued = newcomer.Resource!.Queued?.Converting.Head; queued is not null; queued = queued.Next)
         {
-            if (newcomer.IsBlockedBy(queued.Granted))
+            if (newcomer.IsBlockedBy(queued.Granted) && Meet(newcomer, queued))
             {
                 return true;
             }
@@ -155,7 +159,7 @@ public sealed partial class LockTable
     private static void Demote(TableLock demoted)
     {
         TableResource resource = demoted.Resource!;
-        resource.Release(demoted.Granted);
+        resource.Release(demoted);
         demoted.Granted = LockMode.NL;
         demoted.Believed = LockMode.NL;
         demoted.Set(LockAttributes.Demoted, true);
@@ -166,6 +170,12 @@ public sealed partial class LockTable
     // Rules 4 to 6.
     private void Rescan(TableResource resource, bool anyOrder)
     {
+        if (resource.HasRanges)
+        {
+            RescanRanges(RangesOf(resource), anyOrder);
+            return;
+        }
+
         while (resource.Queued is { } queued && GrantOneConversion(queued, anyOrder))
         {
         }
@@ -216,7 +226,7 @@ public sealed partial class LockTable
         LockMode? before = granted.IsHeld && !granted.Is(LockAttributes.Orphan) ? granted.Granted : null;
         if (granted.IsHeld)
         {
-            resource.Release(granted.Granted);
+            resource.Release(granted);
         }
 
         if (isQueued)
@@ -237,13 +247,19 @@ public sealed partial class LockTable
             granted.Token = FencingToken.Compose(Generation, _tokenCounter);
         }
 
-        resource.Hold(mode);
+        if (resource.HasRanges && before is null)
+        {
+            GrowIfWanted(granted.Entry!, mode);
+        }
+
+        resource.Hold(granted);
         resource.Granted.AddTail(granted);
         Grants++;
         var completion = new LockCompletion(
             granted.Id, granted.Operation, LockStatus.Granted, mode, granted.Token, IsKnownDemoted(granted))
         {
             AltMode = mode != granted.Requested && !Mutated(LockTableMutations.AlternateUntold),
+            IsRange = resource.HasRanges && granted.Entry!.Terms is not null,
         };
         Completions.Add(granted.Has(LockFlags.ValBlk) ? WithValue(completion, resource, before) : completion);
         if (resource.Queued is not null)
@@ -278,6 +294,7 @@ public sealed partial class LockTable
         }
 
         resource.Queued.Add(queued, atHead);
+        queued.Entry?.Index.Enqueue(queued.Entry, atHead);
     }
 
     private void Dequeue(TableLock queued)
@@ -290,6 +307,7 @@ public sealed partial class LockTable
         else if (resource.Queued is { } queues)
         {
             queues.Remove(queued);
+            queued.Entry?.Index.Dequeue(queued.Entry);
             if (queues.IsEmpty)
             {
                 resource.Queued = null;

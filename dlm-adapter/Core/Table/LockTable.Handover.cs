@@ -48,7 +48,8 @@ public sealed partial class LockTable
         TableLock? parent = FindLock(record.Parent);
         Invariant.Check(parent is not null || record.Parent.Equals(default), "a parent is handed over before its sub-locks");
         TableResource resource = GetOrAdd(parent?.Resource, record.Resource, Generation);
-        TableLock restored = Rent(record.Id, resource, parent, record.Operation);
+        RangeTerms? range = TakeOver(record.Range, RangeMutations.MigrationShrinks);
+        TableLock restored = Rent(record.Id, resource, parent, record.Operation, range);
         restored.State = record.State;
         restored.Granted = record.Granted;
         restored.Believed = record.Granted;
@@ -60,7 +61,7 @@ public sealed partial class LockTable
         if (restored.IsHeld)
         {
             Invariant.Check(!resource.Conflicts(record.Granted, restored), "locks that are handed over are compatible");
-            resource.Hold(record.Granted);
+            resource.Hold(restored);
         }
 
         if (record.State == TableLockState.Granted)
@@ -140,5 +141,8 @@ public sealed partial class LockTable
         copied.Told,
         copied.Operation,
         copied.Token,
-        copied.DeadlineAt == 0 ? null : _deadlines.DeadlineOf(copied) - Now);
+        copied.DeadlineAt == 0 ? null : _deadlines.DeadlineOf(copied) - Now)
+    {
+        Range = copied.Entry?.Terms,
+    };
 }

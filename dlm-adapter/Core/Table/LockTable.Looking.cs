@@ -185,6 +185,11 @@ public sealed partial class LockTable
 
     private ResourceView ViewOf(TableResource resource)
     {
+        if (resource.HasRanges && RangesOf(resource) is { Count: > MostLocksViewed } index)
+        {
+            return ViewOfManyRanges(resource, index);
+        }
+
         List<LockRecord> locks = [];
         TryCopyQueues(resource, MostLocksViewed, locks);
         int all = Count(resource.Granted.Head) + Count(resource.Queued?.Converting.Head) + Count(resource.Queued?.Waiting.Head);

@@ -9,7 +9,7 @@ public sealed partial class LockTable
     // more than one of those has nobody to tell. (Conversions do not count: a converter is not told of its own wish.)
     private bool WaitersCover(TableResource resource, LockMode mode)
     {
-        if (resource.Queued is null || Mutated(LockTableMutations.NoticesRepeated))
+        if (resource.Queued is null || resource.HasRanges || Mutated(LockTableMutations.NoticesRepeated))
         {
             return false;
         }
@@ -29,7 +29,7 @@ public sealed partial class LockTable
     private void TellNewHolder(TableLock holder)
     {
         QueuedLocks queues = holder.Resource!.Queued!;
-        int wanted = queues.WaitWanted.Set | queues.ConvertWanted.Set;
+        int wanted = holder.Entry is { } entry ? WantedInRange(entry) : queues.WaitWanted.Set | queues.ConvertWanted.Set;
         for (LockMode mode = LockMode.EX; mode > LockMode.NL; mode--)
         {
             if ((wanted & (1 << (int)mode)) != 0)
@@ -42,6 +42,12 @@ public sealed partial class LockTable
     private void TellHolders(TableLock blocked)
     {
         TableResource resource = blocked.Resource!;
+        if (resource.HasRanges)
+        {
+            TellHoldersInRange(blocked.Entry!);
+            return;
+        }
+
         TellQueue(resource.Granted.Head, blocked);
         TellQueue(resource.Queued?.Converting.Head, blocked);
     }

@@ -35,7 +35,7 @@ public sealed partial class LockTable
     public void Adopt(in LockClaim claim)
     {
         Invariant.Check(!Exists(claim.Id), "a lock is adopted once");
-        if (TryAdoptPacked(claim))
+        if (claim.Range is null && TryAdoptPacked(claim))
         {
             return;
         }
@@ -49,17 +49,17 @@ public sealed partial class LockTable
             resource.ValueNotValid = true; // until a holder can vouch for it
         }
 
-        TableLock adopted = Rent(claim.Id, resource, parent, claim.Operation);
+        RangeTerms? range = TakeOver(claim.Range, RangeMutations.RecoveryShrinks);
         LockMode certain = CertainMode(claim);
-        adopted.State = TableLockState.Waiting;
-        Invariant.Check(!resource.Conflicts(certain, adopted), "adopted locks are compatible");
+        Invariant.Check(!IsExcluded(resource, claim.Id, certain, range), "adopted locks are compatible");
+        TableLock adopted = Rent(claim.Id, resource, parent, claim.Operation, range);
         adopted.Granted = certain;
         adopted.Believed = certain == claim.Requested ? certain : claim.Granted;
         adopted.Requested = certain;
         adopted.Token = claim.Token;
         adopted.Set(LockAttributes.Persistent, claim.IsPersistent);
         adopted.Set(LockAttributes.UsesValue, !claim.Value.IsEmpty);
-        resource.Hold(certain);
+        resource.Hold(adopted);
         resource.NeedsPass = true;
         resource.OrderLost = true;
         TakeClaimedValue(resource, claim);
@@ -202,9 +202,9 @@ public sealed partial class LockTable
             queued.Set(LockAttributes.Demoted, true);
             if (!resource.Conflicts(believed, queued))
             {
-                resource.Release(queued.Granted);
+                resource.Release(queued);
                 queued.Granted = believed;
-                resource.Hold(believed);
+                resource.Hold(queued);
             }
 
             queued.Believed = queued.Granted;
@@ -232,6 +232,11 @@ public sealed partial class LockTable
     private void Pass(TableResource resource)
     {
         resource.NeedsPass = false;
+        if (resource.HasRanges)
+        {
+            RangesOf(resource).MarkChanged(LockRange.Whole);
+        }
+
         if (resource.OrderLost)
         {
             RestoreBelieved(resource);

@@ -65,7 +65,7 @@ public sealed partial class LockTable
 
     private void Trim(TableLock trimmed)
     {
-        if (trimmed.Branch is { Parent: null, SubLocks: 0 })
+        if (trimmed.Branch is { Parent: null, SubLocks: 0 } and not RangeEntry)
         {
             _freeBranches.Push(trimmed.Branch);
             trimmed.Branch = null;

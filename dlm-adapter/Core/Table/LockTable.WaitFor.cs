@@ -18,6 +18,12 @@ public sealed partial class LockTable
             return blockers;
         }
 
+        if (waiter.Entry is { } entry)
+        {
+            RangeBlockers.CopyHolders(entry, blockers);
+            return blockers;
+        }
+
         TableResource resource = waiter.Resource!;
         var before = new KeptWaiting[LockCompatibility.ModeCount];
         if (!waiter.Has(LockFlags.NoOrder))

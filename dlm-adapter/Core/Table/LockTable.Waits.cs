@@ -25,6 +25,12 @@ public sealed partial class LockTable
             return LockCallResult.Accepted;
         }
 
+        if (waiting.Entry is { } entry)
+        {
+            RangeBlockers.CopyDirect(entry, into);
+            return LockCallResult.Accepted;
+        }
+
         TableResource resource = waiting.Resource!;
         bool inOrder = !waiting.Has(LockFlags.NoOrder);
         CopyBlockers(resource.Granted.Head, waiting, isAhead: false, into);

@@ -85,6 +85,7 @@ public sealed partial class LockTable
     /// <param name="deadline">
     /// With <see cref="LockFlags.Timeout"/>: when the wait ends, by the clock of <see cref="Now"/>.
     /// </param>
+    /// <param name="range">The part of the resource; null for all of it.</param>
     /// <returns>Busy when the lock exists; else what is wrong with the flags, the parent or the numbers.</returns>
     public LockCallResult Request(
         ResourceName name,
@@ -93,9 +94,10 @@ public sealed partial class LockTable
         LockFlags flags,
         uint operation,
         LockId parent = default,
-        MonotonicTime deadline = default)
+        MonotonicTime deadline = default,
+        RangeTerms? range = null)
     {
-        if (!LockFlagRules.FitRequest(mode, flags))
+        if (!LockFlagRules.FitRequest(mode, flags) || (range is not null && RangeTerms.FindFault(range.Range, flags) is not null))
         {
             return LockCallResult.InvalidArgument;
         }
@@ -123,12 +125,12 @@ public sealed partial class LockTable
             return LockCallResult.OutOfResources;
         }
 
-        if (above is null && TryRequestPacked(name, id, mode, flags, operation))
+        if (above is null && range is null && TryRequestPacked(name, id, mode, flags, operation))
         {
             return LockCallResult.Accepted;
         }
 
-        TableLock asked = Rent(id, GetOrAdd(above?.Resource, name, Generation.Zero), above, operation);
+        TableLock asked = Rent(id, GetOrAdd(above?.Resource, name, Generation.Zero), above, operation, range);
         asked.State = TableLockState.Waiting;
         asked.Requested = mode;
         asked.Flags = flags;
@@ -180,7 +182,8 @@ public sealed partial class LockTable
             return LockCallResult.Busy;
         }
 
-        if (!LockFlagRules.FitConversion(converted.Granted, mode, flags))
+        if (!LockFlagRules.FitConversion(converted.Granted, mode, flags)
+            || ((flags & RangeTerms.InvalidFlags) != 0 && converted.Entry?.Terms is not null))
         {
             return LockCallResult.InvalidArgument;
         }

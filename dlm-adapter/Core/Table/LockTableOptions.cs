@@ -18,6 +18,9 @@ public sealed record LockTableOptions
     /// <summary>Deliberate mistakes, for canaries only.</summary>
     public LockTableMutations Mutations { get; init; }
 
+    /// <summary>Deliberate faults in range locks, for tests only.</summary>
+    public RangeMutations RangeMutations { get; init; }
+
     internal void Check()
     {
         if (ValueBlockSize is < 8 or > MaxValueBlockSize || ValueBlockSize % 8 != 0)

@@ -30,6 +30,7 @@ internal static class BodyReader
             Flags(wire.Request.Flags))
         {
             Parent = wire.Request.Parent,
+            Range = RangeCodec.Read(wire.Request.Range),
         },
         Proto.LockSpaceMessage.BodyOneofCase.Convert => new LockMessageBody.Convert(
             Positive(wire.Convert.Number, "number"),
@@ -58,6 +59,7 @@ internal static class BodyReader
             Value = Value(wire.Completed.Value),
             ValueSequence = wire.Completed.ValueSequence,
             ValueNotValid = wire.Completed.ValueNotValid,
+            Range = RangeCodec.Read(wire.Completed.Range),
         },
         Proto.LockSpaceMessage.BodyOneofCase.NotMaster => new LockMessageBody.NotMaster(
             Positive(wire.NotMaster.Number, "number"), Operation(wire.NotMaster.Operation)),
@@ -120,7 +122,8 @@ internal static class BodyReader
                 held.Flags,
                 held.Value,
                 held.ValueSequence,
-                held.Parent);
+                held.Parent,
+                held.Range);
         }
 
         return locks;
@@ -136,7 +139,8 @@ internal static class BodyReader
         uint flags,
         Google.Protobuf.ByteString value,
         ulong valueSequence,
-        ulong parent) =>
+        ulong parent,
+        Proto.RangeTerms? range) =>
         new(
             Name(resource),
             Positive(number, "number"),
@@ -149,6 +153,7 @@ internal static class BodyReader
             Parent = parent,
             Value = Value(value),
             ValueSequence = valueSequence,
+            Range = RangeCodec.Read(range),
         };
 
     internal static ResourceName Name(string text) => ResourceName.TryCreate(text, out ResourceName name)

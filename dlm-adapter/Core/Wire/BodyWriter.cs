@@ -32,6 +32,7 @@ internal static class BodyWriter
                     Mode = (uint)request.Mode,
                     Flags = (uint)request.Flags,
                     Parent = request.Parent,
+                    Range = RangeCodec.Write(request.Range),
                 };
                 break;
             case LockMessageBody.Convert convert:
@@ -62,6 +63,7 @@ internal static class BodyWriter
                     Value = Write(completed.Value),
                     ValueSequence = completed.ValueSequence,
                     ValueNotValid = completed.ValueNotValid,
+                    Range = RangeCodec.Write(completed.Range),
                 };
                 if (completed.Deadlock is { } deadlock)
                 {

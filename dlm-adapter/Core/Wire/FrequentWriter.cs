@@ -15,9 +15,10 @@ internal static class FrequentWriter
         return message.Body switch
         {
             null => head,
-            LockMessageBody.Request request => head + FieldWriter.LengthOfMessage(FrequentReader.Request, LengthOf(request)),
+            LockMessageBody.Request { Range: null } request =>
+                head + FieldWriter.LengthOfMessage(FrequentReader.Request, LengthOf(request)),
             LockMessageBody.Unlock { Value.IsNone: true } unlock => head + FieldWriter.LengthOfMessage(FrequentReader.Unlock, LengthOf(unlock)),
-            LockMessageBody.Completed { Value.IsNone: true, Deadlock: null } completed =>
+            LockMessageBody.Completed { Value.IsNone: true, Deadlock: null, Range: null } completed =>
                 head + FieldWriter.LengthOfMessage(FrequentReader.Completed, LengthOf(completed)),
             _ => null,
         };

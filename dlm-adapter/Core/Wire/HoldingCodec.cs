@@ -28,6 +28,7 @@ internal static class HoldingCodec
     private const uint ValueTag = (8 << 3) | Bytes;
     private const uint ValueSequenceTag = 9 << 3;
     private const uint ParentTag = 10 << 3;
+    private const uint RangeTag = (30 << 3) | Bytes;
     private const uint Fixed = 1;
     private const uint Bytes = 2;
 
@@ -123,6 +124,7 @@ internal static class HoldingCodec
         uint granted = 0, operation = 0, flags = 0;
         uint? requested = null;
         ByteString value = ByteString.Empty;
+        Proto.RangeTerms? range = null;
         while (input.Position < end)
         {
             switch (input.ReadTag())
@@ -157,6 +159,9 @@ internal static class HoldingCodec
                 case ParentTag:
                     parent = input.ReadUInt64();
                     break;
+                case RangeTag:
+                    input.ReadMessage(range ??= new Proto.RangeTerms());
+                    break;
                 case 0:
                     throw BodyReader.Bad("size of a lock", (ulong)size); // it would go on behind the end
                 case uint tag when WireFormat.GetTagWireType(tag) is WireFormat.WireType.Varint or WireFormat.WireType.Fixed64
@@ -169,7 +174,7 @@ internal static class HoldingCodec
         }
 
         return input.Position == end
-            ? BodyReader.Lock(resource, number, granted, token, operation, requested, flags, value, valueSequence, parent)
+            ? BodyReader.Lock(resource, number, granted, token, operation, requested, flags, value, valueSequence, parent, range)
             : throw BodyReader.Bad("size of a lock", (ulong)size);
     }
 
@@ -183,7 +188,8 @@ internal static class HoldingCodec
         + SizeOf((uint)held.Flags)
         + (held.Value.IsNone ? 0 : 1 + CodedOutputStream.ComputeLengthSize(held.Value.Length) + held.Value.Length)
         + SizeOf(held.ValueSequence)
-        + SizeOf(held.Parent);
+        + SizeOf(held.Parent)
+        + (RangeCodec.Write(held.Range) is { } range ? 2 + CodedOutputStream.ComputeMessageSize(range) : 0);
 
     private static void Write(CodedOutputStream output, in AdoptedLock held)
     {
@@ -213,6 +219,11 @@ internal static class HoldingCodec
 
         Write(output, ValueSequenceTag, held.ValueSequence);
         Write(output, ParentTag, held.Parent);
+        if (RangeCodec.Write(held.Range) is { } range)
+        {
+            output.WriteTag(RangeTag);
+            output.WriteMessage(range);
+        }
     }
 
     // Zeros are left out. All of these fields have numbers below 16, so that their tags take a byte.

@@ -79,6 +79,7 @@ internal static class MoveCodec
             Value = BodyWriter.Write(moved.Value),
             ValueSequence = moved.ValueSequence,
             ValueNotValid = moved.ValueNotValid,
+            Range = RangeCodec.Write(record.Range),
         };
     }
 
@@ -96,7 +97,10 @@ internal static class MoveCodec
             wire.Told < 1 << ((int)LockMode.EX + 1) ? (byte)wire.Told : throw BodyReader.Bad("set of modes", wire.Told),
             BodyReader.Operation(wire.Operation),
             new FencingToken(wire.Token),
-            TimeLeft: null);
+            TimeLeft: null)
+        {
+            Range = RangeCodec.Read(wire.Range),
+        };
         return new MovedLock(record)
         {
             Value = BodyReader.Value(wire.Value),

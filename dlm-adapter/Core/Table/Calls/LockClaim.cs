@@ -49,4 +49,7 @@ public readonly ref struct LockClaim
     /// The <see cref="LockCompletion.ValueSequence"/> that came with the copy; one more for a write under way.
     /// </summary>
     public ulong ValueSequence { get; init; }
+
+    /// <summary>Its range; null for a plain lock.</summary>
+    public RangeTerms? Range { get; init; }
 }

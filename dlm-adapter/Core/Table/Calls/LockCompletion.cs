@@ -33,6 +33,9 @@ public readonly record struct LockCompletion(
     /// </summary>
     public ulong ValueSequence { get; init; }
 
+    /// <summary>The lock has a range, which <see cref="LockTable.RangeOf"/> returns.</summary>
+    public bool IsRange { get; init; }
+
     /// <summary>Where the contents lie that came with the grant, plus one; 0 when none came.</summary>
     internal int ValueAt { get; init; }
 }

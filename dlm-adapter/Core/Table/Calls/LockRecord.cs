@@ -29,4 +29,8 @@ public readonly record struct LockRecord(
     byte Told,
     uint Operation,
     FencingToken Token,
-    TimeSpan? TimeLeft);
+    TimeSpan? TimeLeft)
+{
+    /// <summary>Its range; null for a plain lock.</summary>
+    public RangeTerms? Range { get; init; }
+}

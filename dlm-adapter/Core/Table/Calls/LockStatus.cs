@@ -33,4 +33,7 @@ public enum LockStatus : byte
 
     /// <summary>There is no orphan to adopt (<see cref="LockFlags.Orphan"/>).</summary>
     NotFound = 6,
+
+    /// <summary>A member of the lock space lacks what the request needs, so it was sent to none. The lock is gone.</summary>
+    Unsupported = 7,
 }

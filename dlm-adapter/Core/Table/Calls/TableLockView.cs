@@ -21,4 +21,7 @@ public readonly record struct TableLockView(
 {
     /// <summary>Its newest conversion had to give up the granted mode, or may have had to.</summary>
     public bool Demoted => (Attributes & LockAttributes.Demoted) != 0;
+
+    /// <summary>Its range; null for a plain lock.</summary>
+    public RangeTerms? Range { get; init; }
 }

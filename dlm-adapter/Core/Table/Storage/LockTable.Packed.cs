@@ -144,7 +144,7 @@ public sealed partial class LockTable
             held.Token = root.Token;
             held.Flags = root.Flags;
             held.Told = root.Told;
-            resource.Hold(root.Granted);
+            resource.Hold(held);
             resource.Granted.AddTail(held);
             root.Holder = default;
         }
@@ -177,7 +177,7 @@ public sealed partial class LockTable
         _roots.AddNumber(place);
 
         resource.Granted.Remove(held);
-        resource.Release(held.Granted);
+        resource.Release(held);
         _locks.Remove(held);
         Free(held);
         FreeRoot(resource);

@@ -109,7 +109,10 @@ public sealed partial class LockTable
             found.Operation,
             found.Token,
             found.Parent?.Id ?? default,
-            found.Attributes);
+            found.Attributes)
+        {
+            Range = found.Entry?.Terms,
+        };
         return true;
     }
 
@@ -162,12 +165,17 @@ public sealed partial class LockTable
         }
     }
 
-    private TableLock Rent(LockId id, TableResource resource, TableLock? parent, uint operation)
+    private TableLock Rent(LockId id, TableResource resource, TableLock? parent, uint operation, RangeTerms? range = null)
     {
         TableLock rented = _freeLocks.TryPop(out TableLock? free) ? free : new TableLock();
         rented.Id = id;
         rented.Resource = resource;
         rented.Operation = operation;
+        if (range is not null || resource.HasRanges)
+        {
+            EnterRanges(rented, range);
+        }
+
         if (parent is not null)
         {
             Attach(rented, parent);
@@ -182,7 +190,7 @@ public sealed partial class LockTable
         Dequeue(removed);
         if (removed.IsHeld)
         {
-            removed.Resource!.Release(removed.Granted);
+            removed.Resource!.Release(removed);
         }
 
         Return(removed);
@@ -195,6 +203,11 @@ public sealed partial class LockTable
         _locks.Remove(returned);
         _deadlines.Remove(returned);
         Detach(returned);
+        if (resource.HasRanges)
+        {
+            LeaveRanges(returned.Entry!, resource);
+        }
+
         Free(returned);
         if (resource.IsIdle)
         {

@@ -1,7 +1,7 @@
 namespace Cluster.Locks;
 
 /// <summary>A lock's place in the tree of locks.</summary>
-internal sealed class TableBranch
+internal class TableBranch
 {
     public TableLock? Parent;
     public int SubLocks;

@@ -49,6 +49,9 @@ internal sealed class TableLock
 
     public TableLock? Parent => Branch?.Parent;
 
+    /// <summary>Null unless its resource <see cref="TableResource.HasRanges"/>.</summary>
+    public RangeEntry? Entry => Branch as RangeEntry;
+
     public bool Has(LockFlags flag) => (Flags & flag) != 0;
 
     public bool Is(LockAttributes attribute) => (Attributes & attribute) != 0;

@@ -31,6 +31,9 @@ internal sealed class TableResource
     /// <summary>True when an adopted lock above CR has told what the value block holds.</summary>
     public bool ValueIsCertain;
 
+    /// <summary>Its locks are in a <see cref="RangeIndex"/>, which takes the place of <see cref="Held"/>.</summary>
+    public bool HasRanges;
+
     public LockQueue Granted;
 
     /// <summary>Who waits; null when nobody does.</summary>
@@ -64,6 +67,11 @@ internal sealed class TableResource
     /// </summary>
     public bool Conflicts(LockMode mode, TableLock self)
     {
+        if (HasRanges)
+        {
+            return self.Entry!.Index.NextInWay(self.Entry, mode) is not null;
+        }
+
         int excluding = Held & ~LockCompatibility.CompatibleSet(mode);
         if (excluding == 0)
         {
@@ -77,8 +85,15 @@ internal sealed class TableResource
         return !onlyOwn;
     }
 
-    public void Hold(LockMode mode)
+    public void Hold(TableLock holder)
     {
+        if (HasRanges)
+        {
+            holder.Entry!.Index.Hold(holder.Entry);
+            return;
+        }
+
+        LockMode mode = holder.Granted;
         if (mode == LockMode.NL)
         {
             return;
@@ -91,8 +106,15 @@ internal sealed class TableResource
         }
     }
 
-    public void Release(LockMode mode)
+    public void Release(TableLock holder)
     {
+        if (HasRanges)
+        {
+            holder.Entry!.Index.Release(holder.Entry);
+            return;
+        }
+
+        LockMode mode = holder.Granted;
         if (mode == LockMode.NL)
         {
             return;
