@@ -69,7 +69,7 @@ internal sealed class LocalLock : ManagedLock
     protected override void SendRelease(LockFlags flags, ValueContents value) => _host.Release(_seat, flags, value);
 
     private static WaitTerms TermsOf(LockRequestOptions options, string? owner) =>
-        new(owner, options.DeadlockPriority, options.DeadlockInterval);
+        new(owner, options.DeadlockPriority, options.DeadlockInterval) { Range = options.ToRangeTerms(isLocal: true) };
 
     /// <summary>The lock's place in the space.</summary>
     private sealed class Seat(LocalLock owner) : HostedLock

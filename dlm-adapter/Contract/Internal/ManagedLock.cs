@@ -112,6 +112,7 @@ internal abstract partial class ManagedLock : HeldLock
         Check(mode);
         options = Normalize(options ?? Defaults);
         options.Check();
+        CheckRangeOfConversion(options);
         if (cancellation.IsCancellationRequested)
         {
             return ValueTask.FromCanceled(cancellation);

@@ -146,6 +146,7 @@ internal sealed partial class LockSpaceHost
             },
             Mode = held.State == TableLockState.Waiting ? null : held.Granted.ToString(),
             Wants = held.State == TableLockState.Granted ? null : held.Requested.ToString(),
+            Range = held.Range?.Range.ToString(),
             Token = held.State == TableLockState.Waiting ? null : held.Token.Value,
             WaitsFor = held.State == TableLockState.Granted ? null : [.. blockers.Take(MostBlockersTold).Select(each => each.ToString())],
         };

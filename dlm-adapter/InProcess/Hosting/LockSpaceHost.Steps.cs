@@ -156,6 +156,11 @@ internal sealed partial class LockSpaceHost
         {
             ValueContents value = _core.ValueOf(completion.Id, out bool isValid);
             asked.Held = new LockGrant(completion.Mode, completion.Token, completion.Demoted) { Value = value, IsValueValid = isValid };
+            if (completion.IsRange)
+            {
+                asked.Held = asked.Held.Value with { Range = _core.RangeOf(completion.Id) };
+            }
+
             asked.State = HostedLockState.Held;
         }
 
@@ -168,6 +173,10 @@ internal sealed partial class LockSpaceHost
         {
             case LockStatus.Granted:
                 asked.OnGranted(asked.Held!.Value);
+                break;
+            case LockStatus.Unsupported:
+                string why = $"range locks are not supported by {_core.DescribeLacking(Abilities.Ranges)}; finish the upgrade";
+                asked.OnFailed(LockFailure.Refused, why, held: null);
                 break;
             default:
                 LockFailure failure = completion.Status switch
