@@ -19,6 +19,15 @@ public abstract class HeldLock : IAsyncDisposable
     public abstract LockMode Mode { get; }
 
     /// <summary>
+    /// The part of the resource that is locked: <see cref="LockRequestOptions.Range"/>, or more with <see
+    /// cref="LockRequestOptions.Grow"/>; all of it for a lock without a range. Conversions do not change it.
+    /// </summary>
+    public virtual LockRange Range => RangeTerms?.Range ?? LockRange.Whole;
+
+    /// <summary>As granted; null for a plain lock.</summary>
+    internal virtual RangeTerms? RangeTerms => null;
+
+    /// <summary>
     /// The token of the newest grant of this lock. Whoever protects something by the lock hands the token on with each write, and
     /// what is protected refuses tokens smaller than the greatest it has seen.
     /// </summary>

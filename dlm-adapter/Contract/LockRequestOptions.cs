@@ -15,6 +15,28 @@ public sealed record LockRequestOptions
     /// </summary>
     public LockFlags Flags { get; init; }
 
+    /// <summary>
+    /// The part of the resource to lock; null: all of it. Only locks that overlap conflict, wait for each other, cause blocking
+    /// notices, and have ordered tokens. A range lock has no value block, is not persistent and takes no alternate mode. It fails
+    /// with <see cref="LockRefusedException"/> while a member of the lock space runs a release without ranges.
+    /// </summary>
+    public LockRange? Range { get; init; }
+
+    /// <summary>
+    /// Grants the largest range around <see cref="Range"/> that conflicts with no holder and delays no other waiter, so that one
+    /// request serves many accesses: see <see cref="HeldLock.Range"/>. Give such a lock up on <see cref="OnBlocking"/>.
+    /// </summary>
+    public bool Grow { get; init; }
+
+    /// <summary>See <see cref="RangeTerms.Family"/>.</summary>
+    internal ulong Family { get; init; }
+
+    /// <summary>See <see cref="RangeTerms.Process"/>; 0: the process that asks.</summary>
+    internal int Process { get; init; }
+
+    /// <summary>See <see cref="RangeTerms.Tests"/>.</summary>
+    internal LockMode? Tests { get; init; }
+
     /// <summary>How long to wait for the grant; null: without end. Must be positive.</summary>
     public TimeSpan? Timeout { get; init; }
 
@@ -43,9 +65,24 @@ public sealed record LockRequestOptions
     /// </summary>
     public Action<HeldLock, LockMode>? OnBlocking { get; init; }
 
+    /// <summary>Null for a plain lock.</summary>
+    /// <param name="isLocal">The lock manager is in this process. Otherwise lockd fills in the process id.</param>
+    internal RangeTerms? ToRangeTerms(bool isLocal) => Range is not { } range ? null : new RangeTerms(range)
+    {
+        Grows = Grow,
+        Family = Family,
+        Process = Process == 0 && isLocal ? Environment.ProcessId : Process,
+        Tests = Tests,
+    };
+
     /// <exception cref="ArgumentException">Something is out of its bounds.</exception>
     internal void Check()
     {
+        if (Range is { } range && RangeTerms.FindFault(range, Flags) is { } fault)
+        {
+            throw new ArgumentException(fault);
+        }
+
         if (Timeout is { } timeout && (timeout <= TimeSpan.Zero || timeout.TotalMilliseconds > int.MaxValue))
         {
             throw new ArgumentException(

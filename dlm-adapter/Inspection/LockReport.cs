@@ -24,6 +24,9 @@ public sealed record LockReport
     /// <summary>The mode that is waited for; absent when none is.</summary>
     public string? Wants { get; init; }
 
+    /// <summary>What it covers, inclusive, as <c>0-4095</c> or <c>4096-end</c>; absent for the whole resource.</summary>
+    public string? Range { get; init; }
+
     /// <summary>The token of what is held; absent when nothing is.</summary>
     public ulong? Token { get; init; }
 

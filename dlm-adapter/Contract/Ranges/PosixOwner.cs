@@ -1,0 +1,207 @@
+namespace Cluster.Locks.Contract;
+
+/// <summary>
+/// One owner's locks on one file; <see cref="PosixLocks"/> documents each call. Each is a range lock, and all are of one
+/// <see cref="RangeTerms.Family"/>, so they do not conflict with each other. A change first takes what replaces a lock and only
+/// then releases it: a byte that stays locked is never free in between, whatever fails.
+/// </summary>
+internal sealed class PosixOwner(ILockSpace space, string file, ulong owner, TimeSpan? deadlockInterval) : IDisposable
+{
+    private static long s_lastFamily;
+
+    // POSIX has no queue order: a request is granted as soon as no held lock is in its way.
+    private readonly LockRequestOptions _options = new()
+    {
+        Flags = LockFlags.NoOrder,
+        Family = (ulong)Interlocked.Increment(ref s_lastFamily),
+        Owner = $"POSIX owner {owner:x}",
+        DeadlockInterval = deadlockInterval,
+    };
+
+    private readonly Lock _gate = new();
+
+    // Changed only in a turn, and under the gate. The two lists correspond by position.
+    private readonly List<PosixLock> _held = [];
+    private readonly List<HeldLock> _locks = [];
+    private readonly List<PosixLock> _waiting = [];
+    private CancellationTokenSource _closing = new();
+    private Task _lastTurn = Task.CompletedTask;
+
+    public (string File, ulong Owner) Key => (file, owner);
+
+    /// <summary>The calls under way; guarded by <see cref="PosixLocks"/>.</summary>
+    public int Calls { get; set; }
+
+    /// <summary>Meaningful while no call is under way.</summary>
+    public bool HoldsNothing => _held.Count == 0;
+
+    public PosixLock[] List(bool waiting)
+    {
+        lock (_gate)
+        {
+            return [.. waiting ? _waiting : _held];
+        }
+    }
+
+    public async Task<bool> TryLockAsync(PosixLock wanted, CancellationToken cancellation)
+    {
+        using Turn turn = await TakeTurnAsync(cancellation).ConfigureAwait(false);
+        LockRequestOptions options = OptionsOf(wanted, LockFlags.NoQueue);
+        if (await space.TryLockAsync(file, wanted.Mode, options, cancellation).ConfigureAwait(false) is not { } granted)
+        {
+            return false;
+        }
+
+        await ChangeAsync(wanted.Range, wanted, granted, cancellation).ConfigureAwait(false);
+        return true;
+    }
+
+    public async Task LockAsync(PosixLock wanted, CancellationToken cancellation)
+    {
+        CancellationToken closed;
+        Task<HeldLock> request;
+        using (await TakeTurnAsync(cancellation).ConfigureAwait(false))
+        {
+            closed = _closing.Token;
+            request = WaitAsync(wanted, closed, cancellation);
+        }
+
+        // The owner's other threads go on meanwhile. From the grant on, a cancellation comes too late.
+        HeldLock granted = await request.ConfigureAwait(false);
+        using Turn turn = await TakeTurnAsync(CancellationToken.None).ConfigureAwait(false);
+        if (closed.IsCancellationRequested)
+        {
+            await granted.UnlockAsync().ConfigureAwait(false);
+            throw new OperationCanceledException(closed);
+        }
+
+        await ChangeAsync(wanted.Range, wanted, granted, CancellationToken.None).ConfigureAwait(false);
+    }
+
+    public async Task UnlockAsync(LockRange range, bool endsWaits, CancellationToken cancellation)
+    {
+        using Turn turn = await TakeTurnAsync(cancellation).ConfigureAwait(false);
+        if (endsWaits)
+        {
+            using CancellationTokenSource closed = _closing;
+            _closing = new CancellationTokenSource();
+            await closed.CancelAsync().ConfigureAwait(false);
+        }
+
+        await ChangeAsync(range, added: null, granted: null, cancellation).ConfigureAwait(false);
+    }
+
+    public async Task<LockConflict?> TestAsync(PosixLock wanted, CancellationToken cancellation)
+    {
+        using Turn turn = await TakeTurnAsync(cancellation).ConfigureAwait(false);
+        ulong family = _options.Family;
+        return await space.FindConflictAsync(file, wanted.Mode, wanted.Range, family, cancellation).ConfigureAwait(false);
+    }
+
+    public void Dispose() => _closing.Dispose();
+
+    private static bool Serves(HeldLock held, PosixLock part) => held.Range == part.Range && held.Mode == part.Mode;
+
+    private LockRequestOptions OptionsOf(PosixLock wanted, LockFlags flags) =>
+        _options with { Range = wanted.Range, Process = wanted.Process, Flags = _options.Flags | flags };
+
+    private async Task<HeldLock> WaitAsync(PosixLock wanted, CancellationToken closed, CancellationToken cancellation)
+    {
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(closed, cancellation);
+        lock (_gate)
+        {
+            _waiting.Add(wanted);
+        }
+
+        try
+        {
+            LockRequestOptions options = OptionsOf(wanted, LockFlags.None);
+            return await space.LockAsync(file, wanted.Mode, options, either.Token).ConfigureAwait(false);
+        }
+        finally
+        {
+            lock (_gate)
+            {
+                _waiting.Remove(wanted);
+            }
+        }
+    }
+
+    // In a turn. If it throws, the owner holds what it held before.
+    private async Task ChangeAsync(LockRange range, PosixLock? added, HeldLock? granted, CancellationToken cancellation)
+    {
+        PosixChange change = PosixChange.Plan(_held, range, added);
+        List<HeldLock> fresh = granted is null ? [] : [granted];
+        List<HeldLock> all = [.. _locks.GetRange(change.At, change.Count), .. fresh];
+        try
+        {
+            // The owner's own locks cover each of these, so no other holder can be in their way.
+            IEnumerable<PosixLock> missing = change.Parts.Where(part => !all.Exists(held => Serves(held, part)));
+            all.AddRange(await RangeLocks.TakeAllAsync(missing.Select(TakeAsync)).ConfigureAwait(false));
+        }
+        catch
+        {
+            await RangeLocks.ReleaseAllAsync(fresh).ConfigureAwait(false);
+            throw;
+        }
+
+        List<HeldLock> kept = change.Parts.ConvertAll(part => all.First(held => Serves(held, part)));
+        lock (_gate)
+        {
+            _held.RemoveRange(change.At, change.Count);
+            _held.InsertRange(change.At, change.Parts);
+            _locks.RemoveRange(change.At, change.Count);
+            _locks.InsertRange(change.At, kept);
+        }
+
+        await RangeLocks.ReleaseAllAsync(all.Except(kept)).ConfigureAwait(false);
+        if (change.Weakens)
+        {
+            await AwaitMasterAsync(range, cancellation).ConfigureAwait(false);
+        }
+
+        async Task<HeldLock?> TakeAsync(PosixLock part) =>
+            await space.LockAsync(file, part.Mode, OptionsOf(part, LockFlags.NoQueue), cancellation).ConfigureAwait(false);
+    }
+
+    // A release is not answered, but after F_UNLCK returns, F_SETLK must succeed on any node. A request follows it in order.
+    private async Task AwaitMasterAsync(LockRange range, CancellationToken cancellation)
+    {
+        try
+        {
+            await space.FindConflictAsync(file, LockMode.NL, range, cancellation).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is LockException or OperationCanceledException)
+        {
+            // The change is made and cannot be taken back.
+        }
+    }
+
+    // Turns are taken in the order of the calls.
+    private async ValueTask<Turn> TakeTurnAsync(CancellationToken cancellation)
+    {
+        TaskCompletionSource ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        Task earlier;
+        lock (_gate)
+        {
+            earlier = _lastTurn;
+            _lastTurn = earlier.IsCompleted ? ended.Task : Task.WhenAll(earlier, ended.Task);
+        }
+
+        try
+        {
+            await earlier.WaitAsync(cancellation).ConfigureAwait(false);
+            return new Turn(ended);
+        }
+        catch
+        {
+            ended.SetResult();
+            throw;
+        }
+    }
+
+    private readonly struct Turn(TaskCompletionSource ended) : IDisposable
+    {
+        public void Dispose() => ended.SetResult();
+    }
+}
