@@ -20,6 +20,7 @@ public sealed partial class LockdClient : ILockSpace
     private readonly LeaveSignal _leave = new();
     private readonly NoticeDispatcher _notices;
     private readonly Task _reading;
+    private readonly bool _hasRanges;
     private long _lastNumber;
 
     private LockdClient(
@@ -32,6 +33,7 @@ public sealed partial class LockdClient : ILockSpace
     {
         Name = space;
         ValueBlockSize = (int)welcome.ValueBlockSize;
+        _hasRanges = welcome.HasRanges;
         _socketPath = socketPath;
         _session = welcome.Session;
         _release = HolderRelease.Open(welcome);
@@ -130,6 +132,12 @@ public sealed partial class LockdClient : ILockSpace
     internal ValueTask<HeldLock> RequestAsync(
         ResourceName name, RemoteLock? parent, LockMode mode, LockRequestOptions? options, CancellationToken cancellation)
     {
+        if (options?.Range is not null && !_hasRanges)
+        {
+            return ValueTask.FromException<HeldLock>(new LockRefusedException(
+                $"{mode} on a range of '{name}' was refused: this node's lockd does not support range locks; upgrade it"));
+        }
+
         ulong number = NextNumber();
         RemoteLock taken = new(this, number, name.ToString(), parent, options, _loss, _notices);
         _hasRequested = true;

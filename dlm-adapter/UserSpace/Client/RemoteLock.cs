@@ -33,6 +33,7 @@ internal sealed class RemoteLock(
             Owner = _owner ?? "",
             Deadlock = options.ToDeadlockTerms(),
             Parent = parent?.Number ?? 0,
+            Range = options.ToRangeTerms(isLocal: false).ToWire(),
         },
     });
 

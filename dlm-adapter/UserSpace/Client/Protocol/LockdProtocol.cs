@@ -38,6 +38,7 @@ internal static class LockdProtocol
         Demoted = held.Demoted,
         Value = held.Value.ToWire(),
         ValueValid = held.IsValueValid,
+        Range = held.Range.ToWire(),
     };
 
     public static ByteString ToWire(this ValueContents value) =>
@@ -51,6 +52,7 @@ internal static class LockdProtocol
             {
                 Value = ValueContents.Copy(held.Value.Span),
                 IsValueValid = held.ValueValid,
+                Range = held.Range.ToTerms(),
             };
 
     /// <summary>Null when nothing is said.</summary>

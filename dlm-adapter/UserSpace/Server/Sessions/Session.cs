@@ -193,6 +193,13 @@ internal sealed partial class Session(
             return;
         }
 
+        RangeTerms? range = request.Range.ToTerms(Number, Process.Id);
+        if (range is not null && RangeTerms.FindFault(range.Range, (LockFlags)request.Flags) is { } fault)
+        {
+            Send(ToFailed(request.Lock, LockFailure.Invalid, fault));
+            return;
+        }
+
         SessionLock? parent = null;
         if (request.Parent != 0 && !_locks.TryGetValue(request.Parent, out parent))
         {
@@ -217,7 +224,7 @@ internal sealed partial class Session(
 
         // Two sessions may give their owners the same names.
         string? owner = request.Owner.Length == 0 ? null : $"{request.Owner} (process {Process.Id}, session {Number})";
-        Space.Request(added, resource, mode, (LockFlags)request.Flags, TermsOf(request.Deadlock, owner), parent);
+        Space.Request(added, resource, mode, (LockFlags)request.Flags, TermsOf(request.Deadlock, owner) with { Range = range }, parent);
     }
 
     private void HandleRelease(ReleaseLock request)

@@ -26,6 +26,7 @@ internal sealed class SessionRunner(OpenSessions sessions, ClientLimits limits, 
                 Session = session.Number,
                 Member = space.Id.Value,
                 ValueBlockSize = (uint)space.ValueBlockSize,
+                HasRanges = true,
                 HolderScope = session.Holders.Scope,
             },
         });
