@@ -117,7 +117,9 @@ internal sealed partial class LockLedger
     public void CheckHistory()
     {
         _left.ForEach(leaving => Record(leaving.Lock, null, [leaving.Call]));
-        CheckResult<LockCall> result = LinearizabilityChecker.Check(new LockSpecification(), _history);
+        CheckResult<LockCall> result = HasRanges
+            ? LinearizabilityChecker.Check(new RangeSpecification(), _history)
+            : LinearizabilityChecker.Check(new LockSpecification(), _history);
         if (result.Verdict == Verdict.NotLinearizable)
         {
             throw new Violation($"history: {result}");
@@ -216,7 +218,7 @@ internal sealed partial class LockLedger
 
     private void Record(UserLock user, TimeSpan? answered, IEnumerable<LockCall> calls) =>
         _history.AddRange(calls.Select(
-            call => new Operation<LockCall>(user.Resource, (int)user.Id.Owner.Value, user.Called, answered, call)));
+            call => new Operation<LockCall>(user.Resource, (int)user.Id.Owner.Value, user.Called, answered, WithRange(call, user))));
 
     // Each call and each answer has a moment of its own: one thread does it all.
     private TimeSpan Moment() => TimeSpan.FromMilliseconds(++_moments);
@@ -225,7 +227,7 @@ internal sealed partial class LockLedger
     {
         foreach (UserLock other in _locks.Values)
         {
-            if (other != user && other.IsHeld && other.Resource == user.Resource && !LockCompatibility.AreCompatible(other.Mode, user.Mode))
+            if (other != user && other.IsHeld && Meet(other, user) && !LockCompatibility.AreCompatible(other.Mode, user.Mode))
             {
                 throw new Violation($"S8: {user} and {other} on {user.Resource}");
             }
@@ -236,6 +238,12 @@ internal sealed partial class LockLedger
     // in another order.)
     private void CheckToken(UserLock user, FencingToken token)
     {
+        if (HasRanges)
+        {
+            CheckTokenInRange(user, token);
+            return;
+        }
+
         for (LockMode mode = LockMode.NL; mode <= LockMode.EX; mode++)
         {
             if (!LockCompatibility.AreCompatible(mode, user.Mode)

@@ -86,12 +86,13 @@ internal sealed partial class SimulatedSpace
     private void Take(SimulatedMember member, Transaction transaction)
     {
         _othersChanged = true;
-        string resource = Resources[(int)_random.Below((ulong)Resources.Length)];
+        string resource = Resources[(int)_random.Below(Ledger.HasRanges ? 2 : (ulong)Resources.Length)];
         LockMode mode = _isHectic && _random.Chance(0.3) ? LockMode.EX : RandomMode();
         LockFlags flags = _random.Chance(0.05) ? LockFlags.NoOrder : _random.Chance(0.05) ? LockFlags.HeadQue : LockFlags.None;
-        LockId id = member.Core.Request(
-            ResourceName.Create(resource), mode, flags, _now, new WaitTerms(transaction.Owner, transaction.Priority));
+        var terms = new WaitTerms(transaction.Owner, transaction.Priority) { Range = RandomRange() };
+        LockId id = member.Core.Request(ResourceName.Create(resource), mode, flags, _now, terms);
         Ledger.Requested(id, resource, mode, flags, parent: null);
+        Ledger.Find(id)!.Terms = terms.Range;
         transaction.Locks.Add(id);
         _transactionOf.Add(id, transaction);
         Judge!.Asked(id, _now);

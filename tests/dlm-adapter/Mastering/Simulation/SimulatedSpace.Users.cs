@@ -48,9 +48,12 @@ internal sealed partial class SimulatedSpace
             : [];
         UserLock? parent = parents.Length == 0 ? null : parents[(int)_random.Below((ulong)parents.Length)];
         string name = parent is null ? Roots[(int)_random.Below((ulong)Roots.Length)] : SubResource;
-        FencingToken? foreseen = parent is null ? Foresee(member, name) : null;
-        LockId id = member.Core.Request(ResourceName.Create(name), mode, flags, _now, parent: parent?.Id ?? default);
+        var terms = new WaitTerms { Range = RandomRange() };
+        flags = FitToRanges(flags, terms.Range);
+        FencingToken? foreseen = parent is null && terms.Range == default ? Foresee(member, name) : null;
+        LockId id = member.Core.Request(ResourceName.Create(name), mode, flags, _now, terms, parent?.Id ?? default);
         Ledger.Requested(id, parent is null ? name : $"{parent.Resource}/{name}", mode, flags, parent);
+        Ledger.Find(id)!.Terms = terms.Range;
         CheckForeseen(member, id, foreseen);
     }
 
@@ -90,6 +93,7 @@ internal sealed partial class SimulatedSpace
         flags |= _random.Chance(0.6) ? LockFlags.ValBlk : 0;
         flags |= _random.Chance(0.05) ? LockFlags.IvValBlk : 0;
         flags |= RandomAlternate();
+        flags = FitToRanges(flags, user.Terms);
         LockMode held = user.Mode;
         if (ValueBlockRules.OnGrant(held, mode) == ValueTransfer.Written)
         {
@@ -123,6 +127,7 @@ internal sealed partial class SimulatedSpace
 
         flags |= _random.Chance(0.5) ? LockFlags.ValBlk : 0;
         flags |= _random.Chance(0.05) ? LockFlags.IvValBlk : 0;
+        flags = FitToRanges(flags, user.Terms);
         ValueContents left = NewValue();
         Ledger.Unlocked(user.Id, flags, left);
         Expect(LockCallResult.Accepted, member.Core.Unlock(user.Id, _now, flags, left), user);

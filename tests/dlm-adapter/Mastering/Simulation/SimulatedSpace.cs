@@ -33,7 +33,15 @@ internal sealed partial class SimulatedSpace
     private List<SimulatedMember> _current = [];
 
     public SimulatedSpace(ulong seed, LockSpaceMutations mutations, List<string>? trace = null, bool transactions = false)
+        : this(seed, mutations, ranges: null, trace, transactions)
     {
+    }
+
+    /// <summary>With <paramref name="ranges"/>, most locks have a range and none a value block.</summary>
+    public SimulatedSpace(
+        ulong seed, LockSpaceMutations mutations, RangeMutations? ranges, List<string>? trace, bool transactions)
+    {
+        Ledger.HasRanges = ranges is not null;
         _trace = trace;
         _random = new SplitMix64(seed);
         _isHectic = transactions && seed % 3 == 0;
@@ -43,6 +51,7 @@ internal sealed partial class SimulatedSpace
             Self = new MemberId(1),
             Policy = seed % 2 == 0 ? MasteringPolicy.Directory : MasteringPolicy.LowestSlot,
             Mutations = mutations,
+            RangeMutations = ranges ?? RangeMutations.None,
             IdleResource = TimeSpan.FromMilliseconds(20 + (30 * (double)(seed % 3))),
             RetransmitAfter = TimeSpan.FromMilliseconds(60),
             AcknowledgeAfter = TimeSpan.FromMilliseconds(5),
@@ -277,6 +286,7 @@ internal sealed partial class SimulatedSpace
 
             _trace?.Add($"{_now} {member.Id}: {completion}");
             ValueContents value = member.Core.ValueOf(completion.Id, out bool isValid);
+            Ledger.LearnRange(completion, member.Core.RangeOf(completion.Id));
             Ledger.Completed(completion, new RecordedValue(isValid ? LockLedger.Text(value) : "", isValid));
         }
 

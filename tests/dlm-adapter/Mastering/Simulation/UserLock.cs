@@ -51,5 +51,8 @@ internal sealed class UserLock(LockId id, string resource)
     /// <summary>What the operation under way leaves in the value block.</summary>
     public ValueContents Writing { get; set; }
 
-    public override string ToString() => $"{Id} {Mode}";
+    /// <summary>Its range, as requested and then as granted; null for a plain lock.</summary>
+    public RangeTerms? Terms { get; set; }
+
+    public override string ToString() => Terms is null ? $"{Id} {Mode}" : $"{Id} {Mode} {Terms.Range}";
 }

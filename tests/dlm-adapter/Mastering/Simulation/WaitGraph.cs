@@ -26,14 +26,14 @@ internal sealed class WaitGraph(LockLedger ledger, Func<LockId, Transaction> tra
                 (LockId other, TableLockView view) = locks[j];
                 bool holds = view.State != TableLockState.Waiting && !LockCompatibility.AreCompatible(view.Granted, waiter.Requested);
                 bool isBefore = inOrder && j < i && view.State != TableLockState.Granted;
-                if (j != i && holds)
+                if (j != i && holds && LockLedger.Meet(id, waiter.Range, other, view.Range))
                 {
                     targets.UnionWith(WaitsOfOwner(other, view.Operation));
                 }
 
-                if (j != i && isBefore && IsAsking(other, view.Operation))
+                if (j != i && isBefore && Follows(locks[i], locks[j]))
                 {
-                    targets.Add(other);
+                    AddPredecessor(locks, j, targets);
                 }
             }
         }
@@ -56,6 +56,30 @@ internal sealed class WaitGraph(LockLedger ledger, Func<LockId, Transaction> tra
         }
 
         return deadlocks;
+    }
+
+    private static bool Follows((LockId Id, TableLockView View) later, (LockId Id, TableLockView View) earlier) =>
+        LockLedger.Meet(later.Id, later.View.Range, earlier.Id, earlier.View.Range)
+        && (later.View.State == TableLockState.Converting
+            || (later.View.Range ?? earlier.View.Range) is null
+            || !LockCompatibility.AreCompatible(later.View.Requested, earlier.View.Requested));
+
+    // A request that its user has given up links those before and after it until its master learns of that.
+    private void AddPredecessor(IReadOnlyList<(LockId Id, TableLockView View)> locks, int at, HashSet<LockId> targets)
+    {
+        if (IsAsking(locks[at].Id, locks[at].View.Operation))
+        {
+            targets.Add(locks[at].Id);
+            return;
+        }
+
+        for (int before = 0; before < at && ledger.HasRanges; before++)
+        {
+            if (locks[before].View.State != TableLockState.Granted && Follows(locks[at], locks[before]))
+            {
+                AddPredecessor(locks, before, targets);
+            }
+        }
     }
 
     private HashSet<LockId> Reach(LockId start)

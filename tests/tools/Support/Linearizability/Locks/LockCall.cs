@@ -12,6 +12,12 @@ namespace Cluster.Linearizability.Locks;
 /// <param name="Token">The token of the grant; none: unknown.</param>
 public sealed record LockCall(LockAction Action, int Lock, LockMode Mode = LockMode.NL, FencingToken Token = default)
 {
+    /// <summary>What a new lock covers. Only <see cref="RangeSpecification"/> looks at it.</summary>
+    public LockRange Range { get; init; } = LockRange.Whole;
+
+    /// <summary>New locks with the same family never conflict; 0: none. As <see cref="Range"/>, only for ranges.</summary>
+    public ulong Family { get; init; }
+
     /// <summary>The value block that the caller handed in (VALBLK); null: it did not use it.</summary>
     public string? Given { get; init; }
 
@@ -74,6 +80,7 @@ public sealed record LockCall(LockAction Action, int Lock, LockMode Mode = LockM
         string given = Given is null ? "" : $", value block given '{Given}'";
         string invalidates = Invalidates ? ", to invalidate" : "";
         string returned = Returned is { } block ? $", returned {block}" : "";
-        return $"{Action} #{Lock}{mode}{given}{invalidates}{returned}";
+        string range = Range == LockRange.Whole ? "" : $" on {Range}";
+        return $"{Action} #{Lock}{range}{mode}{given}{invalidates}{returned}";
     }
 }
