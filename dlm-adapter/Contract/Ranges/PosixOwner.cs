@@ -132,12 +132,13 @@ internal sealed class PosixOwner(ILockSpace space, string file, ulong owner, Tim
     {
         PosixChange change = PosixChange.Plan(_held, range, added);
         List<HeldLock> fresh = granted is null ? [] : [granted];
-        List<HeldLock> all = [.. _locks.GetRange(change.At, change.Count), .. fresh];
+        List<HeldLock> replaced = _locks.GetRange(change.At, change.Count);
         try
         {
-            // The owner's own locks cover each of these, so no other holder can be in their way.
-            IEnumerable<PosixLock> missing = change.Parts.Where(part => !all.Exists(held => Serves(held, part)));
-            all.AddRange(await RangeLocks.TakeAllAsync(missing.Select(TakeAsync)).ConfigureAwait(false));
+            // The owner's own locks cover each of these, so no other holder can be in their way. No old lock is kept, even if it
+            // fits: while releases are on their way, the master answers a test with the newest lock of the family.
+            IEnumerable<PosixLock> missing = change.Parts.Where(part => granted is null || !Serves(granted, part));
+            fresh.AddRange(await RangeLocks.TakeAllAsync(missing.Select(TakeAsync)).ConfigureAwait(false));
         }
         catch
         {
@@ -145,7 +146,7 @@ internal sealed class PosixOwner(ILockSpace space, string file, ulong owner, Tim
             throw;
         }
 
-        List<HeldLock> kept = change.Parts.ConvertAll(part => all.First(held => Serves(held, part)));
+        List<HeldLock> kept = change.Parts.ConvertAll(part => fresh.First(held => Serves(held, part)));
         lock (_gate)
         {
             _held.RemoveRange(change.At, change.Count);
@@ -154,7 +155,7 @@ internal sealed class PosixOwner(ILockSpace space, string file, ulong owner, Tim
             _locks.InsertRange(change.At, kept);
         }
 
-        await RangeLocks.ReleaseAllAsync(all.Except(kept)).ConfigureAwait(false);
+        await RangeLocks.ReleaseAllAsync(replaced.Concat(fresh.Except(kept))).ConfigureAwait(false);
         if (change.Weakens)
         {
             await AwaitMasterAsync(range, cancellation).ConfigureAwait(false);
