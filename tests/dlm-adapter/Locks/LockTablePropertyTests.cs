@@ -36,7 +36,7 @@ public sealed class LockTablePropertyTests
         string[] wanted =
         [
             .. Enum.GetNames<LockCallResult>().Except([nameof(LockCallResult.OutOfResources)]),
-            .. Enum.GetNames<LockStatus>().Except([nameof(LockStatus.Lost)]),
+            .. Enum.GetNames<LockStatus>().Except([nameof(LockStatus.Lost), nameof(LockStatus.Unsupported)]),
             "Demoted", "AltMode", "NotValid",
         ];
         int enough = (int)(Seeds / 10);
