@@ -42,6 +42,7 @@ internal static class LocksBenchmark
         "remote: the resource is mastered by the other member; from the call to the continuation of its caller; many at once: so many callers, each with a resource of its own",
         MemoryLinkPart.Method,
         "table: the mean of 10,000 locks, one after the other, all of them held in the end; locks of another member in a space of three; Linux: its lock manager's own figures on the machines of 2001",
+        RangesPart.Method,
         "recovery: three members; one dies that mastered all of so many resources, on each of which a survivor holds a lock; from the proof that it is stopped until the survivors have the locks for which they waited; all members share the processors and one heap",
         "others: clients with a connection and a lock of their own each; etcd: one member, its lock service through the JSON gateway, synced to disk; PostgreSQL: session advisory locks, prepared statements; "
             + "Redis: SET NX PX and DEL, no persistence; only etcd's locks, and ours, survive a failure of the server",
@@ -73,6 +74,12 @@ internal static class LocksBenchmark
         {
             report.Table = await TablePart.RunAsync(options);
             Console.Write(LocksText.Of(report.Table));
+        }
+
+        if (options.Has("ranges"))
+        {
+            report.Ranges = await RangesPart.RunAsync(options);
+            Console.Write(RangesPart.Describe(report.Ranges));
         }
 
         if (options.Has("recovery"))

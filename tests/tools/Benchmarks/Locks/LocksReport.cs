@@ -23,6 +23,8 @@ internal sealed class LocksReport
 
     public IReadOnlyList<TableRow>? Table { get; set; }
 
+    public IReadOnlyList<RangesRow>? Ranges { get; set; }
+
     public IReadOnlyList<RecoveryRow>? Recovery { get; set; }
 
     public IReadOnlyList<ServiceRow>? Services { get; set; }

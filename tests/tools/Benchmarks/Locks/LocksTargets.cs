@@ -42,6 +42,7 @@ internal static class LocksTargets
                 "remote lock + unlock, many at once", Inv($">= {RemotePairsPerSecond:0}/s"), Inv($"{remote.PairsPerSecond:0}/s"), remote.PairsPerSecond >= RemotePairsPerSecond);
         }
 
+        report.Verdicts.AddRange(RangesPart.Judge(report.Ranges));
         if (report.Recovery?.FirstOrDefault(row => row.Locks == ManyLocks) is { } recovery)
         {
             report.Add("recovery with 1,000,000 locks to re-master", Inv($"<= {RecoveryMs:0} ms"), Inv($"{recovery.Ms:0} ms"), recovery.Ms <= RecoveryMs);
