@@ -61,8 +61,8 @@ internal static class LocksScreen
                     Screen.Text(name),
                     Screen.Text(master),
                     Screen.Text(held.Orphan == true ? $"{held.Id} (orphan)" : held.Id),
-                    held.Mode ?? "-",
-                    held.Wants ?? "-",
+                    InRange(held.Mode, held.Range) ?? "-",
+                    InRange(held.Wants, held.Range) ?? "-",
                     held.WaitsFor is { Count: > 0 } waits ? Screen.Text(string.Join(' ', waits)) : "-",
                     held.Token?.ToString(CultureInfo.InvariantCulture) ?? "-",
                     Screen.Text(held.Node ?? "?"),
@@ -97,7 +97,8 @@ internal static class LocksScreen
                 ["waiter", "node", "wants", "on", "waits for", "node", "which holds", "waiting process", "blocking process"],
                 list.Waits.Select(wait => new[]
                 {
-                    wait.Waiter, wait.WaiterNode, wait.Wants, wait.Resource, wait.Holder, wait.HolderNode, wait.Holds ?? "nothing yet",
+                    wait.Waiter, wait.WaiterNode, InRange(wait.Wants, wait.WaiterRange)!, wait.Resource, wait.Holder, wait.HolderNode,
+                    InRange(wait.Holds, wait.HolderRange) ?? "nothing yet",
                     Describe(wait.WaiterProcess), Describe(wait.HolderProcess),
                 }));
         }
@@ -108,6 +109,8 @@ internal static class LocksScreen
             Line(console, "More waits exist than are shown.");
         }
     }
+
+    private static string? InRange(string? mode, string? range) => mode is null || range is null ? mode : $"{mode} {range}";
 
     private static string Describe(LockProcess? process)
     {

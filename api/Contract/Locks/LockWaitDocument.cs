@@ -13,6 +13,12 @@ namespace Cluster.Api.Contract;
 public sealed record LockWaitDocument(
     string Resource, string Waiter, string WaiterNode, string Wants, string Holder, string HolderNode, string? Holds)
 {
+    /// <summary>The range of the lock that waits; absent for the whole resource.</summary>
+    public string? WaiterRange { get; init; }
+
+    /// <summary>The range of the lock that it waits for; absent for the whole resource.</summary>
+    public string? HolderRange { get; init; }
+
     /// <summary>The process that waits; absent if its member did not name one.</summary>
     public LockProcess? WaiterProcess { get; init; }
 

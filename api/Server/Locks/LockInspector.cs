@@ -162,6 +162,8 @@ internal sealed class LockInspector(ICluster cluster)
                 {
                     WaiterProcess = waiter.Process,
                     HolderProcess = holder?.Process,
+                    WaiterRange = waiter.Range,
+                    HolderRange = holder?.Range,
                 };
             }
         }

@@ -33,6 +33,29 @@ public sealed class LocksTests
     }
 
     [Fact]
+    public async Task Ranges_are_shown_beside_their_modes()
+    {
+        await using ApiFixture api = await ApiFixture.StartAsync();
+        api.Cluster.Groups = [LockAnswers.Group("disks")];
+        const string Ranges = """
+            {"resources":[{"name":"f","locks":[
+              {"id":"m11/9","member":11,"state":"granted","mode":"PR","range":"0-4095","token":77},
+              {"id":"m12/4","member":12,"state":"waiting","wants":"EX","range":"100-end","waitsFor":["m11/9"]}]}]}
+            """;
+        api.Cluster.OnInspect = (member, text) => LockQuestion.Parse(text).Topic == LockTopic.Member ? LockAnswers.Member()
+            : member == 11 ? Ranges
+            : LockAnswers.Resources([]);
+
+        foreach (string view in new[] { "--resources", "--waits" })
+        {
+            Terminal terminal = new(api.Address.ToString());
+            Assert.Equal(0, await terminal.RunAsync("locks", "disks", view));
+            Assert.Contains("PR 0-4095", terminal.Out, StringComparison.Ordinal);
+            Assert.Contains("EX 100-end", terminal.Out, StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
     public async Task Orphans_are_given_up_and_counted()
     {
         await using ApiFixture api = await ApiFixture.StartAsync();

@@ -88,6 +88,7 @@ function resourceRow({ master, resource }) {
     h('summary', {}, h('code', {}, resource.name), h('span.quiet', {}, `${many(holders.length, 'holder')}${waiting > 0 ? `, ${count(waiting)} waiting` : ''}`), h('span.quiet.end', {}, `mastered by ${master}`)),
     h('ul.lines', {}, resource.locks.slice(0, 50).map(lock => h('li', { key: lock.id }, h('code', {}, lockName(lock.id)), ' ', owner(lock.node, lock.process),
       ` ${lock.mode ? `holds ${lock.mode}` : ''}${lock.mode && lock.wants ? ', ' : ''}${lock.wants ? `wants ${lock.wants}` : ''}`,
+      lock.range && ` on ${lock.range}`,
       lock.orphan && !lock.process?.gone && h('strong', {}, ' orphan'), lock.token !== undefined && h('span.quiet', {}, ` token ${lock.token}`)))),
     (resource.more || resource.locks.length > 50) && h('p.quiet', {}, 'There are more locks on it.')));
 }
