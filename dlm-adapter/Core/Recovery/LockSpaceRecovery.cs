@@ -56,6 +56,7 @@ internal sealed class LockSpaceRecovery(
     {
         _departed = [];
         BeginPhase(RecoveryPhase.Introduction);
+        remastering.BeginGeneration();
         foreach (MemberId newcomer in peers.BeginGeneration())
         {
             channel.Send(newcomer, view.Introduction);
@@ -128,9 +129,11 @@ internal sealed class LockSpaceRecovery(
 
         foreach (AdoptedLock held in locks)
         {
-            remastering.Adopt(from, held);
+            remastering.TakeClaim(from, held);
         }
     }
+
+    public void OnClaimRefused(ulong number) => remastering.Inherited.Refuse(number);
 
     /// <summary>
     /// All members of a lock space have value blocks of one size. Of those that differ the one that joined first is right: the others
@@ -172,6 +175,7 @@ internal sealed class LockSpaceRecovery(
             PolicySwitch.Choose(view, table, peers);
             BeginPhase(RecoveryPhase.Directory);
             directory.Divide();
+            remastering.Inherited.Declare();
             unsettled.TellPeers();
             TellDirectory();
             channel.SendToPeers(peers.OwnPhaseDone(_phase));
@@ -278,6 +282,8 @@ internal sealed class LockSpaceRecovery(
     private void Complete()
     {
         _phase = RecoveryPhase.None;
+        remastering.AdoptUnsettled();
+        remastering.Inherited.Confirm();
         unsettled.Clear();
         view.CompleteGeneration();
         master.GrantAfterRecovery();

@@ -65,6 +65,10 @@ internal sealed class RecoveryPeers(LockSpaceView view)
     public bool HasDone(MemberId peer, RecoveryPhase phase) =>
         _peers[peer].Done >= phase && view.Abilities.MissingIn(peer) == Abilities.None;
 
+    /// <summary>Whether the member has never completed a recovery, so that all it claims was replayed by its users.</summary>
+    public bool IsNewcomer(MemberId member) =>
+        (_peers.TryGetValue(member, out Progress? peer) ? peer.LastCompleted : view.LastCompleted) == Generation.Zero;
+
     /// <summary>The size of the peer's value blocks, if it is known to differ from this member's.</summary>
     public int? OtherValueBlockSize(MemberId peer) =>
         _peers[peer].ValueBlockSize is var size && size != 0 && size != view.Options.ValueBlockSize ? size : null;

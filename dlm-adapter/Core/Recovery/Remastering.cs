@@ -11,8 +11,15 @@ internal sealed class Remastering(
     ReliableChannel channel,
     ResourceDirectory directory,
     RecoveryPeers peers,
-    UnsettledTrees unsettled)
+    UnsettledTrees unsettled,
+    InheritedLocks inherited)
 {
+    private readonly UnsettledClaims _kept = new(peers, unsettled);
+
+    public InheritedLocks Inherited => inherited;
+
+    public void BeginGeneration() => _kept.Clear();
+
     /// <summary>As holder: sends each lock that has lost its master to the new one.</summary>
     public void TellMasters()
     {
@@ -42,8 +49,41 @@ internal sealed class Remastering(
         batches.SendRest();
     }
 
-    /// <summary>As new master: takes a holder's lock into the table.</summary>
-    public void Adopt(MemberId owner, in AdoptedLock held)
+    /// <summary>As new master: takes a holder's lock into the table, at once or in <see cref="AdoptUnsettled"/>.</summary>
+    public void TakeClaim(MemberId owner, in AdoptedLock held)
+    {
+        if (!_kept.TryKeep(owner, held))
+        {
+            Adopt(owner, held, mayBeOutdated: false);
+        }
+    }
+
+    /// <summary>As new master, when all claims have arrived.</summary>
+    public void AdoptUnsettled()
+    {
+        foreach ((MemberId owner, AdoptedLock held) in _kept.TakeInOrder(inherited.Mutation))
+        {
+            Adopt(owner, held, mayBeOutdated: true);
+        }
+    }
+
+    // In NL it harms no holder, and its sub-locks and its release need no special case.
+    private void Refuse(MemberId owner, in AdoptedLock held)
+    {
+        AdoptedLock harmless = held with { Granted = LockMode.NL, Requested = null, Flags = LockFlags.None, Value = default };
+        Adopt(owner, harmless, mayBeOutdated: false);
+        if (owner == view.Self)
+        {
+            inherited.Refuse(held.Number);
+        }
+        else
+        {
+            channel.Send(
+                owner, new LockMessageBody.Completed(held.Number, held.Operation, LockStatus.Lost, LockMode.NL, default, false));
+        }
+    }
+
+    private void Adopt(MemberId owner, in AdoptedLock held, bool mayBeOutdated)
     {
         Invariant.Check(
             held.Token < FencingToken.Compose(view.Generation, 0) || view.Options.Mutations != LockSpaceMutations.None,
@@ -53,7 +93,7 @@ internal sealed class Remastering(
             directory.Enter(held.Resource, view.Self);
         }
 
-        table.Adopt(new LockClaim
+        var claim = new LockClaim
         {
             Resource = held.Resource,
             Id = new LockId(owner, held.Number),
@@ -66,7 +106,15 @@ internal sealed class Remastering(
             Value = held.Value.Span,
             ValueSequence = held.ValueSequence,
             Range = held.Range,
-        });
+        };
+        if (mayBeOutdated && table.Excludes(claim))
+        {
+            Refuse(owner, held);
+        }
+        else
+        {
+            table.Adopt(claim);
+        }
     }
 
     private void TellMastersOfPacked(MessageBatches<AdoptedLock> batches)
@@ -142,7 +190,7 @@ internal sealed class Remastering(
     {
         if (master == view.Self)
         {
-            Adopt(master, held);
+            TakeClaim(master, held);
         }
         else
         {

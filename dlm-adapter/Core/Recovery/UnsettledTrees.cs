@@ -1,9 +1,11 @@
+using Cluster.Membership;
+
 namespace Cluster.Locks.Mastering;
 
 /// <summary>
-/// Trees whose move a new generation has cut short, so that no member can say who masters them. Every master drops them, and
-/// their holders rebuild them. They are kept until a recovery is completed: in one that was broken off, some members may have
-/// heard of them and others not.
+/// Trees whose master is not known: a new generation has cut their move short, or a lock in them was replayed. Every master drops
+/// them, and their holders rebuild them. They are kept until a recovery is completed: in one that was broken off, some members
+/// may have heard of them and others not.
 /// </summary>
 internal sealed class UnsettledTrees(LockSpaceView view, LockTable table, ReliableChannel channel, ResourceDirectory directory)
 {
@@ -23,7 +25,7 @@ internal sealed class UnsettledTrees(LockSpaceView view, LockTable table, Reliab
         }
     }
 
-    /// <summary>Adds the moves that another member knows of.</summary>
+    /// <summary>Adds the trees that another member knows of, or that this one has replayed locks in.</summary>
     public void Learn(IReadOnlyList<ResourceName> roots)
     {
         foreach (ResourceName root in roots)
@@ -63,12 +65,17 @@ internal sealed class UnsettledTrees(LockSpaceView view, LockTable table, Reliab
             Clear(); // all members have reported that they dropped their tables
         }
 
+        var batches = new MessageBatches<ResourceName>(
+            channel, view.Options.BatchSize, static full => new LockMessageBody.Unsettled(full));
         foreach (ResourceName root in _roots)
         {
-            if (directory.MemberFor(root) is var master && master != view.Self)
+            MemberId master = view.Policy == MasteringPolicy.LowestSlot ? view.Server : directory.MemberFor(root);
+            if (master != view.Self)
             {
-                channel.Send(master, new LockMessageBody.Unsettled([root]));
+                batches.Add(master, root);
             }
         }
+
+        batches.SendRest();
     }
 }
