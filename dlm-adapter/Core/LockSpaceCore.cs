@@ -67,7 +67,9 @@ public sealed partial class LockSpaceCore
         _search = new DeadlockSearch(_view, _table, locks, waits, _channel, _master, _mover);
 
         var peers = new RecoveryPeers(_view);
-        var remastering = new Remastering(_view, _table, locks, _routes, _channel, _directory, peers, unsettled);
+        _inherited = new InheritedLocks(_view, locks, waits, _answers, unsettled);
+        _view.Abilities.Require(Abilities.Replay, () => _inherited.AwaitsRecovery);
+        var remastering = new Remastering(_view, _table, locks, _routes, _channel, _directory, peers, unsettled, _inherited);
         _recovery = new LockSpaceRecovery(_view, _table, _channel, _directory, _master, _sender, peers, unsettled, remastering);
         _router = new LockMessageRouter(_view, _channel, _answers, _master, _sender, paused, _mover, _search, _recovery);
         _watch = new PeerWatch(_view, _channel, _recovery);
@@ -148,6 +150,7 @@ public sealed partial class LockSpaceCore
         _view.Stop();
         Enter(now);
         _view.BeginGeneration(generation, members);
+        _inherited.NoteDeparted(departed);
         _channel.BeginGeneration();
         _recovery.BeginGeneration();
         _master.BeginGeneration();

@@ -60,6 +60,9 @@ internal sealed class LockMessageRouter(
         bool current = generation == view.Generation;
         switch (body)
         {
+            case LockMessageBody.Completed { Status: LockStatus.Lost } outdated:
+                recovery.OnClaimRefused(outdated.Number);
+                break;
             case LockMessageBody.Completed completed:
                 OnCompleted(from, generation, completed);
                 break;

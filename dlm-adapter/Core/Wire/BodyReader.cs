@@ -170,7 +170,7 @@ internal static class BodyReader
     internal static LockFlags Flags(uint value) => (value & ~(uint)CarriedFlags) == 0 ? (LockFlags)value : throw Bad("set of flags", value);
 
     private static LockStatus Status(uint value) =>
-        value <= (uint)LockStatus.Deadlock ? (LockStatus)value : throw Bad("status", value);
+        value <= (uint)LockStatus.Lost ? (LockStatus)value : throw Bad("status", value);
 
     private static RecoveryPhase Phase(uint value) =>
         value is 1 or 2 ? (RecoveryPhase)(value + 1) : throw Bad("recovery phase", value);

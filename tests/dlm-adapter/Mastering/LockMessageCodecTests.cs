@@ -174,7 +174,7 @@ public sealed class LockMessageCodecTests
         Refused(new LockMessageBody.Request(default, 3, 1, LockMode.NL, LockFlags.None), "resource name");
         Refused(new LockMessageBody.Request(Name, 0, 1, LockMode.NL, LockFlags.None), "number 0");
         Refused(new LockMessageBody.Request(Name, 3, 0, LockMode.NL, LockFlags.None), "operation 0");
-        Refused(new LockMessageBody.Completed(3, 2, LockStatus.Lost, LockMode.PW, Token, false), "status 4");
+        Refused(new LockMessageBody.Completed(3, 2, LockStatus.TimedOut, LockMode.PW, Token, false), "status 5");
         Refused(new LockMessageBody.MasterIs(Name, MemberId.None, 0), "master 0");
         Refused(new LockMessageBody.Forget(Name, FencingToken.MaxCounter + 1), "token counter");
         Refused(

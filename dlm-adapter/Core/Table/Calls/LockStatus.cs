@@ -22,7 +22,8 @@ public enum LockStatus : byte
     Deadlock = 3,
 
     /// <summary>
-    /// The stay in the lock space is over: the lock is gone, whatever it was. Only a holder's side reports this.
+    /// The stay in the lock space is over: the lock is gone, whatever it was. A master sends this only for a
+    /// replayed lock that another holder has.
     /// </summary>
     Lost = 4,
 
