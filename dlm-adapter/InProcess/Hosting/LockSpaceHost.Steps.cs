@@ -122,6 +122,7 @@ internal sealed partial class LockSpaceHost
             {
                 _counters.Recoveries++;
                 _recovered.Writer.TryWrite(generation);
+                NotifyRecovered();
             }
 
             effects.Clear();
@@ -140,6 +141,7 @@ internal sealed partial class LockSpaceHost
     {
         if (completion.Status == LockStatus.Lost || !_locks.TryGetValue(completion.Id, out HostedLock? asked))
         {
+            NotifyIfRefused(completion);
             return; // the stay is over, with all locks: Step tells their users
         }
 
