@@ -25,6 +25,9 @@ internal sealed class HolderRelease
     private readonly List<ulong> _unconfirmed = [];
     private int _open;
 
+    // Cuts the pause short when the last session closes: the lock space waits for that.
+    private TaskCompletionSource? _lastClosed;
+
     private HolderRelease(ulong scope, ulong member)
     {
         _scope = scope;
@@ -59,7 +62,11 @@ internal sealed class HolderRelease
     {
         lock (s_gate)
         {
-            _open--;
+            if (--_open == 0)
+            {
+                _lastClosed?.TrySetResult();
+            }
+
             if (!isConfirmed)
             {
                 _unconfirmed.Add(session);
@@ -78,8 +85,10 @@ internal sealed class HolderRelease
         for (TimeSpan pause = FirstPause; ; pause = pause * 2 < LongestPause ? pause * 2 : LongestPause)
         {
             ReleaseHolder request = new() { Member = _member };
+            TaskCompletionSource lastClosed = new(TaskCreationOptions.RunContinuationsAsynchronously);
             lock (s_gate)
             {
+                _lastClosed = lastClosed;
                 request.Sessions.AddRange(_unconfirmed.Take(MaxSessionsPerMessage));
                 request.IsLast = _open == 0;
             }
@@ -98,7 +107,8 @@ internal sealed class HolderRelease
                 }
             }
 
-            await Task.Delay(answer?.Refused is null ? pause : PauseAfterRefusal).ConfigureAwait(false);
+            Task paused = Task.Delay(answer?.Refused is null ? pause : PauseAfterRefusal);
+            await Task.WhenAny(paused, lastClosed.Task).ConfigureAwait(false);
         }
     }
 

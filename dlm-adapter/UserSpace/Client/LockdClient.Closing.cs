@@ -11,9 +11,6 @@ public sealed partial class LockdClient
 {
     private static readonly TimeSpan GoodbyeTimeout = TimeSpan.FromSeconds(2);
 
-    private readonly string _socketPath;
-    private readonly ulong _session;
-    private HolderRelease? _release;
     private volatile bool _hasRequested;
     private volatile bool _isGoodbyeConfirmed;
     private int _disconnected;
@@ -34,7 +31,7 @@ public sealed partial class LockdClient
         // First the users lose their locks, then the server may give them away.
         End("the client was disposed");
         Send(new ClientMessage { Goodbye = new Goodbye() });
-        if (_hasRequested && _release is not null)
+        if (_hasRequested && _connection.IsTracked)
         {
             await _reading.WaitAsync(GoodbyeTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -59,7 +56,7 @@ public sealed partial class LockdClient
         }
         else
         {
-            Interlocked.Exchange(ref _release, null)?.Close(_session, _socketPath, _isGoodbyeConfirmed || !_hasRequested);
+            _connection.Holders.Close(_isGoodbyeConfirmed || !_hasRequested);
         }
     }
 }

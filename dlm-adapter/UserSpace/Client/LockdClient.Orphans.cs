@@ -42,6 +42,15 @@ public sealed partial class LockdClient
 
         public TaskCompletionSource<IReadOnlyList<OrphanedLock>> Answer { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+        /// <summary>The request was sent again on a new connection.</summary>
+        public void Restart()
+        {
+            if (!Answer.Task.IsCompleted)
+            {
+                _found.Clear();
+            }
+        }
+
         public void Take(Orphans part)
         {
             _found.AddRange(part.Locks.Select(o => new OrphanedLock(o.Resource, o.Mode.ToLockMode(), o.Process)));

@@ -6,14 +6,14 @@ using Cluster.Locks.UserSpace.Protocol;
 namespace Cluster.Locks.UserSpace.Client;
 
 /// <summary>
-/// One session with the lockd of this node in one lock space. When the connection breaks, all that was held is lost (<see
-/// cref="Lost"/>). Others get it only when its user has disposed the locks or the client, or this process has ended; that holds
-/// when lockd itself ends, too. There is no way back into a broken session: dispose the client and connect again.
+/// One session with the lockd of this node in one lock space. When the connection breaks or lockd restarts, the client connects
+/// again and replays its locks; requests wait meanwhile. If that fails within <see cref="LockdClientOptions.ReplayWindow"/>, all
+/// that was held is lost (<see cref="Lost"/>). Others get it only when its user has disposed the locks or the client, or this
+/// process has ended. There is no way back into a lost session: dispose the client and connect again.
 /// </summary>
 public sealed partial class LockdClient : ILockSpace
 {
-    private readonly Socket _socket;
-    private readonly MessageConnection<ClientMessage, ServerMessage> _connection;
+    private readonly ResumableConnection _connection;
     private readonly ConcurrentDictionary<ulong, RemoteLock> _locks = new();
     private readonly ConcurrentDictionary<ulong, TaskCompletionSource<LockSpaceStatus>> _statusRequests = new();
     private readonly LossSignal _loss = new();
@@ -23,21 +23,11 @@ public sealed partial class LockdClient : ILockSpace
     private readonly bool _hasRanges;
     private long _lastNumber;
 
-    private LockdClient(
-        string socketPath,
-        string space,
-        Welcome welcome,
-        Socket socket,
-        MessageConnection<ClientMessage, ServerMessage> connection,
-        LockdClientOptions options)
+    private LockdClient(string space, Welcome welcome, ResumableConnection connection, LockdClientOptions options)
     {
         Name = space;
         ValueBlockSize = (int)welcome.ValueBlockSize;
         _hasRanges = welcome.HasRanges;
-        _socketPath = socketPath;
-        _session = welcome.Session;
-        _release = HolderRelease.Open(welcome);
-        _socket = socket;
         _connection = connection;
         Owner = options.Owner;
         _notices = new NoticeDispatcher(options.Logger);
@@ -70,6 +60,7 @@ public sealed partial class LockdClient : ILockSpace
     public static async Task<LockdClient> ConnectAsync(
         string socketPath, string space, LockdClientOptions options, CancellationToken cancellation = default)
     {
+        ArgumentOutOfRangeException.ThrowIfLessThan(options.ReplayWindow ?? TimeSpan.Zero, TimeSpan.Zero);
         using CancellationTokenSource deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         deadline.CancelAfter(options.ConnectTimeout);
         Socket socket = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
@@ -79,8 +70,9 @@ public sealed partial class LockdClient : ILockSpace
         {
             await socket.ConnectAsync(new UnixDomainSocketEndPoint(socketPath), deadline.Token).ConfigureAwait(false);
             connection = new MessageConnection<ClientMessage, ServerMessage>(
-                new NetworkStream(socket, ownsSocket: true), ServerMessage.Parser, new QueueBudget(128L << 20)); // Room to release a million locks at once.
+                new NetworkStream(socket, ownsSocket: true), ServerMessage.Parser, new QueueBudget(ResumableConnection.MaxQueuedBytes));
             Hello hello = new() { Version = LockdProtocol.Version, Space = space, ConfirmGoodbye = true };
+            hello.CanResume = options.ReplayWindow != TimeSpan.Zero;
             connection.TrySend(new ClientMessage { Hello = hello });
             ServerMessage answer = await connection.ReceiveAsync(deadline.Token).ConfigureAwait(false);
             if (answer.KindCase != ServerMessage.KindOneofCase.Welcome)
@@ -90,7 +82,8 @@ public sealed partial class LockdClient : ILockSpace
             }
 
             connected = true;
-            return new LockdClient(socketPath, space, answer.Welcome, socket, connection, options);
+            ResumableConnection resumable = new(socketPath, hello, answer.Welcome, socket, connection, options);
+            return new LockdClient(space, answer.Welcome, resumable, options);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
@@ -187,10 +180,10 @@ public sealed partial class LockdClient : ILockSpace
     /// <summary>See <see cref="LockdClientOptions.Owner"/>.</summary>
     internal string? Owner { get; }
 
-    internal void Send(ClientMessage message) => _connection.TrySend(message);
+    internal void Send(ClientMessage message) => _connection.Send(message);
 
-    /// <summary>False once lockd has hung up, even if nobody has read that yet.</summary>
-    internal bool IsConnected => !HangUp.IsSeen(_socket);
+    /// <inheritdoc cref="ResumableConnection.IsAlive"/>
+    internal bool IsConnected => _connection.IsAlive;
 
     internal void Forget(ulong number)
     {
@@ -204,9 +197,9 @@ public sealed partial class LockdClient : ILockSpace
 
     private async Task ReadAsync()
     {
-        string reason = await _connection.ReadAllAsync(message => new ValueTask<bool>(Handle(message))).ConfigureAwait(false);
+        string reason = await _connection.ReadAllAsync(Handle).ConfigureAwait(false);
         End($"the connection to lockd ended: {reason}");
-        await _connection.DisposeAsync().ConfigureAwait(false);
+        await _connection.AbortAsync().ConfigureAwait(false);
         Interlocked.Exchange(ref _disconnected, 1);
         CloseIfUnused();
     }
@@ -236,6 +229,13 @@ public sealed partial class LockdClient : ILockSpace
             case ServerMessage.KindOneofCase.Orphans when _orphanRequests.TryGetValue(message.Orphans.Request, out OrphanRequest? of):
                 of.Take(message.Orphans);
                 break;
+            case ServerMessage.KindOneofCase.Replayed:
+                foreach (OrphanRequest repeated in _orphanRequests.Values)
+                {
+                    repeated.Restart();
+                }
+
+                break;
             case ServerMessage.KindOneofCase.Draining:
                 _leave.Set(message.Draining.IsOn);
                 break;
@@ -260,6 +260,7 @@ public sealed partial class LockdClient : ILockSpace
             return;
         }
 
+        _connection.GiveUp();
         foreach ((ulong number, RemoteLock held) in _locks)
         {
             if (!held.OnLost())

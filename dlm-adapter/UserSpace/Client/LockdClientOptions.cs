@@ -15,6 +15,12 @@ public sealed record LockdClientOptions
     /// </summary>
     public string? Owner { get; init; }
 
-    /// <summary>Where failures of blocking callbacks are logged. Default: nowhere.</summary>
+    /// <summary>
+    /// The longest that the client tries to resume its session after its connection has broken or lockd has restarted, before it
+    /// signals <see cref="LockdClient.Lost"/>. Null: as long as lockd allows (<c>--replay-window</c>). Zero: it does not try.
+    /// </summary>
+    public TimeSpan? ReplayWindow { get; init; }
+
+    /// <summary>Where resumed sessions and failures of blocking callbacks are logged. Default: nowhere.</summary>
     public ILogger Logger { get; init; } = NullLogger.Instance;
 }

@@ -26,6 +26,7 @@ internal sealed class MessageConnection<TSend, TReceive> : IAsyncDisposable
     private readonly Task _writing;
     private string? _abortReason;
     private long _queuedBytes;
+    private volatile bool _isFaulted;
 
     public MessageConnection(Stream stream, MessageParser<TReceive> parser, QueueBudget? budget = null)
     {
@@ -34,6 +35,9 @@ internal sealed class MessageConnection<TSend, TReceive> : IAsyncDisposable
         _budget = budget ?? new QueueBudget(QueueBudget.DefaultBytesEach);
         _writing = Task.Run(WriteAsync);
     }
+
+    /// <summary>Whether this end stopped <see cref="ReadAllAsync"/>: for a protocol error, a full queue or an abort.</summary>
+    public bool IsFaulted => _isFaulted;
 
     /// <summary>
     /// Queues a message. False when the connection is closed, or was cut off just now because too much waits or the message is
@@ -92,6 +96,7 @@ internal sealed class MessageConnection<TSend, TReceive> : IAsyncDisposable
         }
         catch (Exception e) when (e is IOException or InvalidDataException or OperationCanceledException or ObjectDisposedException)
         {
+            _isFaulted = e is InvalidDataException || Volatile.Read(ref _abortReason) is not null;
             return Volatile.Read(ref _abortReason) ?? e.Message;
         }
     }

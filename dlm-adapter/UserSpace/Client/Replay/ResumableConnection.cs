@@ -1,0 +1,244 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Net.Sockets;
+using Cluster.Locks.Contract;
+using Cluster.Locks.UserSpace.Protocol;
+using Microsoft.Extensions.Logging;
+using Connection = Cluster.Locks.UserSpace.Protocol.MessageConnection<
+    Cluster.Locks.UserSpace.Protocol.ClientMessage, Cluster.Locks.UserSpace.Protocol.ServerMessage>;
+
+namespace Cluster.Locks.UserSpace.Client;
+
+/// <summary>
+/// A session's connection to lockd, which is replaced when it breaks. Messages wait meanwhile: the replay describes the session
+/// at the break, and what the user has done since follows in order. Without a replay window it is the one connection.
+/// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "A source without a timer has nothing to free.")]
+internal sealed class ResumableConnection
+{
+    /// <summary>Room to release or replay a million locks at once.</summary>
+    public const long MaxQueuedBytes = 128L << 20;
+
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(100);
+
+    private readonly Lock _gate = new();
+    private readonly CancellationTokenSource _givenUp = new();
+    private readonly string _socketPath;
+    private readonly Hello _hello;
+    private readonly Socket _firstSocket;
+    private readonly LockdClientOptions _options;
+    private readonly ReplayLedger? _ledger;
+    private volatile Connection _connection;
+    private Welcome _welcome;
+    private uint _windowMs;
+
+    // Not null while messages wait for the next connection.
+    private List<ClientMessage>? _outbox;
+
+    public ResumableConnection(
+        string socketPath, Hello hello, Welcome welcome, Socket socket, Connection connection, LockdClientOptions options)
+    {
+        _socketPath = socketPath;
+        _hello = hello;
+        _welcome = welcome;
+        _firstSocket = socket;
+        _connection = connection;
+        _options = options;
+        _windowMs = welcome.ReplayWindowMs;
+        _ledger = hello.CanResume && _windowMs > 0 ? new ReplayLedger() : null;
+        Holders = new SessionHolders(socketPath);
+        Holders.Add(welcome);
+    }
+
+    public SessionHolders Holders { get; }
+
+    /// <summary>Whether lockd registers holders, and so confirms a goodbye.</summary>
+    public bool IsTracked => _welcome.HolderScope != 0;
+
+    /// <summary>False once lockd has hung up on a session that can't be resumed, even if that has not been read yet.</summary>
+    public bool IsAlive => _ledger is not null || !HangUp.IsSeen(_firstSocket);
+
+    public void Send(ClientMessage message)
+    {
+        if (_ledger is null)
+        {
+            _connection.TrySend(message);
+            return;
+        }
+
+        lock (_gate)
+        {
+            if (_outbox is { } waiting)
+            {
+                waiting.Add(message);
+                return;
+            }
+
+            _ledger.Sent(message);
+            _connection.TrySend(message);
+        }
+    }
+
+    /// <summary>Hands all messages to <paramref name="handle"/>, and each Replayed; returns why the session ended.</summary>
+    public async Task<string> ReadAllAsync(Func<ServerMessage, bool> handle)
+    {
+        ValueTask<bool> Read(ServerMessage message)
+        {
+            Record(message);
+            return new ValueTask<bool>(handle(message));
+        }
+
+        while (true)
+        {
+            string reason = await _connection.ReadAllAsync(Read).ConfigureAwait(false);
+            if (_ledger is null || _connection.IsFaulted || _givenUp.IsCancellationRequested)
+            {
+                return reason;
+            }
+
+            lock (_gate)
+            {
+                _outbox ??= [];
+            }
+
+            await _connection.DisposeAsync().ConfigureAwait(false);
+            if (await ResumeAsync(_ledger).ConfigureAwait(false) is { } problem)
+            {
+                return $"{reason}; {problem}";
+            }
+
+            _options.Logger.LogInformation("Resumed the session with lockd at {Socket} after: {Reason}", _socketPath, reason);
+            handle(new ServerMessage { Replayed = new Replayed() });
+        }
+    }
+
+    /// <summary>The session is lost or disposed: the connection is not replaced any more.</summary>
+    public void GiveUp() => _givenUp.SignalUsers();
+
+    /// <summary>After <see cref="GiveUp"/>: sends what is queued, for a bounded time, then closes.</summary>
+    public ValueTask CloseAsync() => _connection.CloseAsync();
+
+    /// <summary>After <see cref="ReadAllAsync"/>.</summary>
+    public ValueTask AbortAsync() => _connection.DisposeAsync();
+
+    private void Record(ServerMessage message)
+    {
+        if (_ledger is null)
+        {
+            return;
+        }
+
+        lock (_gate)
+        {
+            _ledger.Received(message);
+            if (message.Restarting is { } restarting && _outbox is null)
+            {
+                _windowMs = restarting.WaitMs;
+                _connection.TrySend(new ClientMessage { Detach = new Detach() });
+                _outbox = [];
+            }
+        }
+    }
+
+    // Null when the session goes on; else why not.
+    private async Task<string?> ResumeAsync(ReplayLedger ledger)
+    {
+        TimeSpan window = TimeSpan.FromMilliseconds(Math.Min(_windowMs, int.MaxValue));
+        window = _options.ReplayWindow is { } own && own < window ? own : window;
+        using CancellationTokenSource deadline = CancellationTokenSource.CreateLinkedTokenSource(_givenUp.Token);
+        deadline.CancelAfter(window);
+        string problem = "lockd did not answer";
+        for (TimeSpan pause = FirstPause; !deadline.IsCancellationRequested; pause = pause < LongestPause ? pause * 2 : pause)
+        {
+            try
+            {
+                Refused? refusal = await TryResumeAsync(ledger, deadline.Token).ConfigureAwait(false);
+                if (refusal is null or { IsFinal: true })
+                {
+                    return refusal is null ? null : $"lockd refused the replay: {refusal.Reason}";
+                }
+
+                problem = refusal.Reason;
+            }
+            catch (Exception e) when (e is SocketException or IOException or InvalidDataException or OperationCanceledException)
+            {
+                problem = e is OperationCanceledException ? problem : $"cannot reach lockd at {_socketPath}: {e.Message}";
+            }
+
+            await Task.Delay(pause, deadline.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        return $"the session was not resumed within {window.TotalSeconds:0.#} s: {problem}";
+    }
+
+    private async Task<Refused?> TryResumeAsync(ReplayLedger ledger, CancellationToken deadline)
+    {
+        Socket socket = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        Connection? next = null;
+        try
+        {
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint(_socketPath), deadline).ConfigureAwait(false);
+            NetworkStream stream = new(socket, ownsSocket: true);
+            next = new Connection(stream, ServerMessage.Parser, new QueueBudget(MaxQueuedBytes));
+            return await ReplayAsync(ledger, next, deadline).ConfigureAwait(false);
+        }
+        finally
+        {
+            if (next is null)
+            {
+                socket.Dispose();
+            }
+            else if (next != _connection)
+            {
+                await next.DisposeAsync().ConfigureAwait(false);
+            }
+        }
+    }
+
+    private async Task<Refused?> ReplayAsync(ReplayLedger ledger, Connection next, CancellationToken deadline)
+    {
+        Hello hello = _hello.Clone();
+        hello.Resume = new Resume { Member = _welcome.Member, Session = _welcome.Session };
+        next.TrySend(new ClientMessage { Hello = hello });
+        ServerMessage answer = await next.ReceiveAsync(deadline).ConfigureAwait(false);
+        if (answer.Welcome is not { } welcome)
+        {
+            return RefusalOf(answer);
+        }
+
+        if (welcome.ReplayWindowMs == 0 || welcome.ValueBlockSize != _welcome.ValueBlockSize)
+        {
+            return new Refused { Reason = "it is an older release, or has another size of value blocks", IsFinal = true };
+        }
+
+        Holders.Add(welcome);
+        foreach (ReplayLocks batch in ledger.ToReplay())
+        {
+            next.TrySend(new ClientMessage { ReplayLocks = batch });
+        }
+
+        answer = await next.ReceiveAsync(deadline).ConfigureAwait(false);
+        if (answer.Replayed is null)
+        {
+            return RefusalOf(answer);
+        }
+
+        Holders.Close(isConfirmed: !ledger.HasRequested, successor: welcome);
+        lock (_gate)
+        {
+            ClientMessage[] waiting = [.. ledger.Questions, .. _outbox!];
+            (_connection, _welcome, _windowMs, _outbox) = (next, welcome, welcome.ReplayWindowMs, null);
+            Array.ForEach(waiting, Send);
+        }
+
+        if (_givenUp.IsCancellationRequested)
+        {
+            await next.CloseAsync().ConfigureAwait(false); // Whoever gave up may have closed the former connection instead.
+        }
+
+        return null;
+    }
+
+    private static Refused RefusalOf(ServerMessage answer) =>
+        answer.Refused ?? new Refused { Reason = $"it answered {answer.KindCase}; is this lockd's socket?", IsFinal = true };
+}
