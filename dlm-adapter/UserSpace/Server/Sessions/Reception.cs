@@ -2,8 +2,6 @@ using System.Net.Sockets;
 using Cluster.Client.Processes;
 using Cluster.Locks.UserSpace.Protocol;
 using Microsoft.Extensions.Logging;
-using Connection = Cluster.Locks.UserSpace.Protocol.MessageConnection<
-    Cluster.Locks.UserSpace.Protocol.ServerMessage, Cluster.Locks.UserSpace.Protocol.ClientMessage>;
 
 namespace Cluster.Locks.UserSpace.Server;
 
@@ -15,12 +13,14 @@ namespace Cluster.Locks.UserSpace.Server;
 /// <param name="sessions">The open sessions.</param>
 /// <param name="limits">What a client may use.</param>
 /// <param name="releases">Handles <see cref="ReleaseHolder"/>.</param>
+/// <param name="replay">Handles clients that come back.</param>
 /// <param name="logger">Where to log.</param>
 internal sealed class Reception(
     ServedSpaces spaces,
     OpenSessions sessions,
     ClientLimits limits,
     HolderReleases releases,
+    SessionReplay replay,
     ILogger logger)
 {
     private static readonly TimeSpan GreetingTimeout = TimeSpan.FromSeconds(5);
@@ -30,7 +30,7 @@ internal sealed class Reception(
     /// <summary>Serves a connection, and the session that it opens, to the end.</summary>
     public async Task ServeAsync(Socket socket, CancellationToken stop)
     {
-        Connection connection = new(new NetworkStream(socket, ownsSocket: true), ClientMessage.Parser, limits.Queues);
+        StreamLink connection = new(new NetworkStream(socket, ownsSocket: true), limits.Queues, () => StopReceiving(socket));
         await using (connection.ConfigureAwait(false))
         {
             int id = PeerCredentials.Of(socket).Process;
@@ -38,19 +38,43 @@ internal sealed class Reception(
                 ? "lockd cannot see the client's process (another pid namespace?) and would miss its exit; run both in one"
                 : ProcessIdentity.Of(id) is not { } process
                 ? "lockd cannot see the client's process in /proc; if that is mounted with hidepid, run lockd as root"
-                : await AdmitAsync(process, socket, connection, stop).ConfigureAwait(false);
-            if (refusal is not null)
-            {
-                Log.ClientRefused(logger, id, refusal);
-                connection.TrySend(new ServerMessage { Refused = new Refused { Reason = LockdProtocol.Cut(refusal) } });
-            }
-
-            await connection.CloseAsync().ConfigureAwait(false);
+                : await AdmitAsync(process, connection, stop).ConfigureAwait(false);
+            await CloseAsync(connection, id, refusal).ConfigureAwait(false);
         }
     }
 
+    /// <summary>The same for a connection whose process is known. The caller disposes it.</summary>
+    public async Task ServeAsync(IClientLink connection, ProcessIdentity process, CancellationToken stop)
+    {
+        string? refusal = await AdmitAsync(process, connection, stop).ConfigureAwait(false);
+        await CloseAsync(connection, process.Id, refusal).ConfigureAwait(false);
+    }
+
+    private static void StopReceiving(Socket socket)
+    {
+        try
+        {
+            socket.Shutdown(SocketShutdown.Receive);
+        }
+        catch (Exception e) when (e is SocketException or ObjectDisposedException)
+        {
+            // The connection is closed already.
+        }
+    }
+
+    private ValueTask CloseAsync(IClientLink connection, int process, string? refusal)
+    {
+        if (refusal is not null)
+        {
+            Log.ClientRefused(logger, process, refusal);
+            connection.TrySend(new ServerMessage { Refused = new Refused { Reason = LockdProtocol.Cut(refusal) } });
+        }
+
+        return connection.CloseAsync();
+    }
+
     // As the two below: null when the client was served, else why it is refused.
-    private async Task<string?> AdmitAsync(ProcessIdentity process, Socket socket, Connection connection, CancellationToken stop)
+    private async Task<string?> AdmitAsync(ProcessIdentity process, IClientLink connection, CancellationToken stop)
     {
         if (!limits.TryConnect(process, out ClientProcess? client, out string? refusal))
         {
@@ -59,7 +83,7 @@ internal sealed class Reception(
 
         try
         {
-            return await GreetAsync(client, socket, connection, stop).ConfigureAwait(false);
+            return await GreetAsync(client, connection, stop).ConfigureAwait(false);
         }
         finally
         {
@@ -67,7 +91,7 @@ internal sealed class Reception(
         }
     }
 
-    private async Task<string?> GreetAsync(ClientProcess client, Socket socket, Connection connection, CancellationToken stop)
+    private async Task<string?> GreetAsync(ClientProcess client, IClientLink connection, CancellationToken stop)
     {
         ClientMessage first;
         try
@@ -84,7 +108,7 @@ internal sealed class Reception(
         if (first.ReleaseHolder is not { } request)
         {
             return first.Hello is { } hello
-                ? await OpenAsync(client, hello, socket, connection, stop).ConfigureAwait(false)
+                ? await OpenAsync(client, hello, connection, stop).ConfigureAwait(false)
                 : $"the first message must be Hello or ReleaseHolder, not {first.KindCase}";
         }
 
@@ -96,7 +120,7 @@ internal sealed class Reception(
     }
 
     private async Task<string?> OpenAsync(
-        ClientProcess client, Hello hello, Socket socket, Connection connection, CancellationToken stop)
+        ClientProcess client, Hello hello, IClientLink connection, CancellationToken stop)
     {
         if (hello.Version != LockdProtocol.Version)
         {
@@ -109,12 +133,22 @@ internal sealed class Reception(
             return use.Refusal;
         }
 
+        if (hello.Resume is not null && await replay.TryResumeAsync(client, space, hello, connection).ConfigureAwait(false))
+        {
+            return null;
+        }
+
         string? refusal = space.Host.Loss.Reason
             ?? (space.Host.Leave.IsRequested ? Departure.Reason : limits.TryOpenSession(client));
         if (refusal is null)
         {
-            Session session = new(Interlocked.Increment(ref _lastSession), client, space, limits, socket, connection);
-            await new SessionRunner(sessions, limits, logger, stop)
+            Session session = new(Interlocked.Increment(ref _lastSession), client, space, limits);
+            if (hello.CanResume && replay.For(space) is { } terms)
+            {
+                session.AllowResume(terms, hello.Resume);
+            }
+
+            await new SessionRunner(sessions, limits, replay, logger, stop)
                 .RunAsync(session, connection, hello.ConfirmGoodbye).ConfigureAwait(false);
         }
 

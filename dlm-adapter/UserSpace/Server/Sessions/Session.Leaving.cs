@@ -5,6 +5,7 @@ namespace Cluster.Locks.UserSpace.Server;
 /// <content>How lockd ends a session. That takes no lock from the client: it may not have noticed yet.</content>
 internal sealed partial class Session
 {
+    private readonly TaskCompletionSource _ending = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool _isDismissed; // changes under the space's gate
     private volatile bool _isEnded; // changes under the space's gate
     private bool _isAsked;
@@ -15,6 +16,12 @@ internal sealed partial class Session
     /// <summary>The client was sent <see cref="Ended"/>, and is granted nothing any more.</summary>
     public bool IsEnded => _isEnded;
 
+    /// <summary>Why it has ended; null before.</summary>
+    public string? EndReason { get; private set; }
+
+    /// <summary>Ends with <see cref="IsEnded"/>.</summary>
+    public Task Ending => _ending.Task;
+
     /// <summary>Set when the process reports, on another connection, that it has stopped using this session's locks.</summary>
     public TaskCompletionSource ClientReleased { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -24,10 +31,13 @@ internal sealed partial class Session
     /// <summary>Tells the client that it is to finish and go, or that it may stay after all; once. For one caller.</summary>
     public void AskToLeave(bool isWanted)
     {
-        if (_isAsked != isWanted)
+        lock (Space.Gate) // A replay repeats it.
         {
-            _isAsked = isWanted;
-            Send(new ServerMessage { Draining = new Draining { IsOn = isWanted } });
+            if (_isAsked != isWanted)
+            {
+                _isAsked = isWanted;
+                Send(new ServerMessage { Draining = new Draining { IsOn = isWanted } });
+            }
         }
     }
 
@@ -58,10 +68,20 @@ internal sealed partial class Session
         {
             if (!_isEnded)
             {
-                _isEnded = true;
+                MarkEnded(reason);
                 GiveUpRequests();
-                connection.SendLast(new ServerMessage { Ended = new Ended { Reason = LockdProtocol.Cut(reason) } });
+                if (!_isHandedOver)
+                {
+                    _link?.SendLast(new ServerMessage { Ended = new Ended { Reason = LockdProtocol.Cut(reason) } });
+                }
             }
         }
+    }
+
+    private void MarkEnded(string reason)
+    {
+        EndReason ??= reason;
+        _isEnded = true;
+        _ending.TrySetResult();
     }
 }

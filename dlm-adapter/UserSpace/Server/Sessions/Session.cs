@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Net.Sockets;
 using Cluster.Client.Processes;
 using Cluster.Locks.Contract;
 using Cluster.Locks.Hosting;
@@ -9,16 +8,10 @@ using Cluster.Locks.UserSpace.Protocol;
 namespace Cluster.Locks.UserSpace.Server;
 
 /// <summary>
-/// One client connection in one lock space. Its messages are handled one after the other on the reading loop; answers are queued
+/// One client's locks in one lock space. Its messages are handled one after the other on the reading loop; answers are queued
 /// under the space's gate and never block it.
 /// </summary>
-internal sealed partial class Session(
-    ulong number,
-    ClientProcess client,
-    ServedSpace space,
-    ClientLimits limits,
-    Socket socket,
-    MessageConnection<ServerMessage, ClientMessage> connection)
+internal sealed partial class Session(ulong number, ClientProcess client, ServedSpace space, ClientLimits limits)
 {
     // Written by the reading loop, and by the space when a request ends ungranted.
     private readonly ConcurrentDictionary<ulong, SessionLock> _locks = new();
@@ -44,7 +37,7 @@ internal sealed partial class Session(
     /// <summary>Locks held.</summary>
     public int Held => _locks.Count(each => IsHeld(each.Value));
 
-    public static ServerMessage ToFailed(ulong number, LockFailure failure, string text, LockGrant? held = null) => new()
+    public static ServerMessage ToFailed(ulong number, LockFailure failure, string text, Held? held = null) => new()
     {
         Failed = new Failed
         {
@@ -52,31 +45,17 @@ internal sealed partial class Session(
             Failure = failure.ToWire(),
             IsRefused = failure == LockFailure.Refused,
             Text = LockdProtocol.Cut(text),
-            Held = held?.ToWire(),
+            Held = held,
         },
     };
 
     /// <summary>Serves the client until the connection ends.</summary>
-    public async Task<SessionEnd> RunAsync()
+    public async Task<SessionEnd> RunAsync(IClientLink link)
     {
-        string reason = await connection.ReadAllAsync(
-            message => message.TakeLock is { } take ? TakeAsync(take) : new ValueTask<bool>(Handle(message))).ConfigureAwait(false);
+        string reason = await link.ReadAllAsync(message => message.TakeLock is { } take ? TakeAsync(take)
+            : MustAwaitMaster(message) ? HandleWithMasterAsync(message)
+            : new ValueTask<bool>(Handle(message))).ConfigureAwait(false);
         return new SessionEnd(_goodbye || IsDismissed, _goodbye ? "goodbye" : IsDismissed ? "dismissed" : reason);
-    }
-
-    public void Send(ServerMessage message) => connection.TrySend(message);
-
-    /// <summary>Ends <see cref="RunAsync"/> after the messages that have arrived: the last ones may release locks.</summary>
-    public void StopReceiving()
-    {
-        try
-        {
-            socket.Shutdown(SocketShutdown.Receive);
-        }
-        catch (Exception e) when (e is SocketException or ObjectDisposedException)
-        {
-            // The connection is closed already.
-        }
     }
 
     public SessionLock? Forget(ulong lockNumber)
@@ -96,7 +75,7 @@ internal sealed partial class Session(
         int orphans = 0;
         lock (Space.Gate)
         {
-            _isEnded = true;
+            MarkEnded("the session is closed");
             GiveUpRequests();
             foreach ((ulong lockNumber, SessionLock held) in _locks)
             {
@@ -157,6 +136,8 @@ internal sealed partial class Session(
             case ClientMessage.KindOneofCase.Goodbye:
                 _goodbye = true;
                 return false;
+            case ClientMessage.KindOneofCase.Detach:
+                return false;
             default:
                 throw new InvalidDataException(
                     $"a message of kind {message.KindCase} is not expected here; the client may be newer than lockd");
@@ -215,6 +196,8 @@ internal sealed partial class Session(
         }
 
         SessionLock added = new(this, request.Lock);
+        added.Place = Replay?.Seals.PlaceOf(parent?.Place ?? _topPlace, request.Resource) ?? 0;
+        added.IsAdoption = ((LockFlags)request.Flags & LockFlags.Orphan) != 0;
         if (!_locks.TryAdd(request.Lock, added))
         {
             throw new InvalidDataException($"lock number {request.Lock} is in use in this session; each lock needs a number of its own");
@@ -300,8 +283,12 @@ internal sealed partial class Session(
             if (!_locks.TryGetValue(request.Lock, out SessionLock? held))
             {
                 Send(ToFailed(request.Lock, LockFailure.NotFound, "this session holds no such lock"));
+                return;
             }
-            else if (!Space.Convert(held, mode, (LockFlags)request.Flags, TermsOf(request.Deadlock, owner: null), ValueOf(request.Value)))
+
+            held.Operations++;
+            WaitTerms terms = TermsOf(request.Deadlock, owner: null);
+            if (!Space.Convert(held, mode, (LockFlags)request.Flags, terms, ValueOf(request.Value)))
             {
                 throw new InvalidDataException($"lock {request.Lock} can't be converted while an operation on it is in flight; wait for that or cancel it");
             }

@@ -8,6 +8,51 @@ namespace Cluster.Locks.UserSpace.Server;
 /// <summary>A client's lock in the lock space: passes on what the space says.</summary>
 internal sealed class SessionLock(Session session, ulong number) : HostedLock
 {
+    // What a client that has lost its connection may have missed. Under the space's gate.
+    private ServerMessage? _failure;
+    private PendingNotices _notices;
+
+    /// <summary>How many requests and conversions the client has sent for it.</summary>
+    public uint Operations { get; set; } = 1;
+
+    /// <summary>It was requested to adopt an orphan.</summary>
+    public bool IsAdoption { get; set; }
+
+    /// <summary>What its grants are sealed to; see <see cref="LockSeals"/>.</summary>
+    public ulong Place { get; set; }
+
+    /// <summary>A grant as the client gets it, and replays it. Under the space's gate.</summary>
+    public Held ToHeld(LockGrant grant)
+    {
+        Held held = grant.ToWire();
+        if (session.Replay is { } replay)
+        {
+            held.ValueSequence = grant.Value.IsNone ? 0 : session.Space.ValueSequenceOf(this);
+            held.Seal = replay.Seals.SealOf(Place, held);
+        }
+
+        return held;
+    }
+
+    /// <summary>Repeats the blocking notices since its newest grant, and before them the answer if there is one.</summary>
+    public void SendAgain(bool withAnswer)
+    {
+        if (Held is not { } held)
+        {
+            return;
+        }
+
+        if (withAnswer && State == HostedLockState.Held)
+        {
+            session.Send(_failure ?? new ServerMessage { Granted = new Granted { Lock = number, Held = ToHeld(held) } });
+        }
+
+        for (PendingNotices notices = _notices; notices.TryTake(held.Mode, out LockMode blocked);)
+        {
+            session.Send(new ServerMessage { Blocking = new Blocking { Lock = number, Mode = blocked.ToWire() } });
+        }
+    }
+
     internal override LockProcess DescribeProcess() => new()
     {
         Id = session.Process.Id,
@@ -18,10 +63,12 @@ internal sealed class SessionLock(Session session, ulong number) : HostedLock
 
     protected internal override void OnGranted(LockGrant held)
     {
+        (_failure, _notices) = (null, default);
+
         // A session that has ended is about to give up this request, too.
         if (!session.IsEnded)
         {
-            session.Send(new ServerMessage { Granted = new Granted { Lock = number, Held = held.ToWire() } });
+            session.Send(new ServerMessage { Granted = new Granted { Lock = number, Held = ToHeld(held) } });
         }
     }
 
@@ -34,15 +81,28 @@ internal sealed class SessionLock(Session session, ulong number) : HostedLock
 
         if (!session.IsEnded)
         {
-            session.Send(Session.ToFailed(number, failure, text, held));
+            _failure = Session.ToFailed(number, failure, text, held is { } kept ? ToHeld(kept) : null);
+            session.Send(_failure);
         }
     }
 
-    protected internal override void OnBlocking(LockMode mode) =>
+    protected internal override void OnBlocking(LockMode mode)
+    {
+        _notices.Add(mode);
         session.Send(new ServerMessage { Blocking = new Blocking { Lock = number, Mode = mode.ToWire() } });
+    }
 
     protected internal override void OnLost(string reason)
     {
-        // The session tells its client once for all locks.
+        // When the space ends, the session tells its client once for all locks. Otherwise a replayed lock was refused.
+        if (!session.Space.Loss.IsLost)
+        {
+            // Not on this thread: the space is in the middle of its reports, and ending a session gives up requests.
+            _ = Task.Run(() =>
+            {
+                session.End(reason);
+                session.Evict();
+            });
+        }
     }
 }

@@ -10,15 +10,17 @@ namespace Cluster.Locks.UserSpace.Server;
 /// </summary>
 /// <param name="sessions">The open sessions.</param>
 /// <param name="limits">Counts the sessions of each process.</param>
+/// <param name="replay">Takes the replay of a client that comes back.</param>
 /// <param name="logger">Where to log.</param>
 /// <param name="stop">Signalled when a stopping lockd waits no longer for its clients.</param>
-internal sealed class SessionRunner(OpenSessions sessions, ClientLimits limits, ILogger logger, CancellationToken stop)
+internal sealed class SessionRunner(
+    OpenSessions sessions, ClientLimits limits, SessionReplay replay, ILogger logger, CancellationToken stop)
 {
     /// <summary>Serves a session that <see cref="ClientLimits.TryOpenSession"/> has counted.</summary>
-    public async Task RunAsync(Session session, MessageConnection<ServerMessage, ClientMessage> connection, bool confirmsGoodbye)
+    public async Task RunAsync(Session session, IClientLink connection, bool confirmsGoodbye)
     {
         LockSpaceHost space = session.Space;
-        session.Send(new ServerMessage
+        ServerMessage welcome = new()
         {
             Welcome = new Welcome
             {
@@ -28,21 +30,73 @@ internal sealed class SessionRunner(OpenSessions sessions, ClientLimits limits, 
                 ValueBlockSize = (uint)space.ValueBlockSize,
                 HasRanges = true,
                 HolderScope = session.Holders.Scope,
+                ReplayWindowMs = (uint)Math.Clamp(session.Replay?.Window.TotalMilliseconds ?? 0, 0, int.MaxValue),
             },
-        });
+        };
+        connection.TrySend(welcome);
+        if (session.Former is null)
+        {
+            session.Attach(connection);
+        }
+
         Log.SessionOpened(logger, session.Number, session.Process.Id, space.Name);
         if (!sessions.TryAdd(session))
         {
             session.TryDismiss(Departure.Reason); // It came at the last moment.
         }
 
-        SessionEnd end;
-        using (space.Loss.Token.Register(() => EndWithSpace(session)))
-        using (stop.Register(() => connection.Abort("lockd is shutting down")))
+        replay.HandOverIfDue(session);
+        try
         {
-            end = await session.RunAsync().ConfigureAwait(false);
-        }
+            SessionEnd end;
+            using (space.Loss.Token.Register(() => EndWithSpace(session)))
+            {
+                (end, connection) = await ServeAsync(session, connection, welcome).ConfigureAwait(false);
+            }
 
+            session.Links?.Close();
+            await FinishAsync(session, connection, end, confirmsGoodbye).ConfigureAwait(false);
+        }
+        finally
+        {
+            session.Links?.Close();
+            session.Links?.ReleaseCurrent();
+        }
+    }
+
+    // Serves one connection after the other; returns the last, and how it ended.
+    private async Task<(SessionEnd, IClientLink)> ServeAsync(Session session, IClientLink connection, ServerMessage welcome)
+    {
+        for (bool isReplay = session.Former is not null; ; isReplay = true)
+        {
+            SessionEnd end;
+            using (stop.Register(() => connection.Abort("lockd is shutting down")))
+            {
+                end = isReplay && await replay.ReplayAsync(session, connection, stop).ConfigureAwait(false) is { } problem
+                    ? new SessionEnd(Orderly: false, problem)
+                    : await session.RunAsync(connection).ConfigureAwait(false);
+            }
+
+            if (end.Orderly || connection.IsFaulted || session.Process.HasEnded() || !session.TrySuspend())
+            {
+                return (end, connection);
+            }
+
+            ReplayLog.Suspended(logger, session.Number, session.Process.Id, end.Reason);
+            await connection.DisposeAsync().ConfigureAwait(false);
+            if (await session.Links!.NextAsync(stop).ConfigureAwait(false) is not { } next)
+            {
+                return (end with { Reason = $"{end.Reason}, and the session was not resumed" }, connection);
+            }
+
+            connection = next;
+            connection.TrySend(welcome);
+        }
+    }
+
+    private async Task FinishAsync(Session session, IClientLink connection, SessionEnd end, bool confirmsGoodbye)
+    {
+        LockSpaceHost space = session.Space;
         if (end.Orderly)
         {
             Close(session, end.Reason);
@@ -54,7 +108,7 @@ internal sealed class SessionRunner(OpenSessions sessions, ClientLimits limits, 
         bool hasEnded = session.Process.HasEnded();
         session.End(space.Loss.Reason ?? (hasEnded ? session.ProcessEnded : $"lockd closes the connection: {end.Reason}"));
         Task closing = connection.CloseAsync().AsTask();
-        if (!space.Loss.IsLost)
+        if (!space.Loss.IsLost && !session.IsHandedOver && session.WasAttached)
         {
             Log.SessionBroken(logger, session.Number, session.Process.Id, end.Reason, session.Locks);
             if (!hasEnded)
@@ -69,7 +123,11 @@ internal sealed class SessionRunner(OpenSessions sessions, ClientLimits limits, 
         }
         else if (session.Holders.IsTracking)
         {
-            Log.HolderRemains(logger, session.Process.Id, space.Name); // Its ticket is never returned.
+            // Its ticket is never returned.
+            if (!session.IsHandedOver)
+            {
+                Log.HolderRemains(logger, session.Process.Id, space.Name);
+            }
         }
         else
         {
@@ -100,7 +158,8 @@ internal sealed class SessionRunner(OpenSessions sessions, ClientLimits limits, 
     // False: lockd stops while the process may still use its locks.
     private async Task<bool> WaitUntilUnusedAsync(Session session)
     {
-        using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(
+            stop, session.IsHandedOver ? session.Space.Loss.Token : default);
         Task first = await Task.WhenAny(session.ClientReleased.Task, session.Process.WaitForEndAsync(over.Token))
             .ConfigureAwait(false);
         await over.CancelAsync().ConfigureAwait(false);
