@@ -25,6 +25,14 @@ internal sealed class ClientOptions
         (long)Defaults.Holders.Timeout.TotalSeconds,
         86_400);
 
+    private readonly Option<int> _replayWindow = Number(
+        "--replay-window",
+        "SECONDS",
+        "How long a client may take to replay its locks after a broken connection or a restart of lockd; 0 disables replay.",
+        (long)Defaults.ReplayWindow.TotalSeconds,
+        3600,
+        min: 0);
+
     private readonly Option<int> _maxLocks = Number(
         "--max-locks-per-process",
         "N",
@@ -53,6 +61,8 @@ internal sealed class ClientOptions
         {
             command.Options.Add(option);
         }
+
+        command.Options.Add(_replayWindow);
     }
 
     public LockdSettings Apply(ParseResult parsed, LockdSettings settings) => settings with
@@ -60,13 +70,15 @@ internal sealed class ClientOptions
         Holders = new HolderPolicy(
             Enum.Parse<LateHolder>(parsed.GetRequiredValue(_lateHolder), ignoreCase: true),
             TimeSpan.FromSeconds(parsed.GetValue(_holderTimeout))),
+        ReplayWindow = TimeSpan.FromSeconds(parsed.GetValue(_replayWindow)),
         MaxLocksPerProcess = parsed.GetValue(_maxLocks),
         MaxSessionsPerProcess = parsed.GetValue(_maxSessions),
         MaxMemoryBytes = parsed.GetValue(_maxMemory) * Mib,
         MaxQueuedBytes = parsed.GetValue(_maxQueued) * Mib,
     };
 
-    private static Option<int> Number(string name, string unit, string description, long otherwise, int max = int.MaxValue) =>
+    private static Option<int> Number(
+        string name, string unit, string description, long otherwise, int max = int.MaxValue, int min = 1) =>
         new(name)
         {
             Description = description,
@@ -74,9 +86,9 @@ internal sealed class ClientOptions
             DefaultValueFactory = _ => (int)otherwise,
             CustomParser = result =>
             {
-                if (!int.TryParse(result.Tokens.Single().Value, out int value) || value < 1 || value > max)
+                if (!int.TryParse(result.Tokens.Single().Value, out int value) || value < min || value > max)
                 {
-                    result.AddError($"{name} is a whole number from 1 to {max}");
+                    result.AddError($"{name} is a whole number from {min} to {max}");
                 }
 
                 return value;

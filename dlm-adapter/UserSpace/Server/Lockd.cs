@@ -20,6 +20,7 @@ public sealed class Lockd : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly ILogger _logger;
     private SessionListener? _sessions;
+    private SessionReplay? _replay;
     private Task _loops = Task.CompletedTask;
     private int _disposed;
 
@@ -80,7 +81,8 @@ public sealed class Lockd : IAsyncDisposable
             // Before the joins, which may wait until the clients of a former lockd have released their locks through this one.
             ClientLimits limits = new(settings, lockd.CountLocks, logger);
             HolderReleases releases = new(membership, lockd._open, logger);
-            Reception reception = new(lockd._spaces, lockd._open, limits, releases, logger);
+            lockd._replay = new SessionReplay(membership, settings, lockd._open, logger);
+            Reception reception = new(lockd._spaces, lockd._open, limits, releases, lockd._replay, logger);
             lockd._sessions = new SessionListener(settings.ClientSocket, reception, settings.FarewellTimeout, logger);
             await lockd._spaces.JoinNamedAsync(cancellation).ConfigureAwait(false);
             lockd._loops = Task.WhenAll(
@@ -98,6 +100,13 @@ public sealed class Lockd : IAsyncDisposable
 
     /// <summary>Where a space stands at this member; null for one that it has not joined.</summary>
     public Contract.LockSpaceStatus? GetStatus(string space) => _spaces.Find(space)?.Host.GetStatus();
+
+    /// <summary>
+    /// Prepares for a restart; call <see cref="DisposeAsync"/> next. Clients that can replay their locks keep them, and wait
+    /// <see cref="LockdSettings.ReplayWindow"/> for the next lockd at the same path. Takes about
+    /// <see cref="LockdSettings.FarewellTimeout"/> at most.
+    /// </summary>
+    public Task HandOverAsync() => _replay!.HandOverAsync();
 
     /// <summary>
     /// Leaves in order: the clients are told that what they hold is lost, and have <see cref="LockdSettings.FarewellTimeout"/> to finish; then the spaces
@@ -144,7 +153,7 @@ public sealed class Lockd : IAsyncDisposable
     private async Task<bool> UntilUnusedAsync(TimeSpan timeout)
     {
         long giveUp = Environment.TickCount64 + (long)timeout.TotalMilliseconds;
-        while (_open.All().Any(session => session.HoldsAny))
+        while (_open.All().Any(session => session.HoldsAny && !session.IsHandedOver))
         {
             if (Environment.TickCount64 >= giveUp)
             {

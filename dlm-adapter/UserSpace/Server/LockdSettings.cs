@@ -61,6 +61,9 @@ public sealed record LockdSettings
     /// </summary>
     public TimeSpan FarewellTimeout { get; init; } = TimeSpan.FromSeconds(2);
 
+    /// <summary>How long a session may be without a connection, also through a restart of lockd. Zero: not at all.</summary>
+    public TimeSpan ReplayWindow { get; init; } = TimeSpan.FromSeconds(15);
+
     /// <summary>What the daemon does about a client process that does not release lost locks. Default: it waits.</summary>
     public HolderPolicy Holders { get; init; } = new(LateHolder.Wait, TimeSpan.FromSeconds(30));
 

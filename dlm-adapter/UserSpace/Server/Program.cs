@@ -197,6 +197,11 @@ internal static class Program
                 }
 
                 Log.Leaving(logger, signal.IsCompleted ? await signal.ConfigureAwait(false) : "the node is being drained, and no locks are left here");
+                if (signal.IsCompleted && await signal.ConfigureAwait(false) == nameof(PosixSignal.SIGTERM))
+                {
+                    await lockd.HandOverAsync().ConfigureAwait(false); // SIGINT says that no next lockd will come.
+                }
+
                 return 0;
             }
         }
