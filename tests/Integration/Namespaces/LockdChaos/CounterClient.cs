@@ -8,6 +8,7 @@ namespace Cluster.Integration.Tests.Namespaces.LockdChaos;
 
 /// <summary>
 /// A client of lockd that increments one counter under EX: it reads, pauses and writes, and never checks its lock in between.
+/// On the first node it does not replay its locks, so that restarts of lockd lose them.
 /// After a loss it finishes its write, disposes the lock and the client, and connects again. The test steers it by files.
 /// </summary>
 /// <param name="Folder">Holds this client's files.</param>
@@ -33,11 +34,13 @@ internal sealed record CounterClient(string Folder, string Socket, string Counte
     {
         using WorkloadJournal journal = new(Journal);
         using SharedCounter counter = new(Counter);
+        bool replays = Path.GetFileName(Path.GetDirectoryName(Folder)) != "n1";
+        LockdClientOptions options = new() { ReplayWindow = replays ? null : TimeSpan.Zero };
         while (!File.Exists(StopFile))
         {
             try
             {
-                await using LockdClient client = await LockdClient.ConnectAsync(Socket, LocalCluster.UserSpaceSpace);
+                await using LockdClient client = await LockdClient.ConnectAsync(Socket, LocalCluster.UserSpaceSpace, options);
                 while (!File.Exists(StopFile))
                 {
                     await using HeldLock held = await client.LockAsync(Path.GetFileName(Counter), LockMode.EX);

@@ -1,0 +1,55 @@
+using System.Globalization;
+
+namespace Cluster.Locks.Mastering.Tests.Replay;
+
+public sealed class ReplaySimulationTests
+{
+    private const int MaxSeedsForMutant = 500;
+
+    private static readonly string[] s_cases =
+    [
+        "replayed lock", "replayed sub-lock", "replayed conversion", "replayed request", "restart during replay",
+        "restart of all", "late client", "death in the window", "window passed", "refused claim",
+    ];
+
+    [Fact]
+    public void No_lock_is_lost_or_granted_twice_through_restarts() => RunSeeds(40);
+
+    [Tier(Tier.Full)]
+    [Fact]
+    public void Nor_under_many_seeds() => RunSeeds(
+        int.Parse(Environment.GetEnvironmentVariable("CLUSTER_LOCK_SEEDS") ?? "1500", CultureInfo.InvariantCulture));
+
+    [Theory]
+    [InlineData(ReplayFault.ReleasedBeforeReplayed, "lost")]
+    [InlineData(ReplayFault.NotRegistered, "lost")]
+    [InlineData(ReplayFault.ConversionForgotten, "lost")]
+    [InlineData(ReplayFault.ParentForgotten, "S8")]
+    public void A_fault_in_the_exchange_is_caught(ReplayFault fault, string promise) =>
+        AssertCaught(seed => ReplaySimulation.Run(seed, fault: fault), promise);
+
+    [Tier(Tier.Full)]
+    [Theory]
+    [InlineData(nameof(ReplayMutation.TreesStaySettled), "S8")]
+    [InlineData(nameof(ReplayMutation.OutdatedClaimWins), "lost")]
+    [InlineData(nameof(ReplayMutation.ConversionNeverSent), "S8")]
+    public void A_fault_in_the_core_is_caught(string mutation, string promise) =>
+        AssertCaught(seed => ReplaySimulation.Run(seed, Enum.Parse<ReplayMutation>(mutation)), promise);
+
+    private static void AssertCaught(Func<int, ReplayChecker> run, string promise) => Assert.Contains(
+        Enumerable.Range(1, MaxSeedsForMutant).SelectMany(seed => run(seed).Violations),
+        violation => violation.StartsWith(promise, StringComparison.Ordinal));
+
+    private static void RunSeeds(int seeds)
+    {
+        HashSet<string> seen = [];
+        for (int seed = 1; seed <= seeds; seed++)
+        {
+            ReplayChecker run = ReplaySimulation.Run(seed);
+            Assert.True(run.Violations.Count == 0, $"seed {seed}: {string.Join("; ", run.Violations)}");
+            seen.UnionWith(run.Seen.Keys);
+        }
+
+        Assert.Empty(s_cases.Except(seen));
+    }
+}

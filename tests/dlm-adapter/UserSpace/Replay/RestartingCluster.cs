@@ -1,0 +1,107 @@
+using System.Net;
+using Cluster.Locks.Tests.Support;
+using Cluster.Locks.UserSpace.Client;
+using Cluster.Locks.UserSpace.Server;
+
+namespace Cluster.Locks.UserSpace.Tests;
+
+/// <summary>Nodes whose daemons track holders and whose lockds can be restarted, all in this process.</summary>
+internal sealed class RestartingCluster : IAsyncDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("lockd-");
+
+    public FakeCluster Cluster { get; } = new();
+
+    public List<Node> Nodes { get; } = [];
+
+    public Node this[int index] => Nodes[index];
+
+    public static async Task<RestartingCluster> StartAsync(int nodes, Func<LockdSettings, LockdSettings>? adjust = null)
+    {
+        RestartingCluster cluster = new();
+        for (int i = 1; i <= nodes; i++)
+        {
+            LockdSettings settings = new()
+            {
+                ClientSocket = Path.Combine(cluster._folder.FullName, $"n{i}.sock"),
+                Listen = new IPEndPoint(IPAddress.Loopback, 0),
+                Spaces = ["s"],
+                FarewellTimeout = TimeSpan.FromMilliseconds(100),
+                ReplayWindow = TimeSpan.FromMinutes(5),
+            };
+            HolderDaemon daemon = new(cluster.Cluster.Connect(cluster.Cluster.AddNode($"n{i}")));
+            cluster.Nodes.Add(new Node(daemon, adjust?.Invoke(settings) ?? settings));
+            await cluster.Nodes[^1].StartAsync();
+        }
+
+        await cluster.UntilReadyAsync();
+        return cluster;
+    }
+
+    public Task UntilReadyAsync() => Eventually.Holds(() => Cluster.IsReady("s", Nodes.Count), "the lock space", Describe);
+
+    public Task<T> EndsAsync<T>(ValueTask<T> task, string what) => Eventually.Ends(task.AsTask(), what, Describe);
+
+    public string Describe() => $"{Cluster.Describe()}\n{string.Join('\n', Nodes.Select(node => node.Logger))}";
+
+    public async ValueTask DisposeAsync()
+    {
+        await Task.WhenAll(Nodes.Select(node => node.DisposeAsync().AsTask()));
+        _folder.Delete(recursive: true);
+    }
+
+    internal sealed class Node(HolderDaemon daemon, LockdSettings settings) : IAsyncDisposable
+    {
+        private readonly List<LockdClient> _clients = [];
+
+        public HolderDaemon Daemon => daemon;
+
+        public string Socket => settings.ClientSocket;
+
+        public SocketRelay Relay { get; } = new($"{settings.ClientSocket}.relay", settings.ClientSocket);
+
+        public CapturingLogger Logger { get; } = new();
+
+        public Lockd Lockd { get; private set; } = null!;
+
+        public async Task StartAsync()
+        {
+            Lockd = await Lockd.StartAsync(daemon, settings, Logger, CancellationToken.None);
+            Relay.Heal();
+        }
+
+        /// <summary>As by SIGTERM; or as by SIGKILL, which the clients hear nothing of but the end of the connection.</summary>
+        public async Task StopAsync(bool isKilled)
+        {
+            if (isKilled)
+            {
+                Relay.Cut();
+            }
+            else
+            {
+                await Lockd.HandOverAsync();
+            }
+
+            await Lockd.DisposeAsync();
+        }
+
+        public async Task RestartAsync(bool isKilled)
+        {
+            await StopAsync(isKilled);
+            await StartAsync();
+        }
+
+        public async Task<LockdClient> ConnectAsync(TimeSpan? window = null)
+        {
+            _clients.Add(await LockdClient.ConnectAsync(Relay.Path, "s", new LockdClientOptions { ReplayWindow = window }));
+            return _clients[^1];
+        }
+
+        public async ValueTask DisposeAsync()
+        {
+            await Task.WhenAll(_clients.Select(client => client.DisposeAsync().AsTask()));
+            await Lockd.DisposeAsync();
+            await Relay.DisposeAsync();
+        }
+    }
+}
