@@ -1,0 +1,4 @@
+namespace Cluster.Locks.Mastering;
+
+/// <summary>One grant in PW or EX as its master knows it, and what its holder has answered to a glimpse.</summary>
+public readonly record struct Writer(LockId Id, LockMode Mode, FencingToken Token, WriterAnswer Answer = default);
