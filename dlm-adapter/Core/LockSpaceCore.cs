@@ -73,6 +73,8 @@ public sealed partial class LockSpaceCore
         _recovery = new LockSpaceRecovery(_view, _table, _channel, _directory, _master, _sender, peers, unsettled, remastering);
         _router = new LockMessageRouter(_view, _channel, _answers, _master, _sender, paused, _mover, _search, _recovery);
         _watch = new PeerWatch(_view, _channel, _recovery);
+        _responder = new InquiryResponder(_view, _table, locks);
+        _router.Inquirer = _inquirer = new Inquirer(_view, _channel, _responder);
     }
 
     /// <summary>What the shell has to do. Filled by every input; cleared by the shell.</summary>
@@ -119,6 +121,7 @@ public sealed partial class LockSpaceCore
         Enter(now);
         _recovery.NoteDeparted(departed);
         _watch.NoteDeparted(departed);
+        _inquirer.NoteDeparted(departed);
         if (_view.Mutated(LockSpaceMutations.RecoverAtStop) && State == LockSpaceState.Granting)
         {
             _table.PurgeOwners(member => departed.Contains(member));
@@ -190,6 +193,7 @@ public sealed partial class LockSpaceCore
         _search.Tick();
         _mover.Tick();
         _watch.Tick();
+        _inquirer.Tick();
         _channel.Tick();
         _sender.AskAgain(_answers.TakeRefused());
         _idle.GiveBack();

@@ -3,7 +3,7 @@ using Cluster.Membership;
 namespace Cluster.Locks.Mastering;
 
 /// <summary>What members of a lock space say to each other.</summary>
-public abstract record LockMessageBody
+public abstract partial record LockMessageBody
 {
     private LockMessageBody()
     {

@@ -18,6 +18,9 @@ internal sealed class LockMessageRouter(
     DeadlockSearch search,
     LockSpaceRecovery recovery)
 {
+    /// <summary>Set once, before any input.</summary>
+    public Inquirer Inquirer { get; set; } = null!;
+
     public void Receive(MemberId from, in LockMessage message)
     {
         if (channel.LinkFrom(from, message.Generation) is not { } link)
@@ -68,6 +71,9 @@ internal sealed class LockMessageRouter(
                 break;
             case LockMessageBody.Blocking blocking:
                 answers.OnBlocking(blocking.Number, blocking.BlockedMode);
+                break;
+            case LockMessageBody.Survey or LockMessageBody.Surveyed or LockMessageBody.AskWriter or LockMessageBody.WriterAnswered:
+                Inquirer.Receive(from, body);
                 break;
             case LockMessageBody.NotMaster refused:
                 answers.OnNotMaster(from, refused.Number, refused.Operation);

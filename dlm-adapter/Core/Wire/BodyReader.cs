@@ -65,6 +65,10 @@ internal static class BodyReader
             Positive(wire.NotMaster.Number, "number"), Operation(wire.NotMaster.Operation)),
         Proto.LockSpaceMessage.BodyOneofCase.Blocking => new LockMessageBody.Blocking(
             Positive(wire.Blocking.Number, "number"), Mode(wire.Blocking.BlockedMode)),
+        Proto.LockSpaceMessage.BodyOneofCase.Survey => InquiryCodec.Read(wire.Survey),
+        Proto.LockSpaceMessage.BodyOneofCase.Surveyed => InquiryCodec.Read(wire.Surveyed),
+        Proto.LockSpaceMessage.BodyOneofCase.AskWriter => InquiryCodec.Read(wire.AskWriter),
+        Proto.LockSpaceMessage.BodyOneofCase.WriterAnswered => InquiryCodec.Read(wire.WriterAnswered),
         Proto.LockSpaceMessage.BodyOneofCase.Mastered => new LockMessageBody.Mastered(Names(wire.Mastered)),
         Proto.LockSpaceMessage.BodyOneofCase.Holding => new LockMessageBody.Holding(Locks(wire.Holding)),
         Proto.LockSpaceMessage.BodyOneofCase.PhaseDone => new LockMessageBody.PhaseDone(

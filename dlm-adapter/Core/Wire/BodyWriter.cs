@@ -77,6 +77,9 @@ internal static class BodyWriter
             case LockMessageBody.Blocking blocking:
                 wire.Blocking = new Proto.Blocking { Number = blocking.Number, BlockedMode = (uint)blocking.BlockedMode };
                 break;
+            case LockMessageBody.Survey or LockMessageBody.Surveyed or LockMessageBody.AskWriter or LockMessageBody.WriterAnswered:
+                InquiryCodec.Write(body, wire);
+                break;
             case LockMessageBody.PhaseDone done:
                 wire.PhaseDone = new Proto.PhaseDone
                 {
