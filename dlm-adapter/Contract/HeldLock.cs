@@ -133,6 +133,14 @@ public abstract class HeldLock : IAsyncDisposable
     public abstract ValueTask<HeldLock> LockAsync(
         string name, LockMode mode, LockRequestOptions? options = null, CancellationToken cancellation = default);
 
+    /// <summary>
+    /// Reports that the holder is still at work under this lock. That restarts the deadline of a blocking notice, if lockd sets one
+    /// (<c>--notice-timeout</c>). Cheap enough to call after each step; never waits or throws.
+    /// </summary>
+    public virtual void ReportProgress()
+    {
+    }
+
     /// <summary>Releases all sub-locks, and theirs; gives up those that are asked for. This lock stays.</summary>
     public abstract ValueTask UnlockSubLocksAsync();
 

@@ -62,6 +62,21 @@ public interface ILockSpace : IAsyncDisposable
     ValueTask<HeldLock> LockAsync(
         string resource, LockMode mode, LockRequestOptions? options = null, CancellationToken cancellation = default);
 
+    /// <summary>
+    /// Reads a resource's present value without waiting for a lock or revoking one: the holders in PW or EX are asked for theirs. A
+    /// writer that does not answer is named in the result, which is then not <see cref="LockGlimpse.IsCurrent"/>.
+    /// </summary>
+    /// <param name="resource">As for <see cref="LockAsync"/>.</param>
+    /// <param name="timeout">How long to wait for the master and the writers: at most a minute. Null: 1 s.</param>
+    /// <param name="cancellation">Gives it up.</param>
+    /// <exception cref="ArgumentException">The name or the timeout is out of its bounds.</exception>
+    /// <exception cref="LockTimeoutException">The resource's master did not answer.</exception>
+    /// <exception cref="NotSupportedException">The master, or this node's lockd, is of release 0.6.0.</exception>
+    /// <exception cref="LockRefusedException">The session with lockd has too many glimpses open.</exception>
+    /// <exception cref="LockLostException">The space is over.</exception>
+    ValueTask<LockGlimpse> GlimpseAsync(string resource, TimeSpan? timeout = null, CancellationToken cancellation = default) =>
+        throw new NotSupportedException($"cannot glimpse '{resource}': {GetType().Name} does not implement glimpses");
+
     /// <summary>Where the space stands and what it waits for.</summary>
     /// <exception cref="LockLostException">The lock server cannot be asked any more.</exception>
     ValueTask<LockSpaceStatus> GetStatusAsync(CancellationToken cancellation = default);

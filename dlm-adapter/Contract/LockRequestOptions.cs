@@ -65,6 +65,13 @@ public sealed record LockRequestOptions
     /// </summary>
     public Action<HeldLock, LockMode>? OnBlocking { get; init; }
 
+    /// <summary>
+    /// Answers a glimpse (<see cref="ILockSpace.GlimpseAsync"/>) while the lock is held in PW or EX: gets the resource's name, and
+    /// returns at most <see cref="ILockSpace.ValueBlockSize"/> bytes. Called like <see cref="OnBlocking"/>, and also while a
+    /// <see cref="LockCache"/> keeps the lock unused. Null: <see cref="HeldLock.ValueBlock"/> is the answer.
+    /// </summary>
+    public Func<string, ReadOnlyMemory<byte>>? OnGlimpse { get; init; }
+
     /// <summary>Null for a plain lock.</summary>
     /// <param name="isLocal">The lock manager is in this process. Otherwise lockd fills in the process id.</param>
     internal RangeTerms? ToRangeTerms(bool isLocal) => Range is not { } range ? null : new RangeTerms(range)
