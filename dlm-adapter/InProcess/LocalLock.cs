@@ -33,6 +33,8 @@ internal sealed class LocalLock : ManagedLock
 
     public override bool IsValid => base.IsValid && _host.IsLeaseHeld;
 
+    public HostedLock Hosted => _seat;
+
     protected override int ValueBlockSize => _host.ValueBlockSize;
 
     protected override void SendRequest(LockMode mode, LockRequestOptions options) =>
@@ -80,6 +82,8 @@ internal sealed class LocalLock : ManagedLock
             owner.OnFailed(failure, text, held);
 
         protected internal override void OnBlocking(LockMode mode) => owner.OnBlocking(mode);
+
+        protected internal override void OnGlimpse(Action<WriterAnswer> reply) => owner.AnswerGlimpse(reply);
 
         protected internal override void OnLost(string reason) => owner.OnLost();
     }

@@ -5,7 +5,7 @@ using Cluster.Locks.InProcess.Quick;
 namespace Cluster.Locks.InProcess;
 
 /// <summary>This process's membership in one lock space.</summary>
-public sealed class LockSpace : ILockSpace
+public sealed partial class LockSpace : ILockSpace
 {
     private readonly LockSpaceHost _host;
     private readonly MemberNetwork _network;

@@ -57,6 +57,9 @@ public sealed record LockMemberReport
     /// <summary>Requests, of any member, that it refused as master to break a deadlock.</summary>
     public long Deadlocks { get; init; }
 
+    /// <summary>The deadlines on blocking notices; absent if it sets none.</summary>
+    public NoticeDeadlineReport? NoticeDeadlines { get; init; }
+
     /// <summary>How long granted requests waited; absent from releases that do not report it.</summary>
     public LockWaitTimes? Waits { get; init; }
 }

@@ -15,6 +15,12 @@ public sealed record LockProcess
     /// <summary>True if the session has ended and the process has not released the lock yet; absent otherwise.</summary>
     public bool? SessionEnded { get; init; }
 
+    /// <summary>True if the session was ended because it missed the deadline of a blocking notice; absent otherwise.</summary>
+    public bool? Evicted { get; init; }
+
+    /// <summary>Milliseconds until the deadline of a blocking notice for this lock; absent if none runs.</summary>
+    public long? NoticeLeftMs { get; init; }
+
     /// <summary>True if the lock is an orphan; absent otherwise.</summary>
     public bool? Gone { get; init; }
 }

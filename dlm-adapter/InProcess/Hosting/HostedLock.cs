@@ -49,6 +49,9 @@ internal abstract class HostedLock
     /// <summary>The lock blocks a request for <paramref name="mode"/>.</summary>
     protected internal abstract void OnBlocking(LockMode mode);
 
+    /// <summary>A glimpse wants its value. To be answered once, perhaps later; by default it has none.</summary>
+    protected internal virtual void OnGlimpse(Action<Mastering.WriterAnswer> reply) => reply(new(Mastering.WriterOutcome.Answered));
+
     /// <summary>The space has ended with this lock in it. The last report.</summary>
     protected internal abstract void OnLost(string reason);
 }

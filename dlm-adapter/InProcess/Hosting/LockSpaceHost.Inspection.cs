@@ -63,6 +63,7 @@ internal sealed partial class LockSpaceHost
                 Deadlocks = core.Deadlocks,
                 Waits = _counters.Waits.ToReport(),
                 StaysFor = staysFor,
+                NoticeDeadlines = ReportNotices?.Invoke(),
             };
         }
     }

@@ -44,6 +44,7 @@ internal sealed partial class LockSpaceHost
             _counters.Waits.Begin(now);
             input(state, now);
             CarryOut();
+            CarryOutInquiries();
             if (_core.State == Mastering.LockSpaceState.Ended && !_ended)
             {
                 IsMisconfigured = true;
