@@ -28,6 +28,7 @@ public sealed partial class LockdClient : ILockSpace
         Name = space;
         ValueBlockSize = (int)welcome.ValueBlockSize;
         _hasRanges = welcome.HasRanges;
+        _takesInquiries = welcome.TakesInquiries;
         _connection = connection;
         Owner = options.Owner;
         _notices = new NoticeDispatcher(options.Logger);
@@ -73,6 +74,7 @@ public sealed partial class LockdClient : ILockSpace
                 new NetworkStream(socket, ownsSocket: true), ServerMessage.Parser, new QueueBudget(ResumableConnection.MaxQueuedBytes));
             Hello hello = new() { Version = LockdProtocol.Version, Space = space, ConfirmGoodbye = true };
             hello.CanResume = options.ReplayWindow != TimeSpan.Zero;
+            hello.AnswersGlimpses = hello.TakesPressure = true;
             connection.TrySend(new ClientMessage { Hello = hello });
             ServerMessage answer = await connection.ReceiveAsync(deadline.Token).ConfigureAwait(false);
             if (answer.KindCase != ServerMessage.KindOneofCase.Welcome)
@@ -235,6 +237,10 @@ public sealed partial class LockdClient : ILockSpace
                     repeated.Restart();
                 }
 
+                break;
+            case ServerMessage.KindOneofCase.Glimpsed or ServerMessage.KindOneofCase.AskValue:
+            case ServerMessage.KindOneofCase.CacheRenewed or ServerMessage.KindOneofCase.CachePressure:
+                HandleInquiry(message);
                 break;
             case ServerMessage.KindOneofCase.Draining:
                 _leave.Set(message.Draining.IsOn);

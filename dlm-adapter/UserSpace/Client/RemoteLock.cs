@@ -4,7 +4,7 @@ using Cluster.Locks.UserSpace.Protocol;
 namespace Cluster.Locks.UserSpace.Client;
 
 /// <summary>A lock that lockd holds for this process.</summary>
-internal sealed class RemoteLock(
+internal sealed partial class RemoteLock(
     LockdClient client,
     ulong number,
     string resource,
