@@ -32,6 +32,8 @@ internal sealed class ClientLimits(LockdSettings settings, Func<long> countLocks
 
     public QueueBudget Queues { get; } = new(settings.MaxQueuedBytes, settings.MaxMemoryBytes / 4);
 
+    public CachePressureSource Pressure { get; } = new(settings, MaxLocks(settings), countLocks, logger);
+
     /// <summary>Counts a connection until <see cref="Disconnect"/>.</summary>
     public bool TryConnect(
         ProcessIdentity identity, [NotNullWhen(true)] out ClientProcess? client, [NotNullWhen(false)] out string? refusal)
@@ -96,10 +98,11 @@ internal sealed class ClientLimits(LockdSettings settings, Func<long> countLocks
     /// <param name="isAdoption">Adopting an orphan takes no memory, and is how a client frees it.</param>
     public string? RefusalOfLock(ClientProcess client, bool isAdoption)
     {
+        Pressure.OnRequest(client);
         string? refusal = client.Locks >= settings.MaxLocksPerProcess
             ? $"process {client.Identity.Id} holds or waits for {client.Locks} locks, which is lockd's limit; "
                 + "release some, or raise --max-locks-per-process"
-            : !isAdoption && countLocks() is var locks && locks >= settings.MaxMemoryBytes / 2 / LockBytes
+            : !isAdoption && countLocks() is var locks && locks >= MaxLocks(settings)
             ? OutOfMemory($"{locks} locks")
             : null;
         if (refusal is not null && Environment.TickCount64 >= Volatile.Read(ref _logAgainAt))
@@ -110,6 +113,8 @@ internal sealed class ClientLimits(LockdSettings settings, Func<long> countLocks
 
         return refusal;
     }
+
+    private static long MaxLocks(LockdSettings settings) => settings.MaxMemoryBytes / 2 / LockBytes;
 
     private static string OutOfMemory(string use) =>
         $"lockd has {use}, which is all that its memory limit allows; try again later, or raise --max-memory";
