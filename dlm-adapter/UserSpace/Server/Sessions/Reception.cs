@@ -143,6 +143,7 @@ internal sealed class Reception(
         if (refusal is null)
         {
             Session session = new(Interlocked.Increment(ref _lastSession), client, space, limits);
+            session.Inquiries = new SessionInquiries(session, hello);
             if (hello.CanResume && replay.For(space) is { } terms)
             {
                 session.AllowResume(terms, hello.Resume);

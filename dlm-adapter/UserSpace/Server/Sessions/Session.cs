@@ -130,6 +130,10 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
             case ClientMessage.KindOneofCase.GetStatus:
                 Send(new ServerMessage { Status = Space.GetStatus().ToWire(message.GetStatus.Request) });
                 return true;
+            case ClientMessage.KindOneofCase.TakeGlimpse or ClientMessage.KindOneofCase.PresentValue:
+            case ClientMessage.KindOneofCase.RenewCached or ClientMessage.KindOneofCase.ReportProgress:
+                Inquiries.Handle(message);
+                return true;
             case ClientMessage.KindOneofCase.GetOrphans:
                 SendOrphans(message.GetOrphans.Request);
                 return true;

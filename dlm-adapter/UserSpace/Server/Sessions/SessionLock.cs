@@ -12,6 +12,8 @@ internal sealed class SessionLock(Session session, ulong number) : HostedLock
     private ServerMessage? _failure;
     private PendingNotices _notices;
 
+    public Session Session => session;
+
     /// <summary>How many requests and conversions the client has sent for it.</summary>
     public uint Operations { get; set; } = 1;
 
@@ -59,6 +61,8 @@ internal sealed class SessionLock(Session session, ulong number) : HostedLock
         Command = session.Client.Command,
         Session = session.Number,
         SessionEnded = session.IsEnded ? true : null,
+        Evicted = session.IsEvicted ? true : null,
+        NoticeLeftMs = session.Notices?.MillisecondsLeft(this),
     };
 
     protected internal override void OnGranted(LockGrant held)
@@ -89,8 +93,11 @@ internal sealed class SessionLock(Session session, ulong number) : HostedLock
     protected internal override void OnBlocking(LockMode mode)
     {
         _notices.Add(mode);
+        session.Notices?.OnNotice(this);
         session.Send(new ServerMessage { Blocking = new Blocking { Lock = number, Mode = mode.ToWire() } });
     }
+
+    protected internal override void OnGlimpse(Action<Mastering.WriterAnswer> reply) => session.Inquiries.Ask(number, reply);
 
     protected internal override void OnLost(string reason)
     {

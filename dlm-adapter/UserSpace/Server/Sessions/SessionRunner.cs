@@ -29,6 +29,8 @@ internal sealed class SessionRunner(
                 Member = space.Id.Value,
                 ValueBlockSize = (uint)space.ValueBlockSize,
                 HasRanges = true,
+                TakesInquiries = true,
+                NoticeTimeoutMs = session.Notices?.TimeoutMs ?? 0,
                 HolderScope = session.Holders.Scope,
                 ReplayWindowMs = (uint)Math.Clamp(session.Replay?.Window.TotalMilliseconds ?? 0, 0, int.MaxValue),
             },
