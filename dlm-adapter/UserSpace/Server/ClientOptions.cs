@@ -33,6 +33,15 @@ internal sealed class ClientOptions
         3600,
         min: 0);
 
+    private readonly Option<int> _noticeTimeout = Number(
+        "--notice-timeout",
+        "SECONDS",
+        "How long a client may keep a request waiting after a blocking notice without reporting progress; then its session is "
+            + "ended and --holder-timeout starts. 0 disables the deadline.",
+        0,
+        86_400,
+        min: 0);
+
     private readonly Option<int> _maxLocks = Number(
         "--max-locks-per-process",
         "N",
@@ -63,6 +72,7 @@ internal sealed class ClientOptions
         }
 
         command.Options.Add(_replayWindow);
+        command.Options.Add(_noticeTimeout);
     }
 
     public LockdSettings Apply(ParseResult parsed, LockdSettings settings) => settings with
@@ -71,6 +81,7 @@ internal sealed class ClientOptions
             Enum.Parse<LateHolder>(parsed.GetRequiredValue(_lateHolder), ignoreCase: true),
             TimeSpan.FromSeconds(parsed.GetValue(_holderTimeout))),
         ReplayWindow = TimeSpan.FromSeconds(parsed.GetValue(_replayWindow)),
+        NoticeTimeout = TimeSpan.FromSeconds(parsed.GetValue(_noticeTimeout)),
         MaxLocksPerProcess = parsed.GetValue(_maxLocks),
         MaxSessionsPerProcess = parsed.GetValue(_maxSessions),
         MaxMemoryBytes = parsed.GetValue(_maxMemory) * Mib,

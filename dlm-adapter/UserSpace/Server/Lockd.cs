@@ -80,6 +80,7 @@ public sealed class Lockd : IAsyncDisposable
 
             // Before the joins, which may wait until the clients of a former lockd have released their locks through this one.
             ClientLimits limits = new(settings, lockd.CountLocks, logger);
+            limits.Pressure.Sessions = lockd._open;
             HolderReleases releases = new(membership, lockd._open, logger);
             lockd._replay = new SessionReplay(membership, settings, lockd._open, logger);
             Reception reception = new(lockd._spaces, lockd._open, limits, releases, lockd._replay, logger);
@@ -225,6 +226,7 @@ public sealed class Lockd : IAsyncDisposable
         return new ServedSpace(host, new HolderTickets(membership, host.GroupMembership, _logger, host.Loss.Token))
         {
             Settings = rules,
+            Notices = NoticeWatch.Start(host, settings.NoticeTimeout, _logger),
         };
     }
 }

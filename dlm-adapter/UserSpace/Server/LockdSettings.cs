@@ -67,6 +67,12 @@ public sealed record LockdSettings
     /// <summary>What the daemon does about a client process that does not release lost locks. Default: it waits.</summary>
     public HolderPolicy Holders { get; init; } = new(LateHolder.Wait, TimeSpan.FromSeconds(30));
 
+    /// <summary>
+    /// How long a client may keep a request waiting after a blocking notice, or after its last progress; then its session is ended and
+    /// <see cref="Holders"/> applies. Default zero: no deadline.
+    /// </summary>
+    public TimeSpan NoticeTimeout { get; init; }
+
     /// <summary>How many locks one process may hold or wait for, in all lock spaces together.</summary>
     public int MaxLocksPerProcess { get; init; } = 1_000_000;
 

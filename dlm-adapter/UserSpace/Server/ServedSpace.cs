@@ -6,4 +6,7 @@ namespace Cluster.Locks.UserSpace.Server;
 internal sealed record ServedSpace(LockSpaceHost Host, HolderTickets Holders)
 {
     public required LockSpaceRules Settings { get; init; }
+
+    /// <summary>Null if blocking notices have no deadline.</summary>
+    public NoticeWatch? Notices { get; init; }
 }
