@@ -58,6 +58,13 @@ internal static class LocksBenchmark
             Console.Write(LocksText.Of(report.Local));
         }
 
+        if (options.Has("cached"))
+        {
+            report.Method.Add(CachedPart.Method);
+            report.Cached = await CachedPart.RunAsync(options, folder);
+            Console.Write(CachedPart.Text(report.Cached));
+        }
+
         if (options.Has("remote"))
         {
             report.Remote = await RemotePart.RunAsync(options);

@@ -17,6 +17,8 @@ internal sealed class LocksReport
 
     public LocalReport? Local { get; set; }
 
+    public CachedReport? Cached { get; set; }
+
     public RemoteReport? Remote { get; set; }
 
     public MemoryLinkReport? Memory { get; set; }

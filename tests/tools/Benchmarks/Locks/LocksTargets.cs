@@ -34,6 +34,12 @@ internal static class LocksTargets
             report.Add(Inv($"in-memory link, times loopback TCP, {row.Callers} at once"), Inv($">= {TimesTcp:0}"), Inv($"{row.Times:0.0}"), row.Times >= TimesTcp);
         }
 
+        if (report.Cached is { } cached)
+        {
+            double ns = Math.Max(cached.ExclusiveNs, cached.SharedNs);
+            report.Add("cached lock + unlock through lockd", Inv($"<= {CachedPart.TargetNs:0} ns"), Inv($"{ns:0} ns"), ns <= CachedPart.TargetNs);
+        }
+
         if (report.Remote is { } remote)
         {
             double times = remote.Lock.P50Us / remote.RoundTrip.P50Us;
