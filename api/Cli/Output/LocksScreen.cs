@@ -46,6 +46,14 @@ internal static class LocksScreen
                     $"{Number(report.TreesTaken)}/{Number(report.TreesGiven)}{(report.TreesMoving > 0 ? $" ({Number(report.TreesMoving)} now)" : "")}",
                 }
                 : [member.Node, "?", member.Problem ?? "no answer", "", "", "", "", "", "", ""]));
+        foreach (var member in space.Members)
+        {
+            if (member.Report?.NoticeDeadlines is { } notices)
+            {
+                Line(console, $"{member.Node}: notice timeout {Number(notices.TimeoutMs / 1000)} s, "
+                    + $"deadlines running: {Number(notices.Running)}, evictions: {Number(notices.Evictions)}");
+            }
+        }
     }
 
     public static void Write(IAnsiConsole console, LockResourceList list)
@@ -123,6 +131,8 @@ internal static class LocksScreen
         [
             process.Command,
             process.Session is { } session ? $"session {session}{(process.SessionEnded == true ? " ended" : "")}" : null,
+            process.Evicted == true ? "evicted" : null,
+            process.NoticeLeftMs is { } left ? $"deadline in {Number((left + 999) / 1000)} s" : null,
             process.Gone == true ? "orphan" : null,
         ];
         string text = string.Join(", ", notes.OfType<string>());

@@ -27,6 +27,8 @@ internal sealed class LockMetrics
         meter.CreateObservableCounter("cluster.lock.granted", () => Sum(report => report.Granted), null, "Requests and conversions of this node's users that were granted");
         meter.CreateObservableCounter("cluster.lock.deadlocks", () => Sum(report => report.Deadlocks), null, "Requests that this node's lock managers refused to break a deadlock");
         meter.CreateObservableCounter("cluster.lock.recoveries", () => Sum(report => report.Recoveries), null, "Recoveries of lock spaces that this node's lock managers completed");
+        meter.CreateObservableGauge("cluster.lock.notice_deadlines", () => Sum(report => report.NoticeDeadlines?.Running ?? 0), null, "Locks of this node's users with a running deadline on a blocking notice");
+        meter.CreateObservableCounter("cluster.lock.evictions", () => Sum(report => report.NoticeDeadlines?.Evictions ?? 0), null, "Sessions that this node's lockd evicted for missing the deadline of a blocking notice");
         collector.AddCounted(
             "cluster_lock_wait_duration_seconds",
             "From a request or conversion until it was granted",
