@@ -117,6 +117,7 @@ internal sealed partial class ClientSession : IDisposable
                     Change = change,
                     ProcessId = holder.Id,
                     ProcessStart = holder.StartTicks,
+                    LingerMs = (uint)Math.Clamp(Math.Ceiling(holder.Linger.TotalMilliseconds), 0, uint.MaxValue),
                 },
             },
             cancellation).ConfigureAwait(false);

@@ -157,8 +157,13 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
 
             var policy = new HolderPolicy((LateHolder)rules.Action, TimeSpan.FromMilliseconds((long)Math.Min(rules.TimeoutMs, int.MaxValue)));
 
+            Holder holder = new(member, process, user, KillableGroup(client, policy), policy)
+            {
+                Linger = TimeSpan.FromMilliseconds(change.LingerMs),
+            };
+
             // If the stay ended meanwhile, its holders may have been counted without this one.
-            return host.Holders.Add(new Holder(member, process, user, KillableGroup(client, policy), policy)) ?? (Rules() is null ? ended : null);
+            return host.Holders.Add(holder) ?? (Rules() is null ? ended : null);
         }
 
         HolderRules? Rules() => session.FindStaying(member) is { } stay && stay.Incarnation == host.Lease.Current.Incarnation ? stay.Join.Holders : null;

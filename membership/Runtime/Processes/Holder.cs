@@ -12,6 +12,9 @@ namespace Cluster.Runtime.Processes;
 /// <param name="Policy">What becomes of it if it does not let go.</param>
 internal sealed record Holder(MemberId Member, ProcessIdentity Process, uint User, uint Group, HolderPolicy Policy)
 {
+    /// <inheritdoc cref="HolderProcess.Linger"/>
+    public TimeSpan Linger { get; init; }
+
     /// <summary>
     /// Whether the daemon may kill it. The member only claims that it is its client, so this goes no further than the processes
     /// that could be: those of its user or its group. A member that runs as root could kill any itself.

@@ -8,7 +8,7 @@ namespace Cluster.Runtime.Processes;
 /// <summary>
 /// The holders of this node's members, for the daemon's next start on the same boot. Each is one empty file, named
 /// <c>MEMBER-PID-START-UID-GID-ACTION-TIMEOUT</c>, in a folder named after the boot. Nothing is synced: the end of a process
-/// loses no file, and whatever loses the page cache also ends the holders.
+/// loses no file, and whatever loses the page cache also ends the holders. A holder that lingers has <c>-LINGER</c> appended.
 /// </summary>
 internal sealed class HolderFiles(string dataDirectory, string bootId)
 {
@@ -51,7 +51,10 @@ internal sealed class HolderFiles(string dataDirectory, string bootId)
             ulong[] parts = [.. name.Split('-').Select(part => ulong.Parse(part, CultureInfo.InvariantCulture))];
             var policy = new HolderPolicy((LateHolder)parts[5], TimeSpan.FromMilliseconds((long)parts[6]));
             var process = new ProcessIdentity((int)parts[1], parts[2]);
-            return new Holder(new MemberId(parts[0]), process, (uint)parts[3], (uint)parts[4], policy);
+            return new Holder(new MemberId(parts[0]), process, (uint)parts[3], (uint)parts[4], policy)
+            {
+                Linger = TimeSpan.FromMilliseconds((long)parts.ElementAtOrDefault(7)),
+            };
         }
         catch (Exception e) when (e is FormatException or OverflowException or IndexOutOfRangeException)
         {
@@ -62,5 +65,6 @@ internal sealed class HolderFiles(string dataDirectory, string bootId)
     private string PathOf(Holder holder) => Path.Combine(_root, _boot, string.Create(
         CultureInfo.InvariantCulture,
         $"{holder.Member.Value}-{holder.Process.Id}-{holder.Process.StartTicks}-{holder.User}-{holder.Group}-"
-        + $"{(int)holder.Policy.Action}-{(long)holder.Policy.Timeout.TotalMilliseconds}"));
+        + $"{(int)holder.Policy.Action}-{(long)holder.Policy.Timeout.TotalMilliseconds}"
+        + $"{(holder.Linger > TimeSpan.Zero ? $"-{(long)holder.Linger.TotalMilliseconds}" : "")}"));
 }

@@ -38,7 +38,7 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
         foreach (Holder holder in files.Load())
         {
             Enter(holder);
-            if (holder.Process.HasEnded())
+            if (holder.Linger == TimeSpan.Zero && holder.Process.HasEnded())
             {
                 Remove(holder);
             }
@@ -66,6 +66,11 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
 
         lock (_gate)
         {
+            if (Find(holder.Member, holder.Process)?.Holder.Linger < holder.Linger)
+            {
+                return $"process {holder.Process.Id} is a holder with a shorter linger; release it first";
+            }
+
             if (Find(holder.Member, holder.Process) is { } known)
             {
                 // A new entry ends its eviction.
@@ -106,7 +111,7 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
     {
         lock (_gate)
         {
-            foreach (Entry entry in EntriesOf(member).Where(entry => entry.Holder.Process.HasEnded()))
+            foreach (Entry entry in EntriesOf(member).Where(IsOver))
             {
                 Remove(entry.Holder);
             }
@@ -177,6 +182,10 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
         }
     }
 
+    // The linger counts from when this daemon first saw the end, which is never before the end itself.
+    private bool IsOver(Entry entry) =>
+        entry.Holder.Process.HasEnded() && Time.GetElapsedTime(entry.SeenEndedAt ??= Time.GetTimestamp()) >= entry.Holder.Linger;
+
     private Entry? Find(MemberId member, ProcessIdentity process) =>
         _members.GetValueOrDefault(member)?.GetValueOrDefault(process);
 
@@ -209,6 +218,11 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
 
     private void Evict(Entry entry)
     {
+        if (entry.Holder.Linger > TimeSpan.Zero)
+        {
+            return; // It stands for others, whose leases end by themselves.
+        }
+
         if (!entry.IsEvicted && entry.Holder.Policy.Action != LateHolder.Wait && !_stop.IsCancellationRequested)
         {
             entry.IsEvicted = true;
@@ -254,5 +268,7 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
         public Holder Holder => holder;
 
         public bool IsEvicted { get; set; }
+
+        public long? SeenEndedAt { get; set; }
     }
 }
