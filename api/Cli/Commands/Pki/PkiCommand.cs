@@ -117,8 +117,8 @@ internal sealed class PkiCommand(CommonOptions common, CliConsole console)
     private Command User()
     {
         Argument<string> name = new("name") { Description = "The user's name, recorded with every change that they make.", HelpName = "NAME" };
-        Option<string> role = new("--role") { Description = "The user's role: viewer, operator or admin.", Required = true, HelpName = "ROLE" };
-        role.AcceptOnlyFromAmong("viewer", "operator", "admin");
+        Option<string> role = new("--role") { Description = "The user's role: viewer, operator or admin; or lock, which opens only lockd's gRPC port.", Required = true, HelpName = "ROLE" };
+        role.AcceptOnlyFromAmong("viewer", "operator", "admin", "lock");
         Option<string> folder = Folder();
         Option<int> days = Days(CertificateAuthority.DefaultUserDays);
         var command = new Command("user", "Create a user's certificate and key for the API over TLS. It is valid until it expires; only replacing the CA revokes it.")
@@ -129,7 +129,10 @@ internal sealed class PkiCommand(CommonOptions common, CliConsole console)
         {
             string made = CertificateFolder.IssueUser(
                 result.GetRequiredValue(_ca), result.GetRequiredValue(folder), result.GetRequiredValue(name), result.GetRequiredValue(role), result.GetValue(days), DateTimeOffset.UtcNow);
-            Tell(result, made, $"Created {made} and {Path.ChangeExtension(made, ".key")}. Use them with clusterctl --cert {made}, where api.tls.clients names the CA.");
+            string use = result.GetRequiredValue(role) == "lock"
+                ? "a gRPC client of a lockd whose --grpc-ca"
+                : $"clusterctl --cert {made}, where api.tls.clients";
+            Tell(result, made, $"Created {made} and {Path.ChangeExtension(made, ".key")}. Use them with {use} names the CA.");
         }));
         return command;
     }
