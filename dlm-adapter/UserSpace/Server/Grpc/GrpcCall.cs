@@ -1,0 +1,28 @@
+using Cluster.Locks.Hosting;
+
+namespace Cluster.Locks.UserSpace.Server;
+
+/// <summary>A call and the session that it opens, which may outlast it.</summary>
+/// <param name="caller">Who made it.</param>
+/// <param name="spaceName">The lock space that it asks for.</param>
+/// <param name="link">Its messages.</param>
+/// <param name="lease">Its lease, if the client is off the node.</param>
+internal sealed class GrpcCall(GrpcCaller caller, string spaceName, CallLink link, LeasedLink? lease)
+{
+    public GrpcCaller Caller => caller;
+
+    public string SpaceName => spaceName;
+
+    public CallLink Link => link;
+
+    public LeasedLink? Lease => lease;
+
+    /// <summary>The member whose node's lease bounds <see cref="Lease"/>; set before the client learns of its session.</summary>
+    public LockSpaceHost? Space { get; set; }
+
+    /// <summary>Its session's identity, once that is known.</summary>
+    public (ulong Member, ulong Scope, ulong Number)? Session { get; set; }
+
+    /// <summary>Set when lockd has finished with the session.</summary>
+    public TaskCompletionSource Served { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+}

@@ -1,0 +1,122 @@
+using System.Net;
+using System.Net.Security;
+using System.Runtime.CompilerServices;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
+using Cluster.Transport.Security;
+using Microsoft.Extensions.Logging;
+
+namespace Cluster.Locks.UserSpace.Server;
+
+/// <summary>Mutual TLS for clients off the node. Changed files count without a restart, also for open connections.</summary>
+internal sealed class GrpcCertificates
+{
+    /// <summary>The role in a client's certificate. The REST API has no such role, and a user's name is no node's.</summary>
+    public const string Role = "lock";
+
+    private const string Remedy = $"issue a certificate with 'clusterctl pki user NAME --role {Role}' from the CA in --grpc-ca";
+    private const long VerdictLastsMs = 1000;
+    private const long LogPauseMs = 10_000;
+
+    private readonly FilesInUse<Loaded> _files;
+    private readonly ILogger _logger;
+
+    // Building a chain costs more than all the rest of a renewal.
+    private readonly ConditionalWeakTable<X509Certificate2, Verdict> _verdicts = [];
+    private long _logAgainAt;
+
+    /// <exception cref="IOException">The files can't be used.</exception>
+    public GrpcCertificates(PeerTlsFiles files, ILogger logger)
+    {
+        _logger = logger;
+        try
+        {
+            _files = new FilesInUse<Loaded>([files.Authority, files.Certificate, files.Key], Parse, files.Key)
+            {
+                Changed = problem =>
+                {
+                    if (problem is not null)
+                    {
+                        GrpcLog.FilesUnusable(logger, problem);
+                    }
+                },
+            };
+        }
+        catch (CertificateException e)
+        {
+            throw new IOException(
+                $"cannot serve gRPC with --grpc-ca, --grpc-cert and --grpc-key: {e.Message.TrimEnd('.')}; give the ca.crt, "
+                    + "certificate and key from 'clusterctl pki issue'",
+                e);
+        }
+    }
+
+    /// <summary>Why a certificate for which <see cref="NameOf"/> finds no name is refused.</summary>
+    public static string Refusal => $"its certificate is missing, expired, of another CA or of another role; {Remedy}";
+
+    /// <summary>The handshake of a new connection. A client without a valid certificate does not get as far as HTTP.</summary>
+    public SslServerAuthenticationOptions HandshakeWith(EndPoint? address) => new()
+    {
+        ServerCertificateContext = _files.Current.Own,
+        ClientCertificateRequired = true,
+        RemoteCertificateValidationCallback = (_, certificate, _, _) => Admits(certificate as X509Certificate2, address),
+
+        // The handshake builds a chain of its own, and would fetch whatever a stranger's certificate names as its issuer.
+        CertificateChainPolicy = new X509ChainPolicy
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            DisableCertificateDownloads = true,
+            RevocationMode = X509RevocationMode.NoCheck,
+        },
+        EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
+        ApplicationProtocols = [SslApplicationProtocol.Http2],
+        AllowRenegotiation = false,
+        AllowTlsResume = false,
+    };
+
+    /// <summary>The lock client that a certificate proves at the moment, or null.</summary>
+    public string? NameOf(X509Certificate2? certificate)
+    {
+        if (certificate is null)
+        {
+            return null;
+        }
+
+        if (!_verdicts.TryGetValue(certificate, out Verdict? verdict) || Environment.TickCount64 >= verdict.Until)
+        {
+            UserName? user = UserName.Of(certificate, _files.Current.Authorities, DateTimeOffset.UtcNow);
+            verdict = new Verdict(user is { Role: Role } ? user.ToString() : null, Environment.TickCount64 + VerdictLastsMs);
+            _verdicts.AddOrUpdate(certificate, verdict);
+        }
+
+        return verdict.Name;
+    }
+
+    private bool Admits(X509Certificate2? certificate, EndPoint? address)
+    {
+        bool isValid = NameOf(certificate) is not null;
+        if (!isValid && Environment.TickCount64 >= Volatile.Read(ref _logAgainAt))
+        {
+            Volatile.Write(ref _logAgainAt, Environment.TickCount64 + LogPauseMs);
+            GrpcLog.Refused(_logger, address, Refusal);
+        }
+
+        return isValid;
+    }
+
+    private static Loaded Parse(IReadOnlyList<string> texts)
+    {
+        X509Certificate2Collection authorities = [];
+        X509Certificate2Collection chain = [];
+        authorities.ImportFromPem(texts[0]);
+        chain.ImportFromPem(texts[1]);
+        X509Certificate2 own = X509Certificate2.CreateFromPem(texts[1], texts[2]);
+        return authorities.Count > 0
+            ? new Loaded(authorities, SslStreamCertificateContext.Create(own, chain, offline: true))
+            : throw new CertificateException("the CA's file holds no certificate in PEM");
+    }
+
+    private sealed record Loaded(X509Certificate2Collection Authorities, SslStreamCertificateContext Own);
+
+    private sealed record Verdict(string? Name, long Until);
+}

@@ -1,0 +1,45 @@
+using Cluster.Locks.UserSpace.Protocol;
+using Grpc.Core;
+using static Cluster.Locks.UserSpace.Server.GrpcStatus;
+
+namespace Cluster.Locks.UserSpace.Server;
+
+/// <summary>Translates between the call <c>Lock</c> and a session with one lock.</summary>
+internal static class SingleLock
+{
+    /// <summary>The session's only request.</summary>
+    /// <exception cref="RpcException">It names no mode or flag of the protocol.</exception>
+    public static ClientMessage ToTake(LockRequest request)
+    {
+        if (!Enum.IsDefined(request.Mode) || !request.Flags.All(flag => Enum.IsDefined(flag)))
+        {
+            throw Error(StatusCode.InvalidArgument, "the request has an unknown mode or flag; use those of lockd.proto");
+        }
+
+        TakeLock take = new()
+        {
+            Lock = 1,
+            Resource = request.Resource,
+            Mode = request.Mode == Mode.Unspecified ? Mode.Ex : request.Mode,
+            Flags = request.Flags.Aggregate(0u, (all, flag) => all | (uint)flag),
+        };
+        return new ClientMessage { TakeLock = take };
+    }
+
+    /// <summary>The status with which a message ends the call; null if the message is passed on.</summary>
+    public static RpcException? EndOf(ServerMessage message) => message.KindCase switch
+    {
+        ServerMessage.KindOneofCase.Refused => Error(StatusCode.FailedPrecondition, message.Refused.Reason),
+        ServerMessage.KindOneofCase.Ended => Error(StatusCode.Unavailable, message.Ended.Reason),
+        ServerMessage.KindOneofCase.Failed => Error(CodeOf(message.Failed), message.Failed.Text),
+        _ => null,
+    };
+
+    private static StatusCode CodeOf(Failed failed) => failed.Failure switch
+    {
+        _ when failed.IsRefused => StatusCode.ResourceExhausted,
+        Failure.Invalid => StatusCode.InvalidArgument,
+        Failure.NotFound => StatusCode.NotFound,
+        _ => StatusCode.Aborted,
+    };
+}
