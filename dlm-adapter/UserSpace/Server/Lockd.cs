@@ -19,6 +19,7 @@ public sealed class Lockd : IAsyncDisposable
     private readonly OpenSessions _open = new();
     private readonly CancellationTokenSource _stop = new();
     private readonly ILogger _logger;
+    private GrpcServer? _grpc;
     private SessionListener? _sessions;
     private SessionReplay? _replay;
     private Task _loops = Task.CompletedTask;
@@ -85,6 +86,9 @@ public sealed class Lockd : IAsyncDisposable
             lockd._replay = new SessionReplay(membership, settings, lockd._open, logger);
             Reception reception = new(lockd._spaces, lockd._open, limits, releases, lockd._replay, logger);
             lockd._sessions = new SessionListener(settings.ClientSocket, reception, settings.FarewellTimeout, logger);
+            RemoteAdmission remote = new(
+                name => lockd._spaces.SettingsOf(name).RequiredEvidence, name => lockd._spaces.Find(name)?.Host);
+            lockd._grpc = await GrpcServer.StartAsync(settings, reception, remote, limits.Queues, logger).ConfigureAwait(false);
             await lockd._spaces.JoinNamedAsync(cancellation).ConfigureAwait(false);
             lockd._loops = Task.WhenAll(
                 lockd._loops,
@@ -135,11 +139,13 @@ public sealed class Lockd : IAsyncDisposable
             await UntilUnusedAsync(_settings.LingerTimeout).ConfigureAwait(false);
         }
 
+        Task grpc = _grpc?.DisposeAsync().AsTask() ?? Task.CompletedTask;
         if (_sessions is not null)
         {
             await _sessions.DisposeAsync().ConfigureAwait(false);
         }
 
+        await grpc.ConfigureAwait(false);
         await Task.WhenAll(_spaces.Select(space => space.Holders.RetryReleases()))
             .WaitAsync(ReleaseTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         foreach (LockSpaceHost space in Hosts)

@@ -11,6 +11,9 @@ public sealed record LockdSettings
     /// <summary>The Unix socket for clients. The folder must exist; a socket that a dead lockd left behind is replaced.</summary>
     public required string ClientSocket { get; init; }
 
+    /// <summary>Where gRPC is served; null: nowhere.</summary>
+    public GrpcSettings? Grpc { get; init; }
+
     /// <summary>Where other lockds reach this one; port 0 takes a free port.</summary>
     public required IPEndPoint Listen { get; init; }
 

@@ -105,12 +105,15 @@ internal static class Program
         spaces.AddTo(root);
         ClientOptions clients = new();
         clients.AddTo(root);
+        GrpcOptions grpc = new();
+        grpc.AddTo(root);
         root.SetAction(async (parsed, cancellation) =>
         {
             LockdSettings settings = new()
             {
                 ClientSocket = parsed.GetRequiredValue(clientSocket),
                 Listen = parsed.GetRequiredValue(listen),
+                Grpc = grpc.Read(parsed),
                 Advertise = parsed.GetValue(advertise),
                 LingerTimeout = TimeSpan.FromSeconds(12),
                 Spaces = parsed.GetValue(space) ?? [],

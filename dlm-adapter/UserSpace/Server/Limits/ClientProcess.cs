@@ -10,7 +10,11 @@ internal sealed class ClientProcess(ProcessIdentity identity)
 
     public ProcessIdentity Identity { get; } = identity;
 
-    public HolderProcess Holder => new(Identity.Id, Identity.StartTicks);
+    /// <summary>lockd itself is the holder for clients off the node, whose leases may outlast it.</summary>
+    public HolderProcess Holder => new(Identity.Id, Identity.StartTicks)
+    {
+        Linger = Identity.Id == Environment.ProcessId ? Leases.RemoteLease.MaxLength : TimeSpan.Zero,
+    };
 
     /// <summary>The program's name for operators, read when it is first needed; null if it can't be read.</summary>
     public string? Command => field ??= ReadCommand();
