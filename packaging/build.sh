@@ -53,6 +53,7 @@ cp packaging/systemd/clusterd.sysusers.conf "$tree/usr/lib/sysusers.d/clusterd.c
 cp packaging/systemd/clusterd.tmpfiles.conf "$tree/usr/lib/tmpfiles.d/clusterd.conf"
 cp packaging/lockd.env "$tree/etc/cluster/"
 packaging/docs.sh "$docs"
+packaging/protos.sh "$tree/usr/share/clusterd/proto"
 cp helm/cluster/files/{alerts.yaml,dashboard.json} "$docs/examples/"
 cp api/Server/clusterd.example.yaml "$docs/examples/clusterd.yaml"
 packaging/man.sh "$tree/usr/lib/clusterd" "$tree/usr/share" "$version"

@@ -37,6 +37,10 @@ public sealed partial class ContentTests(BuiltPackages packages)
             Directory.GetFileSystemEntries(root["usr/lib/clusterd"]).Select(Path.GetFileName).Order(StringComparer.Ordinal));
         Assert.Equal("", await ThrowAwayRoot.RunAsync("find", [root.Root, "-xtype", "l", "-o", "-empty"]));
 
+        Assert.All(
+            ["lock_service.proto", "lockd.proto", "Protocol/member.proto", "Protocol/events.proto"],
+            name => Assert.True(File.Exists(root[$"usr/share/clusterd/proto/{name}"]), name));
+
         string manual = root["usr/share/doc/clusterd"];
         string[] pages = Directory.GetFiles(manual, "*.md", SearchOption.AllDirectories);
         Assert.Contains(Path.Combine(manual, "operating/demo.md"), pages);
