@@ -1,0 +1,69 @@
+using Cluster.Client;
+using Cluster.Client.Processes;
+using Cluster.Membership;
+using Cluster.Runtime.Processes;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Cluster.Runtime.Tests;
+
+/// <summary>A holder that stands for clients whose leases outlast it.</summary>
+public sealed class LingeringHolderTests : IDisposable
+{
+    private static readonly MemberId s_member = new(7);
+    private static readonly TimeSpan s_linger = TimeSpan.FromSeconds(2);
+    private static readonly ProcessIdentity s_living = ProcessIdentity.Of(Environment.ProcessId)!.Value;
+
+    // An earlier process with the same id.
+    private static readonly ProcessIdentity s_ended = s_living with { StartTicks = s_living.StartTicks - 1 };
+
+    private readonly TemporaryFolder _folder = new();
+    private readonly FakeTimeProvider _time = new();
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task It_counts_until_the_linger_after_its_end_has_passed(bool isDaemonRestarted)
+    {
+        await using HolderRegistry first = Open();
+        Assert.Null(first.Add(Lingering(s_ended)));
+        await using HolderRegistry second = Open();
+        HolderRegistry registry = isDaemonRestarted ? second : first;
+
+        Assert.Single(registry.Living(s_member));
+        _time.Advance(s_linger - TimeSpan.FromMilliseconds(1));
+        Assert.Single(registry.Living(s_member));
+        _time.Advance(TimeSpan.FromMilliseconds(1));
+        Assert.Empty(registry.Living(s_member));
+    }
+
+    [Fact]
+    public async Task No_policy_acts_on_it_and_a_release_counts_at_once()
+    {
+        await using HolderRegistry registry = Open();
+        Assert.Null(registry.Add(Lingering(s_living)));
+
+        Assert.True(registry.TryEvict(s_member, s_living, user: 0));
+        Assert.Equal(0, registry.Evictions);
+
+        Assert.True(registry.TryRelease(s_member, s_living, user: 0));
+        Assert.Empty(registry.Living(s_member));
+    }
+
+    [Fact]
+    public async Task A_linger_is_never_silently_dropped()
+    {
+        await using HolderRegistry registry = Open();
+        Assert.Null(registry.Add(Lingering(s_living) with { Linger = TimeSpan.Zero }));
+
+        Assert.Contains("release it first", registry.Add(Lingering(s_living)), StringComparison.Ordinal);
+    }
+
+    public void Dispose() => _folder.Dispose();
+
+    private static Holder Lingering(ProcessIdentity process) =>
+        new(s_member, process, 0, 0, new HolderPolicy(LateHolder.Fence, TimeSpan.FromHours(1))) { Linger = s_linger };
+
+    private HolderRegistry Open() =>
+        new(new(_folder.Path, "boot"), (_, _, _) => Task.FromResult(false), NullLogger.Instance) { Time = _time };
+}
