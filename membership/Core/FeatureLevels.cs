@@ -85,6 +85,9 @@ public static class FeatureLevels
     /// </summary>
     public const uint WideNames = EarnedEvidence;
 
+    /// <summary>A restarted daemon may resume its incarnation. Came with the same release.</summary>
+    public const uint Restarts = EarnedEvidence;
+
     /// <summary>The highest level that this build understands.</summary>
     public const uint Understood = EarnedEvidence;
 
@@ -103,6 +106,7 @@ public static class FeatureLevels
         Command.KindOneofCase.DrillOpen or Command.KindOneofCase.DrillStep => EarnedEvidence,
         Command.KindOneofCase.DeviceReport or Command.KindOneofCase.NodeCopied => EarnedEvidence,
         Command.KindOneofCase.GroupReport => MemberHealth,
+        Command.KindOneofCase.NodeRestart or Command.KindOneofCase.NodeResume => Restarts,
         Command.KindOneofCase.GroupExpel when command.GroupExpel.IsBlamed => MemberHealth,
         Command.KindOneofCase.GroupLeave when command.GroupLeave.Holders.Count > 0 => MemberHealth,
         Command.KindOneofCase.NodeRemove when command.NodeRemove.BasedOn != 0 => Preconditions,

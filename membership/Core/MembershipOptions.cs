@@ -29,6 +29,12 @@ public sealed record MembershipOptions
     /// <summary>Identifies the boot of this machine: after a reboot nothing of a former life can still run.</summary>
     public required string BootId { get; init; }
 
+    /// <summary>
+    /// The incarnation to take over instead of joining; none by default. The shell vouches that the daemon which ran it on this
+    /// boot has ended, and that it watches that daemon's group members from now on.
+    /// </summary>
+    public Incarnation Resumes { get; init; }
+
     /// <summary>The machine's UUID and serial numbers. A new boot ends a former incarnation only if it is on the same machine.</summary>
     public IReadOnlyList<string> Identities { get; init; } = [];
 
@@ -75,6 +81,9 @@ public sealed record MembershipOptions
 
     /// <summary>Canaries for the simulator; never set in production.</summary>
     public MembershipMutations Mutations { get; init; }
+
+    /// <inheritdoc cref="Mutations"/>
+    public RestartMutations RestartMutations { get; init; }
 }
 
 /// <summary>A node as configured.</summary>

@@ -88,6 +88,10 @@ internal static partial class NativeMethods
     private static IOException Failure(string call, string path) =>
         new($"{call} of {path}: {Marshal.GetLastPInvokeErrorMessage()}");
 
+    /// <summary>The effective user of this process.</summary>
+    [LibraryImport("libc", EntryPoint = "geteuid")]
+    public static partial uint EffectiveUser();
+
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Open(string path, int flags);
 

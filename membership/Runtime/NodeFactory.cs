@@ -22,6 +22,7 @@ internal static class NodeFactory
     /// <param name="now">The time.</param>
     /// <param name="wallClockMs">Unix milliseconds.</param>
     /// <param name="inbox">Of the loop that will run the node.</param>
+    /// <param name="resumes">See <see cref="MembershipOptions.Resumes"/>.</param>
     public static ClusterNode Make(
         NodeRuntimeOptions options,
         IReadOnlyList<ConfiguredNode> founders,
@@ -30,7 +31,8 @@ internal static class NodeFactory
         RecoveredLog recovered,
         MonotonicTime now,
         long wallClockMs,
-        Inbox inbox)
+        Inbox inbox,
+        Incarnation resumes = default)
     {
         MembershipTiming timing = stored.Timing;
         var raft = new RaftOptions
@@ -56,6 +58,7 @@ internal static class NodeFactory
             Name = options.Own.Name,
             ApiUrl = options.ApiUrl,
             Nonce = nonce,
+            Resumes = resumes,
             BootId = BootIdOf(options),
             Identities = options.Identities,
             Timing = options.Timing,

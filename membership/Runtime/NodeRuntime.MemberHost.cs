@@ -7,6 +7,7 @@ using Cluster.Runtime.Feed;
 using Cluster.Runtime.Loop;
 using Cluster.Runtime.MemberSocket;
 using Cluster.Runtime.Processes;
+using Cluster.Runtime.Restarts;
 
 namespace Cluster.Runtime;
 
@@ -58,6 +59,13 @@ public sealed partial class NodeRuntime
         public uint FeatureLevel => runtime.Status.FeatureLevel;
 
         public HolderRegistry Holders => runtime._holders;
+
+        public MembershipFile Memberships => runtime._memberships;
+
+        public Func<bool, Task<string?>>? RestartInPlace => runtime._options.RestartInPlace;
+
+        public Task<List<UnprovenMember>> UnprovenMembersAsync(Incarnation incarnation, CancellationToken cancellation) =>
+            runtime.ReadAsync((node, _) => UnprovenMember.AllOf(node.State, incarnation), cancellation);
 
         public void Report(LocalMemberReport report) => runtime.Inbox.Post(new MemberReportedCall(report));
 

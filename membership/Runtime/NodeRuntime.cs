@@ -12,6 +12,7 @@ using Cluster.Runtime.Loop;
 using Cluster.Runtime.MemberSocket;
 using Cluster.Runtime.Metrics;
 using Cluster.Runtime.Processes;
+using Cluster.Runtime.Restarts;
 using Cluster.Storage;
 using Cluster.Transport.Security;
 using Microsoft.Extensions.Logging;
@@ -46,6 +47,7 @@ public sealed partial class NodeRuntime : IAsyncDisposable
     private readonly FenceRunner _fences;
     private readonly HolderRegistry _holders;
     private readonly ExitProver _exits;
+    private readonly MembershipFile _memberships;
     private readonly TimingStore _timings;
     private readonly EffectCarrier _effects;
     private readonly NodeLoop _loop;
@@ -85,7 +87,18 @@ public sealed partial class NodeRuntime : IAsyncDisposable
             _timings = new TimingStore(options.DataDirectory, stored => Inbox.Post(new TimingStoredCall(stored)), _logger);
             _effects = new EffectCarrier(_logThread, _snapshots, _board, _links, _feed, _lease, _fences, _exits, _timings, _logger);
             StoredTiming timing = TimingStore.Begin(options.DataDirectory, options.Timing);
-            ClusterNode node = NodeFactory.Make(options, founders, timing, nonce, recovered, BootTime.Now, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), Inbox);
+            _memberships = new MembershipFile(options.DataDirectory, NodeFactory.BootIdOf(options), _logger);
+            Incarnation resumes = _memberships.TakeOver();
+            ClusterNode node = NodeFactory.Make(
+                options, founders, timing, nonce, recovered, BootTime.Now, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), Inbox, resumes);
+            if (node.IsResuming)
+            {
+                // Before any client is welcomed, and before a watchdog follows this node.
+                _lease.Publish(LeaseView.None with { Incarnation = resumes, Deadline = node.LeaseDeadline, IsResuming = true });
+                _holders.ResumeEvictions();
+                RuntimeLog.Resuming(_logger, resumes.Value);
+            }
+
             if (!isEngineStored)
             {
                 // Only now: the node has not refused the restored state on this engine.

@@ -100,6 +100,12 @@ public sealed record NodeRuntimeOptions
     /// <summary>Called with the node before anything of it runs: whoever watches over it (a watchdog's keeper) must have begun before there is anything to be lost.</summary>
     public Action<NodeRuntime>? BeforeStart { get; init; }
 
+    /// <summary>
+    /// Takes a request, made on the member socket, to restart in place; the argument is true for a dry run. Returns why the daemon
+    /// can't, or null if it can. Without it such requests are refused.
+    /// </summary>
+    public Func<bool, Task<string?>>? RestartInPlace { get; init; }
+
     /// <summary>Writes to disk go to segments of this many bytes.</summary>
     public int LogSegmentBytes { get; init; } = 16 * 1024 * 1024;
 

@@ -32,6 +32,12 @@ internal static partial class RuntimeLog
     [LoggerMessage(1009, LogLevel.Information, "This node has left the cluster gracefully")]
     public static partial void Left(ILogger logger);
 
+    [LoggerMessage(1101, LogLevel.Information, "Resuming incarnation {Incarnation}; local members keep their locks meanwhile")]
+    public static partial void Resuming(ILogger logger, ulong incarnation);
+
+    [LoggerMessage(1102, LogLevel.Information, "Resumed incarnation {Incarnation}")]
+    public static partial void Resumed(ILogger logger, ulong incarnation);
+
     [LoggerMessage(1070, LogLevel.Information, "This node has left the cluster, which moves to feature level {Level}; this build does not support that level")]
     public static partial void LeftBehind(ILogger logger, uint level);
 

@@ -90,5 +90,8 @@ internal sealed class Contacts
         public Incarnation Condemned { get; set; }
 
         public MonotonicTime ProposeAgainAt { get; set; } = MonotonicTime.DistantPast;
+
+        /// <summary>The newest announcement of a restart, by log index, and when this leader first saw it.</summary>
+        public (ulong Index, MonotonicTime SeenAt) Restart { get; set; }
     }
 }

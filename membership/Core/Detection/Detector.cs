@@ -94,6 +94,11 @@ internal sealed class Detector(
             return;
         }
 
+        if (IsWithinGrace(node, contact, now))
+        {
+            return;
+        }
+
         // The end of an incarnation that has a successor fences no node, so only its lease is waited for.
         bool isFenced = node.Successor is null;
         if (isFenced && (!(assembly.IsComplete || assembly.IsEverybodyThere) || assembly.IsLeftToAnOperator(node)))
@@ -120,6 +125,25 @@ internal sealed class Detector(
         {
             Declare(node, contact, $"silent for {Silence(node, now).TotalMilliseconds:0} ms, no other member reaches it", now, wallClockMs);
         }
+    }
+
+    /// <summary>Declaring later is always safe. A new leader counts the grace from the beginning, as it does a lease.</summary>
+    private bool IsWithinGrace(NodeRecord node, Contacts.Contact contact, MonotonicTime now)
+    {
+        if (!node.IsRestarting)
+        {
+            return false;
+        }
+
+        if (contact.Restart.Index != node.RestartIndex)
+        {
+            contact.Restart = (node.RestartIndex, now);
+        }
+
+        bool isWithin = now <= contact.Restart.SeenAt + node.RestartGrace;
+        isWithin &= !options.RestartMutations.HasFlag(RestartMutations.IgnoreGrace);
+        isWithin |= options.RestartMutations.HasFlag(RestartMutations.WaitWithoutLimit);
+        return isWithin;
     }
 
     /// <summary>

@@ -139,8 +139,8 @@ internal sealed class AttemptPlanner(
         return candidates[ExecutorTurn.Of(FruitlessInARow(operation), levelCount, candidates.Count, isSound)];
     }
 
-    /// <summary>Others go by their leases, and have none before the cluster is assembled.</summary>
+    /// <summary>Others go by their leases, and have none before the cluster is assembled. One that restarts is about to exit.</summary>
     public bool IsAlive(NodeRecord node, MonotonicTime now, Incarnation ownLife) =>
-        node.State == NodeLifeState.Up
+        node is { State: NodeLifeState.Up, IsRestarting: false }
         && (node.Id == self ? node.Incarnation == ownLife : grantor.IsGranting(now) && now - contacts.Of(node.Id).LastHeard < settings.Timing.Lease);
 }

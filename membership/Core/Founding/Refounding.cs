@@ -111,6 +111,7 @@ public static class Refounding
         node.BootId = "";
         node.SelfFencingMs = 0;
         node.Successor = null;
+        node.RestartIndex = 0;
         if (node.State is not (SavedLifeState.NodeUp or SavedLifeState.NodeDown))
         {
             CloseOperations(state, node, "superseded", plan);

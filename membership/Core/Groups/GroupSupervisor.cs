@@ -5,7 +5,8 @@ namespace Cluster.Membership;
 /// <summary>
 /// The leader's duty towards groups that are held up. A member that the reports blame is left to <see cref="BlameWatch"/>; only
 /// if there is none do missing acknowledgements count (<see cref="AckWatch"/>). Both go by the leader's clock. A new leader, one
-/// that was stalled, and one that could not commit what the members sent, count from zero (L3).
+/// that was stalled, and one that could not commit what the members sent, count from zero (L3). So it does for a group
+/// with a member whose daemon has restarted: that member could neither hear of a generation nor acknowledge it.
 /// </summary>
 internal sealed class GroupSupervisor(
     ClusterState state, LeaseGrantor grantor, MemberPenalties penalties, MembershipMutations mutations)
@@ -43,6 +44,15 @@ internal sealed class GroupSupervisor(
             if (mutations.HasFlag(MembershipMutations.BlameOldestMember))
             {
                 stall = null;
+            }
+
+            bool isExcused = (stall is not null || group.Phase == GroupPhase.Starting) && state.RestartingIn(group) is not null;
+            isExcused &= !state.RestartMutations.HasFlag(RestartMutations.CountDuringRestart);
+            if (isExcused)
+            {
+                _acks.Forget(group);
+                _blame.Forget(group);
+                continue;
             }
 
             if (stall is { Cause: not GroupStallCause.Holder })

@@ -37,7 +37,8 @@ public sealed partial class ClusterNode
         _requests.Tick(now, Effects.RaftMessages, _wallClockMs, MayGo);
         _reads.Tick(now);
         _holder.Tick(now, _leaderSpokeAt, Incarnation, _grantor, Own, Effects.Messages);
-        _stop.Tick(now, _isMember, KnowsOfQuorum(now), Effects);
+        TickRestart(now);
+        _stop.Tick(now, _isMember || IsResuming, KnowsOfQuorum(now), Effects);
         TickOrders(now);
         _copies.Tick(now, _wallClockMs, Incarnation);
         _detector.Tick(now, _wallClockMs, Incarnation, Effects.Messages);
@@ -47,12 +48,17 @@ public sealed partial class ClusterNode
         _features.Tick(now, _wallClockMs);
         _assembly.Tick(now, _wallClockMs, _grantor);
         _groups.Tick(now, _wallClockMs, Stall);
-        _members.Tick(now, SubmitInternal);
+        if (!IsResuming)
+        {
+            // Until then the state may be too old to know the members that report.
+            _members.Tick(now, SubmitInternal);
+        }
+
         _voters.Tick(now);
         _handovers.Tick(now, Incarnation, Effects.Messages);
         _settingsSteward.Tick(now, _wallClockMs);
         _guard.Tick(now, _isMember ? Own : null, SubmitInternal);
-        if (!_isMember && !_hasLeft)
+        if (!_isMember && !_hasLeft && !IsResuming)
         {
             _joiner.Tick(now, Effects.ExitQuestions, SubmitInternal);
         }
@@ -199,6 +205,8 @@ public sealed partial class ClusterNode
             Effects.JoinRefused = outcome.Accepted ? Effects.JoinRefused : outcome.Detail;
         }
 
+        _resumer.Answered(request, outcome);
+        _restart.Answered(request, outcome, now);
         _witness.Answered(request);
         _stalls.RequestDecided();
         _members.Answered(request);
@@ -221,6 +229,7 @@ public sealed partial class ClusterNode
 
         _isMember = isMember;
         _holder.Reset();
+        _resumer.MembershipChanged(isMember);
         if (!isMember)
         {
             _hasLeft = isMine && own!.State == NodeLifeState.Left;

@@ -90,7 +90,7 @@ public sealed partial class ClusterNode
 
     private bool IsNothingUnderWay()
     {
-        if (_requests.Count + _reads.Count > 0 || State.OpenOperations.Count > 0 || _witness.IsListening || State.Drills.Running is not null)
+        if (_requests.Count + _reads.Count > 0 || _restart.IsWanted || State.OpenOperations.Count > 0 || _witness.IsListening || State.Drills.Running is not null)
         {
             return false;
         }

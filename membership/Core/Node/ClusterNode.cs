@@ -30,6 +30,8 @@ public sealed partial class ClusterNode
     private readonly SettingsInForce _settings;
     private readonly SettingsSteward _settingsSteward;
     private readonly Joiner _joiner;
+    private readonly Resumer _resumer;
+    private readonly RestartAnnouncer _restart;
     private readonly GuardTeller _guard;
     private readonly AttemptOrders _orders;
     private readonly Compactor _compactor;
@@ -60,7 +62,11 @@ public sealed partial class ClusterNode
         _wallClockMs = wallClockMs;
         _options = options;
         Log = log;
-        State = new ClusterState(options.Nodes, options.Mutations, options.FeatureLevel) { Engine = log.Traits };
+        State = new ClusterState(options.Nodes, options.Mutations, options.FeatureLevel)
+        {
+            Engine = log.Traits,
+            RestartMutations = options.RestartMutations,
+        };
         _settings = new SettingsInForce(options, State);
         if (SettingsRules.Validate(_settings.Configured) is { Count: > 0 } problems)
         {
@@ -98,6 +104,8 @@ public sealed partial class ClusterNode
         _handovers = new HandoverSteward(options.Self, _settings, State, duties, _contacts, _grantor);
         _settingsSteward = new SettingsSteward(options, State, _settings, duties, _grantor);
         _joiner = new Joiner(options, State, duties);
+        _resumer = new Resumer(options, State, duties, now);
+        _restart = new RestartAnnouncer(options.Self, _settings, State, duties, _holder);
         _guard = new GuardTeller(options, State);
         _orders = new AttemptOrders(options, _settings, State, _grantor, _holder, planner);
         _listener = new Listener(options.Self, _settings, State);
@@ -162,8 +170,9 @@ public sealed partial class ClusterNode
     /// <summary>Where and why the log does not advance, as far as this node knows; null while it does (L4).</summary>
     public LogStall? Stall => _stalls.Current;
 
-    /// <summary>When this node's lease ends, by its own clock; <see cref="MonotonicTime.DistantPast"/> when it has none.</summary>
-    public MonotonicTime LeaseDeadline => _isMember ? _holder.Deadline : MonotonicTime.DistantPast;
+    /// <summary>When this node's lease ends, by its own clock; <see cref="MonotonicTime.DistantPast"/> when its incarnation never had one.</summary>
+    public MonotonicTime LeaseDeadline =>
+        MonotonicTime.Max(_isMember ? _holder.Deadline : MonotonicTime.DistantPast, _resumer.FormerLease);
 
     /// <summary>
     /// The newest moment, by this machine's clock, as of which this node knows that its leader led a majority; <see cref="MonotonicTime.DistantPast"/> when it knows of none in its present life.
@@ -252,6 +261,11 @@ public sealed partial class ClusterNode
     public ulong Submit(Command command, MonotonicTime now)
     {
         Begin(now);
+        if (command.GroupJoin is { } join && _isMember && join.Incarnation == Incarnation.Value)
+        {
+            join.Resumptions = Own!.Resumptions;
+        }
+
         ulong request = MayGo(command)
             ? _requests.Add(command, isInternal: false, _wallClockMs)
             : _requests.Keep(command);
@@ -277,8 +291,8 @@ public sealed partial class ClusterNode
     public bool Withdraw(ulong request) => _requests.Withdraw(request);
 
     /// <summary>This process is about to end: it asks for no further life of this node.</summary>
-    /// <returns>False while a join is under way that has left this node: it may become a member yet, and has to say farewell then. To be asked again.</returns>
-    public bool EndJoining() => _joiner.End(_requests.Withdraw);
+    /// <returns>False while a join is under way that has left this node: it may become a member yet, and has to say farewell then. So too while it resumes. To be asked again.</returns>
+    public bool EndJoining() => _joiner.End(_requests.Withdraw) && !IsResuming;
 
     /// <summary>Reports that these members of this node's former life are proven gone.</summary>
     public void MembersExited(IReadOnlyList<MemberId> members, MonotonicTime now)
@@ -337,6 +351,11 @@ public sealed partial class ClusterNode
         foreach (string name in NodesLeftToAnOperator.Where(name => group.Members.Any(member => member.Member.NodeName == name)))
         {
             reasons.Add($"an operator: {name} has not been seen since the cluster started; fence it, or start it");
+        }
+
+        if (group.Phase == GroupPhase.Starting && State.RestartingIn(group) is { } restarting)
+        {
+            reasons.Add($"the restart of clusterd on {restarting.Name}");
         }
 
         reasons.AddRange(GroupWaits.Of(group, State));

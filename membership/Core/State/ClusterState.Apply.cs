@@ -89,6 +89,8 @@ public sealed partial class ClusterState
         Command.KindOneofCase.NodeDown => ApplyNodeDown(command.NodeDown),
         Command.KindOneofCase.NodeLeave => ApplyNodeLeave(command.NodeLeave),
         Command.KindOneofCase.NodeGuard => ApplyNodeGuard(command.NodeGuard),
+        Command.KindOneofCase.NodeRestart => ApplyNodeRestart(command.NodeRestart),
+        Command.KindOneofCase.NodeResume => ApplyNodeResume(command.NodeResume),
         Command.KindOneofCase.NodeAdd => ApplyNodeAdd(command.NodeAdd),
         Command.KindOneofCase.NodeRemove => ApplyNodeRemove(command.NodeRemove),
         Command.KindOneofCase.NodeConfigure => ApplyNodeConfigure(command.NodeConfigure),
@@ -137,6 +139,7 @@ public sealed partial class ClusterState
         Command.KindOneofCase.DrillOpen or Command.KindOneofCase.DrillStep => FeatureLevels.EarnedEvidence,
         Command.KindOneofCase.DeviceReport or Command.KindOneofCase.NodeCopied => FeatureLevels.EarnedEvidence,
         Command.KindOneofCase.GroupReport => FeatureLevels.MemberHealth,
+        Command.KindOneofCase.NodeRestart or Command.KindOneofCase.NodeResume => FeatureLevels.Restarts,
         _ => FeatureLevels.First,
     };
 

@@ -7,7 +7,20 @@ internal sealed partial class TwoNodeStandoff
 {
     private uint? _delayMs;
 
-    private MonotonicTime Patience(NodeRecord peer) => IsFavoured(peer) || Breaks(MembershipMutations.NoTurns) ? Over(peer.Id) : Over(peer.Id) + settings.Values.Quorum.TwoNodeDelay;
+    private MonotonicTime Patience(NodeRecord peer) => Over(peer.Id) + RestartGraceOf(peer)
+        + (IsFavoured(peer) || Breaks(MembershipMutations.NoTurns) ? TimeSpan.Zero : settings.Values.Quorum.TwoNodeDelay);
+
+    /// <summary>
+    /// A peer that announced a restart may be running after all, cut off, and take its usual turn. Waiting for at least two
+    /// delays keeps the turns of the two a whole delay apart, whichever is favoured.
+    /// </summary>
+    private TimeSpan RestartGraceOf(NodeRecord peer)
+    {
+        bool isExcused = peer.IsRestarting && state.OpenOperation(peer.Id, peer.Incarnation) is null;
+        isExcused &= !options.RestartMutations.HasFlag(RestartMutations.IgnoreGrace);
+        TimeSpan least = 2 * settings.Values.Quorum.TwoNodeDelay;
+        return !isExcused ? TimeSpan.Zero : peer.RestartGrace > least ? peer.RestartGrace : least;
+    }
 
     private bool IsFavoured(NodeRecord peer) => state.FindNode(options.Self) is { } own && FirstTurn.IsOf(own, peer, settings.Values.Quorum);
 

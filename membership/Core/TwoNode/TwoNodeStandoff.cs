@@ -252,6 +252,7 @@ internal sealed partial class TwoNodeStandoff(
         string why = LevelsOf(peer.Id).Count == 0 ? "no fencing level is configured for it; bring it back, or make sure that it is off and confirm that"
             : _trouble.Length > 0 ? $"{_trouble}; bring it back, or make sure that it is off and confirm that"
             : WhyHeldBack(peer, now) is { Length: > 0 } held ? $"{held}; bring it back, or make sure that it is off and confirm that"
+            : peer.IsRestarting && now < Patience(peer) ? "its daemon is restarting"
             : now < Patience(peer) + Delay(peer) ? "the other node is favoured and may fence first"
             : "fencing is about to start";
         return $"{peer.Name} to come back or to be proven off: {why}";

@@ -269,7 +269,8 @@ internal sealed class EffectCarrier(
     {
         LeaseView old = lease.Current;
         if (node.LeaseDeadline == old.Deadline
-            && node.Incarnation == old.Incarnation
+            && node.LocalIncarnation == old.Incarnation
+            && node.IsResuming == old.IsResuming
             && node.IsStoppedWithoutQuorum == old.IsStopped
             && ended is null
             && stopped is null)
@@ -279,7 +280,8 @@ internal sealed class EffectCarrier(
 
         LeaseView view = old with
         {
-            Incarnation = node.Incarnation,
+            Incarnation = node.LocalIncarnation,
+            IsResuming = node.IsResuming,
             Deadline = node.LeaseDeadline,
             IsStopped = node.IsStoppedWithoutQuorum,
             AwaitsLease = node.IsGuarded && node.LeaseDeadline == MonotonicTime.DistantPast,
@@ -299,6 +301,11 @@ internal sealed class EffectCarrier(
         if (view.Incarnation != old.Incarnation && view.Incarnation != Incarnation.None)
         {
             RuntimeLog.IncarnationBegan(logger, view.Incarnation.Value);
+        }
+
+        if (old.IsResuming && !view.IsResuming && view.Incarnation == old.Incarnation)
+        {
+            RuntimeLog.Resumed(logger, view.Incarnation.Value);
         }
 
         lease.NoteRenewal(view, now, node.Settings.Timing.Lease);

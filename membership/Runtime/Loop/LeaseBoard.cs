@@ -14,9 +14,10 @@ namespace Cluster.Runtime.Loop;
 /// Nobody may join before the present life has its first lease: a node that is guarded by a watchdog is petted until then, because nothing on it can hold anything.
 /// </param>
 /// <param name="LostLife">A life ended other than by its own farewell, now or before.</param>
+/// <param name="IsResuming">The incarnation is a former daemon's, and the log has yet to decide whether it goes on.</param>
 internal sealed record LeaseView(
     Incarnation Incarnation, MonotonicTime Deadline, Incarnation LastEnded, string EndReason, bool IsStopped = false, ulong Ends = 0,
-    bool AwaitsLease = false, bool LostLife = false)
+    bool AwaitsLease = false, bool LostLife = false, bool IsResuming = false)
 {
     public static readonly LeaseView None = new(Incarnation.None, MonotonicTime.DistantPast, Incarnation.None, "");
 
@@ -60,6 +61,15 @@ internal sealed class LeaseBoard
         if (view with { Deadline = before.Deadline } != before)
         {
             Turned.Raise();
+        }
+    }
+
+    /// <summary>Waits until the incarnation of a former daemon is resumed, or has ended.</summary>
+    public async Task WaitUntilResumedAsync(CancellationToken cancellation)
+    {
+        for (Task moved = Turned.Next; Current.IsResuming; moved = Turned.Next)
+        {
+            await moved.WaitAsync(cancellation).ConfigureAwait(false);
         }
     }
 

@@ -5,6 +5,7 @@ using Cluster.Membership;
 using Cluster.Runtime.Feed;
 using Cluster.Runtime.Loop;
 using Cluster.Runtime.Processes;
+using Cluster.Runtime.Restarts;
 
 namespace Cluster.Runtime.MemberSocket;
 
@@ -37,6 +38,15 @@ internal interface IMemberHost
 
     /// <summary>The processes for which local members hold something.</summary>
     HolderRegistry Holders { get; }
+
+    /// <summary>The local members, for the daemon's next start.</summary>
+    MembershipFile Memberships { get; }
+
+    /// <inheritdoc cref="NodeRuntimeOptions.RestartInPlace"/>
+    Func<bool, Task<string?>>? RestartInPlace { get; }
+
+    /// <summary>The members of an incarnation that are not proven stopped.</summary>
+    Task<List<UnprovenMember>> UnprovenMembersAsync(Incarnation incarnation, CancellationToken cancellation);
 
     /// <summary>Passes a member's report to the core.</summary>
     void Report(LocalMemberReport report);

@@ -68,6 +68,7 @@ internal sealed class MemberHandshake(IMemberHost host)
             Name = host.Self.Name,
             Snapshot = snapshot,
             TracksHolders = true,
+            Restarts = true,
             EventsAfter = new Position { Index = after.Index, Ordinal = after.Ordinal },
         };
         await connection.WelcomeAsync(welcome, endsTold, cancellation).ConfigureAwait(false);

@@ -4,18 +4,18 @@ using Cluster.Client.Protocol;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Cluster.Runtime.Processes;
+using Cluster.Runtime.Restarts;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Runtime.MemberSocket;
 
 /// <summary>Carries out the requests of clients as commands.</summary>
-internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, ILogger logger)
+internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, MemberResumption resumption, ILogger logger)
 {
     private const int MaxEndpointLength = 512;
     private const int MaxFingerprintLength = 128;
     private const int MaxAdmissionLength = 4096;
     private const int MaxReported = 1024;
-    private const uint MaxGraceMs = 60_000;
 
     /// <summary>
     /// Joins a group. Not bound to the connection: once the command is under way the process may be a member, connected or not. Until then it ends with the process: nobody is to wait for who
@@ -60,8 +60,9 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
             (CommandOutcome outcome, Incarnation incarnation) = await SubmitJoinAsync(session, join, stopping).ConfigureAwait(false);
             if (outcome.Accepted)
             {
-                TimeSpan grace = TimeSpan.FromMilliseconds(join.Holders is null ? Math.Min(join.GraceAfterExitMs, MaxGraceMs) : 0);
-                stay = new MemberSession.Stay(join.Group, new MemberId(outcome.Id), incarnation, grace) { Join = join };
+                stay = MemberSession.Stay.Of(join, new MemberId(outcome.Id), incarnation);
+                resumption.Adopt(stay.Member);
+                host.Memberships.Add(session, stay);
                 host.Report(new LocalMemberReport(join.Group, stay.Member, join.KeyFingerprint, join.Reports, [], []));
                 RuntimeLog.MemberJoined(logger, session.Process.Id, join.Group, stay.Member.Value);
             }
@@ -178,6 +179,7 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
             session.BeginLeave(member);
             if (host.Holders.Living(member).Length > 0)
             {
+                host.Memberships.MarkLeft(member);
                 session.Remove(member);
                 sessions.TakeOutLater(stay);
 
@@ -188,6 +190,7 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
 
             var command = new Command { GroupLeave = new GroupLeave { Group = stay.Group, Member = leave.Member } };
             CommandOutcome outcome = await host.SubmitAsync(command, cancellation).ConfigureAwait(false);
+            host.Memberships.Remove(member);
             session.Remove(member);
             if (outcome.Accepted)
             {
@@ -199,6 +202,15 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
         // The stay belongs to a former life. Its process has just said that it holds nothing any more, so nobody need wait for its end.
         host.DeclareExit(member, session.Process);
         return new RequestResult { Request = leave.Request, Accepted = true };
+    }
+
+    /// <summary>Passes a request to restart on to the daemon. The group that opens this socket is no administrator.</summary>
+    public async Task<RequestResult> RestartAsync(PeerCredentials client, Restart restart)
+    {
+        string? refusal = client.User != 0 && client.User != NativeMethods.EffectiveUser() ? "only root and the daemon's user may ask for that"
+            : host.RestartInPlace is { } ask ? await Task.Run(() => ask(restart.IsDry)).ConfigureAwait(false)
+            : "this program does not restart in place";
+        return new RequestResult { Request = restart.Request, Accepted = refusal is null, Detail = refusal ?? "" };
     }
 
     /// <summary>
@@ -217,6 +229,7 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
         MemberSession session, JoinGroup join, CancellationToken stopping)
     {
         using var wanted = CancellationTokenSource.CreateLinkedTokenSource(stopping, session.ProcessEnded);
+        await resumption.Done.WaitAsync(wanted.Token).ConfigureAwait(false);
         while (true)
         {
             Incarnation incarnation = await host.Lease.WaitForIncarnationAsync(wanted.Token).ConfigureAwait(false);

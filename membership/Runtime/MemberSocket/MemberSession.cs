@@ -230,7 +230,16 @@ internal sealed class MemberSession(ulong number, ProcessIdentity process, Cance
     /// <param name="GraceAfterExit">How long after the end of the process others may act on what it held.</param>
     public sealed record Stay(string Group, MemberId Member, Incarnation Incarnation, TimeSpan GraceAfterExit)
     {
+        private const uint MaxGraceMs = 60_000;
+
         /// <summary>What the client asked for.</summary>
         public required Client.Protocol.JoinGroup Join { get; init; }
+
+        /// <summary>The stay that came of a join.</summary>
+        public static Stay Of(Client.Protocol.JoinGroup join, MemberId member, Incarnation incarnation)
+        {
+            uint graceMs = join.Holders is null ? Math.Min(join.GraceAfterExitMs, MaxGraceMs) : 0;
+            return new Stay(join.Group, member, incarnation, TimeSpan.FromMilliseconds(graceMs)) { Join = join };
+        }
     }
 }

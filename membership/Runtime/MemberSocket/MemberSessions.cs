@@ -48,9 +48,25 @@ internal sealed class MemberSessions(IMemberHost host, ILogger logger) : IAsyncD
             var end = new CancellationTokenSource();
             var session = new MemberSession(number, process, end.Token);
             session.Attach(connection);
-            var detached = new ChangeNotifier();
-            _sessions[number] = (session, Task.Run(() => WatchAsync(session, detached, end)), detached);
+            Watch(session, end);
             return (session, null, "");
+        }
+    }
+
+    /// <summary>Makes the session that a client had with the former daemon, as one that has lost its connection.</summary>
+    public void Restore(ulong number, ProcessIdentity process, IEnumerable<MemberSession.Stay> stays)
+    {
+        var end = new CancellationTokenSource();
+        var session = new MemberSession(number, process, end.Token);
+        foreach (MemberSession.Stay stay in stays)
+        {
+            session.BeginJoin();
+            session.EndJoin(stay);
+        }
+
+        lock (_gate)
+        {
+            Watch(session, end);
         }
     }
 
@@ -114,8 +130,10 @@ internal sealed class MemberSessions(IMemberHost host, ILogger logger) : IAsyncD
         try
         {
             await Task.Delay(stay.GraceAfterExit, _stop.Token).ConfigureAwait(false);
+            await host.Lease.WaitUntilResumedAsync(_stop.Token).ConfigureAwait(false);
             await host.Holders.WaitAsync(stay.Member, holders => NameHoldersAsync(stay, evidence, holders), _stop.Token).ConfigureAwait(false);
             await SubmitLeaveAsync(stay, evidence, []).ConfigureAwait(false);
+            host.Memberships.Remove(stay.Member);
         }
         catch (Exception e) when (e is OperationCanceledException or RuntimeStoppedException)
         {
@@ -168,6 +186,12 @@ internal sealed class MemberSessions(IMemberHost host, ILogger logger) : IAsyncD
         }
 
         return false;
+    }
+
+    private void Watch(MemberSession session, CancellationTokenSource end)
+    {
+        var detached = new ChangeNotifier();
+        _sessions[session.Number] = (session, Task.Run(() => WatchAsync(session, detached, end)), detached);
     }
 
     private async Task WatchAsync(MemberSession session, ChangeNotifier detached, CancellationTokenSource end)

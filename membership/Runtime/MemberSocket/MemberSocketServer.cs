@@ -3,6 +3,7 @@ using Cluster.Client.Processes;
 using Cluster.Client.Protocol;
 using Cluster.Client;
 using Cluster.Membership;
+using Cluster.Runtime.Restarts;
 using Cluster.Transport;
 using Google.Protobuf;
 using Microsoft.Extensions.Logging;
@@ -40,12 +41,14 @@ internal sealed class MemberSocketServer : IAsyncDisposable
         _logger = logger;
         _listener = new SocketFile(path).Listen();
         _sessions = new MemberSessions(host, logger);
-        _requests = new MemberRequests(host, _sessions, logger);
+        var resumption = new MemberResumption(host, _sessions);
+        _requests = new MemberRequests(host, _sessions, resumption, logger);
         _inspections = new MemberInspections(_sessions);
         _handshake = new MemberHandshake(host);
         _tasks = new OwnedTasks(logger);
+        _tasks.Own(resumption.RunAsync(_stop.Token));
         _accepting = Task.Run(AcceptAsync);
-        _sweeping = Task.Run(SweepAsync);
+        _sweeping = SweepAsync();
     }
 
     /// <summary>Local stays, in words.</summary>
@@ -106,6 +109,7 @@ internal sealed class MemberSocketServer : IAsyncDisposable
                 {
                     swept = current;
                     _sessions.RetainOnly(current);
+                    _host.Memberships.RetainOnly(() => _host.Lease.Current.Incarnation);
                 }
 
                 await moved.WaitAsync(_stop.Token).ConfigureAwait(false);
@@ -251,6 +255,7 @@ internal sealed class MemberSocketServer : IAsyncDisposable
                 ClientMessage.KindOneofCase.LeaveGroup => session.InOrder(connection, () => _requests.LeaveAsync(session, message.LeaveGroup, cancellation)),
                 ClientMessage.KindOneofCase.ChangeHolder =>
                     session.InOrder(connection, () => Task.FromResult(_requests.ChangeHolder(session, client, message.ChangeHolder))),
+                ClientMessage.KindOneofCase.Restart => _requests.RestartAsync(client, message.Restart),
                 _ => null,
             };
             if (request is not null)

@@ -6,7 +6,7 @@ using Cluster.Membership;
 namespace Cluster.Runtime.Processes;
 
 /// <summary>
-/// The holders of this node's members, for the daemon's next start on the same boot. Each is one empty file, named
+/// The holders of this node's members, for the daemon's next start on the same boot. Each is one file, empty unless it is evicted, named
 /// <c>MEMBER-PID-START-UID-GID-ACTION-TIMEOUT</c>, in a folder named after the boot. Nothing is synced: the end of a process
 /// loses no file, and whatever loses the page cache also ends the holders. A holder that lingers has <c>-LINGER</c> appended.
 /// </summary>
@@ -40,6 +40,22 @@ internal sealed class HolderFiles(string dataDirectory, string bootId)
         Directory.CreateDirectory(Path.Combine(_root, _boot));
         File.WriteAllBytes(PathOf(holder), []);
     }
+
+    /// <summary>Records that its timeout has begun; <see cref="Write"/> undoes that.</summary>
+    public void MarkEvicted(Holder holder)
+    {
+        try
+        {
+            using FileStream file = File.Open(PathOf(holder), FileMode.Open, FileAccess.Write);
+            file.SetLength(1);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The next daemon then only waits for it.
+        }
+    }
+
+    public bool IsEvicted(Holder holder) => new FileInfo(PathOf(holder)) is { Exists: true, Length: > 0 };
 
     public void Delete(Holder holder) => File.Delete(PathOf(holder));
 

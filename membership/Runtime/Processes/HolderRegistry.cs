@@ -73,9 +73,13 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
 
             if (Find(holder.Member, holder.Process) is { } known)
             {
-                // A new entry ends its eviction.
-                Enter(known.Holder);
-                return null;
+                if (!known.IsEvicted)
+                {
+                    return null;
+                }
+
+                // A new entry and an empty file end its eviction.
+                holder = known.Holder;
             }
 
             int count = _members.GetValueOrDefault(holder.Member)?.Count ?? 0;
@@ -95,6 +99,15 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
 
             Enter(holder);
             return null;
+        }
+    }
+
+    /// <summary>Starts the timeouts again that ran when the former daemon ended.</summary>
+    public void ResumeEvictions()
+    {
+        lock (_gate)
+        {
+            Array.ForEach([.. _members.Keys.SelectMany(EntriesOf).Where(entry => _files.IsEvicted(entry.Holder))], Evict);
         }
     }
 
@@ -226,6 +239,7 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
         if (!entry.IsEvicted && entry.Holder.Policy.Action != LateHolder.Wait && !_stop.IsCancellationRequested)
         {
             entry.IsEvicted = true;
+            _files.MarkEvicted(entry.Holder);
             _evictions.Own(Task.Run(() => EnforceAsync(entry)));
         }
     }

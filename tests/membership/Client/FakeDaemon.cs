@@ -7,6 +7,7 @@ using Cluster.Membership;
 using Cluster.Runtime.Feed;
 using Cluster.Runtime.Loop;
 using Cluster.Runtime.MemberSocket;
+using Cluster.Runtime.Restarts;
 using Cluster.Runtime;
 using Microsoft.Extensions.Logging.Abstractions;
 using Snapshot = Cluster.Client.Protocol.Snapshot;
@@ -24,6 +25,7 @@ internal sealed class FakeDaemon : IMemberHost, IAsyncDisposable
     {
         Events = new EventFeed(capacity);
         Holders = new(new(_folder, "boot"), (_, _, _) => Task.FromResult(true), NullLogger.Instance);
+        Memberships = new(_folder, "boot", NullLogger.Instance);
         Start();
     }
 
@@ -111,6 +113,13 @@ internal sealed class FakeDaemon : IMemberHost, IAsyncDisposable
     public uint FeatureLevel { get; set; } = FeatureLevels.Understood;
 
     public Runtime.Processes.HolderRegistry Holders { get; }
+
+    public MembershipFile Memberships { get; }
+
+    public Func<bool, Task<string?>>? RestartInPlace => null;
+
+    public Task<List<UnprovenMember>> UnprovenMembersAsync(Incarnation incarnation, CancellationToken cancellation) =>
+        Task.FromResult<List<UnprovenMember>>([]);
 
     public void Report(LocalMemberReport report)
     {

@@ -129,7 +129,7 @@ public class FailoverTests
         await member.ReadyWithAsync(1);
 
         await node.KillAsync();
-        await node.StartDaemonAsync();
+        await node.StartDaemonWithoutResumingAsync();
         await Eventually.Ends(member.Following, "the end of the stay");
         await Eventually.Holds(
             () => node.Log.Lines.Any(line => line.Contains("Waiting for process", StringComparison.Ordinal)),

@@ -70,7 +70,7 @@ public sealed class HolderTests : IDisposable
         (Member other, Member server) = await BeginAsync(cluster, LateHolder.Wait);
 
         await cluster[2].KillAsync();
-        await cluster[2].StartDaemonAsync();
+        await cluster[2].StartDaemonWithoutResumingAsync();
         await Eventually.Ends(server.Following, "the member to learn of its end");
         await server.Stay.LeaveAsync(CancellationToken.None);
         await Eventually.Holds(

@@ -36,6 +36,11 @@ public sealed partial class ClusterState
             return Refused(OutcomeCode.Stale, $"incarnation {join.Incarnation} of {node.Name} has ended; join again from its newest incarnation");
         }
 
+        if (join.Resumptions != node.Resumptions)
+        {
+            return Refused(OutcomeCode.Stale, $"the daemon of {node.Name} was restarted; join again");
+        }
+
         if (RefuseToHold(node) is { } mayNot)
         {
             return mayNot;

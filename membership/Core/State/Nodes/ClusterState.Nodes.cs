@@ -85,6 +85,7 @@ public sealed partial class ClusterState
         node.Incarnation = new Incarnation(_applying.Value);
         node.State = NodeLifeState.Up;
         node.Nonce = join.Nonce;
+        (node.Resumptions, node.RestartIndex, node.RestartGrace) = (0, 0, TimeSpan.Zero);
         node.BootId = join.BootId;
         node.ApiUrl = join.ApiUrl;
         node.FeatureLevel = understands;
@@ -225,6 +226,12 @@ public sealed partial class ClusterState
 
         NodeJoin? successor = node.Successor;
         MarkDown(node, successor is null ? down.Reason : "its machine has rebooted", down.SilentMs);
+        if (RestartMutations.HasFlag(RestartMutations.GraceEndIsEvidence) && node.RestartIndex != 0)
+        {
+            node.Evidence = Evidence.ObservedOff;
+            ClearDepartedOf(node);
+        }
+
         if (successor is not null && ApplyNodeJoin(successor) is { Accepted: true } joined)
         {
             return joined;

@@ -99,6 +99,18 @@ public sealed class NodeRecord
     /// <summary>Whether another boot asked to join while this incarnation kept renewing its lease: a copy of the machine exists.</summary>
     public bool HasCopy { get; internal set; }
 
+    /// <summary>Whether its daemon has announced a restart, and the next daemon has not had a lease yet.</summary>
+    public bool IsRestarting => State == NodeLifeState.Up && RestartIndex != 0;
+
+    /// <summary>While <see cref="IsRestarting"/>: for how long its silence is no reason to declare it down.</summary>
+    public TimeSpan RestartGrace { get; internal set; }
+
+    /// <summary>How often a restarted daemon has taken over this incarnation.</summary>
+    public uint Resumptions { get; internal set; }
+
+    /// <summary>The log index at which the restart was announced; 0 for none.</summary>
+    internal ulong RestartIndex { get; set; }
+
     /// <summary>A join from a new boot that is accepted once this incarnation's lease has ended; null for none.</summary>
     internal NodeJoin? Successor { get; set; }
 

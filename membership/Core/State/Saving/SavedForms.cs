@@ -25,6 +25,9 @@ internal static class SavedForms
         saved.DeviceTrust.AddRange(node.DeviceTrust);
         saved.Successor = node.Successor;
         saved.HasCopy = node.HasCopy;
+        saved.Resumptions = node.Resumptions;
+        saved.RestartIndex = node.RestartIndex;
+        saved.RestartGraceMs = (uint)node.RestartGrace.TotalMilliseconds;
         saved.ConfirmedFrom = node.ConfirmedFrom;
         saved.AwaitsUnfencing = node.AwaitsUnfencing;
         saved.SelfFencingMs = (uint)node.SelfFencing.TotalMilliseconds;
@@ -78,6 +81,9 @@ internal static class SavedForms
         node.DeviceTrust = [.. saved.DeviceTrust];
         node.Successor = saved.Successor;
         node.HasCopy = saved.HasCopy;
+        node.Resumptions = saved.Resumptions;
+        node.RestartIndex = saved.RestartIndex;
+        node.RestartGrace = TimeSpan.FromMilliseconds(saved.RestartGraceMs);
         node.ConfirmedFrom = saved.ConfirmedFrom;
         node.AwaitsUnfencing = saved.AwaitsUnfencing;
         node.SelfFencing = TimeSpan.FromMilliseconds(saved.SelfFencingMs);

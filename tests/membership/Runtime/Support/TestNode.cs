@@ -47,6 +47,13 @@ internal sealed class TestNode(TestCluster cluster, NodeId id) : IAsyncDisposabl
         _watching = WatchAsync(_runtime, Events, _stopWatching.Token);
     }
 
+    /// <summary>Only the daemon is started, and finds no record of its members, as after one of 0.6.0.</summary>
+    public Task StartDaemonWithoutResumingAsync()
+    {
+        File.Delete(Path.Combine(Options.DataDirectory, "memberships"));
+        return StartDaemonAsync();
+    }
+
     /// <summary>Ends the node without a word, as a power cut would.</summary>
     public async Task KillAsync()
     {

@@ -1,0 +1,27 @@
+namespace Cluster.Membership;
+
+/// <summary>Deliberate mistakes about restarts, like <see cref="MembershipMutations"/>. Never set in production.</summary>
+[Flags]
+public enum RestartMutations
+{
+    /// <summary>None.</summary>
+    None = 0,
+
+    /// <summary>Treat a node that announced a restart like any silent one (breaks L3).</summary>
+    IgnoreGrace = 1 << 0,
+
+    /// <summary>Wait for a restarting daemon without limit (breaks L2).</summary>
+    WaitWithoutLimit = 1 << 1,
+
+    /// <summary>Let the deadlines of group members run while their daemon restarts (breaks L3).</summary>
+    CountDuringRestart = 1 << 2,
+
+    /// <summary>Take the grace for a lease (breaks S2).</summary>
+    LeaseThroughGrace = 1 << 3,
+
+    /// <summary>Take the end of the grace for evidence that the node's members have stopped (breaks S3).</summary>
+    GraceEndIsEvidence = 1 << 4,
+
+    /// <summary>Resume an incarnation that was declared down (breaks S5).</summary>
+    ResumeAfterDown = 1 << 5,
+}

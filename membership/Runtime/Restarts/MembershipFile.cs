@@ -1,0 +1,199 @@
+using Cluster.Client.Processes;
+using Cluster.Membership;
+using Cluster.Runtime.MemberSocket;
+using Google.Protobuf;
+using Microsoft.Extensions.Logging;
+
+namespace Cluster.Runtime.Restarts;
+
+/// <summary>
+/// The local group members, for the daemon's next start on the same boot. A member is written before its client learns of it.
+/// Nothing is synced: whatever loses the page cache also ends the members. A file that can't be kept up to date is deleted, and
+/// the next daemon then joins as a new incarnation.
+/// </summary>
+internal sealed partial class MembershipFile(string dataDirectory, string bootId, ILogger logger)
+{
+    private const string Name = "memberships";
+
+    private static readonly FileLimit s_limit = new("the list of local members", 64 << 20);
+
+    private readonly Lock _gate = new();
+    private readonly string _path = Path.Combine(dataDirectory, Name);
+    private readonly KeptNode _kept = new()
+    {
+        BootId = bootId,
+        DataDirectory = Path.TrimEndingDirectorySeparator(Path.GetFullPath(dataDirectory)),
+        ProcessId = Environment.ProcessId,
+        ProcessStart = ProcessIdentity.Of(Environment.ProcessId)?.StartTicks ?? 0,
+    };
+
+    /// <summary>The members as last recorded.</summary>
+    public IReadOnlyList<KeptMember> Members
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return [.. _kept.Members.Select(member => member.Clone())];
+            }
+        }
+    }
+
+    /// <summary>Takes over what the former daemon left. To be called once, with the data folder locked.</summary>
+    /// <returns>The incarnation to resume; none if there is nothing to keep, or it is of another boot or folder.</returns>
+    public Incarnation TakeOver()
+    {
+        lock (_gate)
+        {
+            if (Read() is { } found && IsOwn(found) && (found.IsAnnounced || found.Members.Any(IsRunning)))
+            {
+                (_kept.Incarnation, _kept.IsAnnounced) = (found.Incarnation, found.IsAnnounced);
+                _kept.Members.AddRange(found.Members);
+            }
+
+            Save();
+            return new Incarnation(_kept.Incarnation);
+        }
+
+        static bool IsRunning(KeptMember member) => !new ProcessIdentity(member.ProcessId, member.ProcessStart).HasEnded();
+    }
+
+    public void Add(MemberSession session, MemberSession.Stay stay)
+    {
+        lock (_gate)
+        {
+            // A join that is repeated, or whose incarnation was replaced while it was under way.
+            if (stay.Incarnation.Value < _kept.Incarnation || Find(stay.Member) is not null)
+            {
+                return;
+            }
+
+            Enter(stay.Incarnation);
+            _kept.Members.Add(new KeptMember
+            {
+                Member = stay.Member.Value,
+                Client = session.Number,
+                ProcessId = session.Process.Id,
+                ProcessStart = session.Process.StartTicks,
+                Join = stay.Join.ToByteString(),
+            });
+            Save();
+        }
+    }
+
+    /// <summary>The member has left, but is not out of its group before its holders have let go.</summary>
+    public void MarkLeft(MemberId member) => Change(member, kept => kept.HasLeft = true);
+
+    public void Remove(MemberId member) => Change(member, kept => _kept.Members.Remove(kept));
+
+    /// <summary>Forgets what belongs to any other incarnation.</summary>
+    public void RetainOnly(Func<Incarnation> present)
+    {
+        lock (_gate)
+        {
+            // Read under the lock: a member of a newer incarnation may be added at any moment.
+            if (_kept.Incarnation != 0 && present() is var incarnation && incarnation.Value != _kept.Incarnation)
+            {
+                Enter(incarnation);
+                Save();
+            }
+        }
+    }
+
+    /// <summary>Records whether the next daemon is to resume the incarnation even if it has no members.</summary>
+    /// <returns>Why the file can't be written; null if it was.</returns>
+    public string? Announce(Incarnation incarnation, bool isAnnounced)
+    {
+        lock (_gate)
+        {
+            if (incarnation.Value < _kept.Incarnation)
+            {
+                return "the incarnation has ended";
+            }
+
+            Enter(incarnation);
+            _kept.IsAnnounced = isAnnounced;
+            return Save();
+        }
+    }
+
+    [LoggerMessage(1100, LogLevel.Warning, "Can't write {Path}: {Problem}; a restart of clusterd would lose this node's locks")]
+    private static partial void LogNotWritten(ILogger logger, string path, string problem);
+
+    /// <summary>A daemon that has executed itself again is the same process; any other must have ended.</summary>
+    private bool IsOwn(KeptNode found) =>
+        (found.BootId, found.DataDirectory) == (_kept.BootId, _kept.DataDirectory)
+        && ((found.ProcessId, found.ProcessStart) == (_kept.ProcessId, _kept.ProcessStart)
+            || new ProcessIdentity(found.ProcessId, found.ProcessStart).HasEnded());
+
+    private KeptMember? Find(MemberId member) => _kept.Members.FirstOrDefault(kept => kept.Member == member.Value);
+
+    private void Enter(Incarnation incarnation)
+    {
+        if (incarnation.Value != _kept.Incarnation)
+        {
+            (_kept.Incarnation, _kept.IsAnnounced) = (incarnation.Value, false);
+            _kept.Members.Clear();
+        }
+    }
+
+    private void Change(MemberId member, Action<KeptMember> change)
+    {
+        lock (_gate)
+        {
+            if (Find(member) is { } kept)
+            {
+                change(kept);
+                Save();
+            }
+        }
+    }
+
+    private KeptNode? Read()
+    {
+        try
+        {
+            using FileStream? file = File.Exists(_path) ? BoundedFile.Open(_path, s_limit) : null;
+            return file is null ? null : KeptNode.Parser.ParseFrom(file);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // A power cut may leave anything in a file that was not synced.
+            return null;
+        }
+    }
+
+    private string? Save()
+    {
+        try
+        {
+            if (_kept.Incarnation == 0)
+            {
+                File.Delete(_path);
+                return null;
+            }
+
+            File.WriteAllBytes(_path + ".new", _kept.ToByteArray());
+            File.Move(_path + ".new", _path, overwrite: true);
+            return null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            LogNotWritten(logger, _path, e.Message);
+            TryDelete();
+            return e.Message;
+        }
+    }
+
+    private void TryDelete()
+    {
+        try
+        {
+            File.Delete(_path);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // An outdated file is safe: a member that it lacks stays in its group until its process has ended.
+        }
+    }
+}
