@@ -141,6 +141,8 @@ public sealed class SeedTests
             Enum.GetValues<Membership.MembershipMutations>().Where(value => value != Membership.MembershipMutations.None).Order(),
             Mutant.All.Select(mutant => mutant.Membership).Where(value => value != Membership.MembershipMutations.None).Distinct().Order());
         Assert.Equal(
+            Enum.GetValues<Membership.RestartMutations>().Order(), Mutant.All.Select(mutant => mutant.Restart).Distinct().Order());
+        Assert.Equal(
             Enum.GetValues<PettingMutations>().Where(value => value != PettingMutations.None).Order(),
             Mutant.All.Select(mutant => mutant.Petting).Where(value => value != PettingMutations.None).Distinct().Order());
     }

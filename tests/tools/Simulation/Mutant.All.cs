@@ -269,6 +269,7 @@ internal sealed partial record Mutant
         },
         .. OfEvidence(),
         .. OfPartialFaults(),
+        .. OfRestarts(),
         new("acknowledge-before-persisted", "S7, etcd #14370", "votes and acknowledges before the write is on disk")
         {
             Raft = RaftMutations.AcknowledgeBeforePersisted,

@@ -38,6 +38,17 @@ internal sealed class AssemblyChecker(World world) : Checker(world)
         }
     }
 
+    /// <summary>A resumed incarnation was there after the beginning, like a new one.</summary>
+    public override void Committed(Daemon at, in LogEntry entry, bool first)
+    {
+        if (first && World.Plan.Resumes && entry.Kind == EntryKind.Command
+            && Command.Parser.ParseFrom(entry.Payload.Span) is { NodeResume: { } resume } command
+            && _nodes.TryGetValue(resume.Node, out var node) && node.Life == resume.Incarnation)
+        {
+            _nodes[resume.Node] = node with { BegunAtMs = Math.Max(node.BegunAtMs, command.AtUnixMs) };
+        }
+    }
+
     public override void Sending(Daemon from, PeerMessage message)
     {
         if (message is LeaseGrant grant && _wasEverAssembled && !_isAssembled)

@@ -24,6 +24,7 @@ internal sealed class CheckerSet
         _truth = new OneTruthChecker(world);
         Reads = new ReadChecker(world);
         Evidence = new EvidenceChecker(world, Facts);
+        Restarts = new RestartChecker(world, Facts);
         _all =
         [
             Evidence,
@@ -46,6 +47,7 @@ internal sealed class CheckerSet
             new GovernorChecker(world),
             new PathChecker(world),
             new UnfencingChecker(world),
+            Restarts,
         ];
     }
 
@@ -84,6 +86,9 @@ internal sealed class CheckerSet
 
     /// <summary>What fence devices really reported and did.</summary>
     public EvidenceChecker Evidence { get; }
+
+    /// <summary>Which restarts must cost nothing.</summary>
+    public RestartChecker Restarts { get; }
 
     /// <summary>What outsiders were told, and reads that must show it.</summary>
     public ReadChecker Reads { get; }

@@ -9,6 +9,7 @@ internal sealed class DeadStaysDeadChecker(World world) : Checker(world)
 {
     private readonly SortedDictionary<uint, ulong> _newest = [];
     private readonly SortedSet<uint> _up = [];
+    private readonly SortedDictionary<ulong, ulong> _downAt = [];
 
     public override string Rule => "S5";
 
@@ -34,6 +35,7 @@ internal sealed class DeadStaysDeadChecker(World world) : Checker(world)
                 break;
             case ClusterEvent.KindOneofCase.NodeDown:
                 End(clusterEvent.NodeDown.Node, clusterEvent.NodeDown.Incarnation, "goes down");
+                _downAt[clusterEvent.NodeDown.Incarnation] = clusterEvent.Index;
                 break;
             case ClusterEvent.KindOneofCase.NodeLeft:
                 End(clusterEvent.NodeLeft.Node, clusterEvent.NodeLeft.Incarnation, "leaves");
@@ -41,6 +43,14 @@ internal sealed class DeadStaysDeadChecker(World world) : Checker(world)
             case ClusterEvent.KindOneofCase.GroupStart:
                 RequireLiving(clusterEvent.GroupStart);
                 break;
+        }
+    }
+
+    public override void Stepped(Daemon daemon)
+    {
+        if (_downAt.TryGetValue(daemon.Core.Incarnation.Value, out ulong index) && index <= daemon.Core.State.AppliedIndex.Value)
+        {
+            Fail($"{daemon.Machine.Name} runs as {daemon.Core.Incarnation}, though it has applied the entry that declared it down");
         }
     }
 

@@ -100,6 +100,13 @@ internal sealed class FaultSchedule(Site world)
     /// <summary>What a class of seeds draws from.</summary>
     public static IReadOnlyList<Fault> Of(SeedPlan plan) => plan.Class switch
     {
+        SeedClass.Restarts => [new OneRestart()],
+        _ when plan.Resumes => [.. OfClass(plan), new DaemonRestart()],
+        _ => OfClass(plan),
+    };
+
+    private static IReadOnlyList<Fault> OfClass(SeedPlan plan) => plan.Class switch
+    {
         SeedClass.Quiet => [],
         SeedClass.Stalls => [new OneStall()],
         SeedClass.Links => [new OneLinkCut()],

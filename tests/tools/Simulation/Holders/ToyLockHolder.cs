@@ -21,6 +21,8 @@ internal sealed class ToyLockHolder
     private readonly Queue<Action> _inbox = new();
     private readonly HolderView _view;
     private readonly bool[] _holds = new bool[Resources];
+    private readonly List<(Command Command, Action<CommandOutcome> Answer)> _unanswered = [];
+    private EventPosition _heard;
     private Daemon? _daemon;
     private uint _grants;
     private bool _ended;
@@ -60,7 +62,7 @@ internal sealed class ToyLockHolder
     public Incarnation Incarnation { get; private set; }
 
     /// <summary>This stay, once the join was answered.</summary>
-    public MemberId Id { get; private set; }
+    public MemberId Id { get; set; }
 
     public bool MemberKnown => Id != MemberId.None;
 
@@ -108,6 +110,12 @@ internal sealed class ToyLockHolder
     /// <summary>An event of this process's own node arrives.</summary>
     public void Hear(ClusterEvent clusterEvent)
     {
+        if (EventLog.PositionOf(clusterEvent) <= _heard)
+        {
+            return;
+        }
+
+        _heard = EventLog.PositionOf(clusterEvent);
         if (clusterEvent.KindCase == ClusterEvent.KindOneofCase.NodeChanged
             && clusterEvent.NodeChanged is { Draining: true } change
             && change.Node == Machine.Id.Value)
@@ -156,6 +164,27 @@ internal sealed class ToyLockHolder
         }
     }
 
+    /// <summary>Connects to a daemon that resumes its incarnation, and goes on after the last event that it has heard.</summary>
+    public void Reconnect(Daemon daemon)
+    {
+        _daemon = daemon;
+        daemon.Attach(this);
+        EventLog events = daemon.Core.State.Events;
+        for (int offset = events.OffsetAfter(_heard); offset < events.Count; offset++)
+        {
+            Hear(events[offset]);
+        }
+    }
+
+    /// <summary>Asks a daemon that has resumed for what a former one did not answer.</summary>
+    public void RepeatRequests(Daemon daemon)
+    {
+        if (_daemon == daemon && Incarnation == daemon.Core.Incarnation)
+        {
+            Array.ForEach([.. _unanswered], Send);
+        }
+    }
+
     /// <summary>Gives up everything, then leaves the group.</summary>
     public void Leave()
     {
@@ -168,7 +197,7 @@ internal sealed class ToyLockHolder
         ReleaseAll();
         Left = true;
         _world.Trace.Line(Machine.Number, $"{Endpoint} leaves");
-        _daemon.Submit(
+        Ask(
             new Command { GroupLeave = new GroupLeave { Group = Group, Member = Id.Value, Holders = { HoldingClients() } } },
             _ => Post(() => Exit("it left")));
     }
@@ -248,7 +277,7 @@ internal sealed class ToyLockHolder
             return;
         }
 
-        _daemon!.Submit(
+        Ask(
             new Command { GroupAck = new GroupAck { Group = Group, Generation = generation, Member = Id.Value } },
             static _ => { });
     }
@@ -316,6 +345,7 @@ internal sealed class ToyLockHolder
         JoinPending = true;
         _daemon = daemon;
         Incarnation = daemon.Core.Incarnation;
+        _heard = daemon.Core.State.Events.Last;
         daemon.Attach(this);
         GroupJoin join = new()
         {
@@ -332,7 +362,7 @@ internal sealed class ToyLockHolder
         };
 
         // The daemon takes the answer even when the process is gone: it must tell the group that the member ended.
-        daemon.Submit(new Command { GroupJoin = join }, outcome =>
+        Ask(new Command { GroupJoin = join }, outcome =>
         {
             JoinPending = false;
             if (outcome.Accepted)
@@ -345,6 +375,21 @@ internal sealed class ToyLockHolder
             }
         });
     }
+
+    private void Ask(Command command, Action<CommandOutcome> answer)
+    {
+        _unanswered.Add((command, answer));
+        Send(_unanswered[^1]);
+    }
+
+    private void Send((Command Command, Action<CommandOutcome> Answer) request) =>
+        _daemon!.Submit(request.Command.Clone(), outcome =>
+        {
+            if (_unanswered.Remove(request))
+            {
+                request.Answer(outcome);
+            }
+        });
 
     private void Grant(int resource)
     {

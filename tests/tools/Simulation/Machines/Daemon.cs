@@ -19,14 +19,16 @@ internal sealed class Daemon : HostProcess
     private readonly List<ToyLockHolder> _attached = [];
     private readonly SortedSet<uint> _met = [];
     private readonly SortedDictionary<uint, int> _words = [];
+    private bool _isResuming;
 
-    public Daemon(World world, Machine machine, int life, ulong nonce, RecoveredLog recovered, RandomStream random)
+    public Daemon(World world, Machine machine, int life, ulong nonce, RecoveredLog recovered, RandomStream random, Incarnation resumes = default)
         : base(world, machine, life, world.Plan.Timing.HeartbeatInterval.TotalMilliseconds / world.Plan.Fleet.TicksPerHeartbeat, random)
     {
         _world = world;
         _random = random;
         Machine = machine;
         Nonce = nonce;
+        _isResuming = resumes != Incarnation.None;
         StoredTiming stored = machine.Timing ??= StoredTiming.Configured(world.Plan.Timing);
         MembershipTiming timing = stored.Timing;
         MonotonicTime now = machine.Clock.Now;
@@ -70,6 +72,8 @@ internal sealed class Daemon : HostProcess
                 Groups = new GroupPolicy { AckDeadline = SeedPlan.AckDeadline, LateMember = world.Plan.LateMember },
                 Compaction = new CompactionPolicy { Entries = world.Plan.CompactEvery, RetryPause = TimeSpan.FromSeconds(1) },
                 Mutations = world.Mutant.Membership,
+                RestartMutations = world.Mutant.Restart,
+                Resumes = resumes,
             },
             new ObservedLog(raft, entry => world.Checks.Committed(this, entry), meta => world.Checks.Restored(this, meta)),
             now,
@@ -93,6 +97,12 @@ internal sealed class Daemon : HostProcess
 
     /// <summary>A life of this process ended other than by its own farewell.</summary>
     public bool LostLife { get; private set; }
+
+    /// <summary>It was asked to restart, and has not called that off.</summary>
+    public bool IsPreparingRestart { get; set; }
+
+    /// <summary>The next daemon on this boot is to resume the incarnation even if it has no members.</summary>
+    public bool IsAnnounced { get; set; }
 
     /// <summary>Grows while the core is run.</summary>
     public long Beats { get; private set; }
@@ -154,6 +164,12 @@ internal sealed class Daemon : HostProcess
     /// <summary>Members whose process ended leave their group with that as evidence.</summary>
     protected override void Ticked()
     {
+        if (_isResuming && !Core.IsResuming)
+        {
+            (_isResuming, IsAnnounced) = (false, false);
+            Resumption.Finish(_world, this);
+        }
+
         for (int i = _attached.Count - 1; i >= 0; i--)
         {
             ToyLockHolder holder = _attached[i];

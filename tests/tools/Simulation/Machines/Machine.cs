@@ -20,6 +20,7 @@ internal sealed partial class Machine : Host
     private readonly bool[] _cut = new bool[2];
     private bool _stopping;
     private bool _isInFirmware;
+    private Daemon? _newestOfBoot;
 
     public Machine(World world, uint number)
         : base(world, number, new SimulatedDisk(world, world.Stream($"disk {number}"), $"n{number}", world.Plan.SegmentBytes, world.Mutant))
@@ -207,12 +208,22 @@ internal sealed partial class Machine : Host
 
     protected override HostProcess Launch(RecoveredLog log)
     {
-        Daemon daemon = new(_world, this, Lives, Random.Next(), log, _world.Stream($"daemon {Number} life {Lives}"));
+        Incarnation resumes = _world.Plan.Resumes ? Resumption.LeftBy(_newestOfBoot) : Incarnation.None;
+        Daemon daemon = new(_world, this, Lives, Random.Next(), log, _world.Stream($"daemon {Number} life {Lives}"), resumes)
+        {
+            IsAnnounced = resumes != Incarnation.None && _newestOfBoot!.IsAnnounced,
+        };
+        _newestOfBoot = daemon;
         Watchdog?.Arm(daemon);
 
-        // A client that finds another life of the daemon behind the socket must end its stays.
+        // A client that finds another life of the daemon behind the socket must end its stays, unless that resumes their incarnation.
         foreach (ToyLockHolder holder in _processes)
         {
+            if (resumes != Incarnation.None && holder.Incarnation == resumes)
+            {
+                holder.Reconnect(daemon);
+            }
+
             holder.DaemonRestarted(Lives);
         }
 
@@ -241,6 +252,7 @@ internal sealed partial class Machine : Host
     protected override void WentOff()
     {
         _stopping = false;
+        _newestOfBoot = null;
         Watchdog?.PowerCut();
         foreach (ToyLockHolder holder in _processes.ToArray())
         {

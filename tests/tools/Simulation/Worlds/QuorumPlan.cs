@@ -9,7 +9,7 @@ internal static class QuorumPlan
 {
     public static QuorumPolicy Draw(RandomStream random, SeedPlan plan)
     {
-        bool isTwoNode = plan.Class is SeedClass.TwoNodes or SeedClass.Standoffs;
+        bool isTwoNode = plan.NodeCount == 2;
 
         // No shorter than it takes to notice a dead node with any timing that a change of the settings may bring, or with the plan's.
         TimeSpan patience = TimeSpan.FromMilliseconds(random.Between(3_050, 5_000));

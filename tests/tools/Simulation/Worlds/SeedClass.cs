@@ -38,4 +38,7 @@ internal enum SeedClass
 
     /// <summary>Faults of lock managers beside any others: safety, L1, L2.</summary>
     MemberSwarm,
+
+    /// <summary>One orderly restart of a daemon at a time: L3 within its grace, L2 beyond it.</summary>
+    Restarts,
 }

@@ -28,6 +28,7 @@ internal sealed class SeedPlan
             20 or 68 => SeedClass.MemberFaults,
             44 => SeedClass.LogStalls,
             92 => SeedClass.MemberSwarm,
+            76 => SeedClass.Restarts,
             _ => Class,
         };
 
@@ -35,7 +36,7 @@ internal sealed class SeedPlan
         ReplacesDisks = Class is SeedClass.Swarm or SeedClass.Shifts && (seed % 30) is 0 or 12;
         ReadsState = Class is SeedClass.Swarm or SeedClass.Shifts && seed % 10 == 6;
         NodeCount = random.Chance(0.6) ? 3 : 5;
-        NodeCount = Class is SeedClass.TwoNodes or SeedClass.Standoffs ? 2 : NodeCount;
+        NodeCount = Class is SeedClass.TwoNodes or SeedClass.Standoffs || (Class == SeedClass.Restarts && seed % 288 == 172) ? 2 : NodeCount;
         Timing = (random.Chance(0.65) ? MembershipTiming.Lan : MembershipTiming.Fast) with
         {
             StartupGrace = TimeSpan.FromSeconds(random.Between(1, 4)),
@@ -79,6 +80,7 @@ internal sealed class SeedPlan
         };
         NoQuorumPolicy noQuorum = random.Chance(0.4) ? NoQuorumPolicy.Stop : NoQuorumPolicy.Freeze;
         LateMember = random.Chance(0.75) ? LateMember.Expel : LateMember.Fence;
+        noQuorum = Class == SeedClass.Restarts ? NoQuorumPolicy.Freeze : noQuorum;
         Fleet = new FleetPlan(more, Class, NodeCount);
         Quorum = QuorumPlan.Draw(more, this) with { NoQuorum = noQuorum, NoQuorumStopAfter = NoQuorumStopAfter };
         GroupFate = more.Chance(0.4) ? more.Pick([LateMember.Expel, LateMember.Fence]) : LateMember.Unspecified;
@@ -106,6 +108,14 @@ internal sealed class SeedPlan
 
     /// <summary>Late lease grants are its only fault. Chosen by seed number, so other worlds keep their draws.</summary>
     public bool DelaysGrants => Class == SeedClass.Swarm && Seed % 100 == 36 && Watchdog is null && !Devices.CutsOff;
+
+    /// <summary>
+    /// A daemon that starts again on the same boot resumes its incarnation; elsewhere it joins, as those of 0.6.0 do. Chosen in the
+    /// same way.
+    /// </summary>
+    public bool Resumes => Class == SeedClass.Restarts
+        || (Seed % 48 is 28 or 40 && Watchdog is null && Mishap == Mishap.None && !Devices.CutsOff && !DelaysGrants
+            && Class is SeedClass.Swarm or SeedClass.Shifts or SeedClass.TwoNodes or SeedClass.ColdStarts);
 
     /// <summary>Late last pets of a watchdog are its only fault. Chosen in the same way.</summary>
     public bool DelaysLastPets => Seed % 8 == 0 && Watchdog is { HasWorstTiming: true, IsAlone: true };
@@ -168,7 +178,7 @@ internal sealed class SeedPlan
     public bool HasSinglePartialFaults => Class is SeedClass.MemberFaults or SeedClass.LogStalls;
 
     /// <summary>Members recover together and report to their daemons; otherwise they act as those of 0.6.0 do.</summary>
-    public bool MembersReport => HasSinglePartialFaults || Class == SeedClass.MemberSwarm;
+    public bool MembersReport => HasSinglePartialFaults || Class is SeedClass.MemberSwarm or SeedClass.Restarts;
 
     /// <summary>Whether the locks of a group's members are used by client processes, which outlive them.</summary>
     public bool HasClients(string group) => MembersReport && group == s_groups[1];
