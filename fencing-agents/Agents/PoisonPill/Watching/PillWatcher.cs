@@ -12,7 +12,7 @@ namespace Cluster.Fencing.PoisonPill;
 /// decide to pet at d on the strength of its devices, that is: of a majority of them a good read began at d − R or later (R: <see cref="Superblock.ReadTimeout"/>). The two majorities
 /// share a device. If d − R ≥ t, the read of that one began when the message was there, so it was seen (it is not overwritten, or the sender says nothing: it looks again at the end),
 /// and the target is poisoned and not petted. So d &lt; t + R. A damaged block is no good read, so a message that rots is no hole.</para>
-/// <para>Only a message for a life of this very process is heeded. A device that was away and comes back with an old message can't stop the life that came after.</para>
+/// <para>Only a message for a life of this very process, or one that it took over, is heeded. A device that was away and comes back with an old message can't stop the life that came after.</para>
 /// </remarks>
 public sealed partial class PillWatcher : IPillGuard, IDisposable
 {
@@ -127,6 +127,9 @@ public sealed partial class PillWatcher : IPillGuard, IDisposable
 
     /// <summary>From now on this tells the node's present life; 0 for none. Asked before each look.</summary>
     public void Follow(Func<ulong> life) => Volatile.Write(ref _life, life);
+
+    /// <summary>Heeds pills for an incarnation that a former clusterd ran on this boot, too. To be called before <see cref="Start"/>.</summary>
+    public void TakeOver(ulong life) => Remember(life);
 
     /// <summary>Ends the looking.</summary>
     /// <param name="inOrder">Whether the node left in good order: then the devices say that nobody of it is to be stopped.</param>

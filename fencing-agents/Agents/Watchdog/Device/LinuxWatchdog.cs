@@ -74,6 +74,31 @@ public sealed class LinuxWatchdog : IWatchdogDevice
         }
     }
 
+    /// <summary>
+    /// Opens a device that a former clusterd left armed. Unlike <see cref="Open(string, TimeSpan)"/> it sets no timeout, which
+    /// would pet once more, and does not stop the timer after a failure.
+    /// </summary>
+    /// <exception cref="WatchdogException">It cannot be opened, or has another timeout; the machine is reset.</exception>
+    public static LinuxWatchdog TakeOver(string path, TimeSpan timeout) => TakeOver(path, timeout, static at => LinuxWatchdogDriver.Open(at));
+
+    internal static LinuxWatchdog TakeOver(string path, TimeSpan timeout, Func<string, IWatchdogDriver> open)
+    {
+        IWatchdogDriver? driver = null;
+        try
+        {
+            driver = open(path);
+            var (info, seconds) = (driver.Support(), driver.GetTimeout());
+            return timeout == TimeSpan.FromSeconds(seconds)
+                ? new LinuxWatchdog(driver, info, seconds, info.Has(DriverInfo.MagicClose) && HasNoWayOut(driver, info) != true)
+                : throw new IOException("another program has changed its timeout");
+        }
+        catch (IOException error)
+        {
+            driver?.Dispose();
+            throw new WatchdogException($"the armed watchdog {path} can't be taken over: {error.Message}; this machine is about to be reset", error);
+        }
+    }
+
     /// <inheritdoc />
     public void Pet()
     {
@@ -111,8 +136,7 @@ public sealed class LinuxWatchdog : IWatchdogDevice
                 $"the watchdog {path} ({info.Identity}) does nothing when it expires; load ipmi_watchdog with action=reset");
         }
 
-        // For ipmi_watchdog, /sys/class/watchdog/watchdog0 would be another driver's.
-        var noWayOut = info.IsIpmi ? driver.IpmiParameter("nowayout") is "Y" or "1" : driver.NoWayOut();
+        var noWayOut = HasNoWayOut(driver, info);
         if (!info.Has(DriverInfo.MagicClose) && noWayOut != true)
         {
             // Its timer stops when the daemon dies, and a node that is taken for stopped would run on.
@@ -138,6 +162,10 @@ public sealed class LinuxWatchdog : IWatchdogDevice
 
         return new LinuxWatchdog(driver, info, seconds, canDisarm: info.Has(DriverInfo.MagicClose) && noWayOut != true);
     }
+
+    // For ipmi_watchdog, /sys/class/watchdog/watchdog0 would be another driver's.
+    private static bool? HasNoWayOut(IWatchdogDriver driver, DriverInfo info) =>
+        info.IsIpmi ? driver.IpmiParameter("nowayout") is "Y" or "1" : driver.NoWayOut();
 
     /// <summary>Nobody counts on it yet: its timer is stopped where that is possible, or the machine would be reset for a mistake in a file.</summary>
     private static void GiveBack(IWatchdogDriver driver, DriverInfo info)

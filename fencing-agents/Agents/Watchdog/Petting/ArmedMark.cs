@@ -8,6 +8,42 @@ namespace Cluster.Fencing.Watchdog;
 /// <param name="bootId">Identifies the boot of this machine.</param>
 public sealed class ArmedMark(string path, string bootId)
 {
+    private string HandOverPath => path + ".handed-over";
+
+    /// <summary>Lets the next clusterd on this boot open the armed watchdog, once. See <see cref="WatchdogKeeper.HandOver"/>.</summary>
+    /// <param name="incarnation">What the watchdog guards.</param>
+    /// <param name="settings">Describes the guard; the next daemon must have the same.</param>
+    /// <returns>False if it can't be written.</returns>
+    public bool HandOver(ulong incarnation, string settings)
+    {
+        try
+        {
+            File.WriteAllLines(HandOverPath, [bootId, settings, $"{incarnation}"]);
+            return true;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Uses up what <see cref="HandOver"/> left. To be called before the watchdog is opened.</summary>
+    /// <returns>The incarnation that the watchdog guards; 0 if none was handed over on this boot with these settings.</returns>
+    public ulong TakeOver(string settings)
+    {
+        try
+        {
+            string[] lines = File.Exists(HandOverPath) ? BoundedFile.ReadLines(HandOverPath, FileLimit.Record) : [];
+            File.Delete(HandOverPath);
+            return lines is [var boot, var guard, var number] && (boot, guard) == (bootId, settings)
+                && ulong.TryParse(number, out var incarnation) ? incarnation : 0;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return 0;
+        }
+    }
+
     /// <summary>Leaves the mark. To be called before the watchdog is opened.</summary>
     /// <exception cref="WatchdogException">A former clusterd left one in this boot, or it can't be written.</exception>
     public void Leave()

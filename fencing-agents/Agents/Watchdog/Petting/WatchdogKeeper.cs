@@ -16,6 +16,7 @@ public sealed partial class WatchdogKeeper : IDisposable
     private readonly IWatchdogDevice _device;
     private readonly ArmedMark? _mark;
     private readonly PettingRule _rule;
+    private readonly bool _hasPills;
     private readonly Func<TimeSpan> _clock;
     private readonly ILogger _logger;
     private readonly ManualResetEventSlim _stop = new();
@@ -35,6 +36,7 @@ public sealed partial class WatchdogKeeper : IDisposable
     {
         _device = device;
         _mark = mark;
+        _hasPills = pills is not null;
         _clock = clock;
         _logger = logger;
         _rule = new PettingRule(PatienceOf(device.Timeout), pills);
@@ -88,20 +90,9 @@ public sealed partial class WatchdogKeeper : IDisposable
     /// <returns>True when it was disarmed.</returns>
     public bool Stop(bool inOrder)
     {
-        lock (_ending)
+        if (!EndPetting())
         {
-            if (_ended)
-            {
-                return false;
-            }
-
-            _ended = true;
-        }
-
-        _stop.Set();
-        if (_thread.IsAlive)
-        {
-            _thread.Join();
+            return false;
         }
 
         var disarmed = inOrder && Volatile.Read(ref _vitals)().HoldsNothing && Volatile.Read(ref _state).Verdict != PetVerdict.Poisoned && TryDisarm();
@@ -112,6 +103,40 @@ public sealed partial class WatchdogKeeper : IDisposable
 
         _device.Dispose();
         return disarmed;
+    }
+
+    /// <summary>Ends the petting and leaves the watchdog armed, for a restarted clusterd to open within its timeout.</summary>
+    /// <remarks>
+    /// The close pets. It counts as the last pet that the rule allowed, because the rule is asked after it, and after the usual
+    /// pause. The next daemon's open then takes the place of the late pet in <see cref="SelfFencingTime"/>, and its close that of
+    /// the pet on close, so the promise stands. That daemon pets for nothing but a new lease or its devices.
+    /// </remarks>
+    /// <param name="sleep">Lets time pass.</param>
+    /// <returns>Whether the next daemon may open it (<see cref="ArmedMark.HandOver"/>); if not, the machine is reset.</returns>
+    public bool HandOver(Action<TimeSpan> sleep)
+    {
+        if (!EndPetting())
+        {
+            return false;
+        }
+
+        _device.Dispose();
+        for (var tries = 1; tries < PetsPerTimeout; tries++)
+        {
+            // Only the wait for a poison pill counts on the pause.
+            if (tries > 1 || _hasPills)
+            {
+                sleep(PauseOf(_device.Timeout));
+            }
+
+            if (_rule.Judge(Volatile.Read(ref _vitals)(), _clock()) == PetVerdict.HasLease)
+            {
+                return true;
+            }
+        }
+
+        LogLeftArmed(_logger, _device.Identity, _device.Timeout.TotalSeconds);
+        return false;
     }
 
     /// <summary>Ends the petting without disarming: the machine is reset.</summary>
@@ -139,6 +164,28 @@ public sealed partial class WatchdogKeeper : IDisposable
         Volatile.Write(ref _state, petted
             ? new State(at, gap > before.WorstGap ? gap : before.WorstGap, verdict, before.Pets + 1)
             : before with { Verdict = verdict });
+    }
+
+    /// <returns>False if it had ended before.</returns>
+    private bool EndPetting()
+    {
+        lock (_ending)
+        {
+            if (_ended)
+            {
+                return false;
+            }
+
+            _ended = true;
+        }
+
+        _stop.Set();
+        if (_thread.IsAlive)
+        {
+            _thread.Join();
+        }
+
+        return true;
     }
 
     private void Run()
