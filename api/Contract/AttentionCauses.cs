@@ -54,6 +54,9 @@ public static class AttentionCauses
     /// <summary>A node waits to be unfenced.</summary>
     public const string AwaitsUnfencing = "awaits-unfencing";
 
+    /// <summary>A node's daemon is restarting.</summary>
+    public const string Restarting = "restarting";
+
     /// <summary>A node has no fence device.</summary>
     public const string NoFenceDevice = "no-fence-device";
 
@@ -112,6 +115,6 @@ public static class AttentionCauses
         VoterLostLog, NotHeard, NeverJoined, NodeDown, NodeFenced, VoterLeft, FencingFailed, FencingHeld, AwaitsUnfencing,
         NoFenceDevice, FenceNotProbed, FenceDegraded, FenceNotReady, GroupWaiting, GroupStalled, ConnectionRefused,
         NameNotResolved, LinkDown, LinkTls, LinkRejected, ListensOnLoopback, CertificateExpired, ClockRate, SlowDisk,
-        LogDisk, Watchdog,
+        LogDisk, Watchdog, Restarting,
     ];
 }

@@ -88,6 +88,9 @@ public sealed record NodeDocument
     /// </summary>
     public long? SelfFencingMs { get; init; }
 
+    /// <summary>While its daemon restarts: how long the cluster waits for it, in milliseconds; absent otherwise.</summary>
+    public long? RestartGraceMs { get; init; }
+
     /// <summary>Where its REST API is reached; absent before it first joined.</summary>
     public string? ApiUrl { get; init; }
 
