@@ -48,6 +48,7 @@ api:
 
 members:
   socket: /run/cluster/members.sock # default; lock managers of this node connect here
+  restartGrace: 15s                 # default; how long the other nodes wait for a restart of this daemon
   # group: cluster-members          # may open this socket, but not api.socket. Default: $CLUSTER_MEMBERS_GROUP, which the package's unit sets
 
 # The initial settings: timing, quorum, fencing (except its devices), groups and limits, the same on every initial member. Once all

@@ -111,6 +111,7 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
         Readiness = FencingProjection.Of(ReadinessOf(record, state).Readiness),
         ReadinessBecause = DocumentMap.Optional(ReadinessOf(record, state).Because),
         AwaitsUnfencing = record.AwaitsUnfencing,
+        RestartGraceMs = record.IsRestarting ? (long)record.RestartGrace.TotalMilliseconds : null,
         SelfFencingMs = record.SelfFencing > TimeSpan.Zero ? (long)record.SelfFencing.TotalMilliseconds : null,
         ApiUrl = DocumentMap.Optional(record.ApiUrl),
         DownReason = DocumentMap.Optional(record.DownReason),

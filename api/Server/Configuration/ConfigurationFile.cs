@@ -101,6 +101,12 @@ internal static partial class ConfigurationFile
         YamlMap members = root.Map("members");
         string memberSocket = SocketPath(members, "/run/cluster/members.sock", directory);
         uint? memberGroup = MemberGroupKey.Read(members);
+        TimeSpan restartGrace = members.Duration("restartGrace") ?? DaemonConfiguration.DefaultRestartGrace;
+        if (restartGrace.TotalSeconds is < 1 or > 60)
+        {
+            members.Error("restartGrace", "must be from 1s to 60s: a node that fails during a restart blocks its locks that long");
+        }
+
         members.Close();
         if (api is not null)
         {
@@ -158,6 +164,7 @@ internal static partial class ConfigurationFile
             Api = api!,
             MemberSocket = memberSocket,
             MemberGroup = memberGroup,
+            RestartGrace = restartGrace,
             Timing = timing,
             Fencing = policy,
             Quorum = quorum,

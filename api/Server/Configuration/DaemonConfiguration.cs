@@ -50,6 +50,11 @@ internal sealed record DaemonConfiguration
     /// <summary>The id of a group that may open the member socket beside the daemon's own; null for none.</summary>
     public uint? MemberGroup { get; init; }
 
+    /// <summary>How long the other nodes wait for this node's daemon when it restarts.</summary>
+    public TimeSpan RestartGrace { get; init; } = DefaultRestartGrace;
+
+    public static TimeSpan DefaultRestartGrace => TimeSpan.FromSeconds(15);
+
     /// <summary>
     /// Like the policies and limits below, how the cluster begins: as soon as it has settings of its own, those count, and this is not looked at any more.
     /// </summary>

@@ -9,5 +9,8 @@ namespace Cluster.Api.Server.Fencing;
 internal sealed record GuardMeans(Func<string, TimeSpan, IWatchdogDevice> OpenWatchdog, ISelfStopper Stopper)
 {
     /// <summary>The real ones.</summary>
-    public static GuardMeans Machine { get; } = new(LinuxWatchdog.Open, new KernelSelfStopper());
+    public static GuardMeans Machine { get; } = new(LinuxWatchdog.Open, new KernelSelfStopper()) { TakeOverWatchdog = LinuxWatchdog.TakeOver };
+
+    /// <summary>Opens a watchdog that the former daemon left armed.</summary>
+    public Func<string, TimeSpan, IWatchdogDevice> TakeOverWatchdog { get; init; } = OpenWatchdog;
 }

@@ -21,9 +21,15 @@ internal sealed partial class NodeGuard : IDisposable
     private readonly WatchdogMetrics _metrics;
     private readonly PillWatcher? _pills;
     private readonly PillMetrics? _pillMetrics;
+    private readonly ArmedMark _mark;
+    private readonly string _settings;
 
-    private NodeGuard(WatchdogKeeper keeper, PillWatcher? pills)
+    // The incarnation that the former daemon handed over with the armed watchdog; 0 for none.
+    private readonly ulong _takenOver;
+
+    private NodeGuard(WatchdogKeeper keeper, PillWatcher? pills, ArmedMark mark, string settings, ulong takenOver)
     {
+        (_mark, _settings, _takenOver) = (mark, settings, takenOver);
         _keeper = keeper;
         _pills = pills;
         _metrics = new WatchdogMetrics(keeper);
@@ -35,6 +41,13 @@ internal sealed partial class NodeGuard : IDisposable
     /// nothing here, and says on the devices how it is guarded.
     /// </summary>
     public TimeSpan Promise => _pills is null ? _keeper.Guard : TimeSpan.Zero;
+
+    /// <summary>Whether <see cref="HandOver"/> can be expected to succeed.</summary>
+    public bool CanHandOver => _keeper.Status.Verdict == PetVerdict.HasLease;
+
+    /// <summary>All that the other nodes count on, in one line; it can't change while an incarnation lasts.</summary>
+    public static string Describe(DaemonConfiguration configuration) => configuration.Watchdog is not { } watchdog ? ""
+        : string.Join(' ', [watchdog.Device, $"{(long)watchdog.Timeout.TotalSeconds}", .. configuration.PoisonPill?.Devices ?? []]);
 
     /// <summary>Arms what is configured; null when nothing is.</summary>
     /// <param name="configuration">The configuration.</param>
@@ -67,11 +80,19 @@ internal sealed partial class NodeGuard : IDisposable
             }
 
             var mark = new ArmedMark(Path.Combine(configuration.DataDirectory, MarkName), bootId ?? ReadBootId());
-            mark.Leave();
-            var keeper = new WatchdogKeeper(Open(watchdog, means, mark), mark, pills, Clock, loggers.CreateLogger<WatchdogKeeper>());
+            ulong takenOver = mark.TakeOver(Describe(configuration));
+            IWatchdogDevice device = takenOver == 0 ? Open(watchdog, means, mark) : means.TakeOverWatchdog(watchdog.Device, watchdog.Timeout);
+            var keeper = new WatchdogKeeper(device, mark, pills, Clock, loggers.CreateLogger<WatchdogKeeper>());
+            if (takenOver != 0)
+            {
+                // Its members hold their locks, and its lease is over.
+                keeper.Follow(static () => new WatchdogVitals(IsMember: true, TimeSpan.Zero, LostLife: false, LoopBeats: null));
+                pills?.TakeOver(takenOver);
+            }
+
             keeper.Start();
             pills?.Start();
-            return new NodeGuard(keeper, pills);
+            return new NodeGuard(keeper, pills, mark, Describe(configuration), takenOver);
         }
         catch (Exception error) when (error is WatchdogException or PoisonPillException)
         {
@@ -83,7 +104,8 @@ internal sealed partial class NodeGuard : IDisposable
     /// <summary>From now on the node decides whether it may live on.</summary>
     public void Follow(NodeRuntime runtime)
     {
-        _keeper.Follow(() => Of(runtime.Vitals));
+        bool isLost = _takenOver != 0 && runtime.Vitals.Life.Value != _takenOver;
+        _keeper.Follow(() => isLost ? Of(runtime.Vitals) with { LostLife = true } : Of(runtime.Vitals));
         _pills?.Follow(() => runtime.Vitals.Life.Value);
     }
 
@@ -111,6 +133,13 @@ internal sealed partial class NodeGuard : IDisposable
         _keeper.Stop(inOrder);
     }
 
+    /// <summary>The daemon ends in order to be restarted. The watchdog stays armed, and resets the machine unless the next daemon is in time.</summary>
+    /// <returns>False if the next daemon may not take it over.</returns>
+    public bool HandOver(NodeRuntime runtime) => _keeper.HandOver(Thread.Sleep) && _mark.HandOver(runtime.Vitals.Life.Value, _settings);
+
+    /// <summary>The node could not be started. That held nothing, unless it was to resume an incarnation.</summary>
+    public void StartFailed() => Stop(inOrder: _takenOver == 0);
+
     /// <summary>Ends without disarming, if it has not ended in order before.</summary>
     public void Dispose()
     {
@@ -129,6 +158,7 @@ internal sealed partial class NodeGuard : IDisposable
 
     private static IWatchdogDevice Open(WatchdogConfiguration watchdog, GuardMeans means, ArmedMark mark)
     {
+        mark.Leave();
         try
         {
             return means.OpenWatchdog(watchdog.Device, watchdog.Timeout);

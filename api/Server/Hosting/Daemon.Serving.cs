@@ -22,6 +22,7 @@ internal sealed partial class Daemon
     private async Task<bool> ServeAsync(
         NodeRuntime runtime,
         NodeGuard? guard,
+        Restarter restarter,
         ListenSockets sockets,
         LogLevelSwitch levels,
         ILoggerFactory loggers,
@@ -64,12 +65,31 @@ internal sealed partial class Daemon
         Task signs = manager.GiveSignsAsync(cancellation => runtime.ReadAsync((_, _) => Standing(runtime), cancellation), () => runtime.IsQuorate, following.Token);
 
         // A farewell may take effect after its request has timed out, or its caller has hung up.
-        await Task.WhenAny(stop, leaving.Asked, runtime.Left, runtime.Completion).ConfigureAwait(false);
-        LogStopping(log);
-        manager.Stopping("leaving the cluster");
+        Task cause = await Task.WhenAny(stop, leaving.Asked, runtime.Left, runtime.Completion, RestartAsked, restarter.InPlace).ConfigureAwait(false);
+        Restart = cause == restarter.InPlace ? RestartKind.InPlace
+            : cause == RestartAsked && await restarter.PrepareAsync(isDry: false).ConfigureAwait(false) is null ? RestartKind.ByManager
+            : RestartKind.None;
         archive?.End();
-        bool left = await runtime.StopAsync(hurry).ConfigureAwait(false);
-        guard?.Stop(inOrder: left);
+        bool left = false;
+        if (Restart == RestartKind.None)
+        {
+            LogStopping(log);
+            manager.Stopping("leaving the cluster");
+            left = await runtime.StopAsync(hurry).ConfigureAwait(false);
+            guard?.Stop(inOrder: left);
+        }
+        else
+        {
+            LogRestarting(log, _configuration.RestartGrace.TotalSeconds);
+            manager.Restarting();
+            if (guard?.HandOver(runtime) == false)
+            {
+                LogNotHandedOver(log);
+            }
+
+            await runtime.EndForRestartAsync().ConfigureAwait(false);
+        }
+
         await app.StopAsync(hurry).ConfigureAwait(false);
         await journal.ConfigureAwait(false);
         await runtime.Completion.ConfigureAwait(false);
@@ -111,4 +131,10 @@ internal sealed partial class Daemon
 
     [LoggerMessage(5304, LogLevel.Information, "Stopping: leaving the cluster gracefully; a second signal exits immediately")]
     private static partial void LogStopping(ILogger log);
+
+    [LoggerMessage(5310, LogLevel.Information, "Restarting: local members keep their locks if clusterd is back within {Seconds} s")]
+    private static partial void LogRestarting(ILogger log, double seconds);
+
+    [LoggerMessage(5312, LogLevel.Critical, "The watchdog could not be handed over to the next daemon: this machine is about to be reset")]
+    private static partial void LogNotHandedOver(ILogger log);
 }

@@ -34,6 +34,12 @@ internal sealed partial class Daemon : IAsyncDisposable
         _material = new JoinMaterial(configuration.PeerTls?.Authority, configuration.AuthorityKey) { Fencing = OwnFencing.Of(configuration) };
     }
 
+    /// <summary>Completes when the daemon is to exit for a restart; if it can't keep its members, it leaves instead.</summary>
+    public Task RestartAsked { get; set; } = new TaskCompletionSource().Task;
+
+    /// <summary>After <see cref="RunAsync"/>: whether the cluster waits for the next daemon to resume the incarnation.</summary>
+    public RestartKind Restart { get; private set; }
+
     /// <summary>Tries the certificates and makes the fence devices; starts nothing.</summary>
     /// <exception cref="ConfigurationException">
     /// A fence device is not configured as its plug-in needs, or the certificates can't be used.
@@ -67,7 +73,7 @@ internal sealed partial class Daemon : IAsyncDisposable
     /// <param name="serving">Called when everything serves, with the API's addresses.</param>
     /// <param name="stop">Ends the node.</param>
     /// <param name="hurry">Cuts the farewell short: the cluster will declare the node down.</param>
-    /// <returns>True when the node left in good order or was no member; false when the cluster will declare it down and fence it.</returns>
+    /// <returns>True when the node left in good order or was no member; false when the cluster will declare it down and fence it, unless a <see cref="Restart"/> follows.</returns>
     public async Task<bool> RunAsync(Action<IReadOnlyCollection<string>> serving, Task stop, CancellationToken hurry)
     {
         using var levels = new LogLevelSwitch(_configuration.LogLevel, TimeProvider.System);
@@ -111,12 +117,13 @@ internal sealed partial class Daemon : IAsyncDisposable
         var driver = new FenceDriver(_fencing, meters, loggers.CreateLogger(FenceDriver.LogCategory)) { Cluster = _configuration.Cluster };
         string? bootId = Environment.GetEnvironmentVariable(BootIdVariable) is { Length: > 0 } given ? given : null;
         using NodeGuard? guard = NodeGuard.Arm(_configuration, _means, bootId, loggers);
-        await using NodeRuntime runtime = await StartAsync(guard, Options(bootId, guard, driver, log), driver, loggers, hurry).ConfigureAwait(false);
+        var restarter = new Restarter(_configuration, guard, log);
+        await using NodeRuntime runtime = await StartAsync(guard, Options(bootId, guard, restarter, driver, log), driver, loggers, hurry).ConfigureAwait(false);
         try
         {
-            return await ServeAsync(runtime, guard, sockets, levels, loggers, manager, serving, stop, hurry).ConfigureAwait(false);
+            return await ServeAsync(runtime, guard, restarter, sockets, levels, loggers, manager, serving, stop, hurry).ConfigureAwait(false);
         }
-        catch
+        catch when (Restart == RestartKind.None)
         {
             // Whatever keeps it from serving is no reason to have the node fenced, or its machine reset.
             bool left = await runtime.StopAsync(hurry).ConfigureAwait(false);
@@ -134,7 +141,7 @@ internal sealed partial class Daemon : IAsyncDisposable
         }
         catch
         {
-            guard?.Stop(inOrder: true);
+            guard?.StartFailed();
             throw;
         }
     }
@@ -148,7 +155,7 @@ internal sealed partial class Daemon : IAsyncDisposable
         }
     }
 
-    private NodeRuntimeOptions Options(string? bootId, NodeGuard? guard, FenceDriver driver, ILogger log) => new()
+    private NodeRuntimeOptions Options(string? bootId, NodeGuard? guard, Restarter restarter, FenceDriver driver, ILogger log) => new()
     {
         ClusterId = _configuration.Cluster,
         Self = new NodeId(_configuration.Self.Id),
@@ -172,6 +179,7 @@ internal sealed partial class Daemon : IAsyncDisposable
         Identities = Identities(),
         SelfFencing = guard?.Promise ?? TimeSpan.Zero,
         IsGuarded = guard is not null,
+        RestartInPlace = restarter.AskInPlaceAsync,
         BeforeStart = runtime =>
         {
             if (_configuration.MemberGroup is { } group)
@@ -180,6 +188,7 @@ internal sealed partial class Daemon : IAsyncDisposable
             }
 
             guard?.Follow(runtime);
+            restarter.Follow(runtime);
             driver.Follow(runtime, new NodeId(_configuration.Self.Id));
         },
     };

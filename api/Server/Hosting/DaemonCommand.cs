@@ -8,12 +8,13 @@ namespace Cluster.Api.Server.Hosting;
 
 /// <summary>The command line: <c>clusterd --config FILE [--log-level LEVEL] [--check]</c>. Exit codes: 0 the node left in good order, 1 it could not run,
 /// 2 wrong usage or configuration, 3 it was asked to end but could not leave, so the cluster declares the node down; 70 it ended itself because what is on disk, or its own
-/// state, can't be trusted any more.</summary>
+/// state, can't be trusted any more; 75 it ended on SIGUSR2, and is to be started again.</summary>
 internal static class DaemonCommand
 {
     private const int Failed = 1;
     public const int Usage = 2;
     private const int NotLeft = 3;
+    private const int ToBeRestarted = 75;
 
     public static RootCommand Build()
     {
@@ -21,17 +22,22 @@ internal static class DaemonCommand
         var level = new Option<string?>("--log-level") { Description = "Minimum log level. Overrides logLevel in the file." };
         level.AcceptOnlyFromAmong([.. ConfigurationFile.LogLevelWords.Keys]);
         var check = new Option<bool>("--check") { Description = "Validate the configuration and exit." };
+        var restart = new Option<bool>("--restart")
+        {
+            Description = "Restart the running daemon in place, keeping its members and their locks. With --check, only ask whether it can.",
+        };
         var root = new RootCommand("clusterd: the cluster daemon of one node. Prints 'ready' once it is serving; SIGTERM or SIGINT stops it gracefully.")
         {
             config,
             level,
             check,
+            restart,
         };
-        root.SetAction((result, _) => RunAsync(result.GetRequiredValue(config), result.GetValue(level), result.GetValue(check)));
+        root.SetAction((result, _) => RunAsync(result.GetRequiredValue(config), result.GetValue(level), result.GetValue(check), result.GetValue(restart)));
         return root;
     }
 
-    private static async Task<int> RunAsync(string file, string? level, bool check)
+    private static async Task<int> RunAsync(string file, string? level, bool check, bool restart)
     {
         try
         {
@@ -41,27 +47,7 @@ internal static class DaemonCommand
                 configuration = configuration with { LogLevel = ConfigurationFile.LogLevelWords[level] };
             }
 
-            await using Daemon daemon = Daemon.Create(configuration);
-            if (check)
-            {
-                foreach (string warning in await daemon.CheckAsync().ConfigureAwait(false))
-                {
-                    await Console.Error.WriteLineAsync($"warning: {warning}").ConfigureAwait(false);
-                }
-
-                await Console.Out.WriteLineAsync($"{file}: good: node {configuration.Self.Name} of cluster {configuration.Cluster}").ConfigureAwait(false);
-                return 0;
-            }
-
-            using var signals = new StopSignals(TimeProvider.System);
-            bool left = await daemon.RunAsync(_ => Console.Out.WriteLine("ready"), signals.Stop, signals.Hurry).ConfigureAwait(false);
-            if (!left)
-            {
-                await Console.Error.WriteLineAsync(
-                    "clusterd exited without leaving the cluster, which will declare this node down and fence it; see the log for the cause").ConfigureAwait(false);
-            }
-
-            return left ? 0 : NotLeft;
+            return await (restart ? RestartAsync(configuration, check) : check ? CheckAsync(configuration) : ServeAsync(configuration)).ConfigureAwait(false);
         }
         catch (ConfigurationException error)
         {
@@ -83,6 +69,61 @@ internal static class DaemonCommand
             await Console.Error.WriteLineAsync($"clusterd exited with an internal error, please report it: {error}").ConfigureAwait(false);
             return Failed;
         }
+    }
+
+    private static async Task<int> CheckAsync(DaemonConfiguration configuration)
+    {
+        await using Daemon daemon = Daemon.Create(configuration);
+        foreach (string warning in await daemon.CheckAsync().ConfigureAwait(false))
+        {
+            await Console.Error.WriteLineAsync($"warning: {warning}").ConfigureAwait(false);
+        }
+
+        await Console.Out.WriteLineAsync($"{configuration.File}: good: node {configuration.Self.Name} of cluster {configuration.Cluster}").ConfigureAwait(false);
+        return 0;
+    }
+
+    private static async Task<int> RestartAsync(DaemonConfiguration configuration, bool isDry)
+    {
+        // This is the program that the daemon will execute: it must be able to start with this configuration.
+        await Daemon.Create(configuration).DisposeAsync().ConfigureAwait(false);
+        if (await RestartClient.RunAsync(configuration.MemberSocket, configuration.RestartGrace, isDry).ConfigureAwait(false) is { } problem)
+        {
+            await Console.Error.WriteLineAsync(problem).ConfigureAwait(false);
+            return Failed;
+        }
+
+        await Console.Out.WriteLineAsync(isDry ? "clusterd can restart and keep its members" : "clusterd has restarted and kept its members").ConfigureAwait(false);
+        return 0;
+    }
+
+    private static async Task<int> ServeAsync(DaemonConfiguration configuration)
+    {
+        var program = new OwnProgram();
+        Daemon daemon = Daemon.Create(configuration);
+        using var signals = new StopSignals(TimeProvider.System);
+        daemon.RestartAsked = signals.Restart;
+        await using (daemon.ConfigureAwait(false))
+        {
+            if (await daemon.RunAsync(_ => Console.Out.WriteLine("ready"), signals.Stop, signals.Hurry).ConfigureAwait(false))
+            {
+                return 0;
+            }
+        }
+
+        if (daemon.Restart == RestartKind.None || signals.Stop.IsCompleted)
+        {
+            await Console.Error.WriteLineAsync(
+                "clusterd exited without leaving the cluster, which will declare this node down and fence it; see the log for the cause").ConfigureAwait(false);
+            return NotLeft;
+        }
+
+        if (daemon.Restart == RestartKind.InPlace && !signals.Restart.IsCompleted)
+        {
+            program.ExecuteAgain();
+        }
+
+        return ToBeRestarted;
     }
 
     /// <summary>What an operator can put right from the message alone; anything else is a fault of the program and shows where.</summary>

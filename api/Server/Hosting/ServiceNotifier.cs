@@ -57,6 +57,9 @@ internal sealed class ServiceNotifier : IDisposable
     /// <param name="status">For people, one line.</param>
     public void Stopping(string status) => Tell($"STOPPING=1\nSTATUS={status}");
 
+    /// <summary>The daemon ends in order to be restarted. Not as STOPPING: after a restart in place the unit stays active.</summary>
+    public void Restarting() => Tell("WATCHDOG=1\nSTATUS=restarting");
+
     /// <summary>Gives signs of life for as long as the node gives them.</summary>
     /// <param name="answer">Asks the node; what it says of itself is the status. While it does not answer, no sign is given.</param>
     /// <param name="isSettled">Whether the status is likely to stay. One that is not, as right after the start, is renewed each second: somebody is looking at it.</param>

@@ -2,27 +2,39 @@ using System.Runtime.InteropServices;
 
 namespace Cluster.Api.Server.Hosting;
 
-/// <summary>SIGTERM and SIGINT: the first asks for an orderly end, the second for an end at once.</summary>
+/// <summary>SIGTERM and SIGINT: the first asks for an orderly end, the second for an end at once. SIGUSR2 asks for an end that a restart follows.</summary>
 internal sealed class StopSignals : IDisposable
 {
     /// <summary>Whoever ends a process and its group, as <c>timeout</c> does, signals the process twice at once: that is one wish.</summary>
     internal static readonly TimeSpan SameWish = TimeSpan.FromMilliseconds(500);
 
+    private const PosixSignal SigUsr2 = (PosixSignal)12;
+
+    private readonly TaskCompletionSource _restart = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<long> _stop = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _hurry = new();
     private readonly TimeProvider _time;
     private readonly PosixSignalRegistration _term;
     private readonly PosixSignalRegistration _interrupt;
+    private readonly PosixSignalRegistration _user;
 
     public StopSignals(TimeProvider time)
     {
         _time = time;
         _term = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Take);
         _interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Take);
+        _user = PosixSignalRegistration.Create(SigUsr2, context =>
+        {
+            context.Cancel = true;
+            _restart.TrySetResult();
+        });
     }
 
     /// <summary>Completes with the first signal.</summary>
     public Task Stop => _stop.Task;
+
+    /// <summary>Completes with SIGUSR2.</summary>
+    public Task Restart => _restart.Task;
 
     /// <summary>Signalled with the second.</summary>
     public CancellationToken Hurry => _hurry.Token;
@@ -31,6 +43,7 @@ internal sealed class StopSignals : IDisposable
     {
         _term.Dispose();
         _interrupt.Dispose();
+        _user.Dispose();
         _hurry.Dispose();
     }
 

@@ -9,6 +9,7 @@ internal static class LinkAdvice
 {
     public static IEnumerable<AttentionDocument> Of(ClusterDocument view, LocalFacts facts) => view.Nodes
         .Where(node => node.Name != view.AnsweredBy && (node.State != NodeState.Left || node.Voting))
+        .Where(node => node.RestartGraceMs is null || node.Stale)
         .Select(node => Of(view, node, facts.Peers.GetValueOrDefault(node.Id)))
         .OfType<AttentionDocument>();
 

@@ -64,6 +64,12 @@ internal static class NodeAdvice
             $"{node.Name} is about to be fenced",
             $"{operation.Reason}{LastFailure(operation)}",
             "wait").InProgress(),
+        { RestartGraceMs: { } grace } => Advice.Warning(
+            AttentionCauses.Restarting,
+            node.Name,
+            $"clusterd on {node.Name} is restarting",
+            "its lock managers keep their locks, and grant nothing meanwhile",
+            $"wait: unless it is back within {grace / 1000} s, {node.Name} is declared down").InProgress(),
         _ => null,
     };
 
