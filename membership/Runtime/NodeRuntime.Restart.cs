@@ -21,10 +21,7 @@ public sealed partial class NodeRuntime
     public async Task<string?> PrepareRestartAsync(TimeSpan grace, bool isDry)
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(grace, TimeSpan.Zero);
-        (RestartProgress progress, TimeSpan elections) = await ReadAsync(
-            static (node, now) => (node.RestartProgressAt(now), 8 * node.Settings.Timing.ElectionTimeoutMax),
-            CancellationToken.None).ConfigureAwait(false);
-        string? refusal = RefusalOf(progress);
+        string? refusal = await WaitUntilRestartableAsync(isDry).ConfigureAwait(false);
         if (refusal is null && _memberships.Announce(_lease.Current.Incarnation, isAnnounced: false) is { } problem)
         {
             refusal = $"its members can't be recorded: {problem}; check the data folder";
@@ -36,26 +33,13 @@ public sealed partial class NodeRuntime
         }
 
         Inbox.Post(new PrepareRestartCall(grace));
-        MonotonicTime giveUp = BootTime.Now + (elections > s_minRestartTimeout ? elections : s_minRestartTimeout);
-        do
-        {
-            await Task.Delay(s_memberPause).ConfigureAwait(false);
-            progress = await ReadAsync(static (node, now) => node.RestartProgressAt(now), CancellationToken.None)
-                .ConfigureAwait(false);
-        }
-        while (progress.WaitsFor is not null && BootTime.Now < giveUp);
-
-        refusal = RefusalOf(progress);
+        refusal = await WaitUntilRestartableAsync(isDry).ConfigureAwait(false);
         if (refusal is not null)
         {
             Inbox.Post(new PrepareRestartCall(TimeSpan.Zero));
         }
 
         return refusal;
-
-        static string? RefusalOf(RestartProgress progress) => progress.WaitsFor is { } awaited
-            ? $"this node waits for {awaited}; see clusterctl status, and try again"
-            : progress.Refusal;
     }
 
     /// <summary>Ends after <see cref="PrepareRestartAsync"/>. Local members keep what they hold, and grant nothing.</summary>
@@ -63,6 +47,32 @@ public sealed partial class NodeRuntime
     {
         _memberships.Announce(_lease.Current.Incarnation, isAnnounced: true);
         await DisposeAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Outlasts an election, and the resumption after a restart a moment ago.</summary>
+    /// <returns>What still stands in the way; null if nothing does.</returns>
+    private async Task<string?> WaitUntilRestartableAsync(bool isDry)
+    {
+        MonotonicTime start = BootTime.Now;
+        while (true)
+        {
+            (RestartProgress progress, TimeSpan elections) = await ReadAsync(
+                static (node, now) => (
+                    node.IsResuming ? new RestartProgress(null, "the end of its last restart") : node.RestartProgressAt(now),
+                    8 * node.Settings.Timing.ElectionTimeoutMax),
+                CancellationToken.None).ConfigureAwait(false);
+            if (progress.WaitsFor is not { } awaited)
+            {
+                return progress.Refusal;
+            }
+
+            if (isDry || BootTime.Now - start > (elections > s_minRestartTimeout ? elections : s_minRestartTimeout))
+            {
+                return $"this node waits for {awaited}; see clusterctl status, and try again";
+            }
+
+            await Task.Delay(s_memberPause).ConfigureAwait(false);
+        }
     }
 
     private sealed class PrepareRestartCall(TimeSpan grace) : NodeCall

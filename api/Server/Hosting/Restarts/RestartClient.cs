@@ -11,8 +11,8 @@ internal static class RestartClient
 {
     private static readonly TimeSpan s_answerTimeout = TimeSpan.FromSeconds(10);
 
-    // Preparing takes up to eight election timeouts.
-    private static readonly TimeSpan s_prepareTimeout = TimeSpan.FromSeconds(40);
+    // Preparing takes up to sixteen election timeouts.
+    private static readonly TimeSpan s_prepareTimeout = TimeSpan.FromSeconds(45);
 
     /// <param name="socket">The member socket.</param>
     /// <param name="grace">How long the cluster waits for the next daemon.</param>

@@ -7,6 +7,8 @@ namespace Cluster.Api.Server.Hosting;
 /// <summary>Decides on requests to restart the daemon without ending its incarnation, and prepares the restart.</summary>
 internal sealed partial class Restarter(DaemonConfiguration configuration, NodeGuard? guard, ILogger log)
 {
+    private const int WatchdogLooks = 30;
+
     private readonly TaskCompletionSource _inPlace = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private NodeRuntime? _runtime;
     private int _isBusy;
@@ -34,6 +36,12 @@ internal sealed partial class Restarter(DaemonConfiguration configuration, NodeG
         if (Interlocked.Exchange(ref _isBusy, 1) != 0)
         {
             return "another restart is in progress; wait for it";
+        }
+
+        // The watchdog's thread looks only once a second, so it may not have seen the lease of a daemon that has just started.
+        for (int look = 0; look < WatchdogLooks && !isDry && guard is { CanHandOver: false }; look++)
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(100)).ConfigureAwait(false);
         }
 
         string? refusal = Objection()
