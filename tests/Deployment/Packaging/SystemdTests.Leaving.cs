@@ -6,7 +6,7 @@ namespace Cluster.Packaging.Tests;
 public sealed partial class SystemdTests
 {
     [Fact]
-    public async Task An_upgrade_is_refused_while_a_lock_manager_runs_that_systemd_does_not_stop_with_the_daemon()
+    public async Task A_removal_is_refused_while_a_lock_manager_runs_that_systemd_does_not_stop_with_the_daemon()
     {
         await using Container machine = await InstallAsync();
         await ConfigureAsync(machine, "n1");
@@ -15,30 +15,30 @@ public sealed partial class SystemdTests
         await ServesAsync(machine);
         await ServesAsync(machine, "apart");
 
-        await RefusedAsync(machine, await UpgradeAsync(), "its lock managers are still in apart");
+        await RefusedAsync(machine, $"{Dpkg} --remove clusterd", "its lock managers are still in apart");
         await ServesAsync(machine);
 
-        // Whom the operator's shell asks is not who is to leave.
-        await machine.RunAsync($"systemctl stop apart; CLUSTER_ENDPOINT=http://127.0.0.1:1 {await UpgradeAsync()}");
+        // Whom the operator's shell asks is not who is to leave. Without its program the daemon can't restart in place.
+        await machine.RunAsync($"systemctl stop apart; rm /usr/lib/clusterd/clusterd; CLUSTER_ENDPOINT=http://127.0.0.1:1 {await UpgradeAsync()}");
         await ServesAsync(machine);
         Assert.Equal(["node-up", "node-left", "node-up"], await LivesAsync(machine));
     }
 
     [Fact]
-    public async Task One_of_two_is_upgraded_only_when_the_other_can_go_on_alone()
+    public async Task One_of_two_leaves_for_dpkg_only_when_the_other_can_go_on_alone()
     {
         await using Container machine = await InstallAsync();
         await ConfigureAsync(machine, "n1", "n2");
         await machine.RunAsync("systemctl start n2 clusterd lockd");
         await ServesAsync(machine);
-        await RefusedAsync(machine, await UpgradeAsync(), "the remaining nodes would lose quorum");
+        await RefusedAsync(machine, $"{Dpkg} --remove clusterd", "the remaining nodes would lose quorum");
         await ServesAsync(machine);
 
         await machine.RunAsync($"clusterctl drain n1 --wait --who ada; {await UpgradeAsync()}; systemctl start lockd");
         await ServesAsync(machine);
 
         // In two-node mode it gives up its vote by itself.
-        await machine.RunAsync($"clusterctl settings set quorum.twoNode=true --who ada; {await UpgradeAsync()}");
+        await machine.RunAsync($"clusterctl settings set quorum.twoNode=true --who ada; rm /usr/lib/clusterd/clusterd; {await UpgradeAsync()}");
         await ServesAsync(machine);
         Assert.Equal(["node-up", "node-up", "node-left", "node-up", "node-left", "node-up"], await LivesAsync(machine));
     }

@@ -7,6 +7,8 @@ public sealed partial class SystemdTests(BuiltPackages packages)
     /// <summary>The container's dpkg knows of no other package.</summary>
     private const string Dpkg = "dpkg --force-depends --force-confold";
 
+    private const string Lock = "clusterctl lock --space mine held --";
+
     [Fact]
     public async Task The_units_start_in_order_and_work_within_their_limits()
     {
@@ -91,6 +93,35 @@ public sealed partial class SystemdTests(BuiltPackages packages)
     }
 
     [Fact]
+    public async Task An_upgrade_restarts_the_daemon_in_place_and_a_lock_that_is_held_stays_held()
+    {
+        await using Container machine = await InstallAsync();
+        await ConfigureAsync(machine, "n1", "n2");
+        await AddUnitAsync(machine, "app", "PartOf=clusterd.service\nAfter=clusterd.service", LockManager("app"));
+        await AddUnitAsync(machine, "client", "BindsTo=lockd.service\nAfter=lockd.service", $"{Lock} sh -c 'touch /run/held; exec sleep infinity'");
+        await machine.RunAsync("systemctl start n2 clusterd lockd app");
+        await ServesAsync(machine);
+        await ServesAsync(machine, "app");
+        await machine.UntilAsync("systemctl start client; test -e /run/held");
+        const string Processes = "systemctl show --value --property=MainPID clusterd app client";
+        (string processes, string lockd) = (await machine.RunAsync(Processes), await machine.ShowAsync("lockd", "MainPID"));
+
+        await machine.RunAsync(await UpgradeAsync());
+
+        await ServesAsync(machine);
+        await ServesAsync(machine, "app");
+        Assert.Equal(processes, await machine.RunAsync(Processes));
+        Assert.NotEqual(lockd, await machine.ShowAsync("lockd", "MainPID"));
+        Assert.Equal("/usr/lib/clusterd/clusterd", await machine.RunAsync($"readlink /proc/{await machine.ShowAsync("clusterd", "MainPID")}/exe"));
+        Assert.Equal(124, (await machine.TryAsync($"timeout 2 {Lock} true")).ExitCode);
+
+        // This one restarts the units that are part of the daemon too, and keeps the incarnation.
+        await machine.RunAsync("systemctl restart clusterd");
+        await ServesAsync(machine);
+        Assert.Equal(["node-up", "node-up"], await LivesAsync(machine));
+    }
+
+    [Fact]
     public async Task An_upgrade_starts_everything_again_that_it_stopped_and_a_removal_ends_it()
     {
         await using Container machine = await InstallAsync();
@@ -105,6 +136,9 @@ public sealed partial class SystemdTests(BuiltPackages packages)
 
         // As release 0.6.0 leaves it.
         await machine.RunAsync("usermod --groups cluster lockd");
+
+        // As with that release, the daemon can't restart in place: here the program that would ask it is gone.
+        await machine.RunAsync("rm /usr/lib/clusterd/clusterd");
 
         await machine.RunAsync(await UpgradeAsync());
 

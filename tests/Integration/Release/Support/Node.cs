@@ -37,6 +37,9 @@ internal sealed class Node(int id, string clusterFolder, ProgramSet programs) : 
 
     private string Entry => $$"""{ id: {{id}}, name: {{Name}}, address: "{{Address}}" }""";
 
+    /// <summary>Outlasts the start of a development build on a busy machine. The last release does not know the key.</summary>
+    private string RestartGrace => Programs.Clusterd == ProgramSet.Current.Clusterd ? ", restartGrace: 60s" : "";
+
     private string MembersSocket => Path.Combine(Folder, "members.sock");
 
     /// <summary>Writes <c>clusterd.yaml</c>; a node that is no initial member is configured as joined.</summary>
@@ -52,7 +55,7 @@ internal sealed class Node(int id, string clusterFolder, ProgramSet programs) : 
             dataDirectory: ./data
             peerTls: {{peerTls}}
             api: { listen: "127.0.0.1:{{_ports[1]}}", socket: ./api.sock, anonymous: admin }
-            members: { socket: ./members.sock }
+            members: { socket: ./members.sock{{RestartGrace}} }
             log: { segmentKib: 64, snapshotAfterEntries: 100 }
             # A lease that outlasts the stalls of a busy machine.
             timing: { profile: lan, lease: 4s, electionTimeoutMin: 1s, electionTimeoutMax: 2s }
@@ -66,6 +69,27 @@ internal sealed class Node(int id, string clusterFolder, ProgramSet programs) : 
     public async Task StartDaemonAsync()
     {
         await LaunchDaemonAsync();
+        await UntilMemberAsync();
+    }
+
+    /// <summary>As <c>systemctl reload clusterd</c> does. The process stays the same.</summary>
+    public async Task RestartDaemonInPlaceAsync()
+    {
+        int starts = Daemon!.Starts;
+
+        // Longer than the command's own limits, so that it is the one to report what went wrong.
+        ProcessResult result = await ProcessRunner.RunAsync(
+            Programs.Clusterd, ["--config", Path.Combine(Folder, "clusterd.yaml"), "--restart"], TimeSpan.FromMinutes(2));
+        Assert.True(result.ExitCode == 0, $"{result.Error}{Tails}");
+        await Eventually.Holds(() => Daemon.Starts > starts, "the daemon to serve again", () => Tails);
+    }
+
+    /// <summary>As <c>systemctl restart clusterd</c> does.</summary>
+    public async Task RestartDaemonBySignalAsync()
+    {
+        await Daemon!.StopAsync("USR2", exitCode: 75);
+        _started.Add(Daemon = Daemon.StartAgain());
+        await Daemon.ReadyAsync();
         await UntilMemberAsync();
     }
 

@@ -11,16 +11,20 @@ internal sealed class Service : IAsyncDisposable
     private readonly Process _process;
 
     public Service(string program, string folder, params string[] arguments)
-    {
-        ProcessStartInfo start = new(program, arguments)
+        : this(new ProcessStartInfo(program, arguments)
         {
             WorkingDirectory = folder,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
-        };
 
-        // Each start of a daemon stands for a boot of its machine, and stored data gets no real boot id.
-        start.Environment["CLUSTER_BOOT_ID"] = Guid.NewGuid().ToString();
+            // Each start of a daemon stands for a boot of its machine, and stored data gets no real boot id.
+            Environment = { ["CLUSTER_BOOT_ID"] = Guid.NewGuid().ToString() },
+        })
+    {
+    }
+
+    private Service(ProcessStartInfo start)
+    {
         _process = Process.Start(start)!;
         _process.OutputDataReceived += Keep;
         _process.ErrorDataReceived += Keep;
@@ -30,6 +34,9 @@ internal sealed class Service : IAsyncDisposable
 
     /// <summary>The program and the end of its output, for the message of a failure.</summary>
     public string Tail => $"\n--- {_process.StartInfo.FileName}\n{string.Join('\n', _lines.TakeLast(20))}";
+
+    /// <summary>How often it has printed <c>ready</c>.</summary>
+    public int Starts => _lines.Count(line => line == "ready");
 
     public void AssertRunning()
     {
@@ -51,12 +58,17 @@ internal sealed class Service : IAsyncDisposable
         () => Tail);
 
     /// <summary>Sends SIGTERM and expects a clean exit.</summary>
-    public async Task StopAsync()
+    public Task StopAsync() => StopAsync("TERM", 0);
+
+    /// <summary>Starts the same program again, on the same boot.</summary>
+    public Service StartAgain() => new(_process.StartInfo);
+
+    public async Task StopAsync(string signal, int exitCode)
     {
         AssertRunning();
-        await Command.RunAsync("sh", "-c", $"kill -TERM {_process.Id}");
+        await Command.RunAsync("sh", "-c", $"kill -{signal} {_process.Id}");
         await Eventually.Ends(_process.WaitForExitAsync(), "a program to exit", () => Tail);
-        Assert.True(_process.ExitCode == 0, $"A program exited with {_process.ExitCode} on SIGTERM:{Tail}");
+        Assert.True(_process.ExitCode == exitCode, $"A program exited with {_process.ExitCode} on SIG{signal}:{Tail}");
     }
 
     public async Task KillAsync()
