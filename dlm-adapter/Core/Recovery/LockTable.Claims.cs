@@ -9,6 +9,6 @@ public sealed partial class LockTable
         TableResource? resource = FindLock(claim.Parent) is { } parent
             ? _subResources.Find(parent.Resource!, claim.Resource)
             : FindRoot(claim.Resource);
-        return resource is not null && (resource.Held & ~LockCompatibility.CompatibleSet(CertainMode(claim))) != 0;
+        return resource is not null && IsExcluded(resource, claim.Id, CertainMode(claim), claim.Range);
     }
 }

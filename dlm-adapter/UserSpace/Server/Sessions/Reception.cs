@@ -127,7 +127,7 @@ internal sealed class Reception(
             return $"the client speaks version {hello.Version}, this lockd {LockdProtocol.Version}; upgrade the older one";
         }
 
-        using SpaceUse use = await spaces.UseAsync(hello.Space, stop).ConfigureAwait(false);
+        using SpaceUse use = await spaces.UseAsync(hello.Space, stop, isReplay: hello.Resume is not null).ConfigureAwait(false);
         if (use.Space is not { } space)
         {
             return use.Refusal;

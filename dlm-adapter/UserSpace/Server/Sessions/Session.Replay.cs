@@ -92,6 +92,7 @@ internal sealed partial class Session
         foreach (ReplayedLock each in restored)
         {
             TakeLock take = each.Take.Clone();
+            take.Range = each.Held.Range;
             bool isPersistent = ((LockFlags)take.Flags & (LockFlags.Persistent | LockFlags.Orphan)) != 0;
             (take.Mode, take.Flags) = (each.Held.Mode, (uint)(isPersistent ? LockFlags.Persistent : LockFlags.None));
             HandleTake(take);
