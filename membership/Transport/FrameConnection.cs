@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 
 namespace Cluster.Transport;
 
@@ -37,7 +38,7 @@ public sealed class FrameConnection : IAsyncDisposable
     public int MaxFrameBytes { get; internal set; }
 
     /// <summary>A body that has arrived whole is not copied: it is good until the next one is read.</summary>
-    public bool LendsFrames { get; internal set; }
+    public bool LendsFrames { get; set; }
 
     /// <summary>Bytes waiting for <see cref="FlushAsync"/>.</summary>
     public int BufferedBytes => _outputLength;
@@ -84,6 +85,7 @@ public sealed class FrameConnection : IAsyncDisposable
     /// </returns>
     /// <exception cref="FrameException">What arrived is no frame.</exception>
     /// <exception cref="IOException">The connection is gone.</exception>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<ReadOnlyMemory<byte>?> ReadAsync(CancellationToken cancellation)
     {
         while (_inputEnd - _inputStart < HeaderBytes)

@@ -42,7 +42,7 @@ internal sealed class ReadingTurns(Func<IThreadPoolWorkItem?> read)
         return _end.Task;
     }
 
-    private void StartThread(bool hasTurn) => new Thread(() => TakeTurns(hasTurn)) { IsBackground = true, Name = "link reader" }.Start();
+    private void StartThread(bool hasTurn) => new Thread(() => TakeTurns(hasTurn)) { IsBackground = true, Name = "link reader" }.UnsafeStart();
 
     private void TakeTurns(bool hasTurn)
     {
