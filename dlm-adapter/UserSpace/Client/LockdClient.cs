@@ -71,7 +71,7 @@ public sealed partial class LockdClient : ILockSpace
         {
             await socket.ConnectAsync(new UnixDomainSocketEndPoint(socketPath), deadline.Token).ConfigureAwait(false);
             connection = new MessageConnection<ClientMessage, ServerMessage>(
-                new NetworkStream(socket, ownsSocket: true), ServerMessage.Parser, new QueueBudget(ResumableConnection.MaxQueuedBytes));
+                ClientLoop.Open(socket), ServerMessage.Parser, new QueueBudget(ResumableConnection.MaxQueuedBytes));
             Hello hello = new() { Version = LockdProtocol.Version, Space = space, ConfirmGoodbye = true };
             hello.CanResume = options.ReplayWindow != TimeSpan.Zero;
             hello.AnswersGlimpses = hello.TakesPressure = true;

@@ -1,5 +1,6 @@
-using System.Threading.Channels;
+using System.Runtime.CompilerServices;
 using Cluster.Transport;
+using Cluster.Transport.Polling;
 using Google.Protobuf;
 
 namespace Cluster.Locks.UserSpace.Protocol;
@@ -12,28 +13,23 @@ internal sealed class MessageConnection<TSend, TReceive> : IAsyncDisposable
     where TSend : IMessage<TSend>
     where TReceive : IMessage<TReceive>
 {
-    // What an array and its place in the queue take beyond the message.
-    private const int OverheadBytes = 40;
-    private const int CoalesceBytes = 64 * 1024;
     private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(2);
 
     private readonly FrameConnection _frames;
     private readonly MessageParser<TReceive> _parser;
     private readonly QueueBudget _budget;
-    private readonly Channel<byte[]> _queue = Channel.CreateUnbounded<byte[]>(new UnboundedChannelOptions { SingleReader = true });
     private readonly CancellationTokenSource _life = new();
     private readonly CancellationTokenSource _reading = new();
-    private readonly Task _writing;
+    private readonly MessageSender _sender;
     private string? _abortReason;
-    private long _queuedBytes;
     private volatile bool _isFaulted;
 
     public MessageConnection(Stream stream, MessageParser<TReceive> parser, QueueBudget? budget = null)
     {
-        _frames = new FrameConnection(stream, LockdProtocol.MaxMessageBytes);
+        _frames = new FrameConnection(stream, LockdProtocol.MaxMessageBytes) { LendsFrames = true };
         _parser = parser;
         _budget = budget ?? new QueueBudget(QueueBudget.DefaultBytesEach);
-        _writing = Task.Run(WriteAsync);
+        _sender = new MessageSender(_frames, (stream as LoopStream)?.Loop, _budget, _life.Token);
     }
 
     /// <summary>Whether this end stopped <see cref="ReadAllAsync"/>: for a protocol error, a full queue or an abort.</summary>
@@ -53,17 +49,17 @@ internal sealed class MessageConnection<TSend, TReceive> : IAsyncDisposable
             return false;
         }
 
-        long queued = Volatile.Read(ref _queuedBytes);
+        long queued = _sender.QueuedBytes;
         if (!_budget.Allows(queued + body.Length))
         {
             StopReading($"the other end does not read: {queued} bytes wait for it, which is the limit");
         }
 
-        return !_reading.IsCancellationRequested && TryQueue(body);
+        return !_reading.IsCancellationRequested && _sender.TryAdd(body);
     }
 
     /// <summary>Queues the one short message that says why the connection ends, even after it was cut off.</summary>
-    public void SendLast(TSend message) => TryQueue(message.ToByteArray());
+    public void SendLast(TSend message) => _sender.TryAdd(message.ToByteArray());
 
     /// <summary>The next message.</summary>
     /// <exception cref="IOException">The connection ended, or what arrived is no frame.</exception>
@@ -72,21 +68,28 @@ internal sealed class MessageConnection<TSend, TReceive> : IAsyncDisposable
     public async Task<TReceive> ReceiveAsync(CancellationToken cancellation)
     {
         using CancellationTokenSource linked = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _reading.Token);
-        return await ReadAsync(linked.Token).ConfigureAwait(false)
-            ?? throw new EndOfStreamException("the other end closed the connection");
+        try
+        {
+            return Parse(await _frames.ReadAsync(linked.Token).ConfigureAwait(false)
+                ?? throw new EndOfStreamException("the other end closed the connection"));
+        }
+        finally
+        {
+            await LeaveLoop();
+        }
     }
 
     /// <summary>
     /// Hands all messages to <paramref name="handle"/>, until it answers false or throws <see cref="InvalidDataException"/>, or
-    /// the connection ends. Returns why it ended.
+    /// the connection ends. Returns why it ended. It may run on the thread of a <see cref="SocketLoop"/>, so it must not block.
     /// </summary>
     public async Task<string> ReadAllAsync(Func<TReceive, ValueTask<bool>> handle)
     {
         try
         {
-            while (await ReadAsync(_reading.Token).ConfigureAwait(false) is { } message)
+            while (await _frames.ReadAsync(_reading.Token).ConfigureAwait(false) is { } body)
             {
-                if (!await handle(message).ConfigureAwait(false))
+                if (!await handle(Parse(body)).ConfigureAwait(false))
                 {
                     return "closed normally";
                 }
@@ -99,23 +102,27 @@ internal sealed class MessageConnection<TSend, TReceive> : IAsyncDisposable
             _isFaulted = e is InvalidDataException || Volatile.Read(ref _abortReason) is not null;
             return Volatile.Read(ref _abortReason) ?? e.Message;
         }
+        finally
+        {
+            await LeaveLoop();
+        }
     }
 
     /// <summary>Ends reading and writing at once; what is queued is dropped.</summary>
     public void Abort(string reason)
     {
         StopReading(reason);
-        _queue.Writer.TryComplete();
+        _sender.Close();
         _life.Cancel();
     }
 
     /// <summary>Sends what is queued, for a bounded time, then closes.</summary>
     public async ValueTask CloseAsync()
     {
-        _queue.Writer.TryComplete();
+        _sender.Close();
         try
         {
-            await _writing.WaitAsync(FlushTimeout).ConfigureAwait(false);
+            await _sender.Done.WaitAsync(FlushTimeout).ConfigureAwait(false);
         }
         catch (TimeoutException)
         {
@@ -129,7 +136,7 @@ internal sealed class MessageConnection<TSend, TReceive> : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         Abort("closed by this end");
-        await _writing.ConfigureAwait(false);
+        await _sender.Done.ConfigureAwait(false);
         await _frames.DisposeAsync().ConfigureAwait(false);
     }
 
@@ -139,31 +146,11 @@ internal sealed class MessageConnection<TSend, TReceive> : IAsyncDisposable
         _reading.Cancel();
     }
 
-    private bool TryQueue(byte[] body)
+    // What the caller does next may block.
+    private static ConfiguredTaskAwaitable LeaveLoop() => Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+
+    private TReceive Parse(ReadOnlyMemory<byte> body)
     {
-        Count(body.Length + OverheadBytes);
-        if (_queue.Writer.TryWrite(body))
-        {
-            return true;
-        }
-
-        Count(-body.Length - OverheadBytes);
-        return false;
-    }
-
-    private void Count(long bytes)
-    {
-        Interlocked.Add(ref _queuedBytes, bytes);
-        _budget.Add(bytes);
-    }
-
-    private async Task<TReceive?> ReadAsync(CancellationToken cancellation)
-    {
-        if (await _frames.ReadAsync(cancellation).ConfigureAwait(false) is not { } body)
-        {
-            return default;
-        }
-
         try
         {
             return _parser.ParseFrom(body.Span);
@@ -171,33 +158,6 @@ internal sealed class MessageConnection<TSend, TReceive> : IAsyncDisposable
         catch (InvalidProtocolBufferException e)
         {
             throw new InvalidDataException($"a frame of {body.Length} bytes holds no {typeof(TReceive).Name}: {e.Message}", e);
-        }
-    }
-
-    private async Task WriteAsync()
-    {
-        try
-        {
-            while (await _queue.Reader.WaitToReadAsync(_life.Token).ConfigureAwait(false))
-            {
-                while (_frames.BufferedBytes < CoalesceBytes && _queue.Reader.TryRead(out byte[]? body))
-                {
-                    _frames.Buffer(body);
-                    Count(-body.Length - OverheadBytes);
-                }
-
-                await _frames.FlushAsync(_life.Token).ConfigureAwait(false);
-            }
-        }
-        catch (Exception e) when (e is IOException or OperationCanceledException or ObjectDisposedException)
-        {
-            // Nothing more can be sent. The reader goes on: what the other end said before it hung up (goodbye, perhaps) must be
-            // heard.
-            _queue.Writer.TryComplete();
-            while (_queue.Reader.TryRead(out byte[]? dropped))
-            {
-                Count(-dropped.Length - OverheadBytes);
-            }
         }
     }
 }

@@ -178,8 +178,7 @@ internal sealed class ResumableConnection
         try
         {
             await socket.ConnectAsync(new UnixDomainSocketEndPoint(_socketPath), deadline).ConfigureAwait(false);
-            NetworkStream stream = new(socket, ownsSocket: true);
-            next = new Connection(stream, ServerMessage.Parser, new QueueBudget(MaxQueuedBytes));
+            next = new Connection(ClientLoop.Open(socket), ServerMessage.Parser, new QueueBudget(MaxQueuedBytes));
             return await ReplayAsync(ledger, next, deadline).ConfigureAwait(false);
         }
         finally

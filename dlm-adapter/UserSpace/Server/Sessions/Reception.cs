@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using Cluster.Client.Processes;
 using Cluster.Locks.UserSpace.Protocol;
+using Cluster.Transport.Polling;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Locks.UserSpace.Server;
@@ -28,9 +29,9 @@ internal sealed class Reception(
     private ulong _lastSession;
 
     /// <summary>Serves a connection, and the session that it opens, to the end.</summary>
-    public async Task ServeAsync(Socket socket, CancellationToken stop)
+    public async Task ServeAsync(Socket socket, SocketLoop loop, CancellationToken stop)
     {
-        StreamLink connection = new(new NetworkStream(socket, ownsSocket: true), limits.Queues, () => StopReceiving(socket));
+        StreamLink connection = new(loop.Open(socket), limits.Queues, () => StopReceiving(socket));
         await using (connection.ConfigureAwait(false))
         {
             int id = PeerCredentials.Of(socket).Process;

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Cluster.Transport;
+using Cluster.Transport.Polling;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Locks.UserSpace.Server;
@@ -11,6 +12,7 @@ internal sealed class SessionListener : IAsyncDisposable
     private readonly TimeSpan _farewellTimeout;
     private readonly ILogger _logger;
     private readonly Socket _listener;
+    private readonly SocketLoop _loop;
     private readonly CancellationTokenSource _stopAccepting = new();
     private readonly CancellationTokenSource _stop = new();
     private readonly Lock _gate = new();
@@ -23,6 +25,7 @@ internal sealed class SessionListener : IAsyncDisposable
         _farewellTimeout = farewellTimeout;
         _logger = logger;
         _listener = SocketFileAt(path).Listen(backlog: 512);
+        _loop = new SocketLoop();
         _accepting = Task.Run(AcceptAsync);
     }
 
@@ -57,6 +60,7 @@ internal sealed class SessionListener : IAsyncDisposable
         }
 
         await Task.WhenAll(serving).ConfigureAwait(false);
+        _loop.Dispose();
         _stop.Dispose();
         _stopAccepting.Dispose();
     }
@@ -107,7 +111,7 @@ internal sealed class SessionListener : IAsyncDisposable
     {
         try
         {
-            await _reception.ServeAsync(socket, _stop.Token).ConfigureAwait(false);
+            await _reception.ServeAsync(socket, _loop, _stop.Token).ConfigureAwait(false);
         }
         catch (Exception e)
         {
