@@ -13,6 +13,10 @@ namespace Cluster.Locks.Contract;
 /// <param name="space">The lock space. The caller disposes it, after this object.</param>
 public sealed class PosixLocks(ILockSpace space) : IAsyncDisposable
 {
+    private static long s_lastSet;
+
+    // Keeps the owners of two objects apart in the search for deadlocks.
+    private readonly long _set = Interlocked.Increment(ref s_lastSet);
     private readonly Lock _gate = new();
     private readonly Dictionary<(string File, ulong Owner), PosixOwner> _owners = [];
     private bool _isDisposed;
@@ -129,7 +133,7 @@ public sealed class PosixLocks(ILockSpace space) : IAsyncDisposable
             ObjectDisposedException.ThrowIf(_isDisposed, this);
             if (!_owners.TryGetValue((file, owner), out PosixOwner? found))
             {
-                found = new PosixOwner(space, file, owner, DeadlockInterval);
+                found = new PosixOwner(space, _set, file, owner, DeadlockInterval);
                 _owners.Add(found.Key, found);
             }
 

@@ -5,7 +5,7 @@ namespace Cluster.Locks.Contract;
 /// <see cref="RangeTerms.Family"/>, so they do not conflict with each other. A change first takes what replaces a lock and only
 /// then releases it: a byte that stays locked is never free in between, whatever fails.
 /// </summary>
-internal sealed class PosixOwner(ILockSpace space, string file, ulong owner, TimeSpan? deadlockInterval) : IDisposable
+internal sealed class PosixOwner(ILockSpace space, long set, string file, ulong owner, TimeSpan? deadlockInterval) : IDisposable
 {
     private static long s_lastFamily;
 
@@ -14,7 +14,7 @@ internal sealed class PosixOwner(ILockSpace space, string file, ulong owner, Tim
     {
         Flags = LockFlags.NoOrder,
         Family = (ulong)Interlocked.Increment(ref s_lastFamily),
-        Owner = $"POSIX owner {owner:x}",
+        Owner = $"POSIX owner {owner:x} of set {set}",
         DeadlockInterval = deadlockInterval,
     };
 

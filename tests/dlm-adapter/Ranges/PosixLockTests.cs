@@ -97,6 +97,29 @@ public sealed class PosixLockTests
         Assert.Equal([Write(1, 5, 20), Write(1, 100, 100)], survivor.ListHeld());
     }
 
+    [Theory]
+    [MemberData(nameof(RangeCluster.Managers), MemberType = typeof(RangeCluster))]
+    public async Task The_same_number_in_two_objects_is_no_deadlock(string manager)
+    {
+        await using RangeCluster cluster = await RangeCluster.StartAsync(manager, 1);
+        await using PosixLocks holder = new(cluster[0]);
+        await using PosixLocks other = new(cluster[0]) { DeadlockInterval = TimeSpan.FromMilliseconds(10) };
+        await holder.LockAsync(Write(1, 0, 9));
+        Task waiter = await StartWaitingAsync(other, Write(1, 0, 9));
+
+        // A real deadlock that begins later, and is searched for less often, is found after any false one.
+        await using PosixLocks slower = new(cluster[0]) { DeadlockInterval = TimeSpan.FromMilliseconds(50) };
+        await slower.LockAsync(Write(2, 0, 0) with { File = "g" });
+        await slower.LockAsync(Write(3, 0, 0) with { File = "h" });
+        Task[] crossed =
+            [slower.LockAsync(Write(2, 0, 0) with { File = "h" }), slower.LockAsync(Write(3, 0, 0) with { File = "g" })];
+        Task victim = await Eventually.Ends(Task.WhenAny(crossed), "the deadlock search");
+        await Assert.ThrowsAsync<LockDeadlockException>(() => victim);
+
+        await holder.ReleaseAllAsync("f", 1);
+        await Eventually.Ends(waiter, "the waiter");
+    }
+
     [Fact]
     public async Task A_stored_list_is_restored_except_for_what_another_owner_has_taken()
     {
