@@ -25,10 +25,11 @@ internal sealed partial class LockSpaceHost
         TaskCompletionSource<InquiryResult> result = new(TaskCreationOptions.RunContinuationsAsynchronously);
         lock (_gate)
         {
+            // An unrecorded grant gets its number at the start of the step.
             Follow(
-                (Host: this, held.Id, topic, tokens, timeout, result),
+                (Host: this, held, topic, tokens, timeout, result),
                 static (s, now) =>
-                    s.Host._inquiries.Add(s.Host._core.Inquire(s.Id, s.topic, s.tokens, now + s.timeout, now), s.result));
+                    s.Host._inquiries.Add(s.Host._core.Inquire(s.held.Id, s.topic, s.tokens, now + s.timeout, now), s.result));
         }
 
         await ((Task)result.Task).WaitAsync(Loss.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

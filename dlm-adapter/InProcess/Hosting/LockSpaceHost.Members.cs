@@ -13,7 +13,7 @@ internal sealed partial class LockSpaceHost
         {
             lock (_gate)
             {
-                return _locks.Count == 0 && (_ended || _core.Counters.MasteredLocks == 0);
+                return LockCount == 0 && (_ended || _core.Counters.MasteredLocks == 0);
             }
         }
     }

@@ -146,6 +146,15 @@ public sealed class UnrecordedGrantTests
     }
 
     [Fact]
+    public async Task A_cache_can_reserve_tokens_under_it()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(1);
+        HeldLock held = await TakeAsync(cluster[0], "r");
+        ICacheBackend backend = cluster[0].Space;
+        Assert.True(await backend.RenewAsync(held, tokens: 8, Eventually.Deadline, CancellationToken.None) > held.Token);
+    }
+
+    [Fact]
     public async Task Operators_see_it_with_its_token()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(1);
