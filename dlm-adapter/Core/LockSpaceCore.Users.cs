@@ -48,7 +48,7 @@ public sealed partial class LockSpaceCore
             throw new ArgumentException($"a new lock in mode {mode} cannot be requested with the flags {flags}", nameof(flags));
         }
 
-        if (terms.Range is { } range && RangeTerms.FindFault(range.Range, flags) is { } fault)
+        if (terms.Range is { } range && range.FindFaultOfRequest(flags) is { } fault)
         {
             throw new ArgumentException(fault);
         }

@@ -67,6 +67,12 @@ internal sealed class Requester(
             return LockCallResult.InvalidArgument;
         }
 
+        // Masters order a lock's operations by their numbers, and cannot decode 0.
+        if (converted.Operation == uint.MaxValue)
+        {
+            throw new ArgumentException($"a lock can be converted {uint.MaxValue - 1} times; release it and take a new one");
+        }
+
         converted.State = LocalLockState.Asking;
         converted.Operation++;
         converted.Requested = mode;

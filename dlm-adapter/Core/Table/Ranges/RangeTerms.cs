@@ -39,4 +39,10 @@ public sealed record RangeTerms(LockRange Range)
         : (flags & InvalidFlags) != 0
             ? $"a range lock cannot have the flags {flags & InvalidFlags}; omit them, or lock the whole resource"
         : null;
+
+    /// <summary>As <see cref="FindFault"/>, for all terms: a master must be able to decode each request that is sent.</summary>
+    internal string? FindFaultOfRequest(LockFlags flags) =>
+        Conflict is not null ? "a request names a conflict, which only a grant does; omit it"
+        : Tests is { } tested && !LockCompatibility.IsDefined(tested) ? $"{(int)tested} is none of the six lock modes"
+        : FindFault(Range, flags);
 }

@@ -52,7 +52,7 @@ internal static class LockdProtocol
             {
                 Value = ValueContents.Copy(held.Value.Span),
                 IsValueValid = held.ValueValid,
-                Range = held.Range.ToTerms(),
+                Range = held.Range.ToGrantedTerms(),
             };
 
     /// <summary>Null when nothing is said.</summary>

@@ -25,7 +25,7 @@ internal static class RangeProtocol
         },
     };
 
-    /// <summary>Reads a range, without checking that it is not empty.</summary>
+    /// <summary>Reads the range of a request, without checking that it is not empty. Only a grant has a conflict.</summary>
     /// <param name="wire">The range.</param>
     /// <param name="scope">In lockd, the session's number: each client numbers its families as it likes.</param>
     /// <param name="process">Reported as the holder's process if the range names none.</param>
@@ -38,7 +38,14 @@ internal static class RangeProtocol
             Scope = wire.Family == 0 ? 0 : scope,
             Process = wire.Process == 0 ? process : wire.Process,
             Tests = wire.Tests == Mode.Unspecified ? null : wire.Tests.ToLockMode(),
-            Conflict = wire.Conflict is not { } conflict ? null : new LockConflict(
+        };
+
+    /// <summary>Reads the range of a grant.</summary>
+    /// <exception cref="InvalidDataException">No such mode.</exception>
+    public static RangeTerms? ToGrantedTerms(this ByteRange? wire) =>
+        wire?.Conflict is not { } conflict ? wire.ToTerms() : wire.ToTerms()! with
+        {
+            Conflict = new LockConflict(
                 conflict.Mode.ToLockMode(),
                 new LockRange(conflict.First, conflict.Last),
                 new MemberId(conflict.Member),
