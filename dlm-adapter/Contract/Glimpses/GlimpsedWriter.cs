@@ -4,11 +4,12 @@ namespace Cluster.Locks.Contract;
 public sealed class GlimpsedWriter
 {
     internal GlimpsedWriter(
-        GlimpseOutcome outcome, string node, FencingToken token, ReadOnlyMemory<byte> value, bool isValueValid)
+        GlimpseOutcome outcome, string node, FencingToken token, LockRange range, ReadOnlyMemory<byte> value, bool isValueValid)
     {
         Outcome = outcome;
         Node = node;
         Token = token;
+        Range = range;
         Value = value;
         IsValueValid = isValueValid;
     }
@@ -21,6 +22,9 @@ public sealed class GlimpsedWriter
 
     /// <summary>The token with which the master granted its lock.</summary>
     public FencingToken Token { get; }
+
+    /// <summary>The part of the resource that it holds; all of it for a lock without a range.</summary>
+    public LockRange Range { get; }
 
     /// <summary>
     /// What its <see cref="LockRequestOptions.OnGlimpse"/> returned, or else its <see cref="HeldLock.ValueBlock"/>. Empty if it

@@ -70,8 +70,14 @@ internal static class InquiryCodec
         FirstToken = report.FirstToken.Value,
     };
 
-    private static Proto.Writer Write(Writer writer) =>
-        new() { Member = writer.Id.Owner.Value, Number = writer.Id.Number, Mode = (uint)writer.Mode, Token = writer.Token.Value };
+    private static Proto.Writer Write(Writer writer) => new()
+    {
+        Member = writer.Id.Owner.Value,
+        Number = writer.Id.Number,
+        Mode = (uint)writer.Mode,
+        Token = writer.Token.Value,
+        Range = writer.Range is { } range ? RangeCodec.Write(new RangeTerms(range)) : null,
+    };
 
     private static MasterReport Read(Proto.MasterReport wire)
     {
@@ -90,7 +96,10 @@ internal static class InquiryCodec
     private static Writer ReadWriter(Proto.Writer wire) => new(
         new LockId(new MemberId(BodyReader.Positive(wire.Member, "member")), BodyReader.Positive(wire.Number, "number")),
         BodyReader.Mode(wire.Mode),
-        new FencingToken(wire.Token));
+        new FencingToken(wire.Token))
+    {
+        Range = RangeCodec.Read(wire.Range)?.Range,
+    };
 
     private static uint AtMost(uint value, uint max, string what) => value <= max ? value : throw BodyReader.Bad(what, value);
 }

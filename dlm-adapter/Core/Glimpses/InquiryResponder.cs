@@ -64,8 +64,8 @@ internal sealed class InquiryResponder(LockSpaceView view, LockTable table, Loca
         };
     }
 
-    // While the lock is exclusive no other is, so its tokens lie between those of all earlier and all later exclusive grants
-    // (S6). Half of the counter is left to ordinary grants: a generation that runs out of tokens ends the lock space.
+    // While the lock is exclusive no other that overlaps it is, so its tokens lie between those of all earlier and all later such
+    // grants (S6). Half of the counter is left to ordinary grants: a generation that runs out of tokens ends the lock space.
     private FencingToken Reserve(LockMode held, uint tokens)
     {
         ulong last = table.TokenCounter;

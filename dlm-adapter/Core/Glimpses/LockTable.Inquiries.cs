@@ -19,7 +19,7 @@ public sealed partial class LockTable
         return writers;
     }
 
-    /// <summary>The mode of a queued request or conversion that the lock's granted mode excludes; NL if there is none.</summary>
+    /// <summary>The mode of a queued request or conversion that the held lock is in the way of; NL if there is none.</summary>
     internal LockMode ModeBlockedBy(LockId id) => _locks.Find(id) is { IsHeld: true, Resource.Queued: { } queues } holder
         ? (FirstBlocked(queues.Converting.Head, holder) ?? FirstBlocked(queues.Waiting.Head, holder))?.Requested ?? LockMode.NL
         : LockMode.NL;
@@ -30,7 +30,7 @@ public sealed partial class LockTable
         {
             if (held.Id != except && LockCompatibility.IsExclusive(held.Granted))
             {
-                into.Add(new Writer(held.Id, held.Granted, held.Token));
+                into.Add(new Writer(held.Id, held.Granted, held.Token) { Range = held.Entry?.Terms?.Range });
             }
         }
     }
@@ -38,7 +38,7 @@ public sealed partial class LockTable
     private static TableLock? FirstBlocked(TableLock? head, TableLock holder)
     {
         TableLock? queued = head;
-        while (queued is not null && (queued == holder || !queued.IsBlockedBy(holder.Granted)))
+        while (queued is not null && (queued == holder || !queued.IsBlockedBy(holder.Granted) || !Meet(holder, queued)))
         {
             queued = queued.Next;
         }

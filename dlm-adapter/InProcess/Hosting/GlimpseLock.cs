@@ -58,6 +58,7 @@ internal sealed class GlimpseLock : HostedLock
                 (GlimpseOutcome)(writer.Answer.Outcome - WriterOutcome.Answered),
                 host.NodeOf(writer.Id.Owner),
                 writer.Token,
+                writer.Range ?? LockRange.Whole,
                 writer.Answer.Value.Memory,
                 writer.Answer.IsValueValid)),
         ],

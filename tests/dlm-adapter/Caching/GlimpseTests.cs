@@ -51,6 +51,25 @@ public sealed class GlimpseTests
     }
 
     [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_glimpse_has_the_range_and_value_of_each_writer(bool lockd)
+    {
+        await using TwoSpaces spaces = await StartAsync(lockd);
+        await Take(spaces.Own, "r", LockMode.PW, new() { Range = new(0, 9), OnGlimpse = _ => new byte[] { 1 } });
+        await Take(spaces.Own, "r", LockMode.PR, new() { Range = new(10, 19) });
+        await Take(spaces.Other, "r", LockMode.EX, new() { Range = new(30, 30), Grow = true, OnGlimpse = _ => new byte[] { 2 } });
+        foreach (ILockSpace asker in (ILockSpace[])[spaces.Other, spaces.Own])
+        {
+            LockGlimpse seen = await GlimpseAsync(asker);
+            Assert.True(seen.IsCurrent);
+            Assert.Equal(
+                [(new LockRange(20, ulong.MaxValue), 2), (new LockRange(0, 9), 1)],
+                seen.Writers.Select(writer => (writer.Range, (int)writer.Value.Span[0])));
+        }
+    }
+
+    [Theory]
     [InlineData(false, GlimpseOutcome.TooOld)]
     [InlineData(true, GlimpseOutcome.Silent)]
     public async Task A_client_that_gives_no_answer_is_named_with_the_reason(bool promises, GlimpseOutcome outcome)

@@ -83,6 +83,21 @@ public sealed class RangeMemberTests
         Assert.Equal([new BlockingNotice(held, LockMode.EX)], _space.Notices);
     }
 
+    [Theory]
+    [InlineData(20, 0, LockMode.NL)]
+    [InlineData(9, 7, LockMode.NL)]
+    [InlineData(9, 0, LockMode.EX)]
+    public void A_holder_blocks_only_what_overlaps_it_and_is_of_another_family(ulong first, ulong family, LockMode blocked)
+    {
+        LockId held = Request(2, 0, 9, family: 7);
+        Request(1, 20, 29);
+        Assert.False(_space.IsGranted(Request(2, first, 29, family: family)));
+
+        _space.Do(2, core => core.Inquire(held, InquiryTopic.Blocking, 0, _space.Now + TimeSpan.FromSeconds(1), _space.Now));
+        _space.DeliverAll();
+        Assert.Equal(blocked, Assert.Single(_space[2].InquiryResults).Report!.Blocked);
+    }
+
     private static T RoundTrip<T>(T body)
         where T : LockMessageBody =>
         (T)LockMessageCodec.Decode(LockMessageCodec.Encode(new LockMessage(new Generation(1), 1, 0, body))).Body!;
@@ -95,10 +110,10 @@ public sealed class RangeMemberTests
         _space.StartAll(2);
     }
 
-    private LockId Request(ulong member, ulong first, ulong last, bool grows = false)
+    private LockId Request(ulong member, ulong first, ulong last, bool grows = false, ulong family = 0)
     {
         LockId id = default;
-        WaitTerms terms = new() { Range = new RangeTerms(new LockRange(first, last)) { Grows = grows } };
+        WaitTerms terms = new() { Range = new RangeTerms(new LockRange(first, last)) { Grows = grows, Family = family } };
         _space.Do(member, core => id = core.Request(File, LockMode.EX, LockFlags.None, _space.Now, terms));
         _space.DeliverAll();
         return id;

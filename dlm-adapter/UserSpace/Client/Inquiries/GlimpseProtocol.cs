@@ -20,6 +20,7 @@ internal static class GlimpseProtocol
                 Reply = (WriterReply)((int)writer.Outcome + 1),
                 Node = writer.Node,
                 Token = writer.Token.Value,
+                Range = writer.Range == LockRange.Whole ? null : new RangeTerms(writer.Range).ToWire(),
                 Value = ByteString.CopyFrom(writer.Value.Span),
                 ValueValid = writer.IsValueValid,
             }),
@@ -64,6 +65,7 @@ internal static class GlimpseProtocol
             : GlimpseOutcome.Failed,
         wire.Node,
         new FencingToken(wire.Token),
+        wire.Range.ToTerms()?.Range ?? LockRange.Whole,
         wire.Value.Memory,
         wire.ValueValid);
 }
