@@ -66,6 +66,12 @@ public sealed record LockRequestOptions
     public Action<HeldLock, LockMode>? OnBlocking { get; init; }
 
     /// <summary>
+    /// A cache's hook: called at once on a blocking notice, so never behind a user's <see cref="OnBlocking"/>. It runs on the
+    /// manager's thread, perhaps under its gate: it may release or convert, and must neither wait nor throw.
+    /// </summary>
+    internal Action<HeldLock>? OnRecall { get; init; }
+
+    /// <summary>
     /// Answers a glimpse (<see cref="ILockSpace.GlimpseAsync"/>) while the lock is held in PW or EX: gets the resource's name, and
     /// returns at most <see cref="ILockSpace.ValueBlockSize"/> bytes. Called like <see cref="OnBlocking"/>, and also while a
     /// <see cref="LockCache"/> keeps the lock unused. Null: <see cref="HeldLock.ValueBlock"/> is the answer.

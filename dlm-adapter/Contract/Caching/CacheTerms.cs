@@ -1,3 +1,5 @@
+using Cluster.Locks.Caching;
+
 namespace Cluster.Locks.Contract;
 
 /// <summary>What the options of a request mean to a cache.</summary>
@@ -20,11 +22,18 @@ internal sealed class CacheTerms
             DeadlockPriority = 0,
             DeadlockInterval = null,
             OnBlocking = null,
+            Range = null,
+            Grow = false,
         };
 
         // Any option that is not named here keeps a request away from the cache.
         bool isKnown = lasting with { Flags = lasting.Flags & ~LockFlags.ValBlk, Owner = null, OnGlimpse = null } == Plain;
-        Key = !isKnown ? null : lasting == Plain ? Plain : lasting;
+
+        // A range lock serves no plain request, however far it has grown: it cannot be converted to use the value block.
+        Key = !isKnown ? null
+            : options.Range is not null ? lasting with { Range = LockRange.Whole }
+            : lasting == Plain ? Plain
+            : lasting;
     }
 
     public static CacheTerms Default { get; } = new(Plain);
@@ -34,5 +43,9 @@ internal sealed class CacheTerms
     /// <summary>What a lock must share with a request to serve it; null if the request is not for the cache.</summary>
     public object? Key { get; }
 
-    public bool UsesValue => (Options.Flags & LockFlags.ValBlk) != 0;
+    public CacheRequest ToRequest(string resource, LockMode mode)
+    {
+        (ulong first, ulong last) = Options.Range ?? LockRange.Whole;
+        return new(resource, mode, Key, (Options.Flags & LockFlags.ValBlk) != 0, first, last) { IsExact = !Options.Grow };
+    }
 }

@@ -5,7 +5,8 @@ namespace Cluster.Locks.Contract;
 
 /// <summary>
 /// Runs a <see cref="CacheTable"/> for many threads. Releases and conversions go to the lock space after the gate is left, but
-/// before the call returns: so they are ahead of the request for which they clear the way.
+/// before the call returns: so they are ahead of the request for which they clear the way. A manager may enter
+/// under its own gate, so nothing calls the lock space under this one.
 /// </summary>
 internal sealed class KeptLocks(ILockSpace space, ICacheBackend backend, LockCacheOptions options)
 {
@@ -65,11 +66,17 @@ internal sealed class KeptLocks(ILockSpace space, ICacheBackend backend, LockCac
     {
         KeptLock kept = new(request);
         LentLock lent = kept.User = new LentLock(this, kept, FencingToken.None, asked.OnBlocking, parent);
-        LockRequestOptions own = asked with { OnBlocking = (granted, mode) => OnBlocking(kept, granted, mode) };
+        LockRequestOptions own = asked with
+        {
+            OnRecall = granted => OnRecall(kept, granted),
+            OnBlocking = (_, mode) => UserOf(kept)?.OnBlocking(mode),
+        };
         kept.Granted = parent is null
             ? await space.LockAsync(request.Resource, request.Mode, own, cancellation).ConfigureAwait(false)
             : await parent.Kept.Granted.LockAsync(request.Resource, request.Mode, own, cancellation).ConfigureAwait(false);
         kept.Token = kept.Granted.Token;
+        LockRange range = kept.Granted.Range;
+        kept.Range = (range.First, range.Last);
         return lent;
     }
 
@@ -98,6 +105,18 @@ internal sealed class KeptLocks(ILockSpace space, ICacheBackend backend, LockCac
         }
     }
 
+    /// <summary>Keeps a lock that no user has seen. Its token goes to the next user, who then needs no round trip.</summary>
+    public void PutUnused(LentLock unseen)
+    {
+        FencingToken token = unseen.Token;
+        using (Enter())
+        {
+            unseen.Kept.ReturnToken(token);
+        }
+
+        TryPut(unseen);
+    }
+
     /// <summary>Makes the lock its user's own, before a conversion to <paramref name="wanted"/> or a like change.</summary>
     /// <returns>Ends when the lock has exactly the mode that its user has asked for.</returns>
     /// <exception cref="LockReleasedException">The user has released it.</exception>
@@ -110,7 +129,8 @@ internal sealed class KeptLocks(ILockSpace space, ICacheBackend backend, LockCac
             _table.Recall(used.Kept);
             if (used.Parent is null)
             {
-                _table.ClearWay(new CacheRequest(used.Resource, wanted, Terms: null));
+                (ulong first, ulong last) = used.Kept.Range;
+                _table.ClearWay(new CacheRequest(used.Resource, wanted, Terms: null, First: first, Last: last));
             }
         }
 
@@ -153,17 +173,22 @@ internal sealed class KeptLocks(ILockSpace space, ICacheBackend backend, LockCac
         return taken.User = new LentLock(this, taken, token, asked.OnBlocking, parent: null);
     }
 
-    private void OnBlocking(KeptLock kept, HeldLock granted, LockMode blocked)
+    private void OnRecall(KeptLock kept, HeldLock granted)
     {
-        LentLock? user;
         using (Enter())
         {
             kept.Granted = granted;
-            user = kept.User;
             _table.OnBlocking(kept);
         }
+    }
 
-        user?.OnBlocking(blocked);
+    // A recalled lock gets no further user, so a late notice reaches the one that it was meant for, or none.
+    private LentLock? UserOf(KeptLock recalled)
+    {
+        using (Enter())
+        {
+            return recalled.User;
+        }
     }
 
     private Turn Enter()

@@ -50,6 +50,8 @@ internal sealed class LentLock(
 
     public override bool IsValid => Use != Usage.Returned && kept.Granted.IsValid;
 
+    internal override RangeTerms? RangeTerms => kept.Granted.RangeTerms;
+
     public override void SetValueBlock(ReadOnlySpan<byte> contents)
     {
         Detach();

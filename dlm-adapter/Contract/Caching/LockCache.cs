@@ -10,7 +10,8 @@ namespace Cluster.Locks.Contract;
 /// <remarks>
 /// Locks in CW, PR, PW and EX are kept, unless they were converted, had sub-locks, changed the value block, or are persistent. An
 /// unused lock counts as held: another process's request with <see cref="LockFlags.NoQueue"/> fails, and recalls it only with
-/// <see cref="LockFlags.NoQueueBast"/>; and if the process dies, a value block that it could have written is not valid.
+/// <see cref="LockFlags.NoQueueBast"/>; and if the process dies, a value block that it could have written is not valid. A
+/// kept range serves the same range, and with <see cref="LockRequestOptions.Grow"/> any range within it.
 /// </remarks>
 public sealed class LockCache : ILockSpace
 {
@@ -82,10 +83,44 @@ public sealed class LockCache : ILockSpace
             return ValueTask.FromCanceled<HeldLock>(cancellation);
         }
 
-        CacheRequest request = new(resource, mode, terms.Key, terms.UsesValue);
+        CacheRequest request = terms.ToRequest(resource, mode);
         return _kept.TryLend(request, terms.Options, out KeptLock? toRenew) is { } lent ? new ValueTask<HeldLock>(lent)
             : toRenew is not null ? RenewAsync(toRenew, request, terms.Options, cancellation)
             : RequestAsync(request, terms.Options, cancellation);
+    }
+
+    /// <summary>
+    /// Lock-ahead into the cache: takes those of the ranges that are free, as <see cref="RangeLocks.LockAheadAsync"/> does, and
+    /// keeps them unused. The first use of each needs no message to its master.
+    /// </summary>
+    /// <param name="resource">What the ranges are part of.</param>
+    /// <param name="mode">CW, PR, PW or EX.</param>
+    /// <param name="ranges">What the caller expects to need.</param>
+    /// <param name="options">Those of the later requests; their range and growth are ignored.</param>
+    /// <param name="cancellation">Gives up all requests.</param>
+    /// <returns>How many were granted. The cache gives them back like any other unused lock.</returns>
+    /// <exception cref="ArgumentException">A lock with this mode or these options is not kept.</exception>
+    public async Task<int> KeepAheadAsync(
+        string resource,
+        LockMode mode,
+        IEnumerable<LockRange> ranges,
+        LockRequestOptions? options = null,
+        CancellationToken cancellation = default)
+    {
+        if (!TermsOf(options).ToRequest(resource, mode).IsCacheable)
+        {
+            throw new ArgumentException(
+                $"cannot keep {mode} on '{resource}' ahead: use CW, PR, PW or EX, and only flags that concern the wait");
+        }
+
+        IReadOnlyList<HeldLock> taken =
+            await this.LockAheadAsync(resource, mode, ranges, options, cancellation).ConfigureAwait(false);
+        foreach (HeldLock each in taken)
+        {
+            _kept.PutUnused((LentLock)each);
+        }
+
+        return taken.Count;
     }
 
     /// <inheritdoc/>

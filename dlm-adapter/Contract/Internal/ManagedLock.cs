@@ -228,6 +228,7 @@ internal abstract partial class ManagedLock : HeldLock
     /// <summary>The manager reports that this lock blocks a request for <paramref name="mode"/>.</summary>
     public void OnBlocking(LockMode mode)
     {
+        _options.OnRecall?.Invoke(this);
         if (_options.OnBlocking is { } callback)
         {
             _notices.Post(this, mode, callback);

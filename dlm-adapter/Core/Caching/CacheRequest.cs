@@ -10,6 +10,12 @@ namespace Cluster.Locks.Caching;
 public readonly record struct CacheRequest(
     string Resource, LockMode Mode, object? Terms, bool UsesValue = false, ulong First = 0, ulong Last = ulong.MaxValue)
 {
+    /// <summary>
+    /// Only a lock on this very range serves. A range cannot be narrowed as a mode can, so a user who has not agreed to hold more
+    /// would block requests that it knows nothing of, among them its own.
+    /// </summary>
+    public bool IsExact { get; init; }
+
     /// <summary>NL and CR admit writers, so a cached lock's token and value block would be out of date.</summary>
     public bool IsCacheable => Terms is not null && Mode > LockMode.CR;
 }

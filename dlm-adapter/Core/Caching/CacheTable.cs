@@ -206,8 +206,10 @@ public sealed class CacheTable(int maxLocks, TimeSpan maxIdle)
             covers = true;
         }
 
-        return covers && kept.IsIdle && kept.Range.First <= request.First && request.Last <= kept.Range.Last
-            && Equals(kept.Terms, request.Terms);
+        bool spans = request.IsExact
+            ? kept.Range == (request.First, request.Last)
+            : kept.Range.First <= request.First && request.Last <= kept.Range.Last;
+        return covers && spans && kept.IsIdle && Equals(kept.Terms, request.Terms);
     }
 
     private void Unindex(CachedLock removed)

@@ -44,4 +44,13 @@ public class CachedLock(CacheRequest request)
     internal bool IsIndexed { get; set; }
 
     internal CachedLock? NextOnResource { get; set; }
+
+    /// <summary>Takes back the newest token, that of the grant or of the present use, which no user has seen.</summary>
+    public void ReturnToken(FencingToken unseen)
+    {
+        if (LockCompatibility.IsExclusive(Mode))
+        {
+            (NextToken, TokensLeft) = (unseen, TokensLeft + 1);
+        }
+    }
 }

@@ -1,3 +1,4 @@
+using System.Reflection;
 using Cluster.Locks.Contract;
 using Microsoft.Extensions.Time.Testing;
 using static Cluster.Locks.UserSpace.Tests.TwoSpaces;
@@ -79,6 +80,48 @@ public sealed class LockCacheTests
         await held.DisposeAsync();
         Assert.Equal((0, 0), (cache.Count, (await cache.GetStatusAsync()).Counters.Held));
     }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_callback_that_does_not_return_keeps_no_unused_lock_from_another_node(bool lockd)
+    {
+        using ManualResetEventSlim mayReturn = new();
+        await using TwoSpaces spaces = await StartAsync(lockd);
+        await using LockCache cache = new(spaces.Own, Timeless);
+        TaskCompletionSource called = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        await (await Take(cache, "unused", LockMode.EX)).DisposeAsync();
+        await (await Take(cache, "read", LockMode.EX)).DisposeAsync();
+        await Take(cache, "read", LockMode.PR);
+        HeldLock used = await Take(cache, "used", LockMode.EX, new() { OnBlocking = Stall });
+        try
+        {
+            Task<HeldLock> next = Take(spaces.Other, "used", LockMode.EX);
+            await Eventually.Ends(called.Task, "the callback");
+            await Take(spaces.Other, "unused", LockMode.EX);
+            await Take(spaces.Other, "read", LockMode.PR);
+            await used.DisposeAsync();
+            await next;
+        }
+        finally
+        {
+            mayReturn.Set();
+        }
+
+        void Stall(HeldLock held, LockMode mode)
+        {
+            called.SetResult();
+            mayReturn.Wait();
+        }
+    }
+
+    [Fact]
+    public void A_lent_lock_leaves_no_member_of_a_held_lock_at_its_default() => Assert.Equal(
+        ["DisposeAsync", "get_Range"], // Both only call others.
+        typeof(LentLock).GetMethods(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
+            .Where(method => method.IsVirtual && method.DeclaringType == typeof(HeldLock))
+            .Select(method => method.Name)
+            .Order(StringComparer.Ordinal));
 
     [Fact]
     public async Task Unused_locks_go_by_count_and_by_age()
