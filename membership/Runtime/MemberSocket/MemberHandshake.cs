@@ -68,6 +68,7 @@ internal sealed class MemberHandshake(IMemberHost host)
             Name = host.Self.Name,
             Snapshot = snapshot,
             TracksHolders = true,
+            ChecksKinds = true,
             Restarts = true,
             EventsAfter = new Position { Index = after.Index, Ordinal = after.Ordinal },
         };

@@ -72,7 +72,8 @@ internal sealed class MemberResumption(IMemberHost host, MemberSessions sessions
                 else
                 {
                     stays.Add(stay);
-                    host.Report(new LocalMemberReport(stay.Group, stay.Member, join.KeyFingerprint, join.Reports, [], []));
+                    host.Report(
+                        new LocalMemberReport(stay.Group, stay.Member, join.KeyFingerprint, join.Reports, [], []) { Kind = join.Kind });
                 }
             }
 
