@@ -54,6 +54,18 @@ public sealed record GroupJoinOptions(string Group, string Endpoint, Evidence Re
     /// </summary>
     public HolderPolicy? Holders { get; init; }
 
+    /// <summary>
+    /// Names the protocol that the members speak, in at most 64 characters of <c>a-z 0-9 . _ -</c>. From feature level 11 on, a
+    /// member of another kind is refused. A member without a kind may be of any, and is refused only by <see cref="RequiresKind"/>.
+    /// </summary>
+    public string Kind { get; init; } = "";
+
+    /// <summary>
+    /// Joins only a new group or one that is known to be of <see cref="Kind"/>, and keeps members without a kind out. Refused
+    /// below feature level 11. Set it if the group's name does not come from an operator.
+    /// </summary>
+    public bool RequiresKind { get; init; }
+
     internal void Validate()
     {
         if (Holders is { } holders

@@ -88,6 +88,9 @@ public static class FeatureLevels
     /// <summary>A restarted daemon may resume its incarnation. Came with the same release.</summary>
     public const uint Restarts = EarnedEvidence;
 
+    /// <summary>Group members name their kind. Came with the same release.</summary>
+    public const uint Kinds = EarnedEvidence;
+
     /// <summary>The highest level that this build understands.</summary>
     public const uint Understood = EarnedEvidence;
 
@@ -105,6 +108,7 @@ public static class FeatureLevels
         Command.KindOneofCase.ArchiveMark => Archive,
         Command.KindOneofCase.DrillOpen or Command.KindOneofCase.DrillStep => EarnedEvidence,
         Command.KindOneofCase.DeviceReport or Command.KindOneofCase.NodeCopied => EarnedEvidence,
+        Command.KindOneofCase.GroupJoin when command.GroupJoin.RequiresKind => Kinds,
         Command.KindOneofCase.GroupReport => MemberHealth,
         Command.KindOneofCase.NodeRestart or Command.KindOneofCase.NodeResume => Restarts,
         Command.KindOneofCase.GroupExpel when command.GroupExpel.IsBlamed => MemberHealth,

@@ -51,6 +51,7 @@ internal sealed partial class ClientSession
     private void TakeWelcome(Welcome welcome)
     {
         _tracksHolders = welcome.TracksHolders;
+        _checksKinds = welcome.ChecksKinds;
         EventPosition after = welcome.EventsAfter.ToPosition();
         bool isFirst = Current.Version == 0;
         bool isFresh = isFirst || after > Current.Position;

@@ -24,6 +24,7 @@ internal sealed partial class ClientSession : IDisposable
     private bool _connected;
     private bool _watchingLease;
     private volatile bool _tracksHolders;
+    private volatile bool _checksKinds;
 
     public ClientSession() => _lapse = new Timer(_ => LookAtLease());
 
@@ -135,6 +136,12 @@ internal sealed partial class ClientSession : IDisposable
         lock (_gate)
         {
             ThrowIfFailed();
+            if (options.RequiresKind && !_checksKinds)
+            {
+                throw new MembershipException(
+                    $"group {options.Group} can't be joined: this node's daemon does not know the kinds of groups; upgrade clusterd");
+            }
+
             ulong number = ++_lastRequest;
             var message = new JoinGroup
             {
@@ -146,6 +153,8 @@ internal sealed partial class ClientSession : IDisposable
                 AckDeadlineMs = options.AcknowledgeWithinMs,
                 LateMember = options.LateMember,
                 GraceAfterExitMs = (uint)options.GraceAfterExit.TotalMilliseconds,
+                Kind = options.Kind,
+                RequiresKind = options.RequiresKind,
                 KeyFingerprint = options.KeyFingerprint,
                 Admission = options.Admission ?? "",
                 Reports = options.ReportsHealth,

@@ -13,4 +13,8 @@ public sealed record LocalMemberReport(
     string KeyFingerprint,
     bool Reports,
     IReadOnlyList<ulong> Unreachable,
-    IReadOnlyList<ulong> Awaited);
+    IReadOnlyList<ulong> Awaited)
+{
+    /// <summary>As in its join.</summary>
+    public string Kind { get; init; } = "";
+}

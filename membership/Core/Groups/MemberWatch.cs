@@ -64,6 +64,7 @@ internal sealed class MemberWatch(ClusterState state, MembershipMutations mutati
             }
 
             bool isKnown = MemberHealth.AreSame(health, record.Health)
+                && (record.Kind.Length > 0 || report.Kind.Length == 0)
                 && (record.Member.KeyFingerprint.Length > 0 || report.KeyFingerprint.Length == 0);
 
             // One at a time, so that an older report never overtakes a newer one.
@@ -81,6 +82,7 @@ internal sealed class MemberWatch(ClusterState state, MembershipMutations mutati
         {
             Group = report.Group,
             Member = report.Member.Value,
+            Kind = report.Kind,
             KeyFingerprint = report.KeyFingerprint,
             Reports = health is not null,
             Hung = health is { IsHung: true },

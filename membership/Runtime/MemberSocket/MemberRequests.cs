@@ -44,6 +44,11 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
                 + $"admission question {MaxAdmissionLength}, and the action for late holders must be one that this release supports");
         }
 
+        if (!GroupKinds.IsWellFormed(join.Kind, join.RequiresKind))
+        {
+            return Refused(join.Request, $"group {join.Group} can't be joined like this: {GroupKinds.Rule}");
+        }
+
         // Members get it the way that they get operators' orders, such as to end a session. Those are JSON objects.
         if (join.Admission is [char first, ..] && !char.IsAsciiLetter(first))
         {
@@ -63,7 +68,7 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
                 stay = MemberSession.Stay.Of(join, new MemberId(outcome.Id), incarnation);
                 resumption.Adopt(stay.Member);
                 host.Memberships.Add(session, stay);
-                host.Report(new LocalMemberReport(join.Group, stay.Member, join.KeyFingerprint, join.Reports, [], []));
+                host.Report(new LocalMemberReport(join.Group, stay.Member, join.KeyFingerprint, join.Reports, [], []) { Kind = join.Kind });
                 RuntimeLog.MemberJoined(logger, session.Process.Id, join.Group, stay.Member.Value);
             }
 
@@ -116,7 +121,10 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
         if (FindLive(session, report.Member) is { Join.Reports: true } stay)
         {
             host.Report(new LocalMemberReport(
-                stay.Group, stay.Member, stay.Join.KeyFingerprint, Reports: true, Sorted(report.Unreachable), Sorted(report.Awaited)));
+                stay.Group, stay.Member, stay.Join.KeyFingerprint, Reports: true, Sorted(report.Unreachable), Sorted(report.Awaited))
+            {
+                Kind = stay.Join.Kind,
+            });
         }
 
         static ulong[] Sorted(IEnumerable<ulong> members) => [.. members.Distinct().Order().Take(MaxReported)];
@@ -248,6 +256,8 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
                 RequiredEvidence = join.RequiredEvidence,
                 AckDeadlineMs = join.AckDeadlineMs,
                 LateMember = join.LateMember,
+                Kind = join.Kind,
+                RequiresKind = join.RequiresKind,
                 KeyFingerprint = join.KeyFingerprint,
                 Reports = join.Reports,
                 ProcessId = session.Process.Id,

@@ -57,6 +57,12 @@ public sealed partial class ClusterState
         }
 
         record.Health = report.Reports ? new MemberHealth(report.Hung, [.. report.Unreachable], [.. report.Awaited]) : null;
+        if (record.Kind.Length == 0 && report.Kind.Length > 0)
+        {
+            record.Kind = report.Kind;
+            group.Kind = GroupKinds.OfMembers(group);
+        }
+
         if (record.Member.KeyFingerprint.Length == 0 && report.KeyFingerprint.Length > 0)
         {
             record.Member = record.Member with { KeyFingerprint = report.KeyFingerprint };

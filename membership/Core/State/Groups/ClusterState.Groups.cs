@@ -46,9 +46,11 @@ public sealed partial class ClusterState
             return mayNot;
         }
 
+        (string kind, bool requiresKind) = FeatureLevel >= FeatureLevels.Kinds ? (join.Kind, join.RequiresKind) : ("", false);
         if (!_groups.TryGetValue(join.Group, out GroupRecord? group))
         {
             group = NewGroup(join.Group, join.RequiredEvidence);
+            group.Kind = kind;
             _groups.Add(join.Group, group);
         }
 
@@ -60,9 +62,15 @@ public sealed partial class ClusterState
             }
         }
 
+        if (GroupKinds.RefusalOf(group, kind, requiresKind) is { } otherKind)
+        {
+            return Refused(OutcomeCode.Conflict, otherKind);
+        }
+
         if (group.Phase == GroupPhase.Empty)
         {
             // Nobody is in it and nothing of a departed member is left in it: a demand named by mistake must not stick to the name for ever.
+            group.Kind = kind;
             group.RequiredEvidence = join.RequiredEvidence;
             group.AckDeadline = AckDeadlineOf(join);
             group.LateMember = LateMemberOf(join);
@@ -95,7 +103,13 @@ public sealed partial class ClusterState
         };
         group.MemberMap.Add(
             member.Id,
-            new GroupMemberRecord(member, join.Nonce, join.ProcessId, join.ProcessStart) { Health = isWatched && join.Reports ? MemberHealth.Well : null });
+            new GroupMemberRecord(member, join.Nonce, join.ProcessId, join.ProcessStart)
+            {
+                Health = isWatched && join.Reports ? MemberHealth.Well : null,
+                Kind = kind,
+                RequiresKind = requiresKind,
+            });
+        group.Kind = group.Kind.Length == 0 ? kind : group.Kind;
         Stop(group, [], $"a member joins on {node.Name}");
         TryStart(group);
         return Accepted(member.Id.Value);
@@ -233,7 +247,8 @@ public sealed partial class ClusterState
     {
         group.MemberMap.Remove(record.Member.Id);
         group.DepartedMap.Add(
-            record.Member.Id, new DepartedMember(record.Member, clean, record.ProcessId, record.ProcessStart));
+            record.Member.Id,
+            new DepartedMember(record.Member, clean, record.ProcessId, record.ProcessStart) { RequiresKind = record.RequiresKind });
     }
 
     private void Stop(GroupRecord group, List<MemberId> departed, string reason)
@@ -282,6 +297,7 @@ public sealed partial class ClusterState
 
         group.Generation = group.Generation != Generation.Zero && Breaks(MembershipMutations.KeepGeneration) ? group.Generation : group.Generation.Next;
         group.Phase = GroupPhase.Starting;
+        group.Kind = GroupKinds.OfMembers(group);
         GroupStartEvent start = new() { Group = group.Name, Generation = group.Generation.Value };
         List<GroupMember> bySlot = [];
         foreach (GroupMemberRecord record in group.MemberMap.Values)
@@ -326,7 +342,7 @@ public sealed partial class ClusterState
         return slot;
     }
 
-    private static bool IsGroupName(string name)
+    internal static bool IsGroupName(string name)
     {
         foreach (char c in name)
         {

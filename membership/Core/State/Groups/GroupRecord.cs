@@ -23,6 +23,9 @@ public sealed class GroupRecord
     /// <summary>What becomes of a member that takes longer, as its members named it; unspecified: the cluster's setting.</summary>
     public LateMember LateMember { get; internal set; }
 
+    /// <summary>The kind of its members, or of its last ones; empty if none of them has named one.</summary>
+    public string Kind { get; internal set; } = "";
+
     /// <summary>The newest generation that was started.</summary>
     public Generation Generation { get; internal set; }
 
@@ -60,6 +63,12 @@ public sealed class GroupMemberRecord
     /// <summary>What its daemon last reported; null for a member that does not report.</summary>
     internal MemberHealth? Health { get; set; }
 
+    /// <summary>Empty if it has named none.</summary>
+    internal string Kind { get; set; } = "";
+
+    /// <summary>It shares the group with no member of unknown kind.</summary>
+    internal bool RequiresKind { get; init; }
+
     /// <summary>Drawn by the joining process.</summary>
     public ulong Nonce { get; }
 
@@ -88,4 +97,7 @@ public sealed record DepartedMember(GroupMember Member, bool Clean, int ProcessI
 
     /// <summary>Why it was expelled, if not for a late acknowledgement; otherwise empty.</summary>
     public string Cause { get; init; } = "";
+
+    /// <summary>Still counts, so that its successor finds the group as it was left.</summary>
+    internal bool RequiresKind { get; init; }
 }

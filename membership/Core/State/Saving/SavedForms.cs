@@ -155,6 +155,7 @@ internal static class SavedForms
             Phase = (SavedGroupPhase)group.Phase,
             AckDeadlineMs = (uint)(group.AckDeadline?.TotalMilliseconds ?? 0),
             LateMember = group.LateMember,
+            Kind = group.Kind,
         };
         foreach (GroupMemberRecord member in group.MemberMap.Values)
         {
@@ -165,6 +166,8 @@ internal static class SavedForms
                 ProcessId = member.ProcessId,
                 ProcessStart = member.ProcessStart,
                 Acknowledged = member.Acknowledged.Value,
+                Kind = member.Kind,
+                RequiresKind = member.RequiresKind,
                 Reports = member.Health is not null,
                 Hung = member.Health is { IsHung: true },
                 Unreachable = { member.Health?.Unreachable ?? [] },
@@ -182,6 +185,7 @@ internal static class SavedForms
                 ProcessStart = departed.ProcessStart,
                 Holders = { departed.Holders },
                 Cause = departed.Cause,
+                RequiresKind = departed.RequiresKind,
             });
         }
 
@@ -196,12 +200,15 @@ internal static class SavedForms
             Phase = (GroupPhase)saved.Phase,
             AckDeadline = saved.AckDeadlineMs == 0 ? null : TimeSpan.FromMilliseconds(saved.AckDeadlineMs),
             LateMember = saved.LateMember,
+            Kind = saved.Kind,
         };
         foreach (SavedMember member in saved.Members)
         {
             GroupMemberRecord record = new(ToMember(member.Member), member.Nonce, member.ProcessId, member.ProcessStart)
             {
                 Acknowledged = new Generation(member.Acknowledged),
+                Kind = member.Kind,
+                RequiresKind = member.RequiresKind,
                 Health = member.Reports ? new MemberHealth(member.Hung, [.. member.Unreachable], [.. member.Awaited]) : null,
             };
             group.MemberMap.Add(record.Member.Id, record);
@@ -213,6 +220,7 @@ internal static class SavedForms
             {
                 Holders = [.. departed.Holders],
                 Cause = departed.Cause,
+                RequiresKind = departed.RequiresKind,
             };
             group.DepartedMap.Add(record.Member.Id, record);
         }

@@ -1,0 +1,47 @@
+namespace Cluster.Membership;
+
+/// <summary>
+/// Keeps members that speak different protocols out of one group, where each would report the other as faulty. A member of
+/// release 0.6.0 names no kind and may be of any, so it is let in unless a member requires a kind.
+/// </summary>
+public static class GroupKinds
+{
+    /// <summary>What <see cref="IsWellFormed"/> checks, for a refusal.</summary>
+    public const string Rule = "a kind has 1 to 64 characters of a-z 0-9 . _ -, and a member that requires one must name it";
+
+    /// <summary>Whether a join may name this kind.</summary>
+    public static bool IsWellFormed(string kind, bool isRequired) =>
+        kind.Length == 0 ? !isRequired : ClusterState.IsGroupName(kind);
+
+    internal static string OfMembers(GroupRecord group) =>
+        group.Members.FirstOrDefault(member => member.Kind.Length > 0)?.Kind ?? "";
+
+    /// <summary>Null if a member of this kind may join.</summary>
+    internal static string? RefusalOf(GroupRecord group, string kind, bool isRequired)
+    {
+        if (kind.Length == 0)
+        {
+            return group.Members.Any(member => member.RequiresKind) || group.Departed.Any(member => member.RequiresKind)
+                ? $"group {group.Name} admits only members of kind '{group.Kind}', and this one names no kind; "
+                    + "choose another name, or upgrade this program if it is of that kind"
+                : null;
+        }
+
+        // An empty group keeps its kind only against names that no operator has chosen: its users may come back.
+        if (group.Phase == GroupPhase.Empty && !isRequired)
+        {
+            return null;
+        }
+
+        string[] kinds = [group.Kind, .. group.Members.Select(member => member.Kind)];
+        if (Array.Find(kinds, each => each.Length > 0 && each != kind) is { } other)
+        {
+            return $"group {group.Name} is of kind '{other}', not '{kind}'; choose another name";
+        }
+
+        return isRequired && Array.Exists(kinds, each => each.Length == 0)
+            ? $"group {group.Name} may be of another kind than '{kind}': it is used by a program that names none; "
+                + "choose another name, or have an operator configure this one"
+            : null;
+    }
+}
