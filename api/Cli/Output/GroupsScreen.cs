@@ -40,6 +40,7 @@ internal static class GroupsScreen
         string[] lines =
         [
             $"group {group.Name}: {State(group)}, generation {Number(group.Generation)}",
+            .. group.Kind is null ? [] : new[] { $"  kind: {group.Kind}" },
             $"  evidence required for a departed member's node: at least {Words.Of(group.RequiredEvidence)}",
             string.Create(
                 CultureInfo.InvariantCulture,

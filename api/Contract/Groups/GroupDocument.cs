@@ -11,6 +11,9 @@ public sealed record GroupDocument
     /// <summary>This document's URL.</summary>
     public required string Url { get; init; }
 
+    /// <summary>The kind of its members, or of its last ones, such as <c>lockd</c>; absent if they name none.</summary>
+    public string? Kind { get; init; }
+
     /// <summary>Its state.</summary>
     public required GroupState State { get; init; }
 

@@ -124,6 +124,7 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
     {
         Name = record.Name,
         Url = $"/v1/groups/{record.Name}",
+        Kind = record.Kind.Length > 0 ? record.Kind : null,
         State = DocumentMap.Of(record.Phase),
         Generation = record.Generation.Value,
         RequiredEvidence = DocumentMap.Of(record.RequiredEvidence),
