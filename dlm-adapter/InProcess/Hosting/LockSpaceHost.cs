@@ -90,6 +90,8 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
         network.Attach(options.Link, endpoint);
         GroupJoinOptions join = new(options.Name, endpoint, options.RequiredEvidence)
         {
+            Kind = options.Kind,
+            RequiresKind = options.RequiresKind,
             KeyFingerprint = network.KeyFingerprint,
             Admission = JoinProbe.Of(network.Identity, endpoint).ToText(),
             Inspect = question => JoinProbe.TryParse(question) is { } probe
@@ -300,7 +302,6 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
         Self = self,
         Policy = options.Policy,
         Abilities = options.Abilities,
-        IsOnDemand = options.IsOnDemand,
         ValueBlockSize = options.ValueBlockSize,
         DeadlockInterval = options.DeadlockInterval,
         Weight = options.Weight,

@@ -18,8 +18,11 @@ internal sealed record LockSpaceHostOptions
     /// <summary>See <see cref="LockSpaceOptions.Abilities"/>.</summary>
     public Abilities Abilities { get; init; } = Abilities.All;
 
-    /// <summary>See <see cref="LockSpaceOptions.IsOnDemand"/>.</summary>
-    public bool IsOnDemand { get; init; }
+    /// <summary>See <see cref="GroupJoinOptions.Kind"/>. The managers never share a space: only lockd has sessions.</summary>
+    public string Kind { get; init; } = "in-process";
+
+    /// <summary>See <see cref="GroupJoinOptions.RequiresKind"/>.</summary>
+    public bool RequiresKind { get; init; }
 
     /// <summary>Returns the node's load in percent.</summary>
     public Func<int> MeasureLoad { get; init; } = NodeLoad.OfThisMachine.Measure;
