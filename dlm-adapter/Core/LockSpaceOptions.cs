@@ -23,12 +23,6 @@ public sealed record LockSpaceOptions
     /// <summary>What this member can do. Only tests set less, for a member of an earlier release.</summary>
     public Abilities Abilities { get; init; } = Abilities.All;
 
-    /// <summary>
-    /// A client has named the group, so it may be anything. This member leaves unless the older members prove to be lock managers
-    /// with <see cref="Abilities.MasteringByUse"/>.
-    /// </summary>
-    public bool IsOnDemand { get; init; }
-
     /// <summary>When trees move to another master.</summary>
     public MovingOptions Moving { get; init; } = new();
 

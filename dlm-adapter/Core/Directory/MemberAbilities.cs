@@ -67,7 +67,7 @@ internal sealed class MemberAbilities(LockSpaceView view)
     public string? Agree()
     {
         _common = view.Peers.Aggregate(Own, (common, peer) => common & Of(peer));
-        Abilities needs = view.Options.IsOnDemand ? Abilities.MasteringByUse & ~_common : Abilities.None;
+        Abilities needs = Abilities.None;
         foreach ((Abilities ability, Func<bool> isInUse) in _requirements)
         {
             needs |= !AllHave(ability) && isInUse() ? ability : Abilities.None;
@@ -75,16 +75,9 @@ internal sealed class MemberAbilities(LockSpaceView view)
 
         OwnNeeds = needs;
         LearnNeeds(needs);
-        if (!Array.Exists(view.Peers, peer => peer < view.Self && !Has(peer, needs)))
-        {
-            return null;
-        }
-
-        // Release 0.6.0 does not report its policy, and two members with different ones would grant a lock twice.
-        return needs == Abilities.MasteringByUse
-            ? $"it can't be joined on first use while a member runs an earlier release ({DescribeLacking(needs)}); "
-                + "upgrade that, or if it is a lockd, name the lock space with --space"
-            : $"it uses {needs}, but a member runs an earlier release ({DescribeLacking(needs)}); upgrade that";
+        return Array.Exists(view.Peers, peer => peer < view.Self && !Has(peer, needs))
+            ? $"it uses {needs}, but a member runs an earlier release ({DescribeLacking(needs)}); upgrade that"
+            : null;
     }
 
     /// <summary>What a member lacks although another depends on it.</summary>

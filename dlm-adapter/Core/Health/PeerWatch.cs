@@ -13,7 +13,6 @@ internal sealed class PeerWatch(LockSpaceView view, ReliableChannel channel, Loc
     private static readonly TimeSpan HeartbeatAfter = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan UnreachableAfter = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan AwaitedAfter = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan StrangersAfter = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(250);
 
     // A longer gap between two ticks is a pause. A shorter one can't by itself reach either timeout.
@@ -47,11 +46,6 @@ internal sealed class PeerWatch(LockSpaceView view, ReliableChannel channel, Loc
         _runningSince = RunningSince();
         _tickedAt = view.Now;
         ArmWhileWatching();
-        if (recovery.IsAmongStrangers && HasLasted(recovery.AwaitedSince(view.MemberIds[0]), StrangersAfter))
-        {
-            recovery.LeaveStrangers();
-        }
-
         if (view.Mutated(LockSpaceMutations.NoHeartbeats))
         {
             return;
@@ -67,8 +61,7 @@ internal sealed class PeerWatch(LockSpaceView view, ReliableChannel channel, Loc
         }
     }
 
-    // Members of a group that is no lock space are silent, but not faulty.
-    public StalledPeers FindStalled() => recovery.IsAmongStrangers ? StalledPeers.None : new(
+    public StalledPeers FindStalled() => new(
         _watched.FindAll(peer => HasLasted(channel.SilentSince(peer), UnreachableAfter)),
         _watched.FindAll(peer => HasLasted(recovery.AwaitedSince(peer), AwaitedAfter)));
 

@@ -40,14 +40,7 @@ internal sealed class LockSpaceRecovery(
     /// <summary>Why this member can't be one; null while it can.</summary>
     public string? Unfit { get; private set; }
 
-    /// <summary>This member has joined on demand, and no older member has introduced itself.</summary>
-    public bool IsAmongStrangers => view.Options.IsOnDemand && IsRecovering && view.MemberIds[0] != view.Self
-        && !Array.Exists(view.Peers, peer => peer < view.Self && directory.WeightOf(peer) is not null);
-
     private bool IsRecovering => view.State == LockSpaceState.Recovering;
-
-    public void LeaveStrangers() =>
-        Unfit = "no member of the group of that name answers as a lock manager; choose another name, or see 'clusterctl groups'";
 
     public void NoteDeparted(IReadOnlyList<MemberId> departed) => _departed = [.. departed];
 

@@ -213,7 +213,11 @@ public sealed class Lockd : IAsyncDisposable
         {
             Name = space,
             Policy = MasteringPolicy.DirectoryIfAllCan,
-            IsOnDemand = !settings.Spaces.Contains(space),
+            Kind = "lockd",
+
+            // A client may name any group. One whose members name no kind may be an application's, or an in-process manager's of
+            // release 0.6.0, which masters otherwise than a lockd of that release and would grant a lock twice.
+            RequiresKind = !settings.Spaces.Contains(space),
             Weight = rules.Weight,
             RequiredEvidence = rules.RequiredEvidence,
             Advertise = settings.Advertise,
@@ -221,7 +225,7 @@ public sealed class Lockd : IAsyncDisposable
             KeepsOrphans = true,
             DeadlockInterval = rules.DeadlockInterval,
             GraceAfterExit = settings.FarewellTimeout,
-            Holders = settings.Holders,
+            Holders = rules.Holders,
             Logger = _logger,
         };
         options = settings.AdjustMember?.Invoke(options) ?? options;
@@ -232,7 +236,7 @@ public sealed class Lockd : IAsyncDisposable
         return new ServedSpace(host, new HolderTickets(membership, host.GroupMembership, _logger, host.Loss.Token))
         {
             Settings = rules,
-            Notices = NoticeWatch.Start(host, settings.NoticeTimeout, _logger),
+            Notices = NoticeWatch.Start(host, rules.NoticeTimeout, _logger),
         };
     }
 }

@@ -115,6 +115,12 @@ internal static partial class Log
         Message = "Lock space {Space}, which a client asked for, can't be served: {Reason}")]
     public static partial void SpaceRejected(ILogger logger, string space, string reason);
 
+    [LoggerMessage(
+        EventId = 4353,
+        Level = LogLevel.Warning,
+        Message = "Can't note the joined lock spaces beside {Socket}, so --max-spaces may refuse a replay: {Reason}")]
+    public static partial void SpaceMarksFailed(ILogger logger, string socket, string reason);
+
     [LoggerMessage(EventId = 4211, Level = LogLevel.Information, Message = "Connecting to the daemon at {Socket}")]
     public static partial void Connecting(ILogger logger, string socket);
 }

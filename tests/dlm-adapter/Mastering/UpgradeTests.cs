@@ -6,7 +6,6 @@ namespace Cluster.Locks.Mastering.Tests;
 public sealed class UpgradeTests
 {
     private static readonly LockSpaceOptions Named = new() { Self = new MemberId(1), Policy = MasteringPolicy.DirectoryIfAllCan };
-    private static readonly LockSpaceOptions OnDemand = Named with { IsOnDemand = true };
     private static readonly LockSpaceOptions Old = Named with { Policy = MasteringPolicy.LowestSlot, Abilities = Abilities.None };
 
     [Fact]
@@ -59,8 +58,11 @@ public sealed class UpgradeTests
     [Fact]
     public void A_joiner_that_lacks_what_another_depends_on_is_dismissed_and_nothing_is_lost()
     {
-        LockSpaceDriver space = Of(Named, OnDemand).Started();
+        LockSpaceDriver space = Of(Named, Named).Started();
         LockId held = Lock(space, 2, "r", LockMode.EX);
+        WaitTerms range = new() { Range = new RangeTerms(new LockRange(0, 9)) };
+        space.Do(2, core => core.Request(ResourceName.Create("file"), LockMode.EX, LockFlags.None, space.Now, range));
+        space.DeliverAll();
         space.Options = Old;
         space.Add(3, 2);
         Restart(space, 2);
@@ -82,35 +84,35 @@ public sealed class UpgradeTests
     [Fact]
     public void A_joiner_that_depends_on_what_an_older_member_lacks_leaves()
     {
-        // An in-process manager of release 0.6.0, which looks like a lockd of that release and masters otherwise.
-        LockSpaceDriver space = Of(Old with { Policy = MasteringPolicy.Directory }).Started();
-        Lock(space, 1, "r", LockMode.EX);
-        space.Options = OnDemand;
-        space.Add(2, 1);
-        Restart(space, 2);
-        Assert.Equal((LockSpaceState.Recovering, LockSpaceState.Ended), (space[1].State, space[2].State));
-        Assert.Contains("member 1 on n1", space[2].EndReason, StringComparison.Ordinal);
-
+        LockSpaceDriver space = Of(Old, Named).Started();
+        FencingToken token = space.Granted(Lock(space, 2, "r", LockMode.EX)).Token;
         space.Kill(2);
-        Restart(space, 3);
-        Assert.Equal((LockSpaceState.Granting, 1), (space[1].State, space[1].Counters.MasteredLocks));
+        space.Add(3, 1);
+        LockId replayed = space.Request(3, "r", LockMode.EX);
+        space.Do(3, core => core.Restore(replayed, new RestoredLock(new MemberId(2), token)));
+        GroupMember[] members = [LockSpaceDriver.MemberOf(1, 0), LockSpaceDriver.MemberOf(3, 1)];
+        foreach (GroupMember member in members)
+        {
+            space.Do(member.Id.Value, core => core.Start(new(2), members, [LockSpaceDriver.MemberOf(2, 1)], space.Now));
+        }
+
+        space.DeliverAll();
+        Assert.Equal((LockSpaceState.Recovering, LockSpaceState.Ended), (space[1].State, space[3].State));
+        Assert.Contains("member 1 on n1", space[3].EndReason, StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Only_a_member_on_demand_leaves_a_group_that_does_not_answer_and_it_reports_no_member(bool isOnDemand)
+    [Fact]
+    public void A_joiner_outlasts_a_pause_of_an_older_member_and_reports_it()
     {
-        LockSpaceDriver space = Of(Named, isOnDemand ? OnDemand : Named);
+        LockSpaceDriver space = Of(Named, Named);
         space.Start(2, 1);
-        bool hasReported = false;
         for (int tick = 0; tick < 48; tick++)
         {
             space.Tick(TimeSpan.FromMilliseconds(250));
-            hasReported |= space[2].FindStalledPeers().Unreachable.Count > 0;
         }
 
-        Assert.Equal((isOnDemand, !isOnDemand), (space[2].State == LockSpaceState.Ended, hasReported));
+        Assert.Equal(LockSpaceState.Recovering, space[2].State);
+        Assert.Equal([new MemberId(1)], space[2].FindStalledPeers().Unreachable);
     }
 
     private static LockSpaceDriver Of(params LockSpaceOptions[] members)

@@ -1,7 +1,9 @@
+using Cluster.Client;
 using Cluster.Locks.Contract;
 using Cluster.Locks.UserSpace.Client;
 using Cluster.Locks.UserSpace.Server;
 using Cluster.Membership.Protocol;
+using Messages = Cluster.Locks.UserSpace.Protocol;
 
 namespace Cluster.Locks.UserSpace.Tests;
 
@@ -114,6 +116,58 @@ public sealed class FirstUseTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_space_has_its_own_policy_for_holders_and_only_first_use_requires_the_kind()
+    {
+        Dictionary<string, (LateHolder, bool)> joins = [];
+        await _lockds.StartAsync(settings => settings with
+        {
+            Spaces = ["named"],
+            Overrides = [new("strict") { LateHolder = LateHolder.Kill, NoticeTimeout = TimeSpan.FromSeconds(7) }],
+            AdjustMember = options =>
+            {
+                joins[options.Name] = (options.Holders!.Action, options.RequiresKind);
+                return options;
+            },
+        });
+        Assert.Equal(0u, (await GreetAsync(0, "named")).Welcome.NoticeTimeoutMs);
+        Assert.Equal(7000u, (await GreetAsync(0, "strict")).Welcome.NoticeTimeoutMs);
+        Assert.Equal(((LateHolder.Wait, false), (LateHolder.Kill, true)), (joins["named"], joins["strict"]));
+    }
+
+    [Theory]
+    [InlineData("new")]
+    [InlineData("elsewhere")]
+    [InlineData("left")]
+    public async Task A_made_up_resume_passes_no_limit(string space)
+    {
+        await _lockds.StartAsync(settings => settings with { MaxSpaces = 1, LeaveAfter = Soon });
+        await _lockds.StartAsync(settings => settings with { Spaces = ["elsewhere"] });
+        await TakeAndGoAsync(0, "left");
+        await UntilLeftAsync("left");
+        await _lockds.ConnectAsync(0, "in-use");
+
+        Messages.ServerMessage answer = await GreetAsync(0, space, new Messages.Resume { Member = 99, Session = 1 });
+
+        Assert.Contains("--max-spaces", answer.Refused.Reason, StringComparison.Ordinal);
+        Assert.DoesNotContain(_lockds.Cluster.MembersOf(space), member => member.Node == _lockds.Nodes[0].Id);
+    }
+
+    [Fact]
+    public async Task A_client_that_returns_to_a_space_of_the_former_lockd_has_it_joined_beyond_the_limit()
+    {
+        Lockd former = await _lockds.StartAsync();
+        await TakeAndGoAsync(0, "before");
+        await former.DisposeAsync();
+        await _lockds.StartAsync(settings => settings with { MaxSpaces = 1, ClientSocket = _lockds.SocketOf(0) });
+        await _lockds.ConnectAsync(0, "in-use");
+        Assert.Contains("--max-spaces", await RefusalAsync(0, "before"), StringComparison.Ordinal);
+
+        await GreetAsync(0, "before", new Messages.Resume { Member = 1, Session = 1 });
+
+        Assert.Single(_lockds.Cluster.MembersOf("before"));
+    }
+
+    [Fact]
     public async Task The_end_of_the_incarnation_ends_lockd()
     {
         Lockd lockd = await _lockds.StartAsync();
@@ -146,6 +200,13 @@ public sealed class FirstUseTests : IAsyncDisposable
 
     private async Task<string> RefusalAsync(int node, string space) =>
         (await Assert.ThrowsAsync<LockdConnectException>(() => _lockds.ConnectAsync(node, space))).Message;
+
+    private async Task<Messages.ServerMessage> GreetAsync(int node, string space, Messages.Resume? resume = null)
+    {
+        await using RawClient client = new(_lockds.SocketOf(node));
+        client.Send(new Messages.ClientMessage { Hello = new Messages.Hello { Version = 1, Space = space, Resume = resume } });
+        return await client.ReceiveAsync();
+    }
 
     private Task UntilLeftAsync(string space) =>
         Eventually.Holds(() => _lockds.Cluster.MembersOf(space).Count == 0, $"{space} to be left", _lockds.Cluster.Describe);

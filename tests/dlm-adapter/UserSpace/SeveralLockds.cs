@@ -50,5 +50,5 @@ internal sealed class SeveralLockds : IAsyncDisposable
         _folder.Delete(recursive: true);
     }
 
-    private string SocketOf(int node) => Path.Combine(_folder.FullName, $"{node}.sock");
+    public string SocketOf(int node) => Path.Combine(_folder.FullName, $"{node}.sock");
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Cluster.Client;
 using Cluster.Locks.UserSpace.Server;
 using Cluster.Membership.Protocol;
 
@@ -28,9 +29,24 @@ public sealed class SpaceOptionsTests
             + "--per-space jobs-db:evidence=observed-off,value-block-size=64");
         Assert.Equal(["a", "jobs-*"], settings.AllowedSpaces);
         Assert.Equal((0, TimeSpan.FromSeconds(7)), (settings.MaxSpaces, settings.LeaveAfter));
-        Assert.Equal(new(Evidence.ConfirmedByHuman, 32, TimeSpan.FromSeconds(1), 3), LockSpaceRules.Of(settings, "jobs"));
-        Assert.Equal(new(Evidence.LeaseExpired, 32, Timeout.InfiniteTimeSpan, 0), LockSpaceRules.Of(settings, "jobs-1"));
-        Assert.Equal(new(Evidence.ObservedOff, 64, Timeout.InfiniteTimeSpan, 0), LockSpaceRules.Of(settings, "jobs-db"));
+        LockSpaceRules usual = new(Evidence.ConfirmedByHuman, 32, TimeSpan.FromSeconds(1), 3, TimeSpan.Zero, Defaults.Holders);
+        LockSpaceRules jobs = new(Evidence.LeaseExpired, 32, Timeout.InfiniteTimeSpan, 0, TimeSpan.Zero, Defaults.Holders);
+        Assert.Equal(usual, LockSpaceRules.Of(settings, "jobs"));
+        Assert.Equal(jobs, LockSpaceRules.Of(settings, "jobs-1"));
+        Assert.Equal(
+            jobs with { RequiredEvidence = Evidence.ObservedOff, ValueBlockSize = 64 }, LockSpaceRules.Of(settings, "jobs-db"));
+    }
+
+    [Fact]
+    public void The_policy_for_holders_differs_by_space()
+    {
+        LockdSettings settings =
+            Read("--per-space j*:notice-timeout=20,late-holder=kill --per-space jx:notice-timeout=0,holder-timeout=5");
+        LockSpaceRules j = LockSpaceRules.Of(settings, "j"), jx = LockSpaceRules.Of(settings, "jx");
+        Assert.Equal(
+            (TimeSpan.FromSeconds(20), new HolderPolicy(LateHolder.Kill, Defaults.Holders.Timeout)),
+            (j.NoticeTimeout, j.Holders));
+        Assert.Equal((TimeSpan.Zero, new HolderPolicy(LateHolder.Kill, TimeSpan.FromSeconds(5))), (jx.NoticeTimeout, jx.Holders));
     }
 
     [Theory]
@@ -46,6 +62,9 @@ public sealed class SpaceOptionsTests
     [InlineData("--per-space a:value-block-size=12", "multiple of 8")]
     [InlineData("--per-space a:deadlock-interval=NaN", "86400")]
     [InlineData("--per-space a:weight=-1", "0 to 10")]
+    [InlineData("--per-space a:notice-timeout=86401", "0 to 86400")]
+    [InlineData("--per-space a:holder-timeout=0", "1 to 86400")]
+    [InlineData("--per-space a:late-holder=1", "wait, kill or fence")]
     public void What_makes_no_sense_is_refused_with_the_rule(string option, string rule) => Assert.Contains(
         Server.Program.Command().Parse($"{Required} {option}").Errors,
         error => error.Message.Contains(rule, StringComparison.Ordinal));

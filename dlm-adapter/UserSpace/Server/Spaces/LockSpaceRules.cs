@@ -1,18 +1,33 @@
+using Cluster.Client;
 using Cluster.Membership.Protocol;
 
 namespace Cluster.Locks.UserSpace.Server;
 
 /// <summary>The settings of one lock space at this lockd.</summary>
-internal sealed record LockSpaceRules(Evidence RequiredEvidence, int ValueBlockSize, TimeSpan DeadlockInterval, int Weight)
+internal sealed record LockSpaceRules(
+    Evidence RequiredEvidence,
+    int ValueBlockSize,
+    TimeSpan DeadlockInterval,
+    int Weight,
+    TimeSpan NoticeTimeout,
+    HolderPolicy Holders)
 {
     /// <summary>Applies the overrides that match, in their order.</summary>
     public static LockSpaceRules Of(LockdSettings settings, string space) => settings.Overrides
         .Where(each => SpaceNames.Matches(each.Pattern, space))
         .Aggregate(
-            new LockSpaceRules(settings.RequiredEvidence, settings.ValueBlockSize, settings.DeadlockInterval, settings.Weight),
+            new LockSpaceRules(
+                settings.RequiredEvidence,
+                settings.ValueBlockSize,
+                settings.DeadlockInterval,
+                settings.Weight,
+                settings.NoticeTimeout,
+                settings.Holders),
             (rules, each) => new LockSpaceRules(
                 each.RequiredEvidence ?? rules.RequiredEvidence,
                 each.ValueBlockSize ?? rules.ValueBlockSize,
                 each.DeadlockInterval ?? rules.DeadlockInterval,
-                each.Weight ?? rules.Weight));
+                each.Weight ?? rules.Weight,
+                each.NoticeTimeout ?? rules.NoticeTimeout,
+                new HolderPolicy(each.LateHolder ?? rules.Holders.Action, each.HolderTimeout ?? rules.Holders.Timeout)));
 }

@@ -5,8 +5,8 @@ using Microsoft.Extensions.Logging;
 namespace Cluster.Locks.UserSpace.Server;
 
 /// <summary>
-/// The lock spaces of one lockd: those that the operator has named and those that clients use. No list is stored. After a restart
-/// the first client that returns to a lock space has it joined again, and until then the daemon waits for the holders in it.
+/// The lock spaces of one lockd: those that the operator has named and those that clients use. After a restart the first
+/// client that returns to a lock space has it joined again, and until then the daemon waits for the holders in it.
 /// </summary>
 /// <param name="settings">Which lock spaces may be served, and how many.</param>
 /// <param name="membership">The connection to the daemon.</param>
@@ -37,6 +37,7 @@ internal sealed class ServedSpaces(
     private readonly Lock _gate = new();
     private readonly Dictionary<string, SpaceEntry> _entries = [];
     private readonly Dictionary<string, Task> _leaving = [];
+    private readonly SpaceMarks _marks = new(settings.ClientSocket, logger);
     private volatile ServedSpace[] _joined = [];
 
     /// <summary>Those that are joined at this moment; the array never changes.</summary>
@@ -76,7 +77,7 @@ internal sealed class ServedSpaces(
     /// <summary>A lock space for a client, which is joined if need be.</summary>
     /// <param name="name">As the client sent it.</param>
     /// <param name="cancellation">Gives up waiting, which is a refusal; the join goes on.</param>
-    /// <param name="isReplay">The client holds locks in it from a former lockd, so no limit keeps it out.</param>
+    /// <param name="isReplay">The client claims locks of a former lockd. If that was a member, no limit keeps it out.</param>
     public async Task<SpaceUse> UseAsync(string name, CancellationToken cancellation, bool isReplay = false)
     {
         SpaceEntry? entry;
@@ -151,7 +152,7 @@ internal sealed class ServedSpaces(
             return new SpaceUse($"this lockd does not serve lock space '{name}'; see --space, --allow-space and --max-spaces");
         }
 
-        return isReplay ? null
+        return isReplay && _marks.Has(name) && membership.Current.Find(name) is not null ? null
             : IsDraining ? new SpaceUse(Departure.Reason)
             : membership.Current is { Groups.Count: >= MaxGroups } cluster && cluster.Find(name) is null
             ? new SpaceUse($"lock space '{name}' is not created: the cluster has {MaxGroups} groups; use one of them, or --space")
@@ -204,6 +205,11 @@ internal sealed class ServedSpaces(
             }
 
             throw;
+        }
+
+        if (entry.IsOnDemand)
+        {
+            _marks.Set(entry.Name, isJoined: true);
         }
 
         lock (_gate)
@@ -268,6 +274,7 @@ internal sealed class ServedSpaces(
         _leaving[entry.Name] = Task.Run(
             async () =>
             {
+                _marks.Set(entry.Name, isJoined: false);
                 await space.Holders.RetryReleases().ConfigureAwait(false);
                 await space.Host.DisposeAsync().ConfigureAwait(false);
             },

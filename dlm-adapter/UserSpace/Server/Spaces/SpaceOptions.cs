@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
 using System.Text.Json;
+using Cluster.Client;
 using Cluster.Locks.Mastering;
 using Cluster.Membership.Protocol;
 
@@ -11,6 +12,8 @@ namespace Cluster.Locks.UserSpace.Server;
 internal sealed class SpaceOptions
 {
     private const int SecondsPerDay = 86_400;
+    private const string Keys =
+        "evidence, value-block-size, deadlock-interval, weight, notice-timeout, late-holder or holder-timeout";
 
     private static readonly LockdSettings Defaults = new() { ClientSocket = "", Listen = new(0, 0) };
 
@@ -47,7 +50,7 @@ internal sealed class SpaceOptions
 
     private readonly Option<SpaceOverride[]> _overrides = new("--per-space")
     {
-        Description = "Sets evidence, value-block-size, deadlock-interval or weight for the lock spaces that match, as in "
+        Description = $"Sets {Keys} for the lock spaces that match, as in "
             + "'jobs-*:evidence=lease-expired,weight=0'. Repeat it for several; a later one wins.",
         HelpName = "PATTERN:KEY=VALUE",
         CustomParser = ParseOverrides,
@@ -115,8 +118,19 @@ internal sealed class SpaceOptions
             Weight = WholeNumber(value, 0, LockSpaceOptions.MaxWeight)
                 ?? throw new FormatException($"weight is 0 to {LockSpaceOptions.MaxWeight}"),
         },
-        _ => throw new FormatException($"'{pair}' is not KEY=VALUE with evidence, value-block-size, deadlock-interval or weight"),
+        ["notice-timeout", string value] => before with { NoticeTimeout = SecondsOf("notice-timeout", value, 0) },
+        ["holder-timeout", string value] => before with { HolderTimeout = SecondsOf("holder-timeout", value, 1) },
+        ["late-holder", string value] => before with
+        {
+            LateHolder = value is "wait" or "kill" or "fence"
+                ? Enum.Parse<LateHolder>(value, ignoreCase: true)
+                : throw new FormatException("late-holder is wait, kill or fence"),
+        },
+        _ => throw new FormatException($"'{pair}' is not KEY=VALUE with {Keys}"),
     };
+
+    private static TimeSpan SecondsOf(string key, string text, int min) => TimeSpan.FromSeconds(
+        WholeNumber(text, min, SecondsPerDay) ?? throw new FormatException($"{key} is {min} to {SecondsPerDay} seconds"));
 
     private static Evidence EvidenceOf(string word)
     {

@@ -1,3 +1,4 @@
+using Cluster.Client;
 using Cluster.Membership.Protocol;
 
 namespace Cluster.Locks.UserSpace.Server;
@@ -17,4 +18,13 @@ public sealed record SpaceOverride(string Pattern)
 
     /// <summary>See <see cref="LockdSettings.Weight"/>.</summary>
     public int? Weight { get; init; }
+
+    /// <summary>See <see cref="LockdSettings.NoticeTimeout"/>.</summary>
+    public TimeSpan? NoticeTimeout { get; init; }
+
+    /// <summary>The action of <see cref="LockdSettings.Holders"/>.</summary>
+    public LateHolder? LateHolder { get; init; }
+
+    /// <summary>The timeout of <see cref="LockdSettings.Holders"/>.</summary>
+    public TimeSpan? HolderTimeout { get; init; }
 }

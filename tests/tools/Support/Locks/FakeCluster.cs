@@ -196,7 +196,10 @@ public sealed class FakeCluster
                 {
                     IsDraining = n.IsDraining,
                     Addresses = n.Addresses,
-                })]);
+                })])
+            {
+                Groups = [.. _groups.Select(each => new GroupSnapshot(each.Key, each.Value.Generation, each.Value.Phase))],
+            };
         }
     }
 

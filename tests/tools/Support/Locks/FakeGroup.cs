@@ -19,6 +19,8 @@ internal sealed class FakeGroup(string name)
 
     public bool Ready { get; private set; }
 
+    public GroupPhase Phase => Ready ? GroupPhase.Ready : Running ? GroupPhase.Starting : GroupPhase.Stopped;
+
     public int FreeSlot()
     {
         int slot = 0;
