@@ -40,7 +40,9 @@ internal sealed class Node(int id, string clusterFolder, ProgramSet programs) : 
     /// <summary>Outlasts the start of a development build on a busy machine. The last release does not know the key.</summary>
     private string RestartGrace => Programs.Clusterd == ProgramSet.Current.Clusterd ? ", restartGrace: 60s" : "";
 
-    private string MembersSocket => Path.Combine(Folder, "members.sock");
+    public string LockdSocket => Path.Combine(Folder, "lockd.sock");
+
+    public string MembersSocket => Path.Combine(Folder, "members.sock");
 
     /// <summary>Writes <c>clusterd.yaml</c>; a node that is no initial member is configured as joined.</summary>
     /// <param name="initial">The initial members.</param>
@@ -96,9 +98,11 @@ internal sealed class Node(int id, string clusterFolder, ProgramSet programs) : 
     public Task UntilMemberAsync() => UntilAsync("/v1/quorum", "the node to hold a lease", quorum =>
         quorum.At("lease.held").GetBoolean() && quorum.Text("settingsVersion") != "0");
 
-    public Task StartLockdAsync() => (Lockd = Start(
+    public Task StartLockdAsync() => LaunchLockd(LocalCluster.UserSpaceSpace).ReadyAsync();
+
+    public Service LaunchLockd(string space) => Lockd = Start(
         Programs.Lockd, "--membership-socket", MembersSocket, "--client-socket", "lockd.sock",
-        "--listen", $"127.0.0.1:{_ports[2]}", "--space", LocalCluster.UserSpaceSpace)).ReadyAsync();
+        "--listen", $"127.0.0.1:{_ports[2]}", "--space", space);
 
     public Task StartWorkloadAsync(int nodeCount, string sharedFolder) => (Workload = Start(
         Programs.Workload,

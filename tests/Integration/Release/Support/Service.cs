@@ -60,6 +60,13 @@ internal sealed class Service : IAsyncDisposable
     /// <summary>Sends SIGTERM and expects a clean exit.</summary>
     public Task StopAsync() => StopAsync("TERM", 0);
 
+    /// <summary>Waits until it exits by itself.</summary>
+    public async Task<int> ExitCodeAsync()
+    {
+        await Eventually.Ends(_process.WaitForExitAsync(), "a program to exit", () => Tail);
+        return _process.ExitCode;
+    }
+
     /// <summary>Starts the same program again, on the same boot.</summary>
     public Service StartAgain() => new(_process.StartInfo);
 
