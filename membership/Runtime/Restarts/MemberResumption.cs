@@ -72,8 +72,10 @@ internal sealed class MemberResumption(IMemberHost host, MemberSessions sessions
                 else
                 {
                     stays.Add(stay);
-                    host.Report(
-                        new LocalMemberReport(stay.Group, stay.Member, join.KeyFingerprint, join.Reports, [], []) { Kind = join.Kind });
+                    host.Report(new LocalMemberReport(stay.Group, stay.Member, join.KeyFingerprint, join.Reports, [], [])
+                    {
+                        Kind = join.Kind,
+                    });
                 }
             }
 
