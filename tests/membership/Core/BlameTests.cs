@@ -280,6 +280,30 @@ public sealed class BlameTests
         Assert.Equal("abc", copy.Members.First().Member.KeyFingerprint);
     }
 
+    [Theory]
+    [InlineData(3u, true, true)]
+    [InlineData(3u, false, false)]
+    [InlineData(2u, true, false)]
+    public void A_node_that_is_drained_may_join_only_for_the_holders_of_its_own_member(uint node, bool hasHolders, bool mayJoin)
+    {
+        Begin(LateMember.Expel, acknowledged: true);
+        _driver.Commit(new Command { RequiredLevel = 3, NodeConfigure = new() { Node = node, Draining = true, Who = "ann" } });
+        int[] holders = hasHolders ? [7] : [];
+        _driver.Commit(new Command { GroupLeave = new() { Group = "locks", Member = _members[3], Holders = { holders } } });
+
+        GroupJoin join = new()
+        {
+            Group = "locks",
+            Node = node,
+            Incarnation = IncarnationOf(node).Value,
+            Nonce = 9,
+            RequiredEvidence = Evidence.ConfirmedByHuman,
+        };
+        _driver.Commit(new Command { GroupJoin = join });
+
+        Assert.Equal(mayJoin ? 3 : 2, Group.Members.Count());
+    }
+
     private void Hear(string key = "") =>
         _driver.Node.MemberReported(new LocalMemberReport("locks", new MemberId(_members[1]), key, true, [], []), _driver.Now);
 

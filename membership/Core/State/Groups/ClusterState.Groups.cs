@@ -41,7 +41,7 @@ public sealed partial class ClusterState
             return Refused(OutcomeCode.Stale, $"the daemon of {node.Name} was restarted; join again");
         }
 
-        if (RefuseToHold(node) is { } mayNot)
+        if (RefuseToHold(node, join.Group) is { } mayNot)
         {
             return mayNot;
         }

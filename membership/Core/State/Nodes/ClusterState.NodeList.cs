@@ -285,11 +285,16 @@ public sealed partial class ClusterState
             : null;
     }
 
+    // A drain takes no lock away, so a lock manager that is restarted during one must get back the locks of its holders.
+    private bool AwaitsSuccessor(NodeRecord node, string group) =>
+        _groups.TryGetValue(group, out GroupRecord? known) && known.Departed.Any(
+            each => each.Member.Node == node.Id && each.Holders.Count > 0 && GroupWaits.IsExpelled(each, this));
+
     /// <summary>Why no lock manager may join a group from a node; null when it may.</summary>
-    private CommandOutcome? RefuseToHold(NodeRecord node) =>
+    private CommandOutcome? RefuseToHold(NodeRecord node, string group) =>
         Breaks(MembershipMutations.IgnoreDraining) ? null
         : node.IsArbiter ? Refused(OutcomeCode.WrongState, $"{node.Name} is an arbiter: it only votes; run lock managers on other nodes")
-        : node.IsDraining ? Refused(OutcomeCode.WrongState, $"{node.Name} is being drained: no lock manager may join on it; join on another node, or end the draining")
+        : node.IsDraining && !AwaitsSuccessor(node, group) ? Refused(OutcomeCode.WrongState, $"{node.Name} is being drained: no lock manager may join on it; join on another node, or end the draining")
         : node.AwaitsUnfencing && !Breaks(MembershipMutations.SkipUnfencing)
             ? Refused(OutcomeCode.WrongState, $"{node.Name} has not been unfenced yet by {string.Join(", ", Topology.UnfencingOf(node))}; join when it has, or see 'clusterctl fence history {node.Name}'")
         : null;

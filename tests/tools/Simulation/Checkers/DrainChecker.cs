@@ -4,11 +4,12 @@ using Cluster.Simulation.Worlds;
 
 namespace Cluster.Simulation.Checkers;
 
-/// <summary>No lock holder joins a group on an arbiter, nor on a node while it is being drained.</summary>
+/// <summary>No lock holder joins a group on an arbiter, nor on a node while it is being drained, except as a successor.</summary>
 internal sealed class DrainChecker(World world) : Checker(world)
 {
     private readonly SortedDictionary<uint, ulong> _drainingSince = [];
     private readonly SortedSet<uint> _arbiters = [];
+    private readonly SortedSet<ulong> _successors = [];
 
     public override string Rule => "draining";
 
@@ -36,6 +37,11 @@ internal sealed class DrainChecker(World world) : Checker(world)
             case ClusterEvent.KindOneofCase.GroupStart:
                 foreach (GroupMemberInfo member in clusterEvent.GroupStart.Members)
                 {
+                    if (clusterEvent.GroupStart.Departed.Any(gone => gone.Node == member.Node && gone.Member < member.Member))
+                    {
+                        _successors.Add(member.Member);
+                    }
+
                     Require(member, clusterEvent.GroupStart.Group);
                 }
 
@@ -51,7 +57,7 @@ internal sealed class DrainChecker(World world) : Checker(world)
             Fail($"m{member.Member} ({member.Endpoint}) has joined {group} on {member.NodeName}, which is an arbiter");
         }
 
-        if (_drainingSince.TryGetValue(member.Node, out ulong since) && member.Member > since)
+        if (_drainingSince.TryGetValue(member.Node, out ulong since) && member.Member > since && !_successors.Contains(member.Member))
         {
             Fail($"m{member.Member} ({member.Endpoint}) has joined {group} on {member.NodeName}, which is drained since @{since}");
         }

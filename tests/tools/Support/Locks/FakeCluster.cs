@@ -225,7 +225,7 @@ public sealed class FakeCluster
                 throw new MembershipException($"join of {options.Group}: node {node.Name} is {node.State}, not a member");
             }
 
-            if (node.IsDraining)
+            if (node.IsDraining && node.HasLeftHolders?.Invoke(options.Group) != true)
             {
                 throw new MembershipException($"join of {options.Group}: {node.Name} is being drained");
             }

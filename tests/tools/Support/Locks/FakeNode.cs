@@ -36,6 +36,9 @@ public sealed class FakeNode
     /// <summary>False: members that join from here on have no fingerprint, like those of release 0.6.0.</summary>
     public bool SendsKeys { get; set; } = true;
 
+    /// <summary>Whether a group waits for holders of a member that has left; then a drain does not prevent a join.</summary>
+    public Func<string, bool>? HasLeftHolders { get; set; }
+
     /// <summary>Its members see no group change until <see cref="ReleaseChanges"/>, as behind a slow daemon.</summary>
     public void HoldBackChanges()
     {
