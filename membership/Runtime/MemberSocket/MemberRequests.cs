@@ -137,6 +137,11 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
         var member = new MemberId(change.Member);
         var named = new ProcessIdentity(change.ProcessId, change.ProcessStart);
         ProcessIdentity[] found = PidNamespace.Find(client.Process, named);
+        if (found.Length == 0 && change is { Change: Client.Protocol.ChangeHolder.Types.Change.Release, LingerMs: > 0 })
+        {
+            found = host.Holders.FindEnded(member, named.StartTicks);
+        }
+
         string foreign = $"member {member.Value} belongs to another user; only that user or root may change its holders";
         string ended = $"member {member.Value} can't take a holder: it joined without a holder policy, or its membership has ended";
         string? refusal = change.Change switch

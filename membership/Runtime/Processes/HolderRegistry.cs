@@ -115,6 +115,16 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
     public bool TryRelease(MemberId member, ProcessIdentity process, uint user) =>
         TryChange(member, process, user, entry => Remove(entry.Holder));
 
+    /// <summary>A member's holders that have ended and started then. Their ids in a member's PID namespace are gone.</summary>
+    public ProcessIdentity[] FindEnded(MemberId member, ulong startTicks)
+    {
+        lock (_gate)
+        {
+            IEnumerable<ProcessIdentity> all = EntriesOf(member).Select(entry => entry.Holder.Process);
+            return [.. all.Where(process => process.StartTicks == startTicks && process.HasEnded())];
+        }
+    }
+
     /// <summary>Starts a holder's timeout.</summary>
     /// <returns>False if the holder is of another user's member.</returns>
     public bool TryEvict(MemberId member, ProcessIdentity process, uint user) => TryChange(member, process, user, Evict);

@@ -51,6 +51,18 @@ public sealed class LingeringHolderTests : IDisposable
     }
 
     [Fact]
+    public async Task One_that_has_ended_is_found_by_its_start_and_can_be_released()
+    {
+        await using HolderRegistry registry = Open();
+        Assert.Null(registry.Add(Lingering(s_ended)));
+        Assert.Null(registry.Add(Lingering(s_living)));
+
+        Assert.Empty(registry.FindEnded(s_member, s_living.StartTicks));
+        Assert.True(registry.TryRelease(s_member, Assert.Single(registry.FindEnded(s_member, s_ended.StartTicks)), user: 0));
+        Assert.Single(registry.Living(s_member));
+    }
+
+    [Fact]
     public async Task A_linger_is_never_silently_dropped()
     {
         await using HolderRegistry registry = Open();
