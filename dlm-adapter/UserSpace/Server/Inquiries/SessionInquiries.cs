@@ -23,7 +23,7 @@ internal sealed class SessionInquiries(Session session, Hello hello)
 
     private readonly Dictionary<ulong, Action<WriterAnswer>> _questions = []; // under the space's gate
     private MonotonicTime _lastAskedAt;
-    private ulong _lastQuestion;
+    private ulong _lastQuestion = session.Space.Id.Value << 32; // A resumed client may still answer a former member.
     private int _open;
 
     public bool TakesPressure => hello.TakesPressure;
