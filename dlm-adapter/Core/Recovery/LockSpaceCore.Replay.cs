@@ -13,6 +13,9 @@ public sealed partial class LockSpaceCore
     /// <summary>Whether all members understand replay; null while the generation is not recovered here.</summary>
     public bool? AllCanReplay => _view.IsServing ? AllHave(Abilities.Replay) : null;
 
+    /// <summary>Whether this member has replayed locks to place, and another does not understand that.</summary>
+    public bool LacksReplayInPeer => (_view.Abilities.OwnNeeds & Abilities.Replay) != 0;
+
     internal void Mutate(ReplayMutation mutation) => _inherited.Mutation = mutation;
 
     /// <summary>

@@ -6,7 +6,7 @@ namespace Cluster.Locks.Hosting;
 
 /// <content>
 /// Orphans: a persistent lock outlives its user. It stays a lock of this member's, so it excludes others as before, whatever becomes
-/// of its master, until another user of this member adopts it. It ends with the member's stay.
+/// of its master, until another user of this member adopts it. It ends with the member's stay, unless the next restores it.
 /// </content>
 internal sealed partial class LockSpaceHost
 {
@@ -33,12 +33,7 @@ internal sealed partial class LockSpaceHost
             ReleaseSubLocks(left, LockFlags.IvValBlk);
             HostedOrphan orphan = new(formerProcess);
             TakeOver(left, orphan);
-            if (!_orphans.TryGetValue(orphan.Resource, out List<HostedOrphan>? beside))
-            {
-                _orphans.Add(orphan.Resource, beside = []);
-            }
-
-            beside.Add(orphan);
+            AddOrphan(orphan);
             Cancel(orphan);
             return true;
         }
@@ -65,19 +60,36 @@ internal sealed partial class LockSpaceHost
             HostedOrphan[] unwanted = [.. FindOrphans(resource, formerProcess)];
             foreach (HostedOrphan orphan in unwanted)
             {
-                List<HostedOrphan> beside = _orphans[orphan.Resource];
-                beside.Remove(orphan);
-                if (beside.Count == 0)
-                {
-                    _orphans.Remove(orphan.Resource);
-                }
-
+                RemoveOrphan(orphan);
                 LogPurged(Name, Id.Value, orphan.Resource.Text, orphan.Held!.Value.Mode, orphan.FormerProcess);
                 Release(orphan, LockFlags.IvValBlk);
             }
 
             return unwanted.Length;
         }
+    }
+
+    private void AddOrphan(HostedOrphan orphan)
+    {
+        if (!_orphans.TryGetValue(orphan.Resource, out List<HostedOrphan>? beside))
+        {
+            _orphans.Add(orphan.Resource, beside = []);
+        }
+
+        beside.Add(orphan);
+        OrphansChanged?.Invoke();
+    }
+
+    private void RemoveOrphan(HostedOrphan orphan)
+    {
+        List<HostedOrphan> beside = _orphans[orphan.Resource];
+        beside.Remove(orphan);
+        if (beside.Count == 0)
+        {
+            _orphans.Remove(orphan.Resource);
+        }
+
+        OrphansChanged?.Invoke();
     }
 
     private int CountOrphans(string? resource, int? formerProcess)
@@ -124,12 +136,7 @@ internal sealed partial class LockSpaceHost
             return;
         }
 
-        beside.Remove(found);
-        if (beside.Count == 0)
-        {
-            _orphans.Remove(resource);
-        }
-
+        RemoveOrphan(found);
         LockFlags change = flags & LockFlags.ValBlk;
         if (LockCompatibility.IsExclusive(mode) && (change != 0 || !found.Held!.Value.Value.IsNone))
         {

@@ -5,7 +5,7 @@ using Cluster.Membership.Protocol;
 
 namespace Cluster.Locks.Hosting;
 
-/// <content>Locks that users held through a former member on this node. All but the first call need the gate.</content>
+/// <content>Locks that users held through a former member on this node. Calls that use the core need the gate.</content>
 internal sealed partial class LockSpaceHost
 {
     private Action<bool>? _recoveryWatch;
@@ -15,6 +15,43 @@ internal sealed partial class LockSpaceHost
 
     /// <inheritdoc cref="LockSpaceCore.TakesReplays"/>
     public bool TakesReplays => !_ended && _core.TakesReplays;
+
+    /// <summary>It has ended because it took replayed locks beside a member of an older release. The next may fare better.</summary>
+    public bool IsReplayRejected
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return IsMisconfigured && _core.LacksReplayInPeer;
+            }
+        }
+    }
+
+    /// <summary>Called under the gate when an orphan comes or goes, but not at the end of the space.</summary>
+    public Action? OrphansChanged { get; set; }
+
+    /// <summary>Null once the space has ended.</summary>
+    public OrphanGrant[]? GetOrphanGrants()
+    {
+        lock (_gate)
+        {
+            return _ended ? null : [.. FindOrphans(resource: null, formerProcess: null).Select(each =>
+                new OrphanGrant(each.Resource, each.Held!.Value.Mode, each.Held.Value.Token, each.FormerProcess))];
+        }
+    }
+
+    /// <summary>Only while <see cref="TakesReplays"/>. If the orphan turns out to be outdated, it is dropped.</summary>
+    public void RestoreOrphan(OrphanGrant grant, MemberId former)
+    {
+        HostedOrphan orphan = new(grant.FormerProcess);
+        Request(orphan, grant.Resource, grant.Mode, LockFlags.Persistent, default);
+        Restore(orphan, new LockGrant(grant.Mode, grant.Token, Demoted: false), valueSequence: 0, former);
+        if (!_ended)
+        {
+            AddOrphan(orphan);
+        }
+    }
 
     /// <summary>Reports under the gate, now and after each recovery, whether all members understand replay.</summary>
     public void WatchRecoveries(Action<bool> watch)
@@ -65,6 +102,11 @@ internal sealed partial class LockSpaceHost
         {
             refused.Held = new LockGrant(LockMode.NL, FencingToken.None, Demoted: true);
             refused.OnLost($"the replayed lock on '{refused.Resource}' was given away meanwhile");
+            if (refused is HostedOrphan outdated)
+            {
+                RemoveOrphan(outdated);
+                Release(outdated);
+            }
         }
     }
 }
