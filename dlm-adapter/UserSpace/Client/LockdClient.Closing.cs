@@ -29,13 +29,14 @@ public sealed partial class LockdClient
         }
 
         // First the users lose their locks, then the server may give them away.
-        End("the client was disposed");
+        End("the client was disposed", mayResume: _connection.NeedsGoodbye);
         Send(new ClientMessage { Goodbye = new Goodbye() });
         if (_hasRequested && _connection.IsTracked)
         {
             await _reading.WaitAsync(GoodbyeTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
+        _connection.GiveUp();
         await _connection.CloseAsync().ConfigureAwait(false);
         await _reading.ConfigureAwait(false);
         CloseIfUnused();

@@ -94,7 +94,8 @@ public sealed partial class LockdClient : ILockSpace
         }
         catch (Exception e) when (e is SocketException or IOException or ArgumentException)
         {
-            throw new LockdConnectException($"cannot reach lockd at {socketPath}: {e.Message}; is it running, and is this its client socket?", e);
+            throw new LockdConnectException(
+                $"{ResumableConnection.DescribeUnreachable(socketPath, e)}; is it running, and is this its client socket?", e);
         }
         finally
         {
@@ -251,6 +252,7 @@ public sealed partial class LockdClient : ILockSpace
                 break;
             case ServerMessage.KindOneofCase.HolderReleased:
                 _isGoodbyeConfirmed = message.HolderReleased.IsDone;
+                _connection.GiveUp();
                 break;
             default:
                 break; // An answer to something given up meanwhile, or a kind from a later version.
@@ -259,14 +261,19 @@ public sealed partial class LockdClient : ILockSpace
         return true;
     }
 
-    private void End(string reason)
+    private void End(string reason, bool mayResume = false)
     {
-        if (!_loss.TrySignal(reason))
+        bool isFirst = _loss.TrySignal(reason);
+        if (!mayResume)
+        {
+            _connection.GiveUp();
+        }
+
+        if (!isFirst)
         {
             return;
         }
 
-        _connection.GiveUp();
         foreach ((ulong number, RemoteLock held) in _locks)
         {
             if (!held.OnLost())

@@ -21,8 +21,11 @@ internal sealed class ReplayLedger
     /// <summary>Whether the session has ever requested a lock, so that its process may be registered as a holder.</summary>
     public bool HasRequested { get; private set; }
 
-    /// <summary>The requests for the status or the orphans that have no complete answer.</summary>
+    /// <summary>The requests that change no lock and have no complete answer.</summary>
     public IReadOnlyCollection<ClientMessage> Questions => _questions.Values;
+
+    /// <summary>Null unless it was sent.</summary>
+    public ClientMessage? Goodbye { get; private set; }
 
     public void Sent(ClientMessage message)
     {
@@ -48,6 +51,15 @@ internal sealed class ReplayLedger
             case ClientMessage.KindOneofCase.GetOrphans:
                 _questions[message.GetOrphans.Request] = message;
                 break;
+            case ClientMessage.KindOneofCase.TakeGlimpse:
+                _questions[message.TakeGlimpse.Request] = message;
+                break;
+            case ClientMessage.KindOneofCase.RenewCached:
+                _questions[message.RenewCached.Request] = message;
+                break;
+            case ClientMessage.KindOneofCase.Goodbye:
+                Goodbye = message;
+                break;
             default:
                 break;
         }
@@ -71,6 +83,12 @@ internal sealed class ReplayLedger
                 break;
             case ServerMessage.KindOneofCase.Orphans when message.Orphans.IsLast:
                 _questions.Remove(message.Orphans.Request);
+                break;
+            case ServerMessage.KindOneofCase.Glimpsed:
+                _questions.Remove(message.Glimpsed.Request);
+                break;
+            case ServerMessage.KindOneofCase.CacheRenewed:
+                _questions.Remove(message.CacheRenewed.Request);
                 break;
             default:
                 break;

@@ -18,6 +18,8 @@ internal sealed class ResumableConnection
     /// <summary>Room to release or replay a million locks at once.</summary>
     public const long MaxQueuedBytes = 128L << 20;
 
+    private const uint LastingFlags = (uint)(LockFlags.Persistent | LockFlags.Orphan | LockFlags.ValBlk);
+
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(100);
 
@@ -31,6 +33,7 @@ internal sealed class ResumableConnection
     private volatile Connection _connection;
     private Welcome _welcome;
     private uint _windowMs;
+    private uint _flagsUsed;
 
     // Not null while messages wait for the next connection.
     private List<ClientMessage>? _outbox;
@@ -58,6 +61,19 @@ internal sealed class ResumableConnection
     /// <summary>False once lockd has hung up on a session that can't be resumed, even if that has not been read yet.</summary>
     public bool IsAlive => _ledger is not null || !HangUp.IsSeen(_firstSocket);
 
+    /// <summary>
+    /// Whether the goodbye is worth a resume. Otherwise lockd only learns that the session is over, which turns a persistent lock
+    /// whose release was lost into an orphan, and loses a written value block.
+    /// </summary>
+    public bool NeedsGoodbye => (Volatile.Read(ref _flagsUsed) & LastingFlags) != 0;
+
+    // .NET reports ENOENT as EADDRNOTAVAIL.
+    public static string DescribeUnreachable(string socketPath, Exception cause) =>
+        $"cannot reach lockd at {socketPath}: "
+        + (cause is SocketException { SocketErrorCode: SocketError.AddressNotAvailable }
+            ? "the file does not exist"
+            : cause.Message);
+
     public void Send(ClientMessage message)
     {
         if (_ledger is null)
@@ -68,6 +84,7 @@ internal sealed class ResumableConnection
 
         lock (_gate)
         {
+            _flagsUsed |= message.TakeLock?.Flags ?? message.ConvertLock?.Flags ?? 0;
             if (_outbox is { } waiting)
             {
                 waiting.Add(message);
@@ -162,7 +179,7 @@ internal sealed class ResumableConnection
             }
             catch (Exception e) when (e is SocketException or IOException or InvalidDataException or OperationCanceledException)
             {
-                problem = e is OperationCanceledException ? problem : $"cannot reach lockd at {_socketPath}: {e.Message}";
+                problem = e is OperationCanceledException ? problem : DescribeUnreachable(_socketPath, e);
             }
 
             await Task.Delay(pause, deadline.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -225,7 +242,7 @@ internal sealed class ResumableConnection
         Holders.Close(isConfirmed: !ledger.HasRequested, successor: welcome);
         lock (_gate)
         {
-            ClientMessage[] waiting = [.. ledger.Questions, .. _outbox!];
+            ClientMessage[] waiting = ledger.Goodbye is { } goodbye ? [goodbye] : [.. ledger.Questions, .. _outbox!];
             (_connection, _welcome, _windowMs, _outbox) = (next, welcome, welcome.ReplayWindowMs, null);
             Array.ForEach(waiting, Send);
         }
