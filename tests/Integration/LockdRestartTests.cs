@@ -34,6 +34,11 @@ public sealed class LockdRestartTests
                 kept.Add(await Eventually.Ends(clients[^1].LockAsync(node.Name, LockMode.EX).AsTask(), "a lock to keep", Tails));
             }
 
+            await using (LockdClient gone = await LockdClient.ConnectAsync(cluster.Nodes[0].LockdSocket, Space))
+            {
+                await gone.LockAsync("orphan", LockMode.EX, new() { Flags = LockFlags.Persistent });
+            }
+
             Task<long[]> work = Task.WhenAll(clients.Select(client => Task.Run(() => IncrementAsync(client))));
             for (int round = 0; round < 2 * lockds.Length; round++)
             {
@@ -80,6 +85,8 @@ public sealed class LockdRestartTests
             await Assert.ThrowsAsync<LockNotAvailableException>(() => Eventually.Ends(asked, "a denial", Tails));
         }
 
+        Task<HeldLock> orphaned = clients[1].LockAsync("orphan", LockMode.CR, LockRequestOptions.NoQueue).AsTask();
+        await Assert.ThrowsAsync<LockNotAvailableException>(() => Eventually.Ends(orphaned, "a denial by the orphan", Tails));
         await cluster.UntilAsync(
             "the lock space is ready", cluster.Nodes, seen => seen.Groups is [{ State: GroupState.Ready, Members.Count: 3 }]);
         long before = Volatile.Read(ref _counter);

@@ -22,6 +22,7 @@ public sealed class Lockd : IAsyncDisposable
     private GrpcServer? _grpc;
     private SessionListener? _sessions;
     private SessionReplay? _replay;
+    private Succession? _succession;
     private Task _loops = Task.CompletedTask;
     private int _disposed;
 
@@ -33,7 +34,8 @@ public sealed class Lockd : IAsyncDisposable
         _spaces = new ServedSpaces(
             settings,
             membership,
-            (space, cancellation) => JoinAsync(membership, settings, space, cancellation),
+            async (space, cancellation) =>
+                _succession!.TakeOver(await JoinAsync(membership, settings, space, cancellation).ConfigureAwait(false)),
             reason => _ended.TrySetResult(reason),
             logger,
             _stop.Token);
@@ -49,7 +51,7 @@ public sealed class Lockd : IAsyncDisposable
     public Task Drained => _drained.Task;
 
     /// <summary>True when it has ended because its settings are not those of the other members: a new lockd with the same ones would fare no better.</summary>
-    public bool IsMisconfigured => Hosts.Any(space => space.IsMisconfigured && _settings.Spaces.Contains(space.Name));
+    public bool IsMisconfigured => Hosts.Any(space => space.IsMisconfigured && !space.IsReplayRejected && _settings.Spaces.Contains(space.Name));
 
     /// <summary>Where other members reach this one.</summary>
     public IPEndPoint MemberEndPoint => _network.EndPoint;
@@ -84,12 +86,20 @@ public sealed class Lockd : IAsyncDisposable
             limits.Pressure.Sessions = lockd._open;
             HolderReleases releases = new(membership, lockd._open, logger);
             lockd._replay = new SessionReplay(membership, settings, lockd._open, logger);
+            lockd._succession = new Succession(membership, settings, lockd._spaces, lockd._replay, logger);
             Reception reception = new(lockd._spaces, lockd._open, limits, releases, lockd._replay, logger);
             lockd._sessions = new SessionListener(settings.ClientSocket, reception, settings.FarewellTimeout, logger);
             RemoteAdmission remote = new(
                 name => lockd._spaces.SettingsOf(name).RequiredEvidence, name => lockd._spaces.Find(name)?.Host);
             lockd._grpc = await GrpcServer.StartAsync(settings, reception, remote, limits.Queues, logger).ConfigureAwait(false);
-            await lockd._spaces.JoinNamedAsync(cancellation).ConfigureAwait(false);
+            lockd._loops = Task.WhenAll(lockd._loops, lockd._succession.RunAsync(lockd._stop.Token));
+
+            // A node that is being drained may join only where a former member has left holders, and those ask for it.
+            if (!(lockd._spaces.IsDraining && lockd._succession.AwaitsHolders))
+            {
+                await lockd._spaces.JoinNamedAsync(cancellation).ConfigureAwait(false);
+            }
+
             lockd._loops = Task.WhenAll(
                 lockd._loops,
                 Task.Run(() => lockd.DepartAsync(membership), CancellationToken.None),
@@ -98,6 +108,8 @@ public sealed class Lockd : IAsyncDisposable
         }
         catch
         {
+            // What it has taken over so far stays for the next attempt.
+            await (lockd._succession?.HandOverAsync() ?? Task.CompletedTask).ConfigureAwait(false);
             await lockd.DisposeAsync().ConfigureAwait(false);
             throw;
         }
@@ -108,10 +120,10 @@ public sealed class Lockd : IAsyncDisposable
 
     /// <summary>
     /// Prepares for a restart; call <see cref="DisposeAsync"/> next. Clients that can replay their locks keep them, and wait
-    /// <see cref="LockdSettings.ReplayWindow"/> for the next lockd at the same path. Takes about
+    /// <see cref="LockdSettings.ReplayWindow"/> for the next lockd at the same path, which also gets the orphans. Takes about
     /// <see cref="LockdSettings.FarewellTimeout"/> at most.
     /// </summary>
-    public Task HandOverAsync() => _replay!.HandOverAsync();
+    public Task HandOverAsync() => _succession!.HandOverAsync();
 
     /// <summary>
     /// Leaves in order: the clients are told that what they hold is lost, and have <see cref="LockdSettings.FarewellTimeout"/> to finish; then the spaces
@@ -131,6 +143,8 @@ public sealed class Lockd : IAsyncDisposable
             space.End("lockd is shutting down");
         }
 
+        await (_succession?.Recorded ?? Task.CompletedTask)
+            .WaitAsync(ReleaseTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (_settings.LingerTimeout > TimeSpan.Zero && _spaces.All(space => space.Holders.IsTracking)
             && !await UntilUnusedAsync(_settings.FarewellTimeout).ConfigureAwait(false))
         {
@@ -188,7 +202,7 @@ public sealed class Lockd : IAsyncDisposable
     {
         try
         {
-            await new Departure(membership, _spaces, _open, _logger).WaitAsync(_stop.Token).ConfigureAwait(false);
+            await new Departure(membership, _spaces, _open, _succession!, _logger).WaitAsync(_stop.Token).ConfigureAwait(false);
             _drained.TrySetResult();
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)

@@ -11,7 +11,7 @@ using Microsoft.Extensions.Logging.Console;
 namespace Cluster.Locks.UserSpace.Server;
 
 /// <summary>
-/// The program. Exit codes: 0 left in order (SIGTERM, SIGINT, or its node is being drained); 1 could not start; 2 wrong usage; 3 the node's incarnation ended and everything
+/// The program. Exit codes: 0 left in order (SIGTERM, SIGINT, or its node is being drained); 1 could not start; 2 wrong usage; 3 the node's incarnation ended, or a replay met an older member, and everything
 /// held is lost: the supervisor starts it again.
 /// </summary>
 internal static class Program

@@ -32,6 +32,9 @@ internal sealed class HolderDaemon(IMembershipClient inner) : IMembershipClient
 
     public int Holders => Locked(() => _members.Values.Sum(member => member.Processes.Count));
 
+    /// <summary>The groups that wait for holders of a member that has left.</summary>
+    public string[] Waiting { get; private set; } = [];
+
     public ILease Lease => inner.Lease;
 
     public MembershipSnapshot Current => inner.Current;
@@ -108,8 +111,12 @@ internal sealed class HolderDaemon(IMembershipClient inner) : IMembershipClient
             return LeaveIfFreeAsync();
         });
 
-        public Task LeaveIfFreeAsync() =>
-            _isLeaving && Processes.Count == 0 ? inner.LeaveAsync(CancellationToken.None) : Task.CompletedTask;
+        public Task LeaveIfFreeAsync()
+        {
+            daemon.Waiting =
+                [.. daemon._members.Values.Where(each => each._isLeaving && each.Processes.Count > 0).Select(each => each.Group)];
+            return _isLeaving && Processes.Count == 0 ? inner.LeaveAsync(CancellationToken.None) : Task.CompletedTask;
+        }
 
         public async ValueTask DisposeAsync() => await LeaveAsync(CancellationToken.None);
     }

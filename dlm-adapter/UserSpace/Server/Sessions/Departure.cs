@@ -5,9 +5,10 @@ namespace Cluster.Locks.UserSpace.Server;
 
 /// <summary>
 /// Finds when lockd may leave a node that is being drained. Clients are told; those that hold nothing are sent away; the others keep their locks for as long as they want. It may leave when
-/// nobody holds anything.
+/// nobody holds anything, and no holder of a former lockd can come any more.
 /// </summary>
-internal sealed class Departure(IMembershipClient membership, ServedSpaces spaces, OpenSessions sessions, ILogger logger)
+internal sealed class Departure(
+    IMembershipClient membership, ServedSpaces spaces, OpenSessions sessions, Succession succession, ILogger logger)
 {
     /// <summary>What clients are told.</summary>
     public const string Reason = "this node is being drained, so its lockd is shutting down; take locks on another node, or here after lockd restarts";
@@ -49,10 +50,13 @@ internal sealed class Departure(IMembershipClient membership, ServedSpaces space
             foreach (Session session in sessions.All())
             {
                 session.AskToLeave(true);
-                session.TryDismiss(Reason);
+                if (session.WasAttached) // Before its replay it only seems to hold nothing.
+                {
+                    session.TryDismiss(Reason);
+                }
             }
 
-            if (sessions.TryClose(() => spaces.All(space => space.Host.GetOrphans().Count == 0)))
+            if (!succession.AwaitsHolders && sessions.TryClose(() => spaces.All(space => space.Host.GetOrphans().Count == 0)))
             {
                 await Task.Delay(Pause, stop).ConfigureAwait(false); // The last releases, and the value blocks with them, are still on their way to the masters.
                 return true;

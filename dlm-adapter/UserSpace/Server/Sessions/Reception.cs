@@ -140,7 +140,7 @@ internal sealed class Reception(
         }
 
         string? refusal = space.Host.Loss.Reason
-            ?? (space.Host.Leave.IsRequested ? Departure.Reason : limits.TryOpenSession(client));
+            ?? (space.Host.Leave.IsRequested && hello.Resume is null ? Departure.Reason : limits.TryOpenSession(client));
         if (refusal is null)
         {
             Session session = new(Interlocked.Increment(ref _lastSession), client, space, limits);

@@ -49,6 +49,7 @@ internal sealed class SessionLock(Session session, ulong number) : HostedLock
             session.Send(_failure ?? new ServerMessage { Granted = new Granted { Lock = number, Held = ToHeld(held) } });
         }
 
+        session.Notices?.OnProgress(this); // The client may see the notice for the first time.
         for (PendingNotices notices = _notices; notices.TryTake(held.Mode, out LockMode blocked);)
         {
             session.Send(new ServerMessage { Blocking = new Blocking { Lock = number, Mode = blocked.ToWire() } });

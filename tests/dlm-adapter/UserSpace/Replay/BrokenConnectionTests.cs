@@ -69,6 +69,41 @@ public sealed class BrokenConnectionTests
         await cluster.EndsAsync(other.LockAsync("r", LockMode.EX), "the lock");
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task An_unlock_just_before_the_dispose_arrives_though_the_connection_is_broken(bool isBreakSeen)
+    {
+        await using RestartingCluster cluster = await RestartingCluster.StartAsync(1);
+        SocketRelay relay = cluster[0].Relay;
+        LockdClient client = await cluster[0].ConnectAsync();
+        HeldLock held = await client.LockAsync("r", LockMode.EX, new() { Flags = LockFlags.Persistent });
+        relay.DropsRequests = true;
+        if (isBreakSeen)
+        {
+            relay.Cut();
+            await Eventually.Holds(() => relay.Accepted > 1, "the client to look for lockd");
+        }
+
+        await held.UnlockAsync();
+        Task disposed = client.DisposeAsync().AsTask();
+        relay.Cut();
+        relay.Heal();
+        await disposed;
+
+        LockdClient other = await cluster[0].ConnectAsync();
+        await cluster.EndsAsync(other.LockAsync("r", LockMode.EX), "the lock");
+        Assert.Empty(await other.GetOrphansAsync());
+    }
+
+    [Fact]
+    public async Task A_missing_socket_is_reported_as_such()
+    {
+        string path = Path.Combine(Path.GetTempPath(), $"{Guid.NewGuid():N}.sock");
+        var failure = await Assert.ThrowsAsync<LockdConnectException>(() => LockdClient.ConnectAsync(path, "s"));
+        Assert.Contains($"{path}: the file does not exist", failure.Message, StringComparison.Ordinal);
+    }
+
     [Tier(Tier.Full)]
     [Fact]
     public async Task A_process_that_is_killed_leaves_its_orphan_without_waiting_for_the_window()

@@ -148,6 +148,37 @@ public sealed class RestartTests
         cluster[0].Relay.Heal();
     }
 
+    [Fact]
+    public async Task An_older_member_that_joins_during_a_restart_ends_the_new_lockd_once_and_is_no_misconfiguration()
+    {
+        await using RestartingCluster cluster = await RestartingCluster.StartAsync(1);
+        HeldLock held = await (await cluster[0].ConnectAsync()).LockAsync("r", LockMode.EX);
+        await cluster[0].StopAsync(isKilled: true);
+        FakeNode node = cluster.Cluster.AddNode("old");
+        await using MemberNetwork network =
+            MemberNetwork.Listen(new IPEndPoint(IPAddress.Loopback, 0), node.Id, NullLogger.Instance);
+        LockSpaceHostOptions options = new()
+        {
+            Name = "s",
+            Policy = MasteringPolicy.LowestSlot,
+            RequiredEvidence = Evidence.ConfirmedByHuman,
+            Abilities = Abilities.None,
+            Logger = NullLogger.Instance,
+        };
+        await using LockSpaceHost old = await LockSpaceHost.JoinAsync(cluster.Cluster.Connect(node), network, options, default);
+        await cluster[0].StartAsync();
+
+        string reason = await Eventually.Ends(cluster[0].Lockd.Ended, "the end", cluster.Describe);
+        Assert.Contains("earlier release", reason, StringComparison.Ordinal);
+        Assert.False(cluster[0].Lockd.IsMisconfigured);
+        await Eventually.Holds(() => held.Lost.IsCancellationRequested, "the loss", cluster.Describe);
+        await held.DisposeAsync();
+        await cluster[0].Lockd.DisposeAsync();
+        Assert.True(File.Exists($"{cluster[0].Socket}.s.no-replay"));
+        await cluster[0].StartAsync();
+        await cluster.EndsAsync((await cluster[0].ConnectAsync()).LockAsync("r", LockMode.EX), "the lock");
+    }
+
     [Tier(Tier.Full)]
     [Theory]
     [InlineData(false, "shutting down")]

@@ -29,8 +29,10 @@ internal sealed class RestartingCluster : IAsyncDisposable
                 FarewellTimeout = TimeSpan.FromMilliseconds(100),
                 ReplayWindow = TimeSpan.FromMinutes(5),
             };
-            HolderDaemon daemon = new(cluster.Cluster.Connect(cluster.Cluster.AddNode($"n{i}")));
-            cluster.Nodes.Add(new Node(daemon, adjust?.Invoke(settings) ?? settings));
+            FakeNode machine = cluster.Cluster.AddNode($"n{i}");
+            HolderDaemon daemon = new(cluster.Cluster.Connect(machine));
+            machine.HasLeftHolders = group => daemon.Waiting.Contains(group);
+            cluster.Nodes.Add(new Node(machine, daemon, adjust?.Invoke(settings) ?? settings));
             await cluster.Nodes[^1].StartAsync();
         }
 
@@ -50,9 +52,11 @@ internal sealed class RestartingCluster : IAsyncDisposable
         _folder.Delete(recursive: true);
     }
 
-    internal sealed class Node(HolderDaemon daemon, LockdSettings settings) : IAsyncDisposable
+    internal sealed class Node(FakeNode machine, HolderDaemon daemon, LockdSettings settings) : IAsyncDisposable
     {
         private readonly List<LockdClient> _clients = [];
+
+        public FakeNode Machine => machine;
 
         public HolderDaemon Daemon => daemon;
 
@@ -91,9 +95,16 @@ internal sealed class RestartingCluster : IAsyncDisposable
             await StartAsync();
         }
 
-        public async Task<LockdClient> ConnectAsync(TimeSpan? window = null)
+        /// <summary>Leaves an orphan in EX.</summary>
+        public async Task<FencingToken> LeaveOrphanAsync(string resource, string space = "s")
         {
-            _clients.Add(await LockdClient.ConnectAsync(Relay.Path, "s", new LockdClientOptions { ReplayWindow = window }));
+            await using LockdClient client = await ConnectAsync(space: space);
+            return (await client.LockAsync(resource, LockMode.EX, new() { Flags = LockFlags.Persistent })).Token;
+        }
+
+        public async Task<LockdClient> ConnectAsync(TimeSpan? window = null, string space = "s")
+        {
+            _clients.Add(await LockdClient.ConnectAsync(Relay.Path, space, new LockdClientOptions { ReplayWindow = window }));
             return _clients[^1];
         }
 

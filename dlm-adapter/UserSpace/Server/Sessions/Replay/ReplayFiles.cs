@@ -4,11 +4,13 @@ using Microsoft.Extensions.Logging;
 namespace Cluster.Locks.UserSpace.Server;
 
 /// <summary>
-/// What a lockd leaves beside its socket for the next one: the key of the seals, and a mark for each lock space in which replay
-/// is barred. Nothing is synced: no client outlives the machine.
+/// What a lockd leaves beside its socket for the next one: the key of the seals, a <see cref="MemberRecord"/> for each lock
+/// space, and a mark for each in which replay is barred. Nothing is synced: no client outlives the machine.
 /// </summary>
 internal sealed class ReplayFiles(string socketPath, ILogger logger)
 {
+    private const string RecordSuffix = ".member";
+
     /// <summary>Reads the key, or makes and stores one.</summary>
     public byte[] LoadKey()
     {
@@ -22,14 +24,7 @@ internal sealed class ReplayFiles(string socketPath, ILogger logger)
                 return;
             }
 
-            File.Delete(path);
-            FileStreamOptions secret = new()
-            {
-                Mode = FileMode.CreateNew,
-                Access = FileAccess.Write,
-                UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
-            };
-            using FileStream file = new(path, secret);
+            using FileStream file = CreatePrivate(path);
             file.Write(key);
         });
         return key;
@@ -43,17 +38,74 @@ internal sealed class ReplayFiles(string socketPath, ILogger logger)
         Change(path, isBarred ? () => File.WriteAllText(path, "") : () => File.Delete(path));
     }
 
+    /// <summary>The records that former lockds have left, by lock space.</summary>
+    public Dictionary<string, MemberRecord> LoadRecords()
+    {
+        Dictionary<string, MemberRecord> records = [];
+        string full = Path.GetFullPath(socketPath);
+        string[] paths = [];
+        Change(full, () => paths = Directory.GetFiles(Path.GetDirectoryName(full)!, $"*{RecordSuffix}"));
+        foreach (string path in paths.Where(path => path.StartsWith($"{full}.", StringComparison.Ordinal)))
+        {
+            Change(path, () =>
+            {
+                using FileStream file = File.OpenRead(path);
+                MemberRecord record = MemberRecord.Read(file);
+
+                // Another socket's name may begin with this one's.
+                if (Path.GetFileName(RecordOf(record.Space)) == Path.GetFileName(path))
+                {
+                    records[record.Space] = record;
+                }
+            });
+        }
+
+        return records;
+    }
+
+    /// <summary>Replaces the record as a whole. False: the former one stays.</summary>
+    public bool TrySave(MemberRecord record)
+    {
+        string path = RecordOf(record.Space), draft = $"{path}.new";
+        return Change(path, () =>
+        {
+            using (FileStream file = CreatePrivate(draft))
+            {
+                record.Write(file);
+            }
+
+            File.Move(draft, path, overwrite: true);
+        });
+    }
+
+    public void DeleteRecord(string space) => Change(RecordOf(space), () => File.Delete(RecordOf(space)));
+
+    private static FileStream CreatePrivate(string path)
+    {
+        File.Delete(path);
+        return new FileStream(path, new FileStreamOptions
+        {
+            Mode = FileMode.CreateNew,
+            Access = FileAccess.Write,
+            UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
+        });
+    }
+
+    private string RecordOf(string space) => $"{socketPath}.{space}{RecordSuffix}";
+
     private string MarkOf(string space) => $"{socketPath}.{space}.no-replay";
 
-    private void Change(string path, Action change)
+    private bool Change(string path, Action change)
     {
         try
         {
             change();
+            return true;
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException or FormatException)
         {
             ReplayLog.FileFailed(logger, path, e.Message);
+            return false;
         }
     }
 }

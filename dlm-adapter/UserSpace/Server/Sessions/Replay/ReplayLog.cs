@@ -26,4 +26,19 @@ internal static partial class ReplayLog
     [LoggerMessage(
         4305, LogLevel.Warning, "Locks in {Space} do not survive a restart of lockd until all its members are upgraded")]
     public static partial void Barred(ILogger logger, string space);
+
+    [LoggerMessage(
+        4306,
+        LogLevel.Warning,
+        "{Orphans} orphans in {Space} are kept for the next lockd; the lock space waits for that as for process {ProcessId}")]
+    public static partial void OrphansHandedOver(ILogger logger, int orphans, string space, int processId);
+
+    [LoggerMessage(4307, LogLevel.Information, "Restored {Orphans} orphans of the former lockd in {Space}")]
+    public static partial void OrphansRestored(ILogger logger, int orphans, string space);
+
+    [LoggerMessage(4308, LogLevel.Warning, "{Orphans} orphans of the former lockd in {Space} are lost: {Reason}")]
+    public static partial void OrphansLost(ILogger logger, int orphans, string space, string reason);
+
+    [LoggerMessage(4309, LogLevel.Warning, "Lock space {Space} waits until this lockd has restored its orphans: {Reason}")]
+    public static partial void OrphansWait(ILogger logger, string space, string reason);
 }

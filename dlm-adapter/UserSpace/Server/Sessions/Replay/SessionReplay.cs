@@ -24,6 +24,8 @@ internal sealed class SessionReplay(IMembershipClient membership, LockdSettings 
     private LockSeals? _seals;
     private volatile Restarting? _restarting;
 
+    public ReplayFiles Files => _files;
+
     public bool IsHandingOver => _restarting is not null;
 
     /// <summary>

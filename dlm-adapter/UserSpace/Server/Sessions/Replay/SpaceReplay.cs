@@ -40,11 +40,11 @@ internal sealed class SpaceReplay
     /// </summary>
     public bool IsBarred => _isBarred;
 
-    /// <summary>Null, or why held locks of a former member can't be restored.</summary>
-    /// <param name="former">That member.</param>
-    /// <param name="top">The session's <see cref="LockSeals.PlaceOf(Cluster.Client.Processes.ProcessIdentity, string)"/>.</param>
-    /// <param name="held">The locks, parents first.</param>
-    public string? RefusalOf(ulong former, ulong top, IEnumerable<ReplayedLock> held)
+    /// <summary>Called under the space's gate when <see cref="IsBarred"/> has changed.</summary>
+    public Action? BarChanged { get; set; }
+
+    /// <summary>Null, or why nothing of a former member can be restored.</summary>
+    public string? RefusalOf(ulong former)
     {
         if (_isBarred)
         {
@@ -53,9 +53,18 @@ internal sealed class SpaceReplay
 
         // Both are log indexes. Fencing ends a member without waiting for its holders, and a fabric fence lets them live.
         MembershipSnapshot now = _membership.Current;
-        if (former < now.Find(now.Self)?.Incarnation.Value)
+        return former < now.Find(now.Self)?.Incarnation.Value ? "this node has been down since the locks were granted" : null;
+    }
+
+    /// <summary>Null, or why held locks of a former member can't be restored.</summary>
+    /// <param name="former">That member.</param>
+    /// <param name="top">The session's <see cref="LockSeals.PlaceOf(Cluster.Client.Processes.ProcessIdentity, string)"/>.</param>
+    /// <param name="held">The locks, parents first.</param>
+    public string? RefusalOf(ulong former, ulong top, IEnumerable<ReplayedLock> held)
+    {
+        if (RefusalOf(former) is { } reason)
         {
-            return "this node has been down since the locks were granted";
+            return reason;
         }
 
         Dictionary<ulong, ulong> places = [];
@@ -78,17 +87,24 @@ internal sealed class SpaceReplay
         return null;
     }
 
-    private void OnRecovered(bool allCanReplay)
+    /// <summary>Under the space's gate, or after its end.</summary>
+    public void SetBarred(bool isBarred)
     {
-        _recovered.TrySetResult();
-        if (_isBarred == allCanReplay)
+        if (_isBarred != isBarred)
         {
-            _isBarred = !allCanReplay;
+            _isBarred = isBarred;
             _files.SetBarred(_host.Name, _isBarred);
+            BarChanged?.Invoke();
             if (_isBarred)
             {
                 ReplayLog.Barred(_logger, _host.Name);
             }
         }
+    }
+
+    private void OnRecovered(bool allCanReplay)
+    {
+        _recovered.TrySetResult();
+        SetBarred(!allCanReplay);
     }
 }

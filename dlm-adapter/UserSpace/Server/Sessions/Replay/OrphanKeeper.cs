@@ -1,0 +1,182 @@
+using System.Threading.Channels;
+using Cluster.Client;
+using Cluster.Client.Processes;
+using Cluster.Locks.Hosting;
+using Cluster.Membership;
+using Microsoft.Extensions.Logging;
+
+namespace Cluster.Locks.UserSpace.Server;
+
+/// <summary>
+/// Does for one member's orphans what a client does for its locks: it is their holder, has a record of them, and releases the
+/// former member only when they are restored and it is registered for this one. The record names a guard from before its
+/// registration until after its release, so the next lockd finds every guard, whenever this one is killed. A record that lags
+/// may bring back an orphan that was given up; it yields to any later grant.
+/// </summary>
+/// <param name="space">The member.</param>
+/// <param name="terms">Null where nothing is replayed; then it only releases former guards.</param>
+/// <param name="membership">The connection to the daemon.</param>
+/// <param name="files">Where the record is.</param>
+/// <param name="logger">Where to log.</param>
+internal sealed class OrphanKeeper(
+    ServedSpace space, SpaceReplay? terms, IMembershipClient membership, ReplayFiles files, ILogger logger)
+{
+    // Gathers changes: the record is written as a whole.
+    private static readonly TimeSpan WritePause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
+
+    private readonly Channel<bool> _changes =
+        Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
+
+    private readonly OrphanGuard _own =
+        new(space.Host.Id.Value, Environment.ProcessId, ProcessIdentity.Of(Environment.ProcessId)?.StartTicks ?? 0);
+
+    private OrphanGuard[] _formers = [];
+    private HolderTicket? _ticket;
+    private bool _mayBeRegistered;
+    private volatile bool _isHandedOver;
+
+    /// <summary>Ends after <see cref="HandOver"/>, or after the end of the member.</summary>
+    public Task Running { get; private set; } = Task.CompletedTask;
+
+    private LockSpaceHost Host => space.Host;
+
+    /// <summary>Restores what the former lockd has left, and starts to run.</summary>
+    /// <param name="left">Its record, if any.</param>
+    /// <param name="earlier">Ends when this lockd's earlier member of the lock space is done with the file.</param>
+    public void Start(MemberRecord? left, Task earlier)
+    {
+        _formers = left?.Guards ?? [];
+        lock (Host.Gate)
+        {
+            Host.OrphansChanged = Wake;
+            terms?.BarChanged = Wake;
+            if (left is { Orphans.Length: > 0 })
+            {
+                Restore(left);
+            }
+        }
+
+        Running = Task.Run(() => RunAsync(earlier));
+    }
+
+    /// <summary>Leaves the record and the guard to the next lockd.</summary>
+    public void HandOver()
+    {
+        _isHandedOver = true;
+        Wake();
+    }
+
+    private void Wake() => _changes.Writer.TryWrite(true);
+
+    private void Restore(MemberRecord left)
+    {
+        string? refusal = terms is null ? "this lockd does not resume sessions in that lock space"
+            : !Host.TakesReplays ? "the lock space has recovered without them"
+            : terms.RefusalOf(left.Member);
+        if (refusal is not null)
+        {
+            ReplayLog.OrphansLost(logger, left.Orphans.Length, Host.Name, refusal);
+            return;
+        }
+
+        Array.ForEach(left.Orphans, orphan => Host.RestoreOrphan(orphan, new MemberId(left.Member)));
+        ReplayLog.OrphansRestored(logger, left.Orphans.Length, Host.Name);
+    }
+
+    private async Task RunAsync(Task earlier)
+    {
+        await earlier.ConfigureAwait(false);
+        using CancellationTokenRegistration ending = Host.Loss.Token.Register(Wake);
+        while (!Host.Loss.IsLost)
+        {
+            bool isLast = _isHandedOver;
+            OrphanGrant[]? orphans = terms is { IsBarred: false } ? Host.GetOrphanGrants() : [];
+            if (orphans is null)
+            {
+                break;
+            }
+
+            bool isRecorded = await RecordAsync(orphans).ConfigureAwait(false);
+            if (isLast)
+            {
+                if (_ticket is not null)
+                {
+                    ReplayLog.OrphansHandedOver(logger, orphans.Length, Host.Name, _own.Process);
+                }
+
+                return;
+            }
+
+            await Task.Delay(isRecorded ? WritePause : RetryPause, Host.Loss.Token)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (isRecorded)
+            {
+                await _changes.Reader.ReadAsync().ConfigureAwait(false);
+            }
+        }
+
+        if (Host.IsReplayRejected)
+        {
+            terms?.SetBarred(true); // Else the next lockd would take the same locks, and end for the same reason.
+        }
+
+        if (!_isHandedOver && await RecordAsync([]).ConfigureAwait(false))
+        {
+            files.DeleteRecord(Host.Name);
+        }
+    }
+
+    // False: it must be repeated.
+    private async Task<bool> RecordAsync(OrphanGrant[] orphans)
+    {
+        bool needsGuard = orphans.Length > 0;
+        _mayBeRegistered |= needsGuard;
+        if (!Save(orphans) && needsGuard)
+        {
+            return false;
+        }
+
+        if (needsGuard && _ticket is null)
+        {
+            _ticket = space.Holders.Take(_own.Holder);
+            if (await _ticket.Registration.ConfigureAwait(false) is not null)
+            {
+                ReturnTicket();
+                return false;
+            }
+        }
+
+        bool dropsOwn = _mayBeRegistered && !needsGuard;
+        if (dropsOwn)
+        {
+            ReturnTicket();
+        }
+        else if (_formers.Length == 0)
+        {
+            return true;
+        }
+
+        if (!await OrphanGuard.TryReleaseAsync(_formers, membership, CancellationToken.None).ConfigureAwait(false)
+            || await space.Holders.WhenSettled(_own.Holder).ConfigureAwait(false) is not null)
+        {
+            return false;
+        }
+
+        (_formers, _mayBeRegistered) = ([], needsGuard);
+        Save(orphans);
+        return true;
+    }
+
+    private void ReturnTicket()
+    {
+        if (_ticket is { } ticket)
+        {
+            space.Holders.Return(ticket);
+            _ticket = null;
+        }
+    }
+
+    private bool Save(OrphanGrant[] orphans) =>
+        files.TrySave(new MemberRecord(Host.Name, _own.Member, _mayBeRegistered ? [.. _formers, _own] : _formers, orphans));
+}

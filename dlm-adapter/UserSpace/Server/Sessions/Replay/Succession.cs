@@ -1,0 +1,149 @@
+using Cluster.Client;
+using Cluster.Membership;
+using Microsoft.Extensions.Logging;
+
+namespace Cluster.Locks.UserSpace.Server;
+
+/// <summary>Takes over the lock spaces that a former lockd has recorded, and has this one's recorded for the next.</summary>
+internal sealed class Succession(
+    IMembershipClient membership, LockdSettings settings, ServedSpaces spaces, SessionReplay replay, ILogger logger)
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<string, OrphanKeeper> _keepers = [];
+
+    // Of the lock spaces that are not joined again yet.
+    private readonly Dictionary<string, MemberRecord> _left = replay.Files.LoadRecords();
+    private bool _isHandedOver;
+
+    /// <summary>
+    /// Whether a former lockd's holders may still come, to replay or to be released. A member's first recovery waits for them all.
+    /// </summary>
+    public bool AwaitsHolders => Left().Length > 0 || spaces.Any(TakesReplays);
+
+    /// <summary>Ends when each record is final: after a hand-over, or after the end of all members.</summary>
+    public Task Recorded
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return Task.WhenAll(_keepers.Values.Select(keeper => keeper.Running));
+            }
+        }
+    }
+
+    /// <summary>For a member that has just joined, before any client uses it.</summary>
+    public ServedSpace TakeOver(ServedSpace space)
+    {
+        string name = space.Host.Name;
+        SpaceReplay? terms = replay.For(space);
+        lock (_gate)
+        {
+            if (_left.Remove(name, out MemberRecord? left) || terms is not null)
+            {
+                OrphanKeeper keeper = new(space, terms, membership, replay.Files, logger);
+                if (_isHandedOver)
+                {
+                    keeper.HandOver();
+                }
+
+                keeper.Start(left, _keepers.GetValueOrDefault(name)?.Running ?? Task.CompletedTask);
+                _keepers[name] = keeper;
+            }
+        }
+
+        return space;
+    }
+
+    /// <inheritdoc cref="Lockd.HandOverAsync"/>
+    public async Task HandOverAsync()
+    {
+        await replay.HandOverAsync().ConfigureAwait(false);
+        lock (_gate)
+        {
+            _isHandedOver = true;
+            foreach (OrphanKeeper keeper in _keepers.Values)
+            {
+                keeper.HandOver();
+            }
+        }
+
+        await Recorded.WaitAsync(HolderTickets.DaemonTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    /// <summary>Joins the lock spaces that have orphans, and forgets others to which no client returns. Never fails.</summary>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        long forgetAtMs = Environment.TickCount64 + (long)(settings.ReplayWindow + settings.FarewellTimeout).TotalMilliseconds;
+        HashSet<string> reported = [];
+        while (!stop.IsCancellationRequested && Left() is { Length: > 0 } all)
+        {
+            foreach (MemberRecord left in all)
+            {
+                bool isOver = HasEndedWithNode(left.Member);
+                if (left.Orphans.Length > 0 && !isOver)
+                {
+                    using SpaceUse use = await spaces.UseAsync(left.Space, stop, isReplay: true).ConfigureAwait(false);
+                    if (use.Refusal is { } refusal && reported.Add(left.Space))
+                    {
+                        ReplayLog.OrphansWait(logger, left.Space, refusal);
+                    }
+                }
+                else if (await OrphanGuard.TryReleaseAsync(left.Guards, membership, stop).ConfigureAwait(false))
+                {
+                    NoteReleased(left, forgets: isOver || Environment.TickCount64 >= forgetAtMs);
+                }
+            }
+
+            await Task.Delay(Pause, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private static bool TakesReplays(ServedSpace space)
+    {
+        lock (space.Host.Gate)
+        {
+            return space.Holders.IsTracking && space.Host.TakesReplays;
+        }
+    }
+
+    private MemberRecord[] Left()
+    {
+        lock (_gate)
+        {
+            return [.. _left.Values];
+        }
+    }
+
+    // Not left to the join: a node that is down may get its next incarnation only when the guards are released.
+    private bool HasEndedWithNode(ulong member) =>
+        membership.Current is var now && now.Find(now.Self) is { } node
+        && (node.Incarnation.Value > member || (node.State != NodeLifeState.Up && now.Position.Index > member));
+
+    private void NoteReleased(MemberRecord left, bool forgets)
+    {
+        lock (_gate)
+        {
+            if (!_left.Remove(left.Space))
+            {
+                return; // It was joined meanwhile.
+            }
+
+            if (left.Orphans.Length > 0)
+            {
+                ReplayLog.OrphansLost(logger, left.Orphans.Length, left.Space, "this node has been down");
+            }
+
+            if (forgets)
+            {
+                replay.Files.DeleteRecord(left.Space);
+            }
+            else
+            {
+                _left.Add(left.Space, left with { Guards = [] });
+            }
+        }
+    }
+}

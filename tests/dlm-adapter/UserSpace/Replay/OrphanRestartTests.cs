@@ -1,0 +1,84 @@
+using Cluster.Locks.Contract;
+using Cluster.Locks.UserSpace.Client;
+using Cluster.Locks.UserSpace.Server;
+
+namespace Cluster.Locks.UserSpace.Tests;
+
+/// <summary>Orphans outlive their lockd, unless it stops for good.</summary>
+public sealed class OrphanRestartTests
+{
+    [Theory]
+    [InlineData("s")]
+    [InlineData("on-first-use")]
+    public async Task An_orphan_excludes_others_through_two_restarts_and_can_be_adopted(string space)
+    {
+        await using RestartingCluster cluster = await RestartingCluster.StartAsync(2);
+        FencingToken token = await cluster[0].LeaveOrphanAsync("r", space);
+        LockdClient other = await cluster[1].ConnectAsync(space: space);
+        Task<HeldLock> waiter = other.LockAsync("r", LockMode.EX).AsTask();
+
+        await cluster[0].RestartAsync(isKilled: false);
+        await cluster[0].RestartAsync(isKilled: false);
+        await Eventually.Holds(() => cluster.Cluster.IsReady(space, 2) && cluster[0].Daemon.Waiting is [], "the recovery");
+        await Assert.ThrowsAsync<LockNotAvailableException>(
+            () => cluster.EndsAsync(other.LockAsync("r", LockMode.CR, LockRequestOptions.NoQueue), "the denial"));
+
+        LockdClient heir = await cluster[0].ConnectAsync(space: space);
+        Assert.Equal(new OrphanedLock("r", LockMode.EX, Environment.ProcessId), Assert.Single(await heir.GetOrphansAsync()));
+        HeldLock adopted = await cluster.EndsAsync(heir.LockAsync("r", LockMode.EX, new() { Flags = LockFlags.Orphan }), "it");
+        Assert.Equal((true, false), (adopted.Token > token, waiter.IsCompleted));
+        await adopted.UnlockAsync();
+        await Eventually.Ends(waiter, "the waiter", cluster.Describe);
+        await heir.DisposeAsync();
+        await Eventually.Holds(() => cluster[0].Daemon.Holders == 0, "lockd to be no holder", cluster.Describe);
+    }
+
+    [Fact]
+    public async Task A_stop_for_good_ends_the_orphans_and_leaves_nothing_to_wait_for()
+    {
+        await using RestartingCluster cluster = await RestartingCluster.StartAsync(2);
+        await cluster[0].LeaveOrphanAsync("r");
+        await Eventually.Holds(() => cluster[0].Daemon.Holders == 1, "the guard", cluster.Describe);
+
+        await cluster[0].Lockd.DisposeAsync();
+
+        Assert.Equal((0, false), (cluster[0].Daemon.Holders, File.Exists($"{cluster[0].Socket}.s.member")));
+        await cluster.EndsAsync((await cluster[1].ConnectAsync()).LockAsync("r", LockMode.EX), "the lock");
+    }
+
+    [Fact]
+    public async Task A_record_that_is_out_of_date_takes_no_lock_from_a_later_holder()
+    {
+        await using RestartingCluster cluster = await RestartingCluster.StartAsync(2);
+        string path = $"{cluster[0].Socket}.s.member";
+        await cluster[0].LeaveOrphanAsync("r");
+        await Eventually.Holds(() => cluster[0].Daemon.Holders == 1, "the guard", cluster.Describe);
+        byte[] outdated = await File.ReadAllBytesAsync(path);
+        LockdClient heir = await cluster[0].ConnectAsync();
+        await heir.LockAsync("keeps the member", LockMode.EX);
+        await (await heir.LockAsync("r", LockMode.EX, new() { Flags = LockFlags.Orphan })).UnlockAsync();
+        HeldLock later = await (await cluster[1].ConnectAsync()).LockAsync("r", LockMode.EX);
+
+        await cluster[0].StopAsync(isKilled: false);
+        await File.WriteAllBytesAsync(path, outdated);
+        await cluster[0].StartAsync();
+
+        await Eventually.Holds(async () => (await heir.GetOrphansAsync()).Count == 0, "the orphan to go", cluster.Describe);
+        Assert.Equal((1, true), (cluster[0].Logger.Count(4307), later.IsValid));
+        await later.UnlockAsync();
+        await cluster.EndsAsync(heir.LockAsync("r", LockMode.EX), "the lock");
+    }
+
+    [Fact]
+    public void A_record_that_is_cut_short_is_refused()
+    {
+        using MemoryStream whole = new();
+        new MemberRecord("s", 7, [new(7, 1, 2)], [new(ResourceName.Create("r"), LockMode.EX, new(9), 3)]).Write(whole);
+        byte[] bytes = whole.ToArray();
+
+        Assert.Equal(9ul, Assert.Single(MemberRecord.Read(new MemoryStream(bytes)).Orphans).Token.Value);
+        Assert.All(
+            Enumerable.Range(0, bytes.Length),
+            length => Assert.ThrowsAny<IOException>(() => MemberRecord.Read(new MemoryStream(bytes, 0, length))));
+    }
+}
