@@ -49,7 +49,7 @@ public sealed class LimitTests
         await Task.WhenAll(Enumerable.Range(0, Bytes / 2 / ClientLimits.LockBytes)
             .Select(i => leaves.LockAsync($"r{i}", LockMode.EX, new() { Flags = LockFlags.Persistent }).AsTask()));
         await leaves.DisposeAsync();
-        await node.UntilCallsAsync("add release");
+        await Eventually.Holds(() => node.Logger.Count(4212) == 1, "the orphans");
 
         LockdClient client = await node.ConnectAsync();
         LockRefusedException refused =

@@ -51,7 +51,8 @@ public sealed class RestartHistoryTests
         await cluster[1].StopAsync(isKilled: true);
 
         ProcessIdentity self = ProcessIdentity.Of(Environment.ProcessId)!.Value;
-        await cluster[1].Daemon.ReleaseHolderAsync(cluster.Cluster.Joined[1], new(self.Id, self.StartTicks), default);
+        await cluster[1].Daemon.ReleaseHolderAsync(cluster.Cluster.Joined[1], new Server.ClientProcess(self).Holder, default);
+        Assert.Equal(0, cluster[1].Daemon.Holders);
         (await history.AddUser(await cluster[0].ConnectAsync()).LockAsync("r", LockMode.EX)).Write();
         first.Write();
 
