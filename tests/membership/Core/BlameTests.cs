@@ -301,7 +301,7 @@ public sealed class BlameTests
         };
         _driver.Commit(new Command { GroupJoin = join });
 
-        Assert.Equal(mayJoin ? 3 : 2, Group.Members.Count());
+        Assert.Equal(mayJoin ? 3 : 2, Group.Members.Count);
     }
 
     private void Hear(string key = "") =>

@@ -18,7 +18,7 @@ internal sealed class Succession(
     private bool _isHandedOver;
 
     /// <summary>
-    /// Whether a former lockd's holders may still come, to replay or to be released. A member's first recovery waits for them all.
+    /// Whether a former lockd's holders may still come, to replay or to be released. A first recovery waits for them all.
     /// </summary>
     public bool AwaitsHolders => Left().Length > 0 || spaces.Any(TakesReplays);
 
