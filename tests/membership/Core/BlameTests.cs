@@ -297,6 +297,8 @@ public sealed class BlameTests
             Node = node,
             Incarnation = IncarnationOf(node).Value,
             Nonce = 9,
+            AckDeadlineMs = (uint)s_deadline.TotalMilliseconds,
+            LateMember = LateMember.Expel,
             RequiredEvidence = Evidence.ConfirmedByHuman,
         };
         _driver.Commit(new Command { GroupJoin = join });
