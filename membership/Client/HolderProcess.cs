@@ -10,4 +10,11 @@ public readonly record struct HolderProcess(int Id, ulong StartTicks)
     /// <see cref="HolderPolicy"/> does not apply to it. Zero by default.
     /// </summary>
     public TimeSpan Linger { get; init; }
+
+    /// <summary>
+    /// For a process that stands for its descendants: the start time of its parent, which ends them if this process is killed.
+    /// It is never killed by <see cref="HolderPolicy"/>, and unless it is released while it lives, it counts as a holder until
+    /// that parent has ended too. Zero by default: it has no heir.
+    /// </summary>
+    public ulong HeirStartTicks { get; init; }
 }

@@ -119,6 +119,7 @@ internal sealed partial class ClientSession : IDisposable
                     ProcessId = holder.Id,
                     ProcessStart = holder.StartTicks,
                     LingerMs = (uint)Math.Clamp(Math.Ceiling(holder.Linger.TotalMilliseconds), 0, uint.MaxValue),
+                    HeirStart = holder.HeirStartTicks,
                 },
             },
             cancellation).ConfigureAwait(false);

@@ -174,6 +174,7 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
             Holder holder = new(member, process, user, KillableGroup(client, policy), policy)
             {
                 Linger = TimeSpan.FromMilliseconds(change.LingerMs),
+                Heir = change.HeirStart == 0 ? null : Holder.HeirOf(process, change.HeirStart),
             };
 
             // If the stay ended meanwhile, its holders may have been counted without this one.

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Cluster.Client;
 using Cluster.Client.Processes;
 using Cluster.Membership;
@@ -14,6 +15,31 @@ internal sealed record Holder(MemberId Member, ProcessIdentity Process, uint Use
 {
     /// <inheritdoc cref="HolderProcess.Linger"/>
     public TimeSpan Linger { get; init; }
+
+    /// <summary>Answers for its descendants after its end; see <see cref="HolderProcess.HeirStartTicks"/>.</summary>
+    public ProcessIdentity? Heir { get; init; }
+
+    /// <summary>The process that keeps it a holder: itself, then its heir. Null once both have ended.</summary>
+    public ProcessIdentity? Survivor => !Process.HasEnded() ? Process : Heir is { } heir && !heir.HasEnded() ? heir : null;
+
+    /// <summary>
+    /// The parent of a process, if it has that start time. Otherwise the process itself: it has been adopted by another, such as
+    /// init, which will never end.
+    /// </summary>
+    public static ProcessIdentity HeirOf(ProcessIdentity process, ulong startTicks)
+    {
+        try
+        {
+            string line = File.ReadLines($"/proc/{process.Id}/status")
+                .First(each => each.StartsWith("PPid:", StringComparison.Ordinal));
+            ProcessIdentity parent = new(int.Parse(line.AsSpan("PPid:".Length), CultureInfo.InvariantCulture), startTicks);
+            return parent.Id > 0 && !parent.HasEnded() ? parent : process;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return process;
+        }
+    }
 
     /// <summary>
     /// Whether the daemon may kill it. The member only claims that it is its client, so this goes no further than the processes

@@ -8,7 +8,8 @@ namespace Cluster.Runtime.Processes;
 /// <summary>
 /// The holders of this node's members, for the daemon's next start on the same boot. Each is one file, empty unless it is evicted, named
 /// <c>MEMBER-PID-START-UID-GID-ACTION-TIMEOUT</c>, in a folder named after the boot. Nothing is synced: the end of a process
-/// loses no file, and whatever loses the page cache also ends the holders. A holder that lingers has <c>-LINGER</c> appended.
+/// loses no file, and whatever loses the page cache also ends the holders. A holder that lingers has <c>-LINGER</c> appended,
+/// and one with an heir <c>-LINGER-PID-START</c>.
 /// </summary>
 internal sealed class HolderFiles(string dataDirectory, string bootId)
 {
@@ -70,6 +71,7 @@ internal sealed class HolderFiles(string dataDirectory, string bootId)
             return new Holder(new MemberId(parts[0]), process, (uint)parts[3], (uint)parts[4], policy)
             {
                 Linger = TimeSpan.FromMilliseconds((long)parts.ElementAtOrDefault(7)),
+                Heir = parts.Length > 8 ? new ProcessIdentity((int)parts[8], parts[9]) : null,
             };
         }
         catch (Exception e) when (e is FormatException or OverflowException or IndexOutOfRangeException)
@@ -82,5 +84,6 @@ internal sealed class HolderFiles(string dataDirectory, string bootId)
         CultureInfo.InvariantCulture,
         $"{holder.Member.Value}-{holder.Process.Id}-{holder.Process.StartTicks}-{holder.User}-{holder.Group}-"
         + $"{(int)holder.Policy.Action}-{(long)holder.Policy.Timeout.TotalMilliseconds}"
-        + $"{(holder.Linger > TimeSpan.Zero ? $"-{(long)holder.Linger.TotalMilliseconds}" : "")}"));
+        + $"{(holder.Linger > TimeSpan.Zero || holder.Heir is not null ? $"-{(long)holder.Linger.TotalMilliseconds}" : "")}"
+        + $"{(holder.Heir is { } heir ? $"-{heir.Id}-{heir.StartTicks}" : "")}"));
 }

@@ -38,7 +38,7 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
         foreach (Holder holder in files.Load())
         {
             Enter(holder);
-            if (holder.Linger == TimeSpan.Zero && holder.Process.HasEnded())
+            if (holder.Linger == TimeSpan.Zero && holder.Survivor is null)
             {
                 Remove(holder);
             }
@@ -66,9 +66,10 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
 
         lock (_gate)
         {
-            if (Find(holder.Member, holder.Process)?.Holder.Linger < holder.Linger)
+            if (Find(holder.Member, holder.Process)?.Holder is { } before
+                && (before.Linger < holder.Linger || (before.Heir is null && holder.Heir is not null)))
             {
-                return $"process {holder.Process.Id} is a holder with a shorter linger; release it first";
+                return $"process {holder.Process.Id} is a holder with a shorter linger or without an heir; release it first";
             }
 
             if (Find(holder.Member, holder.Process) is { } known)
@@ -111,9 +112,15 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
         }
     }
 
+    /// <summary>One with an heir is released only while it lives: afterwards its member can't know what it has left.</summary>
     /// <returns>False if the holder is of another user's member.</returns>
-    public bool TryRelease(MemberId member, ProcessIdentity process, uint user) =>
-        TryChange(member, process, user, entry => Remove(entry.Holder));
+    public bool TryRelease(MemberId member, ProcessIdentity process, uint user) => TryChange(member, process, user, entry =>
+    {
+        if (entry.Holder.Heir is null || !process.HasEnded())
+        {
+            Remove(entry.Holder);
+        }
+    });
 
     /// <summary>A member's holders that have ended and started then. Their ids in a member's PID namespace are gone.</summary>
     public ProcessIdentity[] FindEnded(MemberId member, ulong startTicks)
@@ -139,7 +146,7 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
                 Remove(entry.Holder);
             }
 
-            return [.. EntriesOf(member).Select(entry => entry.Holder.Process.Id).Order()];
+            return [.. EntriesOf(member).Select(entry => (entry.Holder.Survivor ?? entry.Holder.Process).Id).Order()];
         }
     }
 
@@ -207,7 +214,7 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
 
     // The linger counts from when this daemon first saw the end, which is never before the end itself.
     private bool IsOver(Entry entry) =>
-        entry.Holder.Process.HasEnded() && Time.GetElapsedTime(entry.SeenEndedAt ??= Time.GetTimestamp()) >= entry.Holder.Linger;
+        entry.Holder.Survivor is null && Time.GetElapsedTime(entry.SeenEndedAt ??= Time.GetTimestamp()) >= entry.Holder.Linger;
 
     private Entry? Find(MemberId member, ProcessIdentity process) =>
         _members.GetValueOrDefault(member)?.GetValueOrDefault(process);
@@ -263,15 +270,15 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
             lock (_gate)
             {
                 // A process that let go and holds something again has another entry.
-                if (Find(holder.Member, holder.Process) != entry || holder.Process.HasEnded())
+                if (Find(holder.Member, holder.Process) != entry || holder.Survivor is null)
                 {
                     return;
                 }
 
                 if (holder.Policy.Action == LateHolder.Kill)
                 {
-                    string action = holder.MayBeKilled() && holder.Process.TryKill()
-                        ? "killed it"
+                    string action = holder.Heir is not null ? "it is not killed, since it stands for its descendants; end those"
+                        : holder.MayBeKilled() && holder.Process.TryKill() ? "killed it"
                         : "clusterd may not kill it (it may have neither the member's user nor its group); kill it yourself";
                     LogLate(_logger, holder.Process.Id, holder.Member.Value, action);
                     return;

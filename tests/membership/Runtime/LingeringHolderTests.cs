@@ -71,6 +71,23 @@ public sealed class LingeringHolderTests : IDisposable
         Assert.Contains("release it first", registry.Add(Lingering(s_living)), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task One_that_has_ended_counts_while_its_heir_lives_whatever_its_member_says()
+    {
+        await using HolderRegistry first = Open();
+        Assert.Null(first.Add(Lingering(s_ended) with { Linger = TimeSpan.Zero, Heir = s_living }));
+        Assert.Null(first.Add(Lingering(s_ended) with { Member = new MemberId(8), Linger = TimeSpan.Zero, Heir = s_ended }));
+        Assert.True(first.TryRelease(s_member, s_ended, user: 0));
+
+        await using HolderRegistry restarted = Open();
+
+        Assert.All([first, restarted], registry => Assert.Equal([s_living.Id], registry.Living(s_member)));
+        Assert.All([first, restarted], registry => Assert.Empty(registry.Living(new MemberId(8))));
+    }
+
+    [Fact]
+    public void A_parent_with_another_start_is_no_heir() => Assert.Equal(s_living, Holder.HeirOf(s_living, ulong.MaxValue));
+
     public void Dispose() => _folder.Dispose();
 
     private static Holder Lingering(ProcessIdentity process) =>
