@@ -72,6 +72,12 @@ public sealed record LockRequestOptions
     internal Action<HeldLock>? OnRecall { get; init; }
 
     /// <summary>
+    /// Others are meant to wait for this lock for long, as for a leader's: lockd's <c>--notice-timeout</c> does not apply to it.
+    /// Ignored in a conversion.
+    /// </summary>
+    public bool NoNoticeTimeout { get; init; }
+
+    /// <summary>
     /// Answers a glimpse (<see cref="ILockSpace.GlimpseAsync"/>) while the lock is held in PW or EX: gets the resource's name, and
     /// returns at most <see cref="ILockSpace.ValueBlockSize"/> bytes. Called like <see cref="OnBlocking"/>, and also while a
     /// <see cref="LockCache"/> keeps the lock unused. Null: <see cref="HeldLock.ValueBlock"/> is the answer.

@@ -27,7 +27,13 @@ internal sealed class CacheTerms
         };
 
         // Any option that is not named here keeps a request away from the cache.
-        bool isKnown = lasting with { Flags = lasting.Flags & ~LockFlags.ValBlk, Owner = null, OnGlimpse = null } == Plain;
+        bool isKnown = Plain == lasting with
+        {
+            Flags = lasting.Flags & ~LockFlags.ValBlk,
+            Owner = null,
+            OnGlimpse = null,
+            NoNoticeTimeout = false,
+        };
 
         // A range lock serves no plain request, however far it has grown: it cannot be converted to use the value block.
         Key = !isKnown ? null

@@ -16,6 +16,7 @@ internal sealed class PosixOwner(ILockSpace space, long set, string file, ulong 
         Family = (ulong)Interlocked.Increment(ref s_lastFamily),
         Owner = $"POSIX owner {owner:x} of set {set}",
         DeadlockInterval = deadlockInterval,
+        NoNoticeTimeout = true,
     };
 
     private readonly Lock _gate = new();

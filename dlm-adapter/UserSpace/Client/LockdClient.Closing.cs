@@ -17,6 +17,12 @@ public sealed partial class LockdClient
     private int _disposed;
 
     /// <summary>
+    /// After <see cref="DisposeAsync"/>: lockd may have missed releases, so a persistent lock may stay as an orphan although it
+    /// was unlocked.
+    /// </summary>
+    public bool IsGoodbyeUnconfirmed => _hasRequested && _connection.IsTracked && !_isGoodbyeConfirmed;
+
+    /// <summary>
     /// Says goodbye: lockd releases what this session holds, except persistent locks, which stay as orphans. Stop using the
     /// locks first. Operations in flight end with <see cref="LockLostException"/>. If lockd does not confirm the goodbye within
     /// 2 s, it or its successor is notified in the background.

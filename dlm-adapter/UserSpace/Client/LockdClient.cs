@@ -75,6 +75,7 @@ public sealed partial class LockdClient : ILockSpace
             Hello hello = new() { Version = LockdProtocol.Version, Space = space, ConfirmGoodbye = true };
             hello.CanResume = options.ReplayWindow != TimeSpan.Zero;
             hello.AnswersGlimpses = hello.TakesPressure = true;
+            hello.HeirStart = options.HeirStartTicks;
             connection.TrySend(new ClientMessage { Hello = hello });
             ServerMessage answer = await connection.ReceiveAsync(deadline.Token).ConfigureAwait(false);
             if (answer.KindCase != ServerMessage.KindOneofCase.Welcome)

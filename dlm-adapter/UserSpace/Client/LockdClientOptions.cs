@@ -21,6 +21,13 @@ public sealed record LockdClientOptions
     /// </summary>
     public TimeSpan? ReplayWindow { get; init; }
 
+    /// <summary>
+    /// For a process that holds persistent locks for its descendants: the start time (field 22 of <c>/proc/PID/stat</c>) of its
+    /// parent, which ends them if this process is killed. <c>--late-holder</c> never kills such a process, and if it and lockd
+    /// both end, its locks wait for that parent's end too. The same for all clients of a process. Zero by default: no heir.
+    /// </summary>
+    public ulong HeirStartTicks { get; init; }
+
     /// <summary>Where resumed sessions and failures of blocking callbacks are logged. Default: nowhere.</summary>
     public ILogger Logger { get; init; } = NullLogger.Instance;
 }

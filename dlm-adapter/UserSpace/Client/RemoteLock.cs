@@ -33,6 +33,7 @@ internal sealed partial class RemoteLock(
             Owner = _owner ?? "",
             Deadlock = options.ToDeadlockTerms(),
             Parent = parent?.Number ?? 0,
+            NoNoticeTimeout = options.NoNoticeTimeout,
             Range = options.ToRangeTerms(isLocal: false).ToWire(),
         },
     });

@@ -202,6 +202,7 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
         SessionLock added = new(this, request.Lock);
         added.Place = Replay?.Seals.PlaceOf(parent?.Place ?? _topPlace, request.Resource) ?? 0;
         added.IsAdoption = ((LockFlags)request.Flags & LockFlags.Orphan) != 0;
+        added.HasNoticeTimeout = !request.NoNoticeTimeout;
         if (!_locks.TryAdd(request.Lock, added))
         {
             throw new InvalidDataException($"lock number {request.Lock} is in use in this session; each lock needs a number of its own");

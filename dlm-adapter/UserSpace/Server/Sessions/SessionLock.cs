@@ -20,6 +20,9 @@ internal sealed class SessionLock(Session session, ulong number) : HostedLock
     /// <summary>It was requested to adopt an orphan.</summary>
     public bool IsAdoption { get; set; }
 
+    /// <summary>Whether a blocking notice starts a deadline, where the lock space sets one.</summary>
+    public bool HasNoticeTimeout { get; set; }
+
     /// <summary>What its grants are sealed to; see <see cref="LockSeals"/>.</summary>
     public ulong Place { get; set; }
 
@@ -94,7 +97,11 @@ internal sealed class SessionLock(Session session, ulong number) : HostedLock
     protected internal override void OnBlocking(LockMode mode)
     {
         _notices.Add(mode);
-        session.Notices?.OnNotice(this);
+        if (HasNoticeTimeout)
+        {
+            session.Notices?.OnNotice(this);
+        }
+
         session.Send(new ServerMessage { Blocking = new Blocking { Lock = number, Mode = mode.ToWire() } });
     }
 
