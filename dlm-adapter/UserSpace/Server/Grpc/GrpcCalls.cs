@@ -121,7 +121,8 @@ internal sealed class GrpcCalls(
     {
         try
         {
-            await reception.ServeAsync(call.Lease ?? (IClientLink)call.Link, call.Caller.Holder, stop).ConfigureAwait(false);
+            IClientLink link = call.Lease ?? (IClientLink)call.Link;
+            await reception.ServeAsync(link, call.Caller.Holder, call.Caller.RemoteName, stop).ConfigureAwait(false);
         }
         catch (Exception e)
         {

@@ -22,6 +22,7 @@ internal sealed class RemoteAdmission(Func<string, Evidence> evidenceOf, Func<st
         }
 
         hello.CanResume = false; // It learns that from its Welcome.
+        hello.HeirStart = 0; // Its process is lockd.
         CheckEvidence(hello.Space, evidenceOf(hello.Space));
     }
 
@@ -43,7 +44,7 @@ internal sealed class RemoteAdmission(Func<string, Evidence> evidenceOf, Func<st
 
     private static void CheckEvidence(string space, Evidence required)
     {
-        if (required != Evidence.LeaseExpired)
+        if (required > Evidence.LeaseExpired)
         {
             throw Error(
                 StatusCode.PermissionDenied,

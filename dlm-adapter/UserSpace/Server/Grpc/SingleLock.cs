@@ -22,6 +22,7 @@ internal static class SingleLock
             Resource = request.Resource,
             Mode = request.Mode == Mode.Unspecified ? Mode.Ex : request.Mode,
             Flags = request.Flags.Aggregate(0u, (all, flag) => all | (uint)flag),
+            NoNoticeTimeout = true, // The call has no way to report progress.
         };
         return new ClientMessage { TakeLock = take };
     }

@@ -26,7 +26,7 @@ internal sealed class ClientLimits(LockdSettings settings, Func<long> countLocks
     private const long LogPauseMs = 10_000;
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<ProcessIdentity, ClientProcess> _processes = [];
+    private readonly Dictionary<(ProcessIdentity, string? RemoteName), ClientProcess> _processes = [];
     private long _connections;
     private long _logAgainAt;
 
@@ -36,11 +36,14 @@ internal sealed class ClientLimits(LockdSettings settings, Func<long> countLocks
 
     /// <summary>Counts a connection until <see cref="Disconnect"/>.</summary>
     public bool TryConnect(
-        ProcessIdentity identity, [NotNullWhen(true)] out ClientProcess? client, [NotNullWhen(false)] out string? refusal)
+        ProcessIdentity identity,
+        string? remoteName,
+        [NotNullWhen(true)] out ClientProcess? client,
+        [NotNullWhen(false)] out string? refusal)
     {
         lock (_gate)
         {
-            ClientProcess found = _processes.GetValueOrDefault(identity) ?? new ClientProcess(identity);
+            ClientProcess found = _processes.GetValueOrDefault((identity, remoteName)) ?? new ClientProcess(identity, remoteName);
             refusal = found.Connections - SpareConnections >= settings.MaxSessionsPerProcess ? TooManySessions(found)
                 : _connections >= settings.MaxMemoryBytes / 4 / ConnectionBytes ? OutOfMemory($"{_connections} connections")
                 : null;
@@ -50,7 +53,7 @@ internal sealed class ClientLimits(LockdSettings settings, Func<long> countLocks
                 return false;
             }
 
-            client = _processes[identity] = found;
+            client = _processes[(identity, remoteName)] = found;
             found.Connections++;
             _connections++;
             return true;
@@ -64,14 +67,14 @@ internal sealed class ClientLimits(LockdSettings settings, Func<long> countLocks
             _connections--;
             if (--client.Connections == 0)
             {
-                _processes.Remove(client.Identity);
+                _processes.Remove((client.Identity, client.RemoteName));
             }
         }
     }
 
     /// <summary>Counts a session until <see cref="CloseSession"/>.</summary>
     /// <returns>Null, or why it is refused.</returns>
-    public string? TryOpenSession(ClientProcess client)
+    public string? TryOpenSession(ClientProcess client, ulong heirStartTicks = 0)
     {
         lock (_gate)
         {
@@ -80,6 +83,13 @@ internal sealed class ClientLimits(LockdSettings settings, Func<long> countLocks
                 return TooManySessions(client);
             }
 
+            // The daemon has one registration for a process.
+            if (client.Sessions > 0 && client.HeirStartTicks != heirStartTicks)
+            {
+                return $"{client.Description} has a session with another heir; name the same in all of them";
+            }
+
+            client.HeirStartTicks = heirStartTicks;
             client.Sessions++;
             return null;
         }
@@ -100,7 +110,7 @@ internal sealed class ClientLimits(LockdSettings settings, Func<long> countLocks
     {
         Pressure.OnRequest(client);
         string? refusal = client.Locks >= settings.MaxLocksPerProcess
-            ? $"process {client.Identity.Id} holds or waits for {client.Locks} locks, which is lockd's limit; "
+            ? $"{client.Description} holds or waits for {client.Locks} locks, which is lockd's limit; "
                 + "release some, or raise --max-locks-per-process"
             : !isAdoption && countLocks() is var locks && locks >= MaxLocks(settings)
             ? OutOfMemory($"{locks} locks")
@@ -120,6 +130,6 @@ internal sealed class ClientLimits(LockdSettings settings, Func<long> countLocks
         $"lockd has {use}, which is all that its memory limit allows; try again later, or raise --max-memory";
 
     private string TooManySessions(ClientProcess client) =>
-        $"process {client.Identity.Id} has reached lockd's limit of {settings.MaxSessionsPerProcess} sessions; "
+        $"{client.Description} has reached lockd's limit of {settings.MaxSessionsPerProcess} sessions; "
         + "close some, or raise --max-sessions-per-process";
 }

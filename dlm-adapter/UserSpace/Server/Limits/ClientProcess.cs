@@ -4,20 +4,31 @@ using Cluster.Client.Processes;
 namespace Cluster.Locks.UserSpace.Server;
 
 /// <summary>A process that is connected or holds locks, and what it uses in all lock spaces together.</summary>
-internal sealed class ClientProcess(ProcessIdentity identity)
+/// <param name="identity">The process; lockd's own for a client off the node.</param>
+/// <param name="remoteName">The name in the certificate of a client off the node. Each such name has limits of its own.</param>
+internal sealed class ClientProcess(ProcessIdentity identity, string? remoteName = null)
 {
     private int _locks;
 
     public ProcessIdentity Identity { get; } = identity;
 
+    public string? RemoteName => remoteName;
+
+    /// <summary>How a refusal calls it.</summary>
+    public string Description => remoteName is null ? $"process {Identity.Id}" : $"client {remoteName}";
+
+    /// <summary>From the Hello of its sessions. Guarded by <see cref="ClientLimits"/>; changes only while it has none.</summary>
+    public ulong HeirStartTicks { get; set; }
+
     /// <summary>lockd itself is the holder for clients off the node, whose leases may outlast it.</summary>
     public HolderProcess Holder => new(Identity.Id, Identity.StartTicks)
     {
         Linger = Identity.Id == Environment.ProcessId ? Leases.RemoteLease.MaxLength : TimeSpan.Zero,
+        HeirStartTicks = HeirStartTicks,
     };
 
-    /// <summary>The program's name for operators, read when it is first needed; null if it can't be read.</summary>
-    public string? Command => field ??= ReadCommand();
+    /// <summary>The program's or remote client's name for operators, read when first needed; null if it can't be.</summary>
+    public string? Command => field ??= remoteName ?? ReadCommand();
 
     /// <summary>Sessions, and connections that are none yet. Guarded by <see cref="ClientLimits"/>.</summary>
     public int Connections { get; set; }

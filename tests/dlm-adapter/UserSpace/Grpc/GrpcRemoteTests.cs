@@ -1,6 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using Cluster.Client;
 using Cluster.Consensus;
+using Cluster.Locks.Inspection;
 using Cluster.Locks.UserSpace.Protocol;
 using Cluster.Membership.Protocol;
 using Grpc.Core;
@@ -103,6 +104,23 @@ public sealed class GrpcRemoteTests
         Assert.Equal(StatusCode.OK, (await EndOfAsync(call.ResponseStream)).StatusCode);
         Assert.Equal(StatusCode.NotFound, await RenewAsync(client, welcome));
         await Eventually.Ends(node.RivalAsync(), "the rival's grant");
+    }
+
+    [Fact]
+    public async Task Each_name_has_limits_of_its_own_and_operators_see_it()
+    {
+        await using GrpcNode node = await StartAsync(settings => settings with { MaxSessionsPerProcess = 1 });
+        await HoldAsync(node.Remote("leaky"));
+        var holders = node.Node.Ask(
+            new LockQuestion { Topic = LockTopic.Processes, Locks = [$"{node.Node.Others.Cluster.Joined[1]}/1"] },
+            InspectionJson.Default.LockProcessReport).Processes;
+
+        Grpc.Core.Status second = await EndOfAsync(node.Remote("leaky").Lock(s_request).ResponseStream);
+        ServerMessage other = await NextAsync(node.Remote("other").Lock(s_request).ResponseStream);
+
+        Assert.Contains("/lock/leaky has reached lockd's limit", second.Detail, StringComparison.Ordinal);
+        Assert.NotNull(other.Welcome);
+        Assert.EndsWith("/lock/leaky", Assert.Single(holders).Value.Command, StringComparison.Ordinal);
     }
 
     [Fact]
