@@ -39,15 +39,15 @@ internal sealed class Reception(
                 ? "lockd cannot see the client's process (another pid namespace?) and would miss its exit; run both in one"
                 : ProcessIdentity.Of(id) is not { } process
                 ? "lockd cannot see the client's process in /proc; if that is mounted with hidepid, run lockd as root"
-                : await AdmitAsync(process, connection, stop).ConfigureAwait(false);
+                : await AdmitAsync(process, remoteName: null, connection, stop).ConfigureAwait(false);
             await CloseAsync(connection, id, refusal).ConfigureAwait(false);
         }
     }
 
     /// <summary>The same for a connection whose process is known. The caller disposes it.</summary>
-    public async Task ServeAsync(IClientLink connection, ProcessIdentity process, CancellationToken stop)
+    public async Task ServeAsync(IClientLink connection, ProcessIdentity process, string? remoteName, CancellationToken stop)
     {
-        string? refusal = await AdmitAsync(process, connection, stop).ConfigureAwait(false);
+        string? refusal = await AdmitAsync(process, remoteName, connection, stop).ConfigureAwait(false);
         await CloseAsync(connection, process.Id, refusal).ConfigureAwait(false);
     }
 
@@ -75,9 +75,10 @@ internal sealed class Reception(
     }
 
     // As the two below: null when the client was served, else why it is refused.
-    private async Task<string?> AdmitAsync(ProcessIdentity process, IClientLink connection, CancellationToken stop)
+    private async Task<string?> AdmitAsync(
+        ProcessIdentity process, string? remoteName, IClientLink connection, CancellationToken stop)
     {
-        if (!limits.TryConnect(process, out ClientProcess? client, out string? refusal))
+        if (!limits.TryConnect(process, remoteName, out ClientProcess? client, out string? refusal))
         {
             return refusal;
         }
@@ -140,7 +141,9 @@ internal sealed class Reception(
         }
 
         string? refusal = space.Host.Loss.Reason
-            ?? (space.Host.Leave.IsRequested && hello.Resume is null ? Departure.Reason : limits.TryOpenSession(client));
+            ?? (space.Host.Leave.IsRequested && hello.Resume is null
+                ? Departure.Reason
+                : limits.TryOpenSession(client, hello.HeirStart));
         if (refusal is null)
         {
             Session session = new(Interlocked.Increment(ref _lastSession), client, space, limits);
