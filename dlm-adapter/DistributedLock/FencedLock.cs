@@ -1,3 +1,4 @@
+using Cluster.Locks.Contract;
 using Cluster.Locks.Contract.Coordination;
 using Medallion.Threading;
 
@@ -9,6 +10,8 @@ namespace Cluster.Locks.DistributedLock;
 /// </summary>
 internal sealed class FencedLock(SessionSource sessions, string name) : IDistributedLock, IDistributedUpgradeableReaderWriterLock
 {
+    private static readonly LockRequestOptions s_options = new() { NoNoticeTimeout = true };
+
     private readonly string _resource = ResourceNames.For(name);
 
     public string Name { get; } = name;
@@ -72,7 +75,8 @@ internal sealed class FencedLock(SessionSource sessions, string name) : IDistrib
         where T : class
     {
         TimeSpan limit = Waits.Checked(timeout);
-        return sessions.TryAcquireAsync(space => space.TryLockAsync(_resource, mode, limit, null, cancellation), cancellation)
+        return sessions
+            .TryAcquireAsync(space => space.TryLockAsync(_resource, mode, limit, s_options, cancellation), cancellation)
             .OrNull<T>();
     }
 }

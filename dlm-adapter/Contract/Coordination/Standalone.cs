@@ -8,5 +8,5 @@ internal static class Standalone
     /// for a wait for all of them, and two candidates in one process for one that waits for itself.
     /// </summary>
     public static LockRequestOptions Options(LockFlags flags = LockFlags.None) =>
-        new() { Flags = flags, Owner = Guid.NewGuid().ToString("N") };
+        new() { Flags = flags, Owner = Guid.NewGuid().ToString("N"), NoNoticeTimeout = true };
 }
