@@ -9,7 +9,7 @@ namespace Cluster.Api.Cli.Locking;
 /// One end of the two pipes between <see cref="LockFront"/> and <see cref="LockKeeper"/>: signals go to the keeper, and its
 /// report comes back. They stay open until the process exits, which is how the keeper learns of the front's end.
 /// </summary>
-internal sealed unsafe class KeeperLink(int input, int output, int frontGroup)
+internal sealed unsafe class KeeperLink(int input, int output, int frontGroup, ulong frontStart)
 {
     /// <summary>Marks a process as the keeper, and names its ends of the pipes.</summary>
     public const string Variable = "CLUSTER_LOCK_KEEPER";
@@ -19,6 +19,9 @@ internal sealed unsafe class KeeperLink(int input, int output, int frontGroup)
 
     /// <summary>The process group that the command is to join; 0 if the keeper is still in it.</summary>
     public int FrontGroup => frontGroup;
+
+    /// <summary>When the front started; see <see cref="OwnProcess.StartTicks"/>.</summary>
+    public ulong FrontStart => frontStart;
 
     /// <summary>Makes the front's end. <paramref name="start"/> runs the keeper with this <see cref="Variable"/>.</summary>
     /// <exception cref="Win32Exception">There are no descriptors left.</exception>
@@ -30,10 +33,11 @@ internal sealed unsafe class KeeperLink(int input, int output, int frontGroup)
         Libc.Check(Libc.Pipe(report, Libc.OpenCloseOnExec | Libc.OpenNonBlocking));
         Libc.Check(Libc.Control(signals[0], Libc.SetDescriptorFlags, 0));
         Libc.Check(Libc.Control(report[1], Libc.SetDescriptorFlags, 0));
-        int process = start($"{signals[0]},{report[1]},{group}");
+        ulong started = OwnProcess.StartTicks();
+        int process = start($"{signals[0]},{report[1]},{group},{started}");
         _ = Libc.Close(signals[0]);
         _ = Libc.Close(report[1]);
-        return (process, new KeeperLink(report[0], signals[1], group));
+        return (process, new KeeperLink(report[0], signals[1], group, started));
     }
 
     /// <summary>The keeper's end, which the command does not inherit; null if this process is no keeper.</summary>
@@ -44,23 +48,24 @@ internal sealed unsafe class KeeperLink(int input, int output, int frontGroup)
             return null;
         }
 
-        int[] numbers = [.. text.Split(',').Select(part => int.Parse(part, CultureInfo.InvariantCulture))];
+        string[] parts = text.Split(',');
+        int[] numbers = [.. parts[..3].Select(part => int.Parse(part, CultureInfo.InvariantCulture))];
         Libc.Check(Libc.Control(numbers[0], Libc.SetDescriptorFlags, Libc.CloseOnExec));
         Libc.Check(Libc.Control(numbers[1], Libc.SetDescriptorFlags, Libc.CloseOnExec));
-        return new KeeperLink(numbers[0], numbers[1], numbers[2]);
+        return new KeeperLink(numbers[0], numbers[1], numbers[2], ulong.Parse(parts[3], CultureInfo.InvariantCulture));
     }
 
     public void Send(Signal signal) => Write([(byte)signal.Number, signal.IsFromKeyboard ? (byte)1 : (byte)0]);
 
     public void Send(KeeperReport report) =>
-        Write([(byte)report.Code, report.IsLost ? (byte)1 : (byte)0, .. Encoding.UTF8.GetBytes(report.Complaint)]);
+        Write([(byte)report.Code, report.MayLeaveOrphan ? (byte)1 : (byte)0, .. Encoding.UTF8.GetBytes(report.Complaint)]);
 
     /// <summary>Waits for a signal; null when the front has ended.</summary>
     public Signal? ReceiveSignal() => Read(2) is [byte number, byte isFromKeyboard] ? new(number, isFromKeyboard != 0) : null;
 
     /// <summary>After the keeper's end; null if it sent none.</summary>
-    public KeeperReport? TryReceiveReport() => Read(MaxMessage) is [byte code, byte isLost, .. byte[] text]
-        ? new KeeperReport(code, Encoding.UTF8.GetString(text)) { IsLost = isLost != 0 }
+    public KeeperReport? TryReceiveReport() => Read(MaxMessage) is [byte code, byte mayLeaveOrphan, .. byte[] text]
+        ? new KeeperReport(code, Encoding.UTF8.GetString(text)) { MayLeaveOrphan = mayLeaveOrphan != 0 }
         : null;
 
     // A failure means that the other process has ended, which each side finds out by itself.

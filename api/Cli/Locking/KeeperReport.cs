@@ -5,6 +5,6 @@ namespace Cluster.Api.Cli.Locking;
 /// <param name="Complaint">For the user; empty if the code is the command's own.</param>
 internal sealed record KeeperReport(int Code, string Complaint = "")
 {
-    /// <summary>The session ended first, so lockd may not have seen the release.</summary>
-    public bool IsLost { get; init; }
+    /// <summary>lockd may not have seen the release.</summary>
+    public bool MayLeaveOrphan { get; init; }
 }

@@ -14,7 +14,10 @@ namespace Cluster.Api.Cli.Locking;
 /// lock does not pass on before the command's processes are gone:
 /// <list type="bullet">
 /// <item>This process: the keeper sees its pipe close, ends them, and unlocks.</item>
-/// <item>The keeper: its lock is persistent and stays as an orphan. This process inherits them, ends them, and unlocks.</item>
+/// <item>
+/// The keeper: its lock is persistent and stays as an orphan. This process inherits them, kills them, and unlocks. It is the
+/// keeper's heir (<see cref="LockdClientOptions.HeirStartTicks"/>): if lockd ends too, clusterd waits for this process instead.
+/// </item>
 /// <item>Both: the orphan stays, because no process is left to prove the command's end.</item>
 /// <item>
 /// A keeper that is PID 1 of a namespace needs no orphan: the kernel kills and reaps all other processes of the namespace
@@ -30,6 +33,9 @@ internal static class LockFront
     private static readonly TimeSpan s_orphanAfterLoss = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_orphanPause = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan s_releaseTimeout = TimeSpan.FromSeconds(30);
+
+    // Enough for a restart of lockd, and no more: if it is gone for good, other nodes wait for this process to exit.
+    private static readonly TimeSpan s_restartTime = TimeSpan.FromSeconds(3);
 
     public static int Run(LockJob job)
     {
@@ -48,7 +54,7 @@ internal static class LockFront
         }
 
         KeeperReport report = link.TryReceiveReport() ?? CleanUp(job, children, keeper, code.Value);
-        if (report.IsLost && !job.InPidNamespace)
+        if (report.MayLeaveOrphan && !job.InPidNamespace)
         {
             ReleaseOrphanAsync(job, keeper, s_orphanAfterLoss).GetAwaiter().GetResult(); // The unlock may not have arrived.
         }
@@ -89,7 +95,7 @@ internal static class LockFront
 
     private static KeeperReport CleanUp(LockJob job, Children children, int keeper, int code)
     {
-        children.End(job.KillAfter, onStuck: _ => { });
+        children.End(killAfter: TimeSpan.Zero, onStuck: _ => { });
         string complaint = $"The holder of lock '{job.Name}' exited with {code}; no process of the command is left.";
         if (job.InPidNamespace)
         {
@@ -108,7 +114,7 @@ internal static class LockFront
         using CancellationTokenSource deadline = new(s_releaseTimeout);
         try
         {
-            LockdClient client = await LockdClient.ConnectAsync(job.Socket, job.Space, deadline.Token).ConfigureAwait(false);
+            LockdClient client = await ConnectAsync(job, deadline.Token).ConfigureAwait(false);
             await using (client.ConfigureAwait(false))
             {
                 long started = Stopwatch.GetTimestamp();
@@ -132,6 +138,22 @@ internal static class LockFront
         catch (Exception e) when (e is LockdConnectException or LockException or OperationCanceledException)
         {
             return false;
+        }
+    }
+
+    private static async Task<LockdClient> ConnectAsync(LockJob job, CancellationToken deadline)
+    {
+        long started = Stopwatch.GetTimestamp();
+        while (true)
+        {
+            try
+            {
+                return await LockdClient.ConnectAsync(job.Socket, job.Space, deadline).ConfigureAwait(false);
+            }
+            catch (LockdConnectException) when (Stopwatch.GetElapsedTime(started) < s_restartTime)
+            {
+                await Task.Delay(5 * s_orphanPause, deadline).ConfigureAwait(false);
+            }
         }
     }
 }

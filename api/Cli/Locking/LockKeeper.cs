@@ -32,7 +32,7 @@ internal sealed class LockKeeper(LockJob job, KeeperLink link, TextWriter errors
         // Nothing is disposed on an exception: the lock must not be released while the command may run.
         KeeperReport report = TakeAndRun();
         _client?.DisposeAsync().AsTask().GetAwaiter().GetResult();
-        link.Send(report);
+        link.Send(_client is { IsGoodbyeUnconfirmed: true } ? report with { MayLeaveOrphan = true } : report);
         return report.Code;
     }
 
@@ -62,7 +62,7 @@ internal sealed class LockKeeper(LockJob job, KeeperLink link, TextWriter errors
         {
             int code = e is LockdConnectException ? ExitCode.Unreachable : LockJob.Failed;
             string? loss = e is LockLostException ? _client?.LostReason : null;
-            return new KeeperReport(code, $"Can't lock '{job.Name}': {loss ?? e.Message}") { IsLost = loss is not null };
+            return new KeeperReport(code, $"Can't lock '{job.Name}': {loss ?? e.Message}") { MayLeaveOrphan = loss is not null };
         }
 
         if (held is null)
@@ -76,13 +76,19 @@ internal sealed class LockKeeper(LockJob job, KeeperLink link, TextWriter errors
         KeeperReport report = stop is null && !_hasFrontEnded ? RunCommand(held) : interrupted;
         _children.End(job.KillAfter, ReportStuck);
         held.UnlockAsync().AsTask().GetAwaiter().GetResult();
-        return report with { IsLost = held.Lost.IsCancellationRequested };
+        return report with { MayLeaveOrphan = held.Lost.IsCancellationRequested };
     }
 
     private async Task<HeldLock?> TakeAsync(CancellationToken cancellation)
     {
-        _client = await LockdClient.ConnectAsync(job.Socket, job.Space, cancellation).ConfigureAwait(false);
-        LockRequestOptions options = new() { Flags = Environment.ProcessId == 1 ? LockFlags.None : LockFlags.Persistent };
+        bool endsWithTree = Environment.ProcessId == 1;
+        LockdClientOptions session = new() { HeirStartTicks = endsWithTree ? 0 : link.FrontStart };
+        _client = await LockdClient.ConnectAsync(job.Socket, job.Space, session, cancellation).ConfigureAwait(false);
+        LockRequestOptions options = new()
+        {
+            Flags = endsWithTree ? LockFlags.None : LockFlags.Persistent,
+            NoNoticeTimeout = true,
+        };
         return await _client.TryLockAsync(job.Name, job.Mode, job.Timeout, options, cancellation).ConfigureAwait(false);
     }
 

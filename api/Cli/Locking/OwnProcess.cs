@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text;
 using Cluster.Api.Cli.Http;
@@ -10,6 +11,13 @@ internal static unsafe class OwnProcess
     private const int SetProcessName = 15;
 
     public static string Path => Environment.ProcessPath!;
+
+    /// <summary>Field 22 of /proc/PID/stat. The second field, the name in parentheses, may contain anything.</summary>
+    public static ulong StartTicks()
+    {
+        string stat = File.ReadAllText("/proc/self/stat");
+        return ulong.Parse(stat[(stat.LastIndexOf(')') + 2)..].Split(' ')[19], CultureInfo.InvariantCulture);
+    }
 
     public static byte[][] Arguments()
     {

@@ -1,0 +1,77 @@
+using Cluster.Tests.DevCluster;
+
+namespace Cluster.Integration.Tests.Shell;
+
+/// <summary><c>clusterctl lock</c> while its lockd, which the script starts, restarts or fails.</summary>
+[Tier(Tier.Full)]
+public sealed class LockdFailureTests(LockServer server) : IClassFixture<LockServer>
+{
+    // The command ignores SIGTERM, and holds a flock(2) lock by which the next holder sees whether it still runs.
+    private string Start(string lockdOptions) => $$"""
+        export CLUSTER_LOCKD_SOCKET=$PWD/lockd.sock CLUSTER_LOCK_SPACE=s${name:0:8}
+        serve() {
+            '{{ProgramPaths.Lockd}}' --membership-socket '{{server.Node.MembersSocket}}' --client-socket $CLUSTER_LOCKD_SOCKET \
+                --listen 127.0.0.1:0 --space $CLUSTER_LOCK_SPACE {{lockdOptions}} >> lockd.log 2>&1 &
+            lockd=$!
+        }
+        trap 'touch finish; kill -9 $lockd; cat lockd.log >&2' EXIT
+        serve
+        await clusterctl lock $name -- true
+        clusterctl lock $name --kill-after 600 -- bash -c '
+            exec 9> alive; flock 9; trap "" TERM; echo $PPID > parent; touch ready; await test -e finish' &
+        front=$!
+        await test -e ready
+        next() { clusterctl lock $name "$@" -- sh -c 'flock -n alive echo dead || echo alive'; }
+        is_refused() { local status=0; next -E 42 "$@" || status=$?; test $status = 42 -o $status = 0; }
+        """;
+
+    [Theory]
+    [InlineData("TERM")]
+    [InlineData("KILL")]
+    public async Task The_command_keeps_its_lock_through_a_restart(string signal) => Assert.Equal(
+        ["1", "0", "dead"],
+        await server.RunAsync($"""
+            {Start("")}
+            kill -{signal} $lockd; wait $lockd || true
+            serve
+            await clusterctl lock other -- true
+            code next --no-wait
+            touch finish
+            code wait $front
+            next
+            """));
+
+    // The stopped front stands for one that can't kill a process.
+    [Fact]
+    public async Task The_lock_waits_for_the_front_when_the_keeper_and_lockd_are_killed() => Assert.Equal(
+        ["125", "dead"],
+        await server.RunAsync($"""
+            {Start("")}
+            kill -STOP $front
+            kill -9 $lockd $(cat parent); wait $lockd || true
+            serve
+            await is_refused --timeout 3
+            kill -CONT $front
+            code wait $front
+            next
+            """));
+
+    // The stopped front would not end the command of a keeper that was killed.
+    [Fact]
+    public async Task Neither_the_notice_timeout_nor_the_policy_kill_ends_the_keeper() => Assert.Equal(
+        ["keeper lives", "125", "dead"],
+        await server.RunAsync($"""
+            {Start("--late-holder kill --holder-timeout 1 --replay-window 0 --notice-timeout 1")}
+            is_refused --timeout 3
+            if grep -q Evicted lockd.log; then echo evicted; fi
+            kill -STOP $front
+            kill -9 $lockd; wait $lockd || true
+            serve
+            await is_refused --timeout 3
+            if grep -q '^State:.[RS]' /proc/$(cat parent)/status; then echo keeper lives; fi
+            kill -CONT $front
+            touch finish
+            code wait $front
+            next
+            """));
+}
