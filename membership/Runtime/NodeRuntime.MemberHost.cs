@@ -62,7 +62,7 @@ public sealed partial class NodeRuntime
 
         public MembershipFile Memberships => runtime._memberships;
 
-        public Func<bool, Task<string?>>? RestartInPlace => runtime._options.RestartInPlace;
+        public Func<bool, Task<RestartRefusal?>>? RestartInPlace => runtime._options.RestartInPlace;
 
         public Task<List<UnprovenMember>> UnprovenMembersAsync(Incarnation incarnation, CancellationToken cancellation) =>
             runtime.ReadAsync((node, _) => UnprovenMember.AllOf(node.State, incarnation), cancellation);

@@ -12,63 +12,64 @@ public sealed partial class NodeRuntime
 
     /// <summary>
     /// Has the cluster commit an announcement of the restart, and transfers leadership. The node goes on working until
-    /// <see cref="EndForRestartAsync"/>, which is to follow at once. One call at a time.
+    /// <see cref="DisposeAsync"/>, which is to follow at once; local members then keep what they hold. One call at a time.
     /// </summary>
     /// <param name="grace">How long the other nodes are to wait for the next daemon to have its lease.</param>
-    /// <param name="isDry">Only reports what stands in the way at this moment.</param>
+    /// <param name="isDry">Only reports what stands in the way.</param>
     /// <returns>Why it can't restart, and what to do; null if it can. After a refusal the node goes on as before.</returns>
     /// <exception cref="RuntimeStoppedException">The runtime stopped.</exception>
-    public async Task<string?> PrepareRestartAsync(TimeSpan grace, bool isDry)
+    public async Task<RestartRefusal?> PrepareRestartAsync(TimeSpan grace, bool isDry)
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(grace, TimeSpan.Zero);
-        string? refusal = await WaitUntilRestartableAsync(isDry).ConfigureAwait(false);
-        if (refusal is null && _memberships.Announce(_lease.Current.Incarnation, isAnnounced: false) is { } problem)
-        {
-            refusal = $"its members can't be recorded: {problem}; check the data folder";
-        }
-
+        RestartRefusal? refusal = await WaitUntilRestartableAsync(grace).ConfigureAwait(false)
+            ?? RecordRestart(isAnnounced: false);
         if (refusal is not null || isDry)
         {
             return refusal;
         }
 
         Inbox.Post(new PrepareRestartCall(grace));
-        refusal = await WaitUntilRestartableAsync(isDry).ConfigureAwait(false);
+        refusal = await WaitUntilRestartableAsync(grace).ConfigureAwait(false) ?? RecordRestart(isAnnounced: true);
         if (refusal is not null)
         {
-            Inbox.Post(new PrepareRestartCall(TimeSpan.Zero));
+            CallRestartOff();
         }
 
         return refusal;
     }
 
-    /// <summary>Ends after <see cref="PrepareRestartAsync"/>. Local members keep what they hold, and grant nothing.</summary>
-    public async Task EndForRestartAsync()
+    /// <summary>Takes <see cref="PrepareRestartAsync"/> back.</summary>
+    public void CallRestartOff()
     {
-        _memberships.Announce(_lease.Current.Incarnation, isAnnounced: true);
-        await DisposeAsync().ConfigureAwait(false);
+        RecordRestart(isAnnounced: false);
+        Inbox.Post(new PrepareRestartCall(TimeSpan.Zero));
     }
 
-    /// <summary>Outlasts an election, and the resumption after a restart a moment ago.</summary>
+    private RestartRefusal? RecordRestart(bool isAnnounced) =>
+        _memberships.Announce(_lease.Current.Incarnation, isAnnounced) is { } problem
+            ? new RestartRefusal($"its members can't be recorded: {problem}; check the data folder", IsTemporary: true)
+            : null;
+
+    /// <summary>Outlasts an election, and a restart a moment ago, of this daemon or another.</summary>
     /// <returns>What still stands in the way; null if nothing does.</returns>
-    private async Task<string?> WaitUntilRestartableAsync(bool isDry)
+    private async Task<RestartRefusal?> WaitUntilRestartableAsync(TimeSpan grace)
     {
         MonotonicTime start = BootTime.Now;
         while (true)
         {
             (RestartProgress progress, TimeSpan elections) = await ReadAsync(
-                static (node, now) => (
-                    node.IsResuming ? new RestartProgress(null, "the end of its last restart") : node.RestartProgressAt(now),
+                (node, now) => (
+                    node.IsResuming ? new RestartProgress(null, "the end of its last restart")
+                        : node.RestartProgressAt(now, grace),
                     8 * node.Settings.Timing.ElectionTimeoutMax),
                 CancellationToken.None).ConfigureAwait(false);
-            if (progress.WaitsFor is not { } awaited)
+            RestartRefusal? refusal = progress.WaitsFor is { } awaited
+                ? new RestartRefusal($"this node waits for {awaited}; see clusterctl status, and try again", IsTemporary: true)
+                : progress.Refusal;
+            if (refusal is not { IsTemporary: true }
+                || BootTime.Now - start > (elections > s_minRestartTimeout ? elections : s_minRestartTimeout))
             {
-                return progress.Refusal;
-            }
-
-            if (isDry || BootTime.Now - start > (elections > s_minRestartTimeout ? elections : s_minRestartTimeout))
-            {
-                return $"this node waits for {awaited}; see clusterctl status, and try again";
+                return refusal;
             }
 
             await Task.Delay(s_memberPause).ConfigureAwait(false);

@@ -8,6 +8,10 @@ namespace Cluster.Runtime;
 public sealed partial class NodeRuntime
 {
     private static readonly TimeSpan s_memberPatience = TimeSpan.FromSeconds(5);
+
+    /// <summary>When only holders are left: as long as a lockd that stops for good waits for them.</summary>
+    private static readonly TimeSpan s_holderPatience = TimeSpan.FromSeconds(15);
+
     private static readonly TimeSpan s_leavePatience = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_memberPause = TimeSpan.FromMilliseconds(20);
 
@@ -15,7 +19,7 @@ public sealed partial class NodeRuntime
     public Task Left => _effects.Left.Task;
 
     /// <summary>
-    /// Stops in good order: waits up to 5 s for a join under way to be decided, and as long for local processes to leave their groups, leaves the cluster, ends. When the
+    /// Stops in good order: waits up to 5 s for a join under way to be decided, and as long for local processes to leave their groups (15 s for holders), leaves the cluster, ends. When the
     /// join stays undecided, processes remain, or no majority takes the farewell within 5 s, it ends without leaving: the cluster declares the node down and fences it.
     /// </summary>
     /// <param name="cancellation">Cuts the waiting short.</param>
@@ -181,23 +185,32 @@ public sealed partial class NodeRuntime
     /// <returns>The members that remain, in words; empty for none.</returns>
     private async Task<string> WaitForMembersAsync(CancellationToken cancellation)
     {
-        MonotonicTime giveUp = Client.BootTime.Now + s_memberPatience;
-        bool told = false;
-        while (true)
+        MonotonicTime start = Client.BootTime.Now;
+        using var over = new CancellationTokenSource();
+        Task? releases = null;
+        try
         {
-            string members = await ReadAsync((node, _) => LocalMembersOf(node), cancellation).ConfigureAwait(false);
-            if (members.Length == 0 || Client.BootTime.Now >= giveUp)
+            while (true)
             {
-                return members;
-            }
+                string members = await ReadAsync((node, _) => LocalMembersOf(node), cancellation).ConfigureAwait(false);
+                if (members.Length == 0 || Client.BootTime.Now >= start + (_members.Members.Count > 0 ? s_memberPatience : s_holderPatience))
+                {
+                    return members;
+                }
 
-            if (!told)
-            {
-                told = true;
-                RuntimeLog.WaitsForMembers(_logger, members);
-            }
+                if (releases is null)
+                {
+                    releases = _members.TakeReleasesAsync(over.Token);
+                    RuntimeLog.WaitsForMembers(_logger, members);
+                }
 
-            await Task.Delay(s_memberPause, cancellation).ConfigureAwait(false);
+                await Task.Delay(s_memberPause, cancellation).ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            await over.CancelAsync().ConfigureAwait(false);
+            await (releases ?? Task.CompletedTask).ConfigureAwait(false);
         }
     }
 

@@ -104,7 +104,7 @@ public sealed record NodeRuntimeOptions
     /// Takes a request, made on the member socket, to restart in place; the argument is true for a dry run. Returns why the daemon
     /// can't, or null if it can. Without it such requests are refused.
     /// </summary>
-    public Func<bool, Task<string?>>? RestartInPlace { get; init; }
+    public Func<bool, Task<RestartRefusal?>>? RestartInPlace { get; init; }
 
     /// <summary>Writes to disk go to segments of this many bytes.</summary>
     public int LogSegmentBytes { get; init; } = 16 * 1024 * 1024;

@@ -23,6 +23,7 @@ internal sealed partial class Daemon
         NodeRuntime runtime,
         NodeGuard? guard,
         Restarter restarter,
+        Exporting? exporting,
         ListenSockets sockets,
         LogLevelSwitch levels,
         ILoggerFactory loggers,
@@ -54,10 +55,11 @@ internal sealed partial class Daemon
         await using WebApplication app = ApiHost.Build(
             _configuration.Api, _credentials, cluster, new ApiLimits(), logging => logging.Services.AddSingleton(loggers), _material, leaving, _fencing, archive?.Questions, levels, sockets, _configuration.Settings);
         await app.StartAsync(hurry).ConfigureAwait(false);
-        await using HookService? hooks = Hooks(cluster, loggers);
+        await using var hooks = new DisposedOnce(Hooks(cluster, loggers));
         Task archiving = archive?.RunAsync(cluster, following.Token) ?? Task.CompletedTask;
         Task heap = HeapKeeper.RunAsync(following.Token);
         Task differences = Settings.FileSettingsWarning.RunAsync(_configuration, runtime, log, following.Token);
+        _restarter = restarter;
         LogServing(log, string.Join(", ", app.Urls));
         serving([.. app.Urls]);
         manager.Ready(Standing(runtime));
@@ -65,32 +67,29 @@ internal sealed partial class Daemon
         Task signs = manager.GiveSignsAsync(cancellation => runtime.ReadAsync((_, _) => Standing(runtime), cancellation), () => runtime.IsQuorate, following.Token);
 
         // A farewell may take effect after its request has timed out, or its caller has hung up.
-        Task cause = await Task.WhenAny(stop, leaving.Asked, runtime.Left, runtime.Completion, RestartAsked, restarter.InPlace).ConfigureAwait(false);
-        Restart = cause == restarter.InPlace ? RestartKind.InPlace
-            : cause == RestartAsked && await restarter.PrepareAsync(isDry: false).ConfigureAwait(false) is null ? RestartKind.ByManager
-            : RestartKind.None;
+        Task cause = await Task.WhenAny(stop, leaving.Asked, runtime.Left, runtime.Completion, restarter.Prepared).ConfigureAwait(false);
         archive?.End();
+        Task? apiStopped = null;
         bool left = false;
-        if (Restart == RestartKind.None)
+        if (cause == restarter.Prepared)
+        {
+            LogRestarting(log, _configuration.RestartGrace.TotalSeconds);
+            manager.Restarting();
+            apiStopped = app.StopAsync(hurry);
+            Task services = Task.WhenAll(
+                apiStopped, hooks.DisposeAsync().AsTask(), archiving, EndFencingAsync(), Task.Run(() => exporting?.Dispose(), CancellationToken.None));
+            await RestartAsync(runtime, guard, restarter, services, stop, log).ConfigureAwait(false);
+        }
+
+        if (!HandedOver.IsCompleted)
         {
             LogStopping(log);
             manager.Stopping("leaving the cluster");
             left = await runtime.StopAsync(hurry).ConfigureAwait(false);
             guard?.Stop(inOrder: left);
         }
-        else
-        {
-            LogRestarting(log, _configuration.RestartGrace.TotalSeconds);
-            manager.Restarting();
-            if (guard?.HandOver(runtime) == false)
-            {
-                LogNotHandedOver(log);
-            }
 
-            await runtime.EndForRestartAsync().ConfigureAwait(false);
-        }
-
-        await app.StopAsync(hurry).ConfigureAwait(false);
+        await (apiStopped ?? app.StopAsync(hurry)).ConfigureAwait(false);
         await journal.ConfigureAwait(false);
         await runtime.Completion.ConfigureAwait(false);
         await following.CancelAsync().ConfigureAwait(false);

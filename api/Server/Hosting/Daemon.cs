@@ -22,6 +22,7 @@ internal sealed partial class Daemon : IAsyncDisposable
     private readonly ApiCredentials _credentials;
     private readonly GuardMeans _means;
     private readonly PlugInProcess? _plugIns;
+    private Task? _fencingEnded;
 
     private Daemon(DaemonConfiguration configuration, ApiCredentials credentials, FenceEngine fencing, PlugInProcess? plugIns, GuardMeans means)
     {
@@ -33,12 +34,6 @@ internal sealed partial class Daemon : IAsyncDisposable
         _policy = configuration.Fencing with { Levels = _levels };
         _material = new JoinMaterial(configuration.PeerTls?.Authority, configuration.AuthorityKey) { Fencing = OwnFencing.Of(configuration) };
     }
-
-    /// <summary>Completes when the daemon is to exit for a restart; if it can't keep its members, it leaves instead.</summary>
-    public Task RestartAsked { get; set; } = new TaskCompletionSource().Task;
-
-    /// <summary>After <see cref="RunAsync"/>: whether the cluster waits for the next daemon to resume the incarnation.</summary>
-    public RestartKind Restart { get; private set; }
 
     /// <summary>Tries the certificates and makes the fence devices; starts nothing.</summary>
     /// <exception cref="ConfigurationException">
@@ -73,7 +68,7 @@ internal sealed partial class Daemon : IAsyncDisposable
     /// <param name="serving">Called when everything serves, with the API's addresses.</param>
     /// <param name="stop">Ends the node.</param>
     /// <param name="hurry">Cuts the farewell short: the cluster will declare the node down.</param>
-    /// <returns>True when the node left in good order or was no member; false when the cluster will declare it down and fence it, unless a <see cref="Restart"/> follows.</returns>
+    /// <returns>True when the node left in good order or was no member; false when the cluster will declare it down and fence it, unless it has <see cref="HandedOver"/>.</returns>
     public async Task<bool> RunAsync(Action<IReadOnlyCollection<string>> serving, Task stop, CancellationToken hurry)
     {
         using var levels = new LogLevelSwitch(_configuration.LogLevel, TimeProvider.System);
@@ -121,9 +116,9 @@ internal sealed partial class Daemon : IAsyncDisposable
         await using NodeRuntime runtime = await StartAsync(guard, Options(bootId, guard, restarter, driver, log), driver, loggers, hurry).ConfigureAwait(false);
         try
         {
-            return await ServeAsync(runtime, guard, restarter, sockets, levels, loggers, manager, serving, stop, hurry).ConfigureAwait(false);
+            return await ServeAsync(runtime, guard, restarter, exporting, sockets, levels, loggers, manager, serving, stop, hurry).ConfigureAwait(false);
         }
-        catch when (Restart == RestartKind.None)
+        catch when (!HandedOver.IsCompleted)
         {
             // Whatever keeps it from serving is no reason to have the node fenced, or its machine reset.
             bool left = await runtime.StopAsync(hurry).ConfigureAwait(false);
@@ -146,7 +141,11 @@ internal sealed partial class Daemon : IAsyncDisposable
         }
     }
 
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync() => new(EndFencingAsync());
+
+    private Task EndFencingAsync() => _fencingEnded ??= DisposeFencingAsync();
+
+    private async Task DisposeFencingAsync()
     {
         await _fencing.DisposeAsync().ConfigureAwait(false);
         if (_plugIns is not null)
@@ -179,7 +178,7 @@ internal sealed partial class Daemon : IAsyncDisposable
         Identities = Identities(),
         SelfFencing = guard?.Promise ?? TimeSpan.Zero,
         IsGuarded = guard is not null,
-        RestartInPlace = restarter.AskInPlaceAsync,
+        RestartInPlace = restarter.AskAsync,
         BeforeStart = runtime =>
         {
             if (_configuration.MemberGroup is { } group)

@@ -8,13 +8,16 @@ namespace Cluster.Api.Server.Hosting;
 
 /// <summary>The command line: <c>clusterd --config FILE [--log-level LEVEL] [--check]</c>. Exit codes: 0 the node left in good order, 1 it could not run,
 /// 2 wrong usage or configuration, 3 it was asked to end but could not leave, so the cluster declares the node down; 70 it ended itself because what is on disk, or its own
-/// state, can't be trusted any more; 75 it ended on SIGUSR2, and is to be started again.</summary>
+/// state, can't be trusted any more; 75 <c>--restart --check</c> is to be tried again later.</summary>
 internal static class DaemonCommand
 {
     private const int Failed = 1;
     public const int Usage = 2;
     private const int NotLeft = 3;
-    private const int ToBeRestarted = 75;
+    private const int TryAgain = 75;
+
+    /// <summary>For all that follows the watchdog's last pet. What has not ended by then is cut off, as in a crash.</summary>
+    private static readonly TimeSpan s_exitTimeout = TimeSpan.FromMilliseconds(500);
 
     public static RootCommand Build()
     {
@@ -89,8 +92,8 @@ internal static class DaemonCommand
         await Daemon.Create(configuration).DisposeAsync().ConfigureAwait(false);
         if (await RestartClient.RunAsync(configuration.MemberSocket, configuration.RestartGrace, isDry).ConfigureAwait(false) is { } problem)
         {
-            await Console.Error.WriteLineAsync(problem).ConfigureAwait(false);
-            return Failed;
+            await Console.Error.WriteLineAsync(problem.Reason).ConfigureAwait(false);
+            return isDry && problem.IsTemporary ? TryAgain : Failed;
         }
 
         await Console.Out.WriteLineAsync(isDry ? "clusterd can restart and keep its members" : "clusterd has restarted and kept its members").ConfigureAwait(false);
@@ -100,30 +103,34 @@ internal static class DaemonCommand
     private static async Task<int> ServeAsync(DaemonConfiguration configuration)
     {
         var program = new OwnProgram();
-        Daemon daemon = Daemon.Create(configuration);
         using var signals = new StopSignals(TimeProvider.System);
-        daemon.RestartAsked = signals.Restart;
+        OwnProgram.AcceptSignals();
+        Daemon daemon = Daemon.Create(configuration);
+        signals.RestartAsked = daemon.AskForRestart;
+        Task<bool> running = RunToEndAsync(daemon, signals);
+        await Task.WhenAny(running, daemon.HandedOver).ConfigureAwait(false);
+        if (daemon.HandedOver.IsCompleted)
+        {
+            await ((Task)running).WaitAsync(s_exitTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            program.ExecuteAgain(signals.Stop);
+        }
+
+        if (await running.ConfigureAwait(false))
+        {
+            return 0;
+        }
+
+        await Console.Error.WriteLineAsync(
+            "clusterd exited without leaving the cluster, which will declare this node down and fence it; see the log for the cause").ConfigureAwait(false);
+        return NotLeft;
+    }
+
+    private static async Task<bool> RunToEndAsync(Daemon daemon, StopSignals signals)
+    {
         await using (daemon.ConfigureAwait(false))
         {
-            if (await daemon.RunAsync(_ => Console.Out.WriteLine("ready"), signals.Stop, signals.Hurry).ConfigureAwait(false))
-            {
-                return 0;
-            }
+            return await daemon.RunAsync(_ => Console.Out.WriteLine("ready"), signals.Stop, signals.Hurry).ConfigureAwait(false);
         }
-
-        if (daemon.Restart == RestartKind.None || signals.Stop.IsCompleted)
-        {
-            await Console.Error.WriteLineAsync(
-                "clusterd exited without leaving the cluster, which will declare this node down and fence it; see the log for the cause").ConfigureAwait(false);
-            return NotLeft;
-        }
-
-        if (daemon.Restart == RestartKind.InPlace && !signals.Restart.IsCompleted)
-        {
-            program.ExecuteAgain();
-        }
-
-        return ToBeRestarted;
     }
 
     /// <summary>What an operator can put right from the message alone; anything else is a fault of the program and shows where.</summary>

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Cluster.Api.Server.Hosting;
 
-/// <summary>SIGTERM and SIGINT: the first asks for an orderly end, the second for an end at once. SIGUSR2 asks for an end that a restart follows.</summary>
+/// <summary>SIGTERM and SIGINT: the first asks for an orderly end, the second for an end at once. SIGUSR2 asks for a restart in place.</summary>
 internal sealed class StopSignals : IDisposable
 {
     /// <summary>Whoever ends a process and its group, as <c>timeout</c> does, signals the process twice at once: that is one wish.</summary>
@@ -10,7 +10,6 @@ internal sealed class StopSignals : IDisposable
 
     private const PosixSignal SigUsr2 = (PosixSignal)12;
 
-    private readonly TaskCompletionSource _restart = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<long> _stop = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _hurry = new();
     private readonly TimeProvider _time;
@@ -26,15 +25,15 @@ internal sealed class StopSignals : IDisposable
         _user = PosixSignalRegistration.Create(SigUsr2, context =>
         {
             context.Cancel = true;
-            _restart.TrySetResult();
+            RestartAsked?.Invoke();
         });
     }
 
     /// <summary>Completes with the first signal.</summary>
     public Task Stop => _stop.Task;
 
-    /// <summary>Completes with SIGUSR2.</summary>
-    public Task Restart => _restart.Task;
+    /// <summary>Called for each SIGUSR2.</summary>
+    public Action? RestartAsked { get; set; }
 
     /// <summary>Signalled with the second.</summary>
     public CancellationToken Hurry => _hurry.Token;

@@ -85,7 +85,7 @@ internal sealed class Exporting : IDisposable
     }
 
     /// <summary>Sends what is left, for at most a few seconds.</summary>
-    public void Dispose() => _traces?.Dispose();
+    public void Dispose() => Interlocked.Exchange(ref _traces, null)?.Dispose();
 
     private void Configure(OtlpExporterOptions exporter, ExportWatch watch)
     {

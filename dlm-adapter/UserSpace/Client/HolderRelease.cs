@@ -22,14 +22,16 @@ internal sealed class HolderRelease
 
     private readonly ulong _scope;
     private readonly ulong _member;
+    private readonly string _stopSocket;
     private readonly List<ulong> _unconfirmed = [];
     private int _open;
 
     // Cuts the pause short when the last session closes: the lock space waits for that.
     private TaskCompletionSource? _lastClosed;
 
-    private HolderRelease(ulong scope, ulong member)
+    private HolderRelease(ulong scope, ulong member, string stopSocket)
     {
+        _stopSocket = stopSocket;
         _scope = scope;
         _member = member;
     }
@@ -46,7 +48,7 @@ internal sealed class HolderRelease
         {
             if (!s_scopes.TryGetValue(welcome.HolderScope, out HolderRelease? known))
             {
-                s_scopes.Add(welcome.HolderScope, known = new HolderRelease(welcome.HolderScope, welcome.Member));
+                s_scopes.Add(welcome.HolderScope, known = new(welcome.HolderScope, welcome.Member, welcome.StopSocket));
             }
 
             known._open++;
@@ -94,7 +96,8 @@ internal sealed class HolderRelease
             }
 
             ServerMessage? answer = await TryAskAsync(socketPath, request).ConfigureAwait(false);
-            if (answer?.HolderReleased is { IsDone: true })
+            if (answer?.HolderReleased is { IsDone: true }
+                || (request.IsLast && await StoppingDaemon.TryReleaseAsync(_stopSocket, _member).ConfigureAwait(false)))
             {
                 lock (s_gate)
                 {

@@ -64,6 +64,9 @@ public sealed record LockdSettings
     /// </summary>
     public TimeSpan FarewellTimeout { get; init; } = TimeSpan.FromSeconds(2);
 
+    /// <summary>The path of the daemon's member socket. Without it, clients can't release their locks to a daemon that stops.</summary>
+    public string? MemberSocket { get; init; }
+
     /// <summary>How long a session may be without a connection, also through a restart of lockd. Zero: not at all.</summary>
     public TimeSpan ReplayWindow { get; init; } = TimeSpan.FromSeconds(15);
 

@@ -113,6 +113,7 @@ internal static class Program
             {
                 ClientSocket = parsed.GetRequiredValue(clientSocket),
                 Listen = parsed.GetRequiredValue(listen),
+                MemberSocket = parsed.GetRequiredValue(membershipSocket),
                 Grpc = grpc.Read(parsed),
                 Advertise = parsed.GetValue(advertise),
                 LingerTimeout = TimeSpan.FromSeconds(12),

@@ -22,7 +22,10 @@ public sealed partial class ClusterNode
     }
 
     /// <summary>What stands in the way of the restart that is being prepared, or of preparing one. Changes nothing.</summary>
-    public RestartProgress RestartProgressAt(MonotonicTime now) => _restart.ProgressAt(now, _isMember ? Own : null);
+    /// <param name="now">The time.</param>
+    /// <param name="grace">That of a restart which is not being prepared yet.</param>
+    public RestartProgress RestartProgressAt(MonotonicTime now, TimeSpan grace = default) =>
+        _restart.ProgressAt(now, _isMember ? Own : null, grace);
 
     private void TickRestart(MonotonicTime now)
     {

@@ -73,10 +73,10 @@ internal sealed class RestartAnnouncer(NodeId self, SettingsInForce settings, Cl
     }
 
     /// <inheritdoc cref="ClusterNode.RestartProgressAt"/>
-    public RestartProgress ProgressAt(MonotonicTime now, NodeRecord? own)
+    public RestartProgress ProgressAt(MonotonicTime now, NodeRecord? own, TimeSpan grace)
     {
-        string? refusal = own is null ? "this node is no member of the cluster; stop clusterd and start it instead"
-            : _refusal ?? state.WhyNoRestart(own);
+        RestartRefusal? refusal = own is null ? new("this node is no member of the cluster; stop clusterd and start it instead")
+            : state.WhyNoRestart(own, IsWanted ? _grace : grace) ?? (_refusal is null ? null : new(_refusal, IsTemporary: true));
         return new RestartProgress(refusal, refusal is null ? WaitsFor(own!, now) : null);
     }
 

@@ -43,7 +43,7 @@ internal interface IMemberHost
     MembershipFile Memberships { get; }
 
     /// <inheritdoc cref="NodeRuntimeOptions.RestartInPlace"/>
-    Func<bool, Task<string?>>? RestartInPlace { get; }
+    Func<bool, Task<RestartRefusal?>>? RestartInPlace { get; }
 
     /// <summary>The members of an incarnation that are not proven stopped.</summary>
     Task<List<UnprovenMember>> UnprovenMembersAsync(Incarnation incarnation, CancellationToken cancellation);

@@ -221,10 +221,16 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
     /// <summary>Passes a request to restart on to the daemon. The group that opens this socket is no administrator.</summary>
     public async Task<RequestResult> RestartAsync(PeerCredentials client, Restart restart)
     {
-        string? refusal = client.User != 0 && client.User != NativeMethods.EffectiveUser() ? "only root and the daemon's user may ask for that"
+        RestartRefusal? refusal = client.User != 0 && client.User != NativeMethods.EffectiveUser() ? new("only root and the daemon's user may ask for that")
             : host.RestartInPlace is { } ask ? await Task.Run(() => ask(restart.IsDry)).ConfigureAwait(false)
-            : "this program does not restart in place";
-        return new RequestResult { Request = restart.Request, Accepted = refusal is null, Detail = refusal ?? "" };
+            : new("this program does not restart in place");
+        return new RequestResult
+        {
+            Request = restart.Request,
+            Accepted = refusal is null,
+            Detail = refusal?.Reason ?? "",
+            IsTemporary = refusal is { IsTemporary: true },
+        };
     }
 
     /// <summary>

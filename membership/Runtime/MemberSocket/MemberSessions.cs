@@ -97,6 +97,15 @@ internal sealed class MemberSessions(IMemberHost host, ILogger logger) : IAsyncD
         }
     }
 
+    /// <summary>Whether a member of this node has neither left nor been seen to end.</summary>
+    public bool Has(MemberId member)
+    {
+        lock (_gate)
+        {
+            return _sessions.Values.Any(known => known.Session.Find(member) is not null);
+        }
+    }
+
     /// <summary>The connection over which a member can be reached; null when there is none.</summary>
     public MemberConnection? FindConnection(MemberId member)
     {

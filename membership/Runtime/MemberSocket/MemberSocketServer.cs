@@ -20,6 +20,7 @@ internal sealed class MemberSocketServer : IAsyncDisposable
 
     private const int MaxTasks = 1024;
 
+    private readonly string _path;
     private readonly IMemberHost _host;
     private readonly ILogger _logger;
     private readonly Socket _listener;
@@ -37,6 +38,7 @@ internal sealed class MemberSocketServer : IAsyncDisposable
     /// <exception cref="IOException">The socket can't be bound.</exception>
     public MemberSocketServer(string path, IMemberHost host, ILogger logger)
     {
+        _path = path;
         _host = host;
         _logger = logger;
         _listener = new SocketFile(path).Listen();
@@ -60,6 +62,9 @@ internal sealed class MemberSocketServer : IAsyncDisposable
 
     /// <summary>From now on no client may join; the others are served on.</summary>
     public void RefuseJoins() => _refusing = true;
+
+    /// <inheritdoc cref="StopSocket.RunAsync"/>
+    public Task TakeReleasesAsync(CancellationToken stop) => new StopSocket(_path, _host.Holders, _sessions.Has, _logger).RunAsync(stop);
 
     /// <summary>Closes the socket and all connections.</summary>
     public async ValueTask DisposeAsync()

@@ -115,10 +115,29 @@ public sealed partial class SystemdTests(BuiltPackages packages)
         Assert.Equal("/usr/lib/clusterd/clusterd", await machine.RunAsync($"readlink /proc/{await machine.ShowAsync("clusterd", "MainPID")}/exe"));
         Assert.Equal(124, (await machine.TryAsync($"timeout 2 {Lock} true")).ExitCode);
 
-        // This one restarts the units that are part of the daemon too, and keeps the incarnation.
-        await machine.RunAsync("systemctl restart clusterd");
+        await machine.RunAsync("systemctl kill --kill-who=main --signal=USR2 clusterd");
+        await machine.UntilAsync("test $(journalctl --unit=clusterd | grep -c 'Resumed incarnation') = 2");
         await ServesAsync(machine);
+        Assert.Equal(processes, await machine.RunAsync(Processes));
         Assert.Equal(["node-up", "node-up"], await LivesAsync(machine));
+    }
+
+    [Theory]
+    [InlineData("systemctl restart clusterd")]
+    [InlineData("systemctl kill --signal=TERM lockd; systemctl stop clusterd; systemctl start clusterd lockd")]
+    public async Task The_node_leaves_gracefully_while_a_client_that_systemd_does_not_stop_holds_a_lock(string commands)
+    {
+        await using Container machine = await InstallAsync();
+        await ConfigureAsync(machine, "n1");
+        await AddUnitAsync(machine, "client", "", $"{Lock} sh -c 'touch /run/held; exec sleep infinity'");
+        await machine.RunAsync("systemctl start clusterd lockd");
+        await ServesAsync(machine);
+        await machine.UntilAsync("systemctl start client; test -e /run/held");
+
+        await machine.RunAsync(commands);
+
+        await ServesAsync(machine);
+        Assert.Equal(["node-up", "node-left", "node-up"], await LivesAsync(machine));
     }
 
     [Fact]

@@ -1,9 +1,11 @@
+using System.Net.Sockets;
 using Cluster.Api.Server.Configuration;
 using Cluster.Api.Server.Fencing;
 using Cluster.Api.Server.Hosting;
 using Cluster.Client;
 using Cluster.Fencing.PoisonPill;
 using Cluster.Fencing.Watchdog;
+using Cluster.Membership;
 
 namespace Cluster.Api.Server.Tests;
 
@@ -28,11 +30,13 @@ public sealed class GuardedRestartTests : IDisposable
         var incarnation = client.Current.Incarnation;
 
         Configure("6s");
-        Assert.Contains("watchdog or poisonPill has changed", await AskAsync(isDry: false), StringComparison.Ordinal);
+        Assert.Contains("watchdog or poisonPill has changed", (await AskAsync(isDry: false))?.Reason, StringComparison.Ordinal);
         Configure("5s");
-        Task<string?> restarting = AskAsync(isDry: false);
+        bool? hadApi = null;
+        _device.Closed = () => hadApi ??= Accepts(_folder["api.sock"]);
+        Task<RestartRefusal?> restarting = AskAsync(isDry: false);
         Assert.False(await Eventually.Ends(running, "the first daemon to end"));
-        Assert.Equal((RestartKind.InPlace, false), (first.Restart, _device.IsDisarmed));
+        Assert.Equal((true, false, false), (first.HandedOver.IsCompleted, _device.IsDisarmed, hadApi));
 
         var stop = new TaskCompletionSource();
         int pets = _device.Pets;
@@ -51,12 +55,10 @@ public sealed class GuardedRestartTests : IDisposable
     [Fact]
     public async Task A_watchdog_that_was_handed_over_is_not_disarmed_by_a_daemon_that_has_not_resumed()
     {
-        var restart = new TaskCompletionSource();
         await using Daemon first = Create();
-        first.RestartAsked = restart.Task;
         Task<bool> running = await StartAsync(first, new TaskCompletionSource().Task);
         await UntilRestartIsPossibleAsync();
-        restart.SetResult();
+        first.AskForRestart();
         await Eventually.Ends(running, "the first daemon to end");
         File.Delete(_folder["data/memberships"]);
         int pets = _device.Pets;
@@ -69,7 +71,28 @@ public sealed class GuardedRestartTests : IDisposable
         stop.SetResult();
         await Eventually.Ends(running, "the second daemon to end");
 
-        Assert.Equal((RestartKind.ByManager, pets, false), (first.Restart, _device.Pets, _device.IsDisarmed));
+        Assert.Equal((true, pets, false), (first.HandedOver.IsCompleted, _device.Pets, _device.IsDisarmed));
+    }
+
+    [Fact]
+    public async Task Dry_runs_wait_for_each_other()
+    {
+        var stop = new TaskCompletionSource();
+        await using Daemon daemon = Create();
+        Task<bool> running = await StartAsync(daemon, stop.Task);
+        await UntilRestartIsPossibleAsync();
+
+        RestartRefusal?[] answers = await Task.WhenAll(Enumerable.Range(0, 16).Select(_ => AskAsync(isDry: true)));
+
+        stop.SetResult();
+        Assert.True(await Eventually.Ends(running, "the daemon to end"));
+        Assert.All(answers, Assert.Null);
+    }
+
+    private static bool Accepts(string path)
+    {
+        using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        return Record.Exception(() => socket.Connect(new UnixDomainSocketEndPoint(path))) is null;
     }
 
     private static async Task<Task<bool>> StartAsync(Daemon daemon, Task stop)
@@ -80,7 +103,8 @@ public sealed class GuardedRestartTests : IDisposable
         return running;
     }
 
-    private Task<string?> AskAsync(bool isDry) => RestartClient.RunAsync(_folder["members.sock"], Eventually.Deadline, isDry);
+    private Task<RestartRefusal?> AskAsync(bool isDry) =>
+        RestartClient.RunAsync(_folder["members.sock"], Eventually.Deadline, isDry);
 
     private Task UntilRestartIsPossibleAsync() =>
         Eventually.Holds(async () => await AskAsync(isDry: true) is null, "a dry run to pass");
@@ -112,6 +136,8 @@ public sealed class GuardedRestartTests : IDisposable
 
         public bool IsDisarmed { get; private set; }
 
+        public Action? Closed { get; set; }
+
         public string Identity => "counting";
 
         public TimeSpan Timeout => TimeSpan.FromSeconds(5);
@@ -126,8 +152,6 @@ public sealed class GuardedRestartTests : IDisposable
 
         public void Stop(PillAction action) => throw new InvalidOperationException("no pill was written");
 
-        public void Dispose()
-        {
-        }
+        public void Dispose() => Closed?.Invoke();
     }
 }

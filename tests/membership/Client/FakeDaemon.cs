@@ -116,7 +116,7 @@ internal sealed class FakeDaemon : IMemberHost, IAsyncDisposable
 
     public MembershipFile Memberships { get; }
 
-    public Func<bool, Task<string?>>? RestartInPlace => null;
+    public Func<bool, Task<RestartRefusal?>>? RestartInPlace => null;
 
     public Task<List<UnprovenMember>> UnprovenMembersAsync(Incarnation incarnation, CancellationToken cancellation) =>
         Task.FromResult<List<UnprovenMember>>([]);

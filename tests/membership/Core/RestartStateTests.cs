@@ -80,6 +80,48 @@ public sealed class RestartStateTests
     }
 
     [Fact]
+    public void A_node_that_is_restarting_is_guarded_too()
+    {
+        _driver.Apply(new Command { NodeGuard = new() { Node = 2, Incarnation = _driver.Life(2), SelfFencingMs = 15_001 } });
+
+        Assert.True(Announce(2).Accepted);
+        Assert.Contains("watchdog of n2", Announce(3).Detail, StringComparison.Ordinal);
+        Assert.True(_driver.State.WhyNoRestart(_driver.Node(3), TimeSpan.FromSeconds(15))!.IsTemporary);
+    }
+
+    [Fact]
+    public void A_restart_does_not_take_the_quorum_for_so_long_that_other_nodes_end_their_locks()
+    {
+        SetQuorum(new() { NoQuorum = NoQuorumPolicy.Stop });
+
+        Assert.True(Announce(2).Accepted);
+        Assert.Contains("noQuorumStopAfter", Announce(3).Detail, StringComparison.Ordinal);
+        Assert.True(Announce(3, graceMs: 5_000).Accepted);
+    }
+
+    [Fact]
+    public void Of_two_nodes_only_one_restarts_at_a_time()
+    {
+        SetQuorum(new() { TwoNode = true, WaitForAll = true });
+        _driver.Configure(new Cluster.Consensus.ClusterConfiguration([new(1), new(2)], learners: [new(3)]));
+
+        Assert.True(Announce(2).Accepted);
+        Assert.Contains("restarting on n2", Announce(1).Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_resumption_shows_that_another_boot_is_a_copy()
+    {
+        Announce(2);
+        _driver.Join(2, nonce: 50, boot: "b2");
+        Assert.NotNull(_driver.Node(2).Successor);
+
+        Assert.True(Resume(2).Accepted);
+
+        Assert.Equal((null, true), (_driver.Node(2).Successor, _driver.Node(2).HasCopy));
+    }
+
+    [Fact]
     public void An_attempt_of_the_former_daemon_ends_as_unreported()
     {
         _driver.Down(3);
@@ -100,7 +142,15 @@ public sealed class RestartStateTests
 
         NodeResume resume = new() { Node = 2, Incarnation = old.Life(2), BootId = "b1", FeatureLevel = FeatureLevels.Understood };
         Assert.False(old.Apply(new Command { NodeResume = resume }).Accepted);
-        Assert.Contains("upgrade clusterd on all nodes", old.State.WhyNoRestart(old.Node(2)), StringComparison.Ordinal);
+        RestartRefusal refusal = old.State.WhyNoRestart(old.Node(2), TimeSpan.FromSeconds(15))!;
+        Assert.Contains("upgrade clusterd on all nodes", refusal.Reason, StringComparison.Ordinal);
+        Assert.False(refusal.IsTemporary);
+    }
+
+    private void SetQuorum(QuorumSettings quorum)
+    {
+        Settings settings = new() { Timing = new TimingSettings(), Quorum = quorum };
+        Assert.True(_driver.Apply(new Command { SettingsChange = new() { Who = "ann", Settings = settings } }).Accepted);
     }
 
     private CommandOutcome Announce(uint node, uint graceMs = 15_000, uint resumptions = 0) => _driver.Apply(new Command

@@ -161,8 +161,9 @@ public sealed class RestartTests
         await cluster[2].KillAsync();
         await Eventually.Holds(() => !cluster[1].Runtime.IsQuorate, "the lease to end");
 
-        string? refusal = await cluster[1].Runtime.PrepareRestartAsync(s_grace, isDry: false);
-        Assert.Contains("needs quorum", refusal, StringComparison.Ordinal);
+        RestartRefusal? refusal = await cluster[1].Runtime.PrepareRestartAsync(s_grace, isDry: false);
+        Assert.Contains("needs quorum", refusal?.Reason, StringComparison.Ordinal);
+        Assert.True(refusal!.IsTemporary);
         using RawClient client = await RawClient.HelloAsync(cluster[1].SocketPath, 5);
         await client.SendAsync(new ClientMessage { Restart = new Restart { Request = 1 } });
         Assert.False((await client.NextAsync(message => message.Result is not null)).Result.Accepted);
@@ -178,7 +179,6 @@ public sealed class RestartTests
     {
         await UntilRestartIsPossibleAsync(node);
         Assert.Null(await node.Runtime.PrepareRestartAsync(grace, isDry: false));
-        await node.Runtime.EndForRestartAsync();
         await node.KillAsync();
     }
 }

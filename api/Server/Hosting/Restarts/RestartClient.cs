@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using Cluster.Client;
 using Cluster.Client.Protocol;
+using Cluster.Membership;
 
 namespace Cluster.Api.Server.Hosting;
 
@@ -11,34 +12,37 @@ internal static class RestartClient
 {
     private static readonly TimeSpan s_answerTimeout = TimeSpan.FromSeconds(10);
 
-    // Preparing takes up to sixteen election timeouts.
-    private static readonly TimeSpan s_prepareTimeout = TimeSpan.FromSeconds(45);
+    // Preparing takes several elections at worst. Less than the unit's TimeoutStartSec.
+    private static readonly TimeSpan s_prepareTimeout = TimeSpan.FromSeconds(80);
 
     /// <param name="socket">The member socket.</param>
     /// <param name="grace">How long the cluster waits for the next daemon.</param>
     /// <param name="isDry">Only asks whether it could.</param>
     /// <returns>What went wrong, and what to do; null if nothing did.</returns>
-    public static async Task<string?> RunAsync(string socket, TimeSpan grace, bool isDry)
+    public static async Task<RestartRefusal?> RunAsync(string socket, TimeSpan grace, bool isDry)
     {
         try
         {
-            (ulong incarnation, string? refusal) = await AskAsync(socket, isDry).ConfigureAwait(false);
-            return refusal is not null ? $"clusterd can't restart and keep its members: {refusal}"
+            (ulong incarnation, RestartRefusal? refusal) = await AskAsync(socket, isDry).ConfigureAwait(false);
+            return refusal is not null
+                ? refusal with { Reason = $"clusterd can't restart and keep its members: {refusal.Reason}" }
                 : isDry ? null
                 : await WaitForLeaseAsync(socket, incarnation, grace + s_answerTimeout).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {
-            return $"clusterd did not answer on {socket} in time; see its log";
+            return new($"clusterd did not answer on {socket} in time; see its log", IsTemporary: true);
         }
         catch (Exception e) when (e is IOException or SocketException)
         {
-            return $"can't reach clusterd on {socket}: {e.Message}; check that it runs, and run this as root or as its user";
+            return new(
+                $"can't reach clusterd on {socket}: {e.Message}; check that it runs, and run this as root or as its user",
+                IsTemporary: true);
         }
     }
 
     /// <summary>Unless it is dry or refused, returns when the daemon has closed the connection.</summary>
-    private static async Task<(ulong Incarnation, string? Refusal)> AskAsync(string socket, bool isDry)
+    private static async Task<(ulong Incarnation, RestartRefusal? Refusal)> AskAsync(string socket, bool isDry)
     {
         using var timeout = new CancellationTokenSource(s_answerTimeout);
         ulong incarnation = 0;
@@ -48,22 +52,22 @@ internal static class RestartClient
             switch (message)
             {
                 case { Welcome.Restarts: false }:
-                    return (0, "the running daemon is of a release that can't; stop it and start it instead");
+                    return (0, new("the running daemon is of a release that can't; stop it and start it instead"));
                 case { Welcome: { } welcome }:
                     incarnation = welcome.Lease.Incarnation;
-                    timeout.CancelAfter(isDry ? s_answerTimeout : s_prepareTimeout);
+                    timeout.CancelAfter(s_prepareTimeout);
                     break;
                 case { Refused: { } refused }:
-                    return (0, refused.Detail);
+                    return (0, new(refused.Detail, IsTemporary: refused.Reason == RefusalReason.Stopping));
                 case { Result: { } result } when isDry || !result.Accepted:
-                    return (incarnation, result.Accepted ? null : result.Detail);
+                    return (incarnation, result.Accepted ? null : new(result.Detail, result.IsTemporary));
             }
         }
 
         return isDry || incarnation == 0 ? throw new IOException("it closed the connection") : (incarnation, null);
     }
 
-    private static async Task<string?> WaitForLeaseAsync(string socket, ulong incarnation, TimeSpan limit)
+    private static async Task<RestartRefusal?> WaitForLeaseAsync(string socket, ulong incarnation, TimeSpan limit)
     {
         using var timeout = new CancellationTokenSource(limit);
         while (true)
@@ -75,7 +79,7 @@ internal static class RestartClient
                     switch (message.Welcome?.Lease ?? message.Lease)
                     {
                         case { } lease when lease.Incarnation != incarnation:
-                            return "clusterd has restarted, but its members have lost their locks; see its log";
+                            return new("clusterd has restarted, but its members have lost their locks; see its log");
                         case { } lease when lease.DeadlineNs > BootTime.Now.Nanoseconds:
                             return null;
                     }

@@ -1,5 +1,6 @@
 using Cluster.Api.Server.Configuration;
 using Cluster.Api.Server.Fencing;
+using Cluster.Membership;
 using Cluster.Runtime;
 
 namespace Cluster.Api.Server.Hosting;
@@ -9,61 +10,90 @@ internal sealed partial class Restarter(DaemonConfiguration configuration, NodeG
 {
     private const int WatchdogLooks = 30;
 
-    private readonly TaskCompletionSource _inPlace = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Lock _gate = new();
+    private readonly TaskCompletionSource _prepared = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private NodeRuntime? _runtime;
-    private int _isBusy;
+    private Task _last = Task.CompletedTask;
 
-    /// <summary>Completes when a restart in place was asked for and is prepared.</summary>
-    public Task InPlace => _inPlace.Task;
+    /// <summary>Completes when a restart was asked for and is prepared.</summary>
+    public Task Prepared => _prepared.Task;
 
     public void Follow(NodeRuntime runtime) => _runtime = runtime;
 
     /// <inheritdoc cref="NodeRuntimeOptions.RestartInPlace"/>
-    public async Task<string?> AskInPlaceAsync(bool isDry)
+    public Task<RestartRefusal?> AskAsync(bool isDry)
     {
-        string? refusal = await PrepareAsync(isDry).ConfigureAwait(false);
+        lock (_gate)
+        {
+            Task before = _last;
+            Task<RestartRefusal?> answer = Task.Run(() => AnswerAsync(before, isDry));
+            _last = answer;
+            return answer;
+        }
+    }
+
+    /// <summary>Checks everything once more and announces the restart anew, so that its grace begins again.</summary>
+    /// <returns>False if it is refused after all.</returns>
+    public async Task<bool> RenewAsync() => await PrepareAsync(isDry: false).ConfigureAwait(false) is null;
+
+    private async Task<RestartRefusal?> AnswerAsync(Task before, bool isDry)
+    {
+        await before.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        RestartRefusal? refusal = Prepared.IsCompleted
+            ? new RestartRefusal("another restart is in progress; wait for it", IsTemporary: true)
+            : await PrepareAsync(isDry).ConfigureAwait(false);
         if (refusal is null && !isDry)
         {
-            _inPlace.TrySetResult();
+            _prepared.TrySetResult();
         }
 
         return refusal;
     }
 
-    /// <returns>Why the daemon can't restart, and what to do; null if it is to exit at once.</returns>
-    public async Task<string?> PrepareAsync(bool isDry)
+    private async Task<RestartRefusal?> PrepareAsync(bool isDry)
     {
-        if (Interlocked.Exchange(ref _isBusy, 1) != 0)
+        RestartRefusal? refusal;
+        try
         {
-            return "another restart is in progress; wait for it";
+            refusal = Objection()
+                ?? await _runtime!.PrepareRestartAsync(configuration.RestartGrace, isDry: true).ConfigureAwait(false)
+                ?? await WaitForWatchdogAsync().ConfigureAwait(false)
+                ?? (isDry ? null : await _runtime.PrepareRestartAsync(configuration.RestartGrace, isDry).ConfigureAwait(false));
         }
-
-        // The watchdog's thread looks only once a second, so it may not have seen the lease of a daemon that has just started.
-        for (int look = 0; look < WatchdogLooks && !isDry && guard is { CanHandOver: false }; look++)
+        catch (RuntimeStoppedException)
         {
-            await Task.Delay(TimeSpan.FromMilliseconds(100)).ConfigureAwait(false);
-        }
-
-        string? refusal = Objection()
-            ?? await _runtime!.PrepareRestartAsync(configuration.RestartGrace, isDry).ConfigureAwait(false);
-        if (refusal is not null || isDry)
-        {
-            Volatile.Write(ref _isBusy, 0);
+            refusal = new RestartRefusal("it is stopping; start it afterwards", IsTemporary: true);
         }
 
         if (refusal is not null && !isDry)
         {
-            LogRefused(log, refusal);
+            LogRefused(log, refusal.Reason);
         }
 
         return refusal;
+    }
+
+    /// <summary>The watchdog's thread looks only once a second, so it may not have seen a lease that has just come.</summary>
+    private async Task<RestartRefusal?> WaitForWatchdogAsync()
+    {
+        for (int look = 0; guard is { CanHandOver: false }; look++)
+        {
+            if (look == WatchdogLooks)
+            {
+                return new RestartRefusal("its watchdog is not petted for a lease; see clusterctl status", IsTemporary: true);
+            }
+
+            await Task.Delay(TimeSpan.FromMilliseconds(100)).ConfigureAwait(false);
+        }
+
+        return null;
     }
 
     [LoggerMessage(5311, LogLevel.Warning, "Can't restart and keep this node's members: {Reason}")]
     private static partial void LogRefused(ILogger log, string reason);
 
     /// <summary>What would keep the next daemon from resuming, and so have the node fenced or reset.</summary>
-    private string? Objection()
+    private RestartRefusal? Objection()
     {
         DaemonConfiguration next;
         try
@@ -73,8 +103,8 @@ internal sealed partial class Restarter(DaemonConfiguration configuration, NodeG
         catch (ConfigurationException)
         {
             // The reason could quote the file, and goes to another process.
-            return $"the running daemon does not accept {configuration.File}; run clusterd --check, and add the keys of a newer "
-                + "release only after the upgrade";
+            return new($"the running daemon does not accept {configuration.File}; run clusterd --check, and add the keys of a "
+                + "newer release only after the upgrade");
         }
 
         string? changed = (next.Cluster, next.Self.Id) != (configuration.Cluster, configuration.Self.Id) ? "cluster or node"
@@ -82,8 +112,6 @@ internal sealed partial class Restarter(DaemonConfiguration configuration, NodeG
             : next.MemberSocket != configuration.MemberSocket ? "members.socket"
             : NodeGuard.Describe(next) != NodeGuard.Describe(configuration) ? "watchdog or poisonPill"
             : null;
-        return changed is not null ? $"{changed} has changed in {configuration.File}; stop clusterd and start it instead"
-            : guard is { CanHandOver: false } ? "its watchdog is not petted for a lease; see clusterctl status"
-            : null;
+        return changed is null ? null : new($"{changed} has changed in {configuration.File}; stop clusterd and start it instead");
     }
 }

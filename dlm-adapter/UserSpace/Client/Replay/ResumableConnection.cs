@@ -182,6 +182,11 @@ internal sealed class ResumableConnection
                 problem = e is OperationCanceledException ? problem : DescribeUnreachable(_socketPath, e);
             }
 
+            if (await StoppingDaemon.IsThereAsync(_welcome.StopSocket).ConfigureAwait(false))
+            {
+                return "clusterd is stopping";
+            }
+
             await Task.Delay(pause, deadline.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 

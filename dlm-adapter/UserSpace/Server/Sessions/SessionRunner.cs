@@ -32,6 +32,7 @@ internal sealed class SessionRunner(
                 TakesInquiries = true,
                 NoticeTimeoutMs = session.Notices?.TimeoutMs ?? 0,
                 HolderScope = session.Holders.Scope,
+                StopSocket = replay.StopSocket,
                 ReplayWindowMs = (uint)Math.Clamp(session.Replay?.Window.TotalMilliseconds ?? 0, 0, int.MaxValue),
             },
         };

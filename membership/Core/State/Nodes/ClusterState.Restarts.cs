@@ -27,31 +27,48 @@ public sealed partial class ClusterState
     }
 
     /// <summary>Why a node that is up may not announce a restart, and what to do; null if it may.</summary>
-    internal string? WhyNoRestart(NodeRecord node)
+    internal RestartRefusal? WhyNoRestart(NodeRecord node, TimeSpan grace)
     {
         if (FeatureLevel < FeatureLevels.Restarts)
         {
-            return $"that needs feature level {FeatureLevels.Restarts}, and the cluster runs at {FeatureLevel}; "
-                + "upgrade clusterd on all nodes first";
+            return new($"that needs feature level {FeatureLevels.Restarts}, and the cluster runs at {FeatureLevel}; "
+                + "upgrade clusterd on all nodes first");
         }
 
         if (OpenOperation(node.Id, node.Incarnation) is { } operation)
         {
-            return $"fence operation {operation.Id.Value} is open for {node.Name}; wait until it has ended";
+            return new($"fence operation {operation.Id.Value} is open for {node.Name}; wait for its end", IsTemporary: true);
         }
 
         if (node.IsDraining)
         {
-            return $"{node.Name} is drained; stop clusterd and start it instead";
+            return new($"{node.Name} is drained; stop clusterd and start it instead");
+        }
+
+        NodeRecord[] others = [.. _nodes.Values.Where(other => IsThereWithout(node, other))];
+        NodeRecord? restarting = Array.Find(others, other => other.IsRestarting);
+        QuorumPolicy quorum = Settings.Values.Quorum;
+
+        // Each of two would wait for the other's grace, and their turns to fence could coincide.
+        if (quorum.TwoNode && restarting is not null && !Configuration.PartnerOf(node.Id).IsNone)
+        {
+            return new($"clusterd is restarting on {restarting.Name}; wait for that", IsTemporary: true);
+        }
+
+        if (Configuration.IsDecidedBy(voter => Array.Exists(others, other => other.Id == voter && !other.IsRestarting)))
+        {
+            return null;
         }
 
         // Without quorum no node has a lease, and a watchdog without a poison pill is petted only for one.
-        bool Stays(NodeRecord other) => IsThereWithout(node, other) && !other.IsRestarting;
-        return !Configuration.IsDecidedBy(voter => FindNode(voter) is { } other && Stays(other))
-            && _nodes.Values.FirstOrDefault(other => Stays(other) && other.SelfFencing > TimeSpan.Zero) is { } guarded
-            ? $"the other nodes would have no quorum meanwhile, and the watchdog of {guarded.Name} could reset it; "
-                + "bring another voter up first"
+        string? harm = Array.Find(others, other => other.SelfFencing > TimeSpan.Zero) is { } guarded
+            ? $"the watchdog of {guarded.Name} could reset it; bring another voter up first"
+            : others.Length > 0 && quorum.NoQuorum == NoQuorumPolicy.Stop && quorum.NoQuorumStopAfter <= grace
+            ? "quorum.noQuorum could end their locks; bring another voter up, or set quorum.noQuorumStopAfter above the grace"
             : null;
+        return harm is null ? null : new(
+            $"the other nodes would have no quorum meanwhile, and {harm}",
+            IsTemporary: restarting is not null || WouldLeaveNoQuorum(node));
     }
 
     private CommandOutcome ApplyNodeRestart(NodeRestart restart)
@@ -66,9 +83,9 @@ public sealed partial class ClusterState
             return Refused(OutcomeCode.Stale, $"this daemon no longer runs incarnation {restart.Incarnation} of {node.Name}");
         }
 
-        if (restart.GraceMs > 0 && WhyNoRestart(node) is { } refusal)
+        if (restart.GraceMs > 0 && WhyNoRestart(node, TimeSpan.FromMilliseconds(restart.GraceMs)) is { } refusal)
         {
-            return Refused(OutcomeCode.WrongState, refusal);
+            return Refused(OutcomeCode.WrongState, refusal.Reason);
         }
 
         node.RestartGrace = TimeSpan.FromMilliseconds(restart.GraceMs);
@@ -107,6 +124,12 @@ public sealed partial class ClusterState
         if (node.Resumptions != resume.Resumptions)
         {
             return Refused(OutcomeCode.Stale, "another daemon resumed the incarnation meanwhile");
+        }
+
+        // The incarnation's own boot goes on, so another boot that waits to replace it is a copy.
+        if (node.Successor is not null)
+        {
+            ApplyNodeCopied(new NodeCopied { Node = resume.Node, Incarnation = resume.Incarnation });
         }
 
         node.Resumptions++;

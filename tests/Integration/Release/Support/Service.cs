@@ -58,7 +58,12 @@ internal sealed class Service : IAsyncDisposable
         () => Tail);
 
     /// <summary>Sends SIGTERM and expects a clean exit.</summary>
-    public Task StopAsync() => StopAsync("TERM", 0);
+    public async Task StopAsync()
+    {
+        await SignalAsync("TERM");
+        await Eventually.Ends(_process.WaitForExitAsync(), "a program to exit", () => Tail);
+        Assert.True(_process.ExitCode == 0, $"A program exited with {_process.ExitCode} on SIGTERM:{Tail}");
+    }
 
     /// <summary>Waits until it exits by itself.</summary>
     public async Task<int> ExitCodeAsync()
@@ -67,15 +72,10 @@ internal sealed class Service : IAsyncDisposable
         return _process.ExitCode;
     }
 
-    /// <summary>Starts the same program again, on the same boot.</summary>
-    public Service StartAgain() => new(_process.StartInfo);
-
-    public async Task StopAsync(string signal, int exitCode)
+    public async Task SignalAsync(string signal)
     {
         AssertRunning();
         await Command.RunAsync("sh", "-c", $"kill -{signal} {_process.Id}");
-        await Eventually.Ends(_process.WaitForExitAsync(), "a program to exit", () => Tail);
-        Assert.True(_process.ExitCode == exitCode, $"A program exited with {_process.ExitCode} on SIG{signal}:{Tail}");
     }
 
     public async Task KillAsync()

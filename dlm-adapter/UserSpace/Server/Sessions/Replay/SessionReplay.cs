@@ -26,6 +26,9 @@ internal sealed class SessionReplay(IMembershipClient membership, LockdSettings 
 
     public ReplayFiles Files => _files;
 
+    /// <summary>Where clients find a clusterd that stops (member.proto); empty if that is not known.</summary>
+    public string StopSocket { get; } = settings.MemberSocket is { } path ? $"{Path.GetFullPath(path)}.stop" : "";
+
     public bool IsHandingOver => _restarting is not null;
 
     /// <summary>

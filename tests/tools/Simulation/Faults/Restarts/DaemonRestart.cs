@@ -37,7 +37,7 @@ internal sealed class DaemonRestart : MembershipFault
             {
                 Look();
             }
-            else if ((progress.Refusal ?? progress.WaitsFor) is { } why)
+            else if ((progress.Refusal?.Reason ?? progress.WaitsFor) is { } why)
             {
                 world.Trace.Line(daemon.Machine.Number, $"calls its restart off: {why}");
                 daemon.IsPreparingRestart = false;
