@@ -201,7 +201,16 @@ public sealed partial class LockdClient : ILockSpace
 
     private async Task ReadAsync()
     {
-        string reason = await _connection.ReadAllAsync(Handle).ConfigureAwait(false);
+        string reason;
+        try
+        {
+            reason = await _connection.ReadAllAsync(Handle).ConfigureAwait(false);
+        }
+        catch (Exception e)
+        {
+            reason = $"internal error in the client: {e.Message}"; // Nothing reads any more, so the users must learn it.
+        }
+
         End($"the connection to lockd ended: {reason}");
         await _connection.AbortAsync().ConfigureAwait(false);
         Interlocked.Exchange(ref _disconnected, 1);
