@@ -23,7 +23,7 @@ public sealed class MemberLimitTests
             ["EndpointChars"] = Read(typeof(MemberRequests), "MaxEndpointLength"),
             ["FingerprintChars"] = Read(typeof(MemberRequests), "MaxFingerprintLength"),
             ["AdmissionChars"] = Read(typeof(MemberRequests), "MaxAdmissionLength"),
-            ["GraceMs"] = Read(typeof(MemberRequests), "MaxGraceMs"),
+            ["GraceMs"] = Read(typeof(MemberSession.Stay), "MaxGraceMs"),
             ["ReportedMembers"] = Read(typeof(MemberRequests), "MaxReported"),
             ["ReportTimeoutMs"] = Read(typeof(MemberWatch), "HungAfter"),
             ["HoldersPerMember"] = Read(typeof(HolderRegistry), "MaxPerMember"),
