@@ -72,7 +72,8 @@ internal sealed class LockMessageRouter(
             case LockMessageBody.Blocking blocking:
                 answers.OnBlocking(blocking.Number, blocking.BlockedMode);
                 break;
-            case LockMessageBody.Survey or LockMessageBody.Surveyed or LockMessageBody.AskWriter or LockMessageBody.WriterAnswered:
+            case LockMessageBody.Survey or LockMessageBody.Surveyed:
+            case LockMessageBody.AskWriter or LockMessageBody.WriterAnswered:
                 Inquirer.Receive(from, body);
                 break;
             case LockMessageBody.NotMaster refused:

@@ -16,7 +16,7 @@ internal sealed partial class LockSpaceHost
     /// <inheritdoc cref="LockSpaceCore.TakesReplays"/>
     public bool TakesReplays => !_ended && _core.TakesReplays;
 
-    /// <summary>It has ended because it took replayed locks beside a member of an older release. The next may fare better.</summary>
+    /// <summary>It has ended because it took replayed locks beside an older release. The next may fare better.</summary>
     public bool IsReplayRejected
     {
         get

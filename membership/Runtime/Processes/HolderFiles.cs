@@ -6,7 +6,8 @@ using Cluster.Membership;
 namespace Cluster.Runtime.Processes;
 
 /// <summary>
-/// The holders of this node's members, for the daemon's next start on the same boot. Each is one file, empty unless it is evicted, named
+/// The holders of this node's members, for the daemon's next start on the same boot. Each is one file, empty unless it is
+/// evicted, named
 /// <c>MEMBER-PID-START-UID-GID-ACTION-TIMEOUT</c>, in a folder named after the boot. Nothing is synced: the end of a process
 /// loses no file, and whatever loses the page cache also ends the holders. A holder that lingers has <c>-LINGER</c> appended,
 /// and one with an heir <c>-LINGER-PID-START</c>.

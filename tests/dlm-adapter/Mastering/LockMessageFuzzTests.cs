@@ -124,7 +124,8 @@ public sealed class LockMessageFuzzTests(ITestOutputHelper output)
                 new LockMessageBody.NotMaster(3, 1),
                 new LockMessageBody.Blocking(3, LockMode.CW),
                 new LockMessageBody.Survey(2, 3, InquiryTopic.Tokens, 32),
-                new LockMessageBody.Surveyed(2, new MasterReport { Writers = [new Writer(id, LockMode.PW, token)], Value = value }),
+                new LockMessageBody.Surveyed(
+                    2, new MasterReport { Writers = [new Writer(id, LockMode.PW, token)], Value = value }),
                 new LockMessageBody.AskWriter(2, 3, token),
                 new LockMessageBody.WriterAnswered(2, 3, new WriterAnswer(WriterOutcome.Answered, value, true)),
                 new LockMessageBody.Mastered([.. Enumerable.Repeat(ResourceName.Create("x"), LockMessageCodec.MaxBatch)]),

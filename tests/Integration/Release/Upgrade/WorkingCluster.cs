@@ -51,12 +51,13 @@ internal sealed class WorkingCluster : IAsyncDisposable
         await AssertGrantsAsync($"after the restart of {node.Name}");
     }
 
-    /// <summary>Restarts something on a node, and checks that no lock that a workload holds for its whole run has passed on.</summary>
+    /// <summary>Restarts something on a node, and checks that no lock that a workload holds throughout has passed on.</summary>
     public async Task KeepLocksAsync(Node node, Func<Task> restart)
     {
         await restart();
         await AssertGrantsAsync($"after a restart on {node.Name}");
-        Assert.DoesNotContain(Nodes.SelectMany(each => File.ReadLines(each.Journal)), line => line.StartsWith("T ", StringComparison.Ordinal));
+        Assert.DoesNotContain(
+            Nodes.SelectMany(each => File.ReadLines(each.Journal)), line => line.StartsWith("T ", StringComparison.Ordinal));
     }
 
     /// <summary>Stops the workloads, then checks the events and the counters of the whole run.</summary>
