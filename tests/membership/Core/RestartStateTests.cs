@@ -113,7 +113,8 @@ public sealed class RestartStateTests
     public void A_resumption_shows_that_another_boot_is_a_copy()
     {
         Announce(2);
-        _driver.Join(2, nonce: 50, boot: "b2");
+        NodeJoin join = new() { Node = 2, Name = "n2", Nonce = 50, BootId = "b2", FeatureLevel = FeatureLevels.Understood };
+        _driver.Apply(new Command { NodeJoin = join });
         Assert.NotNull(_driver.Node(2).Successor);
 
         Assert.True(Resume(2).Accepted);

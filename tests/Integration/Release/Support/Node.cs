@@ -37,6 +37,9 @@ internal sealed class Node(int id, string clusterFolder, ProgramSet programs) : 
 
     private string Entry => $$"""{ id: {{id}}, name: {{Name}}, address: "{{Address}}" }""";
 
+    /// <summary>Outlasts the start of a development build on a busy machine. The last release does not know the key.</summary>
+    private string RestartGrace => Programs.Clusterd == ProgramSet.Current.Clusterd ? ", restartGrace: 60s" : "";
+
     public string LockdSocket => Path.Combine(Folder, "lockd.sock");
 
     public string MembersSocket => Path.Combine(Folder, "members.sock");
@@ -54,7 +57,7 @@ internal sealed class Node(int id, string clusterFolder, ProgramSet programs) : 
             dataDirectory: ./data
             peerTls: {{peerTls}}
             api: { listen: "127.0.0.1:{{_ports[1]}}", socket: ./api.sock, anonymous: admin }
-            members: { socket: ./members.sock }
+            members: { socket: ./members.sock{{RestartGrace}} }
             log: { segmentKib: 64, snapshotAfterEntries: 100 }
             # A lease that outlasts the stalls of a busy machine.
             timing: { profile: lan, lease: 4s, electionTimeoutMin: 1s, electionTimeoutMax: 2s }
