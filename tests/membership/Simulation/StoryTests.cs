@@ -52,7 +52,7 @@ public sealed class StoryTests
         {
             // It reads that it is to leave when it goes on, and might go on as if it had not.
             holder.Hang(SimTime.Seconds(2));
-            holder.Hear(new ClusterEvent { NodeChanged = new NodeChangedEvent { Node = holder.Machine.Id.Value, Draining = true } });
+            holder.HearDrain();
         }
 
         story.Until("all have left", () =>

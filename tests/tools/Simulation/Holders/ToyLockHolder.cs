@@ -107,6 +107,9 @@ internal sealed class ToyLockHolder
         _world.Trace.Line(Machine.Number, $"{Endpoint} acknowledges nothing any more");
     }
 
+    /// <summary>Its node is drained: it leaves after a while.</summary>
+    public void HearDrain() => _world.After(_random.LogMs(1, 1_500), () => Post(Leave));
+
     /// <summary>An event of this process's own node arrives.</summary>
     public void Hear(ClusterEvent clusterEvent)
     {
@@ -120,7 +123,7 @@ internal sealed class ToyLockHolder
             && clusterEvent.NodeChanged is { Draining: true } change
             && change.Node == Machine.Id.Value)
         {
-            _world.After(_random.LogMs(1, 1_500), () => Post(Leave));
+            HearDrain();
         }
 
         bool mine = clusterEvent.KindCase switch
