@@ -7,14 +7,17 @@ public readonly record struct HolderProcess(int Id, ulong StartTicks)
 {
     /// <summary>
     /// For a process that grants leases which outlast it: if it ends without a release, it counts as a holder for so much longer.
-    /// <see cref="HolderPolicy"/> does not apply to it. Zero by default.
+    /// <see cref="HolderPolicy"/> does not apply to it. Zero by default. 49 days or more mark a guard of what the member keeps
+    /// for a successor: it is named and released apart from the same process with a shorter linger, and once it has ended, a
+    /// daemon that stops does not wait for it.
     /// </summary>
     public TimeSpan Linger { get; init; }
 
     /// <summary>
     /// For a process that stands for its descendants: the start time of its parent, which ends them if this process is killed.
     /// It is never killed by <see cref="HolderPolicy"/>, and unless it is released while it lives, it counts as a holder until
-    /// that parent has ended too. Zero by default: it has no heir.
+    /// that parent has ended too. Zero by default: it has no heir. The parent can end that wait earlier, by being
+    /// released (<see cref="IMembershipClient.ReleaseHolderAsync"/>) from member 0.
     /// </summary>
     public ulong HeirStartTicks { get; init; }
 }

@@ -188,6 +188,7 @@ public sealed partial class NodeRuntime
         MonotonicTime start = Client.BootTime.Now;
         using var over = new CancellationTokenSource();
         Task? releases = null;
+        _holders.DropGuards();
         try
         {
             while (true)

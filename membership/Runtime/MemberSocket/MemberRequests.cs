@@ -142,11 +142,15 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
             found = host.Holders.FindEnded(member, named.StartTicks);
         }
 
+        TimeSpan linger = TimeSpan.FromMilliseconds(change.LingerMs);
         string foreign = $"member {member.Value} belongs to another user; only that user or root may change its holders";
         string ended = $"member {member.Value} can't take a holder: it joined without a holder policy, or its membership has ended";
         string? refusal = change.Change switch
         {
             Client.Protocol.ChangeHolder.Types.Change.Add => Add(),
+            Client.Protocol.ChangeHolder.Types.Change.Release when change.Member == 0 => ReleaseByHeir(),
+            Client.Protocol.ChangeHolder.Types.Change.Release when Holder.IsGuardLinger(linger) =>
+                Each(host.Holders.TryReleaseGuard),
             Client.Protocol.ChangeHolder.Types.Change.Release => Each(host.Holders.TryRelease),
             Client.Protocol.ChangeHolder.Types.Change.Evict => Each(host.Holders.TryEvict),
             _ => "this daemon does not know that change of a holder; upgrade it",
@@ -156,6 +160,12 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
         // Only the one that was meant is among the member's holders. One that has ended is dropped without a request.
         string? Each(Func<MemberId, ProcessIdentity, uint, bool> apply) =>
             Array.TrueForAll(found, process => apply(member, process, user)) ? null : foreign;
+
+        string? ReleaseByHeir()
+        {
+            Array.ForEach(found, heir => host.Holders.ReleaseByHeir(heir, user));
+            return null;
+        }
 
         string? Add()
         {
@@ -173,7 +183,7 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
 
             Holder holder = new(member, process, user, KillableGroup(client, policy), policy)
             {
-                Linger = TimeSpan.FromMilliseconds(change.LingerMs),
+                Linger = linger,
                 Heir = change.HeirStart == 0 ? null : Holder.HeirOf(process, change.HeirStart),
             };
 

@@ -16,11 +16,20 @@ internal sealed record Holder(MemberId Member, ProcessIdentity Process, uint Use
     /// <inheritdoc cref="HolderProcess.Linger"/>
     public TimeSpan Linger { get; init; }
 
+    /// <summary>Whether it stands for what its member keeps until the node stops, and not for leases.</summary>
+    public bool IsGuard => IsGuardLinger(Linger);
+
+    /// <summary>A process can be a guard and an ordinary holder of one member; each is released by itself.</summary>
+    public (ProcessIdentity Process, bool IsGuard) Key => (Process, IsGuard);
+
     /// <summary>Answers for its descendants after its end; see <see cref="HolderProcess.HeirStartTicks"/>.</summary>
     public ProcessIdentity? Heir { get; init; }
 
     /// <summary>The process that keeps it a holder: itself, then its heir. Null once both have ended.</summary>
     public ProcessIdentity? Survivor => !Process.HasEnded() ? Process : Heir is { } heir && !heir.HasEnded() ? heir : null;
+
+    /// <summary>The mark of a guard; see <see cref="HolderProcess.Linger"/>.</summary>
+    public static bool IsGuardLinger(TimeSpan linger) => linger >= TimeSpan.FromDays(49);
 
     /// <summary>
     /// The parent of a process, if it has that start time. Otherwise the process itself: it has been adopted by another, such as

@@ -22,12 +22,13 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
     private static readonly TimeSpan s_actAgain = TimeSpan.FromSeconds(5);
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<MemberId, Dictionary<ProcessIdentity, Entry>> _members = [];
+    private readonly Dictionary<MemberId, Dictionary<(ProcessIdentity, bool), Entry>> _members = [];
     private readonly CancellationTokenSource _stop = new();
     private readonly HolderFiles _files;
     private readonly FenceRequest _fence;
     private readonly ILogger _logger;
     private readonly OwnedTasks _evictions;
+    private bool _dropsGuards;
 
     /// <param name="files">Where the holders outlive this process.</param>
     /// <param name="fence">Asks the cluster to fence this node, with a reason.</param>
@@ -66,13 +67,13 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
 
         lock (_gate)
         {
-            if (Find(holder.Member, holder.Process)?.Holder is { } before
+            if (Find(holder.Member, holder.Key)?.Holder is { } before
                 && (before.Linger < holder.Linger || (before.Heir is null && holder.Heir is not null)))
             {
                 return $"process {holder.Process.Id} is a holder with a shorter linger or without an heir; release it first";
             }
 
-            if (Find(holder.Member, holder.Process) is { } known)
+            if (Find(holder.Member, holder.Key) is { } known)
             {
                 if (!known.IsEvicted)
                 {
@@ -114,13 +115,37 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
 
     /// <summary>One with an heir is released only while it lives: afterwards its member can't know what it has left.</summary>
     /// <returns>False if the holder is of another user's member.</returns>
-    public bool TryRelease(MemberId member, ProcessIdentity process, uint user) => TryChange(member, process, user, entry =>
-    {
-        if (entry.Holder.Heir is null || !process.HasEnded())
+    public bool TryRelease(MemberId member, ProcessIdentity process, uint user) =>
+        TryChange(member, (process, false), user, entry =>
         {
-            Remove(entry.Holder);
+            if (entry.Holder.Heir is null || !process.HasEnded())
+            {
+                Remove(entry.Holder);
+            }
+        });
+
+    /// <returns>False if the guard is of another user's member.</returns>
+    public bool TryReleaseGuard(MemberId member, ProcessIdentity process, uint user) =>
+        TryChange(member, (process, true), user, entry => Remove(entry.Holder));
+
+    /// <summary>An heir has ended what its holders have left: releases those that have ended, in that user's members.</summary>
+    public void ReleaseByHeir(ProcessIdentity heir, uint user)
+    {
+        lock (_gate)
+        {
+            Holder[] left = [.. _members.Keys.SelectMany(EntriesOf).Select(each => each.Holder).Where(each => each.Heir == heir)];
+            Array.ForEach(Array.FindAll(left, each => (user == 0 || user == each.User) && each.Process.HasEnded()), Remove);
         }
-    });
+    }
+
+    /// <summary>The node stops, so no successor can release a guard: those that have ended count no more.</summary>
+    public void DropGuards()
+    {
+        lock (_gate)
+        {
+            _dropsGuards = true;
+        }
+    }
 
     /// <summary>A member's holders that have ended and started then. Their ids in a member's PID namespace are gone.</summary>
     public ProcessIdentity[] FindEnded(MemberId member, ulong startTicks)
@@ -134,7 +159,7 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
 
     /// <summary>Starts a holder's timeout.</summary>
     /// <returns>False if the holder is of another user's member.</returns>
-    public bool TryEvict(MemberId member, ProcessIdentity process, uint user) => TryChange(member, process, user, Evict);
+    public bool TryEvict(MemberId member, ProcessIdentity process, uint user) => TryChange(member, (process, false), user, Evict);
 
     /// <summary>The process ids of a member's holders that have not ended, in order.</summary>
     public int[] Living(MemberId member)
@@ -146,7 +171,7 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
                 Remove(entry.Holder);
             }
 
-            return [.. EntriesOf(member).Select(entry => (entry.Holder.Survivor ?? entry.Holder.Process).Id).Order()];
+            return [.. EntriesOf(member).Select(entry => (entry.Holder.Survivor ?? entry.Holder.Process).Id).Distinct().Order()];
         }
     }
 
@@ -161,19 +186,19 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
             Array.ForEach(EntriesOf(member), Evict);
         }
 
-        (int logged, int told) = (0, 0);
+        (int[] logged, int[] told) = ([], []);
         for (int round = 0; Living(member) is { Length: > 0 } living; round++)
         {
-            if (living.Length != logged)
+            if (!living.SequenceEqual(logged))
             {
-                logged = living.Length;
+                logged = living;
                 string processes = string.Join(", ", living);
                 LogWaits(_logger, member.Value, processes);
             }
 
-            if (living.Length != told && await remaining(living).ConfigureAwait(false))
+            if (!living.SequenceEqual(told) && await remaining(living).ConfigureAwait(false))
             {
-                told = living.Length;
+                told = living;
             }
 
             await Task.Delay(round < 100 ? s_pause : 10 * s_pause, cancellation).ConfigureAwait(false);
@@ -193,11 +218,11 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
     [LoggerMessage(1081, LogLevel.Warning, "Process {Id} has not released the locks of member {Member}: {Action}")]
     private static partial void LogLate(ILogger logger, int id, ulong member, string action);
 
-    private bool TryChange(MemberId member, ProcessIdentity process, uint user, Action<Entry> change)
+    private bool TryChange(MemberId member, (ProcessIdentity, bool) key, uint user, Action<Entry> change)
     {
         lock (_gate)
         {
-            if (Find(member, process) is not { } entry)
+            if (Find(member, key) is not { } entry)
             {
                 return true;
             }
@@ -213,24 +238,25 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
     }
 
     // The linger counts from when this daemon first saw the end, which is never before the end itself.
-    private bool IsOver(Entry entry) =>
-        entry.Holder.Survivor is null && Time.GetElapsedTime(entry.SeenEndedAt ??= Time.GetTimestamp()) >= entry.Holder.Linger;
+    private bool IsOver(Entry entry) => entry.Holder.Survivor is null
+        && ((_dropsGuards && entry.Holder.IsGuard)
+            || Time.GetElapsedTime(entry.SeenEndedAt ??= Time.GetTimestamp()) >= entry.Holder.Linger);
 
-    private Entry? Find(MemberId member, ProcessIdentity process) =>
-        _members.GetValueOrDefault(member)?.GetValueOrDefault(process);
+    private Entry? Find(MemberId member, (ProcessIdentity, bool) key) =>
+        _members.GetValueOrDefault(member)?.GetValueOrDefault(key);
 
     private Entry[] EntriesOf(MemberId member) => _members.TryGetValue(member, out var entries) ? [.. entries.Values] : [];
 
     private void Enter(Holder holder)
     {
         _members.TryAdd(holder.Member, []);
-        _members[holder.Member][holder.Process] = new Entry(holder);
+        _members[holder.Member][holder.Key] = new Entry(holder);
     }
 
     private void Remove(Holder holder)
     {
-        Dictionary<ProcessIdentity, Entry> entries = _members[holder.Member];
-        entries.Remove(holder.Process);
+        Dictionary<(ProcessIdentity, bool), Entry> entries = _members[holder.Member];
+        entries.Remove(holder.Key);
         if (entries.Count == 0)
         {
             _members.Remove(holder.Member);
@@ -270,7 +296,7 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
             lock (_gate)
             {
                 // A process that let go and holds something again has another entry.
-                if (Find(holder.Member, holder.Process) != entry || holder.Survivor is null)
+                if (Find(holder.Member, holder.Key) != entry || holder.Survivor is null)
                 {
                     return;
                 }

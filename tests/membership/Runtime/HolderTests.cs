@@ -113,6 +113,42 @@ public sealed class HolderTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Full)]
+    public async Task A_daemon_that_stops_with_only_a_guard_left_leaves_gracefully()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync();
+        (_, Member server) = await BeginAsync(cluster, LateHolder.Wait);
+        await server.Stay.AddHolderAsync(Holder with { Linger = TimeSpan.FromDays(49) }, CancellationToken.None);
+        await server.Stay.LeaveAsync(CancellationToken.None);
+        _process.Kill();
+        await Eventually.Gives(() => StallAtAsync(cluster[2]), "the guard to be recorded");
+
+        Assert.True(await cluster[2].StopAsync());
+    }
+
+    [Fact]
+    [Tier(Tier.Full)]
+    public async Task The_group_goes_on_when_the_heir_has_reported_and_the_guard_is_released()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync();
+        (Member other, Member server) = await BeginAsync(cluster, LateHolder.Wait);
+        MembershipClient successor = await cluster.ConnectAsync(cluster[2]);
+        HolderProcess heir = new(Environment.ProcessId, ProcessIdentity.Of(Environment.ProcessId)!.Value.StartTicks);
+        HolderProcess guard = Holder with { Linger = TimeSpan.FromDays(49) };
+        await successor.ReleaseHolderAsync(server.Stay.Id, Holder, CancellationToken.None);
+        await server.Stay.AddHolderAsync(Holder with { HeirStartTicks = heir.StartTicks }, CancellationToken.None);
+        await server.Stay.AddHolderAsync(guard, CancellationToken.None);
+        await server.Stay.LeaveAsync(CancellationToken.None);
+        _process.Kill();
+        await _process.WaitForExitAsync();
+
+        await successor.ReleaseHolderAsync(server.Stay.Id, guard, CancellationToken.None);
+        await successor.ReleaseHolderAsync(new MemberId(0), heir, CancellationToken.None);
+
+        Assert.Single((await other.ReadyWithAsync(1)).Members);
+    }
+
+    [Fact]
     public async Task Below_level_11_a_member_with_holders_is_expelled_so_that_no_other_waits_for_it()
     {
         await using var daemon = new Client.Tests.FakeDaemon { FeatureLevel = FeatureLevels.Renewal };

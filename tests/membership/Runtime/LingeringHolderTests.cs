@@ -86,9 +86,83 @@ public sealed class LingeringHolderTests : IDisposable
     }
 
     [Fact]
+    public async Task A_node_that_stops_drops_a_guard_that_has_ended_but_lets_its_leases_run_out()
+    {
+        await using HolderRegistry registry = Open();
+        Assert.Null(registry.Add(Guard(s_ended)));
+        Assert.Null(registry.Add(Lingering(s_ended)));
+        Assert.Null(registry.Add(Guard(s_living) with { Member = new MemberId(8) }));
+
+        registry.DropGuards();
+
+        Assert.Single(registry.Living(s_member));
+        _time.Advance(s_linger);
+        Assert.Empty(registry.Living(s_member));
+        Assert.Single(registry.Living(new MemberId(8)));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_guard_and_the_leases_of_one_process_are_released_apart(bool isGuardFirst)
+    {
+        await using HolderRegistry registry = Open();
+        Assert.Null(registry.Add(Lingering(s_living)));
+        Assert.Null(registry.Add(Guard(s_living)));
+
+        foreach ((bool isGuard, int left) in new[] { (isGuardFirst, 1), (!isGuardFirst, 0) })
+        {
+            Assert.True(isGuard ? registry.TryReleaseGuard(s_member, s_living, 0) : registry.TryRelease(s_member, s_living, 0));
+            Assert.Equal(left, registry.Living(s_member).Length);
+        }
+    }
+
+    [Fact]
+    public async Task An_heir_releases_only_holders_that_have_ended_and_only_through_their_user()
+    {
+        await using HolderRegistry registry = Open();
+        Assert.Null(registry.Add(Lingering(s_ended) with { Heir = s_living }));
+        Assert.Null(registry.Add(Lingering(s_living) with { Member = new MemberId(8), Heir = s_living }));
+
+        registry.ReleaseByHeir(s_living, user: 5);
+        Assert.Single(registry.Living(s_member));
+        registry.ReleaseByHeir(s_living, user: 0);
+        Assert.Empty(registry.Living(s_member));
+        Assert.Single(registry.Living(new MemberId(8)));
+    }
+
+    [Fact]
+    public async Task The_heir_is_named_once_its_holder_has_ended()
+    {
+        using System.Diagnostics.Process child = System.Diagnostics.Process.Start("sleep", "30");
+        await using HolderRegistry registry = Open();
+        Assert.Null(registry.Add(Lingering(ProcessIdentity.Of(child.Id)!.Value) with { Heir = s_living }));
+        List<int> named = [];
+        using CancellationTokenSource deadline = new(TimeSpan.FromSeconds(20));
+
+        await registry.WaitAsync(s_member, NameAsync, deadline.Token);
+
+        Assert.Equal([child.Id, s_living.Id], named);
+
+        Task<bool> NameAsync(int[] ids)
+        {
+            named.AddRange(ids);
+            child.Kill();
+            if (ids.Contains(s_living.Id))
+            {
+                registry.ReleaseByHeir(s_living, user: 0);
+            }
+
+            return Task.FromResult(true);
+        }
+    }
+
+    [Fact]
     public void A_parent_with_another_start_is_no_heir() => Assert.Equal(s_living, Holder.HeirOf(s_living, ulong.MaxValue));
 
     public void Dispose() => _folder.Dispose();
+
+    private static Holder Guard(ProcessIdentity process) => Lingering(process) with { Linger = TimeSpan.FromDays(49) };
 
     private static Holder Lingering(ProcessIdentity process) =>
         new(s_member, process, 0, 0, new HolderPolicy(LateHolder.Fence, TimeSpan.FromHours(1))) { Linger = s_linger };
