@@ -114,7 +114,11 @@ internal static class LockFront
         using CancellationTokenSource deadline = new(s_releaseTimeout);
         try
         {
-            LockdClient client = await ConnectAsync(job, deadline.Token).ConfigureAwait(false);
+            if (await ConnectAsync(job, deadline.Token).ConfigureAwait(false) is not { } client)
+            {
+                return false;
+            }
+
             await using (client.ConfigureAwait(false))
             {
                 long started = Stopwatch.GetTimestamp();
@@ -141,19 +145,28 @@ internal static class LockFront
         }
     }
 
-    private static async Task<LockdClient> ConnectAsync(LockJob job, CancellationToken deadline)
+    private static async Task<LockdClient?> ConnectAsync(LockJob job, CancellationToken deadline)
     {
         long started = Stopwatch.GetTimestamp();
-        while (true)
+        do
         {
             try
             {
-                return await LockdClient.ConnectAsync(job.Socket, job.Space, deadline).ConfigureAwait(false);
+                // First: a restarted lockd can't grant the orphan while clusterd waits for this process as the keeper's heir.
+                if (await LockdClient.TryReleaseAsHeirAsync(job.Socket, deadline).ConfigureAwait(false))
+                {
+                    return await LockdClient.ConnectAsync(job.Socket, job.Space, deadline).ConfigureAwait(false);
+                }
             }
-            catch (LockdConnectException) when (Stopwatch.GetElapsedTime(started) < s_restartTime)
+            catch (LockdConnectException)
             {
-                await Task.Delay(5 * s_orphanPause, deadline).ConfigureAwait(false);
+                // It may be restarting.
             }
+
+            await Task.Delay(5 * s_orphanPause, deadline).ConfigureAwait(false);
         }
+        while (Stopwatch.GetElapsedTime(started) < s_restartTime);
+
+        return null;
     }
 }
