@@ -65,8 +65,17 @@ public sealed class Lockd : IAsyncDisposable
     /// <param name="cancellation">Gives the start up.</param>
     /// <exception cref="MembershipException">The daemon refused a join.</exception>
     /// <exception cref="IOException">An address or the socket cannot be used.</exception>
-    public static async Task<Lockd> StartAsync(
-        IMembershipClient membership, LockdSettings settings, ILogger logger, CancellationToken cancellation)
+    public static Task<Lockd> StartAsync(
+        IMembershipClient membership, LockdSettings settings, ILogger logger, CancellationToken cancellation) =>
+        StartAsync(membership, settings, logger, isForGood: static () => false, cancellation);
+
+    /// <summary>The same; if the start fails, <c>isForGood</c> says whether no next lockd will come.</summary>
+    internal static async Task<Lockd> StartAsync(
+        IMembershipClient membership,
+        LockdSettings settings,
+        ILogger logger,
+        Func<bool> isForGood,
+        CancellationToken cancellation)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(settings.LeaveAfter, TimeSpan.FromMilliseconds(1));
 
@@ -108,8 +117,11 @@ public sealed class Lockd : IAsyncDisposable
         }
         catch
         {
-            // What it has taken over so far stays for the next attempt.
-            await (lockd._succession?.HandOverAsync() ?? Task.CompletedTask).ConfigureAwait(false);
+            if (lockd._succession is { } succession && !isForGood())
+            {
+                await succession.HandOverAsync().ConfigureAwait(false); // What it has taken over stays for the next attempt.
+            }
+
             await lockd.DisposeAsync().ConfigureAwait(false);
             throw;
         }
@@ -143,6 +155,8 @@ public sealed class Lockd : IAsyncDisposable
             space.End("lockd is shutting down");
         }
 
+        TimeSpan patience = _settings.LingerTimeout > ReleaseTimeout ? _settings.LingerTimeout : ReleaseTimeout;
+        Task finished = _succession?.FinishAsync(patience) ?? Task.CompletedTask;
         await (_succession?.Recorded ?? Task.CompletedTask)
             .WaitAsync(ReleaseTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (_settings.LingerTimeout > TimeSpan.Zero && _spaces.All(space => space.Holders.IsTracking)
@@ -160,6 +174,7 @@ public sealed class Lockd : IAsyncDisposable
         }
 
         await grpc.ConfigureAwait(false);
+        await finished.ConfigureAwait(false);
         await Task.WhenAll(_spaces.Select(space => space.Holders.RetryReleases()))
             .WaitAsync(ReleaseTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         foreach (LockSpaceHost space in Hosts)

@@ -61,6 +61,11 @@ internal sealed class HolderDaemon(IMembershipClient inner) : IMembershipClient
             return Task.FromException(new MembershipException("the disk is full"));
         }
 
+        if (member.Value == 0)
+        {
+            return Task.CompletedTask; // An heir's report.
+        }
+
         _members[member].Processes.Remove(process);
         return Task.WhenAll(_members[member].LeaveIfFreeAsync(), Releasing);
     });

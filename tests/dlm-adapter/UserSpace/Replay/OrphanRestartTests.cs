@@ -47,6 +47,71 @@ public sealed class OrphanRestartTests
     }
 
     [Fact]
+    public async Task A_stop_for_good_repeats_the_release_of_the_guard()
+    {
+        await using RestartingCluster cluster = await RestartingCluster.StartAsync(1);
+        await cluster[0].LeaveOrphanAsync("r");
+        await Eventually.Holds(() => cluster[0].Daemon.Holders == 1, "the guard", cluster.Describe);
+        cluster[0].Daemon.ReleasesToFail = 2;
+
+        await cluster[0].Lockd.DisposeAsync();
+
+        Assert.Equal((0, false), (cluster[0].Daemon.Holders, File.Exists($"{cluster[0].Socket}.s.member")));
+    }
+
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(false, 1)]
+    public async Task A_start_that_is_given_up_releases_the_former_guards_only_if_that_is_for_good(bool isForGood, int left)
+    {
+        LockdSettings? settings = null;
+        await using RestartingCluster cluster = await RestartingCluster.StartAsync(1, given => settings = given);
+        await cluster[0].LeaveOrphanAsync("r");
+        await Eventually.Holds(() => cluster[0].Daemon.Holders == 1, "the guard", cluster.Describe);
+        await cluster[0].StopAsync(isKilled: false);
+        cluster[0].Daemon.Joining = new TaskCompletionSource().Task;
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(
+            () => Lockd.StartAsync(cluster[0].Daemon, settings!, cluster[0].Logger, () => isForGood, new(canceled: true)));
+
+        Assert.Equal((left, !isForGood), (cluster[0].Daemon.Holders, File.Exists($"{cluster[0].Socket}.s.member")));
+    }
+
+    [Fact]
+    public async Task An_heir_is_answered_only_while_a_lockd_runs()
+    {
+        await using RestartingCluster cluster = await RestartingCluster.StartAsync(1);
+
+        Assert.True(await LockdClient.TryReleaseAsHeirAsync(cluster[0].Socket));
+        await cluster[0].StopAsync(isKilled: false);
+        Assert.False(await LockdClient.TryReleaseAsHeirAsync(cluster[0].Socket));
+        Assert.Equal("release", cluster[0].Daemon.Calls);
+    }
+
+    [Theory]
+    [InlineData("s")]
+    [InlineData("on-first-use")]
+    [Tier(Tier.Full)]
+    public async Task During_a_drain_lockd_stays_beyond_the_window_for_a_holder_that_clusterd_waits_for(string space)
+    {
+        await using RestartingCluster cluster =
+            await RestartingCluster.StartAsync(2, given => given with { ReplayWindow = TimeSpan.FromMilliseconds(300) });
+        LockdClient client = await cluster[0].ConnectAsync(TimeSpan.Zero, space);
+        await client.LockAsync("r", LockMode.EX);
+        await Eventually.Holds(() => File.Exists($"{cluster[0].Socket}.{space}.member"), "the record");
+        cluster[0].Machine.Drain(true);
+
+        await cluster[0].RestartAsync(isKilled: false);
+
+        await Eventually.Holds(() => cluster[0].Lockd.GetStatus(space) is not null, "the join", cluster.Describe);
+        await Task.Delay(500);
+        Assert.False(cluster[0].Lockd.Drained.IsCompleted);
+        await client.DisposeAsync();
+        await Eventually.Ends(cluster[0].Lockd.Drained, "lockd to be free to leave", cluster.Describe);
+        await Eventually.Holds(() => cluster[0].Daemon.Holders == 0, "the release", cluster.Describe);
+    }
+
+    [Fact]
     public async Task A_record_that_is_out_of_date_takes_no_lock_from_a_later_holder()
     {
         await using RestartingCluster cluster = await RestartingCluster.StartAsync(2);

@@ -5,14 +5,17 @@ namespace Cluster.Locks.UserSpace.Server;
 
 /// <summary>
 /// A lockd's registration as the holder of its member's orphans. It outlasts the process, so the daemon gives nothing of that
-/// member away before a later lockd has released it, or the node is fenced.
+/// member away before a later lockd has released it, or the node stops or is fenced.
 /// </summary>
 /// <param name="Member">The member.</param>
 /// <param name="Process">That lockd's process id.</param>
 /// <param name="StartTicks">Its start time.</param>
 internal sealed record OrphanGuard(ulong Member, int Process, ulong StartTicks)
 {
-    // About the longest that the member protocol can express.
+    /// <summary>Between attempts to release.</summary>
+    public static readonly TimeSpan ReleasePause = TimeSpan.FromMilliseconds(200);
+
+    // Marks it as a guard for the daemon (HolderProcess.Linger).
     private static readonly TimeSpan Linger = TimeSpan.FromDays(49);
 
     public HolderProcess Holder => new(Process, StartTicks) { Linger = Linger };

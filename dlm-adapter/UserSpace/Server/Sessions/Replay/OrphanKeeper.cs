@@ -24,6 +24,7 @@ internal sealed class OrphanKeeper(
     // Gathers changes: the record is written as a whole.
     private static readonly TimeSpan WritePause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LastReleaseTime = TimeSpan.FromSeconds(30);
 
     private readonly Channel<bool> _changes =
         Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
@@ -35,6 +36,7 @@ internal sealed class OrphanKeeper(
     private HolderTicket? _ticket;
     private bool _mayBeRegistered;
     private volatile bool _isHandedOver;
+    private volatile bool _isGivenUp;
 
     /// <summary>Ends after <see cref="HandOver"/>, or after the end of the member.</summary>
     public Task Running { get; private set; } = Task.CompletedTask;
@@ -66,6 +68,9 @@ internal sealed class OrphanKeeper(
         _isHandedOver = true;
         Wake();
     }
+
+    /// <summary>Stops repeating the last release; the record stays for the next lockd.</summary>
+    public void GiveUp() => _isGivenUp = true;
 
     private void Wake() => _changes.Writer.TryWrite(true);
 
@@ -121,9 +126,18 @@ internal sealed class OrphanKeeper(
             terms?.SetBarred(true); // Else the next lockd would take the same locks, and end for the same reason.
         }
 
-        if (!_isHandedOver && await RecordAsync([]).ConfigureAwait(false))
+        // There may be no next lockd to release the guards.
+        long giveUpAtMs = Environment.TickCount64 + (long)LastReleaseTime.TotalMilliseconds;
+        while (!_isHandedOver && !_isGivenUp && Environment.TickCount64 < giveUpAtMs)
         {
-            files.DeleteRecord(Host.Name);
+            if (await RecordAsync([]).ConfigureAwait(false))
+            {
+                files.DeleteRecord(Host.Name);
+                return;
+            }
+
+            await Task.Delay(OrphanGuard.ReleasePause).ConfigureAwait(false);
+            _ = space.Holders.RetryReleases();
         }
     }
 

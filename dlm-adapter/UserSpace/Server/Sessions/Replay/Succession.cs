@@ -15,12 +15,16 @@ internal sealed class Succession(
 
     // Of the lock spaces that are not joined again yet.
     private readonly Dictionary<string, MemberRecord> _left = replay.Files.LoadRecords();
-    private bool _isHandedOver;
+
+    // No client has come back to them in time, but the daemon may still wait for a holder.
+    private readonly List<string> _forgotten = [];
+    private volatile bool _hasForgotten;
+    private volatile bool _isHandedOver;
 
     /// <summary>
     /// Whether a former lockd's holders may still come, to replay or to be released. A first recovery waits for them all.
     /// </summary>
-    public bool AwaitsHolders => Left().Length > 0 || spaces.Any(TakesReplays);
+    public bool AwaitsHolders => Left().Length > 0 || _hasForgotten || spaces.Any(TakesReplays);
 
     /// <summary>Ends when each record is final: after a hand-over, or after the end of all members.</summary>
     public Task Recorded
@@ -73,6 +77,39 @@ internal sealed class Succession(
         await Recorded.WaitAsync(HolderTickets.DaemonTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
+    /// <summary>
+    /// After the end of all members. Unless there was a hand-over, releases the guards of the lock spaces that were not joined
+    /// again, and waits until the others are released, for so long at most.
+    /// </summary>
+    public async Task FinishAsync(TimeSpan timeout)
+    {
+        using CancellationTokenSource deadline = new(timeout);
+        while (!_isHandedOver && !deadline.IsCancellationRequested && Left() is [var left, ..])
+        {
+            if (await OrphanGuard.TryReleaseAsync(left.Guards, membership, deadline.Token).ConfigureAwait(false))
+            {
+                NoteReleased(left, forgets: true, "lockd stops for good");
+            }
+            else
+            {
+                await Task.Delay(OrphanGuard.ReleasePause).ConfigureAwait(false);
+            }
+        }
+
+        if (!_isHandedOver)
+        {
+            await Recorded.WaitAsync(deadline.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        lock (_gate)
+        {
+            foreach (OrphanKeeper keeper in _keepers.Values)
+            {
+                keeper.GiveUp();
+            }
+        }
+    }
+
     /// <summary>Joins the lock spaces that have orphans, and forgets others to which no client returns. Never fails.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
@@ -93,11 +130,43 @@ internal sealed class Succession(
                 }
                 else if (await OrphanGuard.TryReleaseAsync(left.Guards, membership, stop).ConfigureAwait(false))
                 {
-                    NoteReleased(left, forgets: isOver || Environment.TickCount64 >= forgetAtMs);
+                    bool isLate = !isOver && Environment.TickCount64 >= forgetAtMs;
+                    if (isLate)
+                    {
+                        _forgotten.Add(left.Space);
+                        _hasForgotten = true;
+                    }
+
+                    NoteReleased(left, forgets: isOver || isLate, "this node has been down");
                 }
             }
 
             await Task.Delay(Pause, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        if (_hasForgotten)
+        {
+            await RejoinInDrainAsync(stop).ConfigureAwait(false);
+            _hasForgotten = false;
+        }
+    }
+
+    // During a drain the daemon admits a member only where it waits for a former one's holders, so the join is the question.
+    private async Task RejoinInDrainAsync(CancellationToken stop)
+    {
+        try
+        {
+            await membership.SnapshotsAsync(stop).AnyAsync(seen => seen.Find(seen.Self) is { IsDraining: true }, stop)
+                .ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is OperationCanceledException or MembershipException or ObjectDisposedException)
+        {
+            return;
+        }
+
+        foreach (string name in _forgotten)
+        {
+            using SpaceUse use = await spaces.UseAsync(name, stop, isReplay: true).ConfigureAwait(false);
         }
     }
 
@@ -122,7 +191,7 @@ internal sealed class Succession(
         membership.Current is var now && now.Find(now.Self) is { } node
         && (node.Incarnation.Value > member || (node.State != NodeLifeState.Up && now.Position.Index > member));
 
-    private void NoteReleased(MemberRecord left, bool forgets)
+    private void NoteReleased(MemberRecord left, bool forgets, string why)
     {
         lock (_gate)
         {
@@ -133,7 +202,7 @@ internal sealed class Succession(
 
             if (left.Orphans.Length > 0)
             {
-                ReplayLog.OrphansLost(logger, left.Orphans.Length, left.Space, "this node has been down");
+                ReplayLog.OrphansLost(logger, left.Orphans.Length, left.Space, why);
             }
 
             if (forgets)
