@@ -185,11 +185,13 @@ internal static class Program
     private static async Task<int> ServeAsync(
         string membershipSocket, LockdSettings settings, ILogger logger, Task<string> signal, CancellationToken start)
     {
+        bool IsForGood() => signal is { IsCompleted: true, Result: nameof(PosixSignal.SIGINT) };
+
         Log.Connecting(logger, membershipSocket);
         MembershipClient membership = await MembershipClient.ConnectAsync(membershipSocket, start).ConfigureAwait(false);
         await using (membership.ConfigureAwait(false))
         {
-            Lockd lockd = await Lockd.StartAsync(membership, settings, logger, start).ConfigureAwait(false);
+            Lockd lockd = await Lockd.StartAsync(membership, settings, logger, IsForGood, start).ConfigureAwait(false);
             await using (lockd.ConfigureAwait(false))
             {
                 await Console.Out.WriteLineAsync("ready").ConfigureAwait(false);
