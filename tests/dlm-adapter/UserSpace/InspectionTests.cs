@@ -42,9 +42,10 @@ public sealed class InspectionTests
 
         await leaves.DisposeAsync();
         LockdClient next = await cluster[0].ConnectAsync();
+        await next.LockAsync("b", LockMode.NL); // Keeps the value block, even if the next request reaches the master late.
         Task<HeldLock> waits = next.LockAsync("b", LockMode.PR, new LockRequestOptions { Flags = LockFlags.ValBlk }).AsTask();
         await Eventually.Holds(() => Ask(cluster, 1, null).Next is not null, "the orphans");
-        await Eventually.Holds(() => cluster[0].Lockd.GetStatus("s")!.Counters.Waiting == 1, "the request to wait: without it the value block ends with the orphan");
+        await Eventually.Holds(() => cluster[0].Lockd.GetStatus("s")!.Counters.Waiting == 1, "the request to wait");
         Assert.Equal(0, Purge(cluster, new LockQuestion { Topic = LockTopic.PurgeOrphans, Name = "none" }));
         Assert.Equal(0, Purge(cluster, new LockQuestion { Topic = LockTopic.PurgeOrphans, Process = Environment.ProcessId + 1 }));
         Assert.Equal(1, Purge(cluster, new LockQuestion { Topic = LockTopic.CountOrphans, Name = "b" }));
