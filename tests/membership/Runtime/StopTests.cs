@@ -119,7 +119,14 @@ public class StopTests
         }
 
         Assert.True(await Eventually.Ends(stopping, "the farewell"), string.Join('\n', hasty.Log.Lines));
-        await leader.WaitForEventAsync(each => each.NodeLeft is not null && leader.Seen().Count(seen => seen.NodeLeft is not null) == 2, "the second farewell");
+
+        // A join that was made before the node had applied its former life is refused as stale, and needs no farewell.
+        await Eventually.Ends(leader.Runtime.CatchUpAsync(CancellationToken.None), "all to be applied");
+        (NodeLifeState state, Incarnation last) = await leader.Runtime.ReadAsync(
+            (node, _) => (node.State.FindNode(hasty.Options.Self)!.State, node.State.FindNode(hasty.Options.Self)!.Incarnation),
+            CancellationToken.None);
+        Assert.Equal(NodeLifeState.Left, state);
+        await leader.WaitForEventAsync(each => each.NodeLeft?.Incarnation == last.Value, "the farewell of its last life");
         Assert.DoesNotContain(leader.Seen(), each => each.NodeDown is not null);
     }
 

@@ -352,13 +352,33 @@ public sealed class DotNextRepairTests
         return node;
     }
 
-    private static async Task NextHeartbeatAsync(ScriptedPeers node)
+    /// <summary>Lets time pass until every peer has been sent another heartbeat.</summary>
+    private static Task NextHeartbeatAsync(ScriptedPeers node)
     {
-        node.Pass(TimeSpan.FromMilliseconds(20));
+        TimeSpan interval = TimeSpan.FromMilliseconds(20);
+        node.Pass(interval);
         MonotonicTime since = node.Now;
-        await node.UntilAsync("heartbeats", () => node.Sent.Count(IsNew) >= node.Log.Configuration.Voters.Length - 1);
+        return node.UntilAsync("heartbeats", () =>
+        {
+            if (PeersReachedSince(since) >= node.Log.Configuration.Voters.Length - 1)
+            {
+                return true;
+            }
 
-        bool IsNew(RaftMessage sent) => sent.Kind == RaftMessageKind.Heartbeat && sent.SentAt >= since;
+            // A round may have served some peers before the clock moved, and wait for the others' disks until it moves again.
+            // It moves only after a heartbeat, so that the leader does not time out while DotNext's threads get no turn.
+            if (PeersReachedSince(node.Now) > 0)
+            {
+                node.Pass(interval);
+            }
+
+            return false;
+        });
+
+        int PeersReachedSince(MonotonicTime time) =>
+            node.Sent.Where(sent => sent.Kind == RaftMessageKind.Heartbeat && sent.SentAt >= time)
+                .DistinctBy(sent => sent.To)
+                .Count();
     }
 
     private static async Task<bool> VotesAsync(ScriptedPeers node, Term term, uint candidate = 3)
