@@ -6,10 +6,13 @@ namespace Cluster.Benchmarks.Locks.Servers;
 /// <summary>Processes that run <see cref="ClientProgram"/>. The same ones serve for all servers.</summary>
 internal sealed class ClientProcesses : IDisposable
 {
+    private const int FewMethods = 5;
+
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(1);
 
     private readonly List<Process> _processes = [];
     private readonly List<ClientTarget> _targets = [];
+    private double _lastCompiled;
 
     public ClientProcesses(int count)
     {
@@ -22,6 +25,16 @@ internal sealed class ClientProcesses : IDisposable
         while (_processes.Count < count)
         {
             _processes.Add(Process.Start(start)!);
+        }
+    }
+
+    /// <summary>Has all clients work until the tiered compiler is done with their code, for at most so many turns.</summary>
+    public async Task WarmUpAsync(ClientTarget target, TimeSpan turn, int mostTurns)
+    {
+        for (int done = 0, quiet = 0; done < mostTurns && quiet < 2; done++)
+        {
+            await MeasureAsync(target, _processes.Count, TimeSpan.Zero, turn);
+            quiet = _lastCompiled <= FewMethods ? quiet + 1 : 0;
         }
     }
 
@@ -51,6 +64,7 @@ internal sealed class ClientProcesses : IDisposable
             answers.Add([.. line.Split(' ').Select(number => double.Parse(number, CultureInfo.InvariantCulture))]);
         }
 
+        _lastCompiled = answers.Max(each => each[3]);
         return new ServerRow(
             target.Name,
             target.Kind,

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Runtime;
 using Cluster.Benchmarks.Locks.Others;
 using Cluster.ConsensusNode.Load;
 
@@ -7,7 +8,8 @@ namespace Cluster.Benchmarks.Locks.Servers;
 
 /// <summary>
 /// One client in a process of its own. Each line of input is an order, <c>KIND KEY FROM UNTIL ADDRESS</c>, and is answered with
-/// <c>PAIRS P50 P99</c>. The times are readings of the machine's monotonic clock, so all clients count in the same interval.
+/// <c>PAIRS P50 P99 COMPILED</c>, the last being the methods that were compiled meanwhile. The times are readings of the machine's
+/// monotonic clock, so all clients count in the same interval.
 /// </summary>
 internal static class ClientProgram
 {
@@ -26,9 +28,12 @@ internal static class ClientProgram
                 clients.Add(key, client = await SocketClients.ConnectAsync(Enum.Parse<ClientKind>(kind), address, key));
             }
 
+            long known = JitInfo.GetCompiledMethodCount();
             await UseAsync(client, Number(from), Number(until), latency);
             LatencySummary summary = latency.Summary;
-            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{latency.Count} {summary.P50Us} {summary.P99Us}"));
+            long compiled = JitInfo.GetCompiledMethodCount() - known;
+            Console.WriteLine(
+                string.Create(CultureInfo.InvariantCulture, $"{latency.Count} {summary.P50Us} {summary.P99Us} {compiled}"));
         }
 
         foreach (ILockClient client in clients.Values)

@@ -47,12 +47,10 @@ internal static class ServersPart
             targets.Add(new ClientTarget(postgres.Name, ClientKind.Postgres, postgres.ByUnixSocket));
         }
 
-        // The clients connect, and their code is compiled and optimized.
+        // Sixteen compilers on few cores need long, and would be measured in place of the servers.
         foreach (ClientTarget target in targets)
         {
-            bool isNewCode = target == targets[0] || target.Kind == ClientKind.Postgres;
-            await clients.MeasureAsync(target, counts[^1], TimeSpan.Zero, TimeSpan.FromMilliseconds(1));
-            await clients.MeasureAsync(target, counts[^1], TimeSpan.Zero, options.Each * (isNewCode ? 1.75 : 0.25));
+            await clients.WarmUpAsync(target, options.Each, options.Quick ? 2 : 20);
         }
 
         Task<ServerRow> MeasureAsync(ClientTarget target, int count) =>
