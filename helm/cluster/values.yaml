@@ -1,17 +1,17 @@
-# What the chart installs, with every value. docs/operating/kubernetes.md says what to do before and after.
+# What the chart installs, with every value. docs/operating/kubernetes.md describes what to do before and after.
 # Secrets are named here and made by you; none is ever written into these values.
 
 nameOverride: ""
 fullnameOverride: ""          # the pods, and so the nodes of the cluster, are called by it: FULLNAME-0, FULLNAME-1, ...
 
-# The cluster's id; the release's name if left out. It stands in the nodes' certificates.
+# The cluster's id; the release's name if left out. It is part of the nodes' certificates.
 clusterName: ""
 
 clusterDomain: cluster.local  # Kubernetes' own domain
 
-# The founders, all of which vote. Fixed once the cluster has begun: nodes are added by 'clusterctl join', not by a greater number here.
+# The initial members, all of which vote. Fixed at bootstrap: nodes are added by 'clusterctl join', not by a greater number here.
 replicas: 3
-# An even number survives no more failures than the odd one below it. Whoever wants it all the same says why.
+# An even number survives no more failures than the odd one below it. To use one anyway, give the reason here.
 evenReplicasReason: ""
 
 image:
@@ -21,23 +21,23 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []          # - name: registry
 
-# How the nodes speak to each other, and the API to its callers.
+# TLS between the nodes, and for the API.
 peerTls:
-  mode: certificates          # or plain: whoever reaches the peer port may speak as any node; the API is plain too
+  mode: certificates          # or plain: any host that reaches the peer port can pose as a node; the API is plain too
   secretName: ""              # holds ca.crt, and POD.crt and POD.key of each pod; FULLNAME-peers if left out
 
 api:
   # What callers by the network may do without an access token: none, viewer, operator or admin (docs/operating/access.md). 'helm test' and a Prometheus
   # without a token need viewer.
   anonymous: viewer
-  maxConnections: 800         # each may cost 400 KB before anybody knows who calls: raise it together with the limit of memory
+  maxConnections: 800         # each may cost 400 KB before it is authenticated: raise it together with the memory limit
   ipv6: true                  # it listens by IPv6 and IPv4; false where the kernel was started without IPv6
 
-# Fixed once the cluster has begun (docs/operating/engines.md).
+# Fixed at bootstrap (docs/operating/engines.md).
 consensus:
   engine: built-in            # or dotnext: every node votes; no quorum.twoNode, no quorum.lastManStanding
 
-# How the cluster begins; later 'clusterctl settings' changes it.
+# Settings at bootstrap; change them later with 'clusterctl settings'.
 timing: lan                   # or fast, or wan
 quorum: {}                    # keys of the daemon's `quorum`, e.g. { lastManStanding: true }
 logLevel: information
@@ -69,17 +69,17 @@ archive:
 storage:
   className: ""               # the cluster's default if left out. Disks of the machine itself commit fastest
   size: 1Gi
-  accessMode: ReadWriteOncePod  # or ReadWriteOnce, where the driver knows no better
+  accessMode: ReadWriteOncePod  # or ReadWriteOnce, if the driver lacks that mode
 
 # Containers beside the daemon that use its locks and groups. They find its socket for members in /run/cluster by mounting the volume `run` there.
 sidecars: []
 extraVolumes: []
-# How long a pod has to end: what these containers take, and then 15 s for the daemon's farewell. A pod that is killed before that is fenced.
+# How long a pod has to end: what these containers take, and then 15 s for the daemon's graceful leave. A pod that is killed before that is fenced.
 terminationGracePeriodSeconds: 60
 
 resources:
   requests: { cpu: 100m, memory: 128Mi }
-  limits: { memory: 512Mi }   # no limit of the processor's time: a daemon that is held back misses its lease
+  limits: { memory: 512Mi }   # no CPU limit: a throttled daemon misses its lease
 
 # required: no two pods on one machine. preferred: better two on one than none, for tests.
 antiAffinity: required
@@ -90,7 +90,7 @@ priorityClassName: ""
 podAnnotations: {}
 podLabels: {}
 
-# RollingUpdate: an upgrade exchanges one pod after another, and is refused unless all are ready. OnDelete, as always with fencing.kubernetes: it stops none, you do.
+# RollingUpdate: an upgrade replaces one pod after another, and is refused unless all are ready. OnDelete, as always with fencing.kubernetes: it stops none, you do.
 updateStrategy: RollingUpdate
 
 podDisruptionBudget:
