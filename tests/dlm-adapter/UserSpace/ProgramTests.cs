@@ -13,10 +13,11 @@ public sealed class ProgramTests
         string program = Path.Combine(AppContext.BaseDirectory, "lockd.dll");
         string[] arguments =
         [
+            "-c", "trap '' INT; exec dotnet \"$@\"", "sh", // As a script's & does.
             program, "--membership-socket", "/nonexistent/members.sock", "--client-socket", "/nonexistent/lockd.sock",
             "--listen", "127.0.0.1:0", "--space", "s",
         ];
-        using Process lockd = Process.Start(new ProcessStartInfo("dotnet", arguments) { RedirectStandardError = true })!;
+        using Process lockd = Process.Start(new ProcessStartInfo("sh", arguments) { RedirectStandardError = true })!;
         try
         {
             string? line = await Eventually.Ends(lockd.StandardError.ReadLineAsync(), "lockd to look for its daemon");
