@@ -29,12 +29,17 @@ internal sealed class HolderRelease
     // Cuts the pause short when the last session closes: the lock space waits for that.
     private TaskCompletionSource? _lastClosed;
 
+    private volatile Task _releasing = Task.CompletedTask;
+
     private HolderRelease(ulong scope, ulong member, string stopSocket)
     {
         _stopSocket = stopSocket;
         _scope = scope;
         _member = member;
     }
+
+    /// <summary>A session that was just opened sends nothing before this has ended: the release would cover its locks.</summary>
+    public Task Releasing => _releasing;
 
     /// <summary>Counts a new session, before its first request. Null: this lockd does not register holders.</summary>
     public static HolderRelease? Open(Welcome welcome)
@@ -96,8 +101,7 @@ internal sealed class HolderRelease
             }
 
             ServerMessage? answer = await TryAskAsync(socketPath, request).ConfigureAwait(false);
-            if (answer?.HolderReleased is { IsDone: true }
-                || (request.IsLast && await StoppingDaemon.TryReleaseAsync(_stopSocket, _member).ConfigureAwait(false)))
+            if (answer?.HolderReleased is { IsDone: true } || await TryReleaseAtDaemonAsync().ConfigureAwait(false))
             {
                 lock (s_gate)
                 {
@@ -112,6 +116,21 @@ internal sealed class HolderRelease
 
             Task paused = Task.Delay(answer?.Refused is null ? pause : PauseAfterRefusal);
             await Task.WhenAny(paused, lastClosed.Task).ConfigureAwait(false);
+        }
+    }
+
+    private Task<bool> TryReleaseAtDaemonAsync()
+    {
+        lock (s_gate)
+        {
+            if (_open > 0)
+            {
+                return Task.FromResult(false);
+            }
+
+            Task<bool> released = Task.Run(() => StoppingDaemon.TryReleaseAsync(_stopSocket, _member));
+            _releasing = released;
+            return released;
         }
     }
 

@@ -86,6 +86,7 @@ public sealed partial class LockdClient : ILockSpace
 
             connected = true;
             ResumableConnection resumable = new(socketPath, hello, answer.Welcome, socket, connection, options);
+            await resumable.Holders.AddAsync(answer.Welcome).ConfigureAwait(false);
             return new LockdClient(space, answer.Welcome, resumable, options);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)

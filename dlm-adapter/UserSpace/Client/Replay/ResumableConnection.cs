@@ -50,7 +50,6 @@ internal sealed class ResumableConnection
         _windowMs = welcome.ReplayWindowMs;
         _ledger = hello.CanResume && _windowMs > 0 ? new ReplayLedger() : null;
         Holders = new SessionHolders(socketPath);
-        Holders.Add(welcome);
     }
 
     public SessionHolders Holders { get; }
@@ -232,7 +231,7 @@ internal sealed class ResumableConnection
             return new Refused { Reason = "it is an older release, or has another size of value blocks", IsFinal = true };
         }
 
-        Holders.Add(welcome);
+        await Holders.AddAsync(welcome).ConfigureAwait(false);
         foreach (ReplayLocks batch in ledger.ToReplay())
         {
             next.TrySend(new ClientMessage { ReplayLocks = batch });

@@ -11,15 +11,18 @@ internal sealed class SessionHolders(string socketPath)
     private readonly Lock _gate = new();
     private readonly List<(Welcome Session, HolderRelease Release)> _open = [];
 
-    /// <summary>Call it before the session is sent a lock.</summary>
-    public void Add(Welcome session)
+    /// <summary>Await it before the session is sent a lock.</summary>
+    public Task AddAsync(Welcome session)
     {
         lock (_gate)
         {
             if (!_open.Exists(each => IsSame(each.Session, session)) && HolderRelease.Open(session) is { } release)
             {
                 _open.Add((session, release));
+                return release.Releasing;
             }
+
+            return Task.CompletedTask;
         }
     }
 
