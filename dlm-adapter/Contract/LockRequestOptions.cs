@@ -28,6 +28,9 @@ public sealed record LockRequestOptions
     /// </summary>
     public bool Grow { get; init; }
 
+    /// <summary>With <see cref="LockFlags.Orphan"/>: adopts only an orphan that this process id has left; 0: any.</summary>
+    public int FormerProcess { get; init; }
+
     /// <summary>See <see cref="RangeTerms.Family"/>.</summary>
     internal ulong Family { get; init; }
 

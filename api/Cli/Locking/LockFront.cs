@@ -133,7 +133,7 @@ internal static class LockFront
                     await Task.Delay(s_orphanPause, deadline.Token).ConfigureAwait(false);
                 }
 
-                LockRequestOptions adopt = new() { Flags = LockFlags.Orphan };
+                LockRequestOptions adopt = new() { Flags = LockFlags.Orphan, FormerProcess = keeper };
                 HeldLock held = await client.LockAsync(job.Name, job.Mode, adopt, deadline.Token).ConfigureAwait(false);
                 await held.UnlockAsync().ConfigureAwait(false);
                 return true;

@@ -33,6 +33,9 @@ internal abstract class HostedLock
     /// <summary>Its sub-locks, unless there never were any; the host's.</summary>
     internal HashSet<HostedLock>? SubLocks { get; set; }
 
+    /// <summary>The process whose orphan it may adopt; 0: any.</summary>
+    internal virtual int AdoptsFrom => 0;
+
     /// <summary>The process behind the lock, for operators. Called without the gate.</summary>
     internal virtual LockProcess DescribeProcess() =>
         new() { Id = Environment.ProcessId, Command = AppDomain.CurrentDomain.FriendlyName };

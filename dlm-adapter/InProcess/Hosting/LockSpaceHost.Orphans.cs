@@ -18,7 +18,7 @@ internal sealed partial class LockSpaceHost
     /// released. What the user may have written in its value block, nobody can know.
     /// </summary>
     /// <param name="left">The lock.</param>
-    /// <param name="formerProcess">Whose it was; for people.</param>
+    /// <param name="formerProcess">Whose it was.</param>
     /// <returns>True when it became an orphan.</returns>
     public bool Abandon(HostedLock left, int formerProcess)
     {
@@ -125,12 +125,14 @@ internal sealed partial class LockSpaceHost
             return;
         }
 
-        List<HostedOrphan> beside = _orphans.GetValueOrDefault(resource) ?? [];
+        int from = adopter.AdoptsFrom;
+        List<HostedOrphan> beside =
+            _orphans.GetValueOrDefault(resource)?.FindAll(orphan => from == 0 || orphan.FormerProcess == from) ?? [];
         HostedOrphan? found = beside.Find(orphan => orphan.State == HostedLockState.Held && orphan.Held!.Value.Mode == mode);
         if (found is null)
         {
             (LockFailure failure, string why) = beside.Count == 0
-                ? (LockFailure.NotFound, "this lockd keeps no orphan of it")
+                ? (LockFailure.NotFound, $"this lockd keeps no orphan of it{(from == 0 ? "" : $" from process {from}")}")
                 : (LockFailure.NotAvailable, $"its orphans are held in {string.Join(", ", beside.Select(Describe))}");
             Refuse(adopter, failure, why);
             return;

@@ -34,6 +34,7 @@ internal sealed partial class RemoteLock(
             Deadlock = options.ToDeadlockTerms(),
             Parent = parent?.Number ?? 0,
             NoNoticeTimeout = options.NoNoticeTimeout,
+            FormerProcess = options.FormerProcess,
             Range = options.ToRangeTerms(isLocal: false).ToWire(),
         },
     });

@@ -199,7 +199,7 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
             return;
         }
 
-        SessionLock added = new(this, request.Lock);
+        SessionLock added = new(this, request.Lock, request.FormerProcess);
         added.Place = Replay?.Seals.PlaceOf(parent?.Place ?? _topPlace, request.Resource) ?? 0;
         added.IsAdoption = ((LockFlags)request.Flags & LockFlags.Orphan) != 0;
         added.HasNoticeTimeout = !request.NoNoticeTimeout;

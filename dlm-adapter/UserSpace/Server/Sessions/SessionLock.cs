@@ -6,7 +6,7 @@ using Cluster.Locks.UserSpace.Protocol;
 namespace Cluster.Locks.UserSpace.Server;
 
 /// <summary>A client's lock in the lock space: passes on what the space says.</summary>
-internal sealed class SessionLock(Session session, ulong number) : HostedLock
+internal sealed class SessionLock(Session session, ulong number, int adoptsFrom) : HostedLock
 {
     // What a client that has lost its connection may have missed. Under the space's gate.
     private ServerMessage? _failure;
@@ -25,6 +25,8 @@ internal sealed class SessionLock(Session session, ulong number) : HostedLock
 
     /// <summary>What its grants are sealed to; see <see cref="LockSeals"/>.</summary>
     public ulong Place { get; set; }
+
+    internal override int AdoptsFrom => adoptsFrom;
 
     /// <summary>A grant as the client gets it, and replays it. Under the space's gate.</summary>
     public Held ToHeld(LockGrant grant)
