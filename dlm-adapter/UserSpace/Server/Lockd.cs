@@ -23,6 +23,7 @@ public sealed class Lockd : IAsyncDisposable
     private SessionListener? _sessions;
     private SessionReplay? _replay;
     private Succession? _succession;
+    private Func<bool>? _isForGood;
     private Task _loops = Task.CompletedTask;
     private int _disposed;
 
@@ -35,7 +36,10 @@ public sealed class Lockd : IAsyncDisposable
             settings,
             membership,
             async (space, cancellation) =>
-                _succession!.TakeOver(await JoinAsync(membership, settings, space, cancellation).ConfigureAwait(false)),
+            {
+                await _succession!.WhenRecorded(space).WaitAsync(cancellation).ConfigureAwait(false);
+                return _succession.TakeOver(await JoinAsync(membership, settings, space, cancellation).ConfigureAwait(false));
+            },
             reason => _ended.TrySetResult(reason),
             logger,
             _stop.Token);
@@ -56,7 +60,7 @@ public sealed class Lockd : IAsyncDisposable
     /// <summary>Where other members reach this one.</summary>
     public IPEndPoint MemberEndPoint => _network.EndPoint;
 
-    private IEnumerable<LockSpaceHost> Hosts => _spaces.Select(space => space.Host);
+    internal IEnumerable<LockSpaceHost> Hosts => _spaces.Select(space => space.Host);
 
     /// <summary>Listens, and joins the lock spaces that the settings name. Others are joined when a client asks for them.</summary>
     /// <param name="membership">The connection to this node's daemon; stays the caller's.</param>
@@ -67,14 +71,14 @@ public sealed class Lockd : IAsyncDisposable
     /// <exception cref="IOException">An address or the socket cannot be used.</exception>
     public static Task<Lockd> StartAsync(
         IMembershipClient membership, LockdSettings settings, ILogger logger, CancellationToken cancellation) =>
-        StartAsync(membership, settings, logger, isForGood: static () => false, cancellation);
+        StartAsync(membership, settings, logger, isForGood: null, cancellation);
 
-    /// <summary>The same; if the start fails, <c>isForGood</c> says whether no next lockd will come.</summary>
+    /// <summary>The same; at any end but a drain's, <c>isForGood</c> says whether no next lockd will come.</summary>
     internal static async Task<Lockd> StartAsync(
         IMembershipClient membership,
         LockdSettings settings,
         ILogger logger,
-        Func<bool> isForGood,
+        Func<bool>? isForGood,
         CancellationToken cancellation)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(settings.LeaveAfter, TimeSpan.FromMilliseconds(1));
@@ -88,6 +92,7 @@ public sealed class Lockd : IAsyncDisposable
             logger);
         try
         {
+            lockd._isForGood = isForGood;
             lockd._loops = lockd._spaces.RunAsync();
 
             // Before the joins, which may wait until the clients of a former lockd have released their locks through this one.
@@ -117,7 +122,7 @@ public sealed class Lockd : IAsyncDisposable
         }
         catch
         {
-            if (lockd._succession is { } succession && !isForGood())
+            if (lockd._succession is { } succession && isForGood?.Invoke() != true)
             {
                 await succession.HandOverAsync().ConfigureAwait(false); // What it has taken over stays for the next attempt.
             }
@@ -139,13 +144,19 @@ public sealed class Lockd : IAsyncDisposable
 
     /// <summary>
     /// Leaves in order: the clients are told that what they hold is lost, and have <see cref="LockdSettings.FarewellTimeout"/> to finish; then the spaces
-    /// are left. Others get the locks once the daemon knows that no client uses them.
+    /// are left. Others get the locks once the daemon knows that no client uses them. After <see cref="Ended"/> the orphans
+    /// stay for the next lockd.
     /// </summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _disposed, 1) != 0)
         {
             return;
+        }
+
+        if (Drained.IsCompleted || (_isForGood?.Invoke() ?? !Ended.IsCompleted))
+        {
+            _succession?.EndForGood();
         }
 
         await _stop.CancelAsync().ConfigureAwait(false);

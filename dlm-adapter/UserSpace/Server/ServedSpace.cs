@@ -9,4 +9,7 @@ internal sealed record ServedSpace(LockSpaceHost Host, HolderTickets Holders)
 
     /// <summary>Null if blocking notices have no deadline.</summary>
     public NoticeWatch? Notices { get; init; }
+
+    /// <summary>Set before a member that holds nothing leaves.</summary>
+    public bool IsLeftUnused { get; set; }
 }

@@ -43,6 +43,9 @@ internal sealed class ServedSpaces(
     /// <summary>Those that are joined at this moment; the array never changes.</summary>
     public ServedSpace[] Joined => _joined;
 
+    /// <summary>Those that this or a former lockd has joined on first use, and not left.</summary>
+    public string[] Marked => _marks.All();
+
     public int Count => _joined.Length;
 
     /// <summary>Stays true until every lock space has seen the end of a drain.</summary>
@@ -267,6 +270,7 @@ internal sealed class ServedSpaces(
     private void Leave(SpaceEntry entry, string why)
     {
         ServedSpace space = entry.Joining.Result;
+        space.IsLeftUnused = !space.Host.Loss.IsLost; // One that has ended only seems unused: it has dropped its orphans.
         entry.Watch.Unregister();
         _entries.Remove(entry.Name);
         _joined = Array.FindAll(_joined, other => other.Host != space.Host);

@@ -30,6 +30,16 @@ internal sealed class SpaceMarks
         }
     }
 
+    public string[] All()
+    {
+        string prefix = $"{_socket}.";
+        lock (_gate)
+        {
+            return [.. _paths.Select(path => path[..^Suffix.Length])
+                .Where(stem => stem.StartsWith(prefix, StringComparison.Ordinal)).Select(stem => stem[prefix.Length..])];
+        }
+    }
+
     public void Set(string space, bool isJoined)
     {
         string path = PathOf(space);

@@ -33,6 +33,76 @@ public sealed class OrphanRestartTests
         await Eventually.Holds(() => cluster[0].Daemon.Holders == 0, "lockd to be no holder", cluster.Describe);
     }
 
+    [Theory]
+    [InlineData("s")]
+    [InlineData("on-first-use")]
+    public async Task A_lockd_that_ends_by_itself_leaves_its_orphans_to_the_next(string space)
+    {
+        await using RestartingCluster cluster = await RestartingCluster.StartAsync(2);
+        await cluster[0].LeaveOrphanAsync("r", space);
+        await Eventually.Holds(() => cluster[0].Daemon.Holders == 1, "the guard", cluster.Describe);
+        LockdClient other = await cluster[1].ConnectAsync(space: space);
+        await cluster.EndsAsync(other.LockAsync("r", LockMode.NL), "the other member");
+
+        cluster[0].Lockd.Hosts.First(host => host.Name == "s").End("expelled");
+        await Eventually.Ends(cluster[0].Lockd.Ended, "lockd's end");
+        await cluster[0].Lockd.DisposeAsync();
+
+        Assert.Equal((1, 1), (cluster[0].Daemon.Holders, cluster[0].Logger.Count(4306)));
+        await cluster[0].StartAsync();
+        await Eventually.Holds(() => cluster.Cluster.IsReady(space, 2) && cluster[0].Daemon.Waiting is [], "the recovery");
+        await Assert.ThrowsAsync<LockNotAvailableException>(
+            () => cluster.EndsAsync(other.LockAsync("r", LockMode.EX, LockRequestOptions.NoQueue), "the denial"));
+        Assert.Single(await (await cluster[0].ConnectAsync(space: space)).GetOrphansAsync());
+    }
+
+    [Fact]
+    [Tier(Tier.Full)]
+    public async Task A_lock_space_that_rejects_its_member_is_joined_again_for_the_orphans()
+    {
+        int size = 32;
+        await using RestartingCluster cluster = await RestartingCluster.StartAsync(2, given => given with
+        {
+            AdjustMember = options => options.Name == "s" ? options : options with { ValueBlockSize = size },
+        });
+        LockdClient other = await cluster[1].ConnectAsync(space: "t");
+        await cluster[0].LeaveOrphanAsync("r", "t");
+        await cluster[0].StopAsync(isKilled: false);
+        size = 64;
+        await cluster[0].StartAsync();
+        await Eventually.Holds(() => cluster[0].Logger.Count(4306) == 2, "the rejection", cluster.Describe);
+
+        size = 32;
+
+        await Eventually.Holds(() => cluster[0].Logger.Count(4307) == 2, "the second join", cluster.Describe);
+        await Assert.ThrowsAsync<LockNotAvailableException>(
+            () => cluster.EndsAsync(other.LockAsync("r", LockMode.EX, LockRequestOptions.NoQueue), "the denial"));
+    }
+
+    [Fact]
+    public async Task An_adoption_that_names_a_process_takes_no_orphan_of_another()
+    {
+        await using RestartingCluster cluster = await RestartingCluster.StartAsync(1);
+        await using (LockdClient leaves = await cluster[0].ConnectAsync())
+        {
+            await leaves.LockAsync("r", LockMode.PR, new() { Flags = LockFlags.Persistent });
+            await leaves.LockAsync("r", LockMode.PR, new() { Flags = LockFlags.Persistent });
+        }
+
+        await cluster[0].StopAsync(isKilled: false);
+        ReplayFiles files = new(cluster[0].Socket, cluster[0].Logger);
+        MemberRecord left = files.LoadRecords()["s"];
+        files.TrySave(left with { Orphans = [.. left.Orphans.Select((each, i) => each with { FormerProcess = i + 1 })] });
+        await cluster[0].StartAsync();
+        LockdClient heir = await cluster[0].ConnectAsync();
+        LockRequestOptions second = new() { Flags = LockFlags.Orphan, FormerProcess = 2 };
+
+        await cluster.EndsAsync(heir.LockAsync("r", LockMode.PR, second), "the adoption");
+
+        Assert.Equal(new OrphanedLock("r", LockMode.PR, 1), Assert.Single(await heir.GetOrphansAsync()));
+        await Assert.ThrowsAsync<OrphanNotFoundException>(() => heir.LockAsync("r", LockMode.PR, second).AsTask());
+    }
+
     [Fact]
     public async Task A_stop_for_good_ends_the_orphans_and_leaves_nothing_to_wait_for()
     {
@@ -89,16 +159,23 @@ public sealed class OrphanRestartTests
     }
 
     [Theory]
-    [InlineData("s")]
-    [InlineData("on-first-use")]
+    [InlineData("s", false)]
+    [InlineData("on-first-use", false)]
+    [InlineData("on-first-use", true)]
     [Tier(Tier.Full)]
-    public async Task During_a_drain_lockd_stays_beyond_the_window_for_a_holder_that_clusterd_waits_for(string space)
+    public async Task During_a_drain_lockd_stays_beyond_the_window_for_a_holder_that_clusterd_waits_for(string space, bool twice)
     {
         await using RestartingCluster cluster =
             await RestartingCluster.StartAsync(2, given => given with { ReplayWindow = TimeSpan.FromMilliseconds(300) });
         LockdClient client = await cluster[0].ConnectAsync(TimeSpan.Zero, space);
         await client.LockAsync("r", LockMode.EX);
         await Eventually.Holds(() => File.Exists($"{cluster[0].Socket}.{space}.member"), "the record");
+        if (twice)
+        {
+            await cluster[0].RestartAsync(isKilled: false);
+            await Eventually.Holds(() => !File.Exists($"{cluster[0].Socket}.{space}.member"), "the window to pass");
+        }
+
         cluster[0].Machine.Drain(true);
 
         await cluster[0].RestartAsync(isKilled: false);

@@ -11,15 +11,17 @@ namespace Cluster.Locks.UserSpace.Server;
 /// Does for one member's orphans what a client does for its locks: it is their holder, has a record of them, and releases the
 /// former member only when they are restored and it is registered for this one. The record names a guard from before its
 /// registration until after its release, so the next lockd finds every guard, whenever this one is killed. A record that lags
-/// may bring back an orphan that was given up; it yields to any later grant.
+/// may bring back an orphan that was given up; it yields to any later grant. The end of the member leaves the record and the
+/// guards as they are, unless it is for good.
 /// </summary>
 /// <param name="space">The member.</param>
 /// <param name="terms">Null where nothing is replayed; then it only releases former guards.</param>
 /// <param name="membership">The connection to the daemon.</param>
 /// <param name="files">Where the record is.</param>
+/// <param name="isForGood">Whether no later member will restore the orphans.</param>
 /// <param name="logger">Where to log.</param>
 internal sealed class OrphanKeeper(
-    ServedSpace space, SpaceReplay? terms, IMembershipClient membership, ReplayFiles files, ILogger logger)
+    ServedSpace space, SpaceReplay? terms, IMembershipClient membership, ReplayFiles files, Func<bool> isForGood, ILogger logger)
 {
     // Gathers changes: the record is written as a whole.
     private static readonly TimeSpan WritePause = TimeSpan.FromMilliseconds(50);
@@ -33,6 +35,7 @@ internal sealed class OrphanKeeper(
         new(space.Host.Id.Value, Environment.ProcessId, ProcessIdentity.Of(Environment.ProcessId)?.StartTicks ?? 0);
 
     private OrphanGuard[] _formers = [];
+    private MemberRecord? _last;
     private HolderTicket? _ticket;
     private bool _mayBeRegistered;
     private volatile bool _isHandedOver;
@@ -45,9 +48,10 @@ internal sealed class OrphanKeeper(
 
     /// <summary>Restores what the former lockd has left, and starts to run.</summary>
     /// <param name="left">Its record, if any.</param>
-    /// <param name="earlier">Ends when this lockd's earlier member of the lock space is done with the file.</param>
-    public void Start(MemberRecord? left, Task earlier)
+    /// <param name="keep">Takes the last record if the member ends and its guards stay.</param>
+    public void Start(MemberRecord? left, Action<MemberRecord> keep)
     {
+        _last = left;
         _formers = left?.Guards ?? [];
         lock (Host.Gate)
         {
@@ -59,7 +63,7 @@ internal sealed class OrphanKeeper(
             }
         }
 
-        Running = Task.Run(() => RunAsync(earlier));
+        Running = Task.Run(() => RunAsync(keep));
     }
 
     /// <summary>Leaves the record and the guard to the next lockd.</summary>
@@ -89,9 +93,8 @@ internal sealed class OrphanKeeper(
         ReplayLog.OrphansRestored(logger, left.Orphans.Length, Host.Name);
     }
 
-    private async Task RunAsync(Task earlier)
+    private async Task RunAsync(Action<MemberRecord> keep)
     {
-        await earlier.ConfigureAwait(false);
         using CancellationTokenRegistration ending = Host.Loss.Token.Register(Wake);
         while (!Host.Loss.IsLost)
         {
@@ -124,6 +127,13 @@ internal sealed class OrphanKeeper(
         if (Host.IsReplayRejected)
         {
             terms?.SetBarred(true); // Else the next lockd would take the same locks, and end for the same reason.
+        }
+
+        if (_last is { Guards: [.., var newest] } && !isForGood())
+        {
+            ReplayLog.OrphansHandedOver(logger, _last.Orphans.Length, Host.Name, newest.Process);
+            keep(_last);
+            return;
         }
 
         // There may be no next lockd to release the guards.
@@ -191,6 +201,9 @@ internal sealed class OrphanKeeper(
         }
     }
 
-    private bool Save(OrphanGrant[] orphans) =>
-        files.TrySave(new MemberRecord(Host.Name, _own.Member, _mayBeRegistered ? [.. _formers, _own] : _formers, orphans));
+    private bool Save(OrphanGrant[] orphans)
+    {
+        _last = new MemberRecord(Host.Name, _own.Member, _mayBeRegistered ? [.. _formers, _own] : _formers, orphans);
+        return files.TrySave(_last);
+    }
 }

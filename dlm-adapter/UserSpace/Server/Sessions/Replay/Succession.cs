@@ -1,3 +1,4 @@
+using System.Threading.Channels;
 using Cluster.Client;
 using Cluster.Membership;
 using Microsoft.Extensions.Logging;
@@ -16,9 +17,14 @@ internal sealed class Succession(
     // Of the lock spaces that are not joined again yet.
     private readonly Dictionary<string, MemberRecord> _left = replay.Files.LoadRecords();
 
-    // No client has come back to them in time, but the daemon may still wait for a holder.
-    private readonly List<string> _forgotten = [];
-    private volatile bool _hasForgotten;
+    // Says that a member of this lockd has ended, and its record is among those.
+    private readonly Channel<bool> _kept = Channel.CreateUnbounded<bool>();
+
+    // No client has come back to them in time, but the daemon may still wait for a holder. The named ones are among them because
+    // a start during a drain does not join those while holders are awaited.
+    private readonly HashSet<string> _forgotten = spaces.Marked is [_, ..] marked ? [.. marked, .. settings.Spaces] : [];
+    private volatile bool _hasForgotten = spaces.Marked.Length > 0;
+    private volatile bool _isForGood;
     private volatile bool _isHandedOver;
 
     /// <summary>
@@ -38,6 +44,15 @@ internal sealed class Succession(
         }
     }
 
+    /// <summary>Before a join: ends when this lockd's earlier member of the lock space is done with the record.</summary>
+    public Task WhenRecorded(string space)
+    {
+        lock (_gate)
+        {
+            return _keepers.GetValueOrDefault(space)?.Running ?? Task.CompletedTask;
+        }
+    }
+
     /// <summary>For a member that has just joined, before any client uses it.</summary>
     public ServedSpace TakeOver(ServedSpace space)
     {
@@ -47,13 +62,14 @@ internal sealed class Succession(
         {
             if (_left.Remove(name, out MemberRecord? left) || terms is not null)
             {
-                OrphanKeeper keeper = new(space, terms, membership, replay.Files, logger);
+                OrphanKeeper keeper = new(
+                    space, terms, membership, replay.Files, () => space.IsLeftUnused || IsForGood(space.Host.Id.Value), logger);
                 if (_isHandedOver)
                 {
                     keeper.HandOver();
                 }
 
-                keeper.Start(left, _keepers.GetValueOrDefault(name)?.Running ?? Task.CompletedTask);
+                keeper.Start(left, Keep);
                 _keepers[name] = keeper;
             }
         }
@@ -77,28 +93,21 @@ internal sealed class Succession(
         await Recorded.WaitAsync(HolderTickets.DaemonTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
+    /// <summary>No next lockd will come, unless there was a hand-over. Call it before the members are ended.</summary>
+    public void EndForGood() => _isForGood = true;
+
     /// <summary>
-    /// After the end of all members. Unless there was a hand-over, releases the guards of the lock spaces that were not joined
-    /// again, and waits until the others are released, for so long at most.
+    /// After the end of all members. Unless there was a hand-over, releases the guards that no next lockd needs, for so long at
+    /// most.
     /// </summary>
     public async Task FinishAsync(TimeSpan timeout)
     {
         using CancellationTokenSource deadline = new(timeout);
-        while (!_isHandedOver && !deadline.IsCancellationRequested && Left() is [var left, ..])
-        {
-            if (await OrphanGuard.TryReleaseAsync(left.Guards, membership, deadline.Token).ConfigureAwait(false))
-            {
-                NoteReleased(left, forgets: true, "lockd stops for good");
-            }
-            else
-            {
-                await Task.Delay(OrphanGuard.ReleasePause).ConfigureAwait(false);
-            }
-        }
-
         if (!_isHandedOver)
         {
+            await ReleaseLeftAsync(deadline.Token).ConfigureAwait(false);
             await Recorded.WaitAsync(deadline.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await ReleaseLeftAsync(deadline.Token).ConfigureAwait(false); // A member may have ended by itself just before.
         }
 
         lock (_gate)
@@ -112,6 +121,47 @@ internal sealed class Succession(
 
     /// <summary>Joins the lock spaces that have orphans, and forgets others to which no client returns. Never fails.</summary>
     public async Task RunAsync(CancellationToken stop)
+    {
+        await TakeUpAsync(areInherited: true, stop).ConfigureAwait(false);
+        Task rejoined = _hasForgotten ? RejoinInDrainAsync(stop) : Task.CompletedTask;
+        while (!stop.IsCancellationRequested)
+        {
+            Task kept = _kept.Reader.ReadAsync(stop).AsTask();
+            await kept.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await TakeUpAsync(areInherited: false, stop).ConfigureAwait(false);
+        }
+
+        await rejoined.ConfigureAwait(false);
+    }
+
+    private void Keep(MemberRecord record)
+    {
+        lock (_gate)
+        {
+            _left[record.Space] = record;
+        }
+
+        _kept.Writer.TryWrite(true);
+    }
+
+    private bool IsForGood(ulong member) => _isForGood || HasEndedWithNode(member);
+
+    private async Task ReleaseLeftAsync(CancellationToken deadline)
+    {
+        while (!deadline.IsCancellationRequested && Array.Find(Left(), each => IsForGood(each.Member)) is { } left)
+        {
+            if (await OrphanGuard.TryReleaseAsync(left.Guards, membership, deadline).ConfigureAwait(false))
+            {
+                NoteReleased(left, forgets: true, _isForGood ? "lockd stops for good" : "this node has been down");
+            }
+            else
+            {
+                await Task.Delay(OrphanGuard.ReleasePause, CancellationToken.None).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private async Task TakeUpAsync(bool areInherited, CancellationToken stop)
     {
         long forgetAtMs = Environment.TickCount64 + (long)(settings.ReplayWindow + settings.FarewellTimeout).TotalMilliseconds;
         HashSet<string> reported = [];
@@ -131,7 +181,7 @@ internal sealed class Succession(
                 else if (await OrphanGuard.TryReleaseAsync(left.Guards, membership, stop).ConfigureAwait(false))
                 {
                     bool isLate = !isOver && Environment.TickCount64 >= forgetAtMs;
-                    if (isLate)
+                    if (isLate && areInherited)
                     {
                         _forgotten.Add(left.Space);
                         _hasForgotten = true;
@@ -142,12 +192,6 @@ internal sealed class Succession(
             }
 
             await Task.Delay(Pause, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-
-        if (_hasForgotten)
-        {
-            await RejoinInDrainAsync(stop).ConfigureAwait(false);
-            _hasForgotten = false;
         }
     }
 
@@ -168,6 +212,8 @@ internal sealed class Succession(
         {
             using SpaceUse use = await spaces.UseAsync(name, stop, isReplay: true).ConfigureAwait(false);
         }
+
+        _hasForgotten = false;
     }
 
     private static bool TakesReplays(ServedSpace space)
@@ -195,11 +241,12 @@ internal sealed class Succession(
     {
         lock (_gate)
         {
-            if (!_left.Remove(left.Space))
+            if (!ReferenceEquals(_left.GetValueOrDefault(left.Space), left))
             {
                 return; // It was joined meanwhile.
             }
 
+            _left.Remove(left.Space);
             if (left.Orphans.Length > 0)
             {
                 ReplayLog.OrphansLost(logger, left.Orphans.Length, left.Space, why);
