@@ -26,6 +26,7 @@ internal sealed partial class StopSocket(
         | UnixFileMode.GroupWrite | UnixFileMode.OtherRead | UnixFileMode.OtherWrite;
 
     private static readonly TimeSpan s_requestTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_acceptPause = TimeSpan.FromMilliseconds(50);
 
     /// <summary>Serves until it is stopped. Never fails: without it the node only waits for its holders to exit.</summary>
     public async Task RunAsync(CancellationToken stop)
@@ -42,10 +43,10 @@ internal sealed partial class StopSocket(
 
             while (true)
             {
-                Socket socket = await listener.AcceptAsync(stop).ConfigureAwait(false);
-                if (connections.Count < MaxConnections)
+                Socket socket = await AcceptAsync(listener, stop).ConfigureAwait(false);
+                if (connections.Count < MaxConnections && HolderAt(socket) is { } holder)
                 {
-                    connections.Own(ServeAsync(socket, stop));
+                    connections.Own(ServeAsync(socket, holder, stop));
                 }
                 else
                 {
@@ -68,18 +69,45 @@ internal sealed partial class StopSocket(
     [LoggerMessage(1103, LogLevel.Warning, "Can't listen at {Path}: {Problem}; holders whose lockd is gone must exit")]
     private static partial void LogFailed(ILogger logger, string path, string problem);
 
-    private async Task ServeAsync(Socket socket, CancellationToken stop)
+    private static async Task<Socket> AcceptAsync(Socket listener, CancellationToken stop)
+    {
+        while (true)
+        {
+            try
+            {
+                return await listener.AcceptAsync(stop).ConfigureAwait(false);
+            }
+            catch (SocketException)
+            {
+                await Task.Delay(s_acceptPause, stop).ConfigureAwait(false); // A lack of descriptors or of memory passes.
+            }
+        }
+    }
+
+    // Any other process has nothing to release, and must not take a holder's place.
+    private ProcessIdentity? HolderAt(Socket socket)
+    {
+        try
+        {
+            return ProcessIdentity.Of(PeerCredentials.Of(socket).Process) is { } peer && holders.Has(peer) ? peer : null;
+        }
+        catch (Exception e) when (e is IOException or SocketException)
+        {
+            return null;
+        }
+    }
+
+    private async Task ServeAsync(Socket socket, ProcessIdentity holder, CancellationToken stop)
     {
         using var stream = new NetworkStream(socket, ownsSocket: true);
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop);
         timeout.CancelAfter(s_requestTimeout);
         try
         {
-            ProcessIdentity? peer = ProcessIdentity.Of(PeerCredentials.Of(socket).Process);
             byte[] request = new byte[sizeof(ulong)];
             await stream.ReadExactlyAsync(request, timeout.Token).ConfigureAwait(false);
             var member = new MemberId(BinaryPrimitives.ReadUInt64LittleEndian(request));
-            bool isDone = peer is { } process && !isServing(member) && holders.TryRelease(member, process, Root);
+            bool isDone = !isServing(member) && holders.TryRelease(member, holder, Root);
             await stream.WriteAsync(new[] { isDone ? (byte)1 : (byte)0 }, timeout.Token).ConfigureAwait(false);
         }
         catch (Exception e) when (e is IOException or SocketException or OperationCanceledException)

@@ -157,6 +157,15 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
         }
     }
 
+    /// <summary>Whether a process is a holder of any member.</summary>
+    public bool Has(ProcessIdentity process)
+    {
+        lock (_gate)
+        {
+            return _members.Values.Any(entries => entries.ContainsKey((process, false)));
+        }
+    }
+
     /// <summary>Starts a holder's timeout.</summary>
     /// <returns>False if the holder is of another user's member.</returns>
     public bool TryEvict(MemberId member, ProcessIdentity process, uint user) => TryChange(member, (process, false), user, Evict);

@@ -1,0 +1,51 @@
+using System.Buffers.Binary;
+using System.Net.Sockets;
+using Cluster.Client;
+using Cluster.Client.Processes;
+using Cluster.Membership;
+using Cluster.Runtime.MemberSocket;
+using Cluster.Runtime.Processes;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Cluster.Runtime.Tests;
+
+public sealed class StopSocketTests
+{
+    [Fact]
+    public async Task A_holder_releases_itself_and_a_process_that_is_none_is_not_heard()
+    {
+        using TemporaryFolder folder = new();
+        using CancellationTokenSource stop = new(TimeSpan.FromSeconds(30));
+        await using HolderRegistry registry =
+            new(new(folder.Path, "boot"), (_, _, _) => Task.FromResult(false), NullLogger.Instance);
+        MemberId member = new(7);
+        HolderPolicy policy = new(LateHolder.Wait, TimeSpan.FromHours(1));
+        Assert.Null(registry.Add(new(member, ProcessIdentity.Of(Environment.ProcessId)!.Value, 0, 0, policy)));
+        string path = Path.Combine(folder.Path, "m");
+        Task running = new StopSocket(path, registry, _ => false, NullLogger.Instance).RunAsync(stop.Token);
+
+        Assert.True(await IsReleasedAsync());
+        Assert.Empty(registry.Living(member));
+        Assert.False(await IsReleasedAsync());
+
+        await stop.CancelAsync();
+        await running;
+
+        async Task<bool> IsReleasedAsync()
+        {
+            using Socket socket = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint($"{path}.stop"), stop.Token);
+            byte[] bytes = new byte[sizeof(ulong)];
+            BinaryPrimitives.WriteUInt64LittleEndian(bytes, member.Value);
+            try
+            {
+                await socket.SendAsync(bytes, stop.Token);
+                return await socket.ReceiveAsync(bytes, stop.Token) == 1 && bytes[0] == 1;
+            }
+            catch (SocketException)
+            {
+                return false;
+            }
+        }
+    }
+}
