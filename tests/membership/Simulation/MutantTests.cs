@@ -84,6 +84,6 @@ public sealed partial class MutantTests
 
     private static string Root([CallerFilePath] string file = "") => Path.GetFullPath(Path.Combine(Path.GetDirectoryName(file)!, "../../.."));
 
-    [GeneratedRegex(@"^\| `(?<name>[a-z-]+)` \| (?<promise>[^|]+) \| (?<rule>[^|]+) \| [0-9]+ \|$", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^\| `(?<name>[a-z-]+)` \| (?<promise>[^|]+) \| (?<rule>[^|]+) \|$", RegexOptions.Multiline)]
     private static partial Regex Row();
 }
