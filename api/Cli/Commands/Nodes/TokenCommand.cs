@@ -84,7 +84,7 @@ internal sealed class TokenCommand(CommonOptions common, CliConsole console)
 
     private Command Revoke()
     {
-        Argument<string> id = new("token") { Description = "The token's id: the part before its first dot.", HelpName = "ID" };
+        Argument<string> id = new("token") { Description = "The token's id, which is the part before its first dot. An access token's id is its name.", HelpName = "ID" };
         Option<string?> who = CommonOptions.WhoOption();
         var command = new Command("revoke", "Revoke a token. Nodes that joined with it remain members.") { id, who, new DryRunOption() };
         command.SetAction(async (result, cancellation) =>
