@@ -37,8 +37,12 @@ internal sealed class Node(int id, string clusterFolder, ProgramSet programs) : 
 
     private string Entry => $$"""{ id: {{id}}, name: {{Name}}, address: "{{Address}}" }""";
 
-    /// <summary>Outlasts the start of a development build on a busy machine. The last release does not know the key.</summary>
-    private string RestartGrace => Programs.Clusterd == ProgramSet.Current.Clusterd ? ", restartGrace: 60s" : "";
+    /// <summary>
+    /// Outlasts the start of a development build on a busy machine. A NativeAOT program keeps the default, and the last release
+    /// does not know the key.
+    /// </summary>
+    private string RestartGrace =>
+        Programs.Clusterd == ProgramSet.Current.Clusterd && File.Exists($"{Programs.Clusterd}.dll") ? ", restartGrace: 60s" : "";
 
     public string LockdSocket => Path.Combine(Folder, "lockd.sock");
 
