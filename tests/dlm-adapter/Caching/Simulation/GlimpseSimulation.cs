@@ -5,6 +5,7 @@ namespace Cluster.Locks.Mastering.Tests.Simulation;
 /// <summary>
 /// Writers on three members raise a counter in one value block, convert and release, while the resource moves and generations
 /// change. Checked: each glimpse returns a number that the counter had between its start and its end, and ends with an answer.
+/// A recovery that interrupts a move may lose the value. It is then marked as not valid until the next writer sets it.
 /// </summary>
 internal sealed class GlimpseSimulation(ulong seed, InquiryMutations mutations)
 {
@@ -14,6 +15,7 @@ internal sealed class GlimpseSimulation(ulong seed, InquiryMutations mutations)
     private readonly User[] _users = [new(1), new(2), new(3)];
     private SplitMix64 _random = new(seed);
     private long _counter;
+    private long? _counterAtRecovery;
 
     public int FromWriters { get; private set; }
 
@@ -36,6 +38,7 @@ internal sealed class GlimpseSimulation(ulong seed, InquiryMutations mutations)
         {
             if (step % 1500 == 0 && seed % 3 == 0)
             {
+                _counterAtRecovery = _counter;
                 _space.StopAll((ulong)step / 1500);
                 _space.StartAll(1 + ((ulong)step / 1500));
             }
@@ -69,7 +72,7 @@ internal sealed class GlimpseSimulation(ulong seed, InquiryMutations mutations)
 
     private void Change(User user)
     {
-        switch (_random.Below(8))
+        switch (user.IsValid ? _random.Below(8) : 3)
         {
             case 0 or 1:
                 _space.Unlock(user.Lock, LockFlags.ValBlk, user.Value);
@@ -81,7 +84,7 @@ internal sealed class GlimpseSimulation(ulong seed, InquiryMutations mutations)
                 _space.Convert(user.Lock, mode, LockFlags.ValBlk, user.Value);
                 break;
             case 3 or 4:
-                (user.Value, user.IsSet) = (ValueContents.Copy(BitConverter.GetBytes(++_counter)), true);
+                (user.Value, user.IsSet, user.IsValid) = (ValueContents.Copy(BitConverter.GetBytes(++_counter)), true, true);
                 break;
             default:
                 break;
@@ -96,7 +99,11 @@ internal sealed class GlimpseSimulation(ulong seed, InquiryMutations mutations)
             if (_space.IsGranted(user.Lock))
             {
                 user.IsAsking = false;
-                user.Value = user.IsSet ? user.Value : _space[user.Member].ValueOf(user.Lock, out _);
+                if (!user.IsSet)
+                {
+                    user.Value = _space[user.Member].ValueOf(user.Lock, out bool isValid);
+                    user.IsValid = isValid;
+                }
             }
         }
 
@@ -105,7 +112,8 @@ internal sealed class GlimpseSimulation(ulong seed, InquiryMutations mutations)
         {
             while (_space[user.Member].WriterQuestions.TryDequeue(out WriterQuestion question))
             {
-                WriterAnswer answer = question.Lock == user.Lock ? new(WriterOutcome.Answered, user.Value, true) : default;
+                WriterAnswer answer =
+                    question.Lock == user.Lock ? new(WriterOutcome.Answered, user.Value, user.IsValid) : default;
                 _space.Do(user.Member, core => core.AnswerGlimpse(question, answer, _space.Now));
             }
         }
@@ -125,7 +133,13 @@ internal sealed class GlimpseSimulation(ulong seed, InquiryMutations mutations)
             WriterAnswer? writer = report.Writers is [var only] ? only.Answer : null;
             long seen = writer is { Outcome: not WriterOutcome.Answered } ? throw new Violation($"unanswered: {writer}")
                 : Number(writer is { Value.IsNone: false } ? writer.Value.Value : report.Value);
-            if (seen < user.CounterAtStart || seen > _counter)
+            bool isValid = writer is { Value.IsNone: false } ? writer.Value.IsValueValid : report.IsValueValid;
+            if (!isValid && (_counterAtRecovery is null || _counterAtRecovery < user.CounterAtStart))
+            {
+                throw new Violation($"not valid at {_counter}, though the last recovery began at {_counterAtRecovery}");
+            }
+
+            if (isValid && (seen < user.CounterAtStart || seen > _counter))
             {
                 throw new Violation($"stale: {seen}, while the counter went from {user.CounterAtStart} to {_counter}");
             }
@@ -148,6 +162,8 @@ internal sealed class GlimpseSimulation(ulong seed, InquiryMutations mutations)
         public ValueContents Value { get; set; }
 
         public bool IsSet { get; set; }
+
+        public bool IsValid { get; set; }
 
         public long? CounterAtStart { get; set; }
     }
