@@ -12,15 +12,14 @@ namespace Cluster.Transport;
 /// lasts for a millisecond or two. While work tends to be long, it takes over at once.
 /// </remarks>
 /// <param name="read">Reads until there is work, and returns it; null at the end. Never called by both at once.</param>
-[SuppressMessage("Design", "CA1001", Justification = "An event whose wait handle nobody asks for holds nothing that needs an end.")]
+[SuppressMessage("Design", "CA1001", Justification = "A semaphore whose wait handle nobody asks for holds nothing that needs an end.")]
 internal sealed class ReadingTurns(Func<IThreadPoolWorkItem?> read)
 {
     private const int WatchMs = 1;
     private const int LongWorkUs = 100;
     private const int LongestCountedUs = 2000;
 
-    // Without spinning: among many busy processes, the watching threads would take the processors from the working ones.
-    private readonly ManualResetEventSlim _wake = new(initialState: false, spinCount: 0);
+    private readonly SemaphoreSlim _wake = new(0);
     private readonly TaskCompletionSource _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _hasOther;
     private volatile bool _isOtherFree;
@@ -52,7 +51,7 @@ internal sealed class ReadingTurns(Func<IThreadPoolWorkItem?> read)
             hasTurn = Run(work!);
         }
 
-        _wake.Set(); // the other one ends too
+        _wake.Release(); // the other one ends too
     }
 
     private bool TryRead(out IThreadPoolWorkItem? work)
@@ -92,7 +91,7 @@ internal sealed class ReadingTurns(Func<IThreadPoolWorkItem?> read)
         Interlocked.Exchange(ref _busyWith, number);
         if (Interlocked.Exchange(ref _isOtherAsleep, 0) == 1 || IsWorkLong)
         {
-            _wake.Set();
+            _wake.Release();
         }
 
         long start = Stopwatch.GetTimestamp();
@@ -127,7 +126,6 @@ internal sealed class ReadingTurns(Func<IThreadPoolWorkItem?> read)
             }
 
             _wake.Wait(works == seen && Volatile.Read(ref _busyWith) == 0 ? Timeout.Infinite : WatchMs);
-            _wake.Reset(); // whatever it was set for is looked at next
             seen = works;
         }
 
