@@ -23,6 +23,7 @@ internal sealed partial class LockSpaceHost
                 return;
             }
 
+            OrphansAtEnd = GetOrphanGrants()!;
             _ended = true;
             Loss.TrySignal(reason);
             _unrecorded.HandOver(_locks);

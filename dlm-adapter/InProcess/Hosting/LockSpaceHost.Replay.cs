@@ -31,6 +31,20 @@ internal sealed partial class LockSpaceHost
     /// <summary>Called under the gate when an orphan comes or goes, but not at the end of the space.</summary>
     public Action? OrphansChanged { get; set; }
 
+    /// <summary>The orphans that the space had when it ended; none before that.</summary>
+    public OrphanGrant[] OrphansAtEnd
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return field;
+            }
+        }
+
+        private set;
+    } = [];
+
     /// <summary>Null once the space has ended.</summary>
     public OrphanGrant[]? GetOrphanGrants()
     {

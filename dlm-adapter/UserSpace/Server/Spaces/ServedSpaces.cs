@@ -278,7 +278,11 @@ internal sealed class ServedSpaces(
         _leaving[entry.Name] = Task.Run(
             async () =>
             {
-                _marks.Set(entry.Name, isJoined: false);
+                if (space.IsLeftUnused) // Else the mark admits the member that restores the orphans, also in a drain.
+                {
+                    _marks.Set(entry.Name, isJoined: false);
+                }
+
                 await space.Holders.RetryReleases().ConfigureAwait(false);
                 await space.Host.DisposeAsync().ConfigureAwait(false);
             },

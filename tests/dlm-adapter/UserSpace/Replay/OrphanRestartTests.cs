@@ -57,8 +57,27 @@ public sealed class OrphanRestartTests
     }
 
     [Fact]
+    public async Task An_orphan_that_is_not_recorded_yet_survives_the_end_of_its_member()
+    {
+        await using RestartingCluster cluster = await RestartingCluster.StartAsync(1);
+        await cluster[0].LeaveOrphanAsync("r");
+        await Eventually.Holds(() => cluster[0].Daemon.Holders == 1, "the guard", cluster.Describe);
+        Hosting.LockSpaceHost host = cluster[0].Lockd.Hosts.Single();
+        host.OrphansChanged = () => host.End("expelled");
+
+        await cluster[0].LeaveOrphanAsync("late");
+        await Eventually.Ends(cluster[0].Lockd.Ended, "lockd's end");
+        await cluster[0].Lockd.DisposeAsync();
+
+        MemberRecord left = new ReplayFiles(cluster[0].Socket, cluster[0].Logger).LoadRecords()["s"];
+        Assert.Equal(2, left.Orphans.Length);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
     [Tier(Tier.Full)]
-    public async Task A_lock_space_that_rejects_its_member_is_joined_again_for_the_orphans()
+    public async Task A_lock_space_that_rejects_its_member_is_joined_again_for_the_orphans(bool isDraining)
     {
         int size = 32;
         await using RestartingCluster cluster = await RestartingCluster.StartAsync(2, given => given with
@@ -73,6 +92,7 @@ public sealed class OrphanRestartTests
         await Eventually.Holds(() => cluster[0].Logger.Count(4306) == 2, "the rejection", cluster.Describe);
 
         size = 32;
+        cluster[0].Machine.Drain(isDraining);
 
         await Eventually.Holds(() => cluster[0].Logger.Count(4307) == 2, "the second join", cluster.Describe);
         await Assert.ThrowsAsync<LockNotAvailableException>(

@@ -35,7 +35,7 @@ internal sealed class OrphanKeeper(
         new(space.Host.Id.Value, Environment.ProcessId, ProcessIdentity.Of(Environment.ProcessId)?.StartTicks ?? 0);
 
     private OrphanGuard[] _formers = [];
-    private MemberRecord? _last;
+    private volatile MemberRecord? _last;
     private HolderTicket? _ticket;
     private bool _mayBeRegistered;
     private volatile bool _isHandedOver;
@@ -43,6 +43,9 @@ internal sealed class OrphanKeeper(
 
     /// <summary>Ends after <see cref="HandOver"/>, or after the end of the member.</summary>
     public Task Running { get; private set; } = Task.CompletedTask;
+
+    /// <summary>Whether it answers for a guard that is not known to be released.</summary>
+    public bool HasGuards => !Running.IsCompleted && _last is { Guards.Length: > 0 };
 
     private LockSpaceHost Host => space.Host;
 
@@ -131,6 +134,11 @@ internal sealed class OrphanKeeper(
 
         if (_last is { Guards: [.., var newest] } && !isForGood())
         {
+            if (terms is { IsBarred: false } && Host.OrphansAtEnd is [_, ..] newer)
+            {
+                Save(newer); // The record may lag, and the guard stands for them too.
+            }
+
             ReplayLog.OrphansHandedOver(logger, _last.Orphans.Length, Host.Name, newest.Process);
             keep(_last);
             return;

@@ -30,7 +30,7 @@ internal sealed class Succession(
     /// <summary>
     /// Whether a former lockd's holders may still come, to replay or to be released. A first recovery waits for them all.
     /// </summary>
-    public bool AwaitsHolders => Left().Length > 0 || _hasForgotten || spaces.Any(TakesReplays);
+    public bool AwaitsHolders => HasGuards || _hasForgotten || spaces.Any(TakesReplays);
 
     /// <summary>Ends when each record is final: after a hand-over, or after the end of all members.</summary>
     public Task Recorded
@@ -40,6 +40,18 @@ internal sealed class Succession(
             lock (_gate)
             {
                 return Task.WhenAll(_keepers.Values.Select(keeper => keeper.Running));
+            }
+        }
+    }
+
+    // One look under the gate: a record passes between its keeper and those that are left.
+    private bool HasGuards
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _left.Count > 0 || _keepers.Values.Any(keeper => keeper.HasGuards);
             }
         }
     }
