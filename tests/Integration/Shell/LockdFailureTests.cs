@@ -17,9 +17,12 @@ public sealed class LockdFailureTests(LockServer server) : IClassFixture<LockSer
         trap 'touch finish; kill -9 $lockd; cat lockd.log >&2' EXIT
         serve
         await clusterctl lock $name -- true
+        set -m # A group of its own: the kernel hangs up and continues a group that is orphaned while a member is stopped.
         clusterctl lock $name --kill-after 600 -- bash -c '
             exec 9> alive; flock 9; trap "" TERM; echo $PPID > parent; touch ready; await test -e finish' &
         front=$!
+        set +m
+        stop_front() { kill -STOP $front; await grep -q '^State:.T' /proc/$front/status; }
         await test -e ready
         next() { clusterctl lock $name "$@" -- sh -c 'flock -n alive echo dead || echo alive'; }
         is_refused() { local status=0; next -E 42 "$@" || status=$?; test $status = 42 -o $status = 0; }
@@ -47,7 +50,7 @@ public sealed class LockdFailureTests(LockServer server) : IClassFixture<LockSer
         ["125", "dead"],
         await server.RunAsync($"""
             {Start("")}
-            kill -STOP $front
+            stop_front
             kill -9 $lockd $(cat parent); wait $lockd || true
             serve
             await is_refused --timeout 3
@@ -64,7 +67,7 @@ public sealed class LockdFailureTests(LockServer server) : IClassFixture<LockSer
             {Start("--late-holder kill --holder-timeout 1 --replay-window 0 --notice-timeout 1")}
             is_refused --timeout 3
             if grep -q Evicted lockd.log; then echo evicted; fi
-            kill -STOP $front
+            stop_front
             kill -9 $lockd; wait $lockd || true
             serve
             await is_refused --timeout 3
