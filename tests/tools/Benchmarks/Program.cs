@@ -7,7 +7,13 @@ using Cluster.Benchmarks.Locks;
 using Cluster.Benchmarks.Locks.Servers;
 using Cluster.Benchmarks.Scale;
 using Cluster.Benchmarks.Scale.FanOut;
+using Cluster.ConsensusNode;
 using Cluster.Tests.DevCluster;
+
+if (args is [NodeProgram.Command, .. string[] node])
+{
+    return await NodeProgram.RunAsync(node);
+}
 
 const string Usage = "usage: cluster-bench consensus|detection|scale|fencing|locks|api [OPTIONS]; --help after one of them for its options";
 using PosixSignalRegistration interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, End);

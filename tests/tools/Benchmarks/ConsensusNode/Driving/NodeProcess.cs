@@ -68,6 +68,7 @@ public sealed class NodeProcess : IDisposable
         List<string> arguments =
         [
             Path.ChangeExtension(typeof(NodeProcess).Assembly.Location, ".dll"),
+            NodeProgram.Command,
             "--self", Id.ToString(CultureInfo.InvariantCulture),
             "--nodes", _nodes,
             "--data", Data,
@@ -78,6 +79,9 @@ public sealed class NodeProcess : IDisposable
         {
             RedirectStandardInput = true,
             RedirectStandardError = true,
+
+            // The runtime's defaults, not the server collector that the benchmarks of lock managers choose.
+            Environment = { ["DOTNET_gcServer"] = "0", ["DOTNET_gcConcurrent"] = "1" },
         };
         _process = Process.Start(start)!;
         _process.ErrorDataReceived += (_, line) =>

@@ -10,7 +10,7 @@ internal sealed record NodeSettings
 {
     public const string Usage =
         """
-        usage: consensus-node --self N --nodes N=PORT,N=PORT,... --data DIR --control SOCKET [OPTIONS]
+        usage: cluster-bench consensus-node --self N --nodes N=PORT,N=PORT,... --data DIR --control SOCKET [OPTIONS]
 
           One voter of the replicated log: the engine, its write-ahead log in DIR and its links on loopback, as the daemon runs them.
           The driver steers it through the Unix socket, one JSON object a line. It ends when its standard input does.
