@@ -21,7 +21,8 @@ public abstract record GroupChange
     /// </summary>
     /// <param name="Generation">The new generation.</param>
     /// <param name="Members">All members, ordered by slot.</param>
-    /// <param name="Departed">Those of the generation before that are not members any more.</param>
+    /// <param name="Departed">Those of the generation before that are not members any more. In a kernel-held
+    /// group: all that have departed since the last generation that was ready, so that an adopted member misses none.</param>
     public sealed record Started(
         Generation Generation,
         IReadOnlyList<GroupMember> Members,
@@ -32,7 +33,8 @@ public abstract record GroupChange
 
     /// <summary>
     /// This stay is over: the node's incarnation ended (declared down, or not resumed by a restarted daemon) or the member left. The last change.
-    /// Whatever was held is not held any more; the process must not act on it.
+    /// Whatever was held is not held any more; the process must not act on it. A kernel-held member may still be in its group:
+    /// stop the lock space, dispose the membership, and adopt it (<see cref="GroupJoinOptions.Adopts"/>).
     /// </summary>
     public sealed record Ended(string Reason) : GroupChange;
 }

@@ -66,8 +66,47 @@ public sealed record GroupJoinOptions(string Group, string Endpoint, Evidence Re
     /// </summary>
     public bool RequiresKind { get; init; }
 
+    /// <summary>
+    /// Makes the member kernel-held: the locks are the kernel's, in the lock space of this name (1 to 64 characters), and this
+    /// process only controls it. Such a member is gone only when it leaves explicitly, its node is fenced, or its machine has
+    /// rebooted; the end of this process and disposal change nothing. A node has at most one in a group. It is never expelled:
+    /// when it counts as hung (<see cref="ReportsHealth"/>) for <see cref="AcknowledgeWithin"/>, its node is fenced. Needs root
+    /// or the daemon's user, feature level 11, and the options that <see cref="ForKernel"/> sets.
+    /// </summary>
+    public string? KernelLockSpace { get; init; }
+
+    /// <summary>
+    /// Takes over this node's kernel-held member, whose process has ended or is this one, and starts a new generation. The member
+    /// keeps its id, slot, evidence and deadline; <see cref="Endpoint"/> and <see cref="KeyFingerprint"/> are replaced. Refused
+    /// if the node's present incarnation has no such member, or is being fenced. Cancelling it never leaves the group.
+    /// </summary>
+    public bool Adopts { get; init; }
+
+    /// <summary>The options of a kernel-held member; see <see cref="KernelLockSpace"/>.</summary>
+    /// <param name="lockSpace">The kernel's name.</param>
+    /// <param name="endpoint">Where the other members reach this node's kernel.</param>
+    public static GroupJoinOptions ForKernel(string lockSpace, string endpoint) => new(KernelGroupName(lockSpace), endpoint)
+    {
+        KernelLockSpace = lockSpace,
+        Kind = "kernel",
+        ReportsHealth = true,
+        LateMember = LateMember.Fence,
+    };
+
+    /// <summary>
+    /// The group for a kernel's lock space: <paramref name="prefix"/> and <paramref name="lockSpace"/>, if a group may be called
+    /// that; otherwise their beginning in lower case, and a hash.
+    /// </summary>
+    public static string KernelGroupName(string lockSpace, string prefix = "") => KernelGroupNames.Of(prefix + lockSpace);
+
     internal void Validate()
     {
+        // The daemon would take either for the join of an ordinary member.
+        if (KernelLockSpace is "" || (Adopts && KernelLockSpace is null))
+        {
+            throw new ArgumentException($"group {Group} can't be joined for the kernel: name its lock space in KernelLockSpace");
+        }
+
         if (Holders is { } holders
             && (!Enum.IsDefined(holders.Action) || holders.Timeout < TimeSpan.Zero || holders.Timeout > TimeSpan.FromDays(1)))
         {

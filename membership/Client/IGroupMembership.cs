@@ -6,6 +6,7 @@ namespace Cluster.Client;
 /// <summary>
 /// One stay of this process in one group. Disposing it leaves the group if that was not done. A process that ends without leaving
 /// is taken out by its daemon, which sees the process end; until then it stays a member, whether it is connected or not.
+/// Neither applies to a kernel-held member (<see cref="GroupJoinOptions.KernelLockSpace"/>).
 /// </summary>
 public interface IGroupMembership : IAsyncDisposable
 {
@@ -30,6 +31,15 @@ public interface IGroupMembership : IAsyncDisposable
     /// tells the daemon the same, which then need not wait for the end of this process before the node can be a member again.
     /// </summary>
     Task LeaveAsync(CancellationToken cancellation);
+
+    /// <summary>
+    /// Leaves a kernel-held group, once the kernel has released the lock space. Changes nothing after the node's incarnation has
+    /// ended: only fencing or a reboot counts then.
+    /// </summary>
+    /// <param name="leaveValue">The others get it as <see cref="GroupMember.LeaveValue"/>.</param>
+    /// <param name="cancellation">Ends the waiting; the request is still delivered.</param>
+    /// <exception cref="MembershipException">The member was adopted meanwhile.</exception>
+    Task LeaveAsync(uint leaveValue, CancellationToken cancellation) => LeaveAsync(cancellation);
 
     /// <summary>
     /// Whether the daemon waits for this member's holders. False without <see cref="GroupJoinOptions.Holders"/>, and with a daemon

@@ -42,6 +42,13 @@ public interface IMembershipClient : IAsyncDisposable
     Task<IGroupMembership> JoinGroupAsync(GroupJoinOptions options, CancellationToken cancellation);
 
     /// <summary>
+    /// The kernel-held groups in which this node's present incarnation has a member, by name. A controller that starts must adopt
+    /// each, and leave those that the kernel has released, or the node is fenced. Waits while the daemon restarts.
+    /// </summary>
+    Task<IReadOnlyList<KernelGroup>> ListKernelGroupsAsync(CancellationToken cancellation) =>
+        Task.FromResult<IReadOnlyList<KernelGroup>>([]);
+
+    /// <summary>
     /// Reports that a process holds nothing of a member any more. The member may be of another process of the same user, also one
     /// that has ended; the node need not be a member. May be repeated.
     /// </summary>

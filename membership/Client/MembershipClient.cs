@@ -99,7 +99,16 @@ public sealed class MembershipClient : IMembershipClient
         await _session.ChangeHolderAsync(member, Protocol.ChangeHolder.Types.Change.Release, holder, cancellation).ConfigureAwait(false);
     }
 
-    /// <summary>Leaves all groups, within bounded time, and closes the connection.</summary>
+    /// <inheritdoc/>
+    public async Task<IReadOnlyList<KernelGroup>> ListKernelGroupsAsync(CancellationToken cancellation)
+    {
+        // A daemon that refuses this has no such members.
+        Protocol.RequestResult result = await _session.RequestAsync(
+            request => new() { ListKernelGroups = new() { Request = request } }, cancellation).ConfigureAwait(false);
+        return [.. result.KernelMembers.Select(each => new KernelGroup(each.Group, each.LockSpace, new MemberId(each.Member)))];
+    }
+
+    /// <summary>Leaves all groups but kernel-held ones, within bounded time, and closes the connection.</summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _disposing, 1) != 0)

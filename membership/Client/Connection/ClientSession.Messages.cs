@@ -52,6 +52,7 @@ internal sealed partial class ClientSession
     {
         _tracksHolders = welcome.TracksHolders;
         _checksKinds = welcome.ChecksKinds;
+        _hasKernelGroups = welcome.KernelGroups;
         EventPosition after = welcome.EventsAfter.ToPosition();
         bool isFirst = Current.Version == 0;
         bool isFresh = isFirst || after > Current.Position;
@@ -75,9 +76,9 @@ internal sealed partial class ClientSession
         UpdateUsable();
         _connected = true;
         Publish(isFresh ? welcome.Snapshot.ToSnapshot(new NodeId(welcome.Node), welcome.Cluster) : Current);
-        foreach (PendingRequest pending in _pending.Values)
+        foreach ((ulong number, PendingRequest pending) in _pending.ToArray())
         {
-            _send(pending.Frame);
+            Send(number, pending);
         }
 
         _welcomed.TrySetResult();
@@ -168,6 +169,8 @@ internal sealed partial class ClientSession
             {
                 Inspect = join.Inspect,
                 TracksHolders = join.HasHolders && _tracksHolders,
+                KernelNonce = join.KernelNonce,
+                AdoptedAt = result.AdoptedAt,
             };
             join.Stay = stay;
             _stays.Add(stay);
@@ -176,7 +179,7 @@ internal sealed partial class ClientSession
                 stay.Take(clusterEvent);
             }
 
-            if (stay.Id.Value <= join.MissedThrough.Index)
+            if (stay.Since <= join.MissedThrough.Index)
             {
                 // Its first start may be among what was missed: the group would wait for its acknowledgement for ever.
                 stay.End(EventsMissed, outlived: true);

@@ -25,6 +25,7 @@ internal sealed partial class ClientSession : IDisposable
     private bool _watchingLease;
     private volatile bool _tracksHolders;
     private volatile bool _checksKinds;
+    private bool _hasKernelGroups;
 
     public ClientSession() => _lapse = new Timer(_ => LookAtLease());
 
@@ -74,12 +75,7 @@ internal sealed partial class ClientSession : IDisposable
             ClientMessage message = make(number);
             farewell = message.KindCase == ClientMessage.KindOneofCase.LeaveGroup;
             pending = new PendingRequest(message);
-            _pending.Add(number, pending);
-            if (_connected)
-            {
-                // Otherwise the welcome sends it, behind the older requests.
-                _send(pending.Frame);
-            }
+            Submit(number, pending);
         }
 
         try
@@ -133,6 +129,13 @@ internal sealed partial class ClientSession : IDisposable
     public async Task<GroupStay> JoinAsync(GroupJoinOptions options, CancellationToken cancellation)
     {
         options.Validate();
+
+        // A node has one kernel-held member in a group, so a join must not overtake a leave, or the undoing of a cancelled join.
+        while (options.KernelLockSpace is not null && PendingChangeOf(options.Group) is { } earlier)
+        {
+            await earlier.WaitAsync(cancellation).ConfigureAwait(false);
+        }
+
         PendingJoin join;
         lock (_gate)
         {
@@ -156,6 +159,8 @@ internal sealed partial class ClientSession : IDisposable
                 GraceAfterExitMs = (uint)options.GraceAfterExit.TotalMilliseconds,
                 Kind = options.Kind,
                 RequiresKind = options.RequiresKind,
+                KernelLockSpace = options.KernelLockSpace ?? "",
+                Adopts = options.Adopts,
                 KeyFingerprint = options.KeyFingerprint,
                 Admission = options.Admission ?? "",
                 Reports = options.ReportsHealth,
@@ -164,8 +169,7 @@ internal sealed partial class ClientSession : IDisposable
                     : null,
             };
             join = new PendingJoin(new ClientMessage { JoinGroup = message }, options);
-            _pending.Add(number, join);
-            _send(join.Frame);
+            Submit(number, join);
         }
 
         RequestResult result;
@@ -273,13 +277,46 @@ internal sealed partial class ClientSession : IDisposable
     /// <summary>Leaves a group that nobody wants any more; the farewell is repeated until it is answered.</summary>
     private void Undo(GroupStay stay)
     {
-        ulong number = ++_lastRequest;
-        var message = new LeaveGroup { Request = number, Group = stay.Group, Member = stay.Id.Value };
-        var farewell = new PendingRequest(new ClientMessage { LeaveGroup = message });
-        _pending.Add(number, farewell);
-        _send(farewell.Frame);
+        // An adopted member has held locks all along.
+        if (stay.AdoptedAt == 0)
+        {
+            ulong number = ++_lastRequest;
+            Submit(number, new PendingRequest(stay.LeaveMessage(number, 0)));
+        }
+
         stay.End("the join was cancelled", outlived: false);
         Remove(stay);
+    }
+
+    private Task<RequestResult>? PendingChangeOf(string group)
+    {
+        lock (_gate)
+        {
+            return _pending.Values.FirstOrDefault(pending => pending.Changes == group)?.Answer.Task;
+        }
+    }
+
+    private void Submit(ulong number, PendingRequest pending)
+    {
+        _pending.Add(number, pending);
+        if (_connected)
+        {
+            // Otherwise the welcome sends it, behind the older requests.
+            Send(number, pending);
+        }
+    }
+
+    private void Send(ulong number, PendingRequest pending)
+    {
+        if (pending.NeedsKernelGroups && !_hasKernelGroups)
+        {
+            const string Refusal = "this node's daemon does not support kernel lock spaces; upgrade clusterd on all nodes";
+            TakeResult(new RequestResult { Request = number, Detail = Refusal });
+        }
+        else
+        {
+            _send(pending.Frame);
+        }
     }
 
     private void Remove(GroupStay stay)

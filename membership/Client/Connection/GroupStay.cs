@@ -35,6 +35,15 @@ internal sealed class GroupStay(ClientSession session, string group, MemberId id
     /// <inheritdoc cref="GroupJoinOptions.Inspect"/>
     public Func<string, string>? Inspect { get; init; }
 
+    /// <summary>With which a kernel-held member joined or was adopted; null for any other.</summary>
+    public ulong? KernelNonce { get; init; }
+
+    /// <summary>The log index of its adoption; 0 if it has joined.</summary>
+    public ulong AdoptedAt { get; init; }
+
+    /// <summary>The log index from which on the group's events are its own.</summary>
+    public ulong Since => Math.Max(id.Value, AdoptedAt);
+
     /// <summary>True after <see cref="GroupChange.Ended"/> was given out. Guarded by the session's lock.</summary>
     public bool IsOver { get; private set; }
 
@@ -85,12 +94,14 @@ internal sealed class GroupStay(ClientSession session, string group, MemberId id
     }
 
     /// <inheritdoc/>
-    public async Task LeaveAsync(CancellationToken cancellation)
+    public Task LeaveAsync(CancellationToken cancellation) => LeaveAsync(0, cancellation);
+
+    /// <inheritdoc/>
+    public async Task LeaveAsync(uint leaveValue, CancellationToken cancellation)
     {
         _leaving = true;
-        RequestResult result = await session.RequestAsync(
-            request => new ClientMessage { LeaveGroup = new LeaveGroup { Request = request, Group = group, Member = id.Value } },
-            cancellation).ConfigureAwait(false);
+        RequestResult result = await session.RequestAsync(request => LeaveMessage(request, leaveValue), cancellation)
+            .ConfigureAwait(false);
         if (!result.Accepted)
         {
             throw new MembershipException(result.Detail);
@@ -111,7 +122,11 @@ internal sealed class GroupStay(ClientSession session, string group, MemberId id
         using var patience = new CancellationTokenSource(FarewellPatience);
         try
         {
-            await LeaveAsync(patience.Token).ConfigureAwait(false);
+            // The kernel keeps its locks, whatever becomes of this object.
+            if (KernelNonce is null)
+            {
+                await LeaveAsync(patience.Token).ConfigureAwait(false);
+            }
         }
         catch (Exception e) when (e is OperationCanceledException or MembershipException or ObjectDisposedException)
         {
@@ -123,10 +138,16 @@ internal sealed class GroupStay(ClientSession session, string group, MemberId id
         }
     }
 
+    /// <summary>The request that leaves the group.</summary>
+    public ClientMessage LeaveMessage(ulong request, uint value) => new()
+    {
+        LeaveGroup = new() { Request = request, Group = group, Member = id.Value, Nonce = KernelNonce ?? 0, Value = value },
+    };
+
     /// <summary>Takes an event of this group, in order.</summary>
     public void Take(ClusterEvent clusterEvent)
     {
-        if (IsOver || clusterEvent.Index < id.Value)
+        if (IsOver || clusterEvent.Index < Since)
         {
             return;
         }

@@ -10,6 +10,13 @@ internal class PendingRequest(ClientMessage message)
     /// <summary>As it goes over the socket.</summary>
     public byte[] Frame { get; } = MemberFrames.Encode(message);
 
+    /// <summary>The group that it joins or leaves; null for any other request.</summary>
+    public string? Changes { get; } = message.JoinGroup?.Group ?? message.LeaveGroup?.Group;
+
+    /// <summary>A daemon of release 0.6 would ignore it, or make an ordinary member of it.</summary>
+    public bool NeedsKernelGroups { get; } =
+        message is { ListKernelGroups: not null } or { JoinGroup.KernelLockSpace.Length: > 0 };
+
     /// <summary>The answer.</summary>
     public TaskCompletionSource<RequestResult> Answer { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 }
@@ -22,6 +29,9 @@ internal sealed class PendingJoin(ClientMessage message, GroupJoinOptions option
     public Func<string, string>? Inspect => options.Inspect;
 
     public bool HasHolders => options.Holders is not null;
+
+    /// <summary>The nonce of a kernel-held member; null for any other.</summary>
+    public ulong? KernelNonce { get; } = options.KernelLockSpace is null ? null : message.JoinGroup.Nonce;
 
     /// <summary>The group's events since the request was made.</summary>
     public List<ClusterEvent> Events { get; } = [];

@@ -54,6 +54,9 @@ internal static class ProtocolMapping
         member.Endpoint)
     {
         KeyFingerprint = member.KeyFingerprint,
+        BootId = member.BootId,
+        Departure = member.Departure,
+        LeaveValue = member.LeaveValue,
     };
 
     private static NodeSnapshot ToNode(Node node) => new(new NodeId(node.Id), node.Name, new Incarnation(node.Incarnation), (NodeLifeState)node.State)

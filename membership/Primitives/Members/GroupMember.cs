@@ -1,4 +1,5 @@
 using Cluster.Consensus;
+using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership;
 
@@ -19,7 +20,16 @@ public sealed record GroupMember(
 {
     /// <summary>
     /// Identifies the key with which it proves itself to the other members; its daemon vouches for it. Empty if it has published
-    /// none. It can be set once in a later generation, when the cluster reaches feature level 11, and never changes after that.
+    /// none. It can be set once in a later generation, when the cluster reaches feature level 11, and only an adoption changes it.
     /// </summary>
     public string KeyFingerprint { get; init; } = "";
+
+    /// <summary>In a kernel-held group: the boot of its machine. Empty elsewhere, and if a recovery has lost it.</summary>
+    public string BootId { get; init; } = "";
+
+    /// <summary>For a departed member of a kernel-held group: whether it left or failed. Otherwise unspecified.</summary>
+    public DepartureCause Departure { get; init; }
+
+    /// <summary>With <see cref="DepartureCause.Left"/>: the value that it left with.</summary>
+    public uint LeaveValue { get; init; }
 }
