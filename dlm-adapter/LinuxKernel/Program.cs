@@ -1,10 +1,140 @@
+using System.CommandLine;
+using System.CommandLine.Invocation;
+using System.Net;
+using System.Runtime.InteropServices;
+using Cluster.Client;
+using Cluster.Locks.UserSpace.Server;
+using Cluster.Membership.Protocol;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Console;
+
 namespace Cluster.Locks.LinuxKernel;
 
+/// <summary>
+/// The program. Exit codes: 0 after SIGTERM or SIGINT; 1 after a failure; 2 for wrong usage, or when another controller is in
+/// the way, so that a restart would not help.
+/// </summary>
 internal static class Program
 {
-    public static int Main()
+    public const int ExitFailure = 1;
+    public const int ExitUsage = 2;
+
+    public static async Task<int> Main(string[] args)
     {
-        Console.Error.WriteLine("cluster-dlmd: this build has no controller");
-        return 2;
+        ParseResult parsed = Command().Parse(args);
+        InvocationConfiguration ownSignals = new() { ProcessTerminationTimeout = null };
+        int code = await parsed.InvokeAsync(ownSignals).ConfigureAwait(false);
+        return parsed.Action is ParseErrorAction ? ExitUsage : code;
+    }
+
+    internal static RootCommand Command()
+    {
+        Option<string> socket = new("--membership-socket")
+        {
+            Description = "The member socket of this node's clusterd.",
+            DefaultValueFactory = _ => MembershipClient.DefaultSocketPath,
+        };
+        Option<IPAddress?> address = new("--address")
+        {
+            Description = "The IP address at which other nodes reach this kernel. Default: the node's first peer address. "
+                + "A change takes effect at a start without lock spaces.",
+            CustomParser = result =>
+            {
+                string text = result.Tokens.Single().Value;
+                if (!IPAddress.TryParse(text, out IPAddress? parsed)
+                    || parsed.Equals(IPAddress.Any) || parsed.Equals(IPAddress.IPv6Any) || parsed.IsIPv6LinkLocal)
+                {
+                    result.AddError($"--address: '{text}' is not an IP address that other nodes can reach");
+                }
+
+                return parsed;
+            },
+        };
+        WordOption<Evidence> evidence = new("--evidence", Evidence.ConfirmedByHuman)
+        {
+            Description = "The weakest fencing evidence on which a failed node's locks are released; the same on all nodes. "
+                + "An expired lease or a process's exit never counts.",
+        };
+        Option<int> joinTimeout = new("--join-timeout")
+        {
+            Description = "Seconds that a mount waits for quorum and for the fencing of failed members before it fails.",
+            DefaultValueFactory = _ => 60,
+        };
+        joinTimeout.Validators.Add(result =>
+        {
+            if (result.Tokens is [{ } token] && !(int.TryParse(token.Value, out int seconds) && seconds is >= 1 and <= 3600))
+            {
+                result.AddError("--join-timeout is 1 to 3600 seconds");
+            }
+        });
+        evidence.Validators.Add(result =>
+        {
+            if (!result.Errors.Any() && result.Tokens is [{ } token]
+                && Enum.TryParse(token.Value.Replace("-", "", StringComparison.Ordinal), ignoreCase: true, out Evidence weakest)
+                && weakest is Evidence.None or Evidence.LeaseExpired or Evidence.ProcessExited)
+            {
+                result.AddError($"--evidence: '{token.Value}' does not show that a kernel has stopped; use confirmed-by-human");
+            }
+        });
+        WordOption<LogLevel> logLevel = new(
+            "--log-level", LogLevel.Information, ("info", LogLevel.Information), ("warn", LogLevel.Warning))
+        {
+            Description = "Minimum log level. The log goes to standard error.",
+        };
+        RootCommand root = new("cluster-dlmd controls the kernel's lock manager for GFS2, OCFS2, lvmlockd and md-cluster.")
+        {
+            socket, address, evidence, joinTimeout, logLevel,
+        };
+        root.SetAction((parsed, _) => RunAsync(
+            new DaemonSettings(
+                parsed.GetRequiredValue(socket),
+                parsed.GetValue(address),
+                evidence.Read(parsed),
+                TimeSpan.FromSeconds(parsed.GetValue(joinTimeout))),
+            logLevel.Read(parsed)));
+        return root;
+    }
+
+    private static async Task<int> RunAsync(DaemonSettings settings, LogLevel logLevel)
+    {
+        using ILoggerFactory loggers = LoggerFactory.Create(builder => builder
+            .SetMinimumLevel(logLevel)
+            .AddSimpleConsole(console =>
+            {
+                console.SingleLine = true;
+                console.TimestampFormat = "yyyy-MM-ddTHH:mm:ss.fffZ ";
+                console.UseUtcTimestamp = true;
+                console.ColorBehavior = LoggerColorBehavior.Disabled;
+            })
+            .AddConsole(console =>
+            {
+                console.LogToStandardErrorThreshold = LogLevel.Trace;
+
+                // The log may be on the file system that waits for this program.
+                console.QueueFullMode = ConsoleLoggerQueueFullMode.DropWrite;
+            }));
+        ILogger logger = loggers.CreateLogger(Log.Category);
+        CancellationTokenSource signal = new(); // Not disposed: a signal may come at any time.
+        void Stop(PosixSignalContext context)
+        {
+            context.Cancel = true;
+            signal.Cancel();
+        }
+
+        using PosixSignalRegistration term = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
+        using PosixSignalRegistration interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
+        try
+        {
+            return await new Daemon(settings, loggers).RunAsync(signal.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (signal.IsCancellationRequested)
+        {
+            return 0;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or MembershipException or ArgumentException)
+        {
+            Log.CannotStart(logger, e.Message);
+            return e is ArgumentException ? ExitUsage : ExitFailure;
+        }
     }
 }

@@ -1,0 +1,19 @@
+namespace Cluster.Locks.LinuxKernel.Core;
+
+/// <summary>Where a lock space stands in the kernel. The names are stored (<see cref="SpaceRecord"/>).</summary>
+internal enum KernelUse
+{
+    /// <summary>The kernel does not have it.</summary>
+    None,
+
+    /// <summary>Its online event is unanswered, so it has no locks yet.</summary>
+    Joining,
+
+    Mounted,
+
+    /// <summary>Its offline event is unanswered.</summary>
+    Releasing,
+
+    /// <summary>The kernel is freeing it. A write to its control file could wake a thread that has ended.</summary>
+    Released,
+}

@@ -1,0 +1,46 @@
+using System.Net;
+using Cluster.Membership;
+
+namespace Cluster.Locks.LinuxKernel.Core;
+
+/// <summary>A member as the kernel is configured for it. <c>Address</c> is numeric, or empty if there is none.</summary>
+internal sealed record Peer(uint Node, string Name, ulong Member, ulong Incarnation, string Address)
+{
+    /// <summary>The kernel's default, and the same on all nodes.</summary>
+    public const int Port = 21064;
+
+    public static Peer Of(GroupMember member) => new(
+        member.Node.Value,
+        member.NodeName,
+        member.Id.Value,
+        member.Incarnation.Value,
+        IPEndPoint.TryParse(member.Endpoint.Split(';')[0], out IPEndPoint? endpoint) ? endpoint.Address.ToString() : "");
+
+    /// <summary>The recorded member for a node id in configfs. An entry that was never recorded matches no member.</summary>
+    public static Peer Recorded(uint node, IEnumerable<Peer> record) =>
+        record.FirstOrDefault(peer => peer.Node == node) ?? new Peer(node, "", 0, 0, "");
+
+    /// <summary>Why these kernels could not connect to each other, or null.</summary>
+    public static string? AddressProblem(IReadOnlyList<Peer> members)
+    {
+        const string Remedy = "; set cluster-dlmd's --address";
+        if (members.Count == 1)
+        {
+            return null;
+        }
+
+        if (members.FirstOrDefault(peer => peer.Address.Length == 0 || IPAddress.IsLoopback(IPAddress.Parse(peer.Address)))
+            is { } alone)
+        {
+            return $"other nodes can't reach {alone.Name} at '{alone.Address}'{Remedy} there";
+        }
+
+        return (from one in members
+                from other in members
+                where one.Node < other.Node && (one.Address == other.Address || IsIPv6(one) != IsIPv6(other))
+                select $"{one.Name} has {one.Address} and {other.Name} has {other.Address}, "
+                    + $"but the kernel needs different addresses of one family{Remedy}").FirstOrDefault();
+    }
+
+    private static bool IsIPv6(Peer peer) => peer.Address.Contains(':', StringComparison.Ordinal);
+}

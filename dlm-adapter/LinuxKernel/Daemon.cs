@@ -1,0 +1,205 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
+using Cluster.Client;
+using Cluster.Locks.Hosting;
+using Cluster.Locks.LinuxKernel.Core;
+using Cluster.Locks.LinuxKernel.Kernel;
+using Cluster.Locks.LinuxKernel.Spaces;
+using Microsoft.Extensions.Logging;
+using Microsoft.Win32.SafeHandles;
+
+namespace Cluster.Locks.LinuxKernel;
+
+/// <summary>Takes control of this machine's lock manager, in the order that the kernel demands, and gives it up again.</summary>
+internal sealed class Daemon(DaemonSettings settings, ILoggerFactory loggers)
+{
+    private const string StateFolder = "/run/cluster-dlmd";
+
+    private static readonly TimeSpan s_addressWait = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan s_releaseWait = TimeSpan.FromSeconds(15);
+
+    private readonly ILogger _logger = loggers.CreateLogger(Log.Category);
+    private readonly KernelFiles _kernel = new();
+
+    /// <returns>The exit code.</returns>
+    public async Task<int> RunAsync(CancellationToken signal)
+    {
+        if (!Environment.IsPrivilegedProcess)
+        {
+            return Refuse("only root can control the kernel's lock manager");
+        }
+
+        if (ProcFs.FindProcess("dlm_controld") is { } rival)
+        {
+            return Refuse($"dlm_controld (process {rival}) controls this kernel; unmount, and disable dlm.service");
+        }
+
+        if (!ConfigFs.IsPresent)
+        {
+            throw new IOException("/sys/kernel/config/dlm is missing; run modprobe dlm, and mount configfs");
+        }
+
+        using SafeFileHandle? alone = TryLock();
+        if (alone is null)
+        {
+            return Refuse("another cluster-dlmd is running");
+        }
+
+        ControllerRecord record = new RecordFile(StateFolder).Load();
+        if (Takeover.FindForeign(_kernel, record) is { } foreign)
+        {
+            return Refuse($"lock space {foreign} is not in {StateFolder}, and may be left from dlm_controld; reboot this node");
+        }
+
+        // Never disposed: its end is the end of the process, which leaves no group.
+        Log.Waiting(_logger, $"clusterd at {settings.MemberSocket}");
+        MembershipClient client = await MembershipClient.ConnectAsync(settings.MemberSocket, signal).ConfigureAwait(false);
+        if (client.Current.Self.Value > int.MaxValue)
+        {
+            return Refuse($"the kernel takes node ids up to {int.MaxValue}, not {client.Current.Self.Value}; add the node again");
+        }
+
+        IPAddress address = await ChooseAddressAsync(client, record, signal).ConfigureAwait(false);
+        DaemonContext context = new(client, "/", StateFolder, client.Current.Self, address, settings.RequiredEvidence, loggers);
+        return await ControlAsync(context, record, signal).ConfigureAwait(false);
+    }
+
+    private async Task<int> ControlAsync(DaemonContext context, ControllerRecord record, CancellationToken signal)
+    {
+        string address = context.Address.ToString();
+        bool isConfigured = record.Address == address && ConfigFs.IsLocal(context.Self.Value);
+        if (!isConfigured)
+        {
+            if (!SpinWait.SpinUntil(() => !KernelFiles.HasLockSpaces, s_releaseWait))
+            {
+                return Refuse("the kernel has lock spaces under another node id or address; unmount them, or reboot this node");
+            }
+
+            ConfigFs.Clear();
+        }
+
+        ConfigFs.SetCluster(context.Membership.Current.Cluster);
+        record = Takeover.Prepare(_kernel, record) with { Address = address };
+        new RecordFile(StateFolder).Save(record);
+
+        UeventSocket events = new();
+        ClientSetup clients = new(_logger);
+        clients.Start();
+        ISpaceCompanion? posix = null;
+        using IDisposable? companion = posix as IDisposable;
+
+        // While it is open the kernel sends events. When it closes, however this process ends, the kernel stops its lock spaces.
+        using SafeFileHandle monitor = Libc.OpenDevice("/dev/dlm-monitor");
+        if (!isConfigured)
+        {
+            ConfigFs.AddLocalComms(context.Self.Value, context.Address);
+        }
+
+        using ControlLoop loop = new(new ControllerCore(context.Self, address, settings.JoinTimeout), _kernel, context, posix);
+        loop.Start(record);
+        new Thread(() => Listen(events, clients, loop)) { Name = "dlm uevents", IsBackground = true }.Start();
+        Log.Ready(_logger, context.Self.Value, context.Membership.Current.Cluster, address);
+        NotifyReady($"node {context.Self.Value} at {address}");
+
+        await loop.Completion.WaitAsync(signal).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        loop.Finish();
+        await loop.Completion.WaitAsync(KernelEvents.LeaveTimeout * 1.2, CancellationToken.None)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (loop.Completion.Exception?.InnerException is { } failure)
+        {
+            Log.Failed(_logger, failure);
+            return Program.ExitFailure;
+        }
+
+        Log.Exiting(_logger);
+        return 0;
+    }
+
+    // The kernel listens at it, and the other kernels know this one by it, for as long as there is a lock space.
+    private async Task<IPAddress> ChooseAddressAsync(MembershipClient client, ControllerRecord record, CancellationToken signal)
+    {
+        if (KernelFiles.HasLockSpaces && IPAddress.TryParse(record.Address, out IPAddress? kept))
+        {
+            return kept;
+        }
+
+        if (settings.Address is { } given)
+        {
+            return given;
+        }
+
+        const string Unknown = "this node's address, which is known once it has joined the cluster, or from --address";
+        Task<MembershipSnapshot> known =
+            client.SnapshotsAsync(signal).FirstAsync(view => view.Find(view.Self)?.Addresses.Count > 0, signal).AsTask();
+        if (await Task.WhenAny(known, Task.Delay(s_addressWait, signal)).ConfigureAwait(false) != known)
+        {
+            // The boot must not hang on it. Until then the kernel fails each mount at once.
+            Log.Waiting(_logger, Unknown);
+            NotifyReady($"waiting for {Unknown}");
+        }
+
+        return await NodeAddresses.ToListenAtAsync(await known.ConfigureAwait(false), _logger, signal).ConfigureAwait(false);
+    }
+
+    private static void Listen(UeventSocket events, ClientSetup clients, ControlLoop loop)
+    {
+        try
+        {
+            while (true)
+            {
+                Uevent next = events.Receive();
+                if (next.ToInput() is { } input)
+                {
+                    loop.Post(input);
+                }
+
+                clients.Take(next);
+            }
+        }
+        catch (IOException e)
+        {
+            loop.Fail(e);
+        }
+    }
+
+    private static SafeFileHandle? TryLock()
+    {
+        const int WouldBlock = 11;
+        Directory.CreateDirectory(StateFolder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        try
+        {
+            return File.OpenHandle(Path.Combine(StateFolder, "lock"), FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
+        }
+        catch (IOException e) when (e.HResult == WouldBlock)
+        {
+            return null;
+        }
+    }
+
+    // See sd_notify(3).
+    private void NotifyReady(string status)
+    {
+        if (Environment.GetEnvironmentVariable("NOTIFY_SOCKET") is not [char first, .. string rest])
+        {
+            return;
+        }
+
+        try
+        {
+            using Socket socket = new(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified) { SendTimeout = 5000 };
+            UnixDomainSocketEndPoint manager = new($"{(first == '@' ? '\0' : first)}{rest}");
+            socket.SendTo(Encoding.UTF8.GetBytes($"READY=1\nSTATUS={status}"), manager);
+        }
+        catch (SocketException e)
+        {
+            Log.SetupFailed(_logger, $"can't notify the service manager: {e.Message}");
+        }
+    }
+
+    private int Refuse(string reason)
+    {
+        Log.CannotStart(_logger, reason);
+        return Program.ExitUsage;
+    }
+}

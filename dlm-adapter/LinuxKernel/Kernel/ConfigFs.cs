@@ -1,0 +1,124 @@
+using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
+using Cluster.Locks.LinuxKernel.Core;
+
+namespace Cluster.Locks.LinuxKernel.Kernel;
+
+/// <summary>The lock manager's tree in configfs. Adding replaces what is there; removing may be repeated.</summary>
+internal static class ConfigFs
+{
+    private const string Top = "/sys/kernel/config/dlm";
+    private const string Settings = $"{Top}/cluster";
+    private const string Comms = $"{Settings}/comms";
+    private const string Spaces = $"{Settings}/spaces";
+
+    public static bool IsPresent => Directory.Exists(Top);
+
+    public static bool IsLocal(uint node) => ProcFs.TryRead($"{Comms}/{node}/local")?.Trim() == "1";
+
+    /// <summary>Only while the kernel has no lock space: it does not expect its own comms entry to go.</summary>
+    public static void Clear()
+    {
+        Array.ForEach(Entries(Spaces), RemoveSpace);
+        Array.ForEach(CommsNodes(), RemoveComms);
+    }
+
+    public static void SetCluster(string name)
+    {
+        Make(Settings);
+        Set($"{Settings}/cluster_name", name);
+
+        // Without the callbacks no file system learns of a failed node.
+        Set($"{Settings}/recover_callbacks", "1");
+        Set($"{Settings}/protocol", "0");
+        Set($"{Settings}/tcp_port", Text(Peer.Port));
+    }
+
+    /// <summary>From here on the kernel creates lock spaces, while dlm-monitor is open.</summary>
+    public static void AddLocalComms(uint node, IPAddress address)
+    {
+        AddComms(node, address);
+        Set($"{Comms}/{node}/local", "1");
+    }
+
+    public static void AddComms(uint node, IPAddress address)
+    {
+        RemoveComms(node);
+        Make($"{Comms}/{node}");
+        Check(Libc.Write($"{Comms}/{node}/nodeid", Text(node)), $"set the id of {Comms}/{node}");
+        Check(Libc.Write($"{Comms}/{node}/addr", SocketAddressOf(address)), $"set the address of {Comms}/{node} to {address}");
+    }
+
+    public static void RemoveComms(uint node) => Remove($"{Comms}/{node}");
+
+    public static uint[] CommsNodes() => Numbers(Comms);
+
+    public static uint[] NodesOf(string space) => Numbers($"{Spaces}/{space}/nodes");
+
+    /// <summary>After the node's comms entry: the kernel notes which entry the node has when its id is written.</summary>
+    public static void AddNode(string space, uint node)
+    {
+        string folder = $"{Spaces}/{space}/nodes/{node}";
+        Make($"{Spaces}/{space}");
+        Remove(folder);
+        Make(folder);
+        Check(Libc.Write($"{folder}/nodeid", Text(node)), $"set the id of {folder}");
+    }
+
+    public static void RemoveNode(string space, uint node, uint leaveValue)
+    {
+        string folder = $"{Spaces}/{space}/nodes/{node}";
+        if (leaveValue != 0)
+        {
+            _ = Libc.Write($"{folder}/release_recover", Text(leaveValue)); // Kernels before 6.18 lack it.
+        }
+
+        Remove(folder);
+    }
+
+    public static void RemoveSpace(string space)
+    {
+        Array.ForEach(NodesOf(space), node => RemoveNode(space, node, 0));
+        Remove($"{Spaces}/{space}");
+    }
+
+    /// <summary>A <c>sockaddr_storage</c> with port 0: the kernel compares callers' addresses without their ports.</summary>
+    public static byte[] SocketAddressOf(IPAddress address)
+    {
+        byte[] storage = new byte[128];
+        bool isIPv6 = address.AddressFamily == AddressFamily.InterNetworkV6;
+        BitConverter.GetBytes((ushort)(isIPv6 ? 10 : 2)).CopyTo(storage, 0);
+        address.GetAddressBytes().CopyTo(storage, isIPv6 ? 8 : 4);
+        return storage;
+    }
+
+    private static string[] Entries(string folder) =>
+        Directory.Exists(folder) ? [.. new DirectoryInfo(folder).GetDirectories().Select(entry => entry.Name)] : [];
+
+    private static uint[] Numbers(string folder) =>
+        [.. Entries(folder).Select(name => uint.TryParse(name, out uint number) ? number : 0).Where(number => number != 0)];
+
+    private static string Text(uint number) => number.ToString(CultureInfo.InvariantCulture);
+
+    // Port and protocol are busy whenever a mount is being tried, so they are written only if they differ.
+    private static void Set(string path, string value)
+    {
+        if (ProcFs.TryRead(path)?.TrimEnd('\n') != value)
+        {
+            Check(Libc.Write(path, value), $"write {value} to {path}");
+        }
+    }
+
+    private static void Make(string folder) => Check(Libc.MakeFolder(folder), $"create {folder}", Libc.Exists);
+
+    private static void Remove(string folder) => Check(Libc.RemoveFolder(folder), $"remove {folder}", Libc.NoEntry);
+
+    private static void Check(int errno, string what, int harmless = 0)
+    {
+        if (errno != 0 && errno != harmless)
+        {
+            throw Libc.Failure(what, errno);
+        }
+    }
+}

@@ -1,0 +1,93 @@
+using System.Globalization;
+using System.Net;
+using Cluster.Locks.LinuxKernel.Core;
+
+namespace Cluster.Locks.LinuxKernel.Kernel;
+
+/// <summary>This machine's kernel, through sysfs.</summary>
+internal sealed class KernelFiles : IKernel
+{
+    private const string Spaces = "/sys/kernel/dlm";
+
+    /// <summary>Also counts a lock space that is being freed.</summary>
+    public static bool HasLockSpaces => Directory.EnumerateDirectories(Spaces).Any();
+
+    public void Apply(KernelEffect effect)
+    {
+        switch (effect)
+        {
+            case KernelEffect.Stop stop:
+                Write(stop.Space, "control", "0");
+                break;
+            case KernelEffect.Start start:
+                Write(start.Space, "control", "1");
+                break;
+            case KernelEffect.SetId set:
+                Write(set.Space, "id", set.Id.ToString(CultureInfo.InvariantCulture));
+                break;
+            case KernelEffect.Answer answer:
+                Answer(answer);
+                break;
+            case KernelEffect.AddNode add:
+                ConfigFs.AddNode(add.Space, add.Node);
+                break;
+            case KernelEffect.RemoveNode remove:
+                ConfigFs.RemoveNode(remove.Space, remove.Node, remove.LeaveValue);
+                break;
+            case KernelEffect.RemoveSpace remove:
+                ConfigFs.RemoveSpace(remove.Space);
+                break;
+            case KernelEffect.AddComms add:
+                ConfigFs.AddComms(add.Node, IPAddress.Parse(add.Address));
+                break;
+            case KernelEffect.RemoveComms remove:
+                ConfigFs.RemoveComms(remove.Node);
+                break;
+        }
+    }
+
+    // The first flag of recover_status is set when all members have replied.
+    public bool HasReachedPeers(Effect.CheckPeers check) =>
+        ProcFs.TryRead($"{Spaces}/{check.Space}/recover_status")?.Trim() is not (null or "0")
+        || (check.OrConnectedTo is { } addresses
+            && TcpTable.AreConnected(ProcFs.TryRead("/proc/net/tcp") + ProcFs.TryRead("/proc/net/tcp6"), addresses));
+
+    public KernelSurvey Survey()
+    {
+        // The last lock space stays in sysfs for seconds after its release, while the kernel closes its connections.
+        bool isClosing = HasLockSpaces && ProcFs.IsThreadBlockedIn("dlm_midcomms_shutdown") == true;
+        List<FoundSpace> found = [];
+        foreach (string folder in Directory.GetDirectories(Spaces))
+        {
+            string name = Path.GetFileName(folder);
+            if (ProcFs.TryRead($"{folder}/id")?.Trim() is { } id && (id == "0" || !isClosing))
+            {
+                found.Add(new FoundSpace(name, id != "0", ConfigFs.NodesOf(name)));
+            }
+        }
+
+        return new KernelSurvey(found, ConfigFs.CommsNodes());
+    }
+
+    public bool? IsCallerWaiting() => ProcFs.IsThreadBlockedIn("do_uevent");
+
+    private static void Answer(KernelEffect.Answer answer)
+    {
+        if (answer.Error != MountError.None)
+        {
+            // The caller gets only an errno, and mount(8) sends its user to dmesg.
+            _ = Libc.Write("/dev/kmsg", $"<27>cluster-dlmd: {answer}\n");
+        }
+
+        Write(answer.Space, "event_done", (-(int)answer.Error).ToString(CultureInfo.InvariantCulture));
+    }
+
+    private static void Write(string space, string file, string value)
+    {
+        string path = $"{Spaces}/{space}/{file}";
+        if (Libc.Write(path, value) is not (0 or Libc.NoEntry or Libc.NoDevice or Libc.Invalid) and int errno)
+        {
+            throw Libc.Failure($"write {value} to {path}", errno);
+        }
+    }
+}
