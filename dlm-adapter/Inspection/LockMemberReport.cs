@@ -3,7 +3,7 @@ namespace Cluster.Locks.Inspection;
 /// <summary>How one member of a lock space stands.</summary>
 public sealed record LockMemberReport
 {
-    /// <summary>Which lock manager it is: <c>in-process</c> or <c>lockd</c>.</summary>
+    /// <summary>Which lock manager it is: <c>in-process</c>, <c>lockd</c> or <c>kernel</c>.</summary>
     public required string Manager { get; init; }
 
     /// <summary>Where it stands: <c>stopped</c>, <c>recovering</c>, <c>granting</c> or <c>ended</c>.</summary>
@@ -62,4 +62,7 @@ public sealed record LockMemberReport
 
     /// <summary>How long granted requests waited; absent from releases that do not report it.</summary>
     public LockWaitTimes? Waits { get; init; }
+
+    /// <summary>What its counts leave out, and why; absent if they are complete.</summary>
+    public string? Omitted { get; init; }
 }

@@ -8,4 +8,7 @@ public sealed record ResourcePage
 
     /// <summary>Where to go on; absent at the end.</summary>
     public string? Next { get; init; }
+
+    /// <summary>On one page only: what the member could not list, and why; absent if it listed all.</summary>
+    public string? Omitted { get; init; }
 }
