@@ -120,6 +120,11 @@ internal sealed class ControlLoop(ControllerCore core, IKernel kernel, DaemonCon
         {
             Carry(effect);
         }
+
+        foreach (Space space in core.Spaces)
+        {
+            _shells.GetValueOrDefault(space.Name)?.Publish(space);
+        }
     }
 
     private void Carry(Effect effect)
