@@ -44,6 +44,7 @@ public sealed partial class LockSpaceCore
             ValueBlockSize = options.ValueBlockSize,
             Mutations = trustsTheDead ? LockTableMutations.ValidAfterDeath : LockTableMutations.None,
             RangeMutations = options.RangeMutations,
+            JoinsFamilies = options.JoinsFamilies,
         });
 
         // Each part calls only parts that are made before it, except that the master hands a move's messages to the mover.

@@ -70,6 +70,12 @@ public sealed record LockSpaceOptions
     /// </summary>
     public TimeSpan DeadlockInterval { get; init; } = TimeSpan.FromSeconds(1);
 
+    /// <inheritdoc cref="LockTableOptions.JoinsFamilies"/>
+    public bool JoinsFamilies { get; init; }
+
+    /// <summary>False where no holder heeds blocking notices: none is sent, which saves a message for each wait.</summary>
+    public bool NotifiesHolders { get; init; } = true;
+
     /// <summary>Deliberate faults, for canaries only.</summary>
     public LockSpaceMutations Mutations { get; init; }
 

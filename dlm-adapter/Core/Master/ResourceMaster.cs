@@ -176,6 +176,11 @@ internal sealed class ResourceMaster(
             }
 
             BlockingNotice notice = table.Notices[noticed++];
+            if (!view.Options.NotifiesHolders)
+            {
+                continue;
+            }
+
             if (notice.Id.Owner == view.Self)
             {
                 answers.OnBlocking(notice.Id.Number, notice.BlockedMode);

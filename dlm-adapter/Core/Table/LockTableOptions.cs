@@ -15,6 +15,9 @@ public sealed record LockTableOptions
     /// <summary>More locks than this are refused, in all queues together.</summary>
     public int MaxLocks { get; init; } = int.MaxValue;
 
+    /// <summary>A conflict is reported with the adjoining locks of its family and mode as one range, for F_GETLK.</summary>
+    public bool JoinsFamilies { get; init; }
+
     /// <summary>Deliberate mistakes, for canaries only.</summary>
     public LockTableMutations Mutations { get; init; }
 

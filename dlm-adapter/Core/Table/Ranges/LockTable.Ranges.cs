@@ -25,11 +25,15 @@ public sealed partial class LockTable
             return entry?.Terms;
         }
 
+        if (entry.Index.FindConflict(entry, tested) is not { } holder)
+        {
+            return terms with { Conflict = null };
+        }
+
+        LockRange range = _options.JoinsFamilies ? entry.Index.ExtentOf(holder) : holder.Range;
         return terms with
         {
-            Conflict = entry.Index.FindConflict(entry, tested) is { } holder
-                ? new LockConflict(holder.Lock.Granted, holder.Range, holder.Lock.Id.Owner, default, holder.Terms?.Process ?? 0)
-                : null,
+            Conflict = new LockConflict(holder.Lock.Granted, range, holder.Lock.Id.Owner, default, holder.Terms?.Process ?? 0),
         };
     }
 

@@ -182,6 +182,35 @@ internal sealed class RangeIndex(RangeMutations mutations)
         return found;
     }
 
+    /// <summary>The unbroken range around a holder that its family holds in the same mode.</summary>
+    public LockRange ExtentOf(RangeEntry holder)
+    {
+        (ulong first, ulong last) = holder.Range;
+        while (first > 0 && RelativeAt(holder, first - 1) is { } before)
+        {
+            first = before.Range.First;
+        }
+
+        while (last < ulong.MaxValue && RelativeAt(holder, last + 1) is { } after)
+        {
+            last = after.Range.Last;
+        }
+
+        return new LockRange(first, last);
+    }
+
+    private RangeEntry? RelativeAt(RangeEntry holder, ulong position)
+    {
+        RangeEntry? found = null;
+        do
+        {
+            found = _held[(int)holder.Lock.Granted]!.Next(new LockRange(position, position), found);
+        }
+        while (found is not null && !found.IsRelatedTo(holder));
+
+        return found;
+    }
+
     private RangeEntry? NextInWay(RangeEntry asker, LockMode mode, LockRange range, RangeEntry? after)
     {
         for (LockMode held = after?.Lock.Granted ?? LockMode.CR; held <= LockMode.EX; held++)
