@@ -8,9 +8,6 @@ namespace Cluster.Locks.Hosting;
 /// <content>Answers what operators ask.</content>
 internal sealed partial class LockSpaceHost
 {
-    // Who waits behind thousands of readers need not be told each of them.
-    private const int MostBlockersTold = 16;
-
     /// <summary>Answers a <see cref="LockQuestion"/>.</summary>
     /// <exception cref="FormatException">The question makes no sense.</exception>
     private string Inspect(string text)
@@ -70,32 +67,12 @@ internal sealed partial class LockSpaceHost
 
     private ResourcePage ReportResources(LockQuestion question)
     {
-        int limit = Math.Clamp(question.Limit, 1, LockQuestion.MostResources);
-        ResourceName[]? after = question.After?.Split('/').Select(name => ResourceName.Create(Uri.UnescapeDataString(name))).ToArray();
-        List<ResourceView> found = [];
-        IReadOnlyList<ResourceName>? last = null;
         lock (_gate)
         {
             RecordGrants();
-            if (question.Name is { } name)
-            {
-                _core.LookAt(ResourceName.Create(name), limit, found);
-            }
-            else if (question.Filter == ResourceFilter.Orphaned)
-            {
-                return ReportOrphans(after?[0], limit);
-            }
-            else
-            {
-                last = _core.LookAt(question.Filter == ResourceFilter.Contended, after, limit, found);
-            }
-
-            List<LockId> blockers = [];
-            return new ResourcePage
-            {
-                Resources = [.. found.Select(resource => Report(resource, blockers))],
-                Next = last is null ? null : string.Join('/', last.Select(name => Uri.EscapeDataString(name.Text))),
-            };
+            return question is { Name: null, Filter: ResourceFilter.Orphaned }
+                ? ReportOrphans(ResourcePages.CursorOf(question)?[0], ResourcePages.LimitOf(question))
+                : ResourcePages.Read(_core, question);
         }
     }
 
@@ -122,34 +99,4 @@ internal sealed partial class LockSpaceHost
         Token = orphan.Held!.Value.Token.Value,
         Orphan = true,
     };
-
-    private ResourceReport Report(ResourceView resource, List<LockId> blockers) => new()
-    {
-        Name = string.Join('/', resource.Path),
-        ValueIsValid = resource.ValueIsValid,
-        Locks = [.. resource.Locks.Select(held => Report(held, blockers))],
-        More = resource.More == 0 ? null : resource.More,
-    };
-
-    private LockReport Report(LockRecord held, List<LockId> blockers)
-    {
-        blockers.Clear();
-        _core.CopyBlockers(held.Id, blockers);
-        return new LockReport
-        {
-            Id = held.Id.ToString(),
-            Member = held.Id.Owner.Value,
-            State = held.State switch
-            {
-                TableLockState.Granted => "granted",
-                TableLockState.Converting => "converting",
-                _ => "waiting",
-            },
-            Mode = held.State == TableLockState.Waiting ? null : held.Granted.ToString(),
-            Wants = held.State == TableLockState.Granted ? null : held.Requested.ToString(),
-            Range = held.Range?.Range.ToString(),
-            Token = held.State == TableLockState.Waiting ? null : held.Token.Value,
-            WaitsFor = held.State == TableLockState.Granted ? null : [.. blockers.Take(MostBlockersTold).Select(each => each.ToString())],
-        };
-    }
 }
