@@ -91,6 +91,9 @@ public static class FeatureLevels
     /// <summary>Group members name their kind. Came with the same release.</summary>
     public const uint Kinds = EarnedEvidence;
 
+    /// <summary>A group may be held by the kernel. Came with the same release.</summary>
+    public const uint KernelGroups = EarnedEvidence;
+
     /// <summary>The highest level that this build understands.</summary>
     public const uint Understood = EarnedEvidence;
 
@@ -109,6 +112,7 @@ public static class FeatureLevels
         Command.KindOneofCase.DrillOpen or Command.KindOneofCase.DrillStep => EarnedEvidence,
         Command.KindOneofCase.DeviceReport or Command.KindOneofCase.NodeCopied => EarnedEvidence,
         Command.KindOneofCase.GroupJoin when command.GroupJoin.RequiresKind => Kinds,
+        Command.KindOneofCase.GroupJoin when command.GroupJoin.KernelLockSpace.Length > 0 => KernelGroups,
         Command.KindOneofCase.GroupReport => MemberHealth,
         Command.KindOneofCase.NodeRestart or Command.KindOneofCase.NodeResume => Restarts,
         Command.KindOneofCase.GroupExpel when command.GroupExpel.IsBlamed => MemberHealth,

@@ -84,6 +84,9 @@ public sealed record MembershipOptions
 
     /// <inheritdoc cref="Mutations"/>
     public RestartMutations RestartMutations { get; init; }
+
+    /// <inheritdoc cref="Mutations"/>
+    public KernelMutations KernelMutations { get; init; }
 }
 
 /// <summary>A node as configured.</summary>

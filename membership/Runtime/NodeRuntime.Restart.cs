@@ -2,6 +2,7 @@ using Cluster.Client;
 using Cluster.Consensus;
 using Cluster.Membership;
 using Cluster.Runtime.Loop;
+using Cluster.Runtime.Restarts;
 
 namespace Cluster.Runtime;
 
@@ -43,6 +44,27 @@ public sealed partial class NodeRuntime
     {
         RecordRestart(isAnnounced: false);
         Inbox.Post(new PrepareRestartCall(TimeSpan.Zero));
+    }
+
+    /// <summary>
+    /// A stop can't be refused, and with kernel-held members it costs the node its power. If it is half of a restart, the next
+    /// daemon can prevent that by resuming. A watchdog is not handed over in a stop, and resets the machine anyway.
+    /// </summary>
+    /// <returns>Whether a restart was announced.</returns>
+    private async Task<bool> AnnounceRestartForKernelAsync(Incarnation incarnation, CancellationToken cancellation)
+    {
+        (List<UnprovenMember> members, bool isGuarded) = await ReadAsync(
+            (node, _) => (UnprovenMember.AllOf(node.State, incarnation), node.IsGuarded), cancellation).ConfigureAwait(false);
+        string lockSpaces = string.Join(", ", members.Where(each => each.IsKernelHeld).Select(each => each.KernelLockSpace));
+        TimeSpan grace = _options.RestartGrace;
+        if (lockSpaces.Length == 0 || isGuarded || grace <= TimeSpan.Zero
+            || await PrepareRestartAsync(grace, isDry: false).WaitAsync(cancellation).ConfigureAwait(false) is not null)
+        {
+            return false;
+        }
+
+        RuntimeLog.StopsForKernel(_logger, lockSpaces, grace.TotalSeconds);
+        return true;
     }
 
     private RestartRefusal? RecordRestart(bool isAnnounced) =>

@@ -92,7 +92,11 @@ public sealed partial class NodeRuntime
             string remaining = await WaitForMembersAsync(cancellation).ConfigureAwait(false);
             if (remaining.Length > 0)
             {
-                RuntimeLog.StopsWithoutLeaving(_logger, $"local processes are still members: {remaining}");
+                if (!await AnnounceRestartForKernelAsync(incarnation, cancellation).ConfigureAwait(false))
+                {
+                    RuntimeLog.StopsWithoutLeaving(_logger, $"local processes are still members: {remaining}");
+                }
+
                 return false;
             }
 
@@ -224,7 +228,8 @@ public sealed partial class NodeRuntime
             {
                 if (record.Member.Incarnation == node.Incarnation)
                 {
-                    members.Add($"member {record.Member.Id.Value} of {group.Name} (process {record.ProcessId})");
+                    string holder = group.IsKernelHeld ? "the kernel: unmount what uses it" : $"process {record.ProcessId}";
+                    members.Add($"member {record.Member.Id.Value} of {group.Name} ({holder})");
                 }
             }
 

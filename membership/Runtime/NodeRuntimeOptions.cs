@@ -106,6 +106,12 @@ public sealed record NodeRuntimeOptions
     /// </summary>
     public Func<bool, Task<RestartRefusal?>>? RestartInPlace { get; init; }
 
+    /// <summary>
+    /// How long the cluster is asked to wait for the next daemon when this one must stop while the kernel has lock spaces. Zero:
+    /// not at all.
+    /// </summary>
+    public TimeSpan RestartGrace { get; init; }
+
     /// <summary>Writes to disk go to segments of this many bytes.</summary>
     public int LogSegmentBytes { get; init; } = 16 * 1024 * 1024;
 

@@ -159,6 +159,12 @@ internal static partial class RuntimeLog
     [LoggerMessage(1042, LogLevel.Warning, "Process {Process} exited without leaving its groups; removing {Members}")]
     public static partial void MemberProcessEnded(ILogger logger, int process, string members);
 
+    [LoggerMessage(1110, LogLevel.Warning, "The controller of kernel lock space {LockSpace} has exited; member {Member} stays, and this node is fenced unless a new controller adopts it")]
+    public static partial void ControllerEnded(ILogger logger, string lockSpace, ulong member);
+
+    [LoggerMessage(1111, LogLevel.Warning, "Stopping without a graceful leave, because the kernel still has lock spaces ({LockSpaces}): this node is fenced unless clusterd is back within {Seconds} s. Unmount before you stop it")]
+    public static partial void StopsForKernel(ILogger logger, string lockSpaces, double seconds);
+
     [LoggerMessage(1043, LogLevel.Warning, "Process {Process} closed its connection but is still running; keeping {Members} until it exits or reconnects")]
     public static partial void MemberDetached(ILogger logger, int process, string members);
 

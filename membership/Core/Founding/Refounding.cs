@@ -171,6 +171,11 @@ public static class Refounding
 
             foreach (SavedDeparted departed in group.Departed.Where(departed => departed.Member.Node == node.Id))
             {
+                if (group.KernelLockSpace.Length > 0 && !departed.Clean)
+                {
+                    departed.Member.Departure = DepartureCause.Fenced;
+                }
+
                 departed.Clean = true;
             }
         }

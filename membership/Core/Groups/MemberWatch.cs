@@ -49,15 +49,23 @@ internal sealed class MemberWatch(ClusterState state, MembershipMutations mutati
         for (int i = _members.Count - 1; i >= 0; i--)
         {
             (LocalMemberReport report, MonotonicTime at) = _members[i];
-            if (state.FindGroup(report.Group)?.MemberMap.GetValueOrDefault(report.Member) is not { } record)
+            GroupRecord? group = state.FindGroup(report.Group);
+            if (group?.MemberMap.GetValueOrDefault(report.Member) is not { } record)
             {
                 _members.RemoveAt(i);
                 continue;
             }
 
+            // Waits end in an expulsion, which a kernel-held member can't have; and they are no reason to fence a node (L3).
             MemberHealth? health = !report.Reports ? null
                 : now - at > HungAfter ? MemberHealth.Hung
+                : group.IsKernelHeld ? MemberHealth.Well
                 : new MemberHealth(false, report.Unreachable, report.Awaited);
+            if (state.KernelMutations.HasFlag(KernelMutations.WaitForController) && group.IsKernelHeld)
+            {
+                health = MemberHealth.Well;
+            }
+
             if (mutations.HasFlag(MembershipMutations.HideStalls) && health is not null)
             {
                 health = MemberHealth.Well;

@@ -85,14 +85,15 @@ internal sealed class Joiner(MembershipOptions options, ClusterState state, Duty
         join.Identities.AddRange(options.Identities);
         bool proven = true;
         bool sameBoot = own.BootId.Length == 0 || own.BootId == options.BootId;
-        foreach ((_, MemberId member, int processId, ulong processStart) in state.UnprovenMembers(own.Id, own.Incarnation))
+        foreach ((GroupRecord group, MemberId member, int processId, ulong processStart) in state.UnprovenMembers(own.Id, own.Incarnation))
         {
             if (_exited.Contains(member))
             {
                 join.ExitedMembers.Add(member.Value);
             }
-            else if (sameBoot)
+            else if (sameBoot && !group.IsKernelHeld)
             {
+                // No exit proves anything of a kernel-held member; the cluster's refusal names what does.
                 proven = false;
                 if (_asked.Add(member))
                 {

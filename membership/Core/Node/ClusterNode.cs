@@ -66,6 +66,7 @@ public sealed partial class ClusterNode
         {
             Engine = log.Traits,
             RestartMutations = options.RestartMutations,
+            KernelMutations = options.KernelMutations,
         };
         _settings = new SettingsInForce(options, State);
         if (SettingsRules.Validate(_settings.Configured) is { Count: > 0 } problems)
@@ -278,6 +279,7 @@ public sealed partial class ClusterNode
     /// </summary>
     private bool MayGo(Command command) =>
         command.KindCase != Command.KindOneofCase.GroupJoin
+        || command.GroupJoin.Adopts
         || Own is not { AwaitsUnfencing: true } own
         || _options.Mutations.HasFlag(MembershipMutations.SkipUnfencing)
         || command.GroupJoin.Node != own.Id.Value

@@ -10,7 +10,8 @@ using Microsoft.Extensions.Logging;
 namespace Cluster.Runtime.MemberSocket;
 
 /// <summary>Carries out the requests of clients as commands.</summary>
-internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, MemberResumption resumption, ILogger logger)
+internal sealed class MemberRequests(
+    IMemberHost host, MemberSessions sessions, MemberResumption resumption, KernelMembers kernel, ILogger logger)
 {
     private const int MaxEndpointLength = 512;
     private const int MaxFingerprintLength = 128;
@@ -67,6 +68,11 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
             {
                 stay = MemberSession.Stay.Of(join, new MemberId(outcome.Id), incarnation);
                 resumption.Adopt(stay.Member);
+                if (join.Adopts)
+                {
+                    sessions.RemoveFromOthers(session, stay.Member);
+                }
+
                 host.Memberships.Add(session, stay);
                 host.Report(new LocalMemberReport(join.Group, stay.Member, join.KeyFingerprint, join.Reports, [], []) { Kind = join.Kind });
                 RuntimeLog.MemberJoined(logger, session.Process.Id, join.Group, stay.Member.Value);
@@ -79,14 +85,21 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
                 Detail = outcome.Detail,
                 Member = outcome.Accepted ? outcome.Id : 0,
                 Incarnation = incarnation.Value,
+                AdoptedAt = outcome.Accepted && join.Adopts ? outcome.Index : 0,
             };
         }
         finally
         {
+            bool isUnheardOf = stay is not null && KernelMembers.IsUnheardOf(session, stay);
             if (!session.EndJoin(stay))
             {
                 // It never knew that it was a member, so it held nothing.
                 await sessions.TakeOutAsync(stay! with { GraceAfterExit = TimeSpan.Zero }).ConfigureAwait(false);
+            }
+
+            if (isUnheardOf)
+            {
+                await kernel.UndoAsync(stay!, stopping).ConfigureAwait(false);
             }
         }
     }
@@ -213,7 +226,17 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
             }
 
             var command = new Command { GroupLeave = new GroupLeave { Group = stay.Group, Member = leave.Member } };
+            if (stay.IsKernelHeld)
+            {
+                (command.GroupLeave.Nonce, command.GroupLeave.Value) = (leave.Nonce, leave.Value);
+            }
+
             CommandOutcome outcome = await host.SubmitAsync(command, cancellation).ConfigureAwait(false);
+            if (outcome.Code == OutcomeCode.Conflict)
+            {
+                return Refused(leave.Request, outcome.Detail);
+            }
+
             host.Memberships.Remove(member);
             session.Remove(member);
             if (outcome.Accepted)
@@ -263,7 +286,10 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
         while (true)
         {
             Incarnation incarnation = await host.Lease.WaitForIncarnationAsync(wanted.Token).ConfigureAwait(false);
-            if (join.Admission.Length > 0 && await host.FindObjectionAsync(join, wanted.Token).ConfigureAwait(false) is { } objection)
+            string? objection = join.Adopts ? await kernel.FindRivalAsync(session.Process, join, incarnation, wanted.Token).ConfigureAwait(false)
+                : join.Admission.Length > 0 ? await host.FindObjectionAsync(join, wanted.Token).ConfigureAwait(false)
+                : null;
+            if (objection is not null)
             {
                 return (new CommandOutcome(OutcomeCode.Conflict, 0, 0, $"group {join.Group} can't be joined: {objection}"), incarnation);
             }
@@ -280,6 +306,8 @@ internal sealed class MemberRequests(IMemberHost host, MemberSessions sessions, 
                 LateMember = join.LateMember,
                 Kind = join.Kind,
                 RequiresKind = join.RequiresKind,
+                KernelLockSpace = join.KernelLockSpace,
+                Adopts = join.Adopts,
                 KeyFingerprint = join.KeyFingerprint,
                 Reports = join.Reports,
                 ProcessId = session.Process.Id,

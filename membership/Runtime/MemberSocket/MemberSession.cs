@@ -109,7 +109,7 @@ internal sealed class MemberSession(ulong number, ProcessIdentity process, Cance
 
             if (!_ended)
             {
-                _stays.TryAdd(stay.Member, stay);
+                _stays[stay.Member] = stay;
             }
 
             return !_ended;
@@ -234,6 +234,9 @@ internal sealed class MemberSession(ulong number, ProcessIdentity process, Cance
 
         /// <summary>What the client asked for.</summary>
         public required Client.Protocol.JoinGroup Join { get; init; }
+
+        /// <summary>Whether it outlives its process.</summary>
+        public bool IsKernelHeld => Join.KernelLockSpace.Length > 0;
 
         /// <summary>The stay that came of a join.</summary>
         public static Stay Of(Client.Protocol.JoinGroup join, MemberId member, Incarnation incarnation)

@@ -115,6 +115,18 @@ internal sealed class MemberSessions(IMemberHost host, ILogger logger) : IAsyncD
         }
     }
 
+    /// <summary>A session has adopted a member.</summary>
+    public void RemoveFromOthers(MemberSession adopter, MemberId member)
+    {
+        lock (_gate)
+        {
+            foreach (var known in _sessions.Values.Where(known => known.Session != adopter))
+            {
+                known.Session.Remove(member);
+            }
+        }
+    }
+
     /// <summary>The incarnation changed: stays of former ones are over.</summary>
     public void RetainOnly(Incarnation incarnation)
     {
@@ -130,6 +142,13 @@ internal sealed class MemberSessions(IMemberHost host, ILogger logger) : IAsyncD
     /// <summary>Takes a stay out of its group because its process has ended, or has left; the group goes on when its holders have let go.</summary>
     public async Task TakeOutAsync(MemberSession.Stay stay, Evidence evidence = Evidence.ProcessExited)
     {
+        if (stay.IsKernelHeld)
+        {
+            // It stays, and counts as hung from the lack of reports until it is adopted.
+            RuntimeLog.ControllerEnded(logger, stay.Join.KernelLockSpace, stay.Member.Value);
+            return;
+        }
+
         if (stay.Join.Reports && (stay.GraceAfterExit > TimeSpan.Zero || host.FeatureLevel < FeatureLevels.MemberHealth))
         {
             // It stays in its group for a while, and is not hung but gone.
@@ -241,13 +260,14 @@ internal sealed class MemberSessions(IMemberHost host, ILogger logger) : IAsyncD
             IReadOnlyList<MemberSession.Stay> left = session.End();
             await end.CancelAsync().ConfigureAwait(false);
             Forget(session);
-            if (left.Count > 0)
+            if (left.Where(stay => !stay.IsKernelHeld).ToArray() is { Length: > 0 } removed)
             {
-                RuntimeLog.MemberProcessEnded(logger, session.Process.Id, Words(left));
-                foreach (MemberSession.Stay stay in left)
-                {
-                    _departures.Own(TakeOutAsync(stay));
-                }
+                RuntimeLog.MemberProcessEnded(logger, session.Process.Id, Words(removed));
+            }
+
+            foreach (MemberSession.Stay stay in left)
+            {
+                _departures.Own(TakeOutAsync(stay));
             }
         }
         catch (OperationCanceledException)

@@ -26,6 +26,7 @@ internal sealed class MemberSocketServer : IAsyncDisposable
     private readonly Socket _listener;
     private readonly MemberSessions _sessions;
     private readonly MemberRequests _requests;
+    private readonly KernelMembers _kernel;
     private readonly MemberInspections _inspections;
     private readonly CancellationTokenSource _stop = new();
     private readonly OwnedTasks _tasks;
@@ -44,7 +45,8 @@ internal sealed class MemberSocketServer : IAsyncDisposable
         _listener = new SocketFile(path).Listen();
         _sessions = new MemberSessions(host, logger);
         var resumption = new MemberResumption(host, _sessions);
-        _requests = new MemberRequests(host, _sessions, resumption, logger);
+        _kernel = new KernelMembers(host, resumption);
+        _requests = new MemberRequests(host, _sessions, resumption, _kernel, logger);
         _inspections = new MemberInspections(_sessions);
         _handshake = new MemberHandshake(host);
         _tasks = new OwnedTasks(logger);
@@ -249,7 +251,9 @@ internal sealed class MemberSocketServer : IAsyncDisposable
 
             Task<RequestResult>? request = message.KindCase switch
             {
-                ClientMessage.KindOneofCase.JoinGroup when _refusing => Task.FromResult(new RequestResult
+                ClientMessage.KindOneofCase.JoinGroup when KernelMembers.RefusalOf(message.JoinGroup, client.User) is { } refusal =>
+                    Task.FromResult(new RequestResult { Request = message.JoinGroup.Request, Detail = refusal }),
+                ClientMessage.KindOneofCase.JoinGroup when _refusing && !message.JoinGroup.Adopts => Task.FromResult(new RequestResult
                 {
                     Request = message.JoinGroup.Request,
                     Detail = $"group {message.JoinGroup.Group} can't be joined: this node's daemon is stopping; "
@@ -261,6 +265,7 @@ internal sealed class MemberSocketServer : IAsyncDisposable
                 ClientMessage.KindOneofCase.ChangeHolder =>
                     session.InOrder(connection, () => Task.FromResult(_requests.ChangeHolder(session, client, message.ChangeHolder))),
                 ClientMessage.KindOneofCase.Restart => _requests.RestartAsync(client, message.Restart),
+                ClientMessage.KindOneofCase.ListKernelGroups => _kernel.ListAsync(message.ListKernelGroups, cancellation),
                 _ => null,
             };
             if (request is not null)

@@ -42,7 +42,7 @@ internal sealed class MemberResumption(IMemberHost host, MemberSessions sessions
             // The list is complete: the state refuses a former daemon's join that comes after the resumption.
             foreach (UnprovenMember member in await host.UnprovenMembersAsync(incarnation, stop).ConfigureAwait(false))
             {
-                if (kept.All(known => known.Member != member.Member.Value))
+                if (!member.IsKernelHeld && kept.All(known => known.Member != member.Member.Value))
                 {
                     _unanswered[member.Member] = true;
                     watches.Add(WatchAsync(member, incarnation, stop));

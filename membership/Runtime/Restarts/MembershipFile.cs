@@ -55,7 +55,8 @@ internal sealed partial class MembershipFile(string dataDirectory, string bootId
             return new Incarnation(_kept.Incarnation);
         }
 
-        static bool IsRunning(KeptMember member) => !new ProcessIdentity(member.ProcessId, member.ProcessStart).HasEnded();
+        static bool IsRunning(KeptMember member) =>
+            member.IsKernelHeld || !new ProcessIdentity(member.ProcessId, member.ProcessStart).HasEnded();
     }
 
     public void Add(MemberSession session, MemberSession.Stay stay)
@@ -63,12 +64,17 @@ internal sealed partial class MembershipFile(string dataDirectory, string bootId
         lock (_gate)
         {
             // A join that is repeated, or whose incarnation was replaced while it was under way.
-            if (stay.Incarnation.Value < _kept.Incarnation || Find(stay.Member) is not null)
+            if (stay.Incarnation.Value < _kept.Incarnation || (Find(stay.Member) is not null && !stay.Join.Adopts))
             {
                 return;
             }
 
             Enter(stay.Incarnation);
+            if (Find(stay.Member) is { } adopted)
+            {
+                _kept.Members.Remove(adopted);
+            }
+
             _kept.Members.Add(new KeptMember
             {
                 Member = stay.Member.Value,
@@ -76,6 +82,7 @@ internal sealed partial class MembershipFile(string dataDirectory, string bootId
                 ProcessId = session.Process.Id,
                 ProcessStart = session.Process.StartTicks,
                 Join = stay.Join.ToByteString(),
+                IsKernelHeld = stay.IsKernelHeld,
             });
             Save();
         }

@@ -12,6 +12,11 @@ public sealed partial class ClusterState
     /// </summary>
     private CommandOutcome ApplyGroupExpel(GroupExpel expel)
     {
+        if (FindGroup(expel.Group) is { IsKernelHeld: true })
+        {
+            return Refused(OutcomeCode.WrongState, $"member {expel.Member} of {expel.Group} is held by the kernel: fence its node");
+        }
+
         MemberId id = new(expel.Member);
         if (expel.IsBlamed)
         {

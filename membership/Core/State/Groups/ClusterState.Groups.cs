@@ -41,9 +41,10 @@ public sealed partial class ClusterState
             return Refused(OutcomeCode.Stale, $"the daemon of {node.Name} was restarted; join again");
         }
 
-        if (RefuseToHold(node, join.Group) is { } mayNot)
+        string lockSpace = FeatureLevel >= FeatureLevels.KernelGroups ? join.KernelLockSpace : "";
+        if ((DecideKernelJoin(node, join, lockSpace) ?? RefuseToHold(node, join.Group)) is { } decided)
         {
-            return mayNot;
+            return decided;
         }
 
         (string kind, bool requiresKind) = FeatureLevel >= FeatureLevels.Kinds ? (join.Kind, join.RequiresKind) : ("", false);
@@ -71,6 +72,7 @@ public sealed partial class ClusterState
         {
             // Nobody is in it and nothing of a departed member is left in it: a demand named by mistake must not stick to the name for ever.
             group.Kind = kind;
+            group.KernelLockSpace = lockSpace;
             group.RequiredEvidence = join.RequiredEvidence;
             group.AckDeadline = AckDeadlineOf(join);
             group.LateMember = LateMemberOf(join);
@@ -100,6 +102,7 @@ public sealed partial class ClusterState
             new MemberId(_applying.Value), LowestFreeSlot(group), node.Id, node.Name, node.Incarnation, join.Endpoint)
         {
             KeyFingerprint = isWatched ? join.KeyFingerprint : "",
+            BootId = group.IsKernelHeld ? node.BootId : "",
         };
         group.MemberMap.Add(
             member.Id,
@@ -124,6 +127,11 @@ public sealed partial class ClusterState
 
         MemberId id = new(leave.Member);
         GroupRecord? group = FindGroup(leave.Group);
+        if (group is { IsKernelHeld: true })
+        {
+            return ApplyKernelLeave(group, leave);
+        }
+
         if (group is null || !group.MemberMap.TryGetValue(id, out GroupMemberRecord? record))
         {
             return (group is null ? null : ApplyFarewell(group, id, [.. leave.Holders])) ?? Refused(OutcomeCode.NotFound, $"member {id.Value} is not in group {leave.Group}");
@@ -157,6 +165,7 @@ public sealed partial class ClusterState
         }
 
         group.Phase = GroupPhase.Ready;
+        group.DepartedMap.Clear();
         Emit(new ClusterEvent { GroupReady = new GroupReadyEvent { Group = group.Name, Generation = group.Generation.Value } });
         return Accepted();
     }
@@ -220,7 +229,9 @@ public sealed partial class ClusterState
 
             foreach (MemberId id in clean)
             {
-                group.DepartedMap[id] = group.DepartedMap[id] with { Clean = true };
+                DepartedMember gone = group.DepartedMap[id];
+                GroupMember member = group.IsKernelHeld && !gone.Clean ? gone.Member with { Departure = CauseOfFailure(node) } : gone.Member;
+                group.DepartedMap[id] = gone with { Clean = true, Member = member };
             }
 
             TryStart(group);
@@ -316,7 +327,13 @@ public sealed partial class ClusterState
             start.Departed.Add(SavedForms.Of(departed.Member));
         }
 
-        group.DepartedMap.Clear();
+        // A controller that was away must still learn which members failed, or its kernel would not replay their journals. So a
+        // kernel-held group repeats them until all members have acknowledged a generation.
+        if (!group.IsKernelHeld || KernelMutations.HasFlag(KernelMutations.ForgetDepartures))
+        {
+            group.DepartedMap.Clear();
+        }
+
         Emit(new ClusterEvent { GroupStart = start });
     }
 

@@ -32,7 +32,8 @@ internal static class GroupBlame
         {
             if (member.Health is { IsHung: true })
             {
-                return new GroupStall(GroupStallCause.Hung, member.Member, $"{Name(member)} is hung");
+                string how = group.IsKernelHeld ? "is hung or has exited; the kernel keeps its locks" : "is hung";
+                return new GroupStall(GroupStallCause.Hung, member.Member, $"{Name(member)} {how}");
             }
         }
 

@@ -26,6 +26,12 @@ public sealed class GroupRecord
     /// <summary>The kind of its members, or of its last ones; empty if none of them has named one.</summary>
     public string Kind { get; internal set; } = "";
 
+    /// <summary>The kernel's name for it, if the kernel holds the locks of its members, or of its last ones; otherwise empty.</summary>
+    public string KernelLockSpace { get; internal set; } = "";
+
+    /// <summary>Whether its members outlive their processes.</summary>
+    public bool IsKernelHeld => KernelLockSpace.Length > 0;
+
     /// <summary>The newest generation that was started.</summary>
     public Generation Generation { get; internal set; }
 
@@ -35,7 +41,7 @@ public sealed class GroupRecord
     /// <summary>Members by their stay, in order of joining.</summary>
     public IReadOnlyCollection<GroupMemberRecord> Members => MemberMap.Values;
 
-    /// <summary>Members that are gone since the newest start.</summary>
+    /// <summary>Members that are gone since the newest start; if the kernel holds it, since it was last ready.</summary>
     public IReadOnlyCollection<DepartedMember> Departed => DepartedMap.Values;
 
     /// <summary>What holds it up, by the reports of its members and their daemons; null if they know of nothing.</summary>

@@ -138,7 +138,12 @@ public sealed partial class ClusterState
         bool rebooted = HasBootedAnew(node, join);
         foreach ((GroupRecord group, MemberId member, _, _) in UnprovenMembers(node.Id, node.Incarnation))
         {
-            if (!rebooted && !join.ExitedMembers.Contains(member.Value) && !Breaks(MembershipMutations.TrustFormerLives))
+            if (group.IsKernelHeld && RefuseWhileKernelRuns(node, group, rebooted) is { } held)
+            {
+                return held;
+            }
+
+            if (!rebooted && !group.IsKernelHeld && !join.ExitedMembers.Contains(member.Value) && !Breaks(MembershipMutations.TrustFormerLives))
             {
                 return Refused(
                     OutcomeCode.NotProvenStopped,
@@ -275,9 +280,10 @@ public sealed partial class ClusterState
                 break;
             }
 
+            string remedy = group.IsKernelHeld ? $"unmount what uses lock space '{group.KernelLockSpace}'" : "stop the lock managers";
             return Refused(
                 OutcomeCode.WrongState,
-                $"{node.Name} can't leave: member {member.Value} is still in group {group.Name}; stop the lock managers first");
+                $"{node.Name} can't leave: member {member.Value} is still in group {group.Name}; {remedy} first");
         }
 
         if (OpenOperation(node.Id, node.Incarnation) is { } operation)

@@ -156,6 +156,7 @@ internal static class SavedForms
             AckDeadlineMs = (uint)(group.AckDeadline?.TotalMilliseconds ?? 0),
             LateMember = group.LateMember,
             Kind = group.Kind,
+            KernelLockSpace = group.KernelLockSpace,
         };
         foreach (GroupMemberRecord member in group.MemberMap.Values)
         {
@@ -201,6 +202,7 @@ internal static class SavedForms
             AckDeadline = saved.AckDeadlineMs == 0 ? null : TimeSpan.FromMilliseconds(saved.AckDeadlineMs),
             LateMember = saved.LateMember,
             Kind = saved.Kind,
+            KernelLockSpace = saved.KernelLockSpace,
         };
         foreach (SavedMember member in saved.Members)
         {
@@ -237,6 +239,9 @@ internal static class SavedForms
         Incarnation = member.Incarnation.Value,
         Endpoint = member.Endpoint,
         KeyFingerprint = member.KeyFingerprint,
+        BootId = member.BootId,
+        Departure = member.Departure,
+        LeaveValue = member.LeaveValue,
     };
 
     public static SavedOutcome Of(ulong request, CommandOutcome outcome) => new()
@@ -258,5 +263,8 @@ internal static class SavedForms
         new MemberId(saved.Member), saved.Slot, new NodeId(saved.Node), saved.NodeName, new Incarnation(saved.Incarnation), saved.Endpoint)
         {
             KeyFingerprint = saved.KeyFingerprint,
+            BootId = saved.BootId,
+            Departure = saved.Departure,
+            LeaveValue = saved.LeaveValue,
         };
 }

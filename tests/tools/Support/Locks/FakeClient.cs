@@ -41,5 +41,8 @@ public sealed class FakeClient(FakeCluster cluster, FakeNode node) : IMembership
         return cluster.Join(Node, options);
     }
 
+    public Task<IReadOnlyList<KernelGroup>> ListKernelGroupsAsync(CancellationToken cancellation) =>
+        Task.FromResult(cluster.KernelGroupsOf(Node));
+
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 }

@@ -206,7 +206,7 @@ public sealed class FakeCluster
     /// <exception cref="MembershipException">A member objects.</exception>
     internal async Task AskAdmissionAsync(GroupJoinOptions options)
     {
-        if (AsksAdmission && options.Admission is { } question)
+        if (AsksAdmission && !options.Adopts && options.Admission is { } question)
         {
             string[] answers = await Task.WhenAll(MembersOf(options.Group).Select(m => Task.Run(() => Inspect(m.Id, question))));
             if (Array.Find(answers, answer => answer.Length > 0) is { } objection)
@@ -225,6 +225,21 @@ public sealed class FakeCluster
                 throw new MembershipException($"join of {options.Group}: node {node.Name} is {node.State}, not a member");
             }
 
+            FakeMembership? own = _groups.GetValueOrDefault(options.Group)?.Members.Find(m => m.Node == node);
+            if (options.KernelLockSpace is not null && options.Adopts == (own is null))
+            {
+                throw new MembershipException($"join of {options.Group}: {node.Name} has {(own is null ? "no" : "a")} member");
+            }
+
+            if (options.Adopts)
+            {
+                GroupMember taken = own!.Self with { Endpoint = options.Endpoint, KeyFingerprint = options.KeyFingerprint };
+                FakeMembership adopted = new(this, node, taken, options.Group) { KernelLockSpace = own.KernelLockSpace };
+                _inspected[taken.Id] = options.Inspect;
+                _groups[options.Group].Adopt(own, adopted);
+                return adopted;
+            }
+
             if (node.IsDraining && node.HasLeftHolders?.Invoke(options.Group) != true)
             {
                 throw new MembershipException($"join of {options.Group}: {node.Name} is being drained");
@@ -240,21 +255,38 @@ public sealed class FakeCluster
             GroupMember self = new(id, group.FreeSlot(), node.Id, node.Name, node.Incarnation, options.Endpoint)
             {
                 KeyFingerprint = PublishesKeys ? key : "",
+                BootId = options.KernelLockSpace is null ? "" : node.BootId,
             };
-            FakeMembership member = new(this, node, self, options.Group) { KeyFingerprint = key };
+            FakeMembership member = new(this, node, self, options.Group)
+            {
+                KeyFingerprint = key,
+                KernelLockSpace = options.KernelLockSpace,
+            };
             _inspected[self.Id] = options.Inspect;
             group.Add(member);
             return member;
         }
     }
 
-    internal void Leave(FakeMembership member)
+    internal IReadOnlyList<KernelGroup> KernelGroupsOf(FakeNode node)
+    {
+        lock (_gate)
+        {
+            return
+            [
+                .. _groups.Values.SelectMany(group => group.Members).Where(m => m.Node == node && m.KernelLockSpace is not null)
+                    .Select(m => new KernelGroup(m.Group, m.KernelLockSpace!, m.Id)),
+            ];
+        }
+    }
+
+    internal void Leave(FakeMembership member, uint leaveValue)
     {
         lock (_gate)
         {
             if (member.Node.State == NodeLifeState.Up && _groups[member.Group].Members.Contains(member))
             {
-                _groups[member.Group].Remove(member, clean: true, $"{member.Id} leaves");
+                _groups[member.Group].Remove(member, clean: true, $"{member.Id} leaves", leaveValue);
             }
 
             member.Deliver(new GroupChange.Ended("left"));

@@ -1,5 +1,6 @@
 using Cluster.Client;
 using Cluster.Membership;
+using Cluster.Membership.Protocol;
 
 namespace Cluster.Locks.Tests.Support;
 
@@ -39,11 +40,26 @@ internal sealed class FakeGroup(string name)
         TryStart();
     }
 
-    public void Remove(FakeMembership member, bool clean, string reason)
+    /// <summary>Puts a new controller's membership in the place of its predecessor's.</summary>
+    public void Adopt(FakeMembership former, FakeMembership member)
+    {
+        Members[Members.IndexOf(former)] = member;
+        former.Deliver(new GroupChange.Ended("was adopted"));
+        Stop([], $"{member.Id} is adopted");
+        TryStart();
+    }
+
+    public void Remove(FakeMembership member, bool clean, string reason, uint leaveValue = 0)
     {
         if (!Members.Remove(member))
         {
             return;
+        }
+
+        if (member.KernelLockSpace is not null)
+        {
+            DepartureCause cause = clean ? DepartureCause.Left : DepartureCause.Fenced;
+            member.Self = member.Self with { Departure = cause, LeaveValue = leaveValue };
         }
 
         _departed.Add(member);
@@ -73,6 +89,7 @@ internal sealed class FakeGroup(string name)
         if (!Ready && Members.TrueForAll(m => m.Acknowledged == generation))
         {
             Ready = true;
+            _departed.Clear();
             Tell(new GroupChange.Ready(generation));
         }
     }
@@ -95,7 +112,7 @@ internal sealed class FakeGroup(string name)
         Running = true;
         List<GroupMember> members = [.. Members.Select(m => m.Self).OrderBy(m => m.Slot)];
         List<GroupMember> departed = [.. _departed.Select(m => m.Self).OrderBy(m => m.Slot)];
-        _departed.Clear();
+        _departed.RemoveAll(m => m.KernelLockSpace is null);
         Tell(new GroupChange.Started(Generation, members, departed));
     }
 

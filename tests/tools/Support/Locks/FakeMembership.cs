@@ -17,6 +17,8 @@ internal sealed class FakeMembership(FakeCluster cluster, FakeNode node, GroupMe
     /// <summary>The fingerprint that it joined with, which <see cref="Self"/> has once it is published.</summary>
     public string KeyFingerprint { get; init; } = "";
 
+    public string? KernelLockSpace { get; init; }
+
     public FakeNode Node { get; } = node;
 
     public ChannelReader<GroupChange> Changes => _changes.Reader;
@@ -44,11 +46,23 @@ internal sealed class FakeMembership(FakeCluster cluster, FakeNode node, GroupMe
         return Task.CompletedTask;
     }
 
-    public Task LeaveAsync(CancellationToken cancellation)
+    public Task LeaveAsync(CancellationToken cancellation) => LeaveAsync(0, cancellation);
+
+    public Task LeaveAsync(uint leaveValue, CancellationToken cancellation)
     {
-        cluster.Leave(this);
+        cluster.Leave(this, leaveValue);
         return Task.CompletedTask;
     }
 
-    public async ValueTask DisposeAsync() => await LeaveAsync(CancellationToken.None);
+    public async ValueTask DisposeAsync()
+    {
+        if (KernelLockSpace is null)
+        {
+            await LeaveAsync(CancellationToken.None);
+        }
+        else
+        {
+            Deliver(new GroupChange.Ended("was disposed"));
+        }
+    }
 }

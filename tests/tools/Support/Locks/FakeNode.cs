@@ -33,6 +33,9 @@ public sealed class FakeNode
     /// <summary>Its peer addresses, as <c>host:port</c>.</summary>
     public IReadOnlyList<string> Addresses { get; set; } = [];
 
+    /// <summary>What kernel-held members that join from here on show as their boot.</summary>
+    public string BootId { get; set; } = "boot-1";
+
     /// <summary>False: members that join from here on have no fingerprint, like those of release 0.6.0.</summary>
     public bool SendsKeys { get; set; } = true;
 

@@ -1,0 +1,66 @@
+using Cluster.Client.Processes;
+using Cluster.Client.Protocol;
+using Cluster.Membership;
+using Cluster.Membership.Protocol;
+using Cluster.Runtime.Restarts;
+
+namespace Cluster.Runtime.MemberSocket;
+
+/// <summary>What only the daemon can know about kernel-held members: who asks, and which processes live.</summary>
+internal sealed class KernelMembers(IMemberHost host, MemberResumption resumption)
+{
+    /// <summary>Why a client may not send this join; null if it may.</summary>
+    public static string? RefusalOf(JoinGroup join, uint user)
+    {
+        // An adopter can have a mounted file system counted as gone, and any such member can have its node fenced.
+        string? fault = join.KernelLockSpace.Length == 0 ? (join.Adopts ? "an adoption must name the lock space" : null)
+            : user != 0 && user != NativeMethods.EffectiveUser() ? "only root and the daemon's user may do that"
+            : join.Holders is not null || join.GraceAfterExitMs != 0 ? "it can have neither holders nor a grace after exit"
+            : null;
+        return fault is null ? null : $"group {join.Group} can't be joined for the kernel: {fault}";
+    }
+
+    /// <summary>Why a process may not adopt a member; null if it may, as far as this node knows.</summary>
+    public async Task<string?> FindRivalAsync(
+        ProcessIdentity adopter, JoinGroup join, Incarnation incarnation, CancellationToken cancellation)
+    {
+        foreach (UnprovenMember member in await host.UnprovenMembersAsync(incarnation, cancellation).ConfigureAwait(false))
+        {
+            if (member.Group == join.Group && member.IsKernelHeld && member.Process != adopter && !member.Process.HasEnded())
+            {
+                return $"lock space '{join.KernelLockSpace}' is still controlled by process {member.Process.Id}; stop that first";
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Answers <see cref="ListKernelGroups"/>. Until the daemon has resumed, its state may be behind.</summary>
+    public async Task<RequestResult> ListAsync(ListKernelGroups list, CancellationToken cancellation)
+    {
+        await resumption.Done.WaitAsync(cancellation).ConfigureAwait(false);
+        List<UnprovenMember> members =
+            await host.UnprovenMembersAsync(host.Lease.Current.Incarnation, cancellation).ConfigureAwait(false);
+        var result = new RequestResult { Request = list.Request, Accepted = true };
+        result.KernelMembers.AddRange(members.Where(each => each.IsKernelHeld).Select(
+            each => new KernelMember { Group = each.Group, LockSpace = each.KernelLockSpace, Member = each.Member.Value }));
+        return result;
+    }
+
+    /// <summary>
+    /// Whether the process of a new member ended before it had any answer, and so never started the kernel. The order of the
+    /// checks matters: the session gets the member before the first answer is sent.
+    /// </summary>
+    public static bool IsUnheardOf(MemberSession session, MemberSession.Stay stay) =>
+        stay is { IsKernelHeld: true, Join.Adopts: false } && session.Process.HasEnded() && session.Find(stay.Member) is null;
+
+    /// <summary>Leaves for a member that is unheard of. The state refuses that if a successor has adopted it meanwhile.</summary>
+    public async Task UndoAsync(MemberSession.Stay stay, CancellationToken stopping)
+    {
+        var leave = new GroupLeave { Group = stay.Group, Member = stay.Member.Value, Nonce = stay.Join.Nonce };
+        if ((await host.SubmitAsync(new Command { GroupLeave = leave }, stopping).ConfigureAwait(false)).Accepted)
+        {
+            host.Memberships.Remove(stay.Member);
+        }
+    }
+}
