@@ -5,6 +5,7 @@ using Cluster.Client;
 using Cluster.Locks.Hosting;
 using Cluster.Locks.LinuxKernel.Core;
 using Cluster.Locks.LinuxKernel.Kernel;
+using Cluster.Locks.LinuxKernel.Posix;
 using Cluster.Locks.LinuxKernel.Spaces;
 using Microsoft.Extensions.Logging;
 using Microsoft.Win32.SafeHandles;
@@ -86,8 +87,7 @@ internal sealed class Daemon(DaemonSettings settings, ILoggerFactory loggers)
         UeventSocket events = new();
         ClientSetup clients = new(_logger);
         clients.Start();
-        ISpaceCompanion? posix = null;
-        using IDisposable? companion = posix as IDisposable;
+        using PosixLockService? posix = PosixLockService.Start(context);
 
         // While it is open the kernel sends events. When it closes, however this process ends, the kernel stops its lock spaces.
         using SafeFileHandle monitor = Libc.OpenDevice("/dev/dlm-monitor");

@@ -19,7 +19,9 @@ internal sealed class KernelFiles : IKernel
             case KernelEffect.Stop stop:
                 Write(stop.Space, "control", "0");
                 break;
-            case KernelEffect.Start start:
+
+            // A lock space that was answered ahead can be released and created again before its events are read.
+            case KernelEffect.Start start when ProcFs.TryRead($"{Spaces}/{start.Space}/id")?.Trim() != "0":
                 Write(start.Space, "control", "1");
                 break;
             case KernelEffect.SetId set:
