@@ -1,0 +1,64 @@
+namespace Cluster.Locks.LinuxKernel.Tests.Simulation;
+
+/// <summary>One lock space of a <see cref="KernelModel"/>, from its creation until it is freed.</summary>
+internal sealed class ModelSpace(KernelModel kernel, string name)
+{
+    public KernelModel Kernel => kernel;
+
+    public string Name => name;
+
+    public uint Id { get; set; }
+
+    public CallerState Caller { get; set; }
+
+    public Locking Locking { get; set; }
+
+    /// <summary>event_done was written while no event waited.</summary>
+    public bool HoldsAnswer { get; set; }
+
+    /// <summary>Its offline event did not wait, so that the controller could not stop it first.</summary>
+    public bool WasAnsweredAhead { get; set; }
+
+    public bool HasRecovered { get; set; }
+
+    /// <summary>The generation for which it was last started.</summary>
+    public ulong Generation { get; set; }
+
+    public SortedDictionary<uint, ModelMember> Members { get; } = [];
+
+    /// <summary>Its user may hold locks, and may have a dirty journal.</summary>
+    public bool IsInUse => Caller == CallerState.Mounted;
+
+    public override string ToString() => $"{name} on n{kernel.Node} ({Caller}, {Locking})";
+}
+
+internal enum CallerState
+{
+    AwaitsOnlineAnswer,
+    AwaitsRecovery,
+    Mounted,
+    AwaitsOfflineAnswer,
+    Freeing,
+}
+
+internal enum Locking
+{
+    Stopped,
+    Recovering,
+    Running,
+}
+
+/// <param name="Entry">The node's comms entry at the time when the member was put into configfs.</param>
+internal sealed record ModelMember(CommsEntry? Entry)
+{
+    /// <summary>The lock space with which it has recovered, and whose locks it therefore keeps.</summary>
+    public ModelSpace? Known { get; set; }
+}
+
+internal sealed class CommsEntry(string address)
+{
+    public string Address => address;
+
+    /// <summary>Its sequence numbers fit only the kernel that it first spoke to.</summary>
+    public KernelModel? SpokeTo { get; set; }
+}
