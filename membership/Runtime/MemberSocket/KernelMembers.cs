@@ -20,19 +20,12 @@ internal sealed class KernelMembers(IMemberHost host, MemberResumption resumptio
         return fault is null ? null : $"group {join.Group} can't be joined for the kernel: {fault}";
     }
 
-    /// <summary>Why a process may not adopt a member; null if it may, as far as this node knows.</summary>
-    public async Task<string?> FindRivalAsync(
-        ProcessIdentity adopter, JoinGroup join, Incarnation incarnation, CancellationToken cancellation)
+    /// <summary>The latest controller of this node's member in a kernel-held group; null if there is no such member.</summary>
+    public async Task<ProcessIdentity?> FindControllerAsync(string group, Incarnation incarnation, CancellationToken cancellation)
     {
-        foreach (UnprovenMember member in await host.UnprovenMembersAsync(incarnation, cancellation).ConfigureAwait(false))
-        {
-            if (member.Group == join.Group && member.IsKernelHeld && member.Process != adopter && !member.Process.HasEnded())
-            {
-                return $"lock space '{join.KernelLockSpace}' is still controlled by process {member.Process.Id}; stop that first";
-            }
-        }
-
-        return null;
+        List<UnprovenMember> members = await host.UnprovenMembersAsync(incarnation, cancellation).ConfigureAwait(false);
+        int at = members.FindIndex(each => each.Group == group && each.IsKernelHeld);
+        return at < 0 ? null : members[at].Process;
     }
 
     /// <summary>Answers <see cref="ListKernelGroups"/>. Until the daemon has resumed, its state may be behind.</summary>

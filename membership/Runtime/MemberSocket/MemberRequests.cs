@@ -286,8 +286,10 @@ internal sealed class MemberRequests(
         while (true)
         {
             Incarnation incarnation = await host.Lease.WaitForIncarnationAsync(wanted.Token).ConfigureAwait(false);
-            string? objection = join.Adopts ? await kernel.FindRivalAsync(session.Process, join, incarnation, wanted.Token).ConfigureAwait(false)
-                : join.Admission.Length > 0 ? await host.FindObjectionAsync(join, wanted.Token).ConfigureAwait(false)
+            ProcessIdentity? former = join.Adopts ? await kernel.FindControllerAsync(join.Group, incarnation, wanted.Token).ConfigureAwait(false) : null;
+            string? objection = former is { } rival && rival != session.Process && !rival.HasEnded()
+                ? $"it is still controlled by process {rival.Id}; stop that first"
+                : !join.Adopts && join.Admission.Length > 0 ? await host.FindObjectionAsync(join, wanted.Token).ConfigureAwait(false)
                 : null;
             if (objection is not null)
             {
@@ -308,6 +310,8 @@ internal sealed class MemberRequests(
                 RequiresKind = join.RequiresKind,
                 KernelLockSpace = join.KernelLockSpace,
                 Adopts = join.Adopts,
+                FormerProcessId = former?.Id ?? 0,
+                FormerProcessStart = former?.StartTicks ?? 0,
                 KeyFingerprint = join.KeyFingerprint,
                 Reports = join.Reports,
                 ProcessId = session.Process.Id,

@@ -138,7 +138,8 @@ public sealed class KernelGroupTests
         Adopt(2, nonce: 20);
 
         Assert.False(Leave(_second, nonce: 2).Accepted);
-        Assert.False(Adopt(2, nonce: 19).Accepted);
+        Assert.False(Adopt(2, nonce: 19, former: 2).Accepted);
+        Assert.True(Adopt(2, nonce: 20, former: 2).Accepted);
         Assert.True(Leave(_second, nonce: 20).Accepted);
     }
 
@@ -223,9 +224,13 @@ public sealed class KernelGroupTests
         }
     }
 
-    private CommandOutcome Adopt(uint node, ulong nonce) => Join(node, nonce, join => join.Adopts = true);
+    private CommandOutcome Adopt(uint node, ulong nonce, ulong? former = null) => Join(node, nonce, join =>
+    {
+        GroupMemberRecord? own = Group.Members.FirstOrDefault(each => each.Member.Node.Value == node);
+        (join.Adopts, join.FormerProcessStart) = (true, former ?? own?.ProcessStart ?? 0);
+    });
 
-    /// <summary>A greater nonce stands for a later process.</summary>
+    /// <summary>Each nonce stands for a process of its own.</summary>
     private CommandOutcome Join(uint node, ulong nonce, Action<GroupJoin>? change = null)
     {
         var join = new GroupJoin

@@ -83,9 +83,10 @@ public sealed partial class ClusterState
         }
 
         // The request of a controller that died before it was decided must not displace that controller's successor.
-        if (join.ProcessStart < own.ProcessStart)
+        if ((join.FormerProcessId, join.FormerProcessStart) != (own.ProcessId, own.ProcessStart)
+            && (join.ProcessId, join.ProcessStart) != (own.ProcessId, own.ProcessStart))
         {
-            return Refused(OutcomeCode.Conflict, $"{refusal}: process {own.ProcessId}, which started later, has taken it over");
+            return Refused(OutcomeCode.Conflict, $"{refusal}: process {own.ProcessId} came first; try again");
         }
 
         GroupMember member = own.Member with { Endpoint = join.Endpoint, KeyFingerprint = join.KeyFingerprint };

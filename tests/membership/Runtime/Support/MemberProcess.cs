@@ -8,14 +8,15 @@ internal static class MemberProcess
 {
     public static async Task<int> RunAsync(string[] args)
     {
-        // SOCKET GROUP [GRACE_MS]. Prints "asks" on standard error, then "joined m<id>"; acknowledges every start.
+        // SOCKET GROUP|kernel:LOCK_SPACE [GRACE_MS]. Prints "asks" on standard error, then "joined m<id>"; acknowledges every start.
 
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         MembershipClient client = await MembershipClient.ConnectAsync(args[0], timeout.Token);
         int graceMs = args.Length > 2 ? int.Parse(args[2], CultureInfo.InvariantCulture) : 0;
-        Task<IGroupMembership> joining = client.JoinGroupAsync(
-            new GroupJoinOptions(args[1], "127.0.0.1:1") { GraceAfterExit = TimeSpan.FromMilliseconds(graceMs) },
-            timeout.Token);
+        GroupJoinOptions options = args[1].Split(':') is ["kernel", string lockSpace]
+            ? GroupJoinOptions.ForKernel(lockSpace, "127.0.0.1")
+            : new GroupJoinOptions(args[1], "127.0.0.1:1") { GraceAfterExit = TimeSpan.FromMilliseconds(graceMs) };
+        Task<IGroupMembership> joining = client.JoinGroupAsync(options, timeout.Token);
         await Console.Error.WriteLineAsync("asks");
         IGroupMembership stay = await joining;
         Console.WriteLine($"joined {stay.Id}");
