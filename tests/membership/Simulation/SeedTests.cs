@@ -143,6 +143,8 @@ public sealed class SeedTests
         Assert.Equal(
             Enum.GetValues<Membership.RestartMutations>().Order(), Mutant.All.Select(mutant => mutant.Restart).Distinct().Order());
         Assert.Equal(
+            Enum.GetValues<Membership.KernelMutations>().Order(), Mutant.All.Select(mutant => mutant.Kernel).Distinct().Order());
+        Assert.Equal(
             Enum.GetValues<PettingMutations>().Where(value => value != PettingMutations.None).Order(),
             Mutant.All.Select(mutant => mutant.Petting).Where(value => value != PettingMutations.None).Distinct().Order());
     }

@@ -25,6 +25,7 @@ internal sealed class CheckerSet
         Reads = new ReadChecker(world);
         Evidence = new EvidenceChecker(world, Facts);
         Restarts = new RestartChecker(world, Facts);
+        Kernels = new KernelChecker(world);
         _all =
         [
             Evidence,
@@ -48,6 +49,7 @@ internal sealed class CheckerSet
             new PathChecker(world),
             new UnfencingChecker(world),
             Restarts,
+            Kernels,
         ];
     }
 
@@ -89,6 +91,9 @@ internal sealed class CheckerSet
 
     /// <summary>Which restarts must cost nothing.</summary>
     public RestartChecker Restarts { get; }
+
+    /// <summary>Which kernels have released their lock space.</summary>
+    public KernelChecker Kernels { get; }
 
     /// <summary>What outsiders were told, and reads that must show it.</summary>
     public ReadChecker Reads { get; }

@@ -86,6 +86,12 @@ internal sealed class FenceBeforeRecoverChecker(World world, Facts facts) : Chec
 
         foreach (GroupMemberInfo member in gone)
         {
+            if (start.Group == ToyKernel.Group)
+            {
+                RequireEvidence(start, member);
+                continue;
+            }
+
             ToyLockHolder process = facts.Process(member.Endpoint);
             if (process.Alive && !process.Left && !process.Machine.IsCutOff)
             {

@@ -24,6 +24,9 @@ internal sealed class RestartChecker(World world, Facts facts) : Checker(world)
 
     private bool IsOn => World.Plan.Class == SeedClass.Restarts;
 
+    /// <summary>An incarnation may be fenced: its kernel has lost its controller for good.</summary>
+    public void Forfeit(Incarnation incarnation) => _forfeited.Add(incarnation.Value);
+
     /// <summary>A daemon has exited for a restart.</summary>
     /// <param name="daemon">The daemon.</param>
     /// <param name="away">When the next one starts.</param>
@@ -61,7 +64,7 @@ internal sealed class RestartChecker(World world, Facts facts) : Checker(world)
             case { FenceOpened: { Kind: not FenceKind.On } opened } when !_forfeited.Contains(opened.Incarnation):
                 Fail($"{opened.Name} is to be fenced ({opened.Reason}), but daemons only restarted within their grace");
                 break;
-            case { GroupStart: { } start }:
+            case { GroupStart: { Group: not ToyKernel.Group } start }:
                 foreach (GroupMemberInfo member in start.Members)
                 {
                     _members.TryAdd(member.Member, facts.Process(member.Endpoint));

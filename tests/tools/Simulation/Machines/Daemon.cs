@@ -73,6 +73,7 @@ internal sealed class Daemon : HostProcess
                 Compaction = new CompactionPolicy { Entries = world.Plan.CompactEvery, RetryPause = TimeSpan.FromSeconds(1) },
                 Mutations = world.Mutant.Membership,
                 RestartMutations = world.Mutant.Restart,
+                KernelMutations = world.Mutant.Kernel,
                 Resumes = resumes,
             },
             new ObservedLog(raft, entry => world.Checks.Committed(this, entry), meta => world.Checks.Restored(this, meta)),

@@ -126,6 +126,12 @@ internal sealed partial class Machine : Host
     /// <summary>The lock holders that run now.</summary>
     public IReadOnlyList<ToyLockHolder> Holders => _processes;
 
+    /// <summary>The kernel of this boot, in worlds that mount its lock space.</summary>
+    public ToyKernel? Kernel { get; private set; }
+
+    /// <summary>It is being shut down in order.</summary>
+    public bool IsStopping => _stopping;
+
     /// <summary>The client processes that have outlived a lock holder of this machine.</summary>
     public List<ToyClient> Clients { get; } = [];
 
@@ -233,6 +239,7 @@ internal sealed partial class Machine : Host
 
     protected override void Booted()
     {
+        Kernel = _world.Plan.HasKernels ? new ToyKernel(_world, this) : null;
         foreach (string group in _world.Plan.Groups)
         {
             StartHolderLater(group);
@@ -253,6 +260,7 @@ internal sealed partial class Machine : Host
     {
         _stopping = false;
         _newestOfBoot = null;
+        Kernel = null;
         Watchdog?.PowerCut();
         foreach (ToyLockHolder holder in _processes.ToArray())
         {

@@ -251,6 +251,11 @@ internal sealed class Recovery(World world)
             return $"{machine.Name} has shown {world.Checks.ShownBy(daemon)} of {world.Checks.EventCount} events";
         }
 
+        if (machine.Kernel is { IsControlled: false } kernel && kernel.Mounted != MemberId.None)
+        {
+            return $"the kernel of {machine.Name} is mounted and has no controller";
+        }
+
         foreach (ToyLockHolder holder in machine.Holders)
         {
             if (!holder.MemberKnown)

@@ -117,6 +117,9 @@ internal sealed class SeedPlan
         || (Seed % 48 is 28 or 40 && Watchdog is null && Mishap == Mishap.None && !Devices.CutsOff && !DelaysGrants
             && Class is SeedClass.Swarm or SeedClass.Shifts or SeedClass.TwoNodes or SeedClass.ColdStarts);
 
+    /// <summary>Each machine also mounts a lock space of its kernel. Chosen in the same way.</summary>
+    public bool HasKernels => Resumes && (Seed % 96 == 88 || Seed % 384 == 364);
+
     /// <summary>Late last pets of a watchdog are its only fault. Chosen in the same way.</summary>
     public bool DelaysLastPets => Seed % 8 == 0 && Watchdog is { HasWorstTiming: true, IsAlone: true };
 
@@ -196,7 +199,7 @@ internal sealed class SeedPlan
     public static TimeSpan AckDeadline { get; } = TimeSpan.FromSeconds(6);
 
     /// <summary>The weakest evidence that a group accepts.</summary>
-    public Evidence RequiredEvidence(string group) => group == s_groups[0] ? Evidence.ConfirmedByHuman : _userSpaceEvidence;
+    public Evidence RequiredEvidence(string group) => group == s_groups[1] ? _userSpaceEvidence : Evidence.ConfirmedByHuman;
 
     /// <summary>What a group's members say of late members when they join.</summary>
     public LateMember FateIn(string group) => group == s_groups[1] ? GroupFate : LateMember.Unspecified;

@@ -19,6 +19,8 @@ internal sealed class OneRestart : MembershipFault
 
     public override double Rarity => 0.1;
 
+    public override double Share => 1;
+
     protected override void Strike(World world, RandomStream random)
     {
         if (!IsWhole(world) || Victim.Any(world, random) is not { Daemon: { } daemon } machine)
@@ -58,9 +60,10 @@ internal sealed class OneRestart : MembershipFault
         }
     }
 
-    private static bool IsWhole(World world) =>
+    public static bool IsWhole(World world) =>
         Victim.Leader(world)?.Daemon?.Core.State is { OpenOperations.Count: 0 } state
-        && state.Groups.Count == world.Plan.Groups.Count
+        && state.Groups.Count == world.Plan.Groups.Count + (world.Plan.HasKernels ? 1 : 0)
+        && world.Members.All(machine => machine.Kernel is not { IsAbandoned: true })
         && state.Groups.All(group => group.Phase == GroupPhase.Ready && group.Members.Count == world.Members.Count)
         && state.Nodes.All(node => !node.IsRestarting && state.IsAssembled(node.Incarnation))
         && world.Members.All(machine => machine.Daemon is { IsPreparingRestart: false, Core.IsResuming: false });
