@@ -179,6 +179,7 @@ internal sealed partial class Daemon : IAsyncDisposable
         SelfFencing = guard?.Promise ?? TimeSpan.Zero,
         IsGuarded = guard is not null,
         RestartInPlace = restarter.AskAsync,
+        RestartGrace = _configuration.RestartGrace,
         BeforeStart = runtime =>
         {
             if (_configuration.MemberGroup is { } group)
