@@ -41,6 +41,7 @@ internal static class GroupsScreen
         [
             $"group {group.Name}: {State(group)}, generation {Number(group.Generation)}",
             .. group.Kind is null ? [] : new[] { $"  kind: {group.Kind}" },
+            .. group.KernelLockSpace is null ? [] : new[] { $"  kernel lock space: {group.KernelLockSpace}" },
             $"  evidence required for a departed member's node: at least {Words.Of(group.RequiredEvidence)}",
             string.Create(
                 CultureInfo.InvariantCulture,

@@ -14,6 +14,9 @@ public sealed record GroupDocument
     /// <summary>The kind of its members, or of its last ones, such as <c>lockd</c>; absent if they name none.</summary>
     public string? Kind { get; init; }
 
+    /// <summary>The kernel's name for it, if the kernel holds its locks. Then only an unmount, fencing or a reboot ends a member.</summary>
+    public string? KernelLockSpace { get; init; }
+
     /// <summary>Its state.</summary>
     public required GroupState State { get; init; }
 
@@ -32,7 +35,7 @@ public sealed record GroupDocument
     /// <summary>The members, by slot.</summary>
     public required IReadOnlyList<GroupMemberDocument> Members { get; init; }
 
-    /// <summary>Members that are gone since the newest start.</summary>
+    /// <summary>Members that are gone since the newest start; if the kernel holds it, since it was last ready.</summary>
     public required IReadOnlyList<DepartedMemberDocument> Departed { get; init; }
 
     /// <summary>What it waits for: <c>quorum</c>, <c>fencing of n3 (...)</c>, <c>ack of n2</c>. Empty when nothing holds it up.</summary>

@@ -125,6 +125,7 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
         Name = record.Name,
         Url = $"/v1/groups/{record.Name}",
         Kind = record.Kind.Length > 0 ? record.Kind : null,
+        KernelLockSpace = record.IsKernelHeld ? record.KernelLockSpace : null,
         State = DocumentMap.Of(record.Phase),
         Generation = record.Generation.Value,
         RequiredEvidence = DocumentMap.Of(record.RequiredEvidence),

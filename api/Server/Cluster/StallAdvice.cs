@@ -37,6 +37,8 @@ internal static class StallAdvice
 
     public static string Remedy(GroupDocument group, GroupStallKind cause, string node) => cause switch
     {
+        GroupStallKind.Hung when group.KernelLockSpace is not null =>
+            $"restart cluster-dlmd on {node}; otherwise {node} is fenced after {group.AckDeadlineMs} ms",
         GroupStallKind.Hung => $"resume or end that process on {node}; otherwise "
             + $"{(group.LateMember == "fence" ? $"{node} is fenced" : "it is expelled")} after {group.AckDeadlineMs} ms",
         GroupStallKind.Unreachable => "check the network and firewalls between the lock managers' addresses; otherwise "
