@@ -47,19 +47,15 @@ internal sealed class PosixLockService : ISpaceCompanion, IDisposable
         _inspector = new PosixInspector(_host, lease);
     }
 
-    /// <summary>Null under a fake root that has no device.</summary>
+    /// <summary>Serves this machine's kernel.</summary>
     /// <exception cref="IOException">The device, the journal or the address can't be used.</exception>
-    public static PosixLockService? Start(DaemonContext context)
-    {
-        string device = Path.Combine(context.Root, "dev/misc/dlm_plock");
-        return context.Root != "/" && !File.Exists(device) ? null : new PosixLockService(
-            new PlockDevice(device),
-            Path.Combine(context.StateFolder, "posix", "journal"),
-            new IPEndPoint(context.Address, Port),
-            context.Self,
-            context.Membership.Lease,
-            context.Loggers.CreateLogger<PosixLockService>());
-    }
+    public static PosixLockService Start(DaemonContext context) => new(
+        new PlockDevice("/dev/dlm_plock"),
+        Path.Combine(context.StateFolder, "posix", "journal"),
+        new IPEndPoint(context.Address, Port),
+        context.Self,
+        context.Membership.Lease,
+        context.Loggers.CreateLogger<PosixLockService>());
 
     public Task<GroupJoinOptions> OpenAsync(KernelSpace space, GroupJoinOptions options, CancellationToken cancellation)
     {
