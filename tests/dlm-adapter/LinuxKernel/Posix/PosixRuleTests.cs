@@ -114,6 +114,54 @@ public sealed class PosixRuleTests
     }
 
     [Fact]
+    public void A_cancel_that_comes_after_its_grant_does_not_take_an_equal_request_away()
+    {
+        _cluster.Call(0, Write(10, 9, 9));
+        PlockCall granted = _cluster.Call(1, Wait(20, 0, 0)), equal = _cluster[1].Kernel.Call(Wait(20, 0, 0));
+        PlockCall cancel = _cluster[1].Kernel.Interrupt(granted);
+
+        _cluster.TryRead(_cluster[1]);
+        _cluster.TryRead(_cluster[1]);
+        _cluster.Settle();
+
+        Assert.Equal([NotFound, Interrupted], new[] { cancel, equal }.Select(ResultOf));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void F_SETLK_does_not_pass_a_downgrade_that_its_own_kernel_has_not_heard_of(bool restarts)
+    {
+        PosixNode node = _cluster[1];
+        _cluster.Call(0, Write(10, 99, 99));
+        _cluster.Call(1, Write(20, 0, 4));
+        PlockCall downgrade = node.Kernel.Call(Read(20, 0, 9));
+        _cluster.TryRead(node);
+        _cluster.TryDeliver(_cluster[0]);
+        _cluster.TryDeliver(node);
+        if (restarts)
+        {
+            // These force a snapshot.
+            for (int closed = 0; closed < 20; closed++)
+            {
+                node.Kernel.Call(Close(99));
+                _cluster.TryRead(node);
+            }
+
+            _cluster.Crash(node);
+            _cluster.Restart(node);
+        }
+
+        PlockCall inside = node.Kernel.Call(Read(21, 4, 4)), outside = node.Kernel.Call(Read(22, 5, 5));
+        _cluster.TryRead(node);
+        _cluster.TryRead(node);
+        _cluster.Settle();
+
+        Assert.Equal([Success, Again, Success], new[] { downgrade, inside, outside }.Select(ResultOf));
+        Assert.Equal(Success, _cluster.Call(1, Read(21, 4, 4)).Result);
+    }
+
+    [Fact]
     public void One_of_two_processes_that_wait_for_each_other_gets_EDEADLK()
     {
         _cluster.Call(0, Write(10, 0, 0));

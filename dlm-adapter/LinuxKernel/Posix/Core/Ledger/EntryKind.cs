@@ -35,4 +35,7 @@ internal enum EntryKind
 
     /// <summary>In a snapshot: one of <see cref="PosixLedger.LastAnswers"/>.</summary>
     LastAnswer = 9,
+
+    /// <summary>In a snapshot: one of the <see cref="PendingRecord.Downgraded"/> locks of the record before it.</summary>
+    Downgraded = 10,
 }

@@ -12,6 +12,13 @@ internal sealed class HeldRanges
 
     public IEnumerable<PlockRecord> All => _byHolder.Values.SelectMany(locks => locks);
 
+    /// <summary>True when one lock of the owner covers the range in that mode.</summary>
+    public bool Contains(in PlockRecord wanted) =>
+        _byHolder.TryGetValue(wanted.Holder, out List<PlockRecord>? locks)
+        && CountEndingBefore(locks, wanted.Last) is int place && place < locks.Count
+        && locks[place].First <= wanted.First
+        && locks[place].IsExclusive == wanted.IsExclusive;
+
     /// <summary>A lock or an unlock replaces its owner's locks in its range.</summary>
     public RangeChange Replace(in PlockRecord by)
     {

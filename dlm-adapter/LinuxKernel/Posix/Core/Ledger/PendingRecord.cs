@@ -8,6 +8,9 @@ internal sealed class PendingRecord(PlockRecord request)
 
     public bool IsDecided { get; private set; }
 
+    /// <summary>The exclusive locks that this shared one has replaced. The kernel still lists them.</summary>
+    public IReadOnlyList<PlockRecord> Downgraded { get; set; } = [];
+
     /// <summary>The range lock that this generation has requested for it. Not stored.</summary>
     public LockId Lock { get; set; }
 

@@ -74,6 +74,10 @@ internal sealed class PosixLedger(PosixMutation mutation)
             foreach (PendingRecord pending in space.Unanswered)
             {
                 yield return new(EntryKind.Unanswered, pending.Record, pending.IsDecided ? 1 : 0);
+                foreach (PlockRecord downgraded in pending.Downgraded)
+                {
+                    yield return new(EntryKind.Downgraded, downgraded);
+                }
             }
         }
 
@@ -123,6 +127,9 @@ internal sealed class PosixLedger(PosixMutation mutation)
                 break;
             case EntryKind.Held:
                 space.Held.Replace(entry.Record);
+                break;
+            case EntryKind.Downgraded:
+                space.Unanswered[^1].Downgraded = [.. space.Unanswered[^1].Downgraded, entry.Record];
                 break;
             case EntryKind.Unanswered when entry.Number == 0:
                 space.Add(entry.Record);

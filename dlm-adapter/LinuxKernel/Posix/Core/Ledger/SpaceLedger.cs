@@ -51,6 +51,10 @@ internal sealed class SpaceLedger(uint id, PosixMutation mutation)
         {
             pending.Decide(Cancel(record with { Waits = true }));
         }
+        else if (_unanswered.Exists(each => Passes(pending, each)))
+        {
+            pending.Decide(PlockResult.Again);
+        }
         else if (!record.Waits || !TryEndWithCanceled(pending))
         {
             Watcher?.Asked(pending);
@@ -73,6 +77,12 @@ internal sealed class SpaceLedger(uint id, PosixMutation mutation)
         {
             Grants += answer.Operation == PlockOperation.Lock ? 1 : 0;
             RangeChange change = Held.Replace(answer);
+            if (answer is { Operation: PlockOperation.Lock, IsExclusive: false })
+            {
+                pending.Downgraded = change.Removed.FindAll(each => each.IsExclusive);
+                _unanswered.FindAll(each => Passes(each, pending)).ForEach(each => End(each, PlockResult.Again));
+            }
+
             Watcher?.Replaced(change, pending);
         }
     }
@@ -121,6 +131,15 @@ internal sealed class SpaceLedger(uint id, PosixMutation mutation)
         }
     }
 
+    // The kernel lists a lock when its process has the answer. It would fail to list an F_SETLK that overtook a downgrade on
+    // this node, yet return success, and never pass on its unlock. F_SETLKW waits there instead.
+    private static bool Passes(PendingRecord asked, PendingRecord downgrade) =>
+        downgrade.Downgraded.Count > 0
+        && asked is { IsDecided: false, Record: { Operation: PlockOperation.Lock, Waits: false } wanted }
+        && wanted.Inode == downgrade.Record.Inode
+        && wanted.Owner != downgrade.Record.Owner
+        && downgrade.Downgraded.Any(held => held.First <= wanted.Last && wanted.First <= held.Last);
+
     private List<PendingRecord> LineOf(PlockRecord record) => _unanswered.FindAll(each => each.Record.SharesLineWith(record));
 
     // Linux 6.1 reports a killed waiter as a close, so the owner's waiters must go. But they may be live threads of a process
@@ -141,14 +160,15 @@ internal sealed class SpaceLedger(uint id, PosixMutation mutation)
     private PlockResult Cancel(in PlockRecord waiter)
     {
         List<PendingRecord> line = LineOf(waiter);
-        if (line is [{ IsDecided: false } only])
+        if (line is [{ IsDecided: false } only] && !Held.Contains(waiter))
         {
             Watcher?.Withdrawn(only);
             _unanswered.Remove(only);
             return PlockResult.Success;
         }
 
-        // With equal requests, the cancel does not show whose it is, and a grant could go to the thread that gives up.
+        // With equal requests, the cancel does not show whose it is, and a grant could go to the thread that gives up. If the
+        // lock is held, the cancel may be that of one which is answered already.
         line.FindAll(each => !each.IsDecided).ForEach(Interrupt);
         return PlockResult.NotFound;
     }
@@ -170,13 +190,15 @@ internal sealed class SpaceLedger(uint id, PosixMutation mutation)
         return true;
     }
 
-    private void Interrupt(PendingRecord waiter)
+    private void Interrupt(PendingRecord waiter) => End(waiter, PlockResult.Interrupted);
+
+    private void End(PendingRecord pending, PlockResult result)
     {
-        if (!waiter.IsDecided)
+        if (!pending.IsDecided)
         {
-            Watcher?.Withdrawn(waiter);
+            Watcher?.Withdrawn(pending);
         }
 
-        waiter.Decide(PlockResult.Interrupted);
+        pending.Decide(result);
     }
 }
