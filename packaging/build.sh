@@ -7,9 +7,9 @@ usage() {
   cat <<'TEXT'
 usage: ./cluster package [--out DIR] [--only debian|nuget]
 
-  Builds clusterd_VERSION_amd64.deb with clusterd, lockd and clusterctl, and clusterd-plugins_VERSION_amd64.deb, which only
-  nodes with third-party fencing plug-ins need; then the NuGet packages of the libraries, for which DIR is a local feed.
-  Prints their paths. DIR defaults to artifacts/.
+  Builds clusterd_VERSION_amd64.deb with clusterd, lockd, cluster-dlmd and clusterctl, and clusterd-plugins_VERSION_amd64.deb,
+  which only nodes with third-party fencing plug-ins need; then the NuGet packages of the libraries, for which DIR is a
+  local feed. Prints their paths. DIR defaults to artifacts/.
 TEXT
 }
 
@@ -41,13 +41,18 @@ version=$(dotnet msbuild api/Server/Cluster.Api.Server.csproj -getProperty:Versi
 # The date in the changelog and the man pages.
 SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
 export SOURCE_DATE_EPOCH
-packaging/programs.sh "$tree/usr/lib/clusterd" lockd clusterctl clusterd
+packaging/programs.sh "$tree/usr/lib/clusterd" lockd cluster-dlmd clusterctl clusterd
 packaging/programs.sh "$plugins/usr/lib/clusterd" clusterd-plugins
 
 mkdir -p "$tree"/{usr/bin,usr/sbin,etc/cluster,usr/lib/{systemd/system,sysusers.d,tmpfiles.d}} "$docs/examples"
 ln -s ../lib/clusterd/clusterctl "$tree/usr/bin/clusterctl"
 ln -s ../lib/clusterd/clusterd "$tree/usr/sbin/clusterd"
 ln -s ../lib/clusterd/lockd "$tree/usr/sbin/lockd"
+ln -s ../lib/clusterd/cluster-dlmd "$tree/usr/sbin/cluster-dlmd"
+install -t "$tree/usr/lib/clusterd" packaging/kernel/dlm-helper
+install -D -m 644 -t "$tree/usr/lib/udev/rules.d" packaging/kernel/*.rules
+packaging/kernel/libcmap.sh "$tree/usr/lib/clusterd/cmap"
+find "$tree/usr/lib/clusterd/cmap" -type f -exec chmod a-x {} +
 cp packaging/systemd/*.service "$tree/usr/lib/systemd/system/"
 cp packaging/systemd/clusterd.sysusers.conf "$tree/usr/lib/sysusers.d/clusterd.conf"
 cp packaging/systemd/clusterd.tmpfiles.conf "$tree/usr/lib/tmpfiles.d/clusterd.conf"

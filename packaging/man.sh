@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Writes man pages and shell completions: packaging/man.sh PROGRAMS SHARE VERSION
-# PROGRAMS holds clusterctl, clusterd and lockd, whose own help is the source. SHARE stands for /usr/share.
+# PROGRAMS holds clusterctl, clusterd, lockd and cluster-dlmd, whose own help is the source. SHARE stands for /usr/share.
 set -euo pipefail
 [ $# -eq 3 ] || { echo "usage: packaging/man.sh PROGRAMS SHARE VERSION" >&2; exit 2; }
 programs=$1 share=$2
@@ -38,6 +38,7 @@ completion() {
 pages 1 clusterctl
 pages 8 clusterd
 pages 8 lockd
+pages 8 cluster-dlmd
 render clusterd.yaml 5 configuration.awk <"$here/../docs/reference/configuration.md"
 
 for program in clusterctl clusterd lockd; do

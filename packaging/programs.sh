@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds programs as they are shipped: packaging/programs.sh DIR NAME... (clusterd, lockd, clusterctl, clusterd-plugins). The first three are compiled to machine code: they
+# Builds programs as they are shipped: packaging/programs.sh DIR NAME... (clusterd, lockd, clusterctl, cluster-dlmd, clusterd-plugins). The first four are compiled to machine code: they
 # need no runtime, start at once and take little memory. clusterd-plugins loads plug-ins of others, which only the .NET runtime can; it has that in itself.
 # Programs that CLUSTER_PROGRAMS already holds are taken from there. Exit codes: 0 done, 1 failed, 2 wrong usage, 3 the compiler or the runtime could not be fetched.
 set -euo pipefail
@@ -36,7 +36,8 @@ for name in "$@"; do
     clusterd) ship clusterd api/Server/Cluster.Api.Server.csproj -p:PublishAot=true ;;
     clusterctl) ship clusterctl api/Cli/Cluster.Api.Cli.csproj -p:PublishAot=true ;;
     lockd) ship lockd dlm-adapter/UserSpace/Server/Cluster.Locks.UserSpace.Server.csproj -p:PublishAot=true ;;
+    cluster-dlmd) ship cluster-dlmd dlm-adapter/LinuxKernel/Cluster.Locks.LinuxKernel.csproj -p:PublishAot=true ;;
     clusterd-plugins) ship clusterd-plugins fencing-agents/PlugInHost/Cluster.Fencing.PlugInHost.csproj --self-contained -p:PublishSingleFile=true ;;
-    *) echo "cluster: unknown program '$name'; choose from clusterd, lockd, clusterctl, clusterd-plugins" >&2; exit 2 ;;
+    *) echo "cluster: unknown program '$name'; choose from clusterd, lockd, clusterctl, cluster-dlmd, clusterd-plugins" >&2; exit 2 ;;
   esac
 done

@@ -33,9 +33,12 @@ public sealed partial class ContentTests(BuiltPackages packages)
 
         Assert.DoesNotContain(root.Entries, entry => Litter().IsMatch(entry));
         Assert.Equal(
-            ["clusterctl", "clusterd", "lockd"],
+            ["cluster-dlmd", "clusterctl", "clusterd", "cmap", "dlm-helper", "lockd"],
             Directory.GetFileSystemEntries(root["usr/lib/clusterd"]).Select(Path.GetFileName).Order(StringComparer.Ordinal));
-        Assert.Equal("", await ThrowAwayRoot.RunAsync("find", [root.Root, "-xtype", "l", "-o", "-empty"]));
+
+        // One link leads to corosync's library, which need not be installed.
+        Assert.Equal("", await ThrowAwayRoot.RunAsync("find", [root.Root, "-xtype", "l", "!", "-name", "libcmap-next.so", "-o", "-empty"]));
+        Assert.True(File.Exists(root["usr/lib/udev/rules.d/60-cluster-dlmd.rules"]));
 
         Assert.All(
             ["lock_service.proto", "lockd.proto", "Protocol/member.proto", "Protocol/events.proto"],

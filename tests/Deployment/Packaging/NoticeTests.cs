@@ -9,7 +9,7 @@ namespace Cluster.Packaging.Tests;
 public sealed partial class NoticeTests
 {
     private static readonly string[] s_shipped =
-        ["api/Server", "api/Cli", "dlm-adapter/UserSpace/Server", "fencing-agents/PlugInHost"];
+        ["api/Server", "api/Cli", "dlm-adapter/UserSpace/Server", "dlm-adapter/LinuxKernel", "fencing-agents/PlugInHost"];
 
     [Fact]
     public void Every_library_of_a_shipped_program_has_a_notice_with_its_license()

@@ -70,7 +70,7 @@ public sealed class PackageTests(BuiltPackages packages)
         }
 
         using var units = new TemporaryFolder();
-        string[] names = ["clusterd.service", "lockd.service"];
+        string[] names = ["clusterd.service", "lockd.service", "cluster-dlmd.service", "cluster-dlmd-release.service"];
         foreach (string name in names)
         {
             string unit = await File.ReadAllTextAsync(root[$"usr/lib/systemd/system/{name}"]);
