@@ -25,6 +25,10 @@ internal static class LocksScreen
         }
 
         console.Write(table);
+        foreach (LockSpaceDocument space in spaces.Where(space => OmittedIn(space).Any()))
+        {
+            Line(console, $"The counts of {space.Name} are incomplete; see: clusterctl locks {space.Name}");
+        }
     }
 
     public static void Write(IAnsiConsole console, LockSpaceDocument space)
@@ -46,6 +50,7 @@ internal static class LocksScreen
                     $"{Number(report.TreesTaken)}/{Number(report.TreesGiven)}{(report.TreesMoving > 0 ? $" ({Number(report.TreesMoving)} now)" : "")}",
                 }
                 : [member.Node, "?", member.Problem ?? "no answer", "", "", "", "", "", "", ""]));
+        WriteOmitted(console, OmittedIn(space));
         foreach (var member in space.Members)
         {
             if (member.Report?.NoticeDeadlines is { } notices)
@@ -86,6 +91,7 @@ internal static class LocksScreen
 
         console.Write(table);
         Tell(console, list.Missing);
+        WriteOmitted(console, list.Omitted);
         if (list.Next is { } next)
         {
             Line(console, $"There are more: --after {next}");
@@ -112,6 +118,7 @@ internal static class LocksScreen
         }
 
         Tell(console, list.Missing);
+        WriteOmitted(console, list.Omitted);
         if (list.Incomplete == true)
         {
             Line(console, "More waits exist than are shown.");
@@ -144,6 +151,17 @@ internal static class LocksScreen
         foreach (string member in missing ?? [])
         {
             Line(console, $"No response from the member on {member}");
+        }
+    }
+
+    private static IEnumerable<string> OmittedIn(LockSpaceDocument space) =>
+        space.Members.Where(member => member.Report?.Omitted is not null).Select(member => $"{member.Node}: {member.Report!.Omitted}");
+
+    private static void WriteOmitted(IAnsiConsole console, IEnumerable<string>? omitted)
+    {
+        foreach (string each in omitted ?? [])
+        {
+            Line(console, $"Omitted on {each}");
         }
     }
 

@@ -11,4 +11,7 @@ public sealed record LockResourceList
 
     /// <summary>Members that did not answer, and why: what they master is missing. Absent when all did.</summary>
     public IReadOnlyList<string>? Missing { get; init; }
+
+    /// <summary>What members could not list, each after its node's name; absent if they listed all.</summary>
+    public IReadOnlyList<string>? Omitted { get; init; }
 }

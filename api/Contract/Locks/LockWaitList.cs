@@ -14,4 +14,7 @@ public sealed record LockWaitList
 
     /// <summary>Members that did not answer, and why: waits on what they master are missing. Absent when all did.</summary>
     public IReadOnlyList<string>? Missing { get; init; }
+
+    /// <summary>What members could not list, each after its node's name; absent if they listed all.</summary>
+    public IReadOnlyList<string>? Omitted { get; init; }
 }

@@ -44,6 +44,7 @@ internal sealed class LockInspector(ICluster cluster)
         (int at, string? from) = PlaceOf(group, after);
         List<LockResourceDocument> found = [];
         List<string> missing = [];
+        List<(GroupMemberDocument, ResourcePage?)> pages = [];
         List<GroupMemberDocument> silent = [];
         string? next = null;
         int asked = 0;
@@ -58,6 +59,7 @@ internal sealed class LockInspector(ICluster cluster)
 
             LockQuestion question = wanted with { After = from, Limit = wanted.Limit - found.Count };
             (ResourcePage? page, string? problem) = await AskAsync(now, master, question, InspectionJson.Default.ResourcePage, cancellation).ConfigureAwait(false);
+            pages.Add((master, page));
             if (page is null)
             {
                 missing.Add($"{master.Node}: {problem}");
@@ -76,6 +78,7 @@ internal sealed class LockInspector(ICluster cluster)
             Resources = [.. found.Select(each => each with { Resource = names.AddTo(each.Resource) })],
             Next = next,
             Missing = missing.Count == 0 ? null : missing,
+            Omitted = OmittedIn(pages),
         };
     }
 
@@ -105,6 +108,7 @@ internal sealed class LockInspector(ICluster cluster)
             Next = MasterPlaces.Write(masters.Zip(answers, (master, answer) => (master.Member, answer.Page?.Next))),
             Incomplete = contended.Any(resource => resource.More is not null) ? true : null,
             Missing = missing.Length == 0 ? null : missing,
+            Omitted = OmittedIn(masters.Zip(answers, (master, answer) => (master, answer.Page))),
         };
     }
 
@@ -149,6 +153,12 @@ internal sealed class LockInspector(ICluster cluster)
         ClusterDocument now, GroupDocument group, IEnumerable<ResourceReport> resources, IEnumerable<GroupMemberDocument> silent, CancellationToken cancellation) =>
         LockProcessNames.ReadAsync(group, resources, silent, async (member, question) =>
             (await AskAsync(now, member, question, InspectionJson.Default.LockProcessReport, cancellation).ConfigureAwait(false)).Answer);
+
+    private static string[]? OmittedIn(IEnumerable<(GroupMemberDocument Master, ResourcePage? Page)> pages)
+    {
+        string[] omitted = [.. pages.Where(each => each.Page?.Omitted is not null).Select(each => $"{each.Master.Node}: {each.Page!.Omitted}")];
+        return omitted.Length == 0 ? null : omitted;
+    }
 
     private static IEnumerable<LockWaitDocument> WaitsOn(ResourceReport resource)
     {

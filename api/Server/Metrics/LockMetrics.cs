@@ -29,6 +29,11 @@ internal sealed class LockMetrics
         meter.CreateObservableCounter("cluster.lock.recoveries", () => Sum(report => report.Recoveries), null, "Recoveries of lock spaces that this node's lock managers completed");
         meter.CreateObservableGauge("cluster.lock.notice_deadlines", () => Sum(report => report.NoticeDeadlines?.Running ?? 0), null, "Locks of this node's users with a running deadline on a blocking notice");
         meter.CreateObservableCounter("cluster.lock.evictions", () => Sum(report => report.NoticeDeadlines?.Evictions ?? 0), null, "Sessions that this node's lockd evicted for missing the deadline of a blocking notice");
+        meter.CreateObservableGauge(
+            "cluster.lock.granting",
+            () => _reports.Select(space => new Measurement<int>(space.All(report => report.State == "granting") ? 1 : 0, Label(space))),
+            null,
+            "1 if this node's lock managers grant locks, 0 while one is stopped or recovering");
         collector.AddCounted(
             "cluster_lock_wait_duration_seconds",
             "From a request or conversion until it was granted",

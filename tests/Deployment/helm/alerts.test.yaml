@@ -208,6 +208,20 @@ tests:
       - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 5m, exp_samples: [] }
       - { expr: 'count by (alertname, job) (ALERTS{alertstate="firing"})', eval_time: 10m, exp_samples: [{ labels: '{alertname="ClusterNotScraped",job="two"}', value: 1 }] }
 
+  - name: a kernel does not finish its recovery, which counts once its group is ready
+    interval: 30s
+    input_series:
+      - { series: 'cluster_quorate{job="cluster",namespace="prod",instance="n1:7200"}', values: '1x240' }
+      - { series: 'cluster_quorate{job="cluster",namespace="prod",instance="n2:7200"}', values: '1x240' }
+      - { series: 'cluster_group_waits{job="cluster",namespace="prod",instance="n1:7200",group="fs",for="fencing"}', values: '0x4 1x9 0x40' }
+      - { series: 'cluster_lock_granting{job="cluster",namespace="prod",instance="n1:7200",group="fs"}', values: '1 0 1 1 1 0x19 1x20' }
+      - { series: 'cluster_lock_granting{job="cluster",namespace="prod",instance="n2:7200",group="fs"}', values: '1x240' }
+    promql_expr_test:
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 2m, exp_samples: [] }
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 6m, exp_samples: [{ labels: '{alertname="ClusterLockSpaceWaiting"}', value: 1 }] }
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 11m, exp_samples: [{ labels: '{alertname="ClusterLockSpaceNotGranting"}', value: 1 }] }
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 15m, exp_samples: [] }
+
   - name: programs deadlock
     interval: 30s
     input_series:

@@ -55,6 +55,26 @@ public sealed class LocksTests
         }
     }
 
+    [Theory]
+    [InlineData("The counts of disks are incomplete")]
+    [InlineData("Omitted on n2: the rest", "disks")]
+    [InlineData("Omitted on n2: the rest", "disks", "--resources")]
+    [InlineData("Omitted on n2: the rest", "disks", "--waits")]
+    public async Task What_a_member_omits_is_noted(string note, params string[] args)
+    {
+        await using ApiFixture api = await ApiFixture.StartAsync();
+        api.Cluster.Groups = [LockAnswers.Group("disks")];
+        api.Cluster.OnInspect = (member, text) =>
+            (LockQuestion.Parse(text).Topic == LockTopic.Member ? LockAnswers.Member() : LockAnswers.Resources([]))
+                .Insert(1, member == 12 ? "\"omitted\":\"the rest\"," : "");
+        Terminal terminal = new(api.Address.ToString());
+
+        Assert.Equal(0, await terminal.RunAsync(["locks", .. args]));
+
+        Assert.Contains(note, terminal.Out, StringComparison.Ordinal);
+        Assert.DoesNotContain("Omitted on n1", terminal.Out, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Orphans_are_given_up_and_counted()
     {

@@ -36,6 +36,15 @@ public sealed class LockTests
         Assert.Contains("cluster_lock_wait_duration_seconds_count{group=\"disks\"} 12", metrics);
     }
 
+    [Theory]
+    [InlineData(null, 1)]
+    [InlineData("the kernel's recovery of locks", 0)]
+    public async Task A_lock_manager_that_does_not_grant_shows_in_the_metrics(string? waitsFor, int granting)
+    {
+        await using ApiFixture api = await StartAsync((_, _) => LockAnswers.Member(waitsFor));
+        Assert.Contains($"cluster_lock_granting{{group=\"disks\"}} {granting}", (await api.Client.GetStringAsync("/metrics")).Split('\n'));
+    }
+
     [Fact]
     public async Task Resources_are_paged_from_one_master_to_the_next()
     {

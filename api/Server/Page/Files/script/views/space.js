@@ -30,33 +30,34 @@ export const space = {
       h('header.page', { key: 'head' }, h('div', {}, h('a.back', { href: '#/locks' }, 'Lock spaces'), h('h1', {}, name),
         group && h('p', {}, status(groupStanding(group)), h('span.quiet', {}, ` generation ${count(group.generation)}`)),
         waitsFor.length > 0 && h('ul.obstacles', {}, waitsFor.map(wait => h('li', {}, `Waits for ${ended(wait)}`))))),
-      waitsCard(state.data.get(`${base(name)}/waits`)?.value, name),
+      waitsCard(state.data.get(`${base(name)}/waits`)?.value, name, told?.members.some(member => member.report?.manager === 'kernel')),
       resourcesCard(state.data.get(resourcesPath(name)), name),
       h('section.card', { key: 'members', 'aria-labelledby': 'members' }, h('header', {}, h('h2', { id: 'members' }, 'Members')),
-        told ? bounded(`members:${name}`, told.members, memberRow) : nothing('Asking them…')),
+        told ? bounded(`members:${name}`, told.members, memberRow) : nothing('Asking them…'),
+        omitted(told?.members.filter(member => member.report?.omitted).map(member => `${member.node}: ${member.report.omitted}`))),
     ];
   },
 };
 
-function waitsCard(told, name) {
+function waitsCard(told, name, isKernel) {
   return h('section.card', { key: 'waits', 'aria-labelledby': 'waits' }, h('header', {}, h('h2', { id: 'waits' }, 'Who waits for whom'),
     told?.waits.length > 0 && h('span.quiet', {}, many(told.waits.length, 'wait'))),
     !told ? nothing('Asking…') : told.waits.length === 0 ? nothing('No request is waiting.') : [
-      circleNote(told.waits), graph(told.waits), bounded(`waits:${name}`, told.waits, waitLine, { size: 20, what: 'ul.lines' })],
-    (told?.incomplete || told?.next) && h('p.quiet', { key: 'more' }, 'There are more waits than these.'), missing(told));
+      circleNote(told.waits, isKernel), graph(told.waits), bounded(`waits:${name}`, told.waits, waitLine, { size: 20, what: 'ul.lines' })],
+    (told?.incomplete || told?.next) && h('p.quiet', { key: 'more' }, 'There are more waits than these.'), missing(told), omitted(told?.omitted));
 }
 
 /** A circle of locks is a deadlock. One of nodes only may be one: who owns which locks is not told. */
-function circleNote(waits) {
+function circleNote(waits, isKernel) {
   const locks = inCircles(waits.map(wait => ({ from: wait.waiter, to: wait.holder })));
   if (locks.size > 0) {
     const nodes = [...new Set(waits.filter(wait => locks.has(wait.waiter)).map(wait => wait.waiterNode))];
     return h('p.warning', { key: 'circle' }, h('strong', {}, 'Deadlock: '),
-      `${many(locks.size, 'lock')} on ${listed(nodes)} wait for each other. The lock manager ends one of the waits by itself; if it stays, end one of the programs.`);
+      `${many(locks.size, 'lock')} on ${listed(nodes)} wait for each other. ${isKernel ? 'If' : 'The lock manager ends one of the waits by itself; if'} it stays, end one of the programs.`);
   }
   const nodes = inCircles(waits.filter(wait => wait.waiterNode !== wait.holderNode && wait.waiterNode && wait.holderNode).map(wait => ({ from: wait.waiterNode, to: wait.holderNode })));
   return nodes.size > 0 && h('p.quiet', { key: 'circle' },
-    `${listed([...nodes])} wait for each other on different resources. If it is the same program on each, that is a deadlock, and the lock manager ends it by itself.`);
+    `${listed([...nodes])} wait for each other on different resources. If it is the same program on each, that is a deadlock${isKernel ? '' : ', and the lock manager ends it by itself'}.`);
 }
 
 /** A lock's node and process, in the words of clusterctl locks. A member of release 0.6.0 names no process. */
@@ -78,7 +79,7 @@ function resourcesCard(known, name) {
     h('div.filters', {}, only.field,
       h('input.search', { type: 'search', value: wanted.value, placeholder: 'Exact name, then Enter', 'aria-label': 'Exact name of a resource', onchange: event => redraw(() => (wanted.value = event.target.value.trim())) }))),
   found?.length > 0 ? bounded(`resources:${name}:${only.value}`, found, resourceRow, { what: 'ul.operations' }) : nothing(found ? 'None.' : 'Asking…'),
-  known?.value?.next && h('p.quiet', { key: 'next' }, `These are the first ${mostResources}. Ask for one by its name, or see all: `, h('code', {}, `clusterctl locks ${name}`)), missing(known?.value));
+  known?.value?.next && h('p.quiet', { key: 'next' }, `These are the first ${mostResources}. Ask for one by its name, or see all: `, h('code', {}, `clusterctl locks ${name}`)), missing(known?.value), omitted(known?.value?.omitted));
 }
 
 function resourceRow({ master, resource }) {
@@ -99,3 +100,5 @@ const memberRow = ({ node, report, problem }) => h('li', { key: node }, h('div.r
   h('span.end', {}, report && `${count(report.held)} held · ${count(report.waiting)} waiting`)));
 
 const missing = told => told?.missing && h('p.trouble', { key: 'missing' }, `Incomplete, because not all members answered: ${told.missing.join('; ')}`);
+
+const omitted = notes => notes?.length > 0 && h('p.quiet', { key: 'omitted' }, notes.map(note => `Omitted on ${ended(note)}`).join(' '));
