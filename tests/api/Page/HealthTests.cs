@@ -75,4 +75,17 @@ public sealed class HealthTests(Browser browser)
         Assert.Equal(2, await page.Tab.Locator("svg .lock.circle").CountAsync());
         Assert.Equal(2, await page.Tab.Locator("svg .wait.circle").CountAsync());
     }
+
+    [Fact]
+    public async Task A_kernel_lock_space_notes_what_it_omits_and_promises_no_end_of_a_deadlock()
+    {
+        FakeCluster cluster = Scenes.Deadlocked();
+        cluster.OnInspect = (member, question) => LockScenes.Deadlock(member, question)
+            .Replace("in-process", "kernel", StringComparison.Ordinal)
+            .Insert(1, member == 12 ? "\"omitted\":\"the rest\"," : "");
+        await using ApiFixture api = await ApiFixture.StartAsync(cluster, anonymous: ApiRole.Viewer);
+        await using OpenPage page = await OpenPage.OpenAsync(browser, api.Address, "locks/accounts");
+        await page.SeesAsync("wait for each other. If it stays, end one of the programs.");
+        await Assertions.Expect(page.Tab.GetByText("Omitted on n2: the rest.")).ToHaveCountAsync(3);
+    }
 }
