@@ -100,7 +100,8 @@ public sealed class SpaceInspectorTests : IDisposable
             resource.Locks.Select(each =>
                 $"{each.Id} {each.Member} {each.State} {each.Mode} {each.Wants} {string.Join(',', each.WaitsFor ?? [])}"));
         Assert.Equal(
-            ["k1/1f 700 flock", "k1/22 701 "], named.Processes.Select(each => $"{each.Key} {each.Value.Id} {each.Value.Command}"));
+            ["k1/1f 700 flock", "k1/22 701 "],
+            named.Processes.Select(each => $"{each.Key} {each.Value.Id} {each.Value.Command}"));
     }
 
     [Theory]
