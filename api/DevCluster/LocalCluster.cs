@@ -50,6 +50,9 @@ public sealed class LocalCluster : IAsyncDisposable
     /// <summary>The workloads end in good order when this file is there.</summary>
     public string StopFile => Path.Combine(Options.Folder, "stop");
 
+    /// <summary>Whether the nodes are the emulated machines of a <see cref="Guests.GuestCluster"/>.</summary>
+    public bool IsInGuests => Options.Machines is not null;
+
     /// <summary>What plays the BMCs.</summary>
     public string BmcKind { get; private set; } = "";
 
@@ -59,7 +62,8 @@ public sealed class LocalCluster : IAsyncDisposable
     /// <summary>Starts BMCs and switches the founders on. Does not wait for the cluster to form.</summary>
     public static async Task<LocalCluster> StartAsync(LocalClusterOptions options, CancellationToken cancellation)
     {
-        LocalCluster cluster = new(options, options.Network is null ? OnLoopback(options) : InNamespaces(options, options.Network));
+        LocalCluster cluster = new(
+            options, options.Machines?.Nodes ?? (options.Network is null ? OnLoopback(options) : InNamespaces(options, options.Network)));
         s_running.TryAdd(cluster, true);
         try
         {
@@ -80,9 +84,9 @@ public sealed class LocalCluster : IAsyncDisposable
     public HttpClient NewHttpClient(TimeSpan timeout) =>
         Options.Network is null ? new HttpClient { Timeout = timeout } : NewSocketClient(timeout);
 
-    /// <summary>A client that reaches each node's <see cref="NodeDefinition.ApiUrl"/> by its Unix socket, as an admin.</summary>
+    /// <summary>A client that reaches each node's <see cref="NodeDefinition.ApiUrl"/> by its Unix socket, as an admin; a guest's by TCP, anonymously.</summary>
     public HttpClient NewSocketClient(TimeSpan timeout) =>
-        new(new SocketsHttpHandler { ConnectCallback = ConnectAsync, UseProxy = false }) { Timeout = timeout };
+        new(new SocketsHttpHandler { ConnectCallback = IsInGuests ? null : ConnectAsync, UseProxy = false }) { Timeout = timeout };
 
     /// <summary>
     /// Has each node's BMC probed now, while all nodes are up. A node that loses its power before its BMC was seen to report it
@@ -179,7 +183,8 @@ public sealed class LocalCluster : IAsyncDisposable
         foreach (NodeDefinition node in Nodes)
         {
             NodeFiles.Write(node, Options, SharedFolder);
-            bmcs[node.Name] = await StartBmcAsync(node).ConfigureAwait(false);
+            BmcPlace bmc = await StartBmcAsync(node).ConfigureAwait(false);
+            bmcs[node.Name] = bmc with { At = Options.Machines?.ConnectBmc(node, bmc.At) ?? bmc.At };
             if (Options.WithSecondLevel)
             {
                 seconds[node.Name] = await StartOwnBmcAsync(node, FreeAddress(node), BmcTrouble.None).ConfigureAwait(false);

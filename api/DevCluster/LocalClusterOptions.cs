@@ -61,6 +61,9 @@ public sealed record LocalClusterOptions
 
     /// <summary>The timing profile: lan or fast.</summary>
     public string Timing { get; init; } = "lan";
+
+    /// <summary>The machines on which the nodes run; null for process groups on this one.</summary>
+    internal INodeMachines? Machines { get; init; }
 }
 
 /// <summary>How BMCs misbehave.</summary>

@@ -37,7 +37,8 @@ internal static class NodeFiles
         Directory.CreateDirectory(Path.Combine(node.Folder, "run"));
         Directory.CreateDirectory(Path.Combine(node.Folder, "secrets"));
         ExecutableFile.Write(Path.Combine(node.Folder, "power-switch"), PowerSwitchScript(), Executable);
-        ExecutableFile.Write(Path.Combine(node.Folder, "boot"), BootScript(node, options, sharedFolder), Executable);
+        string boot = options.Machines?.Prepare(node) ?? BootScript(node, options, sharedFolder);
+        ExecutableFile.Write(Path.Combine(node.Folder, "boot"), boot, Executable);
     }
 
     /// <summary>Written once the BMCs' ports are known.</summary>
@@ -73,7 +74,8 @@ internal static class NodeFiles
             ? "peerTls: plain"
             : $"peerTls: {{ ca: ./pki/ca.crt, certificate: ./pki/{node.Name}.crt, key: ./pki/{node.Name}.key }}");
         yaml.AppendLine("api:");
-        yaml.AppendLine($"  listen: \"127.0.0.1:{node.ApiPort}\"");
+        yaml.AppendLine($"  listen: \"{options.Machines?.ApiHost ?? "127.0.0.1"}:{node.ApiPort}\"");
+        yaml.Append(options.Machines is null ? "" : "  allowPlainRemote: true\n");
         yaml.AppendLine($"  advertise: \"http://127.0.0.1:{node.ApiPort}\"");
         yaml.AppendLine("  socket: ./run/api.sock");
         yaml.AppendLine($"  anonymous: {options.AnonymousRole}");

@@ -16,11 +16,16 @@ public static class ProgramPaths
     public static string? Shipped { get; } =
         Environment.GetEnvironmentVariable("CLUSTER_PROGRAMS") is { Length: > 0 } folder ? folder : null;
 
+    /// <summary>Whether the programs are the NativeAOT ones, not development builds.</summary>
+    public static bool AreNative => Checkout is null || Shipped is not null;
+
     public static string Clusterd => Find("api/Server", "clusterd");
 
     public static string Clusterctl => Find("api/Cli", "clusterctl");
 
     public static string Lockd => Find("dlm-adapter/UserSpace/Server", "lockd");
+
+    public static string ClusterDlmd => Find("dlm-adapter/LinuxKernel", "cluster-dlmd");
 
     /// <summary>The path of a program.</summary>
     /// <exception cref="FileNotFoundException">It is missing; the message has the remedy.</exception>
