@@ -1,21 +1,24 @@
 using System.Text.Json;
 using Cluster.Api.Contract;
 using Cluster.Tests.DevCluster;
+using Cluster.Tests.DevCluster.Guests;
 
 namespace Cluster.Api.Cli.Demo;
 
 /// <summary>Waits until a cluster and its main job run.</summary>
 internal static class ClusterForming
 {
-    private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(90);
     private static readonly string[] s_managers = ["in-process", "user-space"];
+
+    /// <summary>How long one step may take: machines boot beside workloads that leave no CPU idle.</summary>
+    public static TimeSpan StepLimit(LocalCluster cluster) => cluster.IsInGuests ? Guest.DefaultLimit : TimeSpan.FromSeconds(90);
 
     /// <summary>Waits until all nodes are up and all groups are ready with a member on each node.</summary>
     /// <exception cref="DemoFailedException">It took too long; the message says what was still missing.</exception>
     public static async Task<ClusterDocument> WaitAsync(
         LocalCluster cluster, ClusterApi api, IReadOnlyList<string> groups, CancellationToken cancellation)
     {
-        long deadline = Environment.TickCount64 + (long)s_limit.TotalMilliseconds;
+        long deadline = Environment.TickCount64 + (long)StepLimit(cluster).TotalMilliseconds;
         string missing = "a response from any node";
         while (Environment.TickCount64 < deadline)
         {
@@ -37,14 +40,14 @@ internal static class ClusterForming
             await Task.Delay(50, cancellation).ConfigureAwait(false);
         }
 
-        throw new DemoFailedException($"the cluster did not form within {s_limit.TotalSeconds} s; still waiting for: {missing}");
+        throw new DemoFailedException($"the cluster did not form within {StepLimit(cluster).TotalSeconds} s; still waiting for: {missing}");
     }
 
     /// <summary>Waits until each node's workload holds its own lock in both managers, under a hold that is not among the known ones.</summary>
     public static async Task<IReadOnlyDictionary<string, string>> WaitForJobAsync(
         LocalCluster cluster, IReadOnlyDictionary<string, string> known, CancellationToken cancellation)
     {
-        long deadline = Environment.TickCount64 + (long)s_limit.TotalMilliseconds;
+        long deadline = Environment.TickCount64 + (long)StepLimit(cluster).TotalMilliseconds;
         while (true)
         {
             Dictionary<string, string> holds = [];
@@ -70,7 +73,7 @@ internal static class ClusterForming
             if (Environment.TickCount64 > deadline)
             {
                 throw new DemoFailedException(
-                    $"the workloads did not start within {s_limit.TotalSeconds} s: {holds.Count} of {cluster.Nodes.Count * s_managers.Length} locks are held");
+                    $"the workloads did not start within {StepLimit(cluster).TotalSeconds} s: {holds.Count} of {cluster.Nodes.Count * s_managers.Length} locks are held");
             }
 
             await Task.Delay(50, cancellation).ConfigureAwait(false);

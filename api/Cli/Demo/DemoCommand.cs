@@ -1,7 +1,9 @@
 using System.Diagnostics;
+using Cluster.Api.Cli.Demo.Gfs2;
 using Cluster.Api.Cli.Http;
 using Cluster.Tests.DevCluster;
 using Cluster.Tests.DevCluster.Counters;
+using Cluster.Tests.DevCluster.Guests;
 
 namespace Cluster.Api.Cli.Demo;
 
@@ -11,7 +13,14 @@ internal static class DemoCommand
     /// <summary>Prints the steps to <paramref name="output"/>, and the report to <paramref name="json"/> if there is one.</summary>
     public static async Task<int> RunAsync(DemoSettings settings, TextWriter output, TextWriter? json, CancellationToken cancellation)
     {
+        if (settings.GuestKernel is not null && GuestImage.Missing(settings.GuestKernel) is { } missing)
+        {
+            throw new CliException(ExitCode.Refused, $"The demo can't start: {missing}.");
+        }
+
         string folder = DemoFolder.Create("cluster-demo-");
+        GuestCluster? guests = null;
+        SharedFileSystem? fileSystem = null;
         LocalCluster? cluster = null;
         Failover? failover = null;
         List<string> problems = [];
@@ -20,26 +29,17 @@ internal static class DemoCommand
         try
         {
             Stopwatch clock = Stopwatch.StartNew();
-            cluster = await LocalCluster.StartAsync(
-                settings.Cluster.In(folder) with
-                {
-                    WithWorkload = true,
-                    NodeCount = settings.Break == DemoBreak.LeaderDiesMidway ? 5 : 3,
-                    BmcTrouble = settings.Break switch
-                    {
-                        DemoBreak.BmcPassword => BmcTrouble.WrongPassword,
-                        DemoBreak.BmcLies => BmcTrouble.StaysOn,
-                        DemoBreak.LeaderDiesMidway => BmcTrouble.Slow,
-                        DemoBreak.BmcSwapped => BmcTrouble.Swapped,
-                        _ => BmcTrouble.None,
-                    },
-                    WithIdentities = settings.Break == DemoBreak.BmcSwapped,
-                    WithSecondLevel = settings.Break == DemoBreak.BmcLies,
-                    AttemptDeadline = settings.Break == DemoBreak.BmcLies ? "3s" : "20s",
-                },
-                cancellation).ConfigureAwait(false);
+            if (settings.GuestKernel is { } kernel)
+            {
+                GuestClusterOptions options = settings.Cluster.InGuests(folder, kernel);
+                output.WriteLine($"booting 3 emulated guests with kernel {kernel}; timing: {options.Timing}");
+                guests = await GuestCluster.StartAsync(options, cancellation).ConfigureAwait(false);
+                fileSystem = new SharedFileSystem(guests, output);
+            }
+
+            cluster = guests?.Local ?? await LocalCluster.StartAsync(Processes(settings, folder), cancellation).ConfigureAwait(false);
             output.WriteLine($"starting {cluster.Nodes.Count} nodes on the {settings.Cluster.Engine} engine; BMCs: {cluster.BmcKind}");
-            failover = new Failover(cluster, settings, output);
+            failover = new Failover(cluster, settings, output, fileSystem);
             await failover.RunAsync(clock, cancellation).ConfigureAwait(false);
         }
         catch (Exception) when (cancellation.IsCancellationRequested)
@@ -78,7 +78,7 @@ internal static class DemoCommand
                 {
                     if (!left)
                     {
-                        await cluster.DisposeAsync().ConfigureAwait(false);
+                        await (guests ?? (IAsyncDisposable)cluster).DisposeAsync().ConfigureAwait(false);
                     }
                 }
             }
@@ -91,7 +91,7 @@ internal static class DemoCommand
             return 1;
         }
 
-        DemoReport? report = cluster is null || failover is null ? null : Judge(cluster, failover, problems);
+        DemoReport? report = cluster is null || failover is null ? null : Judge(cluster, failover, fileSystem, problems);
         Summary.Print(output, report, problems);
         bool ok = report is { Ok: true };
         if (left)
@@ -123,6 +123,23 @@ internal static class DemoCommand
         return ok ? 0 : 1;
     }
 
+    private static LocalClusterOptions Processes(DemoSettings settings, string folder) => settings.Cluster.In(folder) with
+    {
+        WithWorkload = true,
+        NodeCount = settings.Break == DemoBreak.LeaderDiesMidway ? 5 : 3,
+        BmcTrouble = settings.Break switch
+        {
+            DemoBreak.BmcPassword => BmcTrouble.WrongPassword,
+            DemoBreak.BmcLies => BmcTrouble.StaysOn,
+            DemoBreak.LeaderDiesMidway => BmcTrouble.Slow,
+            DemoBreak.BmcSwapped => BmcTrouble.Swapped,
+            _ => BmcTrouble.None,
+        },
+        WithIdentities = settings.Break == DemoBreak.BmcSwapped,
+        WithSecondLevel = settings.Break == DemoBreak.BmcLies,
+        AttemptDeadline = settings.Break == DemoBreak.BmcLies ? "3s" : "20s",
+    };
+
     private static void Save(DemoReport report, string path)
     {
         try
@@ -135,11 +152,12 @@ internal static class DemoCommand
         }
     }
 
-    private static DemoReport Judge(LocalCluster cluster, Failover failover, List<string> problems)
+    private static DemoReport Judge(LocalCluster cluster, Failover failover, SharedFileSystem? fileSystem, List<string> problems)
     {
         CounterAudit audit = CounterAudit.Run(cluster.SharedFolder, cluster.Nodes.Select(node => node.Journal));
         problems.AddRange(audit.Problems);
         problems.AddRange(failover.CheckOrder());
+        problems.AddRange(fileSystem?.Problems() ?? []);
         return new DemoReport
         {
             Ok = problems.Count == 0 && audit.Exact && audit.TokensIncreasing,
@@ -154,6 +172,7 @@ internal static class DemoCommand
             InDoubt = audit.InDoubt,
             Engine = cluster.Options.Engine,
             Bmc = cluster.BmcKind,
+            Gfs2 = fileSystem?.Report,
             Problems = problems,
         };
     }
@@ -165,7 +184,7 @@ internal static class DemoCommand
     private static async Task StopWorkloadsAsync(LocalCluster cluster)
     {
         await File.WriteAllTextAsync(cluster.StopFile, "").ConfigureAwait(false);
-        long deadline = Environment.TickCount64 + 10_000;
+        long deadline = Environment.TickCount64 + (cluster.IsInGuests ? 60_000 : 10_000);
         while (Environment.TickCount64 < deadline && cluster.Nodes.Any(node => node.Power.IsOn && !File.Exists(node.WorkloadEnded)))
         {
             await Task.Delay(50).ConfigureAwait(false);

@@ -4,6 +4,7 @@ using Cluster.Api.Cli.Commands;
 using Cluster.Api.Cli.Demo.Workload;
 using Cluster.Tests.BmcSimulator;
 using Cluster.Tests.DevCluster;
+using Cluster.Tests.DevCluster.Guests;
 
 namespace Cluster.Api.Cli.Demo;
 
@@ -58,14 +59,33 @@ internal sealed class DemoCommands(CommonOptions common, CliConsole console)
                 + "leader-dies-midway: of five nodes a follower hangs, and the leader dies while it is being fenced.",
         };
         breakage.AcceptOnlyFromAmong("bmc-password", "bmc-lies", "bmc-swapped", "leader-dies-midway");
+        Option<bool> gfs2 = new("--gfs2")
+        {
+            Description = "Run the nodes in QEMU guests that also mount GFS2 from a shared disk. "
+                + "Needs the guests' image, which './cluster demo --gfs2' builds in a checkout.",
+        };
+        Option<string> kernel = new("--kernel") { DefaultValueFactory = _ => "6.1", Description = "With --gfs2: the guests' kernel." };
+        kernel.AcceptOnlyFromAmong([.. GuestImage.Kernels]);
 
         Command demo = new(
             Name,
             "Show a failover on this machine: of three nodes one hangs, is fenced, loses its locks and rejoins. "
             + "Needs no root, and touches no real cluster or device.")
         {
-            report, keep, stop, breakage, _timing, _engine, _anonymousAdmin, Up(), WorkloadCommand.Build(), Bmc(),
+            report, keep, stop, breakage, gfs2, kernel, _timing, _engine, _anonymousAdmin, Up(), WorkloadCommand.Build(), Bmc(),
         };
+        demo.Validators.Add(result =>
+        {
+            bool IsGiven(Option option) => result.GetResult(option) is { Implicit: false };
+            if (IsGiven(gfs2) && ((Option[])[keep, breakage, _timing]).FirstOrDefault(IsGiven) is { } other)
+            {
+                result.AddError($"{other.Name} applies only to the demo of processes. Omit it, or omit --gfs2.");
+            }
+            else if (IsGiven(kernel) && !IsGiven(gfs2))
+            {
+                result.AddError("--kernel applies only to guests. Add --gfs2.");
+            }
+        });
         demo.SetAction((arguments, _) =>
         {
             DemoSettings settings = new(
@@ -80,7 +100,10 @@ internal sealed class DemoCommands(CommonOptions common, CliConsole console)
                     "leader-dies-midway" => DemoBreak.LeaderDiesMidway,
                     _ => DemoBreak.None,
                 },
-                Choices(arguments));
+                Choices(arguments))
+            {
+                GuestKernel = arguments.GetValue(gfs2) ? arguments.GetRequiredValue(kernel) : null,
+            };
             bool json = arguments.GetValue(common.Json);
             return UntilSignalAsync(
                 ended => DemoCommand.RunAsync(settings, json ? console.Error : console.Out, json ? console.Out : null, ended));

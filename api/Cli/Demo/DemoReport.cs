@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Cluster.Api.Cli.Demo.Gfs2;
 
 namespace Cluster.Api.Cli.Demo;
 
@@ -29,6 +30,8 @@ internal sealed record DemoReport
     public required string Engine { get; init; }
 
     public required string Bmc { get; init; }
+
+    public Gfs2Report? Gfs2 { get; init; }
 
     public required IReadOnlyList<string> Problems { get; init; }
 

@@ -16,6 +16,11 @@ internal sealed record ExpectedSteps(IReadOnlyList<string> Steps, IReadOnlyList<
         _ => Along(["observedOff"], "observedOff"),
     };
 
+    /// <summary>The same with the kernel's lock manager beside the other two.</summary>
+    public ExpectedSteps WithKernel() => new(
+        [.. Steps, "spaceRestarted", "kernelGranting"],
+        [.. Order, ("observedOff", "spaceRestarted"), ("spaceRestarted", "kernelGranting")]);
+
     // Two nodes are gone: the first may be back before the proof about the second lets the others go on.
     private static ExpectedSteps Midway()
     {

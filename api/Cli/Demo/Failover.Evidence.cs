@@ -7,6 +7,8 @@ namespace Cluster.Api.Cli.Demo;
 /// <summary>The evidence, and the ways to it when something is broken.</summary>
 internal sealed partial class Failover
 {
+    private string _evidenceEntry = "";
+
     /// <summary>Waits for the evidence about every lost node, in whatever order it comes.</summary>
     private async Task FencedAsync(EventStream events, NodeDefinition victim, List<NodeDefinition> lost, CancellationToken cancellation)
     {
@@ -50,11 +52,34 @@ internal sealed partial class Failover
         }
 
         Evidence = evidence;
+        _evidenceEntry = EntryOf(at);
         Timeline.Add(
             settings.Break == DemoBreak.BmcPassword ? "confirmed" : "observedOff",
             at.Time,
             settings.Break == DemoBreak.BmcPassword ? $"confirmed stopped by {fenced.Who}: evidence {evidence}" : $"{fenced.Node} observed off: evidence {evidence}");
     }
+
+    /// <summary>Shows that the log entry that records the evidence also restarts every lock space.</summary>
+    private async Task RestartedAsync(EventStream events, string victim, List<string> waiting, CancellationToken cancellation)
+    {
+        while (waiting.Count > 0)
+        {
+            CloudEvent next = await events.NextAsync(
+                $"the restart of {string.Join(" and ", waiting)}",
+                e => e.Data is GroupStartData start && waiting.Contains(start.Group),
+                cancellation).ConfigureAwait(false);
+            string group = ((GroupStartData)next.Data).Group;
+            if (EntryOf(next) != _evidenceEntry)
+            {
+                throw new DemoFailedException($"{group} restarted at log entry {EntryOf(next)}, but the evidence is entry {_evidenceEntry}");
+            }
+
+            waiting.Remove(group);
+            Timeline.Add("spaceRestarted", next.Time, $"that evidence, log entry {_evidenceEntry}, restarts lock space {group} without {victim}");
+        }
+    }
+
+    private static string EntryOf(CloudEvent logged) => logged.Id.Split('.')[0];
 
     /// <summary>The BMC takes the order and stays on: that attempt fails, nothing is given away meanwhile, and the second level proves the node off.</summary>
     private async Task SecondLevelAsync(EventStream events, string victim, TakeOvers takeOvers, DateTime stopped, CancellationToken cancellation)

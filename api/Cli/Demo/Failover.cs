@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Cluster.Api.Cli.Demo.Gfs2;
 using Cluster.Api.Contract;
 using Cluster.Tests.DevCluster;
 using Cluster.Tests.Support;
@@ -6,13 +7,12 @@ using Cluster.Tests.Support;
 namespace Cluster.Api.Cli.Demo;
 
 /// <summary>The failover itself: one node hangs, the others prove it off and take over what it held, it comes back.</summary>
-internal sealed partial class Failover(LocalCluster cluster, DemoSettings settings, TextWriter output)
+internal sealed partial class Failover(LocalCluster cluster, DemoSettings settings, TextWriter output, SharedFileSystem? fileSystem)
 {
     private static readonly TimeSpan s_work = TimeSpan.FromSeconds(2);
-
-    // Machines boot beside workloads that leave no processor idle.
-    private static readonly TimeSpan s_stepLimit = TimeSpan.FromSeconds(90);
     private static readonly string[] s_groups = [LocalCluster.InProcessSpace, LocalCluster.UserSpaceSpace];
+
+    private readonly TimeSpan _stepLimit = ClusterForming.StepLimit(cluster);
 
     public Timeline Timeline { get; } = new(output);
 
@@ -22,7 +22,8 @@ internal sealed partial class Failover(LocalCluster cluster, DemoSettings settin
 
     public bool StoppedNodeLed { get; private set; }
 
-    public IReadOnlyList<string> CheckOrder() => Timeline.Check(ExpectedSteps.Of(settings.Break));
+    public IReadOnlyList<string> CheckOrder() =>
+        Timeline.Check(fileSystem is null ? ExpectedSteps.Of(settings.Break) : ExpectedSteps.Of(settings.Break).WithKernel());
 
     public async Task RunAsync(Stopwatch clock, CancellationToken cancellation)
     {
@@ -32,8 +33,11 @@ internal sealed partial class Failover(LocalCluster cluster, DemoSettings settin
         {
             await ClusterForming.WaitAsync(cluster, all, s_groups, cancellation).ConfigureAwait(false);
             holds = await ClusterForming.WaitForJobAsync(cluster, new Dictionary<string, string>(), cancellation).ConfigureAwait(false);
+            await (fileSystem?.StartAsync(cancellation) ?? Task.CompletedTask).ConfigureAwait(false);
             Timeline.Print($"all nodes are up and taking locks after {clock.Elapsed.TotalSeconds:0.0} s");
-            await cluster.ProbeBmcsAsync(cancellation).ConfigureAwait(false);
+
+            // Guests have probed their BMCs when they came up.
+            await (cluster.IsInGuests ? Task.CompletedTask : cluster.ProbeBmcsAsync(cancellation)).ConfigureAwait(false);
             await Task.Delay(s_work, cancellation).ConfigureAwait(false);
             before = await ClusterForming.WaitAsync(cluster, all, s_groups, cancellation).ConfigureAwait(false);
         }
@@ -50,13 +54,16 @@ internal sealed partial class Failover(LocalCluster cluster, DemoSettings settin
         List<NodeDefinition> survivors = cluster.Nodes.Except(lost).ToList();
         using ClusterApi api = new(cluster, survivors);
         TakeOvers takeOvers = new(survivors, victim.Name);
+        await (fileSystem?.WatchAsync(victim.Name, cancellation) ?? Task.CompletedTask).ConfigureAwait(false);
 
         Timeline.Print("");
-        Timeline.Begin($"{victim.Name} ({(StoppedNodeLed ? "the leader" : "a follower")}) hangs: SIGSTOP to all its processes");
+        Timeline.Begin(
+            $"{victim.Name} ({(StoppedNodeLed ? "the leader" : "a follower")}) hangs: "
+            + $"SIGSTOP to {(cluster.IsInGuests ? "its emulator" : "all its processes")}");
         DateTime stopped = DateTime.UtcNow;
         victim.Power.Hang();
 
-        await using EventStream events = new(token => api.FollowAsync(before.Position, token), s_stepLimit, cancellation);
+        await using EventStream events = new(token => api.FollowAsync(before.Position, token), _stepLimit, cancellation);
         await DownAsync(events, victim.Name, cancellation).ConfigureAwait(false);
         if (settings.Break == DemoBreak.BmcPassword)
         {
@@ -75,6 +82,11 @@ internal sealed partial class Failover(LocalCluster cluster, DemoSettings settin
         }
 
         await FencedAsync(events, victim, lost, cancellation).ConfigureAwait(false);
+        if (fileSystem is not null)
+        {
+            await RestartedAsync(events, victim.Name, [.. s_groups, SharedFileSystem.Space], cancellation).ConfigureAwait(false);
+        }
+
         await GrantingAsync(takeOvers, victim, stopped, cancellation).ConfigureAwait(false);
         if (settings.Break == DemoBreak.BmcPassword)
         {
@@ -83,12 +95,14 @@ internal sealed partial class Failover(LocalCluster cluster, DemoSettings settin
         }
 
         await ReturnAsync(events, victim, lost, cancellation).ConfigureAwait(false);
+        await (fileSystem?.ReturnAsync(victim.Name, cancellation) ?? Task.CompletedTask).ConfigureAwait(false);
 
         using ClusterApi everybody = new(cluster, cluster.Nodes);
         await ClusterForming.WaitAsync(cluster, everybody, s_groups, cancellation).ConfigureAwait(false);
         Dictionary<string, string> others = holds.Where(hold => lost.Any(node => hold.Key.EndsWith("." + node.Name, StringComparison.Ordinal))).ToDictionary();
         await ClusterForming.WaitForJobAsync(cluster, others, cancellation).ConfigureAwait(false);
         await Task.Delay(s_work / 2, cancellation).ConfigureAwait(false);
+        await (fileSystem?.FinishAsync(cancellation) ?? Task.CompletedTask).ConfigureAwait(false);
     }
 
     private NodeDefinition Choose(ClusterDocument document)
@@ -122,14 +136,14 @@ internal sealed partial class Failover(LocalCluster cluster, DemoSettings settin
 
     private async Task GrantingAsync(TakeOvers takeOvers, NodeDefinition victim, DateTime stopped, CancellationToken cancellation)
     {
-        List<string> waiting = ["in-process", "user-space"];
-        long deadline = Environment.TickCount64 + (long)s_stepLimit.TotalMilliseconds;
+        List<string> waiting = fileSystem is null ? ["in-process", "user-space"] : ["in-process", "user-space", "kernel"];
+        long deadline = Environment.TickCount64 + (long)_stepLimit.TotalMilliseconds;
         List<(string Manager, TakeOver Found)> found = [];
         while (waiting.Count > 0)
         {
             foreach (string manager in waiting.ToList())
             {
-                if (takeOvers.First(manager, stopped) is { } takeOver)
+                if ((manager == "kernel" ? fileSystem?.FirstTakeOver() : takeOvers.First(manager, stopped)) is { } takeOver)
                 {
                     found.Add((manager, takeOver));
                     waiting.Remove(manager);
@@ -138,7 +152,7 @@ internal sealed partial class Failover(LocalCluster cluster, DemoSettings settin
 
             if (Environment.TickCount64 > deadline)
             {
-                throw new DemoFailedException($"the {string.Join(" and the ", waiting)} manager did not grant {victim.Name}'s lock to another node within {s_stepLimit.TotalSeconds} s");
+                throw new DemoFailedException($"the {string.Join(" and the ", waiting)} manager did not grant {victim.Name}'s lock to another node within {_stepLimit.TotalSeconds} s");
             }
 
             await Task.Delay(5, cancellation).ConfigureAwait(false);
@@ -146,10 +160,14 @@ internal sealed partial class Failover(LocalCluster cluster, DemoSettings settin
 
         foreach ((string manager, TakeOver takeOver) in found.OrderBy(entry => entry.Found.At))
         {
-            Timeline.Add(
-                manager == "in-process" ? "inProcessGranting" : "userSpaceGranting",
-                takeOver.At,
-                $"{(manager == "in-process" ? "in-process manager" : "lockd")}: the lock that {victim.Name} held is granted to {takeOver.Node}, fencing token {takeOver.Token}");
+            (string step, string name) = manager switch
+            {
+                "in-process" => ("inProcessGranting", "in-process manager"),
+                "user-space" => ("userSpaceGranting", "lockd"),
+                _ => ("kernelGranting", "the kernel's manager, under GFS2"),
+            };
+            string token = takeOver.Token.Length > 0 ? $", fencing token {takeOver.Token}" : "";
+            Timeline.Add(step, takeOver.At, $"{name}: the lock that {victim.Name} held is granted to {takeOver.Node}{token}");
         }
     }
 

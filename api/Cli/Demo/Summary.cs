@@ -17,6 +17,13 @@ internal static class Summary
             output.WriteLine($"counters exact          {YesNo(report.CountersExact)}"
                 + (report.InDoubt > 0 ? $" ({report.InDoubt} increments were written but not confirmed by the fenced node; checked on the disk)" : ""));
             output.WriteLine($"tokens increasing       {YesNo(report.TokensIncreasing)}");
+            if (report.Gfs2 is { } gfs2)
+            {
+                output.WriteLine($"GFS2                    {gfs2.Increments} synced increments under flock, on kernel {gfs2.Kernel}");
+                output.WriteLine($"its counter exact       {YesNo(gfs2.CounterExact)}");
+                output.WriteLine($"fsck clean              {YesNo(gfs2.FsckClean)}");
+                output.WriteLine($"fenced once             {YesNo(gfs2.PowerOffs == 1)}");
+            }
         }
 
         foreach (string problem in problems)

@@ -1,0 +1,149 @@
+using System.Globalization;
+using Cluster.Tests.DevCluster.Guests;
+using Cluster.Tests.Support;
+
+namespace Cluster.Api.Cli.Demo.Gfs2;
+
+/// <summary>The kernel's part of <c>demo --gfs2</c>: GFS2 on the guests' shared disk, with a workload of its own.</summary>
+internal sealed class SharedFileSystem(GuestCluster cluster, TextWriter output)
+{
+    /// <summary>The name of the file system, and so of its lock space and group.</summary>
+    public const string Space = "demo-gfs2";
+
+    private const string Disk = "/dev/shared0";
+    private const string Holding = "holding";
+    private const string StopFile = "gfs2.stop";
+
+    /// <summary>Holds the node's own lock throughout, and prints each value of the counter that it has synced.</summary>
+    private const string Workload = $"""
+        cd /mnt
+        exec 7>>home.$NODE
+        flock 7
+        echo {Holding}
+        until [ -e /host/{StopFile} ]; do
+          (flock 9; value=$(($(<counter) + 1)); echo $value 1<>counter; sync --data counter; echo $value) 9<counter
+          sleep 0.3
+        done
+        """;
+
+    private readonly List<GuestJob> _workloads = [];
+    private readonly List<(string Node, GuestJob Job)> _waiters = [];
+
+    /// <summary>Set once the file system is unmounted and checked.</summary>
+    public Gfs2Report? Report { get; private set; }
+
+    /// <summary>Makes the file system, mounts it in all guests and starts their workloads.</summary>
+    public async Task StartAsync(CancellationToken cancellation)
+    {
+        string format = $"mkfs.gfs2 -O -p lock_dlm -t {GuestCluster.Name}:{Space} -j {cluster.Guests.Count} -J 8 {Disk}";
+        output.WriteLine($"{cluster.Guests[0].Name}# {format}");
+        await cluster.Guests[0].RunAsync(format, cancellation).ConfigureAwait(false);
+        foreach (Guest guest in cluster.Guests)
+        {
+            await MountAsync(guest, cancellation).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Has the others wait for the lock of the node that will hang, with all clocks set for the timeline.</summary>
+    public async Task WatchAsync(string victim, CancellationToken cancellation)
+    {
+        foreach (Guest guest in cluster.Guests)
+        {
+            await guest.SetClockAsync(cancellation).ConfigureAwait(false);
+            if (guest.Name != victim)
+            {
+                _waiters.Add((guest.Name, guest.Start($"exec 8</mnt/home.{victim}; flock 8; echo ${{EPOCHREALTIME/./}}")));
+            }
+        }
+    }
+
+    /// <summary>The first grant of the watched lock, if there was one yet.</summary>
+    public TakeOver? FirstTakeOver() => _waiters
+        .Where(waiter => waiter.Job.Completion is { IsCompleted: true, Result.ExitCode: 0 })
+        .Select(waiter => new TakeOver("kernel", waiter.Node, "", DateTime.UnixEpoch.AddTicks(10 * Number(waiter.Job.Output))))
+        .MinBy(takeOver => takeOver.At);
+
+    /// <summary>Shows the survivor's account of the journal replay, and mounts again on the node that has rebooted.</summary>
+    public async Task ReturnAsync(string victim, CancellationToken cancellation)
+    {
+        foreach (Guest guest in cluster.Guests.Where(guest => guest.Name != victim))
+        {
+            string log = await guest.RunAsync("dmesg -t | sed -n '/jid=.*Replayed/p'", cancellation).ConfigureAwait(false);
+            foreach (string line in log.Split('\n', StringSplitOptions.RemoveEmptyEntries))
+            {
+                output.WriteLine($"{guest.Name}'s kernel: {line}");
+            }
+        }
+
+        await cluster.WaitUntilUpAsync(cancellation).ConfigureAwait(false);
+        await MountAsync(cluster.Guests.First(guest => guest.Name == victim), cancellation).ConfigureAwait(false);
+    }
+
+    /// <summary>Stops the workloads, audits the counter, unmounts everywhere and checks the disk.</summary>
+    public async Task FinishAsync(CancellationToken cancellation)
+    {
+        await File.WriteAllTextAsync(Path.Combine(cluster.Folder, StopFile), "", cancellation).ConfigureAwait(false);
+        ProcessResult[] ends = await Task.WhenAll(_workloads.Select(job => job.Completion))
+            .WaitAsync(Guest.DefaultLimit, cancellation).ConfigureAwait(false);
+        if (ends.FirstOrDefault(end => end.ExitCode is not (0 or GuestJob.PowerLost)) is { } failed)
+        {
+            throw new DemoFailedException($"a workload on GFS2 exited with {failed.ExitCode}: {failed.Error}");
+        }
+
+        Guest first = cluster.Guests[0];
+        long counter = Number(await first.RunAsync("cat /mnt/counter", cancellation).ConfigureAwait(false));
+        long[] confirmed =
+        [
+            .. ends.SelectMany(end => end.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries))
+                .Where(line => line != Holding).Select(Number),
+        ];
+        foreach (Guest guest in cluster.Guests)
+        {
+            await guest.RunAsync("umount /mnt", cancellation).ConfigureAwait(false);
+        }
+
+        ProcessResult check = await first.TryRunAsync($"fsck.gfs2 -n {Disk}", cancellation).ConfigureAwait(false);
+        Report = new Gfs2Report(
+            (await first.RunAsync("uname -r", cancellation).ConfigureAwait(false)).Trim(),
+            confirmed.Length,
+            IsExact(counter, confirmed),
+            check.ExitCode == 0,
+            cluster.Guests.Sum(guest => guest.Power.Done.Count(done => done == "off")));
+    }
+
+    /// <summary>What is wrong with the result, in words.</summary>
+    public IEnumerable<string> Problems()
+    {
+        if (Report is { CounterExact: false })
+        {
+            yield return "the counter on GFS2 does not match the confirmed increments";
+        }
+
+        if (Report is { FsckClean: false })
+        {
+            yield return "fsck.gfs2 found errors";
+        }
+
+        if (Report is { PowerOffs: not 1 })
+        {
+            yield return $"the BMCs switched a guest off {Report.PowerOffs} times, not once";
+        }
+    }
+
+    /// <summary>Two holders at once would confirm the same value, and so would the successor of a lost write.</summary>
+    internal static bool IsExact(long counter, IReadOnlyCollection<long> confirmed) =>
+        confirmed.Count > 0 && confirmed.Distinct().Count() == confirmed.Count && confirmed.Max() <= counter
+        && counter - confirmed.Count <= 1;
+
+    private static long Number(string text) => long.Parse(text, CultureInfo.InvariantCulture);
+
+    private async Task MountAsync(Guest guest, CancellationToken cancellation)
+    {
+        const string Mount = $"mount -t gfs2 {Disk} /mnt";
+        output.WriteLine($"{guest.Name}# {Mount}");
+        await guest.RunAsync($"{Mount}; [ -e /mnt/counter ] || echo 0 >/mnt/counter", cancellation).ConfigureAwait(false);
+        GuestJob workload = guest.Start(Workload);
+        _workloads.Add(workload);
+        await workload.WaitForOutputAsync(Holding, cancellation).ConfigureAwait(false);
+    }
+}
