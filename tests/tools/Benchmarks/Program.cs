@@ -3,6 +3,7 @@ using Cluster.Benchmarks.Api;
 using Cluster.Benchmarks.Consensus;
 using Cluster.Benchmarks.Detection;
 using Cluster.Benchmarks.Fencing;
+using Cluster.Benchmarks.Kernel;
 using Cluster.Benchmarks.Locks;
 using Cluster.Benchmarks.Locks.Servers;
 using Cluster.Benchmarks.Scale;
@@ -15,7 +16,7 @@ if (args is [NodeProgram.Command, .. string[] node])
     return await NodeProgram.RunAsync(node);
 }
 
-const string Usage = "usage: cluster-bench consensus|detection|scale|fencing|locks|api [OPTIONS]; --help after one of them for its options";
+const string Usage = "usage: cluster-bench consensus|detection|scale|fencing|locks|api|kernel [OPTIONS]; --help after one of them for its options";
 using PosixSignalRegistration interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, End);
 using PosixSignalRegistration term = PosixSignalRegistration.Create(PosixSignal.SIGTERM, End);
 using PosixSignalRegistration hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, End);
@@ -45,6 +46,9 @@ try
         case ["api", ..]:
             ApiOptions api = ApiOptions.Parse(args[1..]);
             return api.Help ? Help(ApiOptions.Usage) : await ApiBenchmark.RunAsync(api);
+        case ["kernel", ..]:
+            KernelOptions kernel = KernelOptions.Parse(args[1..]);
+            return kernel.Help ? Help(KernelOptions.Usage) : await KernelBenchmark.RunAsync(kernel);
         case ["--help" or "-h"]:
             return Help(Usage);
         default:
@@ -54,7 +58,7 @@ try
 }
 catch (FormatException e)
 {
-    string usage = args[0] switch { "detection" => DetectionOptions.Usage, "scale" => ScaleOptions.Usage, "fencing" => FencingOptions.Usage, "locks" => LocksOptions.Usage, "api" => ApiOptions.Usage, _ => BenchOptions.Usage };
+    string usage = args[0] switch { "detection" => DetectionOptions.Usage, "scale" => ScaleOptions.Usage, "fencing" => FencingOptions.Usage, "locks" => LocksOptions.Usage, "api" => ApiOptions.Usage, "kernel" => KernelOptions.Usage, _ => BenchOptions.Usage };
     Console.Error.WriteLine($"cluster-bench: {e.Message}\n{usage}");
     return 2;
 }
