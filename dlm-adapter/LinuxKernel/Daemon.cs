@@ -18,6 +18,7 @@ internal sealed class Daemon(DaemonSettings settings, ILoggerFactory loggers)
     private const string StateFolder = "/run/cluster-dlmd";
 
     private static readonly TimeSpan s_addressWait = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan s_lastEventWait = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan s_releaseWait = TimeSpan.FromSeconds(15);
 
     private readonly ILogger _logger = loggers.CreateLogger(Log.Category);
@@ -103,8 +104,13 @@ internal sealed class Daemon(DaemonSettings settings, ILoggerFactory loggers)
         NotifyReady($"node {context.Self.Value} at {address}");
 
         await loop.Completion.WaitAsync(signal).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        // Close the monitor while events are still read: an unmount whose event is missed would wait for the next controller.
+        loop.BeginFinish();
+        monitor.Dispose();
+        await Task.Delay(s_lastEventWait, CancellationToken.None).ConfigureAwait(false);
         loop.Finish();
-        await loop.Completion.WaitAsync(KernelEvents.LeaveTimeout * 1.2, CancellationToken.None)
+        await loop.Completion.WaitAsync(KernelEvents.LeaveTimeout, CancellationToken.None)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (loop.Completion.Exception?.InnerException is { } failure)
         {

@@ -3,7 +3,6 @@ using System.CommandLine.Invocation;
 using System.Net;
 using System.Runtime.InteropServices;
 using Cluster.Client;
-using Cluster.Locks.UserSpace.Server;
 using Cluster.Membership.Protocol;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Console;
@@ -50,11 +49,10 @@ internal static class Program
                 return parsed;
             },
         };
-        WordOption<Evidence> evidence = new("--evidence", Evidence.ConfirmedByHuman)
-        {
-            Description = "The weakest fencing evidence on which a failed node's locks are released; the same on all nodes. "
-                + "An expired lease or a process's exit never counts.",
-        };
+        Option<string> evidence = OneOf(
+            "--evidence",
+            "The weakest fencing evidence on which a failed node's locks are released; the same on all nodes.",
+            ["confirmed-by-human", "self-fenced", "fabric-cut", "observed-off"]);
         Option<int> joinTimeout = new("--join-timeout")
         {
             Description = "Seconds that a mount waits for quorum and for the fencing of failed members before it fails.",
@@ -67,20 +65,8 @@ internal static class Program
                 result.AddError("--join-timeout is 1 to 3600 seconds");
             }
         });
-        evidence.Validators.Add(result =>
-        {
-            if (!result.Errors.Any() && result.Tokens is [{ } token]
-                && Enum.TryParse(token.Value.Replace("-", "", StringComparison.Ordinal), ignoreCase: true, out Evidence weakest)
-                && weakest is Evidence.None or Evidence.LeaseExpired or Evidence.ProcessExited)
-            {
-                result.AddError($"--evidence: '{token.Value}' does not show that a kernel has stopped; use confirmed-by-human");
-            }
-        });
-        WordOption<LogLevel> logLevel = new(
-            "--log-level", LogLevel.Information, ("info", LogLevel.Information), ("warn", LogLevel.Warning))
-        {
-            Description = "Minimum log level. The log goes to standard error.",
-        };
+        Option<string> logLevel = OneOf(
+            "--log-level", "Minimum log level. The log goes to standard error.", ["information", "debug", "warning", "error"]);
         RootCommand root = new("cluster-dlmd controls the kernel's lock manager for GFS2, OCFS2, lvmlockd and md-cluster.")
         {
             socket, address, evidence, joinTimeout, logLevel,
@@ -89,11 +75,30 @@ internal static class Program
             new DaemonSettings(
                 parsed.GetRequiredValue(socket),
                 parsed.GetValue(address),
-                evidence.Read(parsed),
+                Read<Evidence>(parsed, evidence),
                 TimeSpan.FromSeconds(parsed.GetValue(joinTimeout))),
-            logLevel.Read(parsed)));
+            Read<LogLevel>(parsed, logLevel)));
         return root;
     }
+
+    // The first word is the default.
+    private static Option<string> OneOf(string name, string description, string[] words)
+    {
+        Option<string> option = new(name) { Description = description, DefaultValueFactory = _ => words[0] };
+        option.CompletionSources.Add(words);
+        option.Validators.Add(result =>
+        {
+            if (result.Tokens is [{ } token] && !words.Contains(token.Value))
+            {
+                result.AddError($"{name}: '{token.Value}' can't be used. Write one of: {string.Join(", ", words)}.");
+            }
+        });
+        return option;
+    }
+
+    private static T Read<T>(ParseResult parsed, Option<string> option)
+        where T : struct, Enum =>
+        Enum.Parse<T>(parsed.GetRequiredValue(option).Replace("-", "", StringComparison.Ordinal), ignoreCase: true);
 
     private static async Task<int> RunAsync(DaemonSettings settings, LogLevel logLevel)
     {

@@ -31,14 +31,15 @@ internal sealed class ControllerCore
 
     public IEnumerable<Space> Spaces => _spaces.Values;
 
-    /// <summary>The process is about to exit: mounts are refused.</summary>
+    /// <summary>The process is about to exit: events are answered at once, and no lock space is started.</summary>
     public bool IsStopping { get; set; }
 
     /// <summary>No caller waits in the kernel, and no member is left to take out.</summary>
     public bool IsSettled =>
-        !_spaces.Values.Any(space => space.Use is KernelUse.Joining or KernelUse.Releasing || space.IsAbandoned);
+        !_spaces.Values.Any(space =>
+            space.Use is KernelUse.Joining or KernelUse.Releasing || space.Stage == GroupStage.Joining || space.IsAbandoned);
 
-    /// <summary>The first step. The lock spaces that were found must be stopped, and those with an id recorded.</summary>
+    /// <summary>The first step. The record and the kernel must have been through the takeover.</summary>
     public IReadOnlyList<Effect> Start(MonotonicTime now, ControllerRecord record, KernelSurvey found)
     {
         foreach (uint node in found.Comms.Where(node => node != _self))
@@ -82,6 +83,7 @@ internal sealed class ControllerCore
             return;
         }
 
+        Invariant.Check(recorded.Use != KernelUse.Answering, "the takeover has finished a mount's answer");
         (space.Use, space.IsAnsweredAhead, space.AnswerBy) = (recorded.Use, recorded.IsAnsweredAhead, now + _joinTimeout);
         foreach (uint node in found.Nodes)
         {
@@ -208,7 +210,7 @@ internal sealed class ControllerCore
                 }
 
                 break;
-            case GroupChange.Ready ready:
+            case GroupChange.Ready ready when !IsStopping:
                 _generations.Ready(space, ready, now);
                 break;
             case GroupChange.Ended:
@@ -223,21 +225,43 @@ internal sealed class ControllerCore
     {
         foreach (Space space in _spaces.Values.ToArray())
         {
-            if (IsStopping && space.Use == KernelUse.Joining)
+            if (IsStopping)
             {
-                _events.Refuse(space, MountError.Stopping, "cluster-dlmd is stopping; mount again when it runs");
+                _events.AnswerNow(space);
             }
 
             _events.Advance(space, now);
             Request(space, now);
         }
 
-        // The kernel, then the record, then the cluster: see ControllerRecord.
-        Effect[] writes = [.. _effects.OfType<KernelEffect>()];
-        Effect[] save = hasChanged || writes.Length > 0 ? [new Effect.Save(ToRecord())] : [];
-        Effect[] all = [.. writes, .. save, .. _effects.Where(effect => effect is not KernelEffect)];
+        Effect[] all = [.. InOrder(hasChanged)];
         _effects.Clear();
         return all;
+    }
+
+    // The kernel, then the record, then the cluster: see ControllerRecord. Only a mount's success is recorded ahead.
+    private IEnumerable<Effect> InOrder(bool hasChanged)
+    {
+        foreach (KernelEffect write in _effects.OfType<KernelEffect>())
+        {
+            if (write is KernelEffect.Answer answer && _spaces.TryGetValue(answer.Space, out Space? space) && IsMounted(space))
+            {
+                yield return new Effect.Save(ToRecord().With(space.ToRecord() with { Use = KernelUse.Answering }));
+            }
+
+            hasChanged = true;
+            yield return write;
+        }
+
+        if (hasChanged)
+        {
+            yield return new Effect.Save(ToRecord());
+        }
+
+        foreach (Effect request in _effects.Where(effect => effect is not KernelEffect))
+        {
+            yield return request;
+        }
     }
 
     private void Request(Space space, MonotonicTime now)

@@ -13,6 +13,9 @@ internal sealed record ControllerRecord(string Address, IReadOnlyList<Peer> Comm
     public static ControllerRecord Empty { get; } = new("", [], []);
 
     public SpaceRecord? Find(string name) => Spaces.FirstOrDefault(space => space.Name == name);
+
+    public ControllerRecord With(SpaceRecord changed) =>
+        this with { Spaces = [.. Spaces.Select(space => space.Name == changed.Name ? changed : space)] };
 }
 
 /// <inheritdoc cref="Space"/>

@@ -29,8 +29,8 @@ internal sealed class KernelEvents(TimeSpan joinTimeout, List<Effect> effects, C
             space.Stop(effects);
         }
 
-        End(space, space.IsAnsweredAhead ? KernelUse.Released : KernelUse.Releasing);
-        (space.AnswerBy, space.LeaveValue) = (now + LeaveTimeout, leaveValue);
+        End(space, KernelUse.Releasing);
+        (space.AnswerBy, space.LeaveValue) = (space.IsAnsweredAhead ? now : now + LeaveTimeout, leaveValue);
     }
 
     /// <summary>Ends what the kernel had of the lock space so far.</summary>
@@ -77,6 +77,15 @@ internal sealed class KernelEvents(TimeSpan joinTimeout, List<Effect> effects, C
         space.Stop(effects);
         End(space, KernelUse.Released);
         effects.Add(new KernelEffect.Answer(space.Name, error, reason));
+    }
+
+    public void AnswerNow(Space space)
+    {
+        space.AnswerBy = MonotonicTime.DistantPast;
+        if (space.Use == KernelUse.Joining)
+        {
+            Refuse(space, MountError.Stopping, "cluster-dlmd is stopping; mount again when it runs");
+        }
     }
 
     public void Advance(Space space, MonotonicTime now)

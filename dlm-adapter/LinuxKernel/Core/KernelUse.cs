@@ -9,6 +9,9 @@ internal enum KernelUse
     /// <summary>Its online event is unanswered, so it has no locks yet.</summary>
     Joining,
 
+    /// <summary>Only in the record: the mount may have been answered, so it may have locks, and must not time out.</summary>
+    Answering,
+
     Mounted,
 
     /// <summary>Its offline event is unanswered.</summary>

@@ -13,7 +13,7 @@ internal sealed class Space(string name)
     /// <summary>The last write to its control file was a start.</summary>
     public bool IsRunning { get; private set; }
 
-    /// <summary>The kernel holds an answer for the next event, and so will not wait after its offline event.</summary>
+    /// <summary>The kernel may hold an answer for the next event, and then does not wait after its offline event.</summary>
     public bool IsAnsweredAhead { get; set; }
 
     /// <summary>When the unanswered event is answered at the latest.</summary>

@@ -19,15 +19,13 @@ internal sealed class KernelFiles : IKernel
             case KernelEffect.Stop stop:
                 Write(stop.Space, "control", "0");
                 break;
-
-            // A lock space that was answered ahead can be released and created again before its events are read.
-            case KernelEffect.Start start when ProcFs.TryRead($"{Spaces}/{start.Space}/id")?.Trim() != "0":
+            case KernelEffect.Start start when !IsSuccessor(start.Space):
                 Write(start.Space, "control", "1");
                 break;
             case KernelEffect.SetId set:
                 Write(set.Space, "id", set.Id.ToString(CultureInfo.InvariantCulture));
                 break;
-            case KernelEffect.Answer answer:
+            case KernelEffect.Answer answer when answer.Error != MountError.None || !IsSuccessor(answer.Space):
                 Answer(answer);
                 break;
             case KernelEffect.AddNode add:
@@ -62,7 +60,7 @@ internal sealed class KernelFiles : IKernel
         foreach (string folder in Directory.GetDirectories(Spaces))
         {
             string name = Path.GetFileName(folder);
-            if (ProcFs.TryRead($"{folder}/id")?.Trim() is { } id && (id == "0" || !isClosing))
+            if (IdOf(name) is { } id && (id == "0" || !isClosing))
             {
                 found.Add(new FoundSpace(name, id != "0", ConfigFs.NodesOf(name)));
             }
@@ -72,6 +70,22 @@ internal sealed class KernelFiles : IKernel
     }
 
     public bool? IsCallerWaiting() => ProcFs.IsThreadBlockedIn("do_uevent");
+
+    // A lock space that was answered ahead can be released and created again before its events are read.
+    private static bool IsSuccessor(string space) => IdOf(space) == "0";
+
+    // Null only if the lock space is gone: its group is left on that.
+    private static string? IdOf(string space)
+    {
+        try
+        {
+            return File.ReadAllText($"{Spaces}/{space}/id").Trim();
+        }
+        catch (IOException e) when (e is FileNotFoundException or DirectoryNotFoundException || e.HResult == Libc.NoDevice)
+        {
+            return null;
+        }
+    }
 
     private static void Answer(KernelEffect.Answer answer)
     {

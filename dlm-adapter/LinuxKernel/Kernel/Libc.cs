@@ -19,6 +19,8 @@ internal static unsafe partial class Libc
     private const int ReadOnly = 0;
     private const int WriteOnly = 1;
     private const int CloseOnExec = 0x80000;
+    private const int CurrentFolder = -100;
+    private const uint RenameExchange = 2;
 
     /// <summary>One write(2), as sysfs and configfs demand. Returns 0 or the errno.</summary>
     public static int Write(string path, ReadOnlySpan<byte> content)
@@ -41,6 +43,10 @@ internal static unsafe partial class Libc
 
     /// <summary>Returns 0 or the errno.</summary>
     public static int RemoveFolder(string path) => RemoveFolder(Bytes(path)) < 0 ? Marshal.GetLastPInvokeError() : 0;
+
+    /// <summary>Swaps two files atomically. Returns 0 or the errno. These paths are ordinary text.</summary>
+    public static int Exchange(string one, string other) =>
+        Rename(CurrentFolder, one, CurrentFolder, other, RenameExchange) < 0 ? Marshal.GetLastPInvokeError() : 0;
 
     public static SafeFileHandle OpenDevice(string path) =>
         Open(Bytes(path), ReadOnly | CloseOnExec, 0) is >= 0 and int descriptor
@@ -71,6 +77,9 @@ internal static unsafe partial class Libc
 
     [LibraryImport("libc", EntryPoint = "mkdir", SetLastError = true)]
     private static partial int MakeFolder(byte[] path, int mode);
+
+    [LibraryImport("libc", EntryPoint = "renameat2", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Rename(int fromFolder, string from, int toFolder, string to, uint flags);
 
     [LibraryImport("libc", EntryPoint = "rmdir", SetLastError = true)]
     private static partial int RemoveFolder(byte[] path);

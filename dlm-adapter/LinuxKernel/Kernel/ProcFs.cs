@@ -15,9 +15,10 @@ internal static class ProcFs
         }
     }
 
-    /// <summary>The id of a process that runs this program, or null.</summary>
-    public static string? FindProcess(string program) =>
-        Path.GetFileName(Numbered("/proc").FirstOrDefault(process => TryRead($"{process}/comm")?.TrimEnd() == program));
+    /// <summary>The id of a process of root that runs this program, or null. Any user can give a process any name.</summary>
+    public static string? FindProcess(string program) => Path.GetFileName(Numbered("/proc").FirstOrDefault(process =>
+        TryRead($"{process}/comm")?.TrimEnd() == program
+        && TryRead($"{process}/status")?.Contains("\nUid:\t0\t", StringComparison.Ordinal) == true));
 
     /// <summary>Whether a thread sleeps uninterruptibly below a function of the kernel; null if stacks can't be read.</summary>
     public static bool? IsThreadBlockedIn(string function)

@@ -23,36 +23,31 @@ internal static class Takeover
 
         // The kernel has stopped those that ran when their controller ended, but not one that was recovering.
         Array.ForEach(known, space => kernel.Apply(new KernelEffect.Stop(space.Name)));
-        bool? isWaiting = known.Length == 0 ? null : kernel.IsCallerWaiting();
-        if (isWaiting == false)
-        {
-            return known.Where(space => space.Use == KernelUse.Joining)
-                .Aggregate(record, (amended, space) => With(amended, space with { Use = KernelUse.Mounted }));
-        }
-
+        bool? isWaiting = known.Length == 0 ? false : kernel.IsCallerWaiting();
         bool isExplained =
             found.Any(space => !space.HasId) || known.Any(space => space.Use is KernelUse.Joining or KernelUse.Releasing);
-        return isWaiting == true && !isExplained ? AnswerLostUnmount(kernel, record, known) : record;
-    }
+        isWaiting = isExplained ? false : isWaiting;
 
-    // The kernel does not show whose event it is, so each lock space is answered until the caller goes on. None is left on this
-    // guess: only one that then disappears counts as released.
-    private static ControllerRecord AnswerLostUnmount(IKernel kernel, ControllerRecord record, SpaceRecord[] known)
-    {
-        foreach (SpaceRecord space in known.Where(space => space is { Use: KernelUse.Mounted, IsAnsweredAhead: false }))
+        // The kernel does not show whose event it is, so each lock space is answered until the caller goes on. None is left on
+        // this guess: only one that then disappears counts as released.
+        foreach (SpaceRecord space in known.OrderBy(space => space.Use != KernelUse.Answering))
         {
-            kernel.Apply(new KernelEffect.Answer(space.Name));
-            record = With(record, space with { IsAnsweredAhead = true });
-            if (kernel.IsCallerWaiting() != true)
+            bool isAnswering = space.Use == KernelUse.Answering;
+            bool isAhead = space.IsAnsweredAhead;
+            if (isAnswering ? isWaiting != false : isWaiting == true && space.Use == KernelUse.Mounted)
             {
-                SpinWait.SpinUntil(() => kernel.Survey().Find(space.Name) is null, s_releaseTimeout);
-                break;
+                kernel.Apply(new KernelEffect.Answer(space.Name));
+                isWaiting = kernel.IsCallerWaiting();
+                isAhead = isWaiting != false;
+                if (!isAnswering && !isAhead)
+                {
+                    SpinWait.SpinUntil(() => kernel.Survey().Find(space.Name) is null, s_releaseTimeout);
+                }
             }
+
+            record = record.With(space with { Use = isAnswering ? KernelUse.Mounted : space.Use, IsAnsweredAhead = isAhead });
         }
 
         return record;
     }
-
-    private static ControllerRecord With(ControllerRecord record, SpaceRecord changed) =>
-        record with { Spaces = [.. record.Spaces.Select(space => space.Name == changed.Name ? changed : space)] };
 }

@@ -24,6 +24,7 @@ internal sealed class ControlLoop(ControllerCore core, IKernel kernel, DaemonCon
     private readonly CancellationTokenSource _stop = new();
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Thread? _thread;
+    private volatile bool _isStopping;
     private volatile bool _isFinishing;
 
     /// <summary>Ends after <see cref="Finish"/>, or with the failure.</summary>
@@ -40,10 +41,13 @@ internal sealed class ControlLoop(ControllerCore core, IKernel kernel, DaemonCon
 
     public void Post(Input input) => _inputs.Add(input);
 
-    /// <summary>Refuses waiting mounts, and ends the loop when the members of released lock spaces have left.</summary>
+    /// <summary>From here on events are answered at once, and no lock space is started.</summary>
+    public void BeginFinish() => _isStopping = true;
+
+    /// <summary>Ends the loop when the members of released lock spaces have left.</summary>
     public void Finish()
     {
-        _isFinishing = true;
+        (_isStopping, _isFinishing) = (true, true);
         _inputs.Add(null);
     }
 
@@ -78,7 +82,7 @@ internal sealed class ControlLoop(ControllerCore core, IKernel kernel, DaemonCon
                     return;
                 }
 
-                core.IsStopping = _isFinishing;
+                core.IsStopping = _isStopping;
                 Step(input);
                 if (BootTime.Now >= reportAt)
                 {
@@ -86,7 +90,7 @@ internal sealed class ControlLoop(ControllerCore core, IKernel kernel, DaemonCon
                     _shells.Values.ToList().ForEach(shell => shell.Link.Report());
                 }
 
-                if (core.IsStopping && core.IsSettled && _inputs.Count == 0)
+                if (core.IsStopping && _isFinishing && core.IsSettled && _inputs.Count == 0)
                 {
                     _ended.TrySetResult();
                 }

@@ -22,7 +22,10 @@ public sealed class ControllerSimulationTests
     [Fact]
     public void Also_under_many_seeds() => RunSeeds(
         int.Parse(Environment.GetEnvironmentVariable("CLUSTER_LOCK_SEEDS") ?? "3000", CultureInfo.InvariantCulture),
-        [.. s_cases, "left and back in one recovery", "restart in AwaitsRecovery", "restart in Freeing"]);
+        [
+            .. s_cases, "left and back in one recovery", "restart in AwaitsRecovery", "restart in Freeing",
+            "restart around a mount's answer, with stacks", "restart around a mount's answer, without stacks",
+        ]);
 
     [Theory]
     [InlineData(nameof(ControllerMutation.StartBeforeFencing), "S3")]

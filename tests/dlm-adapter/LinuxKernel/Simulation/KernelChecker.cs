@@ -84,7 +84,7 @@ internal sealed class KernelChecker
     public void Answering(ModelSpace space, MountError error)
     {
         Note($"answer {error}");
-        bool releases = space.Caller == CallerState.AwaitsOfflineAnswer || error != MountError.None;
+        bool releases = space is { Caller: CallerState.AwaitsOfflineAnswer, WasAnsweredAhead: false } || error != MountError.None;
         Check(!releases || space.Locking == Locking.Stopped, $"interface: {space} is released without being stopped");
 
         // Only a takeover answers on a guess, and it does so before it opens the monitor.

@@ -36,6 +36,10 @@ internal sealed class KernelModel(uint node, KernelChecker checker) : IKernel
     /// <summary>The one caller that holds the kernel's mutex for creating and releasing lock spaces.</summary>
     public ModelSpace? Busy => Spaces.Find(space => !space.IsInUse);
 
+    public bool HasWaitingCaller => Busy?.Caller is CallerState.AwaitsOnlineAnswer or CallerState.AwaitsOfflineAnswer;
+
+    public bool HidesStacks { get; set; }
+
     public ModelSpace? Find(string name) => Spaces.Find(space => space.Name == name);
 
     public void OpenMonitor() => IsMonitored = true;
@@ -63,7 +67,7 @@ internal sealed class KernelModel(uint node, KernelChecker checker) : IKernel
             return;
         }
 
-        space.WasAnsweredAhead = space.HoldsAnswer;
+        space.WasAnsweredAhead |= space.HoldsAnswer;
         _answeredAhead = space.HoldsAnswer ? [.. _answeredAhead, name] : _answeredAhead;
         space.Caller = IsMonitored && !space.HoldsAnswer ? CallerState.AwaitsOfflineAnswer : CallerState.Freeing;
         Send(new Input.Offline(name));
@@ -100,7 +104,8 @@ internal sealed class KernelModel(uint node, KernelChecker checker) : IKernel
             case KernelEffect.Stop stop when Find(stop.Space) is { } space:
                 space.Locking = Locking.Stopped;
                 break;
-            case KernelEffect.Start start when Find(start.Space) is { Id: 0 } && _answeredAhead.Contains(start.Space):
+            case KernelEffect.Start start when IsSuccessor(start.Space):
+            case KernelEffect.Answer { Error: MountError.None } answer when IsSuccessor(answer.Space):
                 break; // As KernelFiles does. In no other case may it be needed.
             case KernelEffect.Start start when Find(start.Space) is { Locking: not Locking.Running } space:
                 Start(space);
@@ -142,7 +147,10 @@ internal sealed class KernelModel(uint node, KernelChecker checker) : IKernel
         ],
         [.. _comms.Keys]);
 
-    public bool? IsCallerWaiting() => Busy?.Caller is CallerState.AwaitsOnlineAnswer or CallerState.AwaitsOfflineAnswer;
+    // Without stacks a lost offline event is not found, which is a known limit; all else must work.
+    public bool? IsCallerWaiting() => HidesStacks && Busy?.Caller != CallerState.AwaitsOfflineAnswer ? null : HasWaitingCaller;
+
+    private bool IsSuccessor(string name) => Find(name) is { Id: 0 } && _answeredAhead.Contains(name);
 
     private void Send(Input uevent)
     {
@@ -155,6 +163,7 @@ internal sealed class KernelModel(uint node, KernelChecker checker) : IKernel
     private void Answer(ModelSpace space, MountError error)
     {
         checker.Answering(space, error);
+        space.WasAnsweredAhead |= !IsMonitored;
         space.HoldsAnswer |= space.Caller is CallerState.AwaitsRecovery or CallerState.Mounted;
         space.Caller = space.Caller switch
         {

@@ -174,6 +174,7 @@ internal sealed class KernelSimulation
         }
         else if (machine.Kernel.IsOn && !machine.HasController)
         {
+            machine.Kernel.HidesStacks = _random.Chance(0.3);
             machine.StartController(_now);
         }
         else if (_random.Chance(0.1))
@@ -190,7 +191,7 @@ internal sealed class KernelSimulation
 
     private void CheckDeadline(ModelMachine machine)
     {
-        if (machine.HasController && machine.Kernel.Events.Count == 0 && machine.Kernel.IsCallerWaiting() == true)
+        if (machine.HasController && machine.Kernel.Events.Count == 0 && machine.Kernel.HasWaitingCaller)
         {
             ModelSpace space = machine.Kernel.Busy!;
             _waitingSince.TryAdd(space, _now);

@@ -57,6 +57,11 @@ internal sealed class ModelMachine(uint node, KernelChecker checker, ControllerM
             checker.Note($"restart in {busy.Caller}");
         }
 
+        if (_record.Spaces.Any(space => space.Use == KernelUse.Answering))
+        {
+            checker.Note($"restart around a mount's answer, {(Kernel.HidesStacks ? "without" : "with")} stacks");
+        }
+
         _record = Takeover.Prepare(Kernel, _record);
         Kernel.OpenMonitor();
         _core = new ControllerCore(new NodeId(node), Kernel.Address, JoinTimeout, mutation);

@@ -16,7 +16,7 @@ internal sealed class ModelSpace(KernelModel kernel, string name)
     /// <summary>event_done was written while no event waited.</summary>
     public bool HoldsAnswer { get; set; }
 
-    /// <summary>Its offline event did not wait, so that the controller could not stop it first.</summary>
+    /// <summary>A takeover answered it on a guess, so the controller cannot stop it before its release.</summary>
     public bool WasAnsweredAhead { get; set; }
 
     public bool HasRecovered { get; set; }
