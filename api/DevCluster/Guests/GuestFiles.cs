@@ -129,6 +129,9 @@ internal sealed class GuestFiles
 
         // For development builds: under emulation, compiling a method again costs more than it gains.
         Add("export DOTNET_EnableWriteXorExecute=0 DOTNET_TC_CallCounting=0 DOTNET_EnableDiagnostics=0");
+
+        // A thread that spins takes the guest's only CPU from the one that it waits for.
+        Add("export DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0");
         Add($"""
             ip -batch - <<END
             address add {guest.Address}/24 dev eth0
@@ -157,14 +160,14 @@ internal sealed class GuestFiles
         Service("cluster-dlmd", "exec cluster-dlmd");
         Service(
             "lockd",
-            $"exec lockd {Membership} --client-socket /run/lockd/lockd.sock --listen {node.Hosts[0]}:{node.LockdPort} "
-            + $"--space {LocalCluster.UserSpaceSpace}");
+            $"exec nice -n 5 lockd {Membership} --client-socket /run/lockd/lockd.sock "
+            + $"--listen {node.Hosts[0]}:{node.LockdPort} --space {LocalCluster.UserSpaceSpace}");
         Service("workload", $"""
             cd /host/{node.Name}
             until [ -S /run/lockd/lockd.sock ]; do sleep 0.5; done
-            clusterctl demo workload --node {node.Name} --nodes {_options.Kernels.Count} {Membership} \
+            nice -n 5 clusterctl demo workload --node {node.Name} --nodes {_options.Kernels.Count} {Membership} \
               --lockd-socket /run/lockd/lockd.sock --listen {node.Hosts[0]}:{node.InProcessPort} --shared /host/shared \
-              --journal workload.journal --stop-file /host/stop --workers 1 --pause-ms 200 && touch workload.ended
+              --journal workload.journal --stop-file /host/stop --workers 1 --pause-ms 500 && touch workload.ended
             """);
     }
 }
