@@ -95,7 +95,10 @@ public class KernelUserTests(SharedGuests shared)
 
             await volume.UnmountAsync(n1, Cancellation);
             ProcessResult refused = await n1.TryRunAsync($"fsck.ocfs2 -fy {volume.Device}", Cancellation);
-            Assert.Contains("while locking down the cluster", refused.Error, StringComparison.Ordinal);
+
+            // The kernel keeps the tool out of the mounts' lock space, whose value blocks have another size.
+            Assert.NotEqual(0, refused.ExitCode);
+            Assert.Contains("while initializing the DLM", refused.Error, StringComparison.Ordinal);
 
             await Task.WhenAll(volume.UnmountAsync(n2, Cancellation), volume.UnmountAsync(n3, Cancellation));
             await n1.RunAsync($"fsck.ocfs2 -fy {volume.Device}", Cancellation);
