@@ -57,9 +57,14 @@ public sealed partial class NodeRuntime
             (node, _) => (UnprovenMember.AllOf(node.State, incarnation), node.IsGuarded), cancellation).ConfigureAwait(false);
         string lockSpaces = string.Join(", ", members.Where(each => each.IsKernelHeld).Select(each => each.KernelLockSpace));
         TimeSpan grace = _options.RestartGrace;
-        if (lockSpaces.Length == 0 || isGuarded || grace <= TimeSpan.Zero
-            || await PrepareRestartAsync(grace, isDry: false).WaitAsync(cancellation).ConfigureAwait(false) is not null)
+        if (lockSpaces.Length == 0 || isGuarded || grace <= TimeSpan.Zero)
         {
+            return false;
+        }
+
+        if (await PrepareRestartAsync(grace, isDry: false).WaitAsync(cancellation).ConfigureAwait(false) is { } refusal)
+        {
+            RuntimeLog.NoRestartForKernel(_logger, lockSpaces, refusal.Reason);
             return false;
         }
 

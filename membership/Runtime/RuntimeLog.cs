@@ -165,6 +165,9 @@ internal static partial class RuntimeLog
     [LoggerMessage(1111, LogLevel.Warning, "Stopping without a graceful leave, because the kernel still has lock spaces ({LockSpaces}): this node is fenced unless clusterd is back within {Seconds} s. Unmount before you stop it")]
     public static partial void StopsForKernel(ILogger logger, string lockSpaces, double seconds);
 
+    [LoggerMessage(1112, LogLevel.Warning, "The kernel still has lock spaces ({LockSpaces}), and no restart can be announced for them: {Reason}")]
+    public static partial void NoRestartForKernel(ILogger logger, string lockSpaces, string reason);
+
     [LoggerMessage(1043, LogLevel.Warning, "Process {Process} closed its connection but is still running; keeping {Members} until it exits or reconnects")]
     public static partial void MemberDetached(ILogger logger, int process, string members);
 

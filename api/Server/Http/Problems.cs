@@ -53,10 +53,12 @@ internal static class Problems
         $"The request for {node.Name} to leave went to {answering}, but only a node's own daemon can carry it out. Nothing was done. "
             + (node.ApiUrl is { } url ? $"Send it to {node.Name}: {url}, or its Unix socket." : $"Send it to {node.Name}."));
 
-    public static ProblemException StillUsed(string node, IEnumerable<string> members) => new(
+    public static ProblemException StillUsed(string node, IEnumerable<string> members, string[] kernelLockSpaces) => new(
         ProblemKinds.WrongState,
         $"{node} can't leave: its lock managers are still in {string.Join(", ", members)}, so it would be fenced if its daemon stopped. Nothing was done. "
-            + $"Drain it first (clusterctl drain {node} --wait), or stop them, then retry.");
+            + (kernelLockSpaces.Length > 0
+                ? $"Unmount what uses the kernel's lock spaces ({string.Join(", ", kernelLockSpaces)}), which no drain does, then retry."
+                : $"Drain it first (clusterctl drain {node} --wait), or stop them, then retry."));
 
     public static ProblemException Indispensable(string node) => new(
         ProblemKinds.WouldLoseQuorum,

@@ -40,6 +40,21 @@ internal sealed class KernelMembers(IMemberHost host, MemberResumption resumptio
         return result;
     }
 
+    /// <summary>Why the leave of a client that does not have the member can't count as done; null if it can.</summary>
+    public async Task<string?> RefusalOfStrayAsync(LeaveGroup leave, CancellationToken cancellation)
+    {
+        // Only the leave of a kernel-held member has a nonce.
+        if (leave.Nonce == 0)
+        {
+            return null;
+        }
+
+        RequestResult held = await ListAsync(new ListKernelGroups(), cancellation).ConfigureAwait(false);
+        return held.KernelMembers.Any(each => each.Member == leave.Member)
+            ? $"member {leave.Member} stays in group {leave.Group}: this client does not control it; adopt it, then leave"
+            : null;
+    }
+
     /// <summary>
     /// Whether the process of a new member ended before it had any answer, and so never started the kernel. The order of the
     /// checks matters: the session gets the member before the first answer is sent.

@@ -245,6 +245,10 @@ internal sealed class MemberRequests(
                 return new RequestResult { Request = leave.Request, Accepted = true };
             }
         }
+        else if (await kernel.RefusalOfStrayAsync(leave, cancellation).ConfigureAwait(false) is { } refusal)
+        {
+            return Refused(leave.Request, refusal);
+        }
 
         // The stay belongs to a former life. Its process has just said that it holds nothing any more, so nobody need wait for its end.
         host.DeclareExit(member, session.Process);
@@ -320,6 +324,14 @@ internal sealed class MemberRequests(
             bool plain = join is { AckDeadlineMs: 0, LateMember: LateMember.Unspecified };
             CommandOutcome outcome = await host.SubmitAsync(
                 new Command { RequiredLevel = plain ? 0 : FeatureLevels.Membership, GroupJoin = command }, stopping, session.ProcessEnded).ConfigureAwait(false);
+
+            // The adoption of a controller that has died since may have been decided first. If it lives, the next round refuses.
+            if (join.Adopts && outcome.Code == OutcomeCode.Conflict
+                && await kernel.FindControllerAsync(join.Group, incarnation, wanted.Token).ConfigureAwait(false) != former)
+            {
+                continue;
+            }
+
             if (outcome.Code != OutcomeCode.Stale || host.Lease.Current.Incarnation == incarnation)
             {
                 return (outcome, incarnation);

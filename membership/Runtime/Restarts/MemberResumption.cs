@@ -42,7 +42,12 @@ internal sealed class MemberResumption(IMemberHost host, MemberSessions sessions
             // The list is complete: the state refuses a former daemon's join that comes after the resumption.
             foreach (UnprovenMember member in await host.UnprovenMembersAsync(incarnation, stop).ConfigureAwait(false))
             {
-                if (!member.IsKernelHeld && kept.All(known => known.Member != member.Member.Value))
+                if (member.IsKernelHeld)
+                {
+                    // Also one that the file lacks: its silence must count, or the group would wait for it for ever.
+                    host.Report(new LocalMemberReport(member.Group, member.Member, "", Reports: true, [], []));
+                }
+                else if (kept.All(known => known.Member != member.Member.Value))
                 {
                     _unanswered[member.Member] = true;
                     watches.Add(WatchAsync(member, incarnation, stop));

@@ -133,6 +133,19 @@ public sealed class KernelGroupTests
     }
 
     [Fact]
+    public void A_drained_node_restarts_in_place_only_while_its_kernel_has_a_lock_space()
+    {
+        _driver.Configure(new NodeConfigure { Node = 2, Draining = true });
+        NodeRecord node = _driver.State.FindNode(new NodeId(2))!;
+        Assert.Null(_driver.State.WhyNoRestart(node, TimeSpan.FromSeconds(1)));
+
+        Leave(_second, nonce: 2);
+
+        string? reason = _driver.State.WhyNoRestart(node, TimeSpan.FromSeconds(1))?.Reason;
+        Assert.Contains("is drained", reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Late_requests_of_a_former_controller_are_refused()
     {
         Adopt(2, nonce: 20);

@@ -100,6 +100,20 @@ public sealed class KernelMemberTests
     }
 
     [Fact]
+    public async Task The_leave_of_a_client_whose_member_was_adopted_is_refused()
+    {
+        await using TestCluster cluster = await StartAsync(node => node, size: 1);
+        Member former = await Member.JoinAsync(cluster, cluster[1], s_join);
+        Member adopted = await Member.JoinAsync(cluster, cluster[1], s_adopt);
+
+        var refusal = await Assert.ThrowsAsync<MembershipException>(() => former.Stay.LeaveAsync(default));
+
+        Assert.Contains("does not control it", refusal.Message, StringComparison.Ordinal);
+        await Eventually.Ends(adopted.Stay.LeaveAsync(default), "the leave");
+        Assert.Empty(await adopted.Client.ListKernelGroupsAsync(default));
+    }
+
+    [Fact]
     public async Task Below_feature_level_11_the_join_is_refused()
     {
         await using TestCluster cluster = await StartAsync(node => node with { FeatureLevel = FeatureLevels.Renewal }, size: 1);

@@ -204,7 +204,9 @@ internal static class NodeChangeEndpoints
         string[] members = [.. now.Groups.SelectMany(group => group.Members.Where(member => member.Node == node.Name).Select(member => $"{group.Name} ({member.Endpoint})"))];
         if (members.Length > 0)
         {
-            throw Problems.StillUsed(node.Name, members);
+            IEnumerable<string?> lockSpaces =
+                now.Groups.Where(group => group.Members.Any(member => member.Node == node.Name)).Select(group => group.KernelLockSpace);
+            throw Problems.StillUsed(node.Name, members, [.. lockSpaces.OfType<string>().Distinct()]);
         }
 
         node = await SayFarewellAsync(node, keepQuorum: body.Force != true, cluster, writer, cancellation).ConfigureAwait(false);

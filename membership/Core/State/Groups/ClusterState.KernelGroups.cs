@@ -35,6 +35,9 @@ public sealed partial class ClusterState
     private static string HolderOf(string lockSpace) =>
         lockSpace.Length > 0 ? $"the kernel's lock space '{lockSpace}'" : "a lock manager in user space";
 
+    private bool HasKernelMember(NodeRecord node) =>
+        Groups.Any(group => group.IsKernelHeld && group.Members.Any(each => each.Member.Incarnation == node.Incarnation));
+
     /// <summary>Decides a join as far as it involves the kernel.</summary>
     /// <returns>Null if the rules of all groups decide it.</returns>
     private CommandOutcome? DecideKernelJoin(NodeRecord node, GroupJoin join, string lockSpace)

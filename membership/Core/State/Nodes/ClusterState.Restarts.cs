@@ -40,7 +40,8 @@ public sealed partial class ClusterState
             return new($"fence operation {operation.Id.Value} is open for {node.Name}; wait for its end", IsTemporary: true);
         }
 
-        if (node.IsDraining)
+        // A drain unmounts nothing, and with a kernel-held member a stop and a start would get the node fenced.
+        if (node.IsDraining && !HasKernelMember(node))
         {
             return new($"{node.Name} is drained; stop clusterd and start it instead");
         }
