@@ -1,3 +1,4 @@
+using Cluster.Api.Contract;
 using Cluster.Tests.DevCluster.Guests;
 using Cluster.Tests.Support;
 using Cluster.Tests.Support.Guests;
@@ -107,27 +108,29 @@ public class KernelUserTests(SharedGuests shared)
         });
 
     [Fact]
-    public Task A_gfs2_that_withdraws_leaves_its_lock_space_and_the_other_goes_on() => shared.RunAsync(async (_, n1, n2, _) =>
-    {
-        Volume volume = new("gfs2", 5, "withdrawing");
-        string controls = $"/sys/fs/gfs2/{GuestCluster.Name}:{volume.LockSpace}";
-        await volume.FormatAsync(n1, Cancellation);
-        foreach ((Guest leaves, Guest stays) in new[] { (n1, n2), (n2, n1) })
+    public Task A_gfs2_that_withdraws_leaves_its_lock_space_and_the_other_goes_on() => shared.RunAsync(
+        async (running, n1, _, n3) =>
         {
-            string file = $"{volume.Folder}/{leaves.Name}";
-            await Task.WhenAll(volume.MountAsync(n1, Cancellation), volume.MountAsync(n2, Cancellation));
-            await leaves.RunAsync($"echo before | dd of={file} conv=fsync", Cancellation);
+            Volume volume = new("gfs2", 5, "withdrawing");
+            string controls = $"/sys/fs/gfs2/{GuestCluster.Name}:{volume.LockSpace}";
+            string file = $"{volume.Folder}/file";
+            await volume.FormatAsync(n1, Cancellation);
+            await Task.WhenAll(volume.MountAsync(n1, Cancellation), volume.MountAsync(n3, Cancellation));
+            await n3.RunAsync($"echo before | dd of={file} conv=fsync", Cancellation);
 
             // The first write stands for gfs2-utils' udev rule; the kernel keeps the answer until it asks.
-            await leaves.RunAsync($"echo 1 >{controls}/lock_module/withdraw; echo 1 >{controls}/withdraw", Cancellation);
+            await n3.RunAsync($"echo 1 >{controls}/lock_module/withdraw; echo 1 >{controls}/withdraw", Cancellation);
 
-            Assert.DoesNotContain(volume.LockSpace, (await leaves.RunAsync("ls /sys/kernel/dlm", Cancellation)).Split('\n'));
-            Assert.Equal("before\nafter\n", await stays.RunAsync($"flock {file} echo after >>{file}; cat {file}", Cancellation));
-            await volume.UnmountAsync(leaves, Cancellation);
-        }
+            Assert.DoesNotContain(volume.LockSpace, (await n3.RunAsync("ls /sys/kernel/dlm", Cancellation)).Split('\n'));
+            Assert.Equal("before\nafter\n", await n1.RunAsync($"flock {file} echo after >>{file}; cat {file}", Cancellation));
+            await volume.UnmountAsync(n1, Cancellation);
 
-        await volume.UnmountAsync(n1, Cancellation);
-    });
+            // In Linux 6.1.195, unmounting a withdrawn GFS2 waits ten minutes for unlocks in the lock space that it has left.
+            n3.Power.Kill();
+            await running.UntilAsync(
+                "n3 is fenced", n1, seen => seen.Nodes.Single(node => node.Name == n3.Name).State == NodeState.Fenced);
+        },
+        fenced: "n3");
 
     private static Task<string[]> OnEachAsync(IEnumerable<Guest> guests, string script) =>
         Task.WhenAll(guests.Select(guest => guest.RunAsync(script, Cancellation)));
