@@ -1,5 +1,3 @@
-using Cluster.Tests.Support;
-
 namespace Cluster.Locks.LinuxKernel.Tests;
 
 public sealed class CommandLineTests
