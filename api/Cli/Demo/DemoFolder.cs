@@ -39,7 +39,8 @@ internal static class DemoFolder
     }
 
     private static bool IsForRealCluster(string name) =>
-        name is "NOTIFY_SOCKET" || (name.StartsWith("CLUSTER_", StringComparison.Ordinal) && name is not ("CLUSTER_PROGRAMS" or "CLUSTER_GUESTS"));
+        name is "NOTIFY_SOCKET"
+        || (name.StartsWith("CLUSTER_", StringComparison.Ordinal) && name is not ("CLUSTER_PROGRAMS" or "CLUSTER_GUESTS"));
 
     private static string CreateIn(string temp, string prefix)
     {

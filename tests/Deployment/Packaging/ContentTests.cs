@@ -37,7 +37,9 @@ public sealed partial class ContentTests(BuiltPackages packages)
             Directory.GetFileSystemEntries(root["usr/lib/clusterd"]).Select(Path.GetFileName).Order(StringComparer.Ordinal));
 
         // One link leads to corosync's library, which need not be installed.
-        Assert.Equal("", await ThrowAwayRoot.RunAsync("find", [root.Root, "-xtype", "l", "!", "-name", "libcmap-next.so", "-o", "-empty"]));
+        Assert.Equal(
+            "",
+            await ThrowAwayRoot.RunAsync("find", [root.Root, "-xtype", "l", "!", "-name", "libcmap-next.so", "-o", "-empty"]));
         Assert.True(File.Exists(root["usr/lib/udev/rules.d/60-cluster-dlmd.rules"]));
 
         Assert.All(

@@ -8,7 +8,8 @@ internal static class MemberProcess
 {
     public static async Task<int> RunAsync(string[] args)
     {
-        // SOCKET GROUP|kernel:LOCK_SPACE [GRACE_MS]. Prints "asks" on standard error, then "joined m<id>"; acknowledges every start.
+        // SOCKET GROUP|kernel:LOCK_SPACE [GRACE_MS]. Prints "asks" on standard error, then "joined m<id>".
+        // Acknowledges every start.
 
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         MembershipClient client = await MembershipClient.ConnectAsync(args[0], timeout.Token);

@@ -8,8 +8,8 @@ namespace Cluster.Benchmarks.Locks.Servers;
 
 /// <summary>
 /// One client in a process of its own. Each line of input is an order, <c>KIND KEY FROM UNTIL ADDRESS</c>, and is answered with
-/// <c>PAIRS P50 P99 COMPILED</c>, the last being the methods that were compiled meanwhile. The times are readings of the machine's
-/// monotonic clock, so all clients count in the same interval.
+/// <c>PAIRS P50 P99 COMPILED</c>, the last being the methods that were compiled meanwhile. The times are readings of the
+/// machine's monotonic clock, so all clients count in the same interval.
 /// </summary>
 internal static class ClientProgram
 {
