@@ -107,7 +107,7 @@ internal sealed partial class FailoverRun(RunningGuests running)
     {
         // A recovery takes milliseconds. It can't end while the kernels can't talk, so the second death falls into it.
         await second.RunAsync(
-            $"for end in sport dport; do ip rule add to {survivor.Address} ipproto tcp $end {DlmPort} blackhole; done",
+            $"for end in sport dport; do ip rule add to {survivor.Address} ipproto 6 $end {DlmPort} blackhole; done",
             Cancellation);
         first.Power.Kill();
         foreach (Volume volume in RunningGuests.Volumes)
