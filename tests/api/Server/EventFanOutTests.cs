@@ -61,7 +61,9 @@ public sealed class EventFanOutTests(ITestOutputHelper output)
         first.Read();
         await Eventually.Ends(first.Ended, "the stream of a reader that is behind to end");
         Assert.Equal("behind", first.LastName);
-        Assert.Equal(first.Ids[^1], first.LastId);
+
+        // A stream that is woken late may be behind before it has sent anything; it goes on after the event before it began.
+        Assert.Equal($"{first.Ids.Count + 1}.1", first.LastId);
         await using SseFanReader resumed = await SseFanReader.OpenAsync(server, "/v1/events", keepIds: true, lastEventId: first.LastId);
         resumed.Read();
         string last = $"{Events + 1}.1";
