@@ -30,6 +30,28 @@ public sealed class PosixRecoveryTests
         Assert.Equal(Again, _cluster.Call(0, Write(20, 1, 1)).Result);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void A_lock_that_was_closed_during_a_recovery_is_not_in_the_way_of_the_next_process(int master)
+    {
+        _cluster.Call(master, Write(9, 9, 9));
+        _cluster.Call(0, Write(10, 0, 0));
+        _cluster.Join();
+        while (_cluster.TryChange(_cluster[0]))
+        {
+        }
+
+        PlockCall[] calls = [.. new[] { Close(10), Get(11, 0, 0), Write(11, 0, 0) }.Select(_cluster[0].Kernel.Call)];
+        while (_cluster.TryRead(_cluster[0]))
+        {
+        }
+
+        _cluster.Settle();
+
+        Assert.Equal([Success, Success], calls[1..].Select(call => call.Result));
+    }
+
     [Fact]
     public void Locks_and_waits_outlast_all_controllers()
     {

@@ -20,6 +20,9 @@ internal sealed class PosixMember : ILedgerWatcher
     private readonly RangeMember _ranges;
     private readonly Covers _covers;
 
+    // Until the recovery ends, a lock that has left the ledger is still claimed, and would be in the way of these.
+    private List<PendingRecord>? _awaitRecovery = [];
+
     public PosixMember(PosixView view, SpaceLedger ledger, MemberId self, IReadOnlyList<GroupMember> members)
     {
         (_view, _ledger) = (view, ledger);
@@ -60,11 +63,15 @@ internal sealed class PosixMember : ILedgerWatcher
 
     public void Tick() => _ranges.Tick();
 
-    public void Drain() => _ranges.Drain(_covers.OnRecovered);
+    public void Drain() => _ranges.Drain(OnRecovered);
 
     public void Asked(PendingRecord pending)
     {
-        if (pending.Record.Operation == PlockOperation.Get)
+        if (_awaitRecovery is not null)
+        {
+            _awaitRecovery.Add(pending);
+        }
+        else if (pending.Record.Operation == PlockOperation.Get)
         {
             _ranges.Test(pending.Record, answer => Decide(pending, answer));
         }
@@ -74,7 +81,13 @@ internal sealed class PosixMember : ILedgerWatcher
         }
     }
 
-    public void Withdrawn(PendingRecord pending) => _ranges.Withdraw(pending.Lock);
+    public void Withdrawn(PendingRecord pending)
+    {
+        if (_awaitRecovery?.Remove(pending) != true)
+        {
+            _ranges.Withdraw(pending.Lock);
+        }
+    }
 
     public void Replaced(in RangeChange change, PendingRecord? cause) => _covers.Follow(change, cause);
 
@@ -85,6 +98,14 @@ internal sealed class PosixMember : ILedgerWatcher
         LockStatus.Deadlock => PlockResult.Deadlock,
         _ => PlockResult.NoLocks,
     };
+
+    private void OnRecovered()
+    {
+        _covers.OnRecovered();
+        List<PendingRecord> waiting = _awaitRecovery!;
+        _awaitRecovery = null;
+        waiting.ForEach(Asked);
+    }
 
     private void Decide(PendingRecord pending, PlockRecord answer) =>
         _view.Commit(new JournalEntry(EntryKind.Decided, answer, _ledger.PlaceOf(pending)));
