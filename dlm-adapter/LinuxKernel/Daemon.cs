@@ -17,7 +17,7 @@ internal sealed class Daemon(DaemonSettings settings, ILoggerFactory loggers)
 {
     private const string StateFolder = "/run/cluster-dlmd";
 
-    private static readonly TimeSpan s_addressWait = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan s_bootWait = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan s_lastEventWait = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan s_releaseWait = TimeSpan.FromSeconds(15);
 
@@ -32,7 +32,7 @@ internal sealed class Daemon(DaemonSettings settings, ILoggerFactory loggers)
             return Refuse("only root can control the kernel's lock manager");
         }
 
-        if (ProcFs.FindProcess("dlm_controld") is { } rival)
+        if (ProcFs.FindProcess("dlm_controld", orHolding: "/dlm-monitor") is { } rival)
         {
             return Refuse($"dlm_controld (process {rival}) controls this kernel; unmount, and disable dlm.service");
         }
@@ -56,7 +56,8 @@ internal sealed class Daemon(DaemonSettings settings, ILoggerFactory loggers)
 
         // Never disposed: its end is the end of the process, which leaves no group.
         Log.Waiting(_logger, $"clusterd at {settings.MemberSocket}");
-        MembershipClient client = await MembershipClient.ConnectAsync(settings.MemberSocket, signal).ConfigureAwait(false);
+        Task<MembershipClient> connected = MembershipClient.ConnectAsync(settings.MemberSocket, signal);
+        MembershipClient client = await WithoutHoldingUpBootAsync(connected, "clusterd", signal).ConfigureAwait(false);
         if (client.Current.Self.Value > int.MaxValue)
         {
             return Refuse($"the kernel takes node ids up to {int.MaxValue}, not {client.Current.Self.Value}; add the node again");
@@ -82,10 +83,13 @@ internal sealed class Daemon(DaemonSettings settings, ILoggerFactory loggers)
         }
 
         ConfigFs.SetCluster(context.Membership.Current.Cluster);
+
+        // The takeover can bring about an event. What is found before the monitor opens is older than any new mount's events.
+        UeventSocket events = new();
         record = Takeover.Prepare(_kernel, record) with { Address = address };
         new RecordFile(StateFolder).Save(record);
+        KernelSurvey found = _kernel.Survey();
 
-        UeventSocket events = new();
         ClientSetup clients = new(_logger);
         clients.Start();
         using PosixLockService? posix = PosixLockService.Start(context);
@@ -98,7 +102,7 @@ internal sealed class Daemon(DaemonSettings settings, ILoggerFactory loggers)
         }
 
         using ControlLoop loop = new(new ControllerCore(context.Self, address, settings.JoinTimeout), _kernel, context, posix);
-        loop.Start(record);
+        loop.Start(record, found);
         new Thread(() => Listen(events, clients, loop)) { Name = "dlm uevents", IsBackground = true }.Start();
         Log.Ready(_logger, context.Self.Value, context.Membership.Current.Cluster, address);
         NotifyReady($"node {context.Self.Value} at {address}");
@@ -137,15 +141,22 @@ internal sealed class Daemon(DaemonSettings settings, ILoggerFactory loggers)
 
         const string Unknown = "this node's address, which is known once it has joined the cluster, or from --address";
         Task<MembershipSnapshot> known =
-            client.SnapshotsAsync(signal).FirstAsync(view => view.Find(view.Self)?.Addresses.Count > 0, signal).AsTask();
-        if (await Task.WhenAny(known, Task.Delay(s_addressWait, signal)).ConfigureAwait(false) != known)
+            client.SnapshotsAsync(signal).FirstAsync(each => each.Find(each.Self)?.Addresses.Count > 0, signal).AsTask();
+        MembershipSnapshot view = await WithoutHoldingUpBootAsync(known, Unknown, signal).ConfigureAwait(false);
+        return await NodeAddresses.ToListenAtAsync(view, _logger, signal).ConfigureAwait(false);
+    }
+
+    // While it waits, the kernel fails each mount at once.
+    private async Task<T> WithoutHoldingUpBootAsync<T>(Task<T> awaited, string what, CancellationToken signal)
+    {
+        if (await Task.WhenAny(awaited, Task.Delay(s_bootWait, signal)).ConfigureAwait(false) != awaited)
         {
-            // The boot must not hang on it. Until then the kernel fails each mount at once.
-            Log.Waiting(_logger, Unknown);
-            NotifyReady($"waiting for {Unknown}");
+            signal.ThrowIfCancellationRequested();
+            Log.Waiting(_logger, what);
+            NotifyReady($"waiting for {what}");
         }
 
-        return await NodeAddresses.ToListenAtAsync(await known.ConfigureAwait(false), _logger, signal).ConfigureAwait(false);
+        return await awaited.ConfigureAwait(false);
     }
 
     private static void Listen(UeventSocket events, ClientSetup clients, ControlLoop loop)

@@ -67,7 +67,7 @@ internal static class Program
         });
         Option<string> logLevel = OneOf(
             "--log-level", "Minimum log level. The log goes to standard error.", ["information", "debug", "warning", "error"]);
-        RootCommand root = new("cluster-dlmd controls the kernel's lock manager for GFS2, OCFS2, lvmlockd and md-cluster.")
+        RootCommand root = new("cluster-dlmd: controls the kernel's lock manager for GFS2, OCFS2, lvmlockd and md-cluster.")
         {
             socket, address, evidence, joinTimeout, logLevel,
         };

@@ -110,8 +110,8 @@ internal sealed class ControllerCore
         Space space = _spaces.GetValueOrDefault(input.Space) ?? Add(input.Space);
         switch (input)
         {
-            // An event from just before the survey is reported twice.
-            case Input.Online when space.Use != KernelUse.Joining:
+            // An event from just before the survey is reported twice, perhaps only after the mount has been answered.
+            case Input.Online when space.Use is not (KernelUse.Joining or KernelUse.Mounted):
                 Online(space, now);
                 break;
             case Input.Offline offline:

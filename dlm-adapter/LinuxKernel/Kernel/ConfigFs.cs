@@ -15,7 +15,8 @@ internal static class ConfigFs
 
     public static bool IsPresent => Directory.Exists(Top);
 
-    public static bool IsLocal(uint node) => ProcFs.TryRead($"{Comms}/{node}/local")?.Trim() == "1";
+    public static bool IsLocal(uint node) =>
+        Directory.Exists($"{Comms}/{node}") && File.ReadAllText($"{Comms}/{node}/local").Trim() == "1";
 
     /// <summary>Only while the kernel has no lock space: it does not expect its own comms entry to go.</summary>
     public static void Clear()

@@ -15,10 +15,16 @@ internal static class ProcFs
         }
     }
 
-    /// <summary>The id of a process of root that runs this program, or null. Any user can give a process any name.</summary>
-    public static string? FindProcess(string program) => Path.GetFileName(Numbered("/proc").FirstOrDefault(process =>
-        TryRead($"{process}/comm")?.TrimEnd() == program
-        && TryRead($"{process}/status")?.Contains("\nUid:\t0\t", StringComparison.Ordinal) == true));
+    /// <summary>
+    /// The id of a process of root that runs this program, or null. Any user or container can give a process any name, so one
+    /// in another namespace counts only if it holds a file whose path ends with <paramref name="orHolding"/>.
+    /// </summary>
+    public static string? FindProcess(string program, string orHolding, string proc = "/proc") =>
+        Path.GetFileName(Numbered(proc).FirstOrDefault(process =>
+            TryRead($"{process}/comm")?.TrimEnd() == program
+            && TryRead($"{process}/status")?.Contains("\nUid:\t0\t", StringComparison.Ordinal) == true
+            && (TargetOf($"{process}/ns/pid") == TargetOf($"{proc}/self/ns/pid")
+                || Numbered($"{process}/fd").Any(file => TargetOf(file).EndsWith(orHolding, StringComparison.Ordinal)))));
 
     /// <summary>Whether a thread sleeps uninterruptibly below a function of the kernel; null if stacks can't be read.</summary>
     public static bool? IsThreadBlockedIn(string function)
@@ -34,11 +40,23 @@ internal static class ProcFs
             .Any(thread => TryRead($"{thread}/stack")?.Contains($" {function}", StringComparison.Ordinal) == true);
     }
 
+    private static string TargetOf(string link)
+    {
+        try
+        {
+            return new FileInfo(link).LinkTarget ?? "";
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return "";
+        }
+    }
+
     private static string[] Numbered(string folder)
     {
         try
         {
-            return [.. Directory.GetDirectories(folder).Where(path => char.IsAsciiDigit(Path.GetFileName(path)[0]))];
+            return [.. Directory.GetFileSystemEntries(folder).Where(path => char.IsAsciiDigit(Path.GetFileName(path)[0]))];
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -13,7 +13,7 @@ internal static class Takeover
 
     /// <summary>
     /// Stops the lock spaces, and settles the one event that the earlier controller may have lost or left unrecorded. Call it
-    /// before dlm-monitor is opened: until then the kernel sends no further event.
+    /// before dlm-monitor is opened: until then the kernel creates no further lock space.
     /// </summary>
     /// <returns>The record, brought up to date.</returns>
     public static ControllerRecord Prepare(IKernel kernel, ControllerRecord record)

@@ -31,9 +31,9 @@ internal sealed class ControlLoop(ControllerCore core, IKernel kernel, DaemonCon
     public Task Completion => _ended.Task;
 
     /// <summary>Takes over what the kernel has. Post its events only after this.</summary>
-    public void Start(ControllerRecord record)
+    public void Start(ControllerRecord record, KernelSurvey found)
     {
-        Carry(core.Start(BootTime.Now, record, kernel.Survey()));
+        Carry(core.Start(BootTime.Now, record, found));
         Watch(FindMembersAsync());
         _thread = new Thread(Run) { Name = "dlm control", IsBackground = true };
         _thread.Start();

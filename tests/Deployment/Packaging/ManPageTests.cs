@@ -24,7 +24,7 @@ public sealed partial class ManPageTests(BuiltPackages packages)
         (string Page, string Term)[] terms =
         [
             .. Terms("clusterctl.md", "clusterctl", 1), .. Terms("clusterd.md", "clusterd", 8), .. Terms("lockd.md", "lockd", 8),
-            .. Terms("configuration.md", "clusterd.yaml", 5),
+            .. Terms("cluster-dlmd.md", "cluster-dlmd", 8), .. Terms("configuration.md", "clusterd.yaml", 5),
         ];
         Assert.Contains(("clusterctl-device-add.1", "--agent"), terms);
         Assert.Contains(("clusterd.yaml.5", "timing.lease"), terms);

@@ -142,6 +142,32 @@ public sealed class ControlLoopTests : IDisposable
         Assert.Empty(Members);
     }
 
+    [Fact]
+    public async Task An_unmount_during_the_exit_is_answered_and_its_member_leaves()
+    {
+        await MountBothAsync();
+
+        _two.Loop.BeginFinish();
+        Assert.Equal(s_done, await _two.AskAsync(new Input.Offline("fs")));
+        _two.Loop.Finish();
+
+        await Eventually.Ends(_two.Loop.Completion, "the end of the loop");
+        Assert.Equal(["n1"], Members.Select(member => member.NodeName));
+    }
+
+    [Fact]
+    public async Task A_late_copy_of_a_mounts_event_does_not_take_its_member_out()
+    {
+        await MountBothAsync();
+        MemberId[] before = [.. Members.Select(member => member.Id)];
+
+        _two.Loop.Post(new Input.Online("fs"));
+        await _two.AskAsync(new Input.Online("next"));
+
+        Assert.DoesNotContain("close", _two.Calls);
+        Assert.Equal(before, Members.Select(member => member.Id));
+    }
+
     private async Task MountBothAsync()
     {
         Assert.Equal(s_done, await _one.AskAsync(new Input.Online("fs")));

@@ -99,7 +99,7 @@ internal sealed class ControlledNode : IKernel, ISpaceCompanion, IDisposable
             Evidence.ConfirmedByHuman,
             NullLoggerFactory.Instance);
         ControlLoop loop = new(new ControllerCore(Node.Id, _address, TimeSpan.FromMinutes(5)), this, context, this);
-        loop.Start(new RecordFile(_folder.Path).Load());
+        loop.Start(new RecordFile(_folder.Path).Load(), _survey);
         return loop;
     }
 }

@@ -63,10 +63,11 @@ internal sealed class ModelMachine(uint node, KernelChecker checker, ControllerM
         }
 
         _record = Takeover.Prepare(Kernel, _record);
+        KernelSurvey found = Kernel.Survey();
         Kernel.OpenMonitor();
         _core = new ControllerCore(new NodeId(node), Kernel.Address, JoinTimeout, mutation);
         ControlledSince = now;
-        Carry(_core.Start(now, _record, Kernel.Survey()));
+        Carry(_core.Start(now, _record, found));
     }
 
     public void KillController()
