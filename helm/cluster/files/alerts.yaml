@@ -185,12 +185,12 @@ groups:
         # The kernel recovers after its group is ready, so the two alerts above do not see it.
         expr: >-
           max by (job, namespace, group) (cluster_lock_granting == bool 0 and on (job, namespace, instance) cluster_quorate == 1) == 1
-          unless on (job, namespace, group) (cluster_group_waits == 1 or cluster_group_stalled == 1)
+          unless on (job, namespace, group) ((cluster_group_waits == 1 or cluster_group_stalled == 1) and on (job, namespace, instance) cluster_quorate == 1)
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: "Lock space {{ $labels.group }} does not finish its recovery"
-          description: "Its group is ready, but a lock manager grants nothing, so a file system on it stands still. Run 'clusterctl locks {{ $labels.group }}': it shows what each node waits for."
+          description: "Its group is ready, but a lock manager grants nothing, so whatever uses it stands still. Run 'clusterctl locks {{ $labels.group }}': it shows what each node waits for."
           runbook_url: docs/alerts.md#clusterlockspacenotgranting
 
       - alert: ClusterLockDeadlocks
