@@ -61,6 +61,12 @@ internal sealed partial class HookService : IAsyncDisposable
     private async Task LookAsync()
     {
         (IReadOnlyList<Hook> hooks, IReadOnlyList<string> complaints) = HookFolder.Scan(_options.Directory);
+        if (!_told.IsSupersetOf(complaints))
+        {
+            // A file that was removed during the scan looks like one that can't be read.
+            (hooks, complaints) = HookFolder.Scan(_options.Directory);
+        }
+
         _metrics.Refused(complaints.Count);
         _told.IntersectWith(complaints);
         foreach (string complaint in complaints.Where(_told.Add))
