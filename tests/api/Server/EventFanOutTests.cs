@@ -30,6 +30,7 @@ public sealed class EventFanOutTests(ITestOutputHelper output)
         EndPoint server = Server(api);
         await using SseFan stalled = await SseFan.OpenAsync(server, Stalled, "/v1/events?after=now", reading: false, SmallReceiveBuffer);
         await using SseFanReader first = await SseFanReader.OpenAsync(server, "/v1/events?after=now", SmallReceiveBuffer, keepIds: true);
+        await Eventually.Ends(first.ReadOnceAsync(), "a keep-alive, which only a stream with a place in the hub gets");
         await using SseFan fast = await SseFan.OpenAsync(server, 1, "/v1/events?after=now");
         long before = GC.GetTotalMemory(forceFullCollection: true);
 

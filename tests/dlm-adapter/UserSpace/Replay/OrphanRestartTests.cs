@@ -40,7 +40,7 @@ public sealed class OrphanRestartTests
     {
         await using RestartingCluster cluster = await RestartingCluster.StartAsync(2);
         await cluster[0].LeaveOrphanAsync("r", space);
-        await Eventually.Holds(() => cluster[0].Daemon.Holders == 1, "the guard", cluster.Describe);
+        await UntilGuardedAsync(cluster, space);
         LockdClient other = await cluster[1].ConnectAsync(space: space);
         await cluster.EndsAsync(other.LockAsync("r", LockMode.NL), "the other member");
 
@@ -61,7 +61,7 @@ public sealed class OrphanRestartTests
     {
         await using RestartingCluster cluster = await RestartingCluster.StartAsync(1);
         await cluster[0].LeaveOrphanAsync("r");
-        await Eventually.Holds(() => cluster[0].Daemon.Holders == 1, "the guard", cluster.Describe);
+        await UntilGuardedAsync(cluster, "s");
         Hosting.LockSpaceHost host = cluster[0].Lockd.Hosts.Single();
         host.OrphansChanged = () => host.End("expelled");
 
@@ -243,4 +243,11 @@ public sealed class OrphanRestartTests
             Enumerable.Range(0, bytes.Length),
             length => Assert.ThrowsAny<IOException>(() => MemberRecord.Read(new MemoryStream(bytes, 0, length))));
     }
+
+    // The client's own registration counts as a holder too, as it has the same process id.
+    private static Task UntilGuardedAsync(RestartingCluster cluster, string space) => Eventually.Holds(
+        () => new ReplayFiles(cluster[0].Socket, cluster[0].Logger).LoadRecords().GetValueOrDefault(space) is { Guards.Length: 1 }
+            && cluster[0].Daemon.Holders == 1,
+        "the guard",
+        cluster.Describe);
 }

@@ -87,6 +87,13 @@ public sealed class SseFanReader : IAsyncDisposable
         }
     }
 
+    /// <summary>Takes the next bytes that come, and no more.</summary>
+    public async Task ReadOnceAsync()
+    {
+        byte[] buffer = new byte[1024];
+        Take(buffer.AsSpan(0, await _socket.ReceiveAsync(buffer, SocketFlags.None).ConfigureAwait(false)));
+    }
+
     /// <summary>Begins to read.</summary>
     public void Read() => _reading = ReadAsync();
 
