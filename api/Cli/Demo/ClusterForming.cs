@@ -37,7 +37,7 @@ internal static class ClusterForming
                 }
             }
 
-            await Task.Delay(50, cancellation).ConfigureAwait(false);
+            await Task.Delay(cluster.IsInGuests ? 1000 : 50, cancellation).ConfigureAwait(false);
         }
 
         throw new DemoFailedException($"the cluster did not form within {StepLimit(cluster).TotalSeconds} s; still waiting for: {missing}");

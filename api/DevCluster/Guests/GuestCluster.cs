@@ -76,6 +76,11 @@ public sealed class GuestCluster : IAsyncDisposable
         long start = Stopwatch.GetTimestamp();
         while (await FirstMissingAsync(http, cancellation).ConfigureAwait(false) is { } missing)
         {
+            if (Local.Options.OnDown == "off" && Guests.FirstOrDefault(guest => guest.Power.Done is [.., "off"]) is { } fenced)
+            {
+                throw new InvalidOperationException($"{fenced.Name} was switched off while the cluster formed\n{Diagnose()}");
+            }
+
             if (Stopwatch.GetElapsedTime(start) > 2 * Guest.DefaultLimit)
             {
                 throw new TimeoutException($"the guests did not form a cluster: {missing}\n{Diagnose()}");

@@ -96,7 +96,8 @@ public class FileLockTests(SharedGuests shared)
             stress-ng --verify --metrics-brief --timeout 170 {(CanCancel(guest.Kernel) ? "" : "--lockf-nonblock")} \
               {string.Join(' ', stressors.Select(each => $"--{each.Name} 1 --{each.Name}-ops {each.Operations}"))} 2>&1
             """,
-            Cancellation);
+            Cancellation,
+            2 * Guest.DefaultLimit);
 
         Assert.False(output.Contains("fail:", StringComparison.Ordinal), output);
         foreach ((string name, int operations) in stressors)

@@ -17,14 +17,20 @@ internal sealed class SharedFileSystem(GuestCluster cluster, TextWriter output)
     /// <summary>Holds the node's own lock throughout, and prints each value of the counter that it has synced.</summary>
     private const string Workload = $"""
         cd /mnt
+        renice -n 10 -p $$ >/dev/null
         exec 7>>home.$NODE
         flock 7
         echo {Holding}
         until [ -e /host/{StopFile} ]; do
-          (flock 9; value=$(($(<counter) + 1)); echo $value 1<>counter; sync --data counter; echo $value) 9<counter
-          sleep 0.3
+          (flock 9; value=$(($(<counter) + 1)); echo $value 1<>counter; sync counter; echo $value) 9<counter
+          sleep 1
         done
         """;
+
+    private const string Waiter = "flock 8 & echo $! >/run/waiter; wait $!; echo ${EPOCHREALTIME/./}";
+
+    /// <summary>Ends when the waiter is in flock(2), which is system call 73.</summary>
+    private const string UntilWaiting = "until grep -qs '^73 ' /proc/$(cat /run/waiter)/syscall; do sleep 0.3; done";
 
     private readonly List<GuestJob> _workloads = [];
     private readonly List<(string Node, GuestJob Job)> _waiters = [];
@@ -35,7 +41,7 @@ internal sealed class SharedFileSystem(GuestCluster cluster, TextWriter output)
     /// <summary>Makes the file system, mounts it in all guests and starts their workloads.</summary>
     public async Task StartAsync(CancellationToken cancellation)
     {
-        string format = $"mkfs.gfs2 -O -p lock_dlm -t {GuestCluster.Name}:{Space} -j {cluster.Guests.Count} -J 8 {Disk}";
+        string format = $"mkfs.gfs2 -OK -p lock_dlm -t {GuestCluster.Name}:{Space} -j {cluster.Guests.Count} -J 8 {Disk}";
         output.WriteLine($"{cluster.Guests[0].Name}# {format}");
         await cluster.Guests[0].RunAsync(format, cancellation).ConfigureAwait(false);
         foreach (Guest guest in cluster.Guests)
@@ -52,7 +58,8 @@ internal sealed class SharedFileSystem(GuestCluster cluster, TextWriter output)
             await guest.SetClockAsync(cancellation).ConfigureAwait(false);
             if (guest.Name != victim)
             {
-                _waiters.Add((guest.Name, guest.Start($"exec 8</mnt/home.{victim}; flock 8; echo ${{EPOCHREALTIME/./}}")));
+                _waiters.Add((guest.Name, guest.Start($"exec 8</mnt/home.{victim}; {Waiter}")));
+                await guest.RunAsync(UntilWaiting, cancellation).ConfigureAwait(false);
             }
         }
     }
@@ -139,7 +146,7 @@ internal sealed class SharedFileSystem(GuestCluster cluster, TextWriter output)
 
     private async Task MountAsync(Guest guest, CancellationToken cancellation)
     {
-        const string Mount = $"mount -t gfs2 {Disk} /mnt";
+        const string Mount = $"mount -t gfs2 -o noatime {Disk} /mnt";
         output.WriteLine($"{guest.Name}# {Mount}");
         await guest.RunAsync($"{Mount}; [ -e /mnt/counter ] || echo 0 >/mnt/counter", cancellation).ConfigureAwait(false);
         GuestJob workload = guest.Start(Workload);

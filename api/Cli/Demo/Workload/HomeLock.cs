@@ -10,7 +10,8 @@ namespace Cluster.Api.Cli.Demo.Workload;
 /// </summary>
 internal sealed class HomeLock(ILockSpace space, string manager, WorkloadSettings settings, WorkloadJournal journal, ulong writer)
 {
-    private static readonly TimeSpan s_look = TimeSpan.FromMilliseconds(50);
+    // A workload that pauses is short of CPU, and so looks less often.
+    private readonly TimeSpan _look = TimeSpan.FromMilliseconds(Math.Max(50, 4 * settings.Pause.TotalMilliseconds));
 
     /// <summary>Holds this node's own lock until <paramref name="stop"/>.</summary>
     public async Task HoldAsync(CancellationToken stop)
@@ -31,7 +32,7 @@ internal sealed class HomeLock(ILockSpace space, string manager, WorkloadSetting
                 : "";
             if (announced == seen || announced.Length == 0)
             {
-                await Task.Delay(s_look, stop).ConfigureAwait(false);
+                await Task.Delay(_look, stop).ConfigureAwait(false);
                 continue;
             }
 

@@ -54,7 +54,7 @@ internal static class Job
         ulong writer,
         CancellationTokenSource stop)
     {
-        List<Task> tasks = [WatchStopFileAsync(settings.StopFile, stop)];
+        List<Task> tasks = [WatchStopFileAsync(settings, stop)];
         foreach ((string manager, ILockSpace space) in managers)
         {
             HomeLock home = new(space, manager, settings, journal, writer);
@@ -89,11 +89,11 @@ internal static class Job
         return failure is LockLostException ? Lost : 1;
     }
 
-    private static async Task WatchStopFileAsync(string path, CancellationTokenSource stop)
+    private static async Task WatchStopFileAsync(WorkloadSettings settings, CancellationTokenSource stop)
     {
-        while (!File.Exists(path))
+        while (!File.Exists(settings.StopFile))
         {
-            await Task.Delay(100, stop.Token).ConfigureAwait(false);
+            await Task.Delay(Math.Max(100, 2 * (int)settings.Pause.TotalMilliseconds), stop.Token).ConfigureAwait(false);
         }
 
         await stop.CancelAsync().ConfigureAwait(false);
