@@ -88,6 +88,7 @@ internal static class KernelBenchmark
     [
         $"three emulated guests with Linux {options.Kernel} and GFS2; one system at a time, with the same image and BMCs",
         "corosync and dlm_controld have their default timers, and fence with ipmitool: off, then status",
+        "dlm_controld's plock_ownership is off, its default, so even one node's POSIX locks go through corosync",
         $"ping_pong without -rw; its own figures over {options.Seconds} s after a warm-up, summed over the nodes",
         "QEMU gets SIGKILL, for both systems more than 30 s after the last join, which is dlm_controld's post-join delay",
         "the leader (corosync: the lowest node) and another node are killed in turn, the leader first",

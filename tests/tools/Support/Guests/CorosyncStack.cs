@@ -65,13 +65,16 @@ public sealed class CorosyncStack(GuestCluster cluster)
     private async Task StartAsync(Guest guest, CancellationToken cancellation)
     {
         // The links are the work of dlm-controld's udev rule. The agent is copied so that no shared folder slows it down.
+        // Nor is ipmitool to read its long list of vendors at each start, which is slow under emulation; the call warms it up.
         await guest.RunAsync(
-            """
+            $"""
             mkdir -p /etc/dlm /dev/misc /var/lib/corosync /var/log/corosync
             for device in dlm-control dlm-monitor dlm_plock; do ln -sf ../$device /dev/misc/$device; done
             cp /host/fence-agent /etc/dlm/
             printf 'protocol=tcp\nfence_all /etc/dlm/fence-agent\n' >/etc/dlm/dlm.conf
-            ipmitool -V
+            : >/usr/share/misc/enterprise-numbers.txt
+            ipmitool -I lanplus -C 3 -H {guest.Bmc.Address} -p {guest.Bmc.Port} \
+              -U {LocalCluster.BmcUser} -P {LocalCluster.BmcPassword} power status
             """,
             cancellation);
         guest.Start("exec corosync -f -c /host/corosync.conf >>/host/$NODE/corosync.log 2>&1");
