@@ -2,7 +2,7 @@ using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership;
 
-/// <summary>Says in words what a group waits for.</summary>
+/// <summary>Says in words what a group waits for. Programs and the metric cluster_group_waits match the first words.</summary>
 internal static class GroupWaits
 {
     public static List<string> Of(GroupRecord group, ClusterState state)
@@ -19,13 +19,13 @@ internal static class GroupWaits
             if (IsExpelled(departed, state) && departed.Holders.Count > 0)
             {
                 reasons.Add(
-                    $"exit of {GroupBlame.Describe(departed)} (holding locks of member {departed.Member.Id.Value}) or fencing of {departed.Member.NodeName}");
+                    $"end of {GroupBlame.Describe(departed)} (holding locks of member {departed.Member.Id.Value}) or fencing of {departed.Member.NodeName}");
             }
             else if (IsExpelled(departed, state))
             {
                 string cause = departed.Cause.Length > 0 ? departed.Cause : "it did not acknowledge in time";
                 reasons.Add(
-                    $"exit of process {departed.ProcessId} on {departed.Member.NodeName} (member {departed.Member.Id.Value}, expelled: {cause}) "
+                    $"end of process {departed.ProcessId} on {departed.Member.NodeName} (member {departed.Member.Id.Value}, expelled: {cause}) "
                     + $"or fencing of {departed.Member.NodeName}");
             }
             else if (!departed.Clean && departed.Member.NodeName != lastNode)

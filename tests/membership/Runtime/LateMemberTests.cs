@@ -21,7 +21,7 @@ public sealed class LateMemberTests
 
         await Eventually.Ends(late.Following, "the late member to be told");
         Assert.Contains("was expelled: it did not acknowledge", Assert.IsType<GroupChange.Ended>(late.Changes()[^1]).Reason, StringComparison.Ordinal);
-        string awaited = $"exit of process {Environment.ProcessId} on n2 (member {late.Stay.Id.Value}, expelled";
+        string awaited = $"end of process {Environment.ProcessId} on n2 (member {late.Stay.Id.Value}, expelled";
         await Eventually.Holds(
             async () => (await WaitsForAsync(cluster[1])).Any(reason => reason.StartsWith(awaited, StringComparison.Ordinal)), "the other node to know of it");
         Assert.Equal(GroupPhase.Stopped, await PhaseAsync(cluster[1]));

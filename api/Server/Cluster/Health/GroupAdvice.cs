@@ -17,6 +17,10 @@ internal static class GroupAdvice
         string remedy = group.WaitsFor.Any(IsFencing) ? "the group continues as soon as that node is proven stopped"
             : group.WaitsFor.Any(wait => wait.StartsWith("ack", StringComparison.Ordinal))
                 ? "wait: its members are recovering; if one takes long, read its log"
+            : group.WaitsFor.Any(wait => wait.StartsWith("end of process", StringComparison.Ordinal))
+                ? "if that process does not exit, kill it, or fence its node"
+            : group.WaitsFor.Any(wait => wait.StartsWith("an operator", StringComparison.Ordinal))
+                ? "start that node, or fence it"
                 : "wait: it continues by itself";
         AttentionDocument item = Advice.Warning(
             AttentionCauses.GroupWaiting,
