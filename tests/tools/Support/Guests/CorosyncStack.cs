@@ -72,7 +72,7 @@ public sealed class CorosyncStack(GuestCluster cluster)
             for device in dlm-control dlm-monitor dlm_plock; do ln -sf ../$device /dev/misc/$device; done
             cp /host/fence-agent /etc/dlm/
             printf 'protocol=tcp\nfence_all /etc/dlm/fence-agent\n' >/etc/dlm/dlm.conf
-            : >/usr/share/misc/enterprise-numbers.txt
+            sed -i 100q /usr/share/misc/enterprise-numbers.txt
             ipmitool -I lanplus -C 3 -H {guest.Bmc.Address} -p {guest.Bmc.Port} \
               -U {LocalCluster.BmcUser} -P {LocalCluster.BmcPassword} power status
             """,
