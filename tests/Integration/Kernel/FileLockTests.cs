@@ -16,9 +16,12 @@ public class FileLockTests(SharedGuests shared)
 
     [Theory]
     [MemberData(nameof(Types))]
-    public Task Ping_pong_shows_coherent_data_on_three_nodes(string type) => shared.RunAsync(async (running, _, _, _) =>
+    public Task Ping_pong_shows_coherent_data_on_three_nodes(string type) => shared.RunAsync(async (running, n1, _, _) =>
     {
-        PingPong ring = new(running.Guests, $"{FolderOf(type)}/ping-pong", "-rw");
+        // When two nodes create a file at once, OCFS2 fails one with EEXIST, also without O_EXCL.
+        string file = $"{FolderOf(type)}/ping-pong";
+        await n1.RunAsync($"touch {file}", Cancellation);
+        PingPong ring = new(running.Guests, file, "-rw");
 
         // No node can overtake another, so once all are in the ring, a byte grows by three between two visits.
         await GuestWait.UntilAsync(

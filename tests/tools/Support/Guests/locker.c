@@ -33,7 +33,12 @@ static long checked(long result, const char *what)
 
 static bool is(const char *text, const char *word) { return strcmp(text, word) == 0; }
 
-static int open_file(const char *path) { return checked(open(path, O_RDWR | O_CREAT, 0644), path); }
+/* When two nodes create a file at once, OCFS2 fails one with EEXIST, also without O_EXCL. */
+static int open_file(const char *path)
+{
+    int file = open(path, O_RDWR | O_CREAT, 0644);
+    return checked(file < 0 && errno == EEXIST ? open(path, O_RDWR) : file, path);
+}
 
 static int lock_file(const char *kind, int file, bool wait)
 {
