@@ -72,7 +72,7 @@ internal sealed class InboundConnection(
         {
             remote = socket.RemoteEndPoint;
             LinkSocket.Configure(socket, options);
-            var link = new LinkStream(socket, blocks: GreetsOnThread) { Polling = options.PollsBriefly ? new() : null };
+            var link = new LinkStream(socket, blocks: GreetsOnThread) { Polling = options.PollsBriefly ? new() : null, DefersAcks = options.DefersAcks };
             greeting = new InboundHello(link, options);
             FrameConnection? connection;
             using (var deadline = CancellationTokenSource.CreateLinkedTokenSource(_end.Token))

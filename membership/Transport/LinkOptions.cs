@@ -62,6 +62,12 @@ public sealed record LinkOptions
     public bool PollsBriefly { get; init; }
 
     /// <summary>
+    /// On a listener: the <see cref="ReaderThreads"/> have TCP acknowledge several small frames at once. A connection carries no answers that could
+    /// take the acknowledgement along, so this nearly halves the packets. After a loss, a sender may wait 40 ms for it.
+    /// </summary>
+    public bool DefersAcks { get; init; }
+
+    /// <summary>
     /// Frames that a thread of the pool sends wait until everybody who is ready to run in the pool has had the chance to add some: fewer and longer writes.
     /// What is sent by <see cref="OutboundLink.Flush"/> does not wait.
     /// </summary>

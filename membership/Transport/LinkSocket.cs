@@ -11,6 +11,7 @@ internal static class LinkSocket
     private const int TcpInfoBytes = 60;
     private const int UnackedOffset = 24;
     private const int LastAckOffset = 56;
+    private const int TcpQuickAck = 12;
     private const int TcpUserTimeout = 18;
 
     /// <summary>A socket of the endpoint's family; one for IPv6 takes IPv4 too, so that [::] means every address.</summary>
@@ -62,6 +63,15 @@ internal static class LinkSocket
         {
             int timeoutMs = (int)options.WriteTimeout.TotalMilliseconds;
             socket.SetRawSocketOption((int)SocketOptionLevel.Tcp, TcpUserTimeout, BitConverter.GetBytes(timeoutMs));
+        }
+    }
+
+    /// <summary>Clears TCP_QUICKACK (tcp(7)). The kernel sets it again whenever an acknowledgement has waited for its timer.</summary>
+    public static void DeferAcks(Socket socket)
+    {
+        if (OperatingSystem.IsLinux() && socket.ProtocolType == ProtocolType.Tcp)
+        {
+            socket.SetRawSocketOption((int)SocketOptionLevel.Tcp, TcpQuickAck, [0, 0, 0, 0]);
         }
     }
 

@@ -15,6 +15,9 @@ internal sealed class LinkStream(Socket socket, bool blocks) : NetworkStream(soc
     /// <summary>Null: a read that blocks sleeps at once.</summary>
     public BriefPolling? Polling { get; init; }
 
+    /// <inheritdoc cref="LinkOptions.DefersAcks"/>
+    public bool DefersAcks { get; init; }
+
     /// <inheritdoc/>
     /// <remarks>SslStream reads zero bytes before each record. Waiting there too would double the system calls.</remarks>
     public override int Read(Span<byte> buffer) => buffer.IsEmpty ? 0 : Receive(buffer, SocketFlags.None);
@@ -57,6 +60,11 @@ internal sealed class LinkStream(Socket socket, bool blocks) : NetworkStream(soc
     {
         try
         {
+            if (DefersAcks)
+            {
+                LinkSocket.DeferAcks(Socket);
+            }
+
             if (Polling is null)
             {
                 Socket.Poll(Timeout.InfiniteTimeSpan, SelectMode.SelectRead);

@@ -135,11 +135,11 @@ internal sealed class PosixLockService : ISpaceCompanion, IDisposable
     {
         try
         {
-            return MemberNetwork.Listen(wanted, self, logger);
+            return MemberNetwork.Listen(wanted, self, logger, defersAcks: true);
         }
         catch (IOException e)
         {
-            MemberNetwork network = MemberNetwork.Listen(new IPEndPoint(wanted.Address, 0), self, logger);
+            MemberNetwork network = MemberNetwork.Listen(new IPEndPoint(wanted.Address, 0), self, logger, defersAcks: true);
             PosixLog.OtherPort(logger, wanted, e.Message, network.EndPoint);
             return network;
         }

@@ -49,7 +49,7 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
     private long _refused;
     private bool _disposed;
 
-    private MemberNetwork(IPEndPoint? endPoint, NodeId self, ILogger logger)
+    private MemberNetwork(IPEndPoint? endPoint, NodeId self, ILogger logger, bool defersAcks = false)
     {
         _logger = logger;
         Span<byte> session = stackalloc byte[8];
@@ -68,6 +68,7 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
             Overflow = QueueOverflow.DropNewest,
             ReaderThreads = MaxReaderThreads,
             PollsBriefly = true,
+            DefersAcks = defersAcks,
             GathersFrames = true,
             LendsFrames = true,
         };
@@ -104,8 +105,10 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
     /// <param name="endPoint">Where to listen; port 0 takes a free one.</param>
     /// <param name="self">This node.</param>
     /// <param name="logger">Where to log.</param>
+    /// <param name="defersAcks">See <see cref="LinkOptions.DefersAcks"/>.</param>
     /// <exception cref="IOException">The address cannot be used.</exception>
-    public static MemberNetwork Listen(IPEndPoint endPoint, NodeId self, ILogger logger) => new(endPoint, self, logger);
+    public static MemberNetwork Listen(IPEndPoint endPoint, NodeId self, ILogger logger, bool defersAcks = false) =>
+        new(endPoint, self, logger, defersAcks);
 
     /// <summary>Makes a network that neither listens nor connects: its member reaches only those on its in-memory link.</summary>
     public static MemberNetwork WithoutSockets(NodeId self, ILogger logger) => new(null, self, logger);
