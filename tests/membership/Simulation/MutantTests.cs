@@ -77,13 +77,13 @@ public sealed partial class MutantTests
     {
         string page = File.ReadAllText(Path.Combine(Root(), "docs", "internals", "mutants.md"));
         (string Name, string Promise, string Rule)[] rows =
-            [.. Row().Matches(page).Select(row => (row.Groups["name"].Value, row.Groups["promise"].Value, row.Groups["rule"].Value))];
+            [.. Row().Matches(page).Select(row => (row.Groups["name"].Value, row.Groups["promise"].Value, row.Groups[row.Groups["rule"].Success ? "rule" : "promise"].Value))];
         Assert.NotEmpty(rows);
         return rows;
     }
 
     private static string Root([CallerFilePath] string file = "") => Path.GetFullPath(Path.Combine(Path.GetDirectoryName(file)!, "../../.."));
 
-    [GeneratedRegex(@"^\| `(?<name>[a-z-]+)` \| (?<promise>[^|]+) \| (?<rule>[^|]+) \|$", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^\| `(?<name>[a-z-]+)` \| (?<promise>[^|]+) \|(?: (?<rule>[^|]+))? \|$", RegexOptions.Multiline)]
     private static partial Regex Row();
 }
