@@ -110,11 +110,16 @@ internal sealed class SharedFileSystem(GuestCluster cluster, TextWriter output)
         }
 
         ProcessResult check = await first.TryRunAsync($"fsck.gfs2 -n {Disk}", cancellation).ConfigureAwait(false);
+        if (Gfs2Check.HasOnlyWrongTotals(check))
+        {
+            output.WriteLine("fsck.gfs2 finds only the totals for df wrong, which the kernel's journal replay can cause");
+        }
+
         Report = new Gfs2Report(
             (await first.RunAsync("uname -r", cancellation).ConfigureAwait(false)).Trim(),
             confirmed.Length,
             IsExact(counter, confirmed),
-            check.ExitCode == 0,
+            Gfs2Check.IsClean(check),
             cluster.Guests.Sum(guest => guest.Power.Done.Count(done => done == "off")));
     }
 

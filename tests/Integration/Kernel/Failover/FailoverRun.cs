@@ -72,8 +72,10 @@ internal sealed partial class FailoverRun(RunningGuests running)
             await Task.WhenAll(_alive.Select(guest => volume.UnmountAsync(guest, Cancellation)));
 
             // With -n both programs can exit with 0 in spite of a dirty journal, and fsck.ocfs2 in spite of any finding.
-            string output = await _alive[0].RunAsync($"fsck.{volume.Type} -f -n {volume.Device} 2>&1", Cancellation);
-            Promise.Kept(!FsckFinding().IsMatch(output), $"fsck.{volume.Type} found damage:\n{output}");
+            ProcessResult fsck = await _alive[0].TryRunAsync($"fsck.{volume.Type} -f -n {volume.Device}", Cancellation);
+            string output = $"{fsck.Output}{fsck.Error}exit code {fsck.ExitCode}";
+            bool isClean = volume == Volume.Gfs2 ? Gfs2Check.IsClean(fsck) : fsck.ExitCode == 0;
+            Promise.Kept(isClean && !FsckFinding().IsMatch(output), $"fsck.{volume.Type} found damage:\n{output}");
             Log(output);
         }
 
