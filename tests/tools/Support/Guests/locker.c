@@ -95,16 +95,16 @@ static void take(const char *kind, const char *target, bool wait)
 }
 
 // The pause leaves the guests' few CPUs to their daemons.
-static bool goes_on(void)
+static bool goes_on(int pause_ms)
 {
-    usleep(100000);
+    usleep(pause_ms * 1000);
     return access("/run/stop-load", F_OK) != 0;
 }
 
 static void count(const char *kind, const char *path)
 {
     int file = open_file(path);
-    while (goes_on()) {
+    while (goes_on(100)) {
         char text[32] = "";
         checked(lock_file(kind, file, true), "lock");
         checked(pread(file, text, sizeof text - 1, 0), "read");
@@ -126,7 +126,8 @@ static void write_files(const char *path)
     checked(chdir(path), path);
     int folder = checked(open(".", O_RDONLY), path);
     checked(fsync(checked(open("..", O_RDONLY), path)), "fsync");
-    for (int number = 1; goes_on(); number++) {
+    // Slower, because every file is read back beside the load, which meanwhile writes more.
+    for (int number = 1; goes_on(300); number++) {
         char name[16];
         sprintf(name, "%d", number);
         FILE *file = fopen(name, "wx");
