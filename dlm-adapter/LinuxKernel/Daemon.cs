@@ -84,15 +84,15 @@ internal sealed class Daemon(DaemonSettings settings, ILoggerFactory loggers)
 
         ConfigFs.SetCluster(context.Membership.Current.Cluster);
 
-        // The takeover can bring about an event. What is found before the monitor opens is older than any new mount's events.
+        // The takeover can bring about an event.
         UeventSocket events = new();
         record = Takeover.Prepare(_kernel, record) with { Address = address };
         new RecordFile(StateFolder).Save(record);
-        KernelSurvey found = _kernel.Survey();
 
         ClientSetup clients = new(_logger);
         clients.Start();
         using PosixLockService? posix = PosixLockService.Start(context);
+        KernelSurvey before = _kernel.Survey();
 
         // While it is open the kernel sends events. When it closes, however this process ends, the kernel stops its lock spaces.
         using SafeFileHandle monitor = Libc.OpenDevice("/dev/dlm-monitor");
@@ -102,7 +102,7 @@ internal sealed class Daemon(DaemonSettings settings, ILoggerFactory loggers)
         }
 
         using ControlLoop loop = new(new ControllerCore(context.Self, address, settings.JoinTimeout), _kernel, context, posix);
-        loop.Start(record, found);
+        loop.Start(record, _kernel.Survey().Since(before));
         new Thread(() => Listen(events, clients, loop)) { Name = "dlm uevents", IsBackground = true }.Start();
         Log.Ready(_logger, context.Self.Value, context.Membership.Current.Cluster, address);
         NotifyReady($"node {context.Self.Value} at {address}");

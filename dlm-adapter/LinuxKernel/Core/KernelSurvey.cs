@@ -6,6 +6,13 @@ namespace Cluster.Locks.LinuxKernel.Core;
 internal sealed record KernelSurvey(IReadOnlyList<FoundSpace> Spaces, IReadOnlyList<uint> Comms)
 {
     public FoundSpace? Find(string name) => Spaces.FirstOrDefault(space => space.Name == name);
+
+    /// <summary>
+    /// Only the lock spaces that were there before dlm-monitor was opened too. A newer one is left to its events, which may
+    /// wait behind those of its predecessor; one that has gone since may have sent none.
+    /// </summary>
+    public KernelSurvey Since(KernelSurvey before) =>
+        this with { Spaces = [.. Spaces.Where(space => before.Find(space.Name)?.HasId == space.HasId)] };
 }
 
 /// <param name="Name">Its name.</param>

@@ -168,6 +168,16 @@ public sealed class ControlLoopTests : IDisposable
         Assert.Equal(before, Members.Select(member => member.Id));
     }
 
+    [Fact]
+    public void A_lock_space_that_came_or_went_while_the_monitor_opened_is_not_taken_over()
+    {
+        FoundSpace kept = new("kept", HasId: true, [1]), waiting = new("waiting", HasId: false, []);
+        KernelSurvey before = new([kept, waiting, kept with { Name = "gone" }, kept with { Name = "again" }], []);
+        KernelSurvey after = new([kept, waiting, waiting with { Name = "new" }, waiting with { Name = "again" }], []);
+
+        Assert.Equal([kept, waiting], after.Since(before).Spaces);
+    }
+
     private async Task MountBothAsync()
     {
         Assert.Equal(s_done, await _one.AskAsync(new Input.Online("fs")));

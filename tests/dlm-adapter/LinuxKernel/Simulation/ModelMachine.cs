@@ -63,11 +63,11 @@ internal sealed class ModelMachine(uint node, KernelChecker checker, ControllerM
         }
 
         _record = Takeover.Prepare(Kernel, _record);
-        KernelSurvey found = Kernel.Survey();
+        KernelSurvey before = Kernel.Survey();
         Kernel.OpenMonitor();
         _core = new ControllerCore(new NodeId(node), Kernel.Address, JoinTimeout, mutation);
         ControlledSince = now;
-        Carry(_core.Start(now, _record, found));
+        Carry(_core.Start(now, _record, Kernel.Survey().Since(before)));
     }
 
     public void KillController()
