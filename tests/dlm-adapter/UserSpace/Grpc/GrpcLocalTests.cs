@@ -124,9 +124,12 @@ public sealed class GrpcLocalTests
         await call.RequestStream.WriteAsync(s_hello);
         await NextAsync(call.ResponseStream);
 
-        await call.RequestStream.WriteAsync(new ClientMessage { Hello = new Hello { Space = new string('s', bytes) } });
+        Task write = call.RequestStream.WriteAsync(new ClientMessage { Hello = new Hello { Space = new string('s', bytes) } });
 
         Assert.Contains(reason, (await NextAsync(call.ResponseStream)).Ended.Reason, StringComparison.Ordinal);
+
+        // The server may end the call before a long message is all sent.
+        await Task.WhenAny(write);
     }
 
     [Fact]
