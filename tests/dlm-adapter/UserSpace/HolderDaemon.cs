@@ -97,6 +97,11 @@ internal sealed class HolderDaemon(IMembershipClient inner) : IMembershipClient
         public Task AddHolderAsync(Holder process, CancellationToken cancellation) => daemon.Locked(() =>
         {
             daemon._calls.Add("add");
+            if (_isLeaving)
+            {
+                return Task.FromException(new MembershipException($"member {Id.Value} can't take a holder: it has ended"));
+            }
+
             Processes.Add(process);
             return daemon.Registering.WaitAsync(cancellation);
         });
@@ -120,9 +125,14 @@ internal sealed class HolderDaemon(IMembershipClient inner) : IMembershipClient
         {
             daemon.Waiting =
                 [.. daemon._members.Values.Where(each => each._isLeaving && each.Processes.Count > 0).Select(each => each.Group)];
-            return _isLeaving && Processes.Count == 0 ? inner.LeaveAsync(CancellationToken.None) : Task.CompletedTask;
+
+            // The daemon starts no generation while it waits for a holder, so a later departure is named only after that too.
+            return daemon.Waiting.Contains(Group) ? Task.CompletedTask : Task.WhenAll(
+                [.. daemon._members.Values.Where(each => each._isLeaving && each.Group == Group).Select(each => each.GoAsync())]);
         }
 
         public async ValueTask DisposeAsync() => await LeaveAsync(CancellationToken.None);
+
+        private Task GoAsync() => inner.LeaveAsync(CancellationToken.None);
     }
 }
