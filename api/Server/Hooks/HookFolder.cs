@@ -78,8 +78,17 @@ internal static class HookFolder
         foreach (string path in Directory.GetFiles(folder).Order(StringComparer.Ordinal))
         {
             string file = Path.GetFileName(path);
-            if (file.StartsWith('.') || file.EndsWith('~') || (File.GetUnixFileMode(path) & Execute) == 0)
+            try
             {
+                if (file.StartsWith('.') || file.EndsWith('~') || (File.GetUnixFileMode(path) & Execute) == 0)
+                {
+                    continue;
+                }
+            }
+            catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+            {
+                // Such as a link to a missing file, which must not hide the hooks after it.
+                complaints.Add($"hook {kind}/{file} is not run: {error.Message} If it is a link, fix or remove it");
                 continue;
             }
 

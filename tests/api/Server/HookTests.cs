@@ -229,6 +229,19 @@ public sealed class HookTests : IDisposable
     }
 
     [Fact]
+    public void A_link_to_a_missing_file_hides_no_other_hook()
+    {
+        Write("node-down/b", "");
+        Write("node-up/c", "");
+        File.CreateSymbolicLink(Path.Combine(Directory, "node-down/a"), _folder["missing"]);
+
+        (IReadOnlyList<Hook> hooks, IReadOnlyList<string> complaints) = HookFolder.Scan(Directory);
+
+        Assert.Equal(["node-down/b", "node-up/c"], hooks.Select(hook => hook.Name));
+        Assert.StartsWith("hook node-down/a is not run", Assert.Single(complaints), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Events_that_are_gone_are_told_and_it_goes_on_with_what_there_is()
     {
         Write("node-down/a", $"echo $CLUSTER_EVENT_ID >> {Told}");
