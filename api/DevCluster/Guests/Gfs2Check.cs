@@ -6,16 +6,25 @@ namespace Cluster.Tests.DevCluster.Guests;
 /// <summary>Reads the result of <c>fsck.gfs2 -n</c>.</summary>
 public static partial class Gfs2Check
 {
-    /// <summary>Whether it found no damage. With -n it can exit with 0 in spite of a dirty journal.</summary>
+    /// <summary>Whether it found no damage. With -n it exits with 0 after some findings, and prints some to each stream.</summary>
     public static bool IsClean(ProcessResult fsck) =>
-        (fsck.ExitCode == 0 || HasOnlyWrongTotals(fsck))
-        && !(fsck.Output + fsck.Error).Contains("is dirty", StringComparison.Ordinal);
+        (fsck is { ExitCode: 0, Error: "" } && ShowsOnlyProgress(fsck)) || HasOnlyWrongTotals(fsck);
 
     /// <summary>
     /// Whether its only finding is in the totals that df shows. At a journal replay the kernel updates them without a lock
     /// (update_statfs_inode), and can later overwrite another node's update from its cache, whatever provides the membership.
     /// </summary>
-    public static bool HasOnlyWrongTotals(ProcessResult fsck) => WrongTotals().IsMatch(fsck.Error);
+    public static bool HasOnlyWrongTotals(ProcessResult fsck) => WrongTotals().IsMatch(fsck.Error) && ShowsOnlyProgress(fsck);
+
+    private static bool ShowsOnlyProgress(ProcessResult fsck) => Steps().IsMatch(Percentage().Replace(fsck.Output, ""));
+
+    [GeneratedRegex(@"\r\d+ percent complete\.\r")]
+    private static partial Regex Percentage();
+
+    [GeneratedRegex(
+        @"\AInitializing fsck\nValidating resource group index\.\nLevel 1 resource group check: .*\n\(level 1 passed\)\n"
+        + @"((Starting \w+|Reconciling bitmaps\.|\w+ completed in [\ddhm.]+s)\n)+fsck\.gfs2 complete\n\z")]
+    private static partial Regex Steps();
 
     [GeneratedRegex(
         @"\A\s*The statfs file is wrong:(\s+(\w+ statfs values:|\w+: +\d+ \(0x\w+\)))+\s+The statfs file was not fixed\.\s*\z")]
