@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using Cluster.Api.Contract;
 using Cluster.Api.Server.Cluster;
 using FeatureLevels = Cluster.Membership.FeatureLevels;
+using GroupWaitKinds = Cluster.Membership.GroupWaitKinds;
 
 namespace Cluster.Api.Server.Metrics;
 
@@ -11,7 +12,6 @@ namespace Cluster.Api.Server.Metrics;
 /// </summary>
 internal sealed class ClusterMetrics
 {
-    private static readonly string[] s_waits = ["quorum", "all nodes", "fencing", "ack", "end of process", "an operator"];
     private static readonly KeyValuePair<FenceHoldCause, string>[] s_causes =
     [
         new(FenceHoldCause.Window, "window"), new(FenceHoldCause.Quorum, "quorum"), new(FenceHoldCause.Attempts, "attempts"), new(FenceHoldCause.TwoNode, "two-node"),
@@ -30,7 +30,7 @@ internal sealed class ClusterMetrics
         _cluster = cluster;
         StallMetrics.Observe(meter, () => _document);
         meter.CreateObservableGauge(
-            "cluster.group.waits", () => Of(Waits), null, "1 for what a group waits for: quorum, all nodes, fencing, ack, end of process, an operator; 0 otherwise");
+            "cluster.group.waits", () => Of(Waits), null, "1 for what a group waits for: quorum, all-nodes, fencing, ack, end-of-process, an-operator; 0 otherwise");
         meter.CreateObservableGauge("cluster.group.members", () => Of(now => now.Groups.Select(group => new Measurement<int>(group.Members.Count, Group(group)))), null, "Members of a group");
         meter.CreateObservableGauge(
             "cluster.group.unacknowledged",
@@ -64,7 +64,7 @@ internal sealed class ClusterMetrics
             "cluster.node.flags",
             () => Of(now => now.Nodes.SelectMany(node => new[] { Flag(node, "voting", node.Voting), Flag(node, "maintenance", node.Maintenance), Flag(node, "draining", node.Draining) })),
             null,
-            "1 when a node votes, is in maintenance, is being drained");
+            "1 when a node has the flag: voting, maintenance, draining");
     }
 
     /// <summary>What was read last; null when the node did not answer.</summary>
@@ -96,8 +96,8 @@ internal sealed class ClusterMetrics
     private IEnumerable<Measurement<T>> Of<T>(Func<ClusterDocument, IEnumerable<Measurement<T>>> measure)
         where T : struct => _document is { } now ? [.. measure(now)] : [];
 
-    private static IEnumerable<Measurement<int>> Waits(ClusterDocument now) => now.Groups.SelectMany(group => s_waits.Select(what => new Measurement<int>(
-        group.WaitsFor.Any(each => each.StartsWith(what, StringComparison.Ordinal)) ? 1 : 0,
+    private static IEnumerable<Measurement<int>> Waits(ClusterDocument now) => now.Groups.SelectMany(group => GroupWaitKinds.All.Select(what => new Measurement<int>(
+        group.WaitsFor.Any(each => GroupWaitKinds.Is(each, what)) ? 1 : 0,
         Group(group),
         new KeyValuePair<string, object?>("for", what.Replace(' ', '-')))));
 

@@ -2,7 +2,7 @@ using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership;
 
-/// <summary>Says in words what a group waits for. Programs and the metric cluster_group_waits match the first words.</summary>
+/// <summary>Says in words what a group waits for. The first words are those of <see cref="GroupWaitKinds"/>.</summary>
 internal static class GroupWaits
 {
     public static List<string> Of(GroupRecord group, ClusterState state)
@@ -25,7 +25,7 @@ internal static class GroupWaits
             {
                 string cause = departed.Cause.Length > 0 ? departed.Cause : "it did not acknowledge in time";
                 reasons.Add(
-                    $"end of process {departed.ProcessId} on {departed.Member.NodeName} (member {departed.Member.Id.Value}, expelled: {cause}) "
+                    $"{GroupWaitKinds.EndOfProcess} {departed.ProcessId} on {departed.Member.NodeName} (member {departed.Member.Id.Value}, expelled: {cause}) "
                     + $"or fencing of {departed.Member.NodeName}");
             }
             else if (!departed.Clean && departed.Member.NodeName != lastNode)
@@ -41,7 +41,7 @@ internal static class GroupWaits
             {
                 if (member.Acknowledged != group.Generation)
                 {
-                    reasons.Add($"ack of {member.Member.NodeName} (member {member.Member.Id.Value})");
+                    reasons.Add($"{GroupWaitKinds.Ack} of {member.Member.NodeName} (member {member.Member.Id.Value})");
                 }
             }
         }
@@ -57,7 +57,7 @@ internal static class GroupWaits
 
     private static string Fencing(DepartedMember departed, GroupRecord group, ClusterState state)
     {
-        string what = $"fencing of {departed.Member.NodeName} (requires at least {Words.Of(group.RequiredEvidence)}";
+        string what = $"{GroupWaitKinds.Fencing} of {departed.Member.NodeName} (requires at least {Words.Of(group.RequiredEvidence)}";
         if (state.FindNode(departed.Member.Node) is { } node && node.Incarnation == departed.Member.Incarnation && state.IsLeftToAnOperator(node))
         {
             string ways = group.RequiredEvidence <= Evidence.ConfirmedByHuman ? "fence it, confirm that it is stopped, or end its maintenance" : "fence it, or end its maintenance";

@@ -332,7 +332,7 @@ public sealed partial class ClusterNode
         List<string> reasons = [];
         if (!IsQuorate(now))
         {
-            reasons.Add("quorum");
+            reasons.Add(GroupWaitKinds.Quorum);
         }
 
         if (Stall is { CommitsStopped: true } && group.Phase is GroupPhase.Stopped or GroupPhase.Starting)
@@ -347,12 +347,12 @@ public sealed partial class ClusterNode
 
         if (MissingNodes is { Count: > 0 } missing)
         {
-            reasons.Add($"all nodes: {string.Join(", ", missing)} not seen since the cluster started; start or fence the missing nodes, or assemble the cluster without them");
+            reasons.Add($"{GroupWaitKinds.AllNodes}: {string.Join(", ", missing)} not seen since the cluster started; start or fence the missing nodes, or assemble the cluster without them");
         }
 
         foreach (string name in NodesLeftToAnOperator.Where(name => group.Members.Any(member => member.Member.NodeName == name)))
         {
-            reasons.Add($"an operator: {name} has not been seen since the cluster started; fence it, or start it");
+            reasons.Add($"{GroupWaitKinds.Operator}: {name} has not been seen since the cluster started; fence it, or start it");
         }
 
         if (group.Phase == GroupPhase.Starting && State.RestartingIn(group) is { } restarting)

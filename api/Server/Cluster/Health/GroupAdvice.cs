@@ -1,4 +1,5 @@
 using Cluster.Api.Contract;
+using GroupWaitKinds = Cluster.Membership.GroupWaitKinds;
 
 namespace Cluster.Api.Server.Cluster;
 
@@ -14,14 +15,11 @@ internal static class GroupAdvice
         // How the fencing goes is in the node's own item.
         string waits = string.Join(", ", group.WaitsFor.Select(wait => IsFencing(wait) ? wait.Split(" (")[0] : wait));
         bool isStopped = group.State == GroupState.Stopped;
-        string remedy = group.WaitsFor.Any(IsFencing) ? "the group continues as soon as that node is proven stopped"
-            : group.WaitsFor.Any(wait => wait.StartsWith("ack", StringComparison.Ordinal))
-                ? "wait: its members are recovering; if one takes long, read its log"
-            : group.WaitsFor.Any(wait => wait.StartsWith("end of process", StringComparison.Ordinal))
-                ? "if that process does not exit, kill it, or fence its node"
-            : group.WaitsFor.Any(wait => wait.StartsWith("an operator", StringComparison.Ordinal))
-                ? "start that node, or fence it"
-                : "wait: it continues by itself";
+        string remedy = WaitsFor(GroupWaitKinds.Fencing) ? "the group continues as soon as that node is proven stopped"
+            : WaitsFor(GroupWaitKinds.Ack) ? "wait: its members are recovering; if one takes long, read its log"
+            : WaitsFor(GroupWaitKinds.EndOfProcess) ? "if that process does not exit, kill it, or fence its node"
+            : WaitsFor(GroupWaitKinds.Operator) ? "start that node, or fence it"
+            : "wait: it continues by itself";
         AttentionDocument item = Advice.Warning(
             AttentionCauses.GroupWaiting,
             group.Name,
@@ -29,7 +27,9 @@ internal static class GroupAdvice
             waits.Length == 0 ? null : $"it waits for {waits}",
             remedy);
         return item.InProgress() with { Severity = isStopped ? AttentionSeverity.Serious : AttentionSeverity.Warning };
+
+        bool WaitsFor(string kind) => group.WaitsFor.Any(wait => GroupWaitKinds.Is(wait, kind));
     }
 
-    private static bool IsFencing(string wait) => wait.StartsWith("fencing", StringComparison.Ordinal);
+    private static bool IsFencing(string wait) => GroupWaitKinds.Is(wait, GroupWaitKinds.Fencing);
 }
