@@ -58,7 +58,7 @@ public class ChaosTests(ITestOutputHelper output)
         using (CancellationTokenSource end = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken))
         {
             Task[] work = [.. clients.Select(client => client.RunAsync(end.Token)), changer.RunAsync(end.Token)];
-            kills = await KillAsync(group, new Random(seed + 1), duration);
+            kills = await KillAsync(group, new Random(seed + 1), duration, () => changer.Begun > duration.TotalSeconds / 10);
             await end.CancelAsync();
             await Eventually.Ends(Task.WhenAll(work), "the clients ending");
         }
@@ -106,12 +106,14 @@ public class ChaosTests(ITestOutputHelper output)
         Environment.GetEnvironmentVariable(name) is { } text ? int.Parse(text, CultureInfo.InvariantCulture) : otherwise;
 
     /// <summary>Kills a random node every second, and starts it again after up to two; in the end all run.</summary>
-    private static async Task<int> KillAsync(NodeGroup group, Random random, TimeSpan duration)
+    /// <remarks>Continues past the duration until enough has happened, for one deadline at most.</remarks>
+    private static async Task<int> KillAsync(NodeGroup group, Random random, TimeSpan duration, Func<bool> isEnough)
     {
         long end = Environment.TickCount64 + (long)duration.TotalMilliseconds;
+        long latest = end + (long)Eventually.Deadline.TotalMilliseconds;
         int kills = 0;
         Dictionary<NodeProcess, Task> restarts = [];
-        while (Environment.TickCount64 < end)
+        while (Environment.TickCount64 < (isEnough() ? end : latest))
         {
             await Task.Delay(s_killPause, TestContext.Current.CancellationToken);
             NodeProcess node = group.Nodes[random.Next(Nodes)];

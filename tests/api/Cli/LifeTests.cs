@@ -11,7 +11,7 @@ public sealed class LifeTests
     [Fact]
     public async Task A_machine_joins_votes_follows_the_settings_leaves_and_is_removed()
     {
-        await using var nodes = new ProcessNodes(3);
+        await using var nodes = new ProcessNodes(3) { Extra = "timing: wan" };
         await nodes.StartAsync(0, 1, 2);
         await nodes.AllUpAsync(0);
         await nodes.UntilAsync(0, "the cluster has settings", cluster => cluster.GetProperty("quorum").GetProperty("settingsVersion").GetUInt64() == 1);

@@ -19,7 +19,10 @@ public sealed class ArchiveDaemonTests
         {
             LogLevel = "information",
             Environment = new Dictionary<string, string> { ["ARCHIVE_PASSWORD"] = Password },
-            Extra = $$"""archive: { connection: "{{server.Connection}}", password: "env:ARCHIVE_PASSWORD" }""",
+            Extra = $$"""
+                timing: wan
+                archive: { connection: "{{server.Connection}}", password: "env:ARCHIVE_PASSWORD" }
+                """,
         };
         await nodes.StartAsync(0, 1, 2);
         int leader = ProcessNodes.Leader(await nodes.AllUpAsync(0));

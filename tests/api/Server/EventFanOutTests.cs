@@ -80,21 +80,18 @@ public sealed class EventFanOutTests(ITestOutputHelper output)
     [Fact]
     public async Task A_reader_that_never_reads_is_cut_in_the_end()
     {
-        // With room for many more events than the kernel takes for a connection: otherwise a stream may be told that it is behind before it stands still.
-        await using ApiFixture api = await ApiFixture.StartAsync(limits: ApiFixture.ShortLimits with { StallLimit = TimeSpan.FromMilliseconds(200) });
+        // Many more events than the kernel takes for a connection, and room for all of them: no stream can be behind.
+        await using ApiFixture api = await ApiFixture.StartAsync(
+            limits: ApiFixture.ShortLimits with { StallLimit = TimeSpan.FromMilliseconds(200), StreamBacklogBytes = 64 * 1024 * 1024 });
         await using SseFan stalled = await SseFan.OpenAsync(Server(api), 5, "/v1/events?after=now", reading: false, SmallReceiveBuffer);
         EventHub hub = api.Services.GetRequiredService<EventHub>();
-        ulong index = 1;
-        await Eventually.Holds(
-            () =>
-            {
-                for (int i = 0; i < 50; i++)
-                {
-                    api.Cluster.EmitDown(index++);
-                }
+        for (ulong index = 1; index <= 20_000; index++)
+        {
+            api.Cluster.EmitDown(index);
+        }
 
-                return hub.Stalled == 5;
-            },
+        await Eventually.Holds(
+            () => hub.Stalled == 5,
             "all stalled readers to be cut",
             () => $"{hub.Stalled} were cut, {hub.Behind} were told that they are behind, {api.Services.GetRequiredService<StreamGate>().Open} are open");
         await Eventually.Holds(() => api.Services.GetRequiredService<StreamGate>().Open == 0, "their places to be free");

@@ -43,14 +43,16 @@ public class CompactionTests
         // Read when nothing can come any more.
         LogIndex last = former.Status.Log.LastIndex;
 
-        // The leader keeps what a follower needs until that has been silent for a while.
+        // Entries that a leader sends before it gives up on the node wait in the link, and arrive when the node is back.
+        await cluster[1].WaitForEventAsync(each => each.NodeFenced?.Node == away.Id.Value, "the node to be fenced");
+        LogIndex sent = cluster[1].Runtime.Status.Log.LastIndex;
         await Eventually.Holds(
             async () =>
             {
                 await WriteAsync(cluster[1], 10);
-                return cluster.Nodes.Where(node => node.IsRunning).All(node => node.Runtime.Status.Log.FirstIndex > last.Next.Next);
+                return cluster.Nodes.Where(node => node.IsRunning).All(node => node.Runtime.Status.Log.FirstIndex > sent.Next.Next);
             },
-            "both logs to begin after what the node has");
+            "both logs to begin after what the node has or was sent");
 
         await away.StartAsync();
         await away.WaitUntilUpAsync();

@@ -14,6 +14,8 @@ namespace Cluster.Runtime.Tests;
 [Tier(Tier.Default)]
 public sealed class StallTests
 {
+    private const int MinLooks = 100;
+
     private static readonly TimeSpan s_stall = TimeSpan.FromSeconds(3);
 
     [Fact]
@@ -22,7 +24,7 @@ public sealed class StallTests
         await using TestCluster cluster = await StartAsync();
         using var release = new ManualResetEventSlim();
         int blocked = 0;
-        Watch watch = await Watched(cluster, () =>
+        Watch watch = await Watched(cluster, _ =>
         {
             for (int i = 0; i < 400; i++)
             {
@@ -48,10 +50,13 @@ public sealed class StallTests
         await using TestCluster cluster = await StartAsync();
         byte[][] live = [.. Enumerable.Range(0, 20_000).Select(_ => new byte[1000])];
         int collections = GC.CollectionCount(2);
-        Watch watch = await Watched(cluster, () =>
+        Watch watch = await Watched(cluster, watching =>
         {
-            long end = Environment.TickCount64 + (long)s_stall.TotalMilliseconds;
-            while (Environment.TickCount64 < end)
+            // A slow machine needs longer for the samples that are asserted below.
+            long start = Environment.TickCount64;
+            bool Within(TimeSpan time) => Environment.TickCount64 - start < time.TotalMilliseconds;
+            bool HasSamples() => watching.Looks > MinLooks && GC.CollectionCount(2) - collections > 20;
+            while (Within(s_stall) || (!HasSamples() && Within(Eventually.Deadline)))
             {
                 GC.Collect(2, GCCollectionMode.Forced, blocking: true, compacting: true);
                 Thread.Sleep(1);
@@ -81,7 +86,7 @@ public sealed class StallTests
         TestNode leader = await cluster.LeaderAsync();
         var command = new Membership.Protocol.Command { NodeLeave = new Membership.Protocol.NodeLeave { Node = 9, Incarnation = 9 } };
         Task written = leader.Runtime.SubmitAsync(command, CancellationToken.None);
-        Watch watch = await Watched(cluster, () => Thread.Sleep(s_stall));
+        Watch watch = await Watched(cluster, _ => Thread.Sleep(s_stall));
         Assert.True(Volatile.Read(ref syncs) > 0, "nothing was written");
         Volatile.Write(ref slow, 0);
         await Eventually.Ends(written, "the command");
@@ -132,14 +137,14 @@ public sealed class StallTests
         here.Runtime.Peers.Single(peer => peer.Node == there.Id).Paths[0].LastHeard < TimeSpan.FromSeconds(1);
 
     /// <summary>Looks at the leases all the time on a thread of its own while another holds things up.</summary>
-    private static Task<Watch> Watched(TestCluster cluster, Action hold)
+    private static Task<Watch> Watched(TestCluster cluster, Action<Watch> hold)
     {
         var watch = new Watch([.. cluster.Nodes.Select(node => node.Runtime)]);
         var ended = new TaskCompletionSource<Watch>(TaskCreationOptions.RunContinuationsAsynchronously);
         new Thread(() =>
         {
             watch.Begin();
-            hold();
+            hold(watch);
             watch.End();
             ended.SetResult(watch);
         }).Start();
@@ -148,7 +153,7 @@ public sealed class StallTests
 
     private static async Task AssertNothingLostAsync(TestCluster cluster, Watch watch)
     {
-        Assert.True(watch.Looks > 100, $"only {watch.Looks} looks");
+        Assert.True(watch.Looks > MinLooks, $"only {watch.Looks} looks");
         Assert.Empty(watch.Lost);
         await cluster.WaitUntilUpAsync();
         Assert.All(cluster.Nodes, node => Assert.DoesNotContain(node.Seen(), each => each.NodeDown is not null));

@@ -115,6 +115,23 @@ internal sealed class Node(int id, string clusterFolder, ProgramSet programs) : 
             "--journal", Journal, "--stop-file", "stop", "--pause-ms", "25",
         ])).ReadyAsync();
 
+    /// <summary>Expects a clean exit. The workload of 0.6.0 has two SIGTERM handlers that race, so it gets its stop file.</summary>
+    public async Task StopWorkloadAsync()
+    {
+        if (Programs.WorkloadCommand.Length > 0)
+        {
+            await Workload!.StopAsync();
+            return;
+        }
+
+        string stopFile = Path.Combine(Folder, "stop");
+        Workload!.AssertRunning();
+        await File.WriteAllTextAsync(stopFile, "");
+        int code = await Workload.ExitCodeAsync();
+        File.Delete(stopFile);
+        Assert.True(code == 0, $"The workload exited with {code}:{Workload.Tail}");
+    }
+
     /// <summary>Runs clusterctl against this node; it must succeed.</summary>
     public Task<string> CtlAsync(params string[] arguments) => Programs.CtlAsync([.. Endpoint, .. arguments]);
 

@@ -40,7 +40,7 @@ internal sealed class WorkingCluster : IAsyncDisposable
     /// <summary>Stops a node's programs in the order that the package uses, and starts the given ones in their place.</summary>
     public async Task RestartAsync(Node node, ProgramSet programs)
     {
-        await node.Workload!.StopAsync();
+        await node.StopWorkloadAsync();
         await node.Lockd!.StopAsync();
         await node.Daemon!.StopAsync();
         await AssertGrantsAsync($"while {node.Name} is away", [.. Nodes.Except([node])]);
@@ -63,7 +63,7 @@ internal sealed class WorkingCluster : IAsyncDisposable
     /// <summary>Stops the workloads, then checks the events and the counters of the whole run.</summary>
     public async Task StopAndAuditAsync()
     {
-        await Task.WhenAll(Nodes.Select(node => node.Workload!.StopAsync()));
+        await Task.WhenAll(Nodes.Select(node => node.StopWorkloadAsync()));
         CounterAudit audit = CounterAudit.Run(SharedFolder, Nodes.Select(node => node.Journal));
         Promise.Kept(audit is { Exact: true, TokensIncreasing: true, InDoubt: 0 }, string.Join('\n', audit.Problems));
         Assert.Equal(s_managers, audit.Operations.Keys.Order(StringComparer.Ordinal));
