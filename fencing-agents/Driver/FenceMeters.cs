@@ -11,10 +11,10 @@ internal sealed class FenceMeters : IDisposable
 
     public FenceMeters(FenceEngine engine)
     {
-        _attempts = _meter.CreateCounter<long>("cluster.fence.attempts", null, "Fence attempts that this node carried out, by action and outcome");
+        _attempts = _meter.CreateCounter<long>("cluster.fence.attempts", null, "This node's fence attempts, by action (on, off) and outcome (success, or why it failed)");
         _took = _meter.CreateHistogram<double>("cluster.fence.attempt.duration", "s", "How long fence attempts of this node took");
         _meter.CreateObservableGauge(
-            "cluster.fence.path.sound", () => Paths(engine).Select(path => Of(path.Finding.IsSound ? 1 : 0, path.Source, path.Finding)), null, "1 when this node's last probe found the fencing path to a target healthy, 0 when broken");
+            "cluster.fence.path.sound", () => Paths(engine).Select(path => Of(path.Finding.IsSound ? 1 : 0, path.Source, path.Finding)), null, "1 when this node's last probe found the path to a target healthy; source is cluster, or file for the daemon's own devices");
         _meter.CreateObservableGauge(
             "cluster.fence.path.wrong",
             () => Paths(engine).Select(path => Of(

@@ -35,10 +35,10 @@ public sealed record TimingValues
     /// <summary>The interval between heartbeats, lease requests and probes.</summary>
     public uint? HeartbeatIntervalMs { get; init; }
 
-    /// <summary>Minimum election timeout: the shortest silence of the leader before an election.</summary>
+    /// <summary>The shortest silence of the leader before an election.</summary>
     public uint? ElectionTimeoutMinMs { get; init; }
 
-    /// <summary>Maximum election timeout: the longest silence of the leader before an election.</summary>
+    /// <summary>The longest silence of the leader before an election.</summary>
     public uint? ElectionTimeoutMaxMs { get; init; }
 
     /// <summary>How long a granted lease lasts.</summary>
@@ -58,7 +58,7 @@ public sealed record TimingValues
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 public sealed record QuorumValues
 {
-    /// <summary>The maximum number of nodes that become voters automatically; further nodes are learners.</summary>
+    /// <summary>How many nodes become voters automatically, an odd number; further nodes are learners.</summary>
     public uint? VotersWanted { get; init; }
 
     /// <summary>A starting cluster waits until all nodes have been seen, or an operator ends the wait. Always on in two-node mode.</summary>
@@ -79,7 +79,7 @@ public sealed record QuorumValues
     /// <summary>How long the node that is not favoured waits before it fences its peer.</summary>
     public uint? TwoNodeDelayMs { get; init; }
 
-    /// <summary>The node label whose numeric value is a node's priority: when two nodes lose contact, the one with the higher priority does not wait. Absent: equal priority.</summary>
+    /// <summary>The node label that holds a numeric priority: in a fence race the higher one does not wait.</summary>
     public string? TwoNodePriority { get; init; }
 
     /// <summary>The favoured node's name, for equal priorities; empty: the node with the lower id.</summary>
@@ -108,13 +108,13 @@ public sealed record FencingValues
     /// <summary>The maximum pause between attempts.</summary>
     public uint? RetryMaxMs { get; init; }
 
-    /// <summary>The number of failed attempts after which an operation waits for an operator; absent: no limit, which is the default.</summary>
+    /// <summary>The number of failed attempts after which an operation waits for an operator; absent: no limit.</summary>
     public uint? AttemptsMax { get; init; }
 
     /// <summary>The period within which at most <c>windowMax</c> automatic fence operations start to act.</summary>
     public uint? WindowMs { get; init; }
 
-    /// <summary>The maximum number of automatic fence operations that start to act within the window; the next one waits for the window to pass, or for an operator.</summary>
+    /// <summary>How many automatic fence operations may start within the window; the next one waits for it to pass, or for an operator.</summary>
     public uint? WindowMax { get; init; }
 
     /// <summary>Number of tries for an action within one attempt, unless the device sets it.</summary>
@@ -139,7 +139,7 @@ public sealed record GroupValues
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 public sealed record LimitValues
 {
-    /// <summary>How many events.</summary>
+    /// <summary>How many events; fewer if they average over 256 bytes and exceed 16 MB.</summary>
     public uint? EventsRetained { get; init; }
 
     /// <summary>How many fence operations.</summary>

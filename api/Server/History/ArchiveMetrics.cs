@@ -17,9 +17,9 @@ internal sealed class ArchiveMetrics : IDisposable
         _meter.CreateObservableGauge(
             "cluster.archive.lag", () => Of(status, lag => lag.Events == 0 ? 0 : Math.Max(0, (time.GetUtcNow().ToUnixTimeMilliseconds() - lag.SinceUnixMs) / 1000.0)), "s", "On the leader: age of the oldest event that is not archived yet; 0 when all are");
         _meter.CreateObservableCounter("cluster.archive.rows", () => status.Rows, null, "Rows that this node has archived");
-        _meter.CreateObservableCounter("cluster.archive.failures", () => status.Failures, null, "Tries to archive that failed");
+        _meter.CreateObservableCounter("cluster.archive.failures", () => status.Failures, null, "Failed attempts to archive");
         _meter.CreateObservableCounter("cluster.archive.gaps", () => status.Gaps, null, "Times that events or a fence operation were lost before they could be archived");
-        _meter.CreateObservableCounter("cluster.archive.breaks", () => status.Breaks, null, "Times that the archive was not the one that the cluster remembers");
+        _meter.CreateObservableCounter("cluster.archive.breaks", () => status.Breaks, null, "Times that the archive was not the one that the cluster's checkpoint names");
     }
 
     public void Dispose() => _meter.Dispose();

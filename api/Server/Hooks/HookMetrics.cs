@@ -13,7 +13,7 @@ internal sealed class HookMetrics : IDisposable
 
     public HookMetrics()
     {
-        _runs = _meter.CreateCounter<long>("cluster.hooks.runs", null, "Runs of hooks, by hook and end");
+        _runs = _meter.CreateCounter<long>("cluster.hooks.runs", null, "Runs of hooks, by end: ok, failed, timed-out, not-started, interrupted");
         _duration = _meter.CreateHistogram<double>("cluster.hooks.duration", "s", "How long runs of hooks took");
         _gaps = _meter.CreateCounter<long>("cluster.hooks.gaps", null, "Times that a hook missed events that are not retained any more");
         _meter.CreateObservableGauge("cluster.hooks.refused", () => Volatile.Read(ref _refused), null, "Hooks and folders that are not run because something is wrong with them");

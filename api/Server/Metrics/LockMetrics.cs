@@ -36,7 +36,7 @@ internal sealed class LockMetrics
             "1 if this node's lock managers grant locks, 0 while one is stopped or recovering");
         collector.AddCounted(
             "cluster_lock_wait_duration_seconds",
-            "From a request or conversion until it was granted",
+            "From a request or conversion to its grant, except on the in-process fast path",
             [.. LockWaitTimes.BoundsMs.Select(bound => bound / 1000.0)],
             () => _reports.Where(space => space.Any(report => report.Waits is not null)).Select(Waits));
     }

@@ -23,7 +23,7 @@ internal sealed class MetricFamily
     {
         _factory = factory;
         (_name, _scale) = name;
-        Kind = kind;
+        (Kind, Help) = (kind, help);
         // prometheus-net escapes label values, but writes the help text as it is.
         _help = help.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\n", "\\n", StringComparison.Ordinal);
         Observed = observed;
@@ -33,6 +33,8 @@ internal sealed class MetricFamily
     }
 
     public MetricKind Kind { get; }
+
+    public string Help { get; }
 
     /// <summary>Whether its values are asked for at each scrape rather than recorded as they arise.</summary>
     public bool Observed { get; }

@@ -60,7 +60,7 @@ internal sealed partial class MetricsCollector : IDisposable
     }
 
     /// <summary>Every metric that an instrument has been made for, also while there is nothing to show of it.</summary>
-    public IReadOnlyDictionary<string, MetricKind> Known => _families.ToDictionary(family => family.Key, family => family.Value.Kind, StringComparer.Ordinal);
+    public IReadOnlyDictionary<string, MetricFamily> Known => _families;
 
     /// <summary>Asks the observable instruments and writes everything.</summary>
     public void Expose(IBufferWriter<byte> output)

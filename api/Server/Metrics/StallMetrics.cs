@@ -17,9 +17,15 @@ internal static class StallMetrics
         void Gauge(string name, Func<ClusterDocument, IEnumerable<Measurement<int>>> measure, string description) =>
             meter.CreateObservableGauge(name, () => read() is { } now ? measure(now) : [], null, description);
 
-        Gauge("cluster.commit.stalled", Commits, "1 for the cause while the leader can't commit; 0 otherwise");
-        Gauge("cluster.node.stalled", Nodes, "1 for a node at which the log does not advance, with the cause; absent otherwise");
-        Gauge("cluster.group.stalled", Groups, "1 for the cause while a group is stalled; 0 otherwise");
+        Gauge(
+            "cluster.commit.stalled",
+            Commits,
+            "1 for why the leader can't commit: replication, leader-disk, follower-disk, unknown; 0 otherwise");
+        Gauge(
+            "cluster.node.stalled",
+            Nodes,
+            "1 for a node whose log is stalled, by cause: replication, forwarding, leader-disk, follower-disk, silent");
+        Gauge("cluster.group.stalled", Groups, "1 for why a group is stalled: hung, unreachable, holder; 0 otherwise");
     }
 
     private static IEnumerable<Measurement<int>> Commits(ClusterDocument now) => s_commitCauses.Select(cause =>

@@ -10,7 +10,7 @@ internal sealed partial class RuntimeMetrics
         Histogram<double> steps = _meter.CreateHistogram(
             "cluster.failover.step.duration",
             "s",
-            "How long the steps of failovers took: detection (silence before a node was declared down), fencing (from then until it was proven stopped), "
+            "Steps of failovers: detection (silence before a node was declared down), fencing (from then until it was proven stopped), "
                 + "fence-wait (from the opening of an operation to its first attempt), groups (from a group's stop until it was ready again). Every node reports all failovers",
             advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = [0.1, 0.25, 0.5, 1, 2, 3, 5, 10, 20, 30, 60, 120, 300, 600] });
         var times = new FailoverTimes(

@@ -61,7 +61,7 @@ internal sealed partial class RuntimeMetrics : IDisposable
         Gauge("cluster.fence.operations.open", () => runtime.Status.OpenFenceOperations, "Open fence operations");
         Gauge("cluster.feature.level", () => runtime.Status.FeatureLevel, "Feature level that the cluster has reached");
         Gauge("cluster.feature.level.understood", () => FeatureLevels.Understood, "Highest feature level that this build supports");
-        Gauge("cluster.log.trouble", () => runtime.IsLogInTrouble ? 1 : 0, "1 while the log needs an operator: no space for its next file, or old files can not be deleted");
+        Gauge("cluster.log.trouble", () => runtime.IsLogInTrouble ? 1 : 0, "1 while the log needs an operator: no space for its next file, or old files can't be deleted");
         ObserveSnapshots(runtime);
         ObserveLease(runtime);
         ObserveMachine(runtime);

@@ -3,7 +3,6 @@ using System.CommandLine.Completions;
 using System.CommandLine.Help;
 using System.Globalization;
 using System.Text;
-using Cluster.Tests.DevCluster;
 
 namespace Cluster.Tests.Support;
 
@@ -17,7 +16,7 @@ public static class CommandPage
     /// <returns>What is wrong, or null.</returns>
     public static string? Check(string program, Command root)
     {
-        string page = Path.Combine(RepositoryLayout.Root, "docs", "reference", $"{program}.md");
+        string page = ReferencePage.PathOf(program);
         string kept = File.ReadAllText(page);
         int mark = kept.IndexOf(Mark, StringComparison.Ordinal);
         if (mark < 0)
@@ -27,13 +26,7 @@ public static class CommandPage
 
         var text = new StringBuilder(kept[..(mark + Mark.Length)]);
         Describe(text, root, "");
-        if (Environment.GetEnvironmentVariable("CLUSTER_GOLDEN") == "write")
-        {
-            File.WriteAllText(page, text.ToString());
-            return null;
-        }
-
-        return text.Equals(kept.AsSpan()) ? null : $"{page} differs from {program}'s help: rewrite it with CLUSTER_GOLDEN=write";
+        return ReferencePage.Check(program, text.ToString());
     }
 
     private static void Describe(StringBuilder text, Command command, string path)
@@ -80,7 +73,7 @@ public static class CommandPage
     }
 
     private static string Row(string usage, Symbol symbol, string notes) =>
-        $"| `{Cell(usage)}` | {Cell(Escape(symbol.Description))}{notes} |";
+        $"| `{ReferencePage.Cell(usage)}` | {ReferencePage.Cell(Escape(symbol.Description))}{notes} |";
 
     private static string Choices(Symbol symbol)
     {
@@ -90,6 +83,4 @@ public static class CommandPage
     }
 
     private static string Escape(string? text) => (text ?? "").Replace("<", "&lt;", StringComparison.Ordinal);
-
-    private static string Cell(string text) => text.Replace("|", "\\|", StringComparison.Ordinal).Replace('\n', ' ');
 }

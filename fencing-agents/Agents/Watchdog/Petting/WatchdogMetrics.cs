@@ -14,7 +14,7 @@ public sealed class WatchdogMetrics : IDisposable
         _meter.CreateObservableGauge("cluster.watchdog.timeout", () => keeper.Status.Timeout.TotalSeconds, "s", "Time without being petted after which the watchdog resets this machine");
         _meter.CreateObservableGauge("cluster.watchdog.age", () => keeper.Status.SincePet.TotalSeconds, "s", "Time since the watchdog was petted");
         _meter.CreateObservableGauge("cluster.watchdog.margin", () => keeper.Status.Margin.TotalSeconds, "s", "Time until the watchdog resets this machine unless it is petted");
-        _meter.CreateObservableGauge("cluster.watchdog.gap.max", () => keeper.Status.WorstGap.TotalSeconds, "s", "Longest time between two pets since the start");
+        _meter.CreateObservableGauge("cluster.watchdog.gap.max", () => keeper.Status.WorstGap.TotalSeconds, "s", "Longest time between two pets since the start; alert above half the timeout");
         _meter.CreateObservableCounter("cluster.watchdog.pets", () => keeper.Status.Pets, null, "Times the watchdog was petted");
     }
 

@@ -56,7 +56,7 @@ public sealed partial class MetricsPageTests
     }
 
     [Fact]
-    public async Task Every_metric_on_the_page_is_one_that_a_daemon_has()
+    public async Task The_page_shows_each_metric_of_a_daemon_with_its_type_and_help()
     {
         using var folder = new TemporaryFolder();
 
@@ -86,18 +86,14 @@ public sealed partial class MetricsPageTests
         new PillMetrics(null!).Dispose();
         using Meter locks = new("Cluster.Locks.Listed");
         _ = new LockMetrics(new FakeCluster(), locks, collector);
-        Dictionary<string, string> known = collector.Known.ToDictionary(metric => metric.Key, metric => Text(metric.Value), StringComparer.Ordinal);
-        foreach (Match written in Written().Matches(collector.Text()))
-        {
-            known[written.Groups["name"].Value] = written.Groups["type"].Value;
-        }
+        _ = collector.Text(); // a scrape adds the metrics that have no instrument
+        Dictionary<string, MetricFamily> known = collector.Known.ToDictionary(StringComparer.Ordinal);
 
         stop.SetResult();
         await Eventually.Ends(running, "the daemon to end");
-        MetricsPage page = MetricsPage.Read();
-        Assert.Equal(
-            known.Select(metric => $"{metric.Key} {metric.Value}").Order(StringComparer.Ordinal),
-            page.Rows.Select(row => $"{row.Key} {row.Value.Type}").Order(StringComparer.Ordinal));
+        Assert.Equal(known.Keys.Order(StringComparer.Ordinal), MetricsPage.Read().Rows.Keys.Order(StringComparer.Ordinal));
+        Assert.Null(ReferencePage.CheckRows("metrics", (name, cells) =>
+            [Text(known[name].Kind), cells[1], ReferencePage.Cell(known[name].Help.TrimEnd('.'))]));
     }
 
     private static string Text(MetricKind kind) => kind switch
@@ -122,7 +118,4 @@ public sealed partial class MetricsPageTests
 
     [GeneratedRegex("(?<name>[a-z_]+)=\"")]
     private static partial Regex Label();
-
-    [GeneratedRegex("^# TYPE (?<name>[a-z_]+) (?<type>[a-z]+)$", RegexOptions.Multiline)]
-    private static partial Regex Written();
 }
