@@ -16,10 +16,10 @@ internal static class ApiBenchmark
 
     private static readonly string[] s_method =
     [
-        "page: three daemons on loopback, mutual TLS, a BMC each; a real browser (chromium, headless) for each shows its page, whose event stream the daemon must count before and after; processor time of the daemon's process over a minute, the browser's not counted",
-        "load: a commit is a group's member that comes or goes through the leader's member socket, twenty a second, and an event that each stream is told; all streams and all requests are the leader's. "
+        "page: three daemons on loopback, mutual TLS, a BMC each; a real browser (chromium, headless) for each shows its page, whose event stream the daemon must count before and after; CPU time of the daemon's process over a minute, the browser's not counted",
+        "load: a commit is a group join or leave through the leader's member socket, twenty a second, and an event that each stream receives; all streams and all requests are the leader's. "
             + "Phases without and with readers take turns, so that other work on this machine hits both alike",
-        "fence: from just before the request until the first packet that reaches the BMC (a relay before ipmi_sim takes the time); orders by the two ways take turns. The target lives each time, and both orders wait until its lease has run out: "
+        "fence: from just before the request until the first packet that reaches the BMC (a relay before ipmi_sim takes the time); the two kinds of request alternate. The target is running each time, so both wait until its lease has expired: "
             + "from the leader's event that the operation is open to its event that the target is down",
     ];
 

@@ -14,8 +14,8 @@ internal sealed record ApiOptions
           --quick        short and few; the numbers mean nothing
           --streams N    event streams beside the commits (default 1000)
           --reads N      requests a second beside the commits (default 200)
-          --seconds N    how long each phase of commits lasts; the streams connect anew for each (default 15)
-          --rounds N     fence orders each way (default 12)
+          --seconds N    how long each phase of commits lasts; the streams reconnect for each (default 15)
+          --rounds N     fence requests of each kind (default 12)
           --only PART,...  only these parts: page, load, fence
 
         exit code: 0 when everything was measured, 1 when something failed, 2 when the command is not understood

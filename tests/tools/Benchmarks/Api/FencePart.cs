@@ -98,7 +98,7 @@ internal static class FencePart
         }
 
         long arrived = clock.FirstArrival ?? throw new InvalidOperationException($"fence operation {operation.Id} ended, and nothing reached the BMC");
-        await Eventually.Holds(() => ear.HeardDown(target.Name, operation.Incarnation) is not null, $"the leader to tell that {target.Name} is down");
+        await Eventually.Holds(() => ear.HeardDown(target.Name, operation.Incarnation) is not null, $"the leader to report that {target.Name} is down");
         long opened = ear.Heard.First(heard => heard.Event.Data is FenceOpenedData data && data.Operation == operation.Id).At;
         TimeSpan whole = Stopwatch.GetElapsedTime(asked, arrived);
         TimeSpan lease = Stopwatch.GetElapsedTime(opened, ear.HeardDown(target.Name, operation.Incarnation)!.Value);

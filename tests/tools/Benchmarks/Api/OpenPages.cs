@@ -23,7 +23,7 @@ internal sealed class OpenPages(IReadOnlyList<NodeDefinition> nodes, string fold
                 if (browser.HasExited || Stopwatch.GetElapsedTime(began) >= patience)
                 {
                     throw new InvalidOperationException(
-                        $"the page of {node.Name} was to be open, but nobody follows its events; try by hand: chromium {string.Join(' ', browser.StartInfo.ArgumentList)}");
+                        $"the page of {node.Name} should be open, but its event stream has no subscriber; try by hand: chromium {string.Join(' ', browser.StartInfo.ArgumentList)}");
                 }
 
                 await Task.Delay(s_pause);

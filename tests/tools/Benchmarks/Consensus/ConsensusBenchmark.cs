@@ -78,7 +78,7 @@ internal static class ConsensusBenchmark
         if (etcd is not null)
         {
             yield return $"etcd {etcd}: three members with their defaults on the same disk, not running while ours run; puts of {options.PayloadBytes} B through the leader's "
-                + "JSON gateway (/v3/kv/put), a kept-alive connection a proposer; the driver shares the processors with it, and the gateway costs it a part of them";
+                + "JSON gateway (/v3/kv/put), a kept-alive connection a proposer; the driver shares the CPUs with it, and the gateway costs it a part of them";
         }
     }
 }

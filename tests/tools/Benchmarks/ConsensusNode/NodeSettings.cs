@@ -23,7 +23,7 @@ internal sealed record NodeSettings
           --journal              keep which proposal stands at which index
           --engine NAME          built-in (default) or dotnext
           --sync-delay MS        delay each sync by a random time up to this
-          --leases               note in DIR.leases until when this node was promised that nobody else leads
+          --leases               record in DIR.leases until when this node was promised that no other node leads
           --profile lan|fast     timing (default lan)
           --compact-every N      hand the state over for a snapshot every so many entries (default: never by itself)
           --trailing N           entries before a snapshot that stay in the log (default 5000)

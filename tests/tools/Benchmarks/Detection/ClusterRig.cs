@@ -70,7 +70,7 @@ internal sealed class ClusterRig : IDetectionRig
         _cluster.Nodes.Single(node => node.Name == victim.Name).Power.Kill();
         EventEar[] survivors = [.. _cluster.Nodes.Zip(_ears).Where(pair => pair.First.Name != victim.Name).Select(pair => pair.Second)];
         await UntilAsync(
-            $"every survivor told that {victim.Name} is down", () => Task.FromResult(survivors.All(ear => ear.HeardDown(victim.Name, victim.Incarnation) is not null)), cancellation);
+            $"every survivor reported that {victim.Name} is down", () => Task.FromResult(survivors.All(ear => ear.HeardDown(victim.Name, victim.Incarnation) is not null)), cancellation);
         double[] ms = [.. survivors.Select(ear => Stopwatch.GetElapsedTime(killed, ear.HeardDown(victim.Name, victim.Incarnation)!.Value).TotalMilliseconds)];
         await UntilAsync($"{victim.Name} is back", async () => (await TryAskAsync(_cluster.Nodes, cancellation))?.Nodes.Single(node => node.Name == victim.Name) is { State: NodeState.Up } back
             && back.Incarnation != victim.Incarnation, cancellation);

@@ -66,7 +66,7 @@ internal sealed class CorosyncRig : IDetectionRig
         long killed = Stopwatch.GetTimestamp();
         victim.Kill();
         CorosyncNode[] survivors = [.. _nodes.Where(node => node != victim)];
-        await UntilAsync("every survivor told that a node is missing", () => survivors.All(node => node.HeardMissing(killed) is not null), cancellation);
+        await UntilAsync("every survivor reported that a node is missing", () => survivors.All(node => node.HeardMissing(killed) is not null), cancellation);
         double[] ms = [.. survivors.Select(node => Stopwatch.GetElapsedTime(killed, node.HeardMissing(killed)!.Value).TotalMilliseconds)];
         victim.Start();
         await SettledAsync(cancellation);

@@ -114,7 +114,7 @@ internal static class DetectionBenchmark
 
     private static IEnumerable<string> Method(string? corosync)
     {
-        yield return "three nodes of one system at a time, each in a network namespace of its own, joined by veth pairs and one bridge; nothing else of the run uses the processors, except that under "
+        yield return "three nodes of one system at a time, each in a network namespace of its own, joined by veth pairs and one bridge; nothing else of the run uses the CPUs, except that under "
             + "full load a busy loop of usual priority runs for each core";
         yield return "a time runs from just before SIGKILL of the node to the event at the last survivor, by one clock of this machine; the kill comes at a random moment; then the node comes back and all is waited for";
         yield return "cluster: a subscriber of server-sent events on each survivor's Unix socket; TLS on, real syncs, fencing by simulated BMCs (not part of the time)";

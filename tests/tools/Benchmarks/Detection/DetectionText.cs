@@ -34,7 +34,7 @@ internal static class DetectionText
     public static string Row(FalseDownRow row)
     {
         string stalls = string.Join(", ", row.WorstStalls.Select(stall => Inv($"{stall.Key} {stall.Value:0.######}")));
-        return Inv($"{row.System,-9} {row.Setting,-25} {row.Load,-5} nobody killed for {row.Minutes:0.#} min: {row.Downs} false downs, {row.LeaderChanges} other changes; {stalls}\n");
+        return Inv($"{row.System,-9} {row.Setting,-25} {row.Load,-5} no node killed for {row.Minutes:0.#} min: {row.Downs} false downs, {row.LeaderChanges} other changes; {stalls}\n");
     }
 
     public static string Tail(DetectionReport report)

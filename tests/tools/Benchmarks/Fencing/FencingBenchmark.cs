@@ -71,7 +71,7 @@ internal static class FencingBenchmark
                 double off = await MsAsync(() => tool.OffAsync(cancellation));
                 if (bmc.PowerIsOn)
                 {
-                    throw new InvalidOperationException($"{tool.Name} said that the power is off, and it is on");
+                    throw new InvalidOperationException($"{tool.Name} reported that the power is off, and it is on");
                 }
 
                 if (round >= 0)
@@ -137,7 +137,7 @@ internal static class FencingBenchmark
                 double off = await MsAsync(() => Task.WhenAll(tools.Select(tool => tool.OffAsync(cancellation))));
                 if (bmcs.Any(bmc => bmc.PowerIsOn))
                 {
-                    throw new InvalidOperationException("a target was said to be off, and it is on");
+                    throw new InvalidOperationException("a target was reported as off, and it is on");
                 }
 
                 ms.AddRange(round >= 0 ? [off] : []);
@@ -171,10 +171,10 @@ internal static class FencingBenchmark
 
     private static IEnumerable<string> Method()
     {
-        yield return "one ipmi_sim (cipher suite 3 for everybody) on loopback, its power switch a line for a shell that it starts for each look and each order; the tools take turns, so that all of them meet the same load of the machine";
+        yield return "one ipmi_sim (cipher suite 3 for all tools) on loopback, its power switch a line for a shell that it starts for each look and each order; the tools take turns, so that all of them meet the same load of the machine";
         yield return "native: the plug-in of the daemon, a session for each action (set-up, privilege, command, close); off is read, ordered and read back until it is off";
         yield return "ipmi_sim alone: what it takes by itself to answer the native plug-in's packets in one action; no tool that asks as much can be faster";
-        yield return "ipmitool: one process for each command; off is 'power off' and then 'power status' until it says off";
+        yield return "ipmitool: one process for each command; off is 'power off' and then 'power status' until it reports off";
         yield return "fence_ipmilan: one process for each action, its defaults, which wait two seconds after an order; a fifth of the rounds";
         yield return "several targets at once: a BMC of its own for each; from the first order to the last observed off";
     }

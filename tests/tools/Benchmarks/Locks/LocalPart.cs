@@ -57,7 +57,7 @@ internal static class LocalPart
         {
             if (!space.TryLock(name, LockMode.EX, out QuickLock held))
             {
-                throw new InvalidOperationException("a lock that nobody else uses was refused");
+                throw new InvalidOperationException("an uncontended lock was refused");
             }
 
             held.Unlock();
@@ -71,14 +71,14 @@ internal static class LocalPart
     {
         if (!space.TryLock(name, LockMode.PR, out QuickLock held))
         {
-            throw new InvalidOperationException("a lock that nobody else uses was refused");
+            throw new InvalidOperationException("an uncontended lock was refused");
         }
 
         for (int i = 0; i < times; i += 2)
         {
             if (!held.TryConvert(LockMode.EX) || !held.TryConvert(LockMode.PR))
             {
-                throw new InvalidOperationException("a conversion that nobody is in the way of was refused");
+                throw new InvalidOperationException("an uncontended conversion was refused");
             }
         }
 

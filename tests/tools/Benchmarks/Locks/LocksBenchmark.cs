@@ -37,13 +37,13 @@ internal static class LocksBenchmark
 
     private static readonly string[] s_method =
     [
-        "local, remote: members of one lock space in one process, each on a node of its own, linked by mutual TLS 1.3 on loopback; who is a member is told from memory instead of by a daemon, the lease is asked by the real clock; the process has server garbage collection, as ASP.NET Core hosts have",
+        "local, remote: members of one lock space in one process, each on a node of its own, linked by mutual TLS 1.3 on loopback; membership comes from memory instead of a daemon, the lease is checked against the real clock; the process has server garbage collection, as ASP.NET Core hosts have",
         "local: a resource that one process uses; medians of batches of a thousand on one thread; LockAsync is what costs more and can everything (waiting, notices, other members)",
         "remote: the resource is mastered by the other member; from the call to the continuation of its caller; many at once: so many callers, each with a resource of its own",
         MemoryLinkPart.Method,
         "table: the mean of 10,000 locks, one after the other, all of them held in the end; locks of another member in a space of three; Linux: its lock manager's own figures on the machines of 2001",
         RangesPart.Method,
-        "recovery: three members; one dies that mastered all of so many resources, on each of which a survivor holds a lock; from the proof that it is stopped until the survivors have the locks for which they waited; all members share the processors and one heap",
+        "recovery: three members; one dies that mastered all of so many resources, on each of which a survivor holds a lock; from the proof that it is stopped until the survivors have the locks for which they waited; all members share the CPUs and one heap",
         "others: clients with a connection and a lock of their own each; etcd: one member, its lock service through the JSON gateway, synced to disk; PostgreSQL: session advisory locks, prepared statements; "
             + "Redis: SET NX PX and DEL, no persistence; only etcd's locks, and ours, survive a failure of the server",
         ServersPart.Method,

@@ -25,7 +25,7 @@ internal static class LocksText
     public static string Of(RemoteReport remote) => Inv(
         $"""
         remote    lock, one at a time p50 {remote.Lock.P50Us:0.0} us, p99 {remote.Lock.P99Us:0.0} us; raw round trip p50 {remote.RoundTrip.P50Us:0.0} us
-                  lock + unlock, {remote.Outstanding} at once {remote.PairsPerSecond:0}/s, {remote.CpuUsPerPair:0.0} us of processor time and {remote.BytesPerPair:0} B allocated each
+                  lock + unlock, {remote.Outstanding} at once {remote.PairsPerSecond:0}/s, {remote.CpuUsPerPair:0.0} us of CPU time and {remote.BytesPerPair:0} B allocated each
 
         """);
 
@@ -40,7 +40,7 @@ internal static class LocksText
     public static string Of(DeathsReport deaths) => Inv(
         $"""
         deaths    {deaths.Deaths} deaths, {deaths.Members} members, {deaths.Resources} resources: {deaths.Grants} grants checked, {deaths.Violations} violations, {deaths.Lost} locks lost
-                  {deaths.ProcessorMsPerDeath:0} ms of processor time of all members together for one death
+                  {deaths.ProcessorMsPerDeath:0} ms of CPU time of all members together for one death
                   an uncontended lock takes {deaths.TableBytes:0} B at its master, {deaths.TotalBytes:0} B with its holder and the directory
 
         """);

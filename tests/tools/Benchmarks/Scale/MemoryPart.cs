@@ -26,7 +26,7 @@ internal sealed class MemoryPart(ScaleOptions options, Action<string> tell)
             _world.Start(id, founders);
         }
 
-        _world.RunUntil("the founders are up", s_limit, () => _world.Leader() is { } leader && AllUp(leader, Founders) && leader.Core.State.FeatureLevel >= FeatureLevels.Membership);
+        _world.RunUntil("the initial members are up", s_limit, () => _world.Leader() is { } leader && AllUp(leader, Founders) && leader.Core.State.FeatureLevel >= FeatureLevels.Membership);
         TimeSpan listed = List();
         tell($"{options.Members} members are listed after {listed.TotalSeconds:0.00} s");
 
@@ -53,7 +53,7 @@ internal sealed class MemoryPart(ScaleOptions options, Action<string> tell)
         double load = (boss.Busy - busy) / options.SteadyTime;
         double others = (Sum() - allBusy - (boss.Busy - busy)) / options.SteadyTime / (options.Members - 1);
         double perSecond = (_world.Messages - messages) / options.SteadyTime.TotalSeconds;
-        tell($"steady: leader {load:P1} of a processor, each other {others:P2}, {perSecond:0} messages/s, event delivery p99 {steady.P99Ms:0.0} ms");
+        tell($"steady: leader {load:P1} of a CPU, each other {others:P2}, {perSecond:0} messages/s, event delivery p99 {steady.P99Ms:0.0} ms");
 
         double[] worst = [0, 0];
         Spread[] deaths = new Spread[2];
@@ -134,7 +134,7 @@ internal sealed class MemoryPart(ScaleOptions options, Action<string> tell)
             }
         };
         _world.Kill(victim);
-        _world.RunUntil("every survivor was told", s_limit, () => told.Count == _world.Members.Count);
+        _world.RunUntil("every survivor was notified", s_limit, () => told.Count == _world.Members.Count);
         _world.EventSeen = note;
         _world.Run(TimeSpan.FromSeconds(5));
         return Spread.Of([.. told.Values.Select(at => (at - killed).TotalMilliseconds)]);

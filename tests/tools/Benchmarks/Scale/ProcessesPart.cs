@@ -66,7 +66,7 @@ internal static class ProcessesPart
             {
                 if (Stopwatch.GetElapsedTime(killed) > s_limit)
                 {
-                    throw new TimeoutException($"not every survivor was told within {s_limit.TotalSeconds} s that {victim.Name} is down");
+                    throw new TimeoutException($"not every survivor was notified within {s_limit.TotalSeconds} s that {victim.Name} is down");
                 }
 
                 await Task.Delay(50);

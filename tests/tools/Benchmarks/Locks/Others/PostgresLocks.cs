@@ -97,7 +97,7 @@ internal sealed class PostgresLocks : ILockService
             await take.ExecuteNonQueryAsync();
             if (await give.ExecuteScalarAsync() is not true)
             {
-                throw new IOException("PostgreSQL says that the lock was not held");
+                throw new IOException("PostgreSQL reports that the lock was not held");
             }
         }
 

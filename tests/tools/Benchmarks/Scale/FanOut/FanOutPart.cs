@@ -141,7 +141,7 @@ internal static class FanOutPart
             $"{events} events to {readers.Count} subscribers: p50 {delivery.P50Ms:0.0} ms, p99 {delivery.P99Ms:0.0} ms, worst {delivery.WorstMs:0.0} ms; {missed} missed; the daemon had {megabytes:0} MB"));
         tell(string.Create(
             CultureInfo.InvariantCulture,
-            $"processor time a delivery: daemon {report.DaemonUsPerDelivery:0.0} us, subscribers {report.ReadersUsPerDelivery:0.0} us; in the daemon {passes.Count} fan-outs of {passes.MeanMs:0.0} ms on average, none longer than {passes.AtMostMs:0} ms"));
+            $"CPU time per delivery: daemon {report.DaemonUsPerDelivery:0.0} us, subscribers {report.ReadersUsPerDelivery:0.0} us; in the daemon {passes.Count} fan-outs of {passes.MeanMs:0.0} ms on average, none longer than {passes.AtMostMs:0} ms"));
         return report;
     }
 }

@@ -38,7 +38,7 @@ internal sealed class ReaderProcess : IDisposable
     {
         if (await _process.StandardOutput.ReadLineAsync(cancellation) != ReaderProgram.Ready)
         {
-            throw new InvalidOperationException("a process of subscribers ended before its streams had begun");
+            throw new InvalidOperationException("a subscriber process exited before its streams had started");
         }
     }
 
@@ -51,7 +51,7 @@ internal sealed class ReaderProcess : IDisposable
         await _process.WaitForExitAsync(limit.Token);
         if (_process.ExitCode != 0)
         {
-            throw new InvalidOperationException($"a process of subscribers ended with exit code {_process.ExitCode}");
+            throw new InvalidOperationException($"a subscriber process exited with {_process.ExitCode}");
         }
 
         using BinaryReader reader = new(File.OpenRead(_file));
