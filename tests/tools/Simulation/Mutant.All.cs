@@ -20,7 +20,7 @@ internal sealed partial record Mutant
         {
             Membership = MembershipMutations.RestartGroupBeforeEvidence,
         },
-        new("longer-lease-forgotten", "S2", "reckons the end of every lease with the length that leases have now, though they were longer")
+        new("longer-lease-forgotten", "S2", "computes every lease's expiry from the current lease length, though earlier leases were longer")
         {
             Membership = MembershipMutations.ForgetLongerLease,
         },
@@ -68,7 +68,7 @@ internal sealed partial record Mutant
         {
             Membership = MembershipMutations.UseOneDeviceOfALevel,
         },
-        new("governor-ignored", "governor", "lets every operation begin, whatever the window says")
+        new("governor-ignored", "governor", "starts every operation, ignoring the window's limit")
         {
             Membership = MembershipMutations.IgnoreGovernor,
         },
@@ -76,7 +76,7 @@ internal sealed partial record Mutant
         {
             Membership = MembershipMutations.ForgetHolds,
         },
-        new("override-remembered", "governor", "takes an operator's word for one operation for all later ones on the node")
+        new("override-remembered", "governor", "applies an operator's override of one operation to all later ones on the node")
         {
             Membership = MembershipMutations.RememberOverride,
         },
@@ -84,7 +84,7 @@ internal sealed partial record Mutant
         {
             Membership = MembershipMutations.IgnoreAttemptsMax,
         },
-        new("stale-path-counted", "readiness", "counts what was found of a former version of a device, or by a life that is over")
+        new("stale-path-counted", "readiness", "counts probe results of a former device version, or from an ended incarnation")
         {
             Membership = MembershipMutations.CountStalePaths,
         },
@@ -100,7 +100,7 @@ internal sealed partial record Mutant
         {
             Membership = MembershipMutations.LetTargetExecute,
         },
-        new("unfencing-skipped", "unfencing", "lets a life hold something before the devices that cut it off have let it in")
+        new("unfencing-skipped", "unfencing", "lets an incarnation join groups before its fabric devices have unfenced it")
         {
             Membership = MembershipMutations.SkipUnfencing,
         },
@@ -118,7 +118,7 @@ internal sealed partial record Mutant
             Membership = MembershipMutations.IgnoreDraining,
             World = SeedClass.Shifts,
         },
-        new("left-before-its-groups", "S3, S5", "lets a node say farewell while lock managers on it are in groups")
+        new("left-before-its-groups", "S3, S5", "lets a node leave gracefully while lock managers on it are in groups")
         {
             Membership = MembershipMutations.LeaveBeforeGroups,
             World = SeedClass.Shifts,
@@ -133,12 +133,12 @@ internal sealed partial record Mutant
             Membership = MembershipMutations.IgnoreMaintenance,
             World = SeedClass.Shifts,
         },
-        new("assembled-without-all", "wait-for-all", "begins anew without nodes that nobody has seen")
+        new("assembled-without-all", "wait-for-all", "resumes after a cold start without nodes that have not been seen")
         {
             Membership = MembershipMutations.AssembleWithoutAll,
             World = SeedClass.ColdStarts,
         },
-        new("fenced-without-asking", "startup fencing", "declares down who is an operator's to decide about")
+        new("fenced-without-asking", "startup fencing", "declares a node down although an operator must decide about it")
         {
             Membership = MembershipMutations.FenceUnasked,
             World = SeedClass.ColdStarts,
@@ -154,7 +154,7 @@ internal sealed partial record Mutant
             Membership = MembershipMutations.KeepRemovedVoters,
             World = SeedClass.Shifts,
         },
-        new("no-quorum-ignored", "no-quorum", "never ends stays without a quorum, though the policy says stop")
+        new("no-quorum-ignored", "no-quorum", "keeps local processes in their groups without quorum, though the policy is stop")
         {
             Membership = MembershipMutations.IgnoreNoQuorum,
         },
@@ -162,17 +162,17 @@ internal sealed partial record Mutant
         {
             Membership = MembershipMutations.WaitForLateMembers,
         },
-        new("alone-without-proof", "two-node, S1, S2, S3, S8", "one of two goes on alone whatever came of having the other switched off")
+        new("alone-without-proof", "two-node, S1, S2, S3, S8", "one of two nodes continues alone whether or not it has fenced the other")
         {
             Membership = MembershipMutations.GoAloneUnproven,
             World = SeedClass.TwoNodes,
         },
-        new("fenced-from-boot", "two-node", "one of two has the other switched off though it has just started")
+        new("fenced-from-boot", "two-node", "one of two nodes fences the other right after its own start")
         {
             Membership = MembershipMutations.FenceFromBoot,
             World = SeedClass.TwoNodes,
         },
-        new("no-turns", "two-node", "of two the one that is not favoured does not wait")
+        new("no-turns", "two-node", "in a fence race, the node that is not favoured does not wait")
         {
             Membership = MembershipMutations.NoTurns,
             World = SeedClass.Standoffs,
@@ -181,7 +181,7 @@ internal sealed partial record Mutant
         {
             Membership = MembershipMutations.ReadyBeforeAllAcknowledged,
         },
-        new("generation-kept", "S6, S8", "starts a group anew under the generation that it had")
+        new("generation-kept", "S6, S8", "restarts a group under its previous generation")
         {
             Membership = MembershipMutations.KeepGeneration,
         },
@@ -205,7 +205,7 @@ internal sealed partial record Mutant
         {
             Membership = MembershipMutations.GrantUnconfirmed,
         },
-        new("granted-to-condemned", "S2", "a leader prolongs the lease of a life whose end it has proposed")
+        new("granted-to-condemned", "S2", "a leader renews the lease of an incarnation whose end it has proposed")
         {
             Membership = MembershipMutations.GrantToCondemned,
         },
@@ -219,31 +219,31 @@ internal sealed partial record Mutant
         {
             Membership = MembershipMutations.SkipIndirectProbes,
         },
-        new("former-life-trusted", "S3, S4", "lets a node join anew while members of its former life are not proven gone")
+        new("former-life-trusted", "S3, S4", "lets a node rejoin while members of its former incarnation are not proven gone")
         {
             Membership = MembershipMutations.TrustFormerLives,
         },
-        new("dead-joins-groups", "S5", "lets lock managers into groups whose node's life is over")
+        new("dead-joins-groups", "S5", "lets lock managers into groups although their node's incarnation has ended")
         {
             Membership = MembershipMutations.LetDeadJoinGroups,
         },
-        new("majority-fenced", "L1", "has nodes switched off without which there is no majority")
+        new("majority-fenced", "L1", "fences nodes that the majority needs")
         {
             Membership = MembershipMutations.FenceTheMajority,
         },
-        new("own-former-life-ignored", "L2", "a leader does not watch a former life of its own node")
+        new("own-former-life-ignored", "L2", "a leader does not watch a former incarnation of its own node")
         {
             Membership = MembershipMutations.IgnoreOwnFormerLife,
         },
-        new("read-at-once", "linearizability", "answers a read for the newest state from whatever state a node has, whoever leads by now")
+        new("read-at-once", "linearizability", "answers a linearizable read from the local state, without asking the leader")
         {
             Membership = MembershipMutations.ReadAtOnce,
         },
-        new("read-behind", "linearizability", "answers such a read before the node's state has come as far as the leader said")
+        new("read-behind", "linearizability", "answers a linearizable read before the node has applied the leader's read index")
         {
             Membership = MembershipMutations.ReadBehind,
         },
-        new("standoff-not-called-back", "L3", "one of two goes on having the other switched off though it hears it again")
+        new("standoff-not-called-back", "L3", "one of two nodes keeps fencing the other though it hears it again")
         {
             Membership = MembershipMutations.KeepStandoffOrders,
             World = SeedClass.TwoNodes,
@@ -255,13 +255,13 @@ internal sealed partial record Mutant
             World = SeedClass.Swarm,
             Suits = static plan => plan.Devices.SharesLinks,
         },
-        new("late-let-in-ignored", "S3", "cuts a node off while an order to let it in may still be carried out")
+        new("late-let-in-ignored", "S3", "cuts a node off while an order to unfence it may still be carried out")
         {
             Membership = MembershipMutations.IgnoreLateUnfencing,
             World = SeedClass.Swarm,
             Suits = static plan => plan.Devices.CutsOff,
         },
-        new("let-in-wait-shortened", "S3", "waits the less for an order to let a node in the earlier its attempt ended")
+        new("let-in-wait-shortened", "S3", "shortens the wait for a late unfence order when its attempt ended early")
         {
             Membership = MembershipMutations.ShortenUnfencingWait,
             World = SeedClass.Swarm,
@@ -279,11 +279,11 @@ internal sealed partial record Mutant
         {
             Raft = RaftMutations.CountsOwnCopyEarly,
         },
-        new("vote-forgotten-at-restart", "election safety", "a voter that restarts has forgotten its vote, as if it had been told before it was on disk")
+        new("vote-forgotten-at-restart", "election safety", "a voter that restarts has forgotten its vote, as if it had been sent before it was on disk")
         {
             Raft = RaftMutations.ForgetsVoteAtRestart,
         },
-        new("votes-while-hearing-a-leader", "S2, L3", "votes, and pre-votes, have no patience with the leader that is heard")
+        new("votes-while-hearing-a-leader", "S2, L3", "grants votes and pre-votes within the minimum election timeout of hearing a leader")
         {
             Raft = RaftMutations.VotesWhileHearingLeader,
         },
@@ -343,7 +343,7 @@ internal sealed partial record Mutant
         {
             Raft = RaftMutations.ChangesDuringChange,
         },
-        new("lease-kept-while-handing-over", "S2", "a leader that hands over goes on telling that nobody else can be elected")
+        new("lease-kept-while-handing-over", "S2", "a leader that hands over keeps reporting that no other node can be elected")
         {
             Raft = RaftMutations.KeepsLeaseWhileHandingOver,
         },
@@ -351,11 +351,11 @@ internal sealed partial record Mutant
         {
             Raft = RaftMutations.CountsPromisesFromArrival,
         },
-        new("patience-shortened-at-once", "S2", "a voter that becomes less patient forgets what it promised")
+        new("patience-shortened-at-once", "S2", "a voter whose election timeout is shortened forgets what it promised")
         {
             Raft = RaftMutations.ShortensPatienceAtOnce,
         },
-        new("own-patience-counted", "S2", "a leader takes its own patience for that of its voters")
+        new("own-patience-counted", "S2", "a leader assumes that its voters have its own minimum election timeout")
         {
             Raft = RaftMutations.CountsOwnPatience,
         },
@@ -399,7 +399,7 @@ internal sealed partial record Mutant
         {
             Raft = RaftMutations.IgnoresChunkChecksums,
         },
-        new("read-without-confirmation", "linearizability", "a read is answered without asking whether somebody else leads by now")
+        new("read-without-confirmation", "linearizability", "a read is answered without asking whether another node leads by now")
         {
             Raft = RaftMutations.ReadsWithoutConfirmation,
         },

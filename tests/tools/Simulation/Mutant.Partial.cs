@@ -8,7 +8,7 @@ internal sealed partial record Mutant
 {
     private static IEnumerable<Mutant> OfPartialFaults() =>
     [
-        new("oldest-member-blamed", "L3", "makes the oldest member that has not acknowledged pay, although it only waits")
+        new("oldest-member-blamed", "L3", "blames the oldest member that has not acknowledged, although it only waits")
         {
             Membership = MembershipMutations.BlameOldestMember,
             World = SeedClass.MemberFaults,

@@ -128,7 +128,7 @@ internal sealed class AssemblyChecker(World world) : Checker(world)
             };
             if (isMissing && !_launches.Exists(launch => launch.Node == node && launch.AtMs >= beginning && launch.AtMs <= atMs + _tickMs))
             {
-                return $"node {node}, whose life i{life} is {state} and is from before all daemons were down";
+                return $"node {node}, whose incarnation i{life} is {state} and is from before all daemons were down";
             }
         }
 
@@ -163,7 +163,7 @@ internal sealed class AssemblyChecker(World world) : Checker(world)
         if (World.Plan.Quorum.StartupFencing == StartupFencing.AskOperator && _nodes[down.Node].BegunAtMs < _beginningsMs[^1])
         {
             throw new ViolationException(
-                "startup fencing", $"i{down.Incarnation} of {down.Name} is declared down ({down.Reason}), though it is from before all daemons were down: it is an operator's to say");
+                "startup fencing", $"i{down.Incarnation} of {down.Name} is declared down ({down.Reason}), though it is from before all daemons were down: an operator must decide that");
         }
     }
 }

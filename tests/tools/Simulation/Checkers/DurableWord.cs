@@ -35,7 +35,7 @@ internal static class DurableWord
     {
         if (host.Disk.SyncedLog.HardState.Term < term)
         {
-            throw new ViolationException(Rule, $"{host.Name} answers in {term}, but its disk says {host.Disk.SyncedLog}");
+            throw new ViolationException(Rule, $"{host.Name} answers in {term}, but its disk has {host.Disk.SyncedLog}");
         }
     }
 
@@ -45,7 +45,7 @@ internal static class DurableWord
         if (synced.Term != term || synced.VotedFor != candidate)
         {
             throw new ViolationException(
-                Rule, $"{host.Name} votes for {candidate} in {term}, but its disk says {synced.VotedFor} in {synced.Term}");
+                Rule, $"{host.Name} votes for {candidate} in {term}, but its disk has {synced.VotedFor} in {synced.Term}");
         }
     }
 

@@ -59,7 +59,7 @@ internal sealed class FenceBeforeRecoverChecker(World world, Facts facts) : Chec
         {
             if (holder is { Alive: true, MemberKnown: true, Left: false, HasEnded: false } && _evidence.ContainsKey(holder.Incarnation.Value))
             {
-                Fail($"{executor.Machine.Name} lets {target.Name} in by {order.Operation}.{order.Attempt}, where {holder.Endpoint} lives, whose life {holder.Incarnation} counts as stopped");
+                Fail($"{executor.Machine.Name} unfences {target.Name} by {order.Operation}.{order.Attempt}, where {holder.Endpoint} still runs, whose incarnation {holder.Incarnation} counts as stopped");
             }
         }
 
@@ -68,7 +68,7 @@ internal sealed class FenceBeforeRecoverChecker(World world, Facts facts) : Chec
         {
             if (letsIn && evidence == Evidence.FabricCut && _nodeOf[life] == target.Number && target.IsOn && facts.BootOf(life) == target.Boot)
             {
-                Fail($"{executor.Machine.Name} lets {target.Name} in by {order.Operation}.{order.Attempt}, which has run on since its life i{life} counts as cut off");
+                Fail($"{executor.Machine.Name} unfences {target.Name} by {order.Operation}.{order.Attempt}, which has not rebooted since its incarnation i{life} was recorded as cut off");
             }
         }
     }

@@ -161,7 +161,7 @@ internal sealed class GovernorChecker(World world) : Checker(world)
         List<(ulong Index, int Max)> limits = _attemptLimits[inForce..];
         if (limits.TrueForAll(limit => limit.Max > 0 && count >= limit.Max))
         {
-            Fail($"attempt f{started.Operation}.{started.Attempt} began although {count} have failed and no operator has said to go on");
+            Fail($"attempt f{started.Operation}.{started.Attempt} began although {count} have failed and no operator has overridden the limit");
         }
     }
 

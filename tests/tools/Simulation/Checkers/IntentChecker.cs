@@ -109,12 +109,12 @@ internal sealed class IntentChecker(World world, Facts facts) : Checker(world)
 
         if (World.MachineOf(intent.Executor) != executor.Machine || World.MachineOf(intent.Node) != target || intent.Action != order.Action || intent.Level != order.Level)
         {
-            Fail($"{executor.Machine.Name} does {order.Action} to {target.Name} at level {order.Level}; attempt {order.Operation}.{order.Attempt} says {intent}");
+            Fail($"{executor.Machine.Name} does {order.Action} to {target.Name} at level {order.Level}; attempt {order.Operation}.{order.Attempt} records {intent}");
         }
 
         if (!intent.Devices.SequenceEqual(order.Devices))
         {
-            Fail($"{executor.Machine.Name} uses {string.Join(' ', order.Devices)}; attempt {order.Operation}.{order.Attempt} says {intent}");
+            Fail($"{executor.Machine.Name} uses {string.Join(' ', order.Devices)}; attempt {order.Operation}.{order.Attempt} records {intent}");
         }
 
         long waited = World.Now - _committedAt[(order.Operation.Value, order.Attempt)];
@@ -159,7 +159,7 @@ internal sealed class IntentChecker(World world, Facts facts) : Checker(world)
 
         if (started.DelayMs < planned.DelayLeast.TotalMilliseconds || started.DelayMs > planned.DelayMost.TotalMilliseconds)
         {
-            Fail($"operation f{started.Operation} begins after {started.DelayMs} ms, and the plan says {planned.DelayLeast.TotalMilliseconds} to {planned.DelayMost.TotalMilliseconds} ms");
+            Fail($"operation f{started.Operation} begins after {started.DelayMs} ms, and the plan allows {planned.DelayLeast.TotalMilliseconds} to {planned.DelayMost.TotalMilliseconds} ms");
         }
     }
 
@@ -189,16 +189,16 @@ internal sealed class IntentChecker(World world, Facts facts) : Checker(world)
         switch (fenced.Evidence)
         {
             case Evidence.ObservedOff when !_observed.Contains((fenced.Operation, machine.Number)) && !WasObservedLocally(fenced, machine):
-                Fail($"i{fenced.Incarnation} of {machine.Name} counts as observed off by f{fenced.Operation}, but nobody observed that");
+                Fail($"i{fenced.Incarnation} of {machine.Name} counts as observed off by f{fenced.Operation}, but no agent observed that");
                 break;
             case Evidence.ObservedOff when sameBoot:
-                Fail($"i{fenced.Incarnation} of {machine.Name} counts as observed off, but the machine has run on since that life");
+                Fail($"i{fenced.Incarnation} of {machine.Name} counts as observed off, but the machine has kept running since that incarnation");
                 break;
             case Evidence.FabricCut when !World.Plan.Devices.CutsOff || (sameBoot && !machine.IsCutOff):
                 Fail($"i{fenced.Incarnation} of {machine.Name} counts as cut off, and is not");
                 break;
             case Evidence.ConfirmedByHuman when !facts.IsConfirmed(fenced.Incarnation):
-                Fail($"i{fenced.Incarnation} of {machine.Name} counts as confirmed by {fenced.Who}, who never said so");
+                Fail($"i{fenced.Incarnation} of {machine.Name} counts as confirmed by {fenced.Who}, who never confirmed it");
                 break;
             case Evidence.ProcessExited:
                 foreach (ToyLockHolder process in facts.ProcessesOf(fenced.Incarnation))

@@ -51,7 +51,7 @@ internal sealed class JoinTokenChecker(World world) : Checker(world)
         string name = clusterEvent.NodeAdded.Name;
         if (!_tokens.TryGetValue(asked.Token, out (TokenIssue Issue, ulong IssuedAt, ulong RevokedAt, uint Used) token) || clusterEvent.Index < token.IssuedAt)
         {
-            Fail($"{name} is added with {asked.Token}, which nobody issued");
+            Fail($"{name} is added with {asked.Token}, which was never issued");
         }
 
         bool isRevoked = token.RevokedAt < clusterEvent.Index;

@@ -37,7 +37,7 @@ internal sealed class NoQuorumChecker(World world) : Checker(world)
         QuorumPolicy policy = daemon.Core.Settings.Quorum;
         if (policy.NoQuorum == NoQuorumPolicy.Stop && now - since > policy.NoQuorumStopAfter + s_slack)
         {
-            Fail($"{daemon.Machine.Name} has known of no quorum for {(now - since).TotalSeconds:F3} s and has not ended the stays of its lock holders");
+            Fail($"{daemon.Machine.Name} has known of no quorum for {(now - since).TotalSeconds:F3} s and has not removed its lock holders from their groups");
         }
     }
 }

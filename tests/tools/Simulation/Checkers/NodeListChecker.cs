@@ -49,7 +49,7 @@ internal sealed class NodeListChecker(World world, Facts facts) : Checker(world)
                 _lives[clusterEvent.NodeUp.Node] = clusterEvent.NodeUp.Incarnation;
                 break;
             case ClusterEvent.KindOneofCase.NodeLeft:
-                RequireNoHolders(clusterEvent.NodeLeft.Node, "says farewell");
+                RequireNoHolders(clusterEvent.NodeLeft.Node, "leaves gracefully");
                 break;
         }
     }

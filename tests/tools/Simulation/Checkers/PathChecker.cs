@@ -28,7 +28,7 @@ internal sealed class PathChecker(World world) : Checker(world)
 
             if (state.FindNode(path.Reporter) is not { State: NodeLifeState.Up } reporter || reporter.Incarnation != path.Life)
             {
-                Fail($"what life {path.Life} of n{path.Reporter} found of {path.Device} counts, and it is not up");
+                Fail($"the report of n{path.Reporter} on {path.Device} counts, but its incarnation {path.Life} is not up");
             }
         }
     }

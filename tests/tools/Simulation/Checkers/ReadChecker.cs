@@ -28,7 +28,7 @@ internal sealed class ReadChecker(World world) : Checker(world)
         LogIndex seen = at.Core.State.AppliedIndex;
         if (seen < floor)
         {
-            Fail($"a read at {at.Machine.Name} shows the state as of {seen}; when it was asked for, others had been told of {floor}");
+            Fail($"a read at {at.Machine.Name} shows the state as of {seen}; when it was asked for, others had already seen {floor}");
         }
 
         Answers++;

@@ -45,7 +45,7 @@ internal sealed class UnfencingChecker(World world) : Checker(world)
                 {
                     if (_outside.Contains(member.Incarnation))
                     {
-                        Fail($"{member.NodeName} is in group {clusterEvent.GroupStart.Group}, and nobody has let its life i{member.Incarnation} in");
+                        Fail($"{member.NodeName} is in group {clusterEvent.GroupStart.Group}, but its incarnation i{member.Incarnation} was never unfenced");
                     }
                 }
 

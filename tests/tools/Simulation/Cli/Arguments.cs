@@ -15,12 +15,12 @@ internal sealed record Arguments
           --from S               the first seed (default 1)
           --seed S               the same as --from S --seeds 1
           --every N              run only every Nth seed; 24 from seed 20 gives the worlds with partial faults
-          --jobs J               how many seeds run at once (default: one a processor)
-          --mutant NAME          make this mistake on purpose; success means that it is caught
-          --mutants              make each of the mistakes, one after the other; success means that all are caught
+          --jobs J               how many seeds run at once (default: one per CPU)
+          --mutant NAME          run with this mutant, a deliberate bug; success means that it is caught
+          --mutants              run each mutant in turn; success means that all are caught
           --check-determinism    which seeds are run twice and must give the same trace hash (default sample: one in ten)
           --trace                print the whole readable trace of each seed
-          --list-mutants         print the mistakes
+          --list-mutants         print the mutants
           --help                 print this
 
         exit code: 0 without a violation (with a mutant: when it was caught), 1 otherwise, 2 when the command is not understood
@@ -94,7 +94,7 @@ internal sealed record Arguments
 
         if (parsed.Mutants && (parsed.Mutant != Mutant.None || parsed.Minutes is not null || parsed.Trace))
         {
-            throw new FormatException("--mutants runs all mistakes by itself: leave out --mutant, --minutes and --trace");
+            throw new FormatException("--mutants runs all mutants by itself: leave out --mutant, --minutes and --trace");
         }
 
         return parsed;

@@ -208,7 +208,7 @@ internal sealed partial class SimulatedDisk
 
         throw new ViolationException(
             "S7",
-            $"the log of {_name} comes back with {LogModel.Of(log)}, which it never said after its last sync; then it said {synced}, and with the "
+            $"the log of {_name} comes back with {LogModel.Of(log)}, which it never held after its last sync; then it held {synced}, and with the "
                 + $"{_unsynced.Count} records that were not synced {_synced}");
     }
 

@@ -14,7 +14,7 @@ internal sealed class AsymmetricCut : Fault
         cut.Apply(world.Network, both: false);
         world.After(Within(world, random.LogMs(50, 6_000)), () =>
         {
-            world.Trace.Line(0, $"mended one way {cut}");
+            world.Trace.Line(0, $"healed one way {cut}");
             cut.Undo(world.Network, both: false);
         });
     }

@@ -23,7 +23,7 @@ internal sealed class LeaderCut : Fault
         cut.Apply(world.Network, both: true);
         world.After(Within(world, random.Ms(500, 3_000)), () =>
         {
-            world.Trace.Line(0, $"mended {cut}");
+            world.Trace.Line(0, $"healed {cut}");
             cut.Undo(world.Network, both: true);
         });
     }

@@ -14,7 +14,7 @@ internal sealed class SymmetricCut : Fault
         cut.Apply(world.Network, both: true);
         world.After(Within(world, random.LogMs(50, 6_000)), () =>
         {
-            world.Trace.Line(0, $"mended {cut}");
+            world.Trace.Line(0, $"healed {cut}");
             cut.Undo(world.Network, both: true);
         });
     }

@@ -41,7 +41,7 @@ internal sealed class Usurpation : Fault
 
             world.After(Within(world, random.Ms(900, 3_000)), () =>
             {
-                world.Trace.Line(0, $"mended {minority}");
+                world.Trace.Line(0, $"healed {minority}");
                 minority.Undo(world.Network, both: true);
             });
         });

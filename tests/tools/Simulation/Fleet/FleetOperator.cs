@@ -156,7 +156,7 @@ internal sealed class FleetOperator(World world)
         {
             uint node = world.Machines.First(machine => machine.Name == name).Id.Value;
             daemon.Submit(
-                new Command { FenceOpen = new FenceOpen { Node = node, Kind = FenceKind.Reboot, Reason = "nobody has heard it", Requester = Who } },
+                new Command { FenceOpen = new FenceOpen { Node = node, Kind = FenceKind.Reboot, Reason = "no node has heard it", Requester = Who } },
                 outcome => world.Trace.Line(0, $"having {name} fenced, which was left to an operator: {outcome.Code} {outcome.Detail}"));
         }
     }
@@ -278,7 +278,7 @@ internal sealed class FleetOperator(World world)
                 machine.LeftSince ??= world.Now;
                 if (world.Now - machine.LeftSince > s_patience && !IsNeeded(machine, seen) && !world.Healing)
                 {
-                    machine.PowerOff("it has left, and nobody takes its vote");
+                    machine.PowerOff("it has left, and its vote is not taken away");
                 }
 
                 break;

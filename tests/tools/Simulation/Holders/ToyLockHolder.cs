@@ -144,7 +144,7 @@ internal sealed class ToyLockHolder
     {
         if (Left)
         {
-            Exit("it left, and nobody is there to answer");
+            Exit("it left, and no daemon is there to answer");
         }
 
         if (_ended)
@@ -154,8 +154,8 @@ internal sealed class ToyLockHolder
 
         _ended = true;
         ReleaseAll();
-        _world.Trace.Line(Machine.Number, $"{Endpoint} ends its stay: {reason}");
-        _world.After(_random.LogMs(1, 300), () => Exit("its stay is over"));
+        _world.Trace.Line(Machine.Number, $"{Endpoint} leaves its group: {reason}");
+        _world.After(_random.LogMs(1, 300), () => Exit("its group membership has ended"));
     });
 
     /// <summary>The daemon was started anew: whoever dealt with its former life must end.</summary>
@@ -163,7 +163,7 @@ internal sealed class ToyLockHolder
     {
         if (_daemon is not null && _daemon.Life != life)
         {
-            _world.After(_random.LogMs(5, 300), () => EndStay("the daemon was started anew"));
+            _world.After(_random.LogMs(5, 300), () => EndStay("the daemon was restarted"));
         }
     }
 

@@ -133,7 +133,7 @@ internal sealed class Daemon : HostProcess
         {
             _world.Checks.Facts.Confirmed(node.Incarnation.Value);
             string? answer = Core.ConfirmPeer(node.Id, node.Incarnation, "operator", "it is off", now);
-            _world.Trace.Line(Host.Number, $"{peer.Name} is off, on an operator's word: {answer ?? "this is no standoff"}");
+            _world.Trace.Line(Host.Number, $"{peer.Name} is confirmed off by an operator: {answer ?? "no fence race"}");
         }
     });
 
@@ -285,7 +285,7 @@ internal sealed class Daemon : HostProcess
 
         if (effects.StaysEnded is string stopped)
         {
-            _world.Trace.Line(Machine.Number, $"stays ended: {stopped}");
+            _world.Trace.Line(Machine.Number, $"group memberships ended: {stopped}");
             foreach (ToyLockHolder holder in _attached)
             {
                 holder.EndStay(stopped);
@@ -341,7 +341,7 @@ internal sealed class Daemon : HostProcess
         }
 
         Machine.Timing = timing;
-        _world.Trace.Line(Machine.Number, $"stored the timing of version {timing.Version}: patience {timing.Patience.TotalMilliseconds:F0} ms");
+        _world.Trace.Line(Machine.Number, $"stored the timing of version {timing.Version}: minimum election timeout {timing.Patience.TotalMilliseconds:F0} ms");
         _world.After(_random.Ms(0.02, 2), () =>
         {
             if (Alive)

@@ -209,7 +209,7 @@ internal abstract class Host
 
         Lives++;
         Disk.Failed = LogFailed;
-        Site.Trace.Line(Number, $"clusterd starts, life {Lives}, boot {Boot}, {log.Entries.Count} entries");
+        Site.Trace.Line(Number, $"clusterd starts, run {Lives}, boot {Boot}, {log.Entries.Count} entries");
         Process = Launch(log);
     }
 

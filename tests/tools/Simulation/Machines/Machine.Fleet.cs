@@ -93,7 +93,7 @@ internal sealed partial class Machine
         _world.After(restartAfter, () => PowerOn("by mistake: it was removed"));
         _world.After(2 * restartAfter, () =>
         {
-            PowerOff("somebody noticed");
+            PowerOff("an operator noticed");
             Duty = MachineDuty.Spare;
             Wipe();
         });

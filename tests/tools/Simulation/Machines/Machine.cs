@@ -68,7 +68,7 @@ internal sealed partial class Machine : Host
     /// <summary>It has access to what is shared again.</summary>
     public void LetIn(string why)
     {
-        _world.Trace.Line(Number, $"let in: {why}");
+        _world.Trace.Line(Number, $"unfenced: {why}");
         IsCutOff = false;
     }
 

@@ -27,8 +27,8 @@ internal static class MessageText
         RaftMessageKind.SnapshotResponse => $"snapshot answer {m.From}→{m.To} {m.Term} {(m.Granted ? $"installed {m.Index}" : $"has {m.Offset}{(m.Rejected ? ", behind" : "")}")}",
         RaftMessageKind.ReadRequest => $"read? {m.From}→{m.To} {m.Term}",
         RaftMessageKind.ReadResponse => $"read {(m.Rejected ? "no" : $"at {m.Index}")} {m.From}→{m.To} {m.Term}",
-        RaftMessageKind.FoundingRequest => $"founding? {m.From}→{m.To} {(m.Granted ? "ready" : "empty")}",
-        RaftMessageKind.FoundingResponse => $"founding {m.From}→{m.To} {(m.Rejected ? "takes part" : m.Granted ? "ready" : "empty")}",
+        RaftMessageKind.FoundingRequest => $"bootstrap? {m.From}→{m.To} {(m.Granted ? "ready" : "empty")}",
+        RaftMessageKind.FoundingResponse => $"bootstrap {m.From}→{m.To} {(m.Rejected ? "takes part" : m.Granted ? "ready" : "empty")}",
         RaftMessageKind.Proposal => $"forward {m.From}→{m.To} {m.Data.Length} bytes",
         _ => m.ToString(),
     };

@@ -90,7 +90,7 @@ internal sealed class WatchdogWait(World world, FenceOrder order, Daemon executo
             failure.Length == 0,
             evidence,
             failure,
-            failure.Length == 0 ? "done" : $"{order.Target} did not say that a watchdog guards it, or takes too long",
+            failure.Length == 0 ? "done" : $"{order.Target} did not announce a watchdog, or takes too long",
             $"watchdog-{order.Target}",
             executor.Machine.Clock.Now - _startedAt);
         world.Trace.Line(executor.Machine.Number, $"agent reports {order.Operation}.{order.Attempt}: {(failure.Length == 0 ? "done" : failure)}");

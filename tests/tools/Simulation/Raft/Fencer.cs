@@ -45,7 +45,7 @@ internal sealed class Fencer(RaftWorld world, RaftHost host)
     private void Note(RaftProcess process, NodeId other, int again)
     {
         Standoff standoff = new(other, ++_attempt);
-        world.Trace.Line(host.Number, $"notes the standoff {standoff}");
+        world.Trace.Line(host.Number, $"records the fence race {standoff}");
         process.Input(now => process.Log.NoteStandoff(standoff, now));
         When(process, () => process.Log.Status.DurableStandoff == standoff, () => world.After(_random.LogMs(1, 500), () => Stop(process, standoff, again)));
     }
@@ -91,7 +91,7 @@ internal sealed class Fencer(RaftWorld world, RaftHost host)
             isDone = process.Log.TryGoAlone(standoff.Peer, now, out string refusal);
             if (isDone)
             {
-                world.Trace.Line(host.Number, $"goes on alone {standoff}");
+                world.Trace.Line(host.Number, $"continues alone {standoff}");
             }
             else if (told.Length == 0)
             {

@@ -38,20 +38,20 @@ internal sealed class History(RaftWorld world)
         {
             throw new ViolationException(
                 "linearizability",
-                $"request {sequence} of client {client} took effect at {effect}, before it was asked for: by then clients had been told of {floor}");
+                $"request {sequence} of client {client} took effect at {effect}, before it was asked for: by then clients had already seen {floor}");
         }
 
         Acknowledged++;
         Tell(effect);
     }
 
-    /// <summary>A client is answered a read that it had asked for when clients had been told of <paramref name="floor"/>.</summary>
+    /// <summary>A client is answered a read that it had asked for when clients had already seen <paramref name="floor"/>.</summary>
     public void AnswerRead(RaftProcess by, LogIndex floor)
     {
         if (by.State.Applied < floor)
         {
             throw new ViolationException(
-                "linearizability", $"a read at {by.Host.Name} sees the state as of {by.State.Applied}; when it was asked for, clients had been told of {floor}");
+                "linearizability", $"a read at {by.Host.Name} sees the state as of {by.State.Applied}; when it was asked for, clients had already seen {floor}");
         }
 
         Reads++;

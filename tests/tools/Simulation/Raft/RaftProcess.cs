@@ -156,7 +156,7 @@ internal sealed partial class RaftProcess : HostProcess
         {
             if (line is not null)
             {
-                _world.Trace.Line(to.Number, $"{(to.Raft is null ? "nobody there for" : to.Raft.Paused ? "queued" : "got")} {line}");
+                _world.Trace.Line(to.Number, $"{(to.Raft is null ? "no process for" : to.Raft.Paused ? "queued" : "got")} {line}");
             }
 
             if (to.Raft is RaftProcess process && process.Id == message.To)

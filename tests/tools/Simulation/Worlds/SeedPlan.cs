@@ -215,7 +215,7 @@ internal sealed class SeedPlan
     };
 
     public override string ToString() =>
-        $"seed {Seed}: {Class}, {NodeCount} founders, {Fleet}, {Quorum}, lease {Timing.Lease.TotalMilliseconds:F0} ms, faults until {SimTime.Text(FaultsEnd)}, "
+        $"seed {Seed}: {Class}, {NodeCount} initial members, {Fleet}, {Quorum}, lease {Timing.Lease.TotalMilliseconds:F0} ms, faults until {SimTime.Text(FaultsEnd)}, "
         + $"{FencingLevels} fencing level(s), on down {Fencing.OnDown}, user-space demands {_userSpaceEvidence}{Watchdog}"
         + (Mishap == Mishap.None ? "" : $", mishap {Mishap}");
 }

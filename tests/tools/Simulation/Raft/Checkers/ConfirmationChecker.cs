@@ -38,7 +38,7 @@ internal sealed class ConfirmationChecker(RaftWorld world) : RaftChecker(world)
             {
                 double left = (other.ConfirmedUntil - other.Clock.Now).TotalMilliseconds;
                 string sure = isSure ? " and is sure of it" : "";
-                Fail($"{process.Host.Name} leads {status.Term}{sure} while {other.Name} has told, in {other.ConfirmedTerm}, that nobody else does for another {left:F3} ms");
+                Fail($"{process.Host.Name} leads {status.Term}{sure} while {other.Name} has reported, in {other.ConfirmedTerm}, that no other node leads for another {left:F3} ms");
             }
         }
     }

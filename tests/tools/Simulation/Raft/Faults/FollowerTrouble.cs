@@ -62,7 +62,7 @@ internal sealed class FollowerTrouble : Fault
         cut.Apply(world.Network, both);
         world.After(span, () =>
         {
-            world.Trace.Line(0, $"mended {cut}");
+            world.Trace.Line(0, $"healed {cut}");
             cut.Undo(world.Network, both);
         });
     }

@@ -42,7 +42,7 @@ internal sealed class Retiming : Fault
     private static void LoseLeader(RaftWorld world, RandomStream random, RaftProcess leader)
     {
         CutSet cut = new([leader.Host.Number], [.. world.RaftHosts.Where(host => host != leader.Host).Select(host => host.Number)]);
-        world.Trace.Line(0, $"patience runs out as the leader is cut off: {cut}");
+        world.Trace.Line(0, $"the election timeout expires as the leader is cut off: {cut}");
         cut.Apply(world.Network, both: true);
         foreach (uint other in cut.To)
         {
@@ -57,7 +57,7 @@ internal sealed class Retiming : Fault
         // The impatient have no room for clocks that differ by more (RaftOptions.Validate).
         double patience = random.Pick(factors);
         RaftTiming timing = RaftProcess.TimingOf(world.Plan, patience, patience >= 1 && random.Chance(0.3) ? 1.25 : null);
-        world.Trace.Line(host.Number, $"patience {timing.ElectionTimeoutMin.TotalMilliseconds} to {timing.ElectionTimeoutMax.TotalMilliseconds} ms, clock-rate bound {timing.ClockRateBound}");
+        world.Trace.Line(host.Number, $"election timeout {timing.ElectionTimeoutMin.TotalMilliseconds} to {timing.ElectionTimeoutMax.TotalMilliseconds} ms, clock-rate bound {timing.ClockRateBound}");
         host.Retime(timing);
     }
 }

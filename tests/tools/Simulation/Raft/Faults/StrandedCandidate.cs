@@ -20,7 +20,7 @@ internal sealed class StrandedCandidate : Fault
         if (world.LeadingProcess is RaftProcess leader)
         {
             CutSet cut = AllFrom(world, leader.Host);
-            world.Trace.Line(0, $"cut off the leader until somebody stands: {cut}");
+            world.Trace.Line(0, $"cut off the leader until a node starts an election: {cut}");
             cut.Apply(world.Network, both: true);
             Watch(world, random, leader, cut, world.Now + SimTime.Seconds(1));
         }
