@@ -17,7 +17,7 @@ evenReplicasReason: ""
 image:
   repository: cluster         # built by helm/Dockerfile; put your registry in front
   tag: ""                     # the chart's appVersion if left out
-  digest: ""                  # sha256:...; goes before the tag
+  digest: ""                  # sha256:...; if set, the tag is ignored
   pullPolicy: IfNotPresent
 imagePullSecrets: []          # - name: registry
 
@@ -31,7 +31,7 @@ api:
   # without a token need viewer.
   anonymous: viewer
   maxConnections: 800         # each may cost 400 KB before it is authenticated: raise it together with the memory limit
-  ipv6: true                  # it listens by IPv6 and IPv4; false where the kernel was started without IPv6
+  ipv6: true                  # listen on IPv6 and IPv4; false where the kernel was started without IPv6
 
 # Fixed at bootstrap (docs/operating/engines.md).
 consensus:
@@ -74,14 +74,14 @@ storage:
 # Containers beside the daemon that use its locks and groups. They find its socket for members in /run/cluster by mounting the volume `run` there.
 sidecars: []
 extraVolumes: []
-# How long a pod has to end: what these containers take, and then 15 s for the daemon's graceful leave. A pod that is killed before that is fenced.
+# How long a pod may take to stop: what these containers take, and then 15 s for the daemon's graceful leave. A pod that is killed before that is fenced.
 terminationGracePeriodSeconds: 60
 
 resources:
   requests: { cpu: 100m, memory: 128Mi }
   limits: { memory: 512Mi }   # no CPU limit: a throttled daemon misses its lease
 
-# required: no two pods on one machine. preferred: better two on one than none, for tests.
+# required: no two pods on one machine. preferred: pods may share a machine, for tests.
 antiAffinity: required
 zoneSpread: true              # over zones as evenly as can be
 nodeSelector: {}
@@ -90,13 +90,14 @@ priorityClassName: ""
 podAnnotations: {}
 podLabels: {}
 
-# RollingUpdate: an upgrade replaces one pod after another, and is refused unless all are ready. OnDelete, as always with fencing.kubernetes: it stops none, you do.
+# RollingUpdate: an upgrade replaces the pods one at a time, and is refused unless all are ready.
+# OnDelete: an upgrade restarts no pod; delete them yourself. fencing.kubernetes always uses OnDelete.
 updateStrategy: RollingUpdate
 
 podDisruptionBudget:
   enabled: true
 
-# Who reaches the pods at all. It needs a network that enforces policies.
+# Restricts traffic to the pods. It needs a network that enforces policies.
 networkPolicy:
   enabled: true
   apiFrom: []                 # peers as in a NetworkPolicy's `from`, e.g. - podSelector: { matchLabels: { app: console } }
@@ -116,5 +117,5 @@ monitoring:
   rules:                      # the alerts, as a PrometheusRule
     enabled: false
     labels: {}
-    runbooks: docs/           # what the alerts' links begin with: the URL, with a slash at its end, at which your people find the pages of docs/
+    runbooks: docs/           # prefix of the alerts' runbook links: the URL of your copy of docs/, with a trailing slash
   dashboard: { enabled: false, labels: { grafana_dashboard: "1" } }   # a ConfigMap that Grafana's sidecar finds

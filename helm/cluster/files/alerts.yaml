@@ -13,7 +13,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ if $labels.job }}No node of {{ $labels.job }} answers{{ else }}No node of any cluster answers{{ end }}"
-          description: Prometheus gets no metrics of clusterd from there, so no other alert about it can come. See that clusterd runs on the nodes and that Prometheus reaches their API.
+          description: Prometheus gets no clusterd metrics from this cluster, so no other alert can fire for it. Check that clusterd runs on the nodes and that Prometheus reaches their API.
           runbook_url: docs/alerts.md#clusternotscraped
 
       - alert: ClusterNoQuorum
@@ -218,7 +218,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The disk of {{ $labels.instance }} is slow"
-          description: One write of the log in a hundred takes {{ $value | humanizeDuration }} or longer. Every change of the cluster waits for such writes. Find what else uses the disk, or give the data folder one of its own.
+          description: The p99 latency of log syncs is {{ $value | humanizeDuration }}. Every change to the cluster waits for a sync. Find what else uses the disk, or give the data folder one of its own.
           runbook_url: docs/alerts.md#clusterdiskslow
 
       - alert: ClusterDiskFilling
@@ -278,7 +278,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: Nodes of {{ $labels.job }} run different versions
-          description: An update was not finished. {{ $value }} versions of clusterd run; what only the newest can do is not used before all have it. Update the others, one after another.
+          description: An upgrade is unfinished. {{ $value }} versions of clusterd are running, and new features stay off until all nodes have them. Upgrade the remaining nodes one at a time.
           runbook_url: docs/alerts.md#clusterversionskew
 
       - alert: ClusterArchiveLagging

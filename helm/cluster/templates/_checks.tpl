@@ -1,4 +1,4 @@
-{{/* What the schema can't say: values that must fit each other, or what is installed already. */}}
+{{/* What the schema can't express: values that must match each other or the installed release. */}}
 {{- define "cluster.checks" -}}
 {{- $kubernetes := .Values.fencing.kubernetes -}}
 {{- if and $kubernetes.enabled (ne (len $kubernetes.nodes) (int .Values.replicas)) -}}
@@ -25,7 +25,7 @@
 {{- end -}}
 {{- $old := lookup "v1" "ConfigMap" .Release.Namespace (include "cluster.fullname" .) -}}
 {{- if and $old $old.data (ne (len $old.data) (int .Values.replicas)) -}}
-{{- fail (printf "replicas can't go from %d to %d: the founders are fixed once the cluster has begun. Use 'clusterctl join' and 'clusterctl leave'" (len $old.data) (int .Values.replicas)) -}}
+{{- fail (printf "replicas can't go from %d to %d: the initial members are fixed at bootstrap. Use 'clusterctl join' and 'clusterctl leave'" (len $old.data) (int .Values.replicas)) -}}
 {{- end -}}
 {{- $first := include "cluster.pod" (dict "root" . "number" 0) -}}
 {{- if and $old $old.data (not (hasKey $old.data (printf "%s.yaml" $first))) -}}
@@ -34,7 +34,7 @@
 {{- if and $old $old.data -}}
 {{- $installed := ternary "dotnext" "built-in" (contains "consensus: { engine: dotnext }" (index $old.data (printf "%s.yaml" $first))) -}}
 {{- if ne $installed $engine -}}
-{{- fail (printf "consensus.engine can't go from %s to %s: it is fixed once the cluster has begun. Move the cluster by backup and restore (docs/operating/engines.md)" $installed $engine) -}}
+{{- fail (printf "consensus.engine can't go from %s to %s: it is fixed at bootstrap. Move the cluster by backup and restore (docs/operating/engines.md)" $installed $engine) -}}
 {{- end -}}
 {{- end -}}
 {{- /* A rolling update of pods that start in parallel begins with the last one whatever the others do, and asks no disruption budget. */ -}}
