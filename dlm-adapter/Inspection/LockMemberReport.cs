@@ -45,7 +45,7 @@ public sealed record LockMemberReport
     /// <summary>Trees of resources that moved to it.</summary>
     public long TreesTaken { get; init; }
 
-    /// <summary>Trees of resources that are on their way from it now: who uses them waits for the end of that.</summary>
+    /// <summary>Resource trees that are moving from it to another master. Requests for them wait until the move ends.</summary>
     public long TreesMoving { get; init; }
 
     /// <summary>Requests and conversions of its own users that were granted since it joined.</summary>

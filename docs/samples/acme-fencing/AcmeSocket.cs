@@ -4,7 +4,7 @@ using Cluster.Fencing;
 
 namespace Acme.Fencing;
 
-/// <summary>One socket. Success is what was read back, never what an order was answered with.</summary>
+/// <summary>One power socket. An action succeeds only if the new state is read back; an accepted order is not enough.</summary>
 public sealed class AcmeSocket : IFenceAgent
 {
     private static readonly TimeSpan s_poll = TimeSpan.FromMilliseconds(100);
@@ -12,7 +12,7 @@ public sealed class AcmeSocket : IFenceAgent
     private readonly string _name;
     private readonly Func<string> _token;
 
-    /// <summary>A socket; nothing is sent yet.</summary>
+    /// <summary>Creates the agent without contacting the socket.</summary>
     public AcmeSocket(string address, int port, Func<string> token)
     {
         _name = $"{address}:{port}";
@@ -51,15 +51,15 @@ public sealed class AcmeSocket : IFenceAgent
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            return FenceResult.Failed(FenceFailure.TimedOut, $"{_name} did not get there within {request.Deadline.TotalSeconds:0.###} s. Look at the socket.");
+            return FenceResult.Failed(FenceFailure.TimedOut, $"{_name} did not complete the action within {request.Deadline.TotalSeconds:0.###} s. Check the socket.");
         }
         catch (HttpRequestException error) when (error.StatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden)
         {
-            return FenceResult.Failed(FenceFailure.Authentication, $"{_name} refuses the token. Correct it.");
+            return FenceResult.Failed(FenceFailure.Authentication, $"{_name} rejected the access token. Check the parameter 'token'.");
         }
         catch (HttpRequestException)
         {
-            return FenceResult.Failed(FenceFailure.Unreachable, $"{_name} does not answer as it should. See that it is there, and an Acme socket.");
+            return FenceResult.Failed(FenceFailure.Unreachable, $"{_name} gave no valid response. Check that it is reachable and is an Acme socket.");
         }
     }
 

@@ -4,8 +4,8 @@ using Cluster.Locks.Contract;
 namespace Example;
 
 /// <summary>
-/// Reads a shared file through a lock that it keeps: as long as nobody writes, a read asks nobody. A writer's wish takes the lock away, and the copy
-/// with it. This is how cluster file systems cache.
+/// Caches a shared file under a read lock that it keeps, so repeated reads send no message. When a writer requests the lock,
+/// the reader releases it and drops its copy. This is how cluster file systems cache.
 /// </summary>
 internal sealed class CachedFile(ILockSpace space, string path) : IAsyncDisposable
 {
@@ -18,7 +18,7 @@ internal sealed class CachedFile(ILockSpace space, string path) : IAsyncDisposab
         await _turn.WaitAsync(stop);
         try
         {
-            // Not valid: the node has lost its lease, or its place in the cluster. Others may have written since.
+            // The lock is invalid if the node has lost its lease or its membership. Others may have written since.
             if (_kept is not { IsValid: true } || _copy is null)
             {
                 await ForgetAsync();
@@ -39,7 +39,7 @@ internal sealed class CachedFile(ILockSpace space, string path) : IAsyncDisposab
         await _turn.WaitAsync(stop);
         try
         {
-            await ForgetAsync(); // two readers that both wanted to become the writer would wait for each other
+            await ForgetAsync(); // release first: two readers that both converted to EX would deadlock
             await using HeldLock alone = await space.LockAsync(path, LockMode.EX, cancellation: stop);
             await File.WriteAllTextAsync(path, text, stop);
         }
@@ -53,7 +53,7 @@ internal sealed class CachedFile(ILockSpace space, string path) : IAsyncDisposab
 
     private async Task GiveUpAsync()
     {
-        await _turn.WaitAsync(); // after the read that is under way
+        await _turn.WaitAsync(); // wait for a read in progress
         await ForgetAsync();
         _turn.Release();
     }

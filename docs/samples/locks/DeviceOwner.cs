@@ -3,7 +3,7 @@ using Cluster.Locks.Contract;
 
 namespace Example;
 
-/// <summary>A device that several nodes reach. It takes no write of an owner that was followed by another one.</summary>
+/// <summary>A device shared by several nodes. It rejects a write whose fencing token is older than one it has seen.</summary>
 internal sealed class SharedDevice
 {
     private readonly Lock _gate = new();
@@ -17,7 +17,7 @@ internal sealed class SharedDevice
         {
             if (token < _newest)
             {
-                throw new InvalidOperationException($"refused: written with the token {token}, but the device has seen {_newest}");
+                throw new InvalidOperationException($"Write rejected: token {token} is older than {_newest}.");
             }
 
             _newest = token;
@@ -26,7 +26,7 @@ internal sealed class SharedDevice
     }
 }
 
-/// <summary>Owns the device while it runs: one node at a time, the next one when this one ends or is proven stopped.</summary>
+/// <summary>Owns the device while it runs. Another node takes over when this one releases it or is proven stopped.</summary>
 internal sealed class DeviceOwner(ILockSpace space, SharedDevice device)
 {
     public async Task RunAsync(Func<string?> next, CancellationToken stop)
@@ -34,7 +34,7 @@ internal sealed class DeviceOwner(ILockSpace space, SharedDevice device)
         await using HeldLock owner = await space.LockAsync("device", LockMode.EX, cancellation: stop);
         while (!owner.Lost.IsCancellationRequested && next() is { } block)
         {
-            // A write that was held up until after the end of the lock still arrives with the old token.
+            // A write that is delayed until after the lock is lost still carries the old token.
             device.Write(owner.Token, block);
         }
     }

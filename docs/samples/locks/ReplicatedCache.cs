@@ -5,8 +5,8 @@ using Cluster.Locks.Contract;
 namespace Example;
 
 /// <summary>
-/// Copies of one record on many nodes. The value block of the lock says which version is the newest, so a reader learns with the lock itself whether
-/// its copy still is: the record travels only after a change.
+/// Copies of one record on many nodes. The lock's value block holds the latest version number, so the grant shows
+/// whether a reader's copy is current. The record is loaded again only after a change.
 /// </summary>
 internal sealed class ReplicatedCache(HeldLock place, Func<Task<string>> load, Func<string, Task> save) : IAsyncDisposable
 {
@@ -14,11 +14,11 @@ internal sealed class ReplicatedCache(HeldLock place, Func<Task<string>> load, F
     private string? _copy;
     private ulong _version;
 
-    /// <summary>Takes the place: a lock in NL excludes nobody, but keeps the value block alive.</summary>
+    /// <summary>Takes an NL lock, which blocks no other holder but keeps the value block alive.</summary>
     public static async Task<ReplicatedCache> OpenAsync(ILockSpace space, string name, Func<Task<string>> load, Func<string, Task> save) =>
         new(await space.LockAsync(name, LockMode.NL, new() { Flags = LockFlags.Expedite }), load, save);
 
-    /// <summary>One reader or writer at a time for each of these objects.</summary>
+    /// <summary>Returns the current record. An instance supports one read or write at a time.</summary>
     public async Task<string> ReadAsync()
     {
         await place.ConvertAsync(LockMode.PR, s_withValue);
@@ -49,7 +49,8 @@ internal sealed class ReplicatedCache(HeldLock place, Func<Task<string>> load, F
         }
         finally
         {
-            // The token of an exclusive lock was never there before, so it is a version that nobody has. Also after a failure: who knows what was saved?
+            // Each exclusive grant has a new token, so it serves as the version. Set it after a failure too:
+            // the save may have taken effect.
             byte[] version = new byte[place.ValueBlock.Length];
             BinaryPrimitives.WriteUInt64LittleEndian(version, place.Token.Value);
             place.SetValueBlock(version);
