@@ -82,8 +82,8 @@ public sealed class RaftWorldTests
             "bit rot",
             "cut off a newcomer",
             "the disk is replaced by an empty one",
-            "patience runs out as the leader is cut off",
-            "goes on alone",
+            "the election timeout expires as the leader is cut off",
+            "continues alone",
             "Reweigh",
             "×5",
         ];
