@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Cluster.Tests.DevCluster;
+using Cluster.Tests.Support;
 
 namespace Cluster.Integration.Tests.Packages;
 
@@ -13,17 +13,9 @@ internal sealed partial record CodeExample(string Name, string Code)
 
     public static CodeExample[] All() =>
     [
-        .. from page in Directory.GetFiles(Path.Combine(RepositoryLayout.Root, "docs"), "*.md", SearchOption.AllDirectories)
-               .Select(path => Path.GetRelativePath(RepositoryLayout.Root, path))
-               .Concat(["README.md", "packaging/nuget/README.md"]).Order(StringComparer.Ordinal)
-           let text = File.ReadAllText(Path.Combine(RepositoryLayout.Root, page))
-           from block in Block().Matches(text)
-           let line = text[..block.Index].Count(each => each == '\n') + 1
-           select new CodeExample($"{page[..^3].Replace('/', '_')}_{line}", block.Groups[1].Value),
+        .. ManualBlock.In("csharp", "cs", "c#")
+            .Select(block => new CodeExample($"{block.Page[..^3].Replace('/', '_')}_{block.Line}", block.Code)),
     ];
-
-    [GeneratedRegex("^ *```(?:csharp|cs|c#)\n(.*?)^ *```$", RegexOptions.Singleline | RegexOptions.Multiline)]
-    private static partial Regex Block();
 
     [GeneratedRegex("^ *namespace ", RegexOptions.Multiline)]
     private static partial Regex NamespaceLine();

@@ -61,6 +61,20 @@ public sealed class QueryTests(PostgresFixture postgres)
     }
 
     [Fact]
+    public async Task The_query_of_the_manual_lists_the_fence_operations()
+    {
+        await using TestArchive archive = postgres.New();
+        var writer = new ArchiveWriter(archive.Database(), 1);
+        await writer.AppendAsync(await writer.OpenAsync(default), s_records, default);
+        string query = ManualBlock.In("sql").Single(block => block.Code.StartsWith("select", StringComparison.Ordinal)).Code
+            .Replace("cluster_archive.", "", StringComparison.Ordinal).TrimEnd('\n', ';');
+
+        object? row = await archive.SqlAsync($"select who[1] || ': ' || reason from ({query}) found(at, who, reason)");
+
+        Assert.Equal("Ann (night): Smoke 100%_a", row);
+    }
+
+    [Fact]
     public void A_document_of_a_kind_that_is_to_come_keeps_its_place()
     {
         CloudEvent read = HistoryRecord.Read(s_records[0].Document.Replace("node-down", "node-dreams", StringComparison.Ordinal));

@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Text.RegularExpressions;
 using Cluster.Api.Cli;
 using Cluster.Api.Cli.Commands;
-using Cluster.Tests.DevCluster;
 
 namespace Cluster.Manual.Tests;
 
@@ -15,9 +14,8 @@ public sealed partial class ExampleTests
         RootCommand root = CommandLine.Build(new CommonOptions(), console);
         string[] examples =
         [
-            .. from page in Directory.GetFiles(Path.Combine(RepositoryLayout.Root, "docs"), "*.md", SearchOption.AllDirectories)
-               from block in CodeBlock().Matches(File.ReadAllText(page))
-               from command in Arguments().Matches(block.Value.Replace("\\\n", "", StringComparison.Ordinal))
+            .. from block in ManualBlock.All
+               from command in Arguments().Matches(block.Code.Replace("\\\n", "", StringComparison.Ordinal))
                select command.Groups[1].Value.Replace('\'', '"'),
         ];
 
@@ -25,10 +23,19 @@ public sealed partial class ExampleTests
         Assert.Empty(examples.SelectMany(example => root.Parse(example).Errors.Select(error => $"{example}: {error.Message}")));
     }
 
-    [GeneratedRegex(@"(?ms)^ *```.*?^ *```")]
-    private static partial Regex CodeBlock();
+    [Tier(Tier.Default)]
+    [Fact]
+    public async Task Every_shell_example_is_valid_shell()
+    {
+        Assert.NotEmpty(ManualBlock.In("sh"));
+        foreach (ManualBlock block in ManualBlock.In("sh"))
+        {
+            ProcessResult result = await ProcessRunner.RunAsync("bash", ["-n", "-c", block.Code], Eventually.Deadline);
+            Assert.True(result is { ExitCode: 0, Error: "" }, $"{block}: {result.Error}");
+        }
+    }
 
     /// <summary>Up to a comment, a redirection or the next command.</summary>
-    [GeneratedRegex(@"(?m)(?:^ *|until |do )clusterctl (.*?)(?= +#| 2?>| \||;|$)")]
+    [GeneratedRegex(@"(?m)(?:^ *|until |do |ssh \S+ |&& )clusterctl (.*?)(?= +#| 2?>| \|| &&|;|$)")]
     private static partial Regex Arguments();
 }

@@ -9,6 +9,20 @@ public sealed class CommandLineTests
         Assert.Empty(Server.Program.Command().Parse([.. Needed, "--space", "b", "--log-level", "Debug", "--evidence", "ObservedOff"]).Errors);
 
     [Fact]
+    public void The_options_in_the_examples_of_the_manual_are_accepted()
+    {
+        string[] examples =
+        [
+            .. ManualBlock.In("sh").Where(block => block.Code.StartsWith("LOCKD_OPTIONS=", StringComparison.Ordinal))
+                .Select(block => block.Code.Split('"')[1]),
+        ];
+
+        Assert.NotEmpty(examples);
+        Assert.All(examples, options =>
+            Assert.Empty(Server.Program.Command().Parse($"--membership-socket /m --client-socket /c {options}").Errors));
+    }
+
+    [Fact]
     public void The_page_of_lockd_shows_its_command_line() => Assert.Null(CommandPage.Check("lockd", Server.Program.Command()));
 
     [Theory]
