@@ -60,6 +60,27 @@ public sealed class DrillRefusalTests
     }
 
     [Fact]
+    public void The_node_has_a_shared_file_system_mounted()
+    {
+        var join = new GroupJoin
+        {
+            Group = "data",
+            KernelLockSpace = "data",
+            Node = 3,
+            Incarnation = _bench.Driver.Life(3),
+            Nonce = 1,
+            ProcessStart = 1,
+            KeyFingerprint = "k",
+            Reports = true,
+            Endpoint = "e",
+            RequiredEvidence = Evidence.ConfirmedByHuman,
+            LateMember = LateMember.Fence,
+        };
+        Assert.True(_bench.Driver.Apply(new Command { GroupJoin = join }).Accepted);
+        AssertRefused(OutcomeCode.WrongState, "unmount what uses lock space 'data' on n3");
+    }
+
+    [Fact]
     public void The_level_does_not_exist() =>
         AssertRefused(OutcomeCode.WrongState, "choose one of 1, 2", DrillBench.Request(level: 3));
 

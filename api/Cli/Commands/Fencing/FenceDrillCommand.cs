@@ -93,7 +93,8 @@ internal sealed class FenceDrillCommand(CliConsole console)
     private static string Verdict(FenceDrillDocument drill) => drill.State == FenceDrillState.Passed
         ? $"{drill.Node}: level {drill.Level} is proven (evidence: {Words.Of(drill.Evidence)})"
         : $"{drill.Node}: the drill failed while {Words.Of(drill.Phase)}\n"
-            + $"  cause: {Words.Safe(drill.Cause ?? "")}\n  remedy: {Words.Safe(drill.Remedy ?? "")}";
+            + $"  cause: {Words.Safe(drill.Cause ?? "")}\n  remedy: {Words.Safe(drill.Remedy ?? "")}\n"
+            + $"  A drained lockd exits: unless {drill.Node} has rebooted, start it there again.";
 
     /// <summary>Rides out a daemon that reboots, and one that has not yet replayed its log up to the drill.</summary>
     private async Task<(FenceDrillDocument, string)> ReadAsync(

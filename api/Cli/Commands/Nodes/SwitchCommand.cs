@@ -132,6 +132,7 @@ internal sealed class SwitchCommand(CommonOptions common, CliConsole console)
         IEnumerable<string> members = space.Members.Where(member => member.Node == node).Select(member => member.Report switch
         {
             { StaysFor: { Length: > 0 } reason } report => $"{report.Manager}, for {reason}",
+            { Manager: "kernel" } => "the kernel, until you unmount or deactivate what uses it",
             { } report => $"{report.Manager}, which is just leaving or can't be asked to leave",
             null => $"a member that does not answer ({member.Problem})",
         });

@@ -36,6 +36,12 @@ internal static class DrillOpening
             return (null, code, why);
         }
 
+        if (state.UnprovenMembers(node.Id, node.Incarnation).FirstOrDefault(each => each.Group.IsKernelHeld).Group is { } held)
+        {
+            return (null, OutcomeCode.WrongState,
+                $"a drain does not stop the kernel's locking; unmount what uses lock space '{held.KernelLockSpace}' on {node.Name}");
+        }
+
         if (DrillRules.Recovering(state) is { } group)
         {
             return (null, OutcomeCode.WrongState, $"group {group.Name} is recovering; wait until it is ready");
