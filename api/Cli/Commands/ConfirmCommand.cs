@@ -46,7 +46,7 @@ internal sealed class ConfirmCommand(CommonOptions common, CliConsole console)
             console,
             name,
             $"The locks of {name} will be released on your confirmation alone. If {name} is still running, data is destroyed. Check the machine first.",
-            result.GetValue(_yes),
+            TypedConfirmation.IsWaived(result, _yes),
             cancellation).ConfigureAwait(false);
         var body = new ConfirmFencedRequest
         {

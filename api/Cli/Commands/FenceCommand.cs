@@ -90,7 +90,7 @@ internal sealed class FenceCommand(CommonOptions common, CliConsole console)
         string path = $"/v1/nodes/{Uri.EscapeDataString(node)}";
         (NodeDocument seen, _) = await api.GetAsync(path, ApiJson.Default.NodeDocument, cancellation).ConfigureAwait(false);
         string warning = isDrill ? $"{node} will be drained, then rebooted by force." : $"{node} will be powered off by force.";
-        await TypedConfirmation.AskAsync(console, node, warning, result.GetValue(_yes), cancellation).ConfigureAwait(false);
+        await TypedConfirmation.AskAsync(console, node, warning, TypedConfirmation.IsWaived(result, _yes), cancellation).ConfigureAwait(false);
         string key = result.GetValue(_key) ?? Guid.NewGuid().ToString();
         if (isDrill)
         {

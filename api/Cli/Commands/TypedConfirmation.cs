@@ -1,3 +1,4 @@
+using System.CommandLine;
 using Cluster.Api.Cli.Http;
 
 namespace Cluster.Api.Cli.Commands;
@@ -5,6 +6,9 @@ namespace Cluster.Api.Cli.Commands;
 /// <summary>Makes a person type the node's name before something that can't be taken back. A finger is quick; a name is not.</summary>
 internal static class TypedConfirmation
 {
+    /// <summary>Whether nothing needs to be asked: <c>--yes</c> was given, or it is a dry run, which changes nothing.</summary>
+    public static bool IsWaived(ParseResult result, Option<bool> yes) => result.GetValue(yes) || DryRunOption.IsGiven(result);
+
     /// <param name="console">Where to ask.</param>
     /// <param name="node">What must be typed.</param>
     /// <param name="warning">What is about to happen.</param>

@@ -9,11 +9,12 @@ public sealed class DryRunTests
     public static TheoryData<string> Changes =>
     [
         "fence n2 --reason test --yes --wait",
+        "fence n2 --reason test",
         "unfence n2 --reason test",
         "drain n2 --who ada --wait",
         "nodes add n4 --address 10.0.0.4:7101 --who ada",
-        "nodes remove n3 --yes --who ada",
-        "nodes replace n3 --yes --who ada",
+        "nodes remove n3 --who ada",
+        "nodes replace n3 --who ada",
         "token issue --who ada",
         "leave n1 --who ada",
         "maintenance n2 --who ada",
@@ -40,7 +41,7 @@ public sealed class DryRunTests
     {
         await using ApiFixture api = await ApiFixture.StartAsync();
         var terminal = new Terminal(api.Address.ToString());
-        Assert.Equal(1, await terminal.RunAsync("confirm", "n2", "--who", "ada", "--yes", "--dry-run"));
+        Assert.Equal(1, await terminal.RunAsync("confirm", "n2", "--who", "ada", "--dry-run"));
         Assert.Contains("n2 is up", terminal.Error, StringComparison.Ordinal);
         Assert.Equal(0, api.Cluster.Submitted);
     }

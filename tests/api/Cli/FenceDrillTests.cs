@@ -47,7 +47,10 @@ public sealed class FenceDrillTests
         Assert.Equal(1, await person.RunAsync("fence", "n2", "--drill", "--yes"));
         Assert.Equal(1, await program.RunAsync("fence", "n2", "--drill", "--yes", "--json"));
 
-        Assert.Equal("n2: the drill failed while checking\n  cause: why\n  remedy: how\n", person.Out);
+        Assert.Equal(
+            "n2: the drill failed while checking\n  cause: why\n  remedy: how\n"
+                + "  A drained lockd exits: unless n2 has rebooted, start it there again.\n",
+            person.Out);
         using JsonDocument answer = JsonDocument.Parse(program.Out);
         Assert.Equal("failed", answer.RootElement.GetProperty("state").GetString());
     }
@@ -59,7 +62,7 @@ public sealed class FenceDrillTests
     [InlineData("fence n2 --level 2 --reason test --yes", 2, "'--level' needs --drill")]
     [InlineData("fence n2 --drill --yes --level 0", 1, "from 1 to 9")]
     [InlineData("fence n2 --drill --yes --drain-timeout 99999", 1, "from 1 to 86400")]
-    [InlineData("fence n2 --drill --yes --dry-run", 0, "Nothing was changed.")]
+    [InlineData("fence n2 --drill --dry-run", 0, "Nothing was changed.")]
     public async Task Nothing_is_submitted(string line, int code, string part)
     {
         await using ApiFixture api = await ApiFixture.StartAsync();

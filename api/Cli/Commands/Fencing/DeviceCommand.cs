@@ -76,7 +76,7 @@ internal sealed class DeviceCommand(CommonOptions common, CliConsole console)
             using ApiClient api = common.Connect(result, console);
             string by = CommonOptions.Who(result, who, console);
             await TypedConfirmation.AskAsync(
-                console, device, $"If a node that only {device} can fence fails, its locks will wait for an operator.", result.GetValue(yes), cancellation, "the device's name").ConfigureAwait(false);
+                console, device, $"If a node that only {device} can fence fails, its locks will wait for an operator.", TypedConfirmation.IsWaived(result, yes), cancellation, "the device's name").ConfigureAwait(false);
             (FenceDeviceRemoval removal, string text) = await api.DeleteAsync(
                 $"{Path}/{Uri.EscapeDataString(device)}?who={Uri.EscapeDataString(by)}", ApiJson.Default.FenceDeviceRemoval, cancellation).ConfigureAwait(false);
             await ShowAsync(result, text, () => console.Out.WriteLine($"Removed fence device {removal.Name}.")).ConfigureAwait(false);

@@ -25,7 +25,7 @@ internal sealed class FenceOverrideCommand(CommonOptions common, CliConsole cons
                 console,
                 held.Node,
                 $"{held.Node} will be powered off by force. {(held.Held is { } why ? $"The operation is held: {why.Detail}" : "The operation is not held.")}",
-                result.GetValue(yes),
+                TypedConfirmation.IsWaived(result, yes),
                 cancellation).ConfigureAwait(false);
             (FenceOperationDocument after, string text) = await api.PostAsync(
                 $"{path}/override",

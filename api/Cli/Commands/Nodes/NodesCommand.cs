@@ -163,7 +163,7 @@ internal sealed class NodesCommand(CommonOptions common, CliConsole console)
                 console,
                 node,
                 $"Id {old.Id} of {node} is never used again: the machine that had it can come back only as a new node.",
-                result.GetValue(yes),
+                TypedConfirmation.IsWaived(result, yes),
                 cancellation).ConfigureAwait(false);
             var body = new NodeAddRequest
             {
@@ -204,7 +204,7 @@ internal sealed class NodesCommand(CommonOptions common, CliConsole console)
             string by = CommonOptions.Who(result, who, console);
             using ApiClient api = common.Connect(result, console);
             await TypedConfirmation.AskAsync(
-                console, node, $"{node} will be removed, and its id is never used again.", result.GetValue(yes), cancellation).ConfigureAwait(false);
+                console, node, $"{node} will be removed, and its id is never used again.", TypedConfirmation.IsWaived(result, yes), cancellation).ConfigureAwait(false);
             (_, string text) = await RemoveAsync(api, node, by, cancellation).ConfigureAwait(false);
             return await TellAsync(result, text, $"{node} is removed. Its data folder is of no use any more.").ConfigureAwait(false);
         });

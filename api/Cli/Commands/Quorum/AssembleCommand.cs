@@ -31,7 +31,7 @@ internal sealed class AssembleCommand(CommonOptions common, CliConsole console)
                 console,
                 cluster.Cluster,
                 $"The cluster will continue without {missing}. If they are running but cut off, both sides may act at once. Check the machines first.",
-                result.GetValue(yes),
+                TypedConfirmation.IsWaived(result, yes),
                 cancellation,
                 "the cluster's id").ConfigureAwait(false);
             (_, string text) = await api.PostAsync(
