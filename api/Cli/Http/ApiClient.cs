@@ -250,10 +250,12 @@ internal sealed class ApiClient : IDisposable
         {
             return await call().ConfigureAwait(false);
         }
-        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        catch (OperationCanceledException error) when (!cancellation.IsCancellationRequested)
         {
-            throw new CliException(
-                ExitCode.Unreachable, $"The daemon at {_endpoint.Text} did not answer within {Deadline.TotalSeconds:0} s. Check its log and the machine.");
+            string late = error.InnerException is TimeoutException
+                ? $"accept a connection within {Endpoint.ConnectTimeout.TotalSeconds:0} s"
+                : $"answer within {Deadline.TotalSeconds:0} s";
+            throw new CliException(ExitCode.Unreachable, $"The daemon at {_endpoint.Text} did not {late}. Check its log and the machine.");
         }
         catch (HttpRequestException error)
         {

@@ -28,9 +28,12 @@ internal sealed record Endpoint(string Text, Uri BaseAddress, string? SocketPath
                 ExitCode.Usage, $"'{text}' is not a valid endpoint. Use a URL (http://127.0.0.1:7201) or a Unix socket (unix:/run/cluster/api.sock).");
     }
 
+    /// <summary>For a connection and its TLS handshake.</summary>
+    public static TimeSpan ConnectTimeout { get; } = TimeSpan.FromSeconds(5);
+
     public HttpMessageHandler Handler(Access access)
     {
-        var handler = new SocketsHttpHandler { ConnectTimeout = TimeSpan.FromSeconds(5), AllowAutoRedirect = false, UseProxy = false, SslOptions = access.Tls() };
+        var handler = new SocketsHttpHandler { ConnectTimeout = ConnectTimeout, AllowAutoRedirect = false, UseProxy = false, SslOptions = access.Tls() };
         if (SocketPath is { } path)
         {
             handler.ConnectCallback = async (_, cancellation) =>
