@@ -50,7 +50,9 @@ internal static class NodeAdvice
             $"reboot {node.Name}: it then joins and is unfenced. If it does not join, read its log; if the cut also separates "
                 + $"it from the other nodes, run: {Unfence(node)}"),
         { State: NodeState.Fenced } => Fenced(
-            node, "it has not come back", $"once {node.Name} is fixed, power it on or start clusterd; it joins by itself"),
+            node,
+            "it has not come back",
+            $"wait if {node.Name} is booting; otherwise fix it, and power it on or start clusterd; it joins by itself"),
         { State: NodeState.Left, Voting: true } => Advice.Warning(
             AttentionCauses.VoterLeft,
             node.Name,
