@@ -13,7 +13,7 @@ public sealed class LeavingTests
     [Fact]
     public async Task Of_two_of_three_that_are_asked_to_leave_at_the_same_moment_one_stays()
     {
-        await using var nodes = new ProcessNodes(3);
+        await using var nodes = new ProcessNodes(3) { Extra = "timing: wan" };
         await nodes.StartAsync(0, 1, 2);
         await nodes.UntilAsync(0, "the newest feature level", now => now.GetProperty("featureLevel").GetUInt32() == FeatureLevels.Understood);
         for (int round = 0; round < 3; round++)

@@ -43,14 +43,13 @@ public class CompactionTests
         // Read when nothing can come any more.
         LogIndex last = former.Status.Log.LastIndex;
 
-        // Entries that a leader sends before it gives up on the node wait in the link, and arrive when the node is back.
-        await cluster[1].WaitForEventAsync(each => each.NodeFenced?.Node == away.Id.Value, "the node to be fenced");
-        LogIndex sent = cluster[1].Runtime.Status.Log.LastIndex;
+        // A leader's window of 64 appends waits in its link and arrives when the node is back, and the leader may change.
+        LogIndex sent = last + (3 * 64);
         await Eventually.Holds(
             async () =>
             {
                 await WriteAsync(cluster[1], 10);
-                return cluster.Nodes.Where(node => node.IsRunning).All(node => node.Runtime.Status.Log.FirstIndex > sent.Next.Next);
+                return cluster.Nodes.Where(node => node.IsRunning).All(node => node.Runtime.Status.Log.FirstIndex > sent);
             },
             "both logs to begin after what the node has or was sent");
 
