@@ -4,6 +4,7 @@ using Cluster.Api.Archive.Tests.Support;
 using Cluster.Api.Archive.Writing;
 using Cluster.Api.Contract;
 using Cluster.Membership;
+using Npgsql;
 
 namespace Cluster.Api.Archive.Tests;
 
@@ -61,17 +62,24 @@ public sealed class QueryTests(PostgresFixture postgres)
     }
 
     [Fact]
-    public async Task The_query_of_the_manual_lists_the_fence_operations()
+    public async Task The_manual_creates_a_database_that_takes_an_archive_and_its_query_lists_the_fence_operations()
     {
-        await using TestArchive archive = postgres.New();
-        var writer = new ArchiveWriter(archive.Database(), 1);
+        string[] examples = [.. ManualBlock.In("sql").Select(block => block.Code.TrimEnd('\n', ';'))];
+        await using TestArchive admin = postgres.New();
+        foreach (string statement in examples[0].Split(';'))
+        {
+            await admin.SqlAsync(statement);
+        }
+
+        string connection = $"{admin.Options.Connection};Username=cluster;Database=cluster";
+        await using var database = new ArchiveDatabase(admin.Options with { Connection = connection, Schema = "cluster_archive" });
+        var writer = new ArchiveWriter(database, 1);
         await writer.AppendAsync(await writer.OpenAsync(default), s_records, default);
-        string query = ManualBlock.In("sql").Single(block => block.Code.StartsWith("select", StringComparison.Ordinal)).Code
-            .Replace("cluster_archive.", "", StringComparison.Ordinal).TrimEnd('\n', ';');
 
-        object? row = await archive.SqlAsync($"select who[1] || ': ' || reason from ({query}) found(at, who, reason)");
-
-        Assert.Equal("Ann (night): Smoke 100%_a", row);
+        await using var source = NpgsqlDataSource.Create(connection);
+        await using NpgsqlCommand query = source.CreateCommand(
+            $"select who[1] || ': ' || reason from ({examples[1]}) found(at, who, reason)");
+        Assert.Equal("Ann (night): Smoke 100%_a", await query.ExecuteScalarAsync());
     }
 
     [Fact]

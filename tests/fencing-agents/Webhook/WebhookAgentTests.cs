@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
+using System.Text.Json.Nodes;
 using Cluster.Tests.HttpSimulator;
 using Microsoft.AspNetCore.Http;
 
@@ -23,6 +24,17 @@ public sealed class WebhookAgentTests
             ("dev1", "n1", 1, "outlet-7"),
             ((string)order["device"]!, (string)order["target"]!, (int)order["version"]!, (string)order["plugs"]![0]!));
         Assert.InRange((long)order["deadlineMs"]!, 1, 20_000);
+    }
+
+    [Fact]
+    public async Task An_order_has_the_fields_that_the_manual_shows()
+    {
+        await using var hook = await HookService.StartAsync();
+        await hook.RunAsync(FenceAction.Off);
+        string example = ManualBlock.In("http").Single(block => block.Page == "docs/fencing/webhook.md").Code;
+        Assert.Equal(
+            JsonNode.Parse(example.Split("\n\n")[1])!.AsObject().Select(field => field.Key),
+            hook.Requests[0].AsObject().Select(field => field.Key));
     }
 
     [Fact]
