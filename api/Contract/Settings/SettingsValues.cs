@@ -58,7 +58,7 @@ public sealed record TimingValues
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 public sealed record QuorumValues
 {
-    /// <summary>How many nodes become voters automatically, an odd number; further nodes are learners.</summary>
+    /// <summary>The maximum number of nodes that become voters automatically, preferably odd; further nodes are learners.</summary>
     public uint? VotersWanted { get; init; }
 
     /// <summary>A starting cluster waits until all nodes have been seen, or an operator ends the wait. Always on in two-node mode.</summary>
@@ -128,10 +128,10 @@ public sealed record FencingValues
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 public sealed record GroupValues
 {
-    /// <summary>How long a member may take to acknowledge a generation.</summary>
+    /// <summary>How long a member may take to acknowledge a generation, unless its group sets that.</summary>
     public uint? AckDeadlineMs { get; init; }
 
-    /// <summary>What happens to a member that takes longer: <c>expel</c> or <c>fence</c>.</summary>
+    /// <summary>What happens to a member that takes longer: <c>expel</c> or <c>fence</c>, unless its group sets that.</summary>
     public string? LateMember { get; init; }
 }
 

@@ -24,7 +24,7 @@ internal static class StallMetrics
         Gauge(
             "cluster.node.stalled",
             Nodes,
-            "1 for a node whose log is stalled, by cause: replication, forwarding, leader-disk, follower-disk, silent");
+            "1 for why a node's log stalls: replication, forwarding, leader-disk, follower-disk, silent; absent otherwise");
         Gauge("cluster.group.stalled", Groups, "1 for why a group is stalled: hung, unreachable, holder; 0 otherwise");
     }
 

@@ -1,8 +1,8 @@
 namespace Cluster.Membership;
 
 /// <summary>
-/// The words with which each text of <see cref="ClusterNode.WaitsFor"/> begins. Programs match them, and they are the labels of
-/// the metric <c>cluster_group_waits</c>, so they never change.
+/// The first words of those texts of <see cref="ClusterNode.WaitsFor"/> that programs match. They are the labels of the metric
+/// <c>cluster_group_waits</c>, so they never change. Other texts have no kind.
 /// </summary>
 public static class GroupWaitKinds
 {
