@@ -12,6 +12,10 @@ internal sealed class DryRunOption : Option<bool>
     public DryRunOption()
         : base("--dry-run") => Description = "Change nothing; show the daemon's response, or why it would refuse.";
 
-    public static bool IsGiven(ParseResult result) =>
-        result.CommandResult.Children.OfType<OptionResult>().Any(each => each.Option is DryRunOption && each.GetValueOrDefault<bool>());
+    /// <summary>It also counts before a subcommand, where it is parsed as the parent command's.</summary>
+    public static bool IsGiven(ParseResult result) => IsGiven(result.CommandResult);
+
+    private static bool IsGiven(CommandResult command) =>
+        command.Children.OfType<OptionResult>().Any(each => each.Option is DryRunOption && each.GetValueOrDefault<bool>())
+        || (command.Parent is CommandResult parent && IsGiven(parent));
 }

@@ -1,4 +1,6 @@
+using System.CommandLine;
 using System.Text.Json;
+using Cluster.Api.Cli.Commands;
 using Cluster.Api.Server.Tests.Support;
 
 namespace Cluster.Api.Cli.Tests;
@@ -34,6 +36,18 @@ public sealed class DryRunTests
         using JsonDocument answer = JsonDocument.Parse(program.Out);
         Assert.Equal(JsonValueKind.Object, answer.RootElement.ValueKind);
         Assert.Equal((0, before), (api.Cluster.Submitted, api.Cluster.Picture()));
+    }
+
+    [Theory]
+    [InlineData("fence --dry-run override 7 --reason test", true)]
+    [InlineData("fence override 7 --reason test --dry-run", true)]
+    [InlineData("fence override 7 --reason test", false)]
+    public void It_counts_before_a_subcommand_too(string line, bool isDry)
+    {
+        var console = new CliConsole(TextWriter.Null, TextWriter.Null, TextReader.Null, false, false, 80, _ => null);
+        ParseResult parsed = CommandLine.Build(new CommonOptions(), console).Parse(line);
+        Assert.Empty(parsed.Errors);
+        Assert.Equal(isDry, DryRunOption.IsGiven(parsed));
     }
 
     [Fact]
