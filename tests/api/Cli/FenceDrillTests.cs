@@ -49,7 +49,7 @@ public sealed class FenceDrillTests
 
         Assert.Equal(
             "n2: the drill failed while checking\n  cause: why\n  remedy: how\n"
-                + "  A drained lockd exits: unless n2 has rebooted, start it there again.\n",
+                + "  If the drain stopped lockd and n2 has not rebooted, start it there again.\n",
             person.Out);
         using JsonDocument answer = JsonDocument.Parse(program.Out);
         Assert.Equal("failed", answer.RootElement.GetProperty("state").GetString());

@@ -77,7 +77,7 @@ public sealed class DrillRefusalTests
             LateMember = LateMember.Fence,
         };
         Assert.True(_bench.Driver.Apply(new Command { GroupJoin = join }).Accepted);
-        AssertRefused(OutcomeCode.WrongState, "unmount what uses lock space 'data' on n3");
+        AssertRefused(OutcomeCode.WrongState, "the kernel of n3 holds lock space 'data'; unmount");
     }
 
     [Fact]

@@ -94,7 +94,7 @@ internal sealed class FenceDrillCommand(CliConsole console)
         ? $"{drill.Node}: level {drill.Level} is proven (evidence: {Words.Of(drill.Evidence)})"
         : $"{drill.Node}: the drill failed while {Words.Of(drill.Phase)}\n"
             + $"  cause: {Words.Safe(drill.Cause ?? "")}\n  remedy: {Words.Safe(drill.Remedy ?? "")}\n"
-            + $"  A drained lockd exits: unless {drill.Node} has rebooted, start it there again.";
+            + $"  If the drain stopped lockd and {drill.Node} has not rebooted, start it there again.";
 
     /// <summary>Rides out a daemon that reboots, and one that has not yet replayed its log up to the drill.</summary>
     private async Task<(FenceDrillDocument, string)> ReadAsync(

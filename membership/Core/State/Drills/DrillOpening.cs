@@ -39,7 +39,7 @@ internal static class DrillOpening
         if (state.UnprovenMembers(node.Id, node.Incarnation).FirstOrDefault(each => each.Group.IsKernelHeld).Group is { } held)
         {
             return (null, OutcomeCode.WrongState,
-                $"a drain does not stop the kernel's locking; unmount what uses lock space '{held.KernelLockSpace}' on {node.Name}");
+                $"the kernel of {node.Name} holds lock space '{held.KernelLockSpace}'; unmount or deactivate what uses it");
         }
 
         if (DrillRules.Recovering(state) is { } group)
