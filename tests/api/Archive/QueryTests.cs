@@ -64,7 +64,8 @@ public sealed class QueryTests(PostgresFixture postgres)
     [Fact]
     public async Task The_manual_creates_a_database_that_takes_an_archive_and_its_query_lists_the_fence_operations()
     {
-        string[] examples = [.. ManualBlock.In("sql").Select(block => block.Code.TrimEnd('\n', ';'))];
+        string[] examples =
+            [.. from block in ManualBlock.In("sql") where block.Page == "docs/operating/archive.md" select block.Code.TrimEnd('\n', ';')];
         await using TestArchive admin = postgres.New();
         foreach (string statement in examples[0].Split(';'))
         {

@@ -45,6 +45,7 @@ public class CompactionTests
 
         // A leader's window of 64 appends waits in its link and arrives when the node is back, and the leader may change.
         LogIndex sent = last + (3 * 64);
+        await WriteAsync(cluster[1], 3 * 64);
         await Eventually.Holds(
             async () =>
             {

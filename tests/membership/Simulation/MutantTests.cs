@@ -60,7 +60,7 @@ public sealed partial class MutantTests
 
         Assert.Contains(
             Enumerable.Range(0, 150),
-            number => SeedRun.Run(mutant.Seed(45878, number), mutant) is { Rule: "S3", What: { } what } && what.EndsWith("counts as cut off", StringComparison.Ordinal));
+            number => SeedRun.Run(mutant.Seed(45878, number), mutant) is { Rule: "S3", What: { } what } && what.EndsWith("was recorded as cut off", StringComparison.Ordinal));
     }
 
     private static void AssertCaught(string name, ulong from, string rule)
