@@ -6,7 +6,7 @@ namespace Cluster.Tests.DevCluster.Guests;
 /// <summary>Reads the result of <c>fsck.gfs2 -n</c>.</summary>
 public static partial class Gfs2Check
 {
-    /// <summary>Whether it found no damage. With -n it exits with 0 after some findings, and prints some to each stream.</summary>
+    /// <summary>Whether it found no damage. It prints findings to both streams, and exits with 0 after some.</summary>
     public static bool IsClean(ProcessResult fsck) =>
         (fsck is { ExitCode: 0, Error: "" } && ShowsOnlyProgress(fsck)) || HasOnlyWrongTotals(fsck);
 

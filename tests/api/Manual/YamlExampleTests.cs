@@ -29,7 +29,8 @@ public sealed class YamlExampleTests
             // For Kubernetes and Prometheus.
             "apiVersion" or "scrape_configs" => YamlFile.Parse(code, place),
             var first => ConfigurationFile.Parse(
-                code + string.Join('\n', s_required.Where(line => !line.StartsWith($"{first}:", StringComparison.Ordinal))), place),
+                code + string.Join('\n', s_required.Where(line => !line.StartsWith($"{first}:", StringComparison.Ordinal))),
+                place),
         };
 
         Assert.NotNull(read);

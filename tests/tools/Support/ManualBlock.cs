@@ -18,7 +18,8 @@ public sealed partial record ManualBlock(string Page, int Line, string Language,
            let text = File.ReadAllText(Path.Combine(RepositoryLayout.Root, page))
            from block in Block().Matches(text)
            let code = Regex.Replace(block.Groups["code"].Value, $"(?m)^{block.Groups["indent"].Value}", "")
-           select new ManualBlock(page, text[..block.Index].Count(each => each == '\n') + 1, block.Groups["language"].Value, code),
+           let line = text[..block.Index].Count(each => each == '\n') + 1
+           select new ManualBlock(page, line, block.Groups["language"].Value, code),
     ];
 
     public static ManualBlock[] In(params string[] languages) => [.. All.Where(block => languages.Contains(block.Language))];

@@ -3,7 +3,7 @@ using Cluster.Tests.DevCluster;
 
 namespace Cluster.Tests.Support;
 
-/// <summary>Compares a page of <c>docs/reference</c> with what the code generates; <c>CLUSTER_GOLDEN=write</c> rewrites it.</summary>
+/// <summary>Compares a page of <c>docs/reference</c> with the code; <c>CLUSTER_GOLDEN=write</c> rewrites it.</summary>
 public static partial class ReferencePage
 {
     public static string PathOf(string page) => Path.Combine(RepositoryLayout.Root, "docs", "reference", $"{page}.md");

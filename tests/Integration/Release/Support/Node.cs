@@ -115,7 +115,7 @@ internal sealed class Node(int id, string clusterFolder, ProgramSet programs) : 
             "--journal", Journal, "--stop-file", "stop", "--pause-ms", "25",
         ])).ReadyAsync();
 
-    /// <summary>Expects a clean exit. The workload of 0.6.0 has two SIGTERM handlers that race, so it gets its stop file.</summary>
+    /// <summary>Expects a clean exit. 0.6.0's workload gets its stop file, because its two SIGTERM handlers race.</summary>
     public async Task StopWorkloadAsync()
     {
         if (Programs.WorkloadCommand.Length > 0)
