@@ -88,6 +88,7 @@ internal static class CommandLine
 
         try
         {
+            await MisplacedOptions.CheckAsync(parsed, console).ConfigureAwait(false);
             int code = await parsed.InvokeAsync(invocation).ConfigureAwait(false);
             return parsed.Action is ParseErrorAction ? ExitCode.Usage : code;
         }

@@ -47,6 +47,7 @@ internal sealed class FenceCommand(CommonOptions common, CliConsole console)
     public Command Build()
     {
         _kind.AcceptOnlyFromAmong("off", "reboot");
+        var dryRun = new DryRunOption();
         var command = new Command("fence", "Fence a node: power it off through its fence devices, and verify that it is off.")
         {
             _node,
@@ -61,10 +62,10 @@ internal sealed class FenceCommand(CommonOptions common, CliConsole console)
             _tolerate,
             _who,
             _yes,
-            new DryRunOption(),
+            dryRun,
             _wait,
             _timeout,
-            new FenceOverrideCommand(common, console).Build(),
+            new FenceOverrideCommand(common, console).Build(_who, _yes, dryRun),
             new FenceHistoryCommand(common, console).Build(),
         };
         command.SetAction(RunAsync);

@@ -8,13 +8,12 @@ namespace Cluster.Api.Cli.Commands.Fencing;
 /// <summary><c>clusterctl fence override OPERATION --reason TEXT</c>.</summary>
 internal sealed class FenceOverrideCommand(CommonOptions common, CliConsole console)
 {
-    public Command Build()
+    /// <summary>The options are those of <c>fence</c>, so that they count on either side of <c>override</c>.</summary>
+    public Command Build(Option<string?> who, Option<bool> yes, DryRunOption dryRun)
     {
         Argument<string> operation = new("operation") { Description = "The operation's id, as shown by 'clusterctl status'.", HelpName = "OPERATION" };
         Option<string> reason = new("--reason", "-r") { Description = "The reason for the override, recorded in the ledger.", Required = true, HelpName = "TEXT" };
-        Option<string?> who = CommonOptions.WhoOption();
-        Option<bool> yes = new("--yes", "-y") { Description = "Do not ask for confirmation." };
-        var command = new Command("override", "Allow a held fence operation to proceed, once.") { operation, reason, who, yes, new DryRunOption() };
+        var command = new Command("override", "Allow a held fence operation to proceed, once.") { operation, reason, who, yes, dryRun };
         command.SetAction(async (result, cancellation) =>
         {
             using ApiClient api = common.Connect(result, console);

@@ -1,0 +1,56 @@
+using Cluster.Api.Contract;
+using Cluster.Api.Server.Tests.Support;
+
+namespace Cluster.Api.Cli.Tests;
+
+/// <summary>An option before a subcommand is parsed as the parent command's. It never goes unnoticed.</summary>
+public sealed class MisplacedOptionTests
+{
+    [Theory]
+    [InlineData("fence --plan override ID --reason test --who ann --yes", "--plan")]
+    [InlineData("fence --kind off override ID --reason test --who ann --yes", "--kind")]
+    [InlineData("fence -r one override ID --reason two --who ann --yes", "--reason")]
+    [InlineData("locks --resource a end-session orders --node n2 --process 4711", "--resource")]
+    public async Task A_change_that_would_ignore_it_is_refused(string line, string option)
+    {
+        await using ApiFixture api = await ApiFixture.StartAsync();
+        var terminal = new Terminal(api.Address.ToString());
+
+        Assert.Equal(2, await terminal.RunAsync(WithHeldOperation(api, line)));
+
+        Assert.Contains($"'{option}'", terminal.Error, StringComparison.Ordinal);
+        Assert.Equal(0, api.Cluster.Submitted);
+    }
+
+    [Theory]
+    [InlineData("fence --who ann --yes override ID --reason test")]
+    [InlineData("--json fence -e URL override ID --reason test --who ann --yes")]
+    public async Task One_that_the_subcommand_shares_counts(string line)
+    {
+        await using ApiFixture api = await ApiFixture.StartAsync();
+        var terminal = new Terminal(api.Address.ToString());
+
+        Assert.Equal(0, await terminal.RunAsync(WithHeldOperation(api, line)));
+
+        Assert.Equal(("ann", ""), (api.Cluster.Operations.Single().OverriddenBy, terminal.Error));
+    }
+
+    [Fact]
+    public async Task A_subcommand_that_changes_nothing_warns_and_runs()
+    {
+        await using ApiFixture api = await ApiFixture.StartAsync();
+        var terminal = new Terminal(api.Address.ToString());
+
+        Assert.Equal(0, await terminal.RunAsync(WithHeldOperation(api, "fence --wait history")));
+
+        Assert.Contains("'--wait'", terminal.Error, StringComparison.Ordinal);
+        Assert.Contains("n3", terminal.Out, StringComparison.Ordinal);
+    }
+
+    private static string[] WithHeldOperation(ApiFixture api, string line)
+    {
+        FenceOperationDocument operation = api.Cluster.AddOperation("n3", FenceOperationPhase.SeekingEvidence);
+        api.Cluster.Replace(operation with { Held = new FenceHoldDocument(FenceHoldCause.Attempts, "5 attempts have failed") });
+        return [.. line.Split(' ').Select(word => word switch { "ID" => $"{operation.Id}", "URL" => $"{api.Address}", _ => word })];
+    }
+}
