@@ -28,7 +28,7 @@ public sealed class QuickStartTests(DebianPackage package)
             export USER=ada TMPDIR='{folder.Path}'
             cd "$TMPDIR"
             exec > output 2>&1
-            {string.Join('\n', ManualPage.Commands("docs/operating/quick-start.md"))}
+            {ManualPage.Script("docs/operating/quick-start.md")}
             """);
 
         ProcessResult result =

@@ -5,9 +5,8 @@ using Cluster.Tests.Support.Network;
 namespace Cluster.Integration.Tests.Setup;
 
 /// <summary>
-/// Three machines in network namespaces, each with the package's programs, an <c>ipmi_sim</c> as its BMC, and no configuration;
-/// and an operator's shell. A machine is a folder. A script stands in for ssh and systemd: it runs a command in the machine's
-/// namespace, and starts the services after an installation.
+/// Machines in network namespaces, each with the package's programs, an <c>ipmi_sim</c> as its BMC, and no configuration;
+/// and an operator's shell. A machine is a folder, and <see cref="MachineScripts"/> stand in for ssh and systemd.
 /// </summary>
 internal sealed class BareMachines : IAsyncDisposable
 {
@@ -17,17 +16,19 @@ internal sealed class BareMachines : IAsyncDisposable
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(4);
 
     private readonly string _folder = NamespaceLeftovers.MakeFolder();
-    private readonly NamespaceNetwork _network = NamespaceNetwork.Create(3);
+    private readonly NamespaceNetwork _network;
     private readonly List<IpmiSimProcess> _bmcs = [];
+
+    private BareMachines(int count) => _network = NamespaceNetwork.Create(count);
 
     private string ProgramPath => $"{_folder}/bin:{_folder}/package/usr/bin:{_folder}/package/usr/sbin:/usr/sbin:/usr/bin";
 
-    public static async Task<BareMachines> StartAsync(DebianPackage package)
+    public static async Task<BareMachines> StartAsync(DebianPackage package, int count = 3)
     {
         Assert.SkipWhen(NamespaceNetwork.Missing is not null, NamespaceNetwork.Missing ?? "");
         Assert.SkipUnless(IpmiSimProcess.Installed, Programs.Missing("ipmi_sim"));
         string file = await package.GetAsync();
-        var machines = new BareMachines();
+        var machines = new BareMachines(count);
         try
         {
             await machines.BuildAsync(file);
@@ -43,6 +44,9 @@ internal sealed class BareMachines : IAsyncDisposable
     public PowerSwitch Power(int node) => new(RootOf(node));
 
     public string LockdSocket(int node) => Path.Combine(RootOf(node), "run/lockd.sock");
+
+    /// <summary>Starts something in the network of the BMCs.</summary>
+    public T AmongBmcs<T>(Func<T> start) => _network.Bmcs.Enter(start);
 
     /// <summary>Writes a file into the folder of the operator's shell.</summary>
     public void Write(string name, string text) => File.WriteAllText(Path.Combine(_folder, name), text);
@@ -79,21 +83,9 @@ internal sealed class BareMachines : IAsyncDisposable
 
     private async Task BuildAsync(string package)
     {
-        await RunAsync($"dpkg-deb --extract '{package}' package; mkdir bin n1 n2 n3");
-        ExecutableFile.Write(Path.Combine(_folder, "bin/ssh"), $$"""
-            #!/bin/bash
-            set -eu
-            while [[ $1 == -* ]]; do shift; done
-            root={{_folder}}/${1#root@}
-            command=${*:2}
-            there() { CLUSTER_ENDPOINT=unix:$root/run/cluster/api.sock nsenter --net="$(<"$root/namespace")" sh -c "$1"; }
-            if [[ $command == "clusterctl install "* ]]; then
-              there "$command --root $root"
-              "$root/power-switch" set power 1
-            else
-              there "${command//" /etc/"/" $root/etc/"}"
-            fi
-            """);
+        await RunAsync($"dpkg-deb --extract '{package}' package; mkdir bin $(seq -f n%g {_network.Nodes})");
+        ExecutableFile.Write(Path.Combine(_folder, "bin/ssh"), MachineScripts.Ssh(_folder));
+        ExecutableFile.Write(Path.Combine(_folder, "bin/systemctl"), MachineScripts.Systemctl);
         for (int node = 1; node <= _network.Nodes; node++)
         {
             string root = RootOf(node);
@@ -101,19 +93,7 @@ internal sealed class BareMachines : IAsyncDisposable
             ExecutableFile.Write(
                 Path.Combine(root, "power-switch"),
                 File.ReadAllText(Path.Combine(RepositoryLayout.Root, "api", "DevCluster", "power-switch.sh")));
-            ExecutableFile.Write(Path.Combine(root, "boot"), $$"""
-                #!/bin/bash
-                if [ -z "${CLUSTER_BOOT_ID:-}" ]; then
-                  export CLUSTER_BOOT_ID=$(</proc/sys/kernel/random/uuid) PATH='{{ProgramPath}}'
-                  exec nsenter --net="$(<namespace)" -- "$0"
-                fi
-                echo $$ > pgid.new && mv pgid.new pgid
-                keep() { for _ in $(seq 100); do "$@" && break; sleep 1; done; }
-                keep clusterd --config etc/cluster/clusterd.yaml &
-                . etc/cluster/lockd.env
-                keep lockd --membership-socket "$PWD/run/cluster/members.sock" --client-socket run/lockd.sock $LOCKD_OPTIONS &
-                wait
-                """);
+            ExecutableFile.Write(Path.Combine(root, "boot"), MachineScripts.Boot(ProgramPath));
             var options = new IpmiSimOptions
             {
                 Address = NamespaceNetwork.BmcAddress(node),
@@ -123,7 +103,7 @@ internal sealed class BareMachines : IAsyncDisposable
                 Guid = Guid.NewGuid().ToString("N"),
                 ChassisControl = Power(node).CommandLine,
             };
-            _bmcs.Add(await _network.Bmcs.Enter(() => IpmiSimProcess.StartAsync(options)));
+            _bmcs.Add(await AmongBmcs(() => IpmiSimProcess.StartAsync(options)));
         }
     }
 }

@@ -11,7 +11,7 @@ public sealed class LockCommandTests(LockServer server) : IClassFixture<LockServ
     [Fact]
     public async Task The_commands_of_the_page_work()
     {
-        string[] output = await server.RunAsync(string.Join('\n', ManualPage.Commands("docs/developing/shell.md")));
+        string[] output = await server.RunAsync(ManualPage.Script("docs/developing/shell.md"));
 
         Assert.Matches("^fencing token [1-9][0-9]*$", output[0]);
         Assert.Equal(3, output.Length);

@@ -51,6 +51,6 @@ public sealed class MisplacedOptionTests
     {
         FenceOperationDocument operation = api.Cluster.AddOperation("n3", FenceOperationPhase.SeekingEvidence);
         api.Cluster.Replace(operation with { Held = new FenceHoldDocument(FenceHoldCause.Attempts, "5 attempts have failed") });
-        return [.. line.Split(' ').Select(word => word switch { "ID" => $"{operation.Id}", "URL" => $"{api.Address}", _ => word })];
+        return line.Replace("ID", $"{operation.Id}").Replace("URL", $"{api.Address}").Split(' ');
     }
 }

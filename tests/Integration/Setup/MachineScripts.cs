@@ -1,0 +1,78 @@
+namespace Cluster.Integration.Tests.Setup;
+
+/// <summary>What stands in for ssh and systemd on <see cref="BareMachines"/>.</summary>
+internal static class MachineScripts
+{
+    /// <summary>Acts on the machine that <see cref="Ssh"/> has entered.</summary>
+    public const string Systemctl = """
+        #!/bin/bash
+        set -eu
+        cd "$MACHINE"
+        verb=$1 now=
+        shift
+        if [ "$1" = --now ]; then now=1; shift; fi
+        for unit; do
+          case $verb$now in
+            enable) touch "$unit.enabled" ;;
+            enable1) touch "$unit.enabled" "$unit.wanted" ;;
+            disable) rm -f "$unit.enabled" ;;
+            start) touch "$unit.wanted" ;;
+            stop)
+              rm -f "$unit.wanted"
+              pid=$(cat "$unit.pid" 2> /dev/null) || continue
+              if [ "$unit" = lockd ]; then kill -INT "$pid"; else kill -TERM "$pid"; fi
+              timeout 60 tail --pid="$pid" --sleep-interval=0.1 --follow /dev/null ;;
+            *) echo "systemctl: '$verb' is not simulated" >&2; exit 1 ;;
+          esac
+        done
+        """;
+
+    /// <summary>Runs commands in a machine's network, with /etc, /run and /var in its folder. An installation boots it.</summary>
+    public static string Ssh(string folder) => $$"""
+        #!/bin/bash
+        set -eu
+        while [[ $1 == -* ]]; do shift; done
+        export MACHINE={{folder}}/${1#root@}
+        export CLUSTER_ENDPOINT=unix:$MACHINE/run/cluster/api.sock
+        command=$(sed -E "s#([ \"'])/(etc|run|var)/#\1$MACHINE/\2/#g" <<< "${*:2}")
+        there() { nsenter --net="$(<"$MACHINE/namespace")" bash -euo pipefail -c "$1"; }
+        if [[ $command == "clusterctl install "* ]]; then
+          there "$command --root $MACHINE && systemctl enable clusterd lockd"
+          "$MACHINE/power-switch" set power 1
+        else
+          there "$command"
+        fi
+        """;
+
+    /// <summary>Starts the enabled services, and each again until it exits with 0 or is stopped.</summary>
+    public static string Boot(string programPath) => $$"""
+        #!/bin/bash
+        if [ -z "${CLUSTER_BOOT_ID:-}" ]; then
+          export CLUSTER_BOOT_ID=$(</proc/sys/kernel/random/uuid) PATH='{{programPath}}'
+          exec nsenter --net="$(<namespace)" -- "$0"
+        fi
+        rm -f ./*.wanted ./*.pid
+        for unit in clusterd lockd; do [ -e $unit.enabled ] && touch $unit.wanted; done
+        echo $$ > pgid.new && mv pgid.new pgid
+        clusterd() { exec clusterd --config etc/cluster/clusterd.yaml; }
+        lockd() {
+          . etc/cluster/lockd.env
+          exec env --default-signal=INT \
+            lockd --membership-socket "$PWD/run/cluster/members.sock" --client-socket run/lockd.sock $LOCKD_OPTIONS
+        }
+        serve() {
+          for _ in $(seq 1200); do
+            if [ -e $1.wanted ]; then
+              $1 &
+              echo $! > $1.pid
+              wait $! && rm -f $1.wanted
+              rm $1.pid
+            fi
+            sleep 0.5
+          done
+        }
+        serve clusterd &
+        serve lockd &
+        wait
+        """;
+}
