@@ -40,7 +40,7 @@ internal sealed class CommonOptions
         Recursive = true,
     };
 
-    /// <summary>The option of commands that change something. A fresh one each time: an option belongs to one command.</summary>
+    /// <summary>The option of commands that change something.</summary>
     public static Option<string?> WhoOption() => new("--who")
     {
         Description = "Your name, recorded with the change. Default: CLUSTER_WHO if set, else the current user.",

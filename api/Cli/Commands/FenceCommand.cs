@@ -48,6 +48,9 @@ internal sealed class FenceCommand(CommonOptions common, CliConsole console)
     {
         _kind.AcceptOnlyFromAmong("off", "reboot");
         var dryRun = new DryRunOption();
+
+        // It may stand on both sides of a subcommand; the last one counts.
+        _who.AllowMultipleArgumentsPerToken = true;
         var command = new Command("fence", "Fence a node: power it off through its fence devices, and verify that it is off.")
         {
             _node,

@@ -10,8 +10,8 @@ namespace Cluster.Api.Cli.Commands;
 /// </summary>
 internal static class MisplacedOptions
 {
-    /// <summary>Warns of each such option.</summary>
-    /// <exception cref="CliException">There is one, and the subcommand changes the cluster.</exception>
+    /// <summary>Warns of each such option, and of arguments in that place.</summary>
+    /// <exception cref="CliException">The subcommand would change the cluster without the option.</exception>
     public static async Task CheckAsync(ParseResult parsed, CliConsole console)
     {
         Command command = parsed.CommandResult.Command;
@@ -20,24 +20,32 @@ internal static class MisplacedOptions
             return;
         }
 
-        foreach (Option option in GivenBefore(parsed.CommandResult).Except(command.Options))
+        foreach (SymbolResult given in GivenBefore(parsed.CommandResult))
         {
-            string problem = command.Options.Any(own => own.Name == option.Name)
-                ? $"Option '{option.Name}' has no effect before '{command.Name}'. Give it once, after '{command.Name}'."
-                : $"Option '{option.Name}' does not apply to '{command.Name}'. Remove it.";
-            if (command.Options.OfType<DryRunOption>().Any())
+            string? ignored = given switch
             {
-                throw new CliException(ExitCode.Usage, $"{problem} Nothing was changed.");
+                OptionResult { Implicit: false, Option: { Recursive: false } option } when !command.Options.Contains(option) =>
+                    option.Name,
+                ArgumentResult { Tokens: [var first, ..] } => first.Value,
+                _ => null,
+            };
+            if (ignored is null)
+            {
+                continue;
+            }
+
+            string problem = $"'{ignored}' has no effect before '{command.Name}'.";
+            bool isRepeated = parsed.CommandResult.Children.Any(own => own is OptionResult { Implicit: false } again
+                && again.Option.Name == ignored);
+            if (given is OptionResult && !isRepeated && command.Options.OfType<DryRunOption>().Any())
+            {
+                throw new CliException(ExitCode.Usage, $"{problem} Nothing was changed. Remove it, or see --help.");
             }
 
             await console.Error.WriteLineAsync($"Warning: {problem}").ConfigureAwait(false);
         }
     }
 
-    private static IEnumerable<Option> GivenBefore(CommandResult command) => command.Parent is CommandResult parent
-        ? parent.Children.OfType<OptionResult>()
-            .Where(given => !given.Implicit && !given.Option.Recursive)
-            .Select(given => given.Option)
-            .Concat(GivenBefore(parent))
-        : [];
+    private static IEnumerable<SymbolResult> GivenBefore(CommandResult command) =>
+        command.Parent is CommandResult parent ? parent.Children.Concat(GivenBefore(parent)) : [];
 }

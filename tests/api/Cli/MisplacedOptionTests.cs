@@ -9,7 +9,6 @@ public sealed class MisplacedOptionTests
     [Theory]
     [InlineData("fence --plan override ID --reason test --who ann --yes", "--plan")]
     [InlineData("fence --kind off override ID --reason test --who ann --yes", "--kind")]
-    [InlineData("fence -r one override ID --reason two --who ann --yes", "--reason")]
     [InlineData("locks --resource a end-session orders --node n2 --process 4711", "--resource")]
     public async Task A_change_that_would_ignore_it_is_refused(string line, string option)
     {
@@ -24,6 +23,7 @@ public sealed class MisplacedOptionTests
 
     [Theory]
     [InlineData("fence --who ann --yes override ID --reason test")]
+    [InlineData("fence --who bob --yes override --who ann ID --reason test --yes")]
     [InlineData("--json fence -e URL override ID --reason test --who ann --yes")]
     public async Task One_that_the_subcommand_shares_counts(string line)
     {
@@ -35,15 +35,18 @@ public sealed class MisplacedOptionTests
         Assert.Equal(("ann", ""), (api.Cluster.Operations.Single().OverriddenBy, terminal.Error));
     }
 
-    [Fact]
-    public async Task A_subcommand_that_changes_nothing_warns_and_runs()
+    [Theory]
+    [InlineData("fence --wait history", "--wait")]
+    [InlineData("fence n2 history", "n2")]
+    [InlineData("fence -r test override ID -r test --who ann --yes", "--reason")]
+    public async Task Where_no_change_depends_on_it_the_command_warns_and_runs(string line, string ignored)
     {
         await using ApiFixture api = await ApiFixture.StartAsync();
         var terminal = new Terminal(api.Address.ToString());
 
-        Assert.Equal(0, await terminal.RunAsync(WithHeldOperation(api, "fence --wait history")));
+        Assert.Equal(0, await terminal.RunAsync(WithHeldOperation(api, line)));
 
-        Assert.Contains("'--wait'", terminal.Error, StringComparison.Ordinal);
+        Assert.StartsWith($"Warning: '{ignored}'", terminal.Error, StringComparison.Ordinal);
         Assert.Contains("n3", terminal.Out, StringComparison.Ordinal);
     }
 
