@@ -69,8 +69,7 @@ public sealed class FencingPageTests(DebianPackage package)
         await cluster.RunAsync(1, $$"""
             {{ManualPage.Script("docs/operating/hooks.md")}}
             echo 'hooks: { directory: /etc/cluster/hooks }' >> /etc/cluster/clusterd.yaml
-            systemctl stop lockd clusterd
-            systemctl start clusterd lockd
+            await systemctl reload clusterd
             """);
         await cluster.HealthyAsync();
 
@@ -88,8 +87,9 @@ public sealed class FencingPageTests(DebianPackage package)
         await cluster.RunAsync(1, "clusterctl device set bmc-n3 --level 2");
         await cluster.HealthyAsync();
 
-        Assert.Contains("proven", await cluster.RunAsync(1, Script("drill"), answer: "n3"), StringComparison.Ordinal);
+        string output = await cluster.RunAsync(1, Script("drill"), answer: "n3");
 
+        Assert.Contains("n3: level 2 is proven", output, StringComparison.Ordinal);
         Assert.Equal(["on", "off", "on"], cluster.Machines.Power(3).Done);
     }
 

@@ -16,12 +16,13 @@ internal static class MachineScripts
             enable) touch "$unit.enabled" ;;
             enable1) touch "$unit.enabled" "$unit.wanted" ;;
             disable) rm -f "$unit.enabled" ;;
+            reload) "$unit" --config etc/cluster/clusterd.yaml --restart ;;
             start) touch "$unit.wanted" ;;
             stop)
               rm -f "$unit.wanted"
               pid=$(cat "$unit.pid" 2> /dev/null) || continue
-              if [ "$unit" = lockd ]; then kill -INT "$pid"; else kill -TERM "$pid"; fi
-              timeout 60 tail --pid="$pid" --sleep-interval=0.1 --follow /dev/null ;;
+              kill "-$([ "$unit" = lockd ] && echo INT || echo TERM)" "$pid" || true
+              timeout 60 sh -c "while [ -e $unit.pid ]; do sleep 0.1; done" ;;
             *) echo "systemctl: '$verb' is not simulated" >&2; exit 1 ;;
           esac
         done
@@ -34,7 +35,7 @@ internal static class MachineScripts
         while [[ $1 == -* ]]; do shift; done
         export MACHINE={{folder}}/${1#root@}
         export CLUSTER_ENDPOINT=unix:$MACHINE/run/cluster/api.sock
-        command=$(sed -E "s#([ \"'])/(etc|run|var)/#\1$MACHINE/\2/#g" <<< "${*:2}")
+        command=$(sed -E "s#(^|[^[:alnum:]_./}])/(etc|run|var)\b#\1$MACHINE/\2#g" <<< "${*:2}")
         there() { nsenter --net="$(<"$MACHINE/namespace")" bash -euo pipefail -c "$1"; }
         if [[ $command == "clusterctl install "* ]]; then
           there "$command --root $MACHINE && systemctl enable clusterd lockd"

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Cluster.Integration.Tests.Setup;
 
 /// <summary>A cluster installed as the manual says, on whose nodes the manual's commands are typed.</summary>
@@ -68,8 +70,18 @@ internal sealed class ManualCluster(BareMachines machines) : IAsyncDisposable
 
     public Task HealthyAsync() => RunAsync(1, "await command clusterctl status");
 
+    /// <summary>Takes a lock on n1 as soon as it can be had, and returns its fencing token.</summary>
+    public async Task<ulong> TokenAsync() => ulong.Parse(
+        await RunAsync(1, """
+            await clusterctl lock job --socket /run/lockd.sock --timeout 1 -- true
+            clusterctl lock job --socket /run/lockd.sock -- printenv CLUSTER_LOCK_TOKEN
+            """),
+        CultureInfo.InvariantCulture);
+
     public ValueTask DisposeAsync() => machines.DisposeAsync();
 
     /// <summary>Puts the addresses of the nodes and their BMCs in the place of the manual's.</summary>
-    private static string Here(string commands) => commands.With("10.0.0.", "10.80.0.").With("10.0.1.", "10.80.9.10");
+    private static string Here(string commands) =>
+        commands.Replace("10.0.0.", "10.80.0.", StringComparison.Ordinal)
+            .Replace("10.0.1.", "10.80.9.10", StringComparison.Ordinal);
 }

@@ -17,6 +17,9 @@ internal static class ManualPage
     public static string Script(string page) => string.Concat(Commands(page));
 
     /// <summary>Fills in what the manual leaves to the reader.</summary>
-    public static string With(this string commands, string placeholder, string value) =>
-        commands.Replace(placeholder, value, StringComparison.Ordinal);
+    public static string With(this string commands, string placeholder, string value)
+    {
+        Assert.Contains(placeholder, commands, StringComparison.Ordinal);
+        return commands.Replace(placeholder, value, StringComparison.Ordinal);
+    }
 }

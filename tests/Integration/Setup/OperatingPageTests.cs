@@ -1,4 +1,3 @@
-using System.Globalization;
 using Cluster.Locks;
 using Cluster.Locks.Contract;
 using Cluster.Locks.UserSpace.Client;
@@ -13,7 +12,8 @@ public sealed class OperatingPageTests(DebianPackage package)
     [Fact]
     public async Task Tokens_and_certificates_open_the_API_to_people_and_to_Prometheus()
     {
-        Assert.SkipUnless(Programs.Installed("prometheus", "curl"), Programs.Missing("prometheus", "curl"));
+        string[] needed = ["prometheus", "promtool", "curl", "openssl"];
+        Assert.SkipUnless(Programs.Installed(needed), Programs.Missing(needed));
         await using ManualCluster cluster = await ManualCluster.InstallAsync(package);
 
         await cluster.ExpectAsync(1, Script("access"), "\"healthy\":true");
@@ -43,6 +43,7 @@ public sealed class OperatingPageTests(DebianPackage package)
             kill $! && wait
             """);
         string doctor = await cluster.RunAsync(1, "clusterctl doctor --cacert ca.crt --token-file prometheus.token");
+        Assert.Matches("ok +certificates", doctor);
         Assert.DoesNotMatch("not asked|checked on n1 only", doctor);
     }
 
@@ -54,7 +55,11 @@ public sealed class OperatingPageTests(DebianPackage package)
         await using LockdClient client = await LockdClient.ConnectAsync(cluster.Machines.LockdSocket(2), "default");
         await using HeldLock held = await client.LockAsync("invoice-7", LockMode.EX);
 
-        string status = Script("status").With("clusterctl events", "timeout --preserve-status -s INT 3 clusterctl events");
+        string status = Script("status").With("clusterctl events -f", """
+            (exec clusterctl events -f > events) &
+            await grep node=n2 events
+            kill $! && wait && cat events
+            """);
         await cluster.ExpectAsync(
             1,
             status.With("orders", "default"),
@@ -114,11 +119,14 @@ public sealed class OperatingPageTests(DebianPackage package)
     public async Task One_survivor_recovers_the_cluster()
     {
         await using ManualCluster cluster =
-            await ManualCluster.InstallAsync(package, $"{Failover.Timing} --set quorum.waitForAll=true --set fencing.onDown=off");
+            await ManualCluster.InstallAsync(package, $"{Failover.Timing} --set quorum.waitForAll=true");
         string[] page = Commands("disaster-recovery");
-        ulong before = await TokenAsync(cluster);
-        cluster.Machines.Power(2).Off();
-        cluster.Machines.Power(3).Off();
+        ulong before = await cluster.TokenAsync();
+        foreach (int lost in (int[])[2, 3])
+        {
+            cluster.Machines.Power(lost).Off();
+            await cluster.RunAsync(lost, "rm -r /var/lib/cluster");
+        }
 
         await cluster.ExpectAsync(1, page[1], @"last entry \d+ of term \d+");
         await cluster.RunAsync(1, page[2], answer: "prod");
@@ -126,8 +134,9 @@ public sealed class OperatingPageTests(DebianPackage package)
         await cluster.RunAsync(1, Commands("quorum")[1], answer: "prod");
         await cluster.RunAsync(1, "systemctl enable --now lockd");
 
-        Assert.True(await TokenAsync(cluster) > before);
-        await cluster.ExpectAsync(1, "clusterctl nodes", "n2 +fenced", "n3 +fenced");
+        Assert.True(await cluster.TokenAsync() > before);
+        await cluster.HealthyAsync();
+        Assert.All([2, 3], lost => Assert.Equal(["on", "off", "on"], cluster.Machines.Power(lost).Done));
     }
 
     [Fact]
@@ -136,7 +145,7 @@ public sealed class OperatingPageTests(DebianPackage package)
         await using ManualCluster cluster = await ManualCluster.InstallAsync(package);
         string[] page = Commands("disaster-recovery");
         int[] nodes = [1, 2, 3];
-        ulong before = await TokenAsync(cluster);
+        ulong before = await cluster.TokenAsync();
         await cluster.RunAsync(1, $"mkdir -p /var/backups\n{page[0]}cp /var/backups/cluster.backup .");
         Array.ForEach(nodes, node => cluster.Machines.Power(node).Off());
 
@@ -148,17 +157,10 @@ public sealed class OperatingPageTests(DebianPackage package)
 
         Array.ForEach(nodes, node => cluster.Machines.Power(node).On());
         await cluster.HealthyAsync();
-        Assert.True(await TokenAsync(cluster) > before);
+        Assert.True(await cluster.TokenAsync() > before);
     }
 
     private static string[] Commands(string page) => ManualPage.Commands($"docs/operating/{page}.md");
 
     private static string Script(string page) => string.Concat(Commands(page));
-
-    private static async Task<ulong> TokenAsync(ManualCluster cluster) => ulong.Parse(
-        await cluster.RunAsync(1, """
-            await clusterctl lock job --socket /run/lockd.sock --timeout 1 -- true
-            clusterctl lock job --socket /run/lockd.sock -- printenv CLUSTER_LOCK_TOKEN
-            """),
-        CultureInfo.InvariantCulture);
 }
