@@ -74,7 +74,10 @@ internal sealed partial class FailoverRun(RunningGuests running)
             // With -n both programs can exit with 0 in spite of a dirty journal, and fsck.ocfs2 in spite of any finding.
             ProcessResult fsck = await _alive[0].TryRunAsync($"fsck.{volume.Type} -f -n {volume.Device}", Cancellation);
             string output = $"{fsck.Output}{fsck.Error}exit code {fsck.ExitCode}";
-            bool isClean = volume == Volume.Gfs2 ? Gfs2Check.IsClean(fsck) : fsck.ExitCode == 0;
+
+            // Each failed guest had one process that created files.
+            bool isClean =
+                volume == Volume.Gfs2 ? Gfs2Check.IsClean(InterruptedCreates.Without(fsck, _failed.Count)) : fsck.ExitCode == 0;
             Promise.Kept(isClean && !FsckFinding().IsMatch(output), $"fsck.{volume.Type} found damage:\n{output}");
             Log(output);
         }
