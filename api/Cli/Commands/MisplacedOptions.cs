@@ -11,7 +11,7 @@ namespace Cluster.Api.Cli.Commands;
 internal static class MisplacedOptions
 {
     /// <summary>Warns of each such option, and of arguments in that place.</summary>
-    /// <exception cref="CliException">The subcommand would change the cluster without the option.</exception>
+    /// <exception cref="CliException">It is a flag, and the subcommand changes the cluster.</exception>
     public static async Task CheckAsync(ParseResult parsed, CliConsole console)
     {
         Command command = parsed.CommandResult.Command;
@@ -35,9 +35,9 @@ internal static class MisplacedOptions
             }
 
             string problem = $"'{ignored}' has no effect before '{command.Name}'.";
-            bool isRepeated = parsed.CommandResult.Children.Any(own => own is OptionResult { Implicit: false } again
-                && again.Option.Name == ignored);
-            if (given is OptionResult && !isRepeated && command.Options.OfType<DryRunOption>().Any())
+
+            // A flag asks for another action, such as none at all. A value only tunes the parent's, and scripts may pass one.
+            if (given is OptionResult { Option: Option<bool> } && command.Options.OfType<DryRunOption>().Any())
             {
                 throw new CliException(ExitCode.Usage, $"{problem} Nothing was changed. Remove it, or see --help.");
             }

@@ -8,9 +8,9 @@ public sealed class MisplacedOptionTests
 {
     [Theory]
     [InlineData("fence --plan override ID --reason test --who ann --yes", "--plan")]
-    [InlineData("fence --kind off override ID --reason test --who ann --yes", "--kind")]
-    [InlineData("locks --resource a end-session orders --node n2 --process 4711", "--resource")]
-    public async Task A_change_that_would_ignore_it_is_refused(string line, string option)
+    [InlineData("fence --drill override ID --reason test --who ann --yes", "--drill")]
+    [InlineData("locks --waits end-session orders --node n2 --process 4711", "--waits")]
+    public async Task A_change_that_would_ignore_a_flag_is_refused(string line, string option)
     {
         await using ApiFixture api = await ApiFixture.StartAsync();
         var terminal = new Terminal(api.Address.ToString());
@@ -37,9 +37,10 @@ public sealed class MisplacedOptionTests
 
     [Theory]
     [InlineData("fence --wait history", "--wait")]
+    [InlineData("fence --timeout 30 override ID -r test --who ann --yes", "--timeout")]
     [InlineData("fence n2 history", "n2")]
     [InlineData("fence -r test override ID -r test --who ann --yes", "--reason")]
-    public async Task Where_no_change_depends_on_it_the_command_warns_and_runs(string line, string ignored)
+    public async Task Otherwise_the_command_warns_and_runs(string line, string ignored)
     {
         await using ApiFixture api = await ApiFixture.StartAsync();
         var terminal = new Terminal(api.Address.ToString());
