@@ -19,7 +19,7 @@ internal static class SurvivorScreen
         "",
         Text($"{report.Name} becomes the only voter of cluster {report.Cluster}. Changes committed after entry {report.LastIndex} are lost: settings, devices, added nodes and revoked tokens."),
         Text($"You confirm that the other voters ({string.Join(", ", report.Voters.Where(name => name != report.Name))}) are off, and that they will not come back with their old data."),
-        "Unplug them or erase their data folders first: the recovered node fences them, which by default powers them on again.",
+        "Disconnect their power, or disable clusterd there: the recovered node fences them, which by default powers them on again.",
         Text($"You confirm that no lock manager on {report.Name} has kept running since clusterd was stopped: its last changes may be missing from the log. Stop them all, or reboot the machine."),
         after == 0
             ? Text($"You confirm that the cluster was not recovered or restored since recovery number {report.Founding}. Otherwise give the last recovery number with --after.")

@@ -125,7 +125,7 @@ public sealed class OperatingPageTests(DebianPackage package)
         foreach (int lost in (int[])[2, 3])
         {
             cluster.Machines.Power(lost).Off();
-            await cluster.RunAsync(lost, "rm -r /var/lib/cluster");
+            await cluster.RunAsync(lost, "systemctl disable clusterd");
         }
 
         await cluster.ExpectAsync(1, page[1], @"last entry \d+ of term \d+");
@@ -135,8 +135,9 @@ public sealed class OperatingPageTests(DebianPackage package)
         await cluster.RunAsync(1, "systemctl enable --now lockd");
 
         Assert.True(await cluster.TokenAsync() > before);
-        await cluster.HealthyAsync();
-        Assert.All([2, 3], lost => Assert.Equal(["on", "off", "on"], cluster.Machines.Power(lost).Done));
+        await cluster.ExpectAsync(1, "clusterctl nodes", "n2 +fenced", "n3 +fenced");
+        await Eventually.Holds(
+            () => cluster.Machines.Power(2).IsOn && cluster.Machines.Power(3).IsOn, "the power-on that the page warns of");
     }
 
     [Fact]

@@ -26,6 +26,17 @@ public sealed class InterruptedCreateTests
         Assert.Equal(new ProcessResult(4, "", "More\n"), InterruptedCreates.Without(new(4, "", Leak + "More\n"), 1));
     }
 
+    [Fact]
+    public void Leaks_in_several_resource_groups_add_up()
+    {
+        string[] one = Leak.Split('\n');
+        string[] other = Leak.Replace("37883", "60001", StringComparison.Ordinal).Split('\n');
+        ProcessResult fsck = new(4, "", string.Join('\n', [.. one[..3], .. other[..3], .. one[3..^1], .. other[3..]]));
+
+        Assert.Equal("", InterruptedCreates.Without(fsck, 2).Error);
+        Assert.Equal(fsck, InterruptedCreates.Without(fsck, 1));
+    }
+
     [Theory]
     [InlineData("Found", "Found", 0)]
     [InlineData("14718", "14719", 1)]
