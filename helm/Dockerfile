@@ -1,6 +1,6 @@
 # The image of the daemon, its command line and the lock server, for the chart beside it. From the repository's root:
 #
-#   docker build -f helm/Dockerfile --build-arg SDK=IMAGE --build-arg RUNTIME=IMAGE -t cluster:0.7.0 .
+#   docker build -f helm/Dockerfile --build-arg SDK=IMAGE --build-arg RUNTIME=IMAGE -t cluster:0.8.0 .
 #
 # SDK is a Debian or Ubuntu image with the .NET SDK of global.json, RUNTIME one with a C library at least as new as the first one's, OpenSSL 3 and CA certificates; it
 # needs no .NET. Both may come from any registry.
