@@ -286,6 +286,16 @@ public sealed partial class NodeRuntime : IAsyncDisposable
         return await call.Result.WaitAsync(cancellation).ConfigureAwait(false);
     }
 
+    /// <inheritdoc cref="ClusterNode.AnnounceSelfFencing"/>
+    /// <exception cref="RuntimeStoppedException">The runtime stopped.</exception>
+    public Task AnnounceSelfFencingAsync(TimeSpan guard, CancellationToken cancellation) => ReadAsync(
+        (node, _) =>
+        {
+            node.AnnounceSelfFencing(guard);
+            return true;
+        },
+        cancellation);
+
     /// <summary>
     /// Waits until the state of this node holds everything that was acknowledged to anybody before this call: a look at it afterwards is linearizable. It takes a majority.
     /// </summary>

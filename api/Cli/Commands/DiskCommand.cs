@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Cli.Output;
 using Cluster.Fencing.PoisonPill;
+using Cluster.Fencing.Watchdog;
 
 namespace Cluster.Api.Cli.Commands;
 
@@ -109,6 +110,8 @@ internal sealed class DiskCommand(CommonOptions common, CliConsole console)
         slot.OwnerDamaged ? "DAMAGED"
         : slot.Node.Length == 0 ? "unused"
         : slot.Life == 0 ? $"{Words.Safe(slot.Node)}, no active incarnation"
+        : ExposedGuard.Read(slot.Guard) != WatchdogExposure.None
+            ? Text($"{Words.Safe(slot.Node)}, incarnation {slot.Life}, not ready for self-fencing, has read message {slot.Read}")
         : Text($"{Words.Safe(slot.Node)}, incarnation {slot.Life}, stops within {slot.Guard.TotalSeconds:0.###} s, has read message {slot.Read}");
 
     private static string Message(PillSlotReport slot) =>

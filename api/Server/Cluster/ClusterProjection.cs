@@ -3,6 +3,7 @@ using Cluster.Api.Planning;
 using Cluster.Consensus;
 using Cluster.Api.Server.Fencing;
 using Cluster.Api.Server.Settings;
+using Cluster.Fencing.Watchdog;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 
@@ -112,7 +113,9 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
         ReadinessBecause = DocumentMap.Optional(ReadinessOf(record, state).Because),
         AwaitsUnfencing = record.AwaitsUnfencing,
         RestartGraceMs = record.IsRestarting ? (long)record.RestartGrace.TotalMilliseconds : null,
-        SelfFencingMs = record.SelfFencing > TimeSpan.Zero ? (long)record.SelfFencing.TotalMilliseconds : null,
+        SelfFencingMs = record.SelfFencing > TimeSpan.Zero && ExposedGuard.Read(record.SelfFencing) == WatchdogExposure.None
+            ? (long)record.SelfFencing.TotalMilliseconds
+            : null,
         ApiUrl = DocumentMap.Optional(record.ApiUrl),
         DownReason = DocumentMap.Optional(record.DownReason),
         ConfirmedBy = DocumentMap.Optional(record.ConfirmedBy),

@@ -9,8 +9,31 @@ namespace Cluster.Api.Server.Fencing;
 internal sealed record GuardMeans(Func<string, TimeSpan, IWatchdogDevice> OpenWatchdog, ISelfStopper Stopper)
 {
     /// <summary>The real ones.</summary>
-    public static GuardMeans Machine { get; } = new(LinuxWatchdog.Open, new KernelSelfStopper()) { TakeOverWatchdog = LinuxWatchdog.TakeOver };
+    public static GuardMeans Machine { get; } = new(LinuxWatchdog.Open, new KernelSelfStopper())
+    {
+        TakeOverWatchdog = LinuxWatchdog.TakeOver,
+        KernelNameOf = WatchdogFile.KernelNameOf,
+        Sleep = Thread.Sleep,
+    };
 
     /// <summary>Opens a watchdog that the former daemon left armed.</summary>
     public Func<string, TimeSpan, IWatchdogDevice> TakeOverWatchdog { get; init; } = OpenWatchdog;
+
+    /// <inheritdoc cref="WatchdogFile.KernelNameOf"/>
+    public Func<string, string?> KernelNameOf { get; init; } = static _ => null;
+
+    /// <summary>Lets time pass before and after a reset.</summary>
+    public Action<TimeSpan> Sleep { get; init; } = static _ => { };
+
+    /// <summary>Where a <see cref="ResetNote"/> is kept.</summary>
+    public string RunFolder { get; init; } = "/run";
+
+    public Func<CancellationToken, Task<HostFacts>> ReadFacts { get; init; } = HostFacts.ReadAsync;
+
+    /// <summary>How often <see cref="ReadFacts"/> is called.</summary>
+    public TimeSpan ExamineEvery { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>Asks the program that a restart in place would execute for its version.</summary>
+    public Func<Task<string?>> ReadNextVersion { get; init; } =
+        static () => HostFacts.OutputOfAsync(Environment.ProcessPath ?? "/proc/self/exe", ["--version"], CancellationToken.None);
 }

@@ -23,13 +23,17 @@ internal sealed partial class NodeGuard : IDisposable
     private readonly PillMetrics? _pillMetrics;
     private readonly ArmedMark _mark;
     private readonly string _settings;
+    private readonly GuardHost _host;
+    private readonly ExposureWatch _exposure;
 
     // The incarnation that the former daemon handed over with the armed watchdog; 0 for none.
     private readonly ulong _takenOver;
 
-    private NodeGuard(WatchdogKeeper keeper, PillWatcher? pills, ArmedMark mark, string settings, ulong takenOver)
+    private NodeGuard(
+        WatchdogKeeper keeper, PillWatcher? pills, ArmedMark mark, GuardHost host, ExposureWatch exposure, string settings,
+        ulong takenOver)
     {
-        (_mark, _settings, _takenOver) = (mark, settings, takenOver);
+        (_mark, _host, _exposure, _settings, _takenOver) = (mark, host, exposure, settings, takenOver);
         _keeper = keeper;
         _pills = pills;
         _metrics = new WatchdogMetrics(keeper);
@@ -40,7 +44,7 @@ internal sealed partial class NodeGuard : IDisposable
     /// What the node promises the others when it joins. A node that looks for poison pills is petted without a lease, so who waits for its lease to end proves nothing: it promises
     /// nothing here, and says on the devices how it is guarded.
     /// </summary>
-    public TimeSpan Promise => _pills is null ? _keeper.Guard : TimeSpan.Zero;
+    public TimeSpan Promise => _pills is null ? ExposedGuard.Announce(_exposure.Current, _keeper.Guard) : TimeSpan.Zero;
 
     /// <summary>Whether <see cref="HandOver"/> can be expected to succeed.</summary>
     public bool CanHandOver => _keeper.Status.Verdict == PetVerdict.HasLease;
@@ -63,6 +67,7 @@ internal sealed partial class NodeGuard : IDisposable
         }
 
         PillWatcher? pills = null;
+        var host = new GuardHost(watchdog, means);
         try
         {
             Directory.CreateDirectory(configuration.DataDirectory);
@@ -76,13 +81,19 @@ internal sealed partial class NodeGuard : IDisposable
                     Node = configuration.Self.Name,
                     Guard = PillTime.Guard(watchdog.Timeout),
                 };
-                pills = PillWatcher.Open(options, means.Stopper, Clock, loggers.CreateLogger<PillWatcher>());
+                pills = PillWatcher.Open(options, host, Clock, loggers.CreateLogger<PillWatcher>());
             }
 
             var mark = new ArmedMark(Path.Combine(configuration.DataDirectory, MarkName), bootId ?? ReadBootId());
             ulong takenOver = mark.TakeOver(Describe(configuration));
-            IWatchdogDevice device = takenOver == 0 ? Open(watchdog, means, mark) : means.TakeOverWatchdog(watchdog.Device, watchdog.Timeout);
-            var keeper = new WatchdogKeeper(device, mark, pills, Clock, loggers.CreateLogger<WatchdogKeeper>());
+            WatchdogExposure? inherited = takenOver == 0 ? null : host.Note?.Exposure ?? WatchdogExposure.None;
+            IWatchdogDevice device = inherited is { } former
+                ? TakeOver(watchdog, means, host, former)
+                : Open(watchdog, means, mark, host);
+            var keeper = new WatchdogKeeper(device, mark, pills, Clock, loggers.CreateLogger<WatchdogKeeper>())
+            {
+                Machine = host,
+            };
             if (takenOver != 0)
             {
                 // Its members hold their locks, and its lease is over.
@@ -91,8 +102,11 @@ internal sealed partial class NodeGuard : IDisposable
             }
 
             keeper.Start();
+            var exposure = new ExposureWatch(host, means.ExamineEvery, loggers.CreateLogger<WatchdogKeeper>());
+            exposure.Begin(inherited);
+            pills?.Announce(ExposedGuard.Announce(exposure.Current, PillTime.Guard(watchdog.Timeout)));
             pills?.Start();
-            return new NodeGuard(keeper, pills, mark, Describe(configuration), takenOver);
+            return new NodeGuard(keeper, pills, mark, host, exposure, Describe(configuration), takenOver);
         }
         catch (Exception error) when (error is WatchdogException or PoisonPillException)
         {
@@ -107,7 +121,20 @@ internal sealed partial class NodeGuard : IDisposable
         bool isLost = _takenOver != 0 && runtime.Vitals.Life.Value != _takenOver;
         _keeper.Follow(() => isLost ? Of(runtime.Vitals) with { LostLife = true } : Of(runtime.Vitals));
         _pills?.Follow(() => runtime.Vitals.Life.Value);
+        _exposure.Follow((exposure, cancellation) =>
+        {
+            _pills?.Announce(ExposedGuard.Announce(exposure, PillTime.Guard(_keeper.Status.Timeout)));
+            return runtime.AnnounceSelfFencingAsync(Promise, cancellation);
+        });
     }
+
+    /// <summary>Why the program that a restart would execute can't take over the open watchdog; null if it can.</summary>
+    public async Task<RestartRefusal?> CheckNextProgramAsync() => await _host.CanNextInheritAsync().ConfigureAwait(false) switch
+    {
+        true => null,
+        false => new("a release before 0.8.0 can't take over the open watchdog; stop clusterd and start it instead"),
+        null => new("the installed clusterd did not report its version; check 'clusterd --version'", IsTemporary: true),
+    };
 
     /// <summary>How it is doing, for people.</summary>
     public WatchdogDocument Document()
@@ -129,13 +156,19 @@ internal sealed partial class NodeGuard : IDisposable
     /// <summary>The daemon ends. Disarmed only after the groups were left and the node has said farewell, or never was a member; otherwise the machine is reset.</summary>
     public void Stop(bool inOrder)
     {
+        _exposure.Stop();
         _pills?.Stop(inOrder);
         _keeper.Stop(inOrder);
     }
 
     /// <summary>The daemon ends in order to be restarted. The watchdog stays armed, and resets the machine unless the next daemon is in time.</summary>
     /// <returns>False if the next daemon may not take it over.</returns>
-    public bool HandOver(NodeRuntime runtime) => _keeper.HandOver(Thread.Sleep) && _mark.HandOver(runtime.Vitals.Life.Value, _settings);
+    public bool HandOver(NodeRuntime runtime)
+    {
+        _exposure.Stop();
+        _host.Claim(_exposure.Current);
+        return _keeper.HandOver(Thread.Sleep) && _mark.HandOver(runtime.Vitals.Life.Value, _settings);
+    }
 
     /// <summary>The node could not be started. That held nothing, unless it was to resume an incarnation.</summary>
     public void StartFailed() => Stop(inOrder: _takenOver == 0);
@@ -144,6 +177,7 @@ internal sealed partial class NodeGuard : IDisposable
     public void Dispose()
     {
         Stop(inOrder: false);
+        _exposure.Dispose();
         _metrics.Dispose();
         _pillMetrics?.Dispose();
         _pills?.Dispose();
@@ -156,12 +190,29 @@ internal sealed partial class NodeGuard : IDisposable
         vitals.LostLife,
         vitals.LoopBeats);
 
-    private static IWatchdogDevice Open(WatchdogConfiguration watchdog, GuardMeans means, ArmedMark mark)
+    private static IWatchdogDevice TakeOver(
+        WatchdogConfiguration watchdog, GuardMeans means, GuardHost host, WatchdogExposure exposure)
     {
+        // First, because members hold their locks even if this fails.
+        host.Claim(exposure);
+        return means.TakeOverWatchdog(watchdog.Device, watchdog.Timeout);
+    }
+
+    private static IWatchdogDevice Open(WatchdogConfiguration watchdog, GuardMeans means, ArmedMark mark, GuardHost host)
+    {
+        if (host.Note is { IsOwed: true })
+        {
+            throw new WatchdogException(
+                $"an earlier clusterd exited without disarming {watchdog.Device}: this machine is about to be reset, and the "
+                + "other nodes may count on that; wait for it, or reset the machine by hand");
+        }
+
         mark.Leave();
         try
         {
-            return means.OpenWatchdog(watchdog.Device, watchdog.Timeout);
+            IWatchdogDevice device = means.OpenWatchdog(watchdog.Device, watchdog.Timeout);
+            host.Claim(WatchdogExposure.Unchecked);
+            return device;
         }
         catch (WatchdogException)
         {
@@ -186,5 +237,5 @@ internal sealed partial class NodeGuard : IDisposable
 
     private static TimeSpan SpanOf(MonotonicTime time) => TimeSpan.FromTicks(time.Nanoseconds / TimeSpan.NanosecondsPerTick);
 
-    private static string ReadBootId() => File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim();
+    internal static string ReadBootId() => File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim();
 }

@@ -1,5 +1,7 @@
 using System.CommandLine;
 using Cluster.Api.Server.Configuration;
+using Cluster.Api.Server.Fencing;
+using Cluster.Fencing.Watchdog;
 using Cluster.Membership;
 using Cluster.Storage;
 using Cluster.Transport.Security;
@@ -29,16 +31,37 @@ internal static class DaemonCommand
         {
             Description = "Restart the running daemon in place, keeping its members and their locks. With --check, only ask whether it can.",
         };
+        var afterExit = new Option<bool>(ExposureRule.AfterExitFlag)
+        {
+            Description = "For the service manager: reset this machine if a daemon has exited with its watchdog armed and "
+                + "without leaving the cluster. Does not read the configuration.",
+        };
         var root = new RootCommand("clusterd: the cluster daemon of one node. Prints 'ready' once it is serving; SIGTERM or SIGINT stops it gracefully.")
         {
             config,
             level,
             check,
             restart,
+            afterExit,
         };
-        root.SetAction((result, _) => RunAsync(result.GetRequiredValue(config), result.GetValue(level), result.GetValue(check), result.GetValue(restart)));
+        root.Validators.Add(result =>
+        {
+            if (result.GetResult(afterExit) is { Implicit: false }
+                && (result.GetResult(check) is { Implicit: false } || result.GetResult(restart) is { Implicit: false }))
+            {
+                result.AddError("--after-exit can't be combined with --check or --restart.");
+            }
+        });
+        root.SetAction((result, _) => result.GetValue(afterExit)
+            ? Task.FromResult(GuardHost.AfterExit(GuardMeans.Machine, ReportCritical) ? 0 : Failed)
+            : RunAsync(
+                result.GetRequiredValue(config), result.GetValue(level), result.GetValue(check), result.GetValue(restart)));
         return root;
     }
+
+    /// <summary>The prefix is a priority for the journal; sd-daemon(3).</summary>
+    private static void ReportCritical(string line) =>
+        Console.Error.WriteLine(Environment.GetEnvironmentVariable("JOURNAL_STREAM") is null ? line : $"<2>{line}");
 
     private static async Task<int> RunAsync(string file, string? level, bool check, bool restart)
     {
@@ -105,6 +128,11 @@ internal static class DaemonCommand
         var program = new OwnProgram();
         using var signals = new StopSignals(TimeProvider.System);
         OwnProgram.AcceptSignals();
+        if (configuration.Watchdog is { } watchdog)
+        {
+            WatchdogFile.KeepFromChildren(watchdog.Device);
+        }
+
         Daemon daemon = Daemon.Create(configuration);
         signals.RestartAsked = daemon.AskForRestart;
         Task<bool> running = RunToEndAsync(daemon, signals);

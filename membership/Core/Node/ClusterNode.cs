@@ -186,6 +186,9 @@ public sealed partial class ClusterNode
     /// </summary>
     public bool IsGuarded => _options.IsGuarded || _options.SelfFencing > TimeSpan.Zero;
 
+    /// <summary>Replaces <see cref="MembershipOptions.SelfFencing"/> in this node's record, once the cluster can commit.</summary>
+    public void AnnounceSelfFencing(TimeSpan guard) => _guard.Guard = guard;
+
     /// <summary>
     /// True from the moment that local stays were ended for want of a quorum (<see cref="NodeEffects.StaysEnded"/>) until there is one again: nobody may
     /// join a group on this node.

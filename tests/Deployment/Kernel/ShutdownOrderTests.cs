@@ -11,7 +11,7 @@ public sealed class ShutdownOrderTests
 
     private const string Daemon = """
         #!/bin/sh
-        case "$*" in *--check) exit 0 ;; esac
+        case "$*" in *--check | *--after-exit) exit 0 ;; esac
         trap 'echo "stop ${0##*/}" >>/run/mock/log; exit 0' TERM
         /usr/bin/sleep infinity &
         systemd-notify --ready

@@ -86,6 +86,70 @@ public sealed class GuardTests : IDisposable
     }
 
     [Fact]
+    public async Task The_promise_follows_systemds_settings_and_a_graceful_leave_resets_nothing()
+    {
+        var machine = new FakeGuardHost(_folder.Path) { Facts = FakeGuardHost.Exposed };
+        var stop = new TaskCompletionSource();
+        var device = new TellingWatchdog();
+        await using Daemon daemon = Daemon.Create(Configuration(), machine.Means((_, timeout) => device.Open(timeout)));
+        Task<bool> running = Task.Run(() => daemon.RunAsync(_ => { }, stop.Task, CancellationToken.None), CancellationToken.None);
+        using var client = new HttpClient { BaseAddress = new Uri(Text($"http://127.0.0.1:{_api}")) };
+        await UntilLeaseAsync(client);
+        Assert.False(await PromisesAsync());
+
+        machine.Facts = FakeGuardHost.Packaged;
+        await Eventually.Holds(PromisesAsync, "the promise");
+        machine.Facts = FakeGuardHost.Packaged with { Manager = null };
+        int reads = machine.Reads;
+        await Eventually.Holds(() => machine.Reads > reads + 2, "systemd not to answer");
+        Assert.True(await PromisesAsync());
+        machine.Facts = FakeGuardHost.Exposed;
+        await Eventually.Holds(async () => !await PromisesAsync(), "the promise to be withdrawn");
+
+        stop.SetResult();
+        Assert.True(await Eventually.Ends(running, "the daemon to end"));
+        Assert.Equal((0, false), (machine.Stops, File.Exists(machine.NotePath)));
+
+        async Task<bool> PromisesAsync() =>
+            (await client.GetStringAsync("/v1/nodes/n1")).Contains("selfFencingMs", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_daemon_that_cannot_leave_resets_the_machine_before_it_closes_the_device()
+    {
+        var device = new TellingWatchdog();
+        bool? wasClosed = null;
+        var machine = new FakeGuardHost(_folder.Path) { Stopping = () => wasClosed = device.Disposed };
+        var stop = new TaskCompletionSource();
+        using var hurry = new CancellationTokenSource();
+        await using Daemon daemon = Daemon.Create(Configuration(), machine.Means((_, timeout) => device.Open(timeout)));
+        Task<bool> running = Task.Run(() => daemon.RunAsync(_ => { }, stop.Task, hurry.Token), CancellationToken.None);
+        using var client = new HttpClient { BaseAddress = new Uri(Text($"http://127.0.0.1:{_api}")) };
+        await UntilLeaseAsync(client);
+
+        await hurry.CancelAsync();
+        stop.SetResult();
+        await Record.ExceptionAsync(() => Eventually.Ends(running, "the daemon to end"));
+
+        Assert.Equal((1, false, true), (machine.Stops, wasClosed, File.Exists(machine.NotePath)));
+    }
+
+    [Fact]
+    public async Task A_daemon_with_another_data_folder_does_not_touch_a_watchdog_that_a_crash_left_armed()
+    {
+        var device = new TellingWatchdog();
+        var machine = new FakeGuardHost(_folder.Path);
+        machine.LeaveNote(isAlive: false);
+        await using Daemon daemon = Daemon.Create(Configuration(), machine.Means((_, timeout) => device.Open(timeout)));
+
+        var error = await Assert.ThrowsAsync<ConfigurationException>(
+            () => daemon.RunAsync(_ => { }, Task.CompletedTask, CancellationToken.None));
+
+        Assert.Contains("about to be reset", error.Message, StringComparison.Ordinal);
+        Assert.Equal(0, device.Opened);
+    }
+
+    [Fact]
     public async Task A_port_that_is_taken_is_no_reason_for_a_reset()
     {
         using var taken = new System.Net.Sockets.TcpListener(System.Net.IPAddress.Loopback, _api);
@@ -142,6 +206,11 @@ public sealed class GuardTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
+
+    private static Task UntilLeaseAsync(HttpClient client) => Eventually.Holds(
+        async () => await Watchdog(client) is { ValueKind: JsonValueKind.Object } watchdog
+            && watchdog.GetProperty("verdict").GetString() == "has-lease",
+        "the node to have a lease");
 
     private static async Task<JsonElement> Watchdog(HttpClient client)
     {

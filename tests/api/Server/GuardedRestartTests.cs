@@ -1,9 +1,7 @@
 using System.Net.Sockets;
 using Cluster.Api.Server.Configuration;
-using Cluster.Api.Server.Fencing;
 using Cluster.Api.Server.Hosting;
 using Cluster.Client;
-using Cluster.Fencing.PoisonPill;
 using Cluster.Fencing.Watchdog;
 using Cluster.Membership;
 
@@ -16,6 +14,9 @@ public sealed class GuardedRestartTests : IDisposable
     private readonly TemporaryFolder _folder = new();
     private readonly int _peer = FreePorts.Take();
     private readonly CountingWatchdog _device = new();
+    private readonly FakeGuardHost _machine;
+
+    public GuardedRestartTests() => _machine = new FakeGuardHost(_folder.Path);
 
     public void Dispose() => _folder.Dispose();
 
@@ -32,6 +33,9 @@ public sealed class GuardedRestartTests : IDisposable
         Configure("6s");
         Assert.Contains("watchdog or poisonPill has changed", (await AskAsync(isDry: false))?.Reason, StringComparison.Ordinal);
         Configure("5s");
+        _machine.NextVersion = "0.7.0+80adadd2\n";
+        Assert.Contains("before 0.8.0", (await AskAsync(isDry: false))?.Reason, StringComparison.Ordinal);
+        _machine.NextVersion = "0.10.0\n";
         bool? hadApi = null;
         _device.Closed = () => hadApi ??= Accepts(_folder["api.sock"]);
         Task<RestartRefusal?> restarting = AskAsync(isDry: false);
@@ -49,7 +53,7 @@ public sealed class GuardedRestartTests : IDisposable
         await member.LeaveAsync(default);
         stop.SetResult();
         Assert.True(await Eventually.Ends(running, "the second daemon to end"));
-        Assert.True(_device.IsDisarmed);
+        Assert.Equal((true, 0, false), (_device.IsDisarmed, _machine.Stops, File.Exists(_machine.NotePath)));
     }
 
     [Fact]
@@ -112,7 +116,7 @@ public sealed class GuardedRestartTests : IDisposable
     private Daemon Create()
     {
         Configure("5s");
-        return Daemon.Create(ConfigurationFile.Load(_folder["n1.yaml"]), new GuardMeans((_, _) => _device, _device));
+        return Daemon.Create(ConfigurationFile.Load(_folder["n1.yaml"]), _machine.Means((_, _) => _device));
     }
 
     private void Configure(string timeout) => File.WriteAllText(_folder["n1.yaml"], $$"""
@@ -128,7 +132,7 @@ public sealed class GuardedRestartTests : IDisposable
         logLevel: critical
         """);
 
-    private sealed class CountingWatchdog : IWatchdogDevice, ISelfStopper
+    private sealed class CountingWatchdog : IWatchdogDevice
     {
         private int _pets;
 
@@ -149,8 +153,6 @@ public sealed class GuardedRestartTests : IDisposable
         public void Pet() => Interlocked.Increment(ref _pets);
 
         public void Disarm() => IsDisarmed = true;
-
-        public void Stop(PillAction action) => throw new InvalidOperationException("no pill was written");
 
         public void Dispose() => Closed?.Invoke();
     }

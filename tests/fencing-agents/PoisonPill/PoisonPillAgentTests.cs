@@ -1,3 +1,5 @@
+using Cluster.Fencing.Watchdog;
+
 namespace Cluster.Fencing.PoisonPill.Tests;
 
 public sealed class PoisonPillAgentTests
@@ -122,6 +124,20 @@ public sealed class PoisonPillAgentTests
         using PillWatcher watcher = Ready(world);
 
         Assert.Equal(FenceFailure.Configuration, (await world.RunAsync(world.Off())).Failure);
+    }
+
+    [Fact]
+    public async Task A_target_whose_watchdog_has_become_exposed_is_never_taken_for_stopped()
+    {
+        var world = new PillWorld(3);
+        using PillWatcher watcher = Ready(world);
+        watcher.Announce(ExposedGuard.Announce(WatchdogExposure.OpenedBySystemd, TimeSpan.Zero));
+        PillWorld.Look(watcher);
+
+        FenceResult result = await world.RunAsync(world.Off());
+
+        Assert.Equal((false, FenceFailure.Configuration), (result.Succeeded, result.Failure));
+        Assert.Contains("RebootWatchdogSec", result.Detail, StringComparison.Ordinal);
     }
 
     [Fact]

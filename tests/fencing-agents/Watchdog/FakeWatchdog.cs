@@ -1,7 +1,7 @@
 namespace Cluster.Fencing.Watchdog.Tests;
 
 /// <summary>A watchdog that tells of the reset instead of doing it, by a clock that the test moves.</summary>
-internal sealed class FakeWatchdog(TimeSpan timeout, Func<TimeSpan> clock) : IWatchdogDevice
+internal sealed class FakeWatchdog(TimeSpan timeout, Func<TimeSpan> clock) : IWatchdogDevice, IMachineReset
 {
     private TimeSpan _pettedAt = clock();
 
@@ -20,6 +20,13 @@ internal sealed class FakeWatchdog(TimeSpan timeout, Func<TimeSpan> clock) : IWa
     public bool Disarmed { get; private set; }
 
     public bool Disposed { get; private set; }
+
+    public bool HandedOver { get; private set; }
+
+    public bool Released { get; private set; }
+
+    /// <summary>For each active reset, whether the device was still open.</summary>
+    public List<bool> ResetsWhileOpen { get; } = [];
 
     /// <summary>Runs just before a pet reaches the device, as whatever may stop a thread there.</summary>
     public Action? BeforePet { get; set; }
@@ -46,6 +53,12 @@ internal sealed class FakeWatchdog(TimeSpan timeout, Func<TimeSpan> clock) : IWa
     }
 
     public void Disarm() => Disarmed = true;
+
+    public void HandOver() => HandedOver = true;
+
+    public void Reset() => ResetsWhileOpen.Add(!Disposed);
+
+    public void Release() => Released = true;
 
     /// <summary>As in the kernel, the close of an armed device pets it.</summary>
     public void Dispose()

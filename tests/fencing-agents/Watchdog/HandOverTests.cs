@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Cluster.Fencing.Watchdog.Tests;
@@ -14,22 +15,50 @@ public sealed class HandOverTests : IDisposable
     [Theory]
     [InlineData(1, true)]
     [InlineData(0, false)]
-    public void It_is_handed_over_armed_and_only_if_the_lease_outlasts_the_pet_on_close(int leaseSeconds, bool isHandedOver)
+    public void It_is_handed_over_open_and_freshly_petted_or_else_the_machine_is_reset(int leaseSeconds, bool isHandedOver)
     {
         var device = new FakeWatchdog(s_timeout, () => _now);
-        using var keeper = new WatchdogKeeper(device, mark: null, pills: null, () => _now, NullLogger.Instance);
-        TimeSpan leaseEnd = _now + TimeSpan.FromSeconds(leaseSeconds);
-        List<bool> closedAtLooks = [];
-        keeper.Follow(() =>
+        using var keeper = new WatchdogKeeper(device, mark: null, pills: null, () => _now, NullLogger.Instance)
         {
-            closedAtLooks.Add(device.Disposed);
-            return new WatchdogVitals(true, leaseEnd, false, _now.Ticks);
-        });
+            Machine = device,
+        };
+        TimeSpan leaseEnd = _now + TimeSpan.FromSeconds(leaseSeconds);
+        keeper.Follow(() => new WatchdogVitals(true, leaseEnd, false, _now.Ticks));
 
         Assert.Equal(isHandedOver, keeper.HandOver(pause => _now += pause));
+        keeper.Stop(inOrder: false);
 
-        Assert.DoesNotContain(false, closedAtLooks);
-        Assert.Equal((false, 0), (device.Disarmed, device.Pets));
+        Assert.Equal((isHandedOver, !isHandedOver, isHandedOver ? 1 : 0), (device.HandedOver, device.Disposed, device.Pets));
+        Assert.Equal(isHandedOver ? [] : [true], device.ResetsWhileOpen);
+        Assert.Equal((false, false), (device.Disarmed, device.Released));
+    }
+
+    [Fact]
+    public async Task The_descriptor_survives_an_exec_only_between_the_hand_over_and_the_successors_start()
+    {
+        string file = _folder["stand-in"];
+        await File.WriteAllTextAsync(file, "", TestContext.Current.CancellationToken);
+        using LinuxWatchdogDriver first = LinuxWatchdogDriver.Open(file);
+        int? descriptor = WatchdogFile.FindDescriptor(file);
+        Assert.False(await IsInheritedAsync(descriptor, file));
+
+        first.HandOver();
+        first.Dispose();
+        Assert.True(await IsInheritedAsync(descriptor, file));
+
+        WatchdogFile.KeepFromChildren(file);
+        Assert.False(await IsInheritedAsync(descriptor, file));
+        LinuxWatchdogDriver.TakeOver(file).Dispose();
+        Assert.Null(WatchdogFile.FindDescriptor(file));
+    }
+
+    [Fact]
+    public void Only_a_watchdog_of_the_kernel_has_a_kernel_name()
+    {
+        File.WriteAllText(_folder["watchdog0"], "");
+
+        string[] paths = [_folder["watchdog0"], _folder["missing"], _folder.Path, "/dev/null"];
+        Assert.All(paths, path => Assert.Null(WatchdogFile.KernelNameOf(path)));
     }
 
     [Fact]
@@ -56,5 +85,12 @@ public sealed class HandOverTests : IDisposable
         Assert.Throws<WatchdogException>(() => LinuxWatchdog.TakeOver("/dev/fake", s_timeout, _ => driver));
 
         Assert.Equal((0, true, true), (driver.Pets, driver.Ticks, device.CanDisarm));
+    }
+
+    private static async Task<bool> IsInheritedAsync(int? descriptor, string file)
+    {
+        using var child = Process.Start("test", [$"/proc/self/fd/{descriptor!.Value}", "-ef", file]);
+        await child.WaitForExitAsync(TestContext.Current.CancellationToken);
+        return child.ExitCode == 0;
     }
 }

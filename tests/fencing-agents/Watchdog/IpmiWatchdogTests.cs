@@ -73,6 +73,8 @@ public sealed class IpmiWatchdogTests
 
         public void Disable() => (Ticks, _startsWithPet) = (false, false);
 
+        public void HandOver() => throw new NotSupportedException();
+
         public string? IpmiParameter(string name) => name == "action" ? action : noWayOut;
 
         public void Dispose()

@@ -50,6 +50,8 @@ internal sealed class ScriptedDriver : IWatchdogDriver
 
     public void Disable() => throw new IOException("operation not supported");
 
+    public void HandOver() => throw new NotSupportedException();
+
     public string? IpmiParameter(string name) => null;
 
     public void Dispose() => IsClosed = true;

@@ -34,6 +34,25 @@ public sealed class WatchdogAgentTests
         Assert.NotEmpty(margin.Description);
     }
 
+    [Theory]
+    [InlineData(WatchdogExposure.Unchecked, "systemctl show")]
+    [InlineData(WatchdogExposure.OpenedBySystemd, "RebootWatchdogSec")]
+    [InlineData(WatchdogExposure.NoResetAfterExit, "--after-exit")]
+    [InlineData(WatchdogExposure.ResetNotPermitted, "sysrq-trigger")]
+    [InlineData((WatchdogExposure)9, "see the log")]
+    public async Task An_exposed_watchdog_is_no_evidence_and_its_probe_says_why(WatchdogExposure exposure, string remedy)
+    {
+        SelfFencing known = s_known with { Guard = ExposedGuard.Announce(exposure, s_known.Guard) };
+
+        FenceResult result = await Agent().ExecuteAsync(Off(known), CancellationToken.None);
+        FenceProbe probe = await Agent().ProbeAsync(
+            new ProbeRequest("n2", s_wait) { SelfFencing = known }, CancellationToken.None);
+
+        Assert.Equal((false, FenceFailure.Configuration, false), (result.Succeeded, result.Failure, probe.IsSound));
+        Assert.Contains(remedy, probe.Detail, StringComparison.Ordinal);
+        Assert.True(SelfFencingTime.Wait(known, TimeSpan.Zero) > TimeSpan.FromDays(49), "an older executor must refuse it too");
+    }
+
     [Fact]
     public async Task A_timer_that_fires_early_does_not_shorten_the_wait()
     {

@@ -15,7 +15,7 @@ public sealed class WatchdogKeeperTests : IDisposable
     {
         Mark("boot-1").Leave();
         _device = new FakeWatchdog(s_timeout, () => _now);
-        _keeper = new WatchdogKeeper(_device, Mark("boot-1"), pills: null, () => _now, NullLogger.Instance);
+        _keeper = new WatchdogKeeper(_device, Mark("boot-1"), pills: null, () => _now, NullLogger.Instance) { Machine = _device };
         _keeper.Follow(() => _vitals);
     }
 
@@ -100,7 +100,8 @@ public sealed class WatchdogKeeperTests : IDisposable
     {
         Assert.True(_keeper.Stop(inOrder: true));
 
-        Assert.Equal((true, true), (_device.Disarmed, _device.Disposed));
+        Assert.Equal((true, true, true), (_device.Disarmed, _device.Disposed, _device.Released));
+        Assert.Empty(_device.ResetsWhileOpen);
         Mark("boot-1").Leave();
     }
 
@@ -114,7 +115,8 @@ public sealed class WatchdogKeeperTests : IDisposable
 
         Assert.False(_keeper.Stop(inOrder));
 
-        Assert.Equal((false, true), (_device.Disarmed, _device.Disposed));
+        Assert.Equal((false, true, false), (_device.Disarmed, _device.Disposed, _device.Released));
+        Assert.Equal([true], _device.ResetsWhileOpen);
         var error = Assert.Throws<WatchdogException>(Mark("boot-1").Leave);
         Assert.Contains("about to be reset", error.Message, StringComparison.Ordinal);
     }
@@ -124,7 +126,22 @@ public sealed class WatchdogKeeperTests : IDisposable
     {
         _device.CanDisarm = false;
         Assert.False(_keeper.Stop(inOrder: true));
-        Assert.False(_device.Disarmed);
+        Assert.Equal((false, true), (_device.Disarmed, _device.Released));
+        Assert.Empty(_device.ResetsWhileOpen);
+    }
+
+    [Fact]
+    public void A_timer_that_the_kernel_has_stopped_is_replaced_by_an_active_reset_but_never_early()
+    {
+        _vitals = new WatchdogVitals(true, _now, false, 0);
+        Live(s_timeout);
+        _vitals = _vitals with { LeaseEndsAt = _now + TimeSpan.FromSeconds(1) };
+        Live(s_timeout + TimeSpan.FromSeconds(1));
+        Assert.Empty(_device.ResetsWhileOpen);
+
+        Live(TimeSpan.FromSeconds(1));
+
+        Assert.Equal([true], _device.ResetsWhileOpen);
     }
 
     [Fact]

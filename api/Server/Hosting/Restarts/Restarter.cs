@@ -56,6 +56,7 @@ internal sealed partial class Restarter(DaemonConfiguration configuration, NodeG
         try
         {
             refusal = Objection()
+                ?? (guard is null ? null : await guard.CheckNextProgramAsync().ConfigureAwait(false))
                 ?? await _runtime!.PrepareRestartAsync(configuration.RestartGrace, isDry: true).ConfigureAwait(false)
                 ?? await WaitForWatchdogAsync().ConfigureAwait(false)
                 ?? (isDry ? null : await _runtime.PrepareRestartAsync(configuration.RestartGrace, isDry).ConfigureAwait(false));

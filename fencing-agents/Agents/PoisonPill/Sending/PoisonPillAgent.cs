@@ -1,4 +1,5 @@
 using System.Globalization;
+using Cluster.Fencing.Watchdog;
 
 namespace Cluster.Fencing.PoisonPill;
 
@@ -146,6 +147,11 @@ internal sealed class PoisonPillAgent(PillOptions options, string cluster, strin
         if (owner.Guard <= TimeSpan.Zero)
         {
             return $"{name} reports no watchdog, so a pill would prove nothing if it hangs; configure 'watchdog' on it";
+        }
+
+        if (ExposedGuard.Explain(name, ExposedGuard.Read(owner.Guard)) is { } exposure)
+        {
+            return exposure;
         }
 
         var wait = WaitFor(target, set, owner);

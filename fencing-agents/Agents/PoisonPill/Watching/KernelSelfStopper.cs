@@ -14,6 +14,11 @@ public sealed partial class KernelSelfStopper : ISelfStopper
     private const int AutoBoot = 0x01234567;
     private const int PowerOff = 0x4321FEDC;
 
+    private const int MayWrite = 2; // W_OK
+
+    /// <summary>Whether this process may stop the machine; not where the magic key is read-only, as in a container.</summary>
+    public static bool IsPermitted => File.Exists(MagicKey) ? Access(MagicKey, MayWrite) == 0 : Environment.IsPrivilegedProcess;
+
     /// <inheritdoc />
     public void Stop(PillAction action)
     {
@@ -29,6 +34,9 @@ public sealed partial class KernelSelfStopper : ISelfStopper
 
         _ = Reboot(off ? PowerOff : AutoBoot);
     }
+
+    [LibraryImport("libc", EntryPoint = "access", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Access(string path, int mode);
 
     [LibraryImport("libc", EntryPoint = "reboot", SetLastError = true)]
     private static partial int Reboot(int command);

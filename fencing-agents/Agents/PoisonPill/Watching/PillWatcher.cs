@@ -131,6 +131,9 @@ public sealed partial class PillWatcher : IPillGuard, IDisposable
     /// <summary>Heeds pills for an incarnation that a former clusterd ran on this boot, too. To be called before <see cref="Start"/>.</summary>
     public void TakeOver(ulong life) => Remember(life);
 
+    /// <summary>Replaces <see cref="PillWatcherOptions.Guard"/> on the devices. From any thread.</summary>
+    public void Announce(TimeSpan guard) => _devices.ForEach(device => device.Announce(guard));
+
     /// <summary>Ends the looking.</summary>
     /// <param name="inOrder">Whether the node left in good order: then the devices say that nobody of it is to be stopped.</param>
     public void Stop(bool inOrder)

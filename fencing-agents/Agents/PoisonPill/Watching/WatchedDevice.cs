@@ -9,6 +9,7 @@ internal sealed class WatchedDevice(string path, Func<string, IBlockDevice> open
     private PillDevice? _device;
     private OwnerBlock? _said;
     private long _goodSinceTicks = Never;
+    private long _guardTicks = options.Guard.Ticks;
     private long _reads;
     private long _failures;
     private string _trouble = "";
@@ -68,7 +69,8 @@ internal sealed class WatchedDevice(string path, Func<string, IBlockDevice> open
             }
 
             var sequence = _said?.Sequence ?? _device!.ReadOwner(options.Slot)?.Sequence ?? 0;
-            Say(new OwnerBlock(set.Set, options.Slot, options.Node, life, options.Guard, sequence));
+            var guard = new TimeSpan(Volatile.Read(ref _guardTicks));
+            Say(new OwnerBlock(set.Set, options.Slot, options.Node, life, guard, sequence));
             var since = clock();
             if (_device!.ReadMessage(options.Slot) is { } message)
             {
@@ -91,6 +93,9 @@ internal sealed class WatchedDevice(string path, Func<string, IBlockDevice> open
 
         return null;
     }
+
+    /// <summary>Replaces the guard that the next look writes. From any thread.</summary>
+    public void Announce(TimeSpan guard) => Volatile.Write(ref _guardTicks, guard.Ticks);
 
     /// <summary>Nothing was found that was begun to be looked for then.</summary>
     public void Good(TimeSpan since)

@@ -7,6 +7,7 @@ namespace Cluster.Fencing.Watchdog;
 /// was last petted at p ≤ D, the machine is reset at p + W, so a late pet comes before p + W ≤ D + W, and there is none after it, because the next decision finds the lease over. The kernel
 /// pets once more when the device is closed without the magic character, as it is when the process dies. That happens once, and before D + 2 W, or the machine has been reset already.
 /// So the machine is reset before D + 3 W. Hence the promise G = 3 W (<see cref="Guard"/>).</para>
+/// <para>No other program pets or changes the timer meanwhile; see <see cref="IMachineReset"/>.</para>
 /// <para><b>Nodes of the first release</b> announce 2 W, which is a whole multiple of 2 s. A millisecond added to G tells the two apart, in the log and on poison-pill devices,
 /// whose formats have no other place for it; <see cref="Covering"/> corrects the old value.</para>
 /// <para><b>How long the others wait.</b> Let the attempt be committed when the executor's clock shows c, and let the executor begin at e ≥ c. A fence attempt is committed only when the

@@ -55,6 +55,11 @@ internal sealed class WatchdogAgent(WatchdogOptions options, TimeProvider time, 
                 + "this time, stop it by another device or confirm by hand that it is stopped.");
         }
 
+        if (ExposedGuard.Explain(target, ExposedGuard.Read(known.Guard)) is { } exposure)
+        {
+            return FenceResult.Failed(FenceFailure.Configuration, exposure + ".");
+        }
+
         var wait = WaitFor(known);
         return wait <= deadline ? null : FenceResult.Failed(
             FenceFailure.Configuration,

@@ -25,4 +25,7 @@ public interface IWatchdogDevice : IDisposable
     /// <summary>Stops the timer for good. Not to be called while anybody may count on it.</summary>
     /// <exception cref="IOException">The driver refused; the time goes on.</exception>
     void Disarm();
+
+    /// <summary>Ends the use of the device, but leaves it open for the program that this process executes next.</summary>
+    void HandOver() => Dispose();
 }

@@ -34,6 +34,9 @@ internal interface IWatchdogDriver : IDisposable
     /// <exception cref="IOException">The driver refused.</exception>
     void Disable();
 
+    /// <summary>Gives up the descriptor without closing it, and lets it survive execve(2).</summary>
+    void HandOver();
+
     /// <summary>A parameter of the module <c>ipmi_watchdog</c>; null when the system does not tell.</summary>
     string? IpmiParameter(string name);
 }

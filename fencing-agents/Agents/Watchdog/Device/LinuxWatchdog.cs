@@ -75,11 +75,11 @@ public sealed class LinuxWatchdog : IWatchdogDevice
     }
 
     /// <summary>
-    /// Opens a device that a former clusterd left armed. Unlike <see cref="Open(string, TimeSpan)"/> it sets no timeout, which
+    /// Takes a device that a former clusterd left armed. Unlike <see cref="Open(string, TimeSpan)"/> it sets no timeout, which
     /// would pet once more, and does not stop the timer after a failure.
     /// </summary>
     /// <exception cref="WatchdogException">It cannot be opened, or has another timeout; the machine is reset.</exception>
-    public static LinuxWatchdog TakeOver(string path, TimeSpan timeout) => TakeOver(path, timeout, static at => LinuxWatchdogDriver.Open(at));
+    public static LinuxWatchdog TakeOver(string path, TimeSpan timeout) => TakeOver(path, timeout, LinuxWatchdogDriver.TakeOver);
 
     internal static LinuxWatchdog TakeOver(string path, TimeSpan timeout, Func<string, IWatchdogDriver> open)
     {
@@ -118,6 +118,9 @@ public sealed class LinuxWatchdog : IWatchdogDevice
         _disarmed = true;
         _driver.Dispose();
     }
+
+    /// <inheritdoc />
+    public void HandOver() => _driver.HandOver();
 
     /// <summary>Closes the device; without <see cref="Disarm"/> before, its timer goes on and resets the machine.</summary>
     public void Dispose() => _driver.Dispose();

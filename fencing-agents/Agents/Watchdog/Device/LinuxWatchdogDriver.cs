@@ -42,6 +42,18 @@ internal sealed partial class LinuxWatchdogDriver : IWatchdogDriver
         return new LinuxWatchdogDriver(new SafeFileHandle(descriptor, ownsHandle: true), path);
     }
 
+    /// <summary>Uses the descriptor of <see cref="HandOver"/>. Release 0.7.0 hands over none: then it opens the device.</summary>
+    /// <exception cref="IOException">It cannot be opened.</exception>
+    public static LinuxWatchdogDriver TakeOver(string path) => WatchdogFile.FindDescriptor(path) is { } descriptor
+        ? new LinuxWatchdogDriver(new SafeFileHandle(descriptor, ownsHandle: true), path)
+        : Open(path);
+
+    public void HandOver()
+    {
+        WatchdogFile.SetInheritable((int)_device.DangerousGetHandle(), isInheritable: true);
+        _device.SetHandleAsInvalid();
+    }
+
     public unsafe DriverInfo Support()
     {
         Info info;

@@ -24,6 +24,7 @@ public sealed partial class WatchdogKeeper : IDisposable
     private readonly Lock _ending = new();
     private Func<WatchdogVitals> _vitals = static () => WatchdogVitals.Unborn;
     private State _state;
+    private TimeSpan? _withheldSince;
     private bool _ended;
 
     /// <summary>Takes over an open watchdog, whose timer runs since now.</summary>
@@ -44,6 +45,9 @@ public sealed partial class WatchdogKeeper : IDisposable
         _thread = new Thread(Run) { IsBackground = true, Name = "cluster watchdog" };
     }
 
+    /// <summary>Resets the machine before an armed device is closed; null leaves that to the timer.</summary>
+    public IMachineReset? Machine { get; init; }
+
     /// <summary>How it is doing. From any thread.</summary>
     public WatchdogStatus Status
     {
@@ -61,7 +65,8 @@ public sealed partial class WatchdogKeeper : IDisposable
     public static TimeSpan PatienceOf(TimeSpan timeout) => timeout / 2 > s_leastPatience ? timeout / 2 : s_leastPatience;
 
     /// <summary>How long the keeper sleeps between a pet and its next decision.</summary>
-    internal static TimeSpan PauseOf(TimeSpan timeout) => timeout / PetsPerTimeout < s_longestPause ? timeout / PetsPerTimeout : s_longestPause;
+    public static TimeSpan PauseOf(TimeSpan timeout) =>
+        timeout / PetsPerTimeout < s_longestPause ? timeout / PetsPerTimeout : s_longestPause;
 
     /// <summary>Begins to pet.</summary>
     public void Start()
@@ -84,7 +89,8 @@ public sealed partial class WatchdogKeeper : IDisposable
     public void Follow(Func<WatchdogVitals> vitals) => Volatile.Write(ref _vitals, vitals);
 
     /// <summary>
-    /// Ends the petting. The watchdog is disarmed only when nothing on this machine can hold anything any more; otherwise it resets the machine, as the others expect.
+    /// Ends the petting. The watchdog is disarmed only when nothing on this machine can hold anything any more;
+    /// otherwise the machine is reset, as the others expect.
     /// </summary>
     /// <param name="inOrder">Whether the node left the cluster in good order, or never was a member.</param>
     /// <returns>True when it was disarmed.</returns>
@@ -95,24 +101,25 @@ public sealed partial class WatchdogKeeper : IDisposable
             return false;
         }
 
-        var disarmed = inOrder && Volatile.Read(ref _vitals)().HoldsNothing && Volatile.Read(ref _state).Verdict != PetVerdict.Poisoned && TryDisarm();
-        if (!disarmed)
+        if (!inOrder || !Volatile.Read(ref _vitals)().HoldsNothing || Volatile.Read(ref _state).Verdict == PetVerdict.Poisoned)
         {
-            LogLeftArmed(_logger, _device.Identity, _device.Timeout.TotalSeconds);
+            ResetAndClose();
+            return false;
         }
 
+        Machine?.Release();
+        var disarmed = TryDisarm();
         _device.Dispose();
         return disarmed;
     }
 
-    /// <summary>Ends the petting and leaves the watchdog armed, for a restarted clusterd to open within its timeout.</summary>
+    /// <summary>Ends the petting and leaves the watchdog armed and open, for the next clusterd to pet within its timeout.</summary>
     /// <remarks>
-    /// The close pets. It counts as the last pet that the rule allowed, because the rule is asked after it, and after the usual
-    /// pause. The next daemon's open then takes the place of the late pet in <see cref="SelfFencingTime"/>, and its close that of
-    /// the pet on close, so the promise stands. That daemon pets for nothing but a new lease or its devices.
+    /// The last pet is an ordinary one, and the device is never closed, so to the watchdog a restart is a pause of this thread.
+    /// The next daemon pets for nothing but a new lease or its devices.
     /// </remarks>
     /// <param name="sleep">Lets time pass.</param>
-    /// <returns>Whether the next daemon may open it (<see cref="ArmedMark.HandOver"/>); if not, the machine is reset.</returns>
+    /// <returns>Whether the next daemon may have it (<see cref="ArmedMark.HandOver"/>); if not, the machine is reset.</returns>
     public bool HandOver(Action<TimeSpan> sleep)
     {
         if (!EndPetting())
@@ -120,7 +127,6 @@ public sealed partial class WatchdogKeeper : IDisposable
             return false;
         }
 
-        _device.Dispose();
         for (var tries = 1; tries < PetsPerTimeout; tries++)
         {
             // Only the wait for a poison pill counts on the pause.
@@ -129,13 +135,16 @@ public sealed partial class WatchdogKeeper : IDisposable
                 sleep(PauseOf(_device.Timeout));
             }
 
-            if (_rule.Judge(Volatile.Read(ref _vitals)(), _clock()) == PetVerdict.HasLease)
+            var pets = _state.Pets;
+            Round();
+            if (_state.Verdict == PetVerdict.HasLease && _state.Pets > pets)
             {
+                _device.HandOver();
                 return true;
             }
         }
 
-        LogLeftArmed(_logger, _device.Identity, _device.Timeout.TotalSeconds);
+        ResetAndClose();
         return false;
     }
 
@@ -164,6 +173,23 @@ public sealed partial class WatchdogKeeper : IDisposable
         Volatile.Write(ref _state, petted
             ? new State(at, gap > before.WorstGap ? gap : before.WorstGap, verdict, before.Pets + 1)
             : before with { Verdict = verdict });
+
+        // The kernel stops many timers when it begins to reboot, kexec or power off, while processes still run.
+        _withheldSince = PettingRule.Allows(verdict) ? null : _withheldSince ?? now;
+        if (now - _withheldSince > _device.Timeout)
+        {
+            LogOverdue(_logger, _device.Identity);
+            Machine?.Reset();
+            _withheldSince = null;
+        }
+    }
+
+    /// <summary>The device stays open meanwhile, which keeps every other program out.</summary>
+    private void ResetAndClose()
+    {
+        LogLeftArmed(_logger, _device.Identity, _device.Timeout.TotalSeconds);
+        Machine?.Reset();
+        _device.Dispose();
     }
 
     /// <returns>False if it had ended before.</returns>
@@ -216,6 +242,7 @@ public sealed partial class WatchdogKeeper : IDisposable
     {
         if (!_device.CanDisarm)
         {
+            LogNoWayOut(_logger, _device.Identity);
             return false;
         }
 
@@ -281,6 +308,9 @@ public sealed partial class WatchdogKeeper : IDisposable
 
     [LoggerMessage(5609, LogLevel.Warning, "the watchdog {Identity} can't be disarmed (nowayout): this machine is reset after clusterd exits, even gracefully")]
     private static partial void LogNoWayOut(ILogger logger, string identity);
+
+    [LoggerMessage(5612, LogLevel.Critical, "the watchdog {Identity} is overdue: resetting this machine")]
+    private static partial void LogOverdue(ILogger logger, string identity);
 
     private sealed record State(TimeSpan PettedAt, TimeSpan WorstGap, PetVerdict Verdict, long Pets);
 }
