@@ -110,6 +110,13 @@ public sealed class LinkTests
         await Eventually.Holds(() => counting.Frames > 0, "the first of them, though nobody has said that they are to be sent");
     }
 
+    [Theory]
+    [InlineData("[fe80::1%3]:7000", "[fe80::2%9]:7001", "[fe80::2%3]:7001")]
+    [InlineData("[fe80::1%3]:7000", "[fd00::2]:7001", "[fd00::2]:7001")]
+    [InlineData("10.0.0.1:7000", "[fe80::2%9]:7001", "[fe80::2%9]:7001")]
+    public void A_link_local_member_is_called_on_this_nodes_interface(string own, string advertised, string called) =>
+        Assert.Equal(called, new LinkAddress(new NodeId(2), advertised).Within(LinkAddress.ScopeOf(own)).ToEndPoint().ToString());
+
     private sealed class Empty : OutgoingFrame
     {
         public override int Length => 1;

@@ -47,6 +47,7 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
     private readonly Dictionary<LinkAddress, SharedLink> _links = [];
     private readonly List<Task> _closing = [];
     private long _refused;
+    private long _ownScope;
     private bool _disposed;
 
     private MemberNetwork(IPEndPoint? endPoint, NodeId self, ILogger logger, bool defersAcks = false)
@@ -81,6 +82,7 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
             EvictsPendingHellos = true,
         };
         _listener = endPoint is null ? null : LinkListener.Start(listening, endPoint, this);
+        _ownScope = LinkAddress.ScopeOf($"{_listener?.EndPoint}");
     }
 
     /// <summary>Where this process listens.</summary>
@@ -115,8 +117,12 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
 
     /// <summary>Puts the member that is about to join with this endpoint on an in-memory link, if one is given.</summary>
     /// <exception cref="ArgumentException">Another member on the link has that endpoint.</exception>
-    public void Attach(InProcess.InMemoryLink? link, string endpoint) =>
+    public void Attach(InProcess.InMemoryLink? link, string endpoint)
+    {
+        // A listener on all addresses has no scope.
+        _ownScope = _ownScope != 0 ? _ownScope : LinkAddress.ScopeOf(endpoint);
         Inbox = link?.Open(new LinkAddress(new NodeId(Identity.Node), endpoint));
+    }
 
     /// <summary>Gives a member of this process its way to the others. Frames for it are dropped until then.</summary>
     public MemberPort Open(MemberId self, IMemberPortReceiver receiver)
@@ -134,7 +140,7 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
     /// <returns>The objection; empty when there is none.</returns>
     public string Answer(JoinProbe probe)
     {
-        Task<string> objection = probe.ObjectionAsync(Identity);
+        Task<string> objection = (probe with { Joiner = probe.Joiner.Within(_ownScope) }).ObjectionAsync(Identity);
         _key.PrepareHandshakes();
 
         // The pool adds a thread for one that waits for a task, so this delays no grant.
@@ -245,7 +251,7 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
                 try
                 {
                     StreamUpgrade? tls = address.Key is { } key ? _key.PinnedTo(Identity, key) : null;
-                    _links.Add(address, link = new SharedLink(_options with { Upgrade = tls }, address, Reconnected));
+                    _links.Add(address, link = new SharedLink(_options with { Upgrade = tls }, address, Reconnected, _ownScope));
                 }
                 catch (FormatException e)
                 {

@@ -16,12 +16,13 @@ internal sealed class SharedLink : IAsyncDisposable
     /// <param name="options">Settings.</param>
     /// <param name="address">The process to reach.</param>
     /// <param name="reconnected">Called after each connect but the first, on a thread of the pool.</param>
+    /// <param name="ownScope">See <see cref="LinkAddress.Within"/>.</param>
     /// <exception cref="FormatException">The address is none.</exception>
-    public SharedLink(LinkOptions options, LinkAddress address, Action<SharedLink> reconnected)
+    public SharedLink(LinkOptions options, LinkAddress address, Action<SharedLink> reconnected, long ownScope = 0)
     {
         Address = address;
         long seen = 1;
-        _link = new OutboundLink(options, address.Node.Value, address.ToEndPoint(), status =>
+        _link = new OutboundLink(options, address.Node.Value, address.Within(ownScope).ToEndPoint(), status =>
         {
             // Reports of one connection come one after the other.
             if (status.Priority == LinkPriority.Bulk && status.IsConnected && status.Connects > seen)
