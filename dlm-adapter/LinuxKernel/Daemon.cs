@@ -71,7 +71,10 @@ internal sealed class Daemon(DaemonSettings settings, ILoggerFactory loggers)
     private async Task<int> ControlAsync(DaemonContext context, ControllerRecord record, CancellationToken signal)
     {
         string address = context.Address.ToString();
-        bool isConfigured = record.Address == address && ConfigFs.IsLocal(context.Self.Value);
+
+        // Release 0.7.0 wrote a link-local address without its scope, at which the kernel can't listen.
+        bool isConfigured = record.Address == address && ConfigFs.IsLocal(context.Self.Value)
+            && (!context.Address.IsIPv6LinkLocal || KernelFiles.HasLockSpaces);
         if (!isConfigured)
         {
             if (!SpinWait.SpinUntil(() => !KernelFiles.HasLockSpaces, s_releaseWait))
@@ -102,7 +105,8 @@ internal sealed class Daemon(DaemonSettings settings, ILoggerFactory loggers)
         }
 
         using ControlLoop loop = new(new ControllerCore(context.Self, address, settings.JoinTimeout), _kernel, context, posix);
-        loop.Start(record, _kernel.Survey().Since(before));
+        bool hasReleaseRecover = ConfigFs.HasReleaseRecover(context.Self.Value);
+        loop.Start(record, _kernel.Survey().Since(before) with { HasReleaseRecover = hasReleaseRecover });
         new Thread(() => Listen(events, clients, loop)) { Name = "dlm uevents", IsBackground = true }.Start();
         Log.Ready(_logger, context.Self.Value, context.Membership.Current.Cluster, address);
         NotifyReady($"node {context.Self.Value} at {address}");
@@ -168,7 +172,9 @@ internal sealed class Daemon(DaemonSettings settings, ILoggerFactory loggers)
                 Uevent next = events.Receive();
                 if (next.ToInput() is { } input)
                 {
-                    loop.Post(input);
+                    loop.Post(input is Input.Online online
+                        ? online with { IsGfs2 = KernelFiles.Gfs2Of(online.Space) != Gfs2State.None }
+                        : input);
                 }
 
                 clients.Take(next);

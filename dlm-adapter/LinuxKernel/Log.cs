@@ -51,6 +51,9 @@ internal static partial class Log
     [LoggerMessage(4510, LogLevel.Critical, "Failed. The kernel keeps its locks, and the next cluster-dlmd adopts them")]
     public static partial void Failed(ILogger logger, Exception failure);
 
+    [LoggerMessage(4511, LogLevel.Error, "{Space}: locking is stopped on all nodes, and waits for {What}")]
+    public static partial void Held(ILogger logger, string space, string what);
+
     [LoggerMessage(EventId = 4503, Message = "{Space}: {What}")]
     private static partial void Event(ILogger logger, LogLevel level, string space, string what);
 

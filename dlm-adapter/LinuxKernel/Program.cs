@@ -41,9 +41,13 @@ internal static class Program
             {
                 string text = result.Tokens.Single().Value;
                 if (!IPAddress.TryParse(text, out IPAddress? parsed)
-                    || parsed.Equals(IPAddress.Any) || parsed.Equals(IPAddress.IPv6Any) || parsed.IsIPv6LinkLocal)
+                    || parsed.Equals(IPAddress.Any) || parsed.Equals(IPAddress.IPv6Any))
                 {
                     result.AddError($"--address: '{text}' is not an IP address that other nodes can reach");
+                }
+                else if (parsed is { IsIPv6LinkLocal: true, ScopeId: 0 })
+                {
+                    result.AddError($"--address: '{text}' is link-local; add an interface of this node, as in fe80::1%eth0");
                 }
 
                 return parsed;

@@ -50,6 +50,21 @@ internal sealed class CommsTable(IEnumerable<Space> spaces, List<Effect> effects
         }
     }
 
+    /// <summary>Whether the entry with which the kernel knew this member may still be there.</summary>
+    public bool HasEntryOf(Peer peer) => _entries.GetValueOrDefault(peer.Node)?.Incarnation == peer.Incarnation;
+
+    /// <summary>A running node's connection is closed only when no lock space has the node: messages would be lost.</summary>
+    public bool TryRemoveUnused(uint node)
+    {
+        if (spaces.Any(space => space.Nodes.ContainsKey(node)))
+        {
+            return false;
+        }
+
+        Remove(node);
+        return true;
+    }
+
     public void Clear()
     {
         foreach (uint node in _entries.Keys.ToArray())
@@ -67,6 +82,11 @@ internal sealed class CommsTable(IEnumerable<Space> spaces, List<Effect> effects
         foreach (Space space in spaces.Where(space => space.Nodes.ContainsKey(node)))
         {
             space.Stop(effects);
+        }
+
+        foreach (Space space in spaces)
+        {
+            space.Withdrawn.Remove(node);
         }
 
         _entries.Remove(node);

@@ -19,6 +19,7 @@ internal sealed class ControllerCore
     private readonly ControllerMutation _mutation;
     private readonly CommsTable _comms;
     private readonly KernelEvents _events;
+    private readonly Withdrawals _withdrawals;
     private readonly Generations _generations;
 
     public ControllerCore(NodeId self, string address, TimeSpan joinTimeout, ControllerMutation mutation = default)
@@ -26,7 +27,8 @@ internal sealed class ControllerCore
         (_self, _address, _joinTimeout, _mutation) = (self.Value, address, joinTimeout, mutation);
         _comms = new CommsTable(_spaces.Values, _effects);
         _events = new KernelEvents(joinTimeout, _effects, mutation);
-        _generations = new Generations(_self, _comms, _effects, mutation);
+        _withdrawals = new Withdrawals(_comms, _effects, mutation);
+        _generations = new Generations(_self, _comms, _withdrawals, _effects, mutation);
     }
 
     public IEnumerable<Space> Spaces => _spaces.Values;
@@ -42,6 +44,7 @@ internal sealed class ControllerCore
     /// <summary>The first step. The record and the kernel must have been through the takeover.</summary>
     public IReadOnlyList<Effect> Start(MonotonicTime now, ControllerRecord record, KernelSurvey found)
     {
+        _withdrawals.HasReleaseRecover = found.HasReleaseRecover;
         foreach (uint node in found.Comms.Where(node => node != _self))
         {
             _comms.Restore(Peer.Recorded(node, record.Comms));
@@ -54,7 +57,7 @@ internal sealed class ControllerCore
 
         foreach (FoundSpace waiting in found.Spaces.Where(space => !space.HasId))
         {
-            Take(new Input.Online(waiting.Name), now);
+            Take(new Input.Online(waiting.Name, waiting.Gfs2 != Gfs2State.None), now);
         }
 
         return Finish(now, hasChanged: true);
@@ -78,6 +81,7 @@ internal sealed class ControllerCore
         space.LeaveValue = recorded.LeaveValue;
         if (found is not { HasId: true })
         {
+            _withdrawals.Vanished(space, recorded.Use);
             _effects.Add(new KernelEffect.RemoveSpace(space.Name));
             _events.Abandon(space);
             return;
@@ -85,6 +89,12 @@ internal sealed class ControllerCore
 
         Invariant.Check(recorded.Use != KernelUse.Answering, "the takeover has finished a mount's answer");
         (space.Use, space.IsAnsweredAhead, space.AnswerBy) = (recorded.Use, recorded.IsAnsweredAhead, now + _joinTimeout);
+        space.IsGfs2 = found.Gfs2 != Gfs2State.None;
+        foreach (Peer peer in recorded.Withdrawn ?? [])
+        {
+            space.Withdrawn.Add(peer.Node, peer);
+        }
+
         foreach (uint node in found.Nodes)
         {
             space.Nodes.Add(node, Peer.Recorded(node, recorded.Nodes));
@@ -111,13 +121,15 @@ internal sealed class ControllerCore
         switch (input)
         {
             // An event from just before the survey is reported twice, perhaps only after the mount has been answered.
-            case Input.Online when space.Use is not (KernelUse.Joining or KernelUse.Mounted):
+            case Input.Online online when space.Use is not (KernelUse.Joining or KernelUse.Mounted):
+                space.IsGfs2 = online.IsGfs2;
                 Online(space, now);
                 break;
             case Input.Offline offline:
                 _events.Offline(space, offline.LeaveValue, now);
                 break;
             case Input.Removed:
+                _withdrawals.Vanished(space, space.Use);
                 _events.End(space, KernelUse.None);
                 break;
             case Input.PeersReached:
@@ -136,7 +148,7 @@ internal sealed class ControllerCore
                 DropMember(space);
                 break;
             case Input.MemberFound when space is { Stage: GroupStage.Out, HasMember: false }:
-                space.HasMember = true;
+                (space.HasMember, space.LeaveValue) = (true, _withdrawals.OfFoundMember(space));
                 _events.Abandon(space);
                 space.AdoptAt = now + s_adoptionPause;
                 break;
@@ -199,6 +211,9 @@ internal sealed class ControllerCore
             case GroupChange.Stopped stopped:
                 _generations.Stopped(space, stopped, now);
                 break;
+            case GroupChange.Started started when Withdrawals.IsBackTooSoon(space, _self, started):
+                _events.Refuse(space, MountError.Refused, "the other nodes have yet to recover its last use here; mount again");
+                break;
             case GroupChange.Started started:
                 if (_generations.Started(space, started, now) is { } problem && space.Use == KernelUse.Joining)
                 {
@@ -210,8 +225,8 @@ internal sealed class ControllerCore
                 }
 
                 break;
-            case GroupChange.Ready ready when !IsStopping:
-                _generations.Ready(space, ready, now);
+            case GroupChange.Ready ready when space.Configured == ready.Generation:
+                space.IsReady = true;
                 break;
             case GroupChange.Ended:
                 // The member may still be there, as when only events were missed. An adoption finds out.
@@ -228,6 +243,10 @@ internal sealed class ControllerCore
             if (IsStopping)
             {
                 _events.AnswerNow(space);
+            }
+            else
+            {
+                _generations.Advance(space, now);
             }
 
             _events.Advance(space, now);
@@ -270,6 +289,7 @@ internal sealed class ControllerCore
         {
             case { Stage: GroupStage.In, IsAbandoned: true }:
                 space.Stage = GroupStage.Leaving;
+                _withdrawals.Leaving(space);
                 _effects.Add(new Effect.Leave(space.Name, space.LeaveValue));
                 break;
             case { Stage: GroupStage.Out, HasMember: true } when now >= space.AdoptAt:
@@ -297,6 +317,7 @@ internal sealed class ControllerCore
         else if (_spaces.Values.Where(IsMounted).All(other => other.Stage == GroupStage.In))
         {
             (space.Stage, space.LeaveValue) = (GroupStage.Joining, 0);
+            _withdrawals.Joining(space);
             _effects.Add(new Effect.Join(space.Name));
         }
     }

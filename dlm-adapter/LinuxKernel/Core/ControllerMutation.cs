@@ -22,4 +22,16 @@ internal enum ControllerMutation
 
     /// <summary>Lets a mount wait for ever.</summary>
     NoMountDeadline,
+
+    /// <summary>Leaves as after an unmount when the kernel has released a lock space without an event.</summary>
+    UnseenReleaseAsClean,
+
+    /// <summary>Starts a kernel that can't be told of a withdraw.</summary>
+    WithdrawDropped,
+
+    /// <summary>Closes the connection to a withdrawn node although other lock spaces use it.</summary>
+    SharedCommsRemoved,
+
+    /// <summary>Takes every release without an event for a withdraw, also that of a lock space without GFS2.</summary>
+    UnseenReleaseAsWithdraw,
 }

@@ -19,4 +19,10 @@ internal sealed record ControllerRecord(string Address, IReadOnlyList<Peer> Comm
 }
 
 /// <inheritdoc cref="Space"/>
-internal sealed record SpaceRecord(string Name, KernelUse Use, IReadOnlyList<Peer> Nodes, uint LeaveValue, bool IsAnsweredAhead);
+internal sealed record SpaceRecord(
+    string Name,
+    KernelUse Use,
+    IReadOnlyList<Peer> Nodes,
+    uint LeaveValue,
+    bool IsAnsweredAhead,
+    IReadOnlyList<Peer>? Withdrawn = null);

@@ -13,6 +13,9 @@ internal abstract record Effect
     /// <param name="OrConnectedTo">If not null, working connections to all these addresses count too.</param>
     public sealed record CheckPeers(string Space, IReadOnlyList<string>? OrConnectedTo) : Effect;
 
+    /// <summary>The lock space stays stopped until an operator acts.</summary>
+    public sealed record ReportHeld(string Space, string WaitsFor) : Effect;
+
     public sealed record Join(string Space) : Effect;
 
     /// <summary>Takes over this node's member: to go on with it, or, unless <c>IsInUse</c>, only to leave.</summary>

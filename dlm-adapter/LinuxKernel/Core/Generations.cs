@@ -10,7 +10,8 @@ namespace Cluster.Locks.LinuxKernel.Core;
 /// that a node be removed only when it can't write any more (S3). A generation starts only on that evidence. Each member then
 /// stops and configures its kernel and acknowledges; the group's Ready is the barrier after which all start.
 /// </summary>
-internal sealed class Generations(uint self, CommsTable comms, List<Effect> effects, ControllerMutation mutation)
+internal sealed class Generations(
+    uint self, CommsTable comms, Withdrawals withdrawals, List<Effect> effects, ControllerMutation mutation)
 {
     public void Stopped(Space space, GroupChange.Stopped stopped, MonotonicTime now)
     {
@@ -21,7 +22,7 @@ internal sealed class Generations(uint self, CommsTable comms, List<Effect> effe
         {
             Peer[] departed = [.. space.Nodes.Values.Where(peer => stopped.Departed.Contains(new MemberId(peer.Member)))];
             Array.ForEach(departed, comms.RemoveFailed);
-            SetNodes(space, [.. space.Nodes.Values.Except(departed)], []);
+            SetNodes(space, [.. space.Nodes.Values.Except(departed)]);
             space.Start(now, effects);
         }
     }
@@ -43,6 +44,7 @@ internal sealed class Generations(uint self, CommsTable comms, List<Effect> effe
         }
 
         Array.ForEach(failed, comms.RemoveFailed);
+        withdrawals.Note(space, started.Departed.Where(member => member.Node.Value != self));
         Peer[] members = [.. started.Members.Select(Peer.Of)];
         string? problem = Peer.AddressProblem(members);
         if (problem is not null || members.Any(comms.IsOutdated))
@@ -60,7 +62,7 @@ internal sealed class Generations(uint self, CommsTable comms, List<Effect> effe
             effects.Add(new KernelEffect.SetId(space.Name, SpaceNames.IdOf(space.Name)));
         }
 
-        SetNodes(space, members, started.Departed);
+        SetNodes(space, members);
         space.Configured = started.Generation;
 
         if (mutation == ControllerMutation.StartBeforeBarrier)
@@ -71,16 +73,17 @@ internal sealed class Generations(uint self, CommsTable comms, List<Effect> effe
         return null;
     }
 
-    public void Ready(Space space, GroupChange.Ready ready, MonotonicTime now)
+    /// <summary>Starts a lock space that has passed the barrier.</summary>
+    public void Advance(Space space, MonotonicTime now)
     {
-        if (space.Configured == ready.Generation && !space.IsRunning)
+        if (space is { IsReady: true, IsRunning: false } && withdrawals.TryPrepareStart(space))
         {
             space.Start(now, effects);
         }
     }
 
     // By member, not by node: one that has left and come back has lost its locks and its part of the directory.
-    private void SetNodes(Space space, Peer[] members, IReadOnlyList<GroupMember> departed)
+    private void SetNodes(Space space, Peer[] members)
     {
         Peer[] gone = [.. space.Nodes.Values.Where(old => !members.Any(peer => peer.Member == old.Member))];
 
@@ -91,9 +94,8 @@ internal sealed class Generations(uint self, CommsTable comms, List<Effect> effe
 
         foreach (Peer old in gone)
         {
-            uint leaveValue = departed.FirstOrDefault(member => member.Id.Value == old.Member)?.LeaveValue ?? 0;
             space.Nodes.Remove(old.Node);
-            effects.Add(new KernelEffect.RemoveNode(space.Name, old.Node, leaveValue));
+            effects.Add(new KernelEffect.RemoveNode(space.Name, old.Node, withdrawals.ReleaseRecoverOf(space, old.Node)));
         }
 
         foreach (Peer peer in members)

@@ -7,7 +7,7 @@ namespace Cluster.Locks.LinuxKernel.Core;
 internal abstract record Input(string Space)
 {
     /// <summary>A mount created the lock space, and waits uninterruptibly for <see cref="KernelEffect.Answer"/>.</summary>
-    public sealed record Online(string Space) : Input(Space);
+    public sealed record Online(string Space, bool IsGfs2 = false) : Input(Space);
 
     /// <summary>Its last user is done, and waits likewise. From kernel 6.18 on, the event has a value for the others.</summary>
     public sealed record Offline(string Space, uint LeaveValue = 0) : Input(Space);

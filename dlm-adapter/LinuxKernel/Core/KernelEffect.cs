@@ -33,9 +33,10 @@ internal abstract record KernelEffect : Effect
         public override string ToString() => $"{Space}: add node {Node}";
     }
 
+    /// <summary>Only a kernel with <c>release_recover</c> takes a value other than 0.</summary>
     public sealed record RemoveNode(string Space, uint Node, uint LeaveValue) : KernelEffect
     {
-        public override string ToString() => $"{Space}: remove node {Node}";
+        public override string ToString() => $"{Space}: remove node {Node}{(LeaveValue == 0 ? "" : " (release_recover)")}";
     }
 
     /// <summary>Removes the lock space and its nodes from configfs, if it is there.</summary>

@@ -38,6 +38,7 @@ internal sealed class KernelEvents(TimeSpan joinTimeout, List<Effect> effects, C
     {
         space.MarkStopped();
         space.Use = next;
+        space.Withdrawn.Clear();
         if (space.Nodes.Count > 0 || next == KernelUse.Joining)
         {
             space.Nodes.Clear();

@@ -5,6 +5,9 @@ namespace Cluster.Locks.LinuxKernel.Core;
 /// <param name="Comms">The nodes that have a comms entry.</param>
 internal sealed record KernelSurvey(IReadOnlyList<FoundSpace> Spaces, IReadOnlyList<uint> Comms)
 {
+    /// <summary>The kernel reports a withdraw in its offline event, and can be told of another node's (6.18 and later).</summary>
+    public bool HasReleaseRecover { get; init; }
+
     public FoundSpace? Find(string name) => Spaces.FirstOrDefault(space => space.Name == name);
 
     /// <summary>
@@ -18,4 +21,12 @@ internal sealed record KernelSurvey(IReadOnlyList<FoundSpace> Spaces, IReadOnlyL
 /// <param name="Name">Its name.</param>
 /// <param name="HasId">False proves that its online event is unanswered, and that it has never been started.</param>
 /// <param name="Nodes">Its nodes in configfs.</param>
-internal sealed record FoundSpace(string Name, bool HasId, IReadOnlyList<uint> Nodes);
+/// <param name="Gfs2">The GFS2 that uses it.</param>
+internal sealed record FoundSpace(string Name, bool HasId, IReadOnlyList<uint> Nodes, Gfs2State Gfs2 = Gfs2State.None);
+
+internal enum Gfs2State
+{
+    None,
+    Healthy,
+    Withdrawn,
+}

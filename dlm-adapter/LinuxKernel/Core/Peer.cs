@@ -14,7 +14,7 @@ internal sealed record Peer(uint Node, string Name, ulong Member, ulong Incarnat
         member.NodeName,
         member.Id.Value,
         member.Incarnation.Value,
-        IPEndPoint.TryParse(member.Endpoint.Split(';')[0], out IPEndPoint? endpoint) ? endpoint.Address.ToString() : "");
+        AddressOf(member.Endpoint.Split(';')[0]));
 
     /// <summary>The recorded member for a node id in configfs. An entry that was never recorded matches no member.</summary>
     public static Peer Recorded(uint node, IEnumerable<Peer> record) =>
@@ -37,10 +37,16 @@ internal sealed record Peer(uint Node, string Name, ulong Member, ulong Incarnat
 
         return (from one in members
                 from other in members
-                where one.Node < other.Node && (one.Address == other.Address || IsIPv6(one) != IsIPv6(other))
+                where one.Node < other.Node && (one.Address == other.Address || KindOf(one) != KindOf(other))
                 select $"{one.Name} has {one.Address} and {other.Name} has {other.Address}, "
-                    + $"but the kernel needs different addresses of one family{Remedy}").FirstOrDefault();
+                    + $"but the kernel needs different addresses of one family, all or none link-local{Remedy}")
+            .FirstOrDefault();
     }
 
-    private static bool IsIPv6(Peer peer) => peer.Address.Contains(':', StringComparison.Ordinal);
+    // A scope numbers an interface of the member's own node. The kernel calls from the interface of its own address.
+    private static string AddressOf(string endpoint) =>
+        IPEndPoint.TryParse(endpoint, out IPEndPoint? parsed) ? new IPAddress(parsed.Address.GetAddressBytes()).ToString() : "";
+
+    private static (bool IsIPv6, bool IsLinkLocal) KindOf(Peer peer) =>
+        (peer.Address.Contains(':', StringComparison.Ordinal), IPAddress.Parse(peer.Address).IsIPv6LinkLocal);
 }

@@ -10,6 +10,8 @@ internal sealed class Space(string name)
 
     public KernelUse Use { get; set; }
 
+    public bool IsGfs2 { get; set; }
+
     /// <summary>The last write to its control file was a start.</summary>
     public bool IsRunning { get; private set; }
 
@@ -28,6 +30,15 @@ internal sealed class Space(string name)
 
     /// <summary>The generation that configfs describes, until the next stop.</summary>
     public Generation? Configured { get; set; }
+
+    /// <summary>All members have stopped for that generation.</summary>
+    public bool IsReady { get; set; }
+
+    /// <summary>By node id, the departed members whose journals the next recovery must have replayed.</summary>
+    public SortedDictionary<uint, Peer> Withdrawn { get; } = [];
+
+    /// <summary>The withdrawn member of which the kernel can't be told yet, so that it is not started.</summary>
+    public Peer? HeldFor { get; set; }
 
     public GroupStage Stage { get; set; }
 
@@ -56,6 +67,8 @@ internal sealed class Space(string name)
     public string WaitsFor => Stage switch
     {
         _ when Refusal is not null => $"an unmount or a reboot of this node ({Refusal})",
+        _ when HeldFor is { } peer => $"a reboot or the fencing of {peer.Name}, whose file system may have withdrawn: "
+            + "until then this kernel would not replay its journal",
         GroupStage.In when Departure is not null => $"fencing ({Departure})",
         GroupStage.In when Configured is null => "the group's next generation, which needs failed members to be fenced",
         GroupStage.In => "the other members to stop",
@@ -73,14 +86,15 @@ internal sealed class Space(string name)
     }
 
     /// <summary>For a lock space whose control file must not be written any more.</summary>
-    public void MarkStopped() => (IsRunning, Configured) = (false, null);
+    public void MarkStopped() => (IsRunning, Configured, IsReady, HeldFor) = (false, null, false, null);
 
     public void Start(MonotonicTime now, List<Effect> effects)
     {
         effects.Add(new KernelEffect.Start(name));
         (IsRunning, StartedAt) = (true, now);
         Starts++;
+        Withdrawn.Clear();
     }
 
-    public SpaceRecord ToRecord() => new(name, Use, [.. Nodes.Values], LeaveValue, IsAnsweredAhead);
+    public SpaceRecord ToRecord() => new(name, Use, [.. Nodes.Values], LeaveValue, IsAnsweredAhead, [.. Withdrawn.Values]);
 }

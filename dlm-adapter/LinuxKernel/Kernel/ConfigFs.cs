@@ -72,10 +72,20 @@ internal static class ConfigFs
         string folder = $"{Spaces}/{space}/nodes/{node}";
         if (leaveValue != 0)
         {
-            _ = Libc.Write($"{folder}/release_recover", Text(leaveValue)); // Kernels before 6.18 lack it.
+            Set($"{folder}/release_recover", Text(leaveValue));
         }
 
         Remove(folder);
+    }
+
+    /// <summary>Only a node's folder shows it; a version would miss backports. Needs <see cref="AddLocalComms"/>.</summary>
+    public static bool HasReleaseRecover(uint self)
+    {
+        const string Probe = "!probe"; // No lock space with this name is joined.
+        AddNode(Probe, self);
+        bool isThere = File.Exists($"{Spaces}/{Probe}/nodes/{self}/release_recover");
+        RemoveSpace(Probe);
+        return isThere;
     }
 
     public static void RemoveSpace(string space)
@@ -91,6 +101,7 @@ internal static class ConfigFs
         bool isIPv6 = address.AddressFamily == AddressFamily.InterNetworkV6;
         BitConverter.GetBytes((ushort)(isIPv6 ? 10 : 2)).CopyTo(storage, 0);
         address.GetAddressBytes().CopyTo(storage, isIPv6 ? 8 : 4);
+        BitConverter.GetBytes(isIPv6 ? (uint)address.ScopeId : 0).CopyTo(storage, 24);
         return storage;
     }
 

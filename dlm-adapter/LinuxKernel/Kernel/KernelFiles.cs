@@ -12,6 +12,17 @@ internal sealed class KernelFiles : IKernel
     /// <summary>Also counts a lock space that is being freed.</summary>
     public static bool HasLockSpaces => Directory.EnumerateDirectories(Spaces).Any();
 
+    /// <summary>GFS2 is in sysfs as CLUSTER:NAME from before it creates its lock space until it has released that.</summary>
+    public static Gfs2State Gfs2Of(string space, string top = "/sys/fs/gfs2")
+    {
+        string? folder = Array.Find(
+            Directory.Exists(top) ? Directory.GetDirectories(top) : [],
+            each => Path.GetFileName(each).Split(':', 2) is [_, string name] && name == space);
+        return folder is null ? Gfs2State.None
+            : ProcFs.TryRead($"{folder}/withdraw")?.Trim() == "0" ? Gfs2State.Healthy
+            : Gfs2State.Withdrawn;
+    }
+
     public void Apply(KernelEffect effect)
     {
         switch (effect)
@@ -62,7 +73,7 @@ internal sealed class KernelFiles : IKernel
             string name = Path.GetFileName(folder);
             if (IdOf(name) is { } id && (id == "0" || !isClosing))
             {
-                found.Add(new FoundSpace(name, id != "0", ConfigFs.NodesOf(name)));
+                found.Add(new FoundSpace(name, id != "0", ConfigFs.NodesOf(name), Gfs2Of(name)));
             }
         }
 

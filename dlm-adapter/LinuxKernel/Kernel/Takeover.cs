@@ -34,18 +34,23 @@ internal static class Takeover
         {
             bool isAnswering = space.Use == KernelUse.Answering;
             bool isAhead = space.IsAnsweredAhead;
+            SpaceRecord next = space with { Use = isAnswering ? KernelUse.Mounted : space.Use };
             if (isAnswering ? isWaiting != false : isWaiting == true && space.Use == KernelUse.Mounted)
             {
+                Gfs2State? user = kernel.Survey().Find(space.Name)?.Gfs2;
                 kernel.Apply(new KernelEffect.Answer(space.Name));
                 isWaiting = kernel.IsCallerWaiting();
                 isAhead = isWaiting != false;
-                if (!isAnswering && !isAhead)
+                if (!isAnswering && !isAhead
+                    && SpinWait.SpinUntil(() => kernel.Survey().Find(space.Name) is null, s_releaseTimeout)
+                    && user == Gfs2State.Healthy)
                 {
-                    SpinWait.SpinUntil(() => kernel.Survey().Find(space.Name) is null, s_releaseTimeout);
+                    // The event's value is lost, but GFS2 had not withdrawn while the event waited: it was an unmount.
+                    next = next with { Use = KernelUse.Released, LeaveValue = 0 };
                 }
             }
 
-            record = record.With(space with { Use = isAnswering ? KernelUse.Mounted : space.Use, IsAnsweredAhead = isAhead });
+            record = record.With(next with { IsAnsweredAhead = isAhead });
         }
 
         return record;

@@ -145,6 +145,9 @@ internal sealed class ControlLoop(ControllerCore core, IKernel kernel, DaemonCon
             case Effect.CheckPeers check when kernel.HasReachedPeers(check):
                 Post(new Input.PeersReached(check.Space));
                 break;
+            case Effect.ReportHeld held:
+                Log.Held(_logger, held.Space, held.WaitsFor);
+                break;
             case Effect.Join join:
                 SpaceShell joining = ShellOf(join.Space);
                 Request(joining.Link.FollowAsync(joining.Companion.OpenAsync(isAdopted: false), adopts: false));

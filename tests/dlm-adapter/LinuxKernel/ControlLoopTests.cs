@@ -61,8 +61,9 @@ public sealed class ControlLoopTests : IDisposable
     }
 
     [Fact]
-    public async Task An_unmount_keeps_the_comms_entry_and_passes_its_value_on()
+    public async Task A_withdraw_keeps_the_comms_entry_of_a_kernel_that_takes_its_value()
     {
+        _one.Restart(new KernelSurvey([], []) { HasReleaseRecover = true });
         await MountBothAsync();
 
         Assert.Equal(s_done, await _two.AskAsync(new Input.Offline("fs", LeaveValue: 1)));
@@ -96,6 +97,53 @@ public sealed class ControlLoopTests : IDisposable
 
         await _one.WaitAsync(calls => calls.Contains(new KernelEffect.RemoveNode("fs", 2, 0)));
         Assert.Equal(["close"], _two.Calls.OfType<string>());
+    }
+
+    [Theory]
+    [InlineData(true, true, true)]
+    [InlineData(true, false, false)]
+    [InlineData(false, true, false)]
+    public async Task A_release_that_no_controller_saw_is_a_failure_if_it_may_be_a_withdraw(bool isNew, bool isGfs2, bool replays)
+    {
+        await MountBothAsync(isGfs2);
+
+        _two.Restart(new KernelSurvey([], [1, 2]) { HasReleaseRecover = isNew });
+
+        await _one.WaitAsync(calls => calls.Count(s_start.Equals) == 3);
+        Assert.Equal(replays, _one.Calls.Contains(new KernelEffect.RemoveComms(2)));
+    }
+
+    [Fact]
+    public async Task An_old_kernel_recovers_from_a_withdraw_only_when_it_can_close_the_connection()
+    {
+        await MountBothAsync();
+        await _one.AskAsync(new Input.Online("vg"));
+        await _two.AskAsync(new Input.Online("vg"));
+        await _two.AskAsync(new Input.Offline("fs", LeaveValue: 1));
+        await _one.WaitAsync(calls =>
+            calls.SkipWhile(call => call is not KernelEffect.RemoveNode).Any(call => call is GroupChange.Ready));
+        Assert.Equal(2, _one.Calls.Count(s_start.Equals));
+
+        _one.Restart(new KernelSurvey([new FoundSpace("fs", true, [1]), new FoundSpace("vg", true, [1, 2])], [1, 2]));
+        await _one.WaitAsync(calls => calls.OfType<GroupChange.Ready>().Count() == 2);
+        Assert.Equal([new KernelEffect.Start("vg")], _one.Calls.OfType<KernelEffect>());
+
+        await _two.AskAsync(new Input.Offline("vg"));
+        await _one.WaitAsync(calls => calls.Contains(s_start));
+        Assert.Contains(new KernelEffect.RemoveComms(2), _one.Calls.TakeWhile(call => !s_start.Equals(call)));
+    }
+
+    [Theory]
+    [InlineData("fe80::4%7", MountError.None)]
+    [InlineData("fe80::3%7", MountError.Invalid)]
+    [InlineData("fd00::4", MountError.Invalid)]
+    internal async Task The_scope_of_another_nodes_address_means_nothing(string address, MountError error)
+    {
+        using ControlledNode three = new(_cluster, "n3", "fe80::3%2"), four = new(_cluster, "n4", address);
+        await three.AskAsync(new Input.Online("fs"));
+
+        Assert.Equal(error, (await four.AskAsync(new Input.Online("fs"))).Error);
+        Assert.Equal(error == MountError.None, four.Calls.Contains(new KernelEffect.AddComms(3, "fe80::3")));
     }
 
     [Theory]
@@ -178,10 +226,10 @@ public sealed class ControlLoopTests : IDisposable
         Assert.Equal([kept, waiting], after.Since(before).Spaces);
     }
 
-    private async Task MountBothAsync()
+    private async Task MountBothAsync(bool isGfs2 = false)
     {
-        Assert.Equal(s_done, await _one.AskAsync(new Input.Online("fs")));
-        Assert.Equal(s_done, await _two.AskAsync(new Input.Online("fs")));
+        Assert.Equal(s_done, await _one.AskAsync(new Input.Online("fs", isGfs2)));
+        Assert.Equal(s_done, await _two.AskAsync(new Input.Online("fs", isGfs2)));
         await _one.WaitAsync(calls => calls.Count(s_start.Equals) == 2);
     }
 }

@@ -12,7 +12,8 @@ public sealed class ControllerSimulationTests
     [
         "mount", "unmount", "journal replayed", "failed and back in one recovery", "adoption", "adoption to leave",
         "unmount without a controller", "death within a step", "restart in AwaitsOnlineAnswer", "restart in AwaitsOfflineAnswer",
-        "answer on a guess", "answer TimedOut", "answer Refused",
+        "answer on a guess", "answer TimedOut", "answer Refused", "withdraw", "withdraw without a controller",
+        "withdraw replayed by a new kernel", "withdraw replayed by an old kernel", "held for a withdraw",
     ];
 
     [Fact]
@@ -34,6 +35,10 @@ public sealed class ControllerSimulationTests
     [InlineData(nameof(ControllerMutation.StartBeforeBarrier), "barrier")]
     [InlineData(nameof(ControllerMutation.RejoinUnnoticed), "rejoin")]
     [InlineData(nameof(ControllerMutation.NoMountDeadline), "hang")]
+    [InlineData(nameof(ControllerMutation.UnseenReleaseAsClean), "withdraw")]
+    [InlineData(nameof(ControllerMutation.WithdrawDropped), "withdraw")]
+    [InlineData(nameof(ControllerMutation.SharedCommsRemoved), "connection")]
+    [InlineData(nameof(ControllerMutation.UnseenReleaseAsWithdraw), "stall")]
     public void A_mutant_is_caught(string mutation, string promise) => Assert.Contains(
         Enumerable.Range(1, MaxSeedsForMutant)
             .SelectMany(seed => KernelSimulation.Run(seed, Enum.Parse<ControllerMutation>(mutation)).Violations),

@@ -16,6 +16,7 @@ public sealed class KernelFormatTests
     [Theory]
     [InlineData("10.77.0.2", "020000000A4D0002")]
     [InlineData("fd00::1", "0A00000000000000FD000000000000000000000000000001")]
+    [InlineData("fe80::1%3", "0A00000000000000FE80000000000000000000000000000103000000")]
     public void An_address_is_a_whole_sockaddr_storage_without_a_port(string address, string start) =>
         Assert.Equal(start.PadRight(256, '0'), Convert.ToHexString(ConfigFs.SocketAddressOf(IPAddress.Parse(address))));
 
@@ -53,6 +54,7 @@ public sealed class KernelFormatTests
     [Theory]
     [InlineData("--address", "node1")]
     [InlineData("--address", "0.0.0.0")]
+    [InlineData("--address", "fe80::1")]
     [InlineData("--evidence", "process-exited")]
     [InlineData("--evidence", "lease-expired")]
     [InlineData("--evidence", "rumour")]
@@ -60,6 +62,23 @@ public sealed class KernelFormatTests
     [InlineData("--join-timeout", "soon")]
     public void A_bad_option_is_named(string option, string value) => Assert.Contains(
         Program.Command().Parse([option, value]).Errors, error => error.Message.Contains(option, StringComparison.Ordinal));
+
+    [Fact]
+    public void A_link_local_address_is_taken_with_its_interface() =>
+        Assert.Empty(Program.Command().Parse(["--address", "fe80::1%lo"]).Errors);
+
+    [Fact]
+    public void A_gfs2_is_found_by_the_name_of_its_lock_space()
+    {
+        using TemporaryFolder top = new();
+        File.WriteAllText($"{Directory.CreateDirectory(top["prod:data"]).FullName}/withdraw", "0\n");
+        File.WriteAllText($"{Directory.CreateDirectory(top["prod:data2"]).FullName}/withdraw", "1\n");
+
+        Assert.Equal(Gfs2State.Healthy, KernelFiles.Gfs2Of("data", top.Path));
+        Assert.Equal(Gfs2State.Withdrawn, KernelFiles.Gfs2Of("data2", top.Path));
+        Assert.Equal(Gfs2State.None, KernelFiles.Gfs2Of("ata", top.Path));
+        Assert.Equal(Gfs2State.None, KernelFiles.Gfs2Of("data", top["no module"]));
+    }
 
     [Fact]
     public void No_option_is_needed() => Assert.Empty(Program.Command().Parse([]).Errors);

@@ -53,7 +53,7 @@ internal sealed class GroupModel(string name, Func<ulong> nextIndex)
         }
     }
 
-    public void Leave(uint node) => Depart(node, DepartureCause.Left);
+    public void Leave(uint node, uint value) => Depart(node, DepartureCause.Left, value);
 
     /// <summary>The node is declared down, which proves nothing.</summary>
     public void Down(uint node) => Depart(node, DepartureCause.Unspecified);
@@ -76,13 +76,13 @@ internal sealed class GroupModel(string name, Func<ulong> nextIndex)
         }
     }
 
-    private void Depart(uint node, DepartureCause cause)
+    private void Depart(uint node, DepartureCause cause, uint value = 0)
     {
         if (MemberOn(node) is { } member)
         {
             Members.Remove(member);
             _followers.Remove(member.Id);
-            _departed.Add(member with { Departure = cause });
+            _departed.Add(member with { Departure = cause, LeaveValue = value });
             Restart([member.Id]);
         }
     }

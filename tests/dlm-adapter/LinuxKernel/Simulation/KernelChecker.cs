@@ -6,6 +6,7 @@ namespace Cluster.Locks.LinuxKernel.Tests.Simulation;
 internal sealed class KernelChecker
 {
     private readonly List<KernelModel> _kernels = [];
+    private readonly HashSet<(string Space, uint Node)> _mayHaveWithdrawn = [];
 
     /// <summary>Each begins with the name of the promise.</summary>
     public List<string> Violations { get; } = [];
@@ -52,10 +53,31 @@ internal sealed class KernelChecker
             Check(replaysJournal, $"journal: {space} releases the locks of {former} without replaying its journal");
             Note(isReplaced ? "failed and back in one recovery" : "journal replayed");
         }
+        else if (former is { IsWithdrawn: true } && space.Caller is CallerState.Mounted or CallerState.AwaitsRecovery)
+        {
+            Check(replaysJournal, $"withdraw: {space} releases the locks of {former} without replaying its journal");
+            Note($"withdraw replayed by {(space.Kernel.HasReleaseRecover ? "a new" : "an old")} kernel");
+        }
         else if (former is not null && isReplaced)
         {
             Note("left and back in one recovery");
         }
+    }
+
+    /// <param name="space">It is being released.</param>
+    /// <param name="isSeen">Whether a controller can find out how.</param>
+    public void Releasing(ModelSpace space, bool isSeen)
+    {
+        if (space.IsWithdrawn || (!isSeen && space.IsGfs2 && space.Kernel.HasReleaseRecover))
+        {
+            _mayHaveWithdrawn.Add((space.Name, space.Kernel.Node));
+        }
+    }
+
+    public void Held(string space, uint forNode)
+    {
+        Note("held for a withdraw");
+        Check(_mayHaveWithdrawn.Contains((space, forNode)), $"stall: {space} waits for n{forNode}, which only unmounted");
     }
 
     public void Meeting(ModelSpace space, ModelSpace peer) => Check(
@@ -76,10 +98,17 @@ internal sealed class KernelChecker
         CheckAlone(space);
     }
 
-    public void RemovingComms(KernelModel kernel, uint node) => Check(
-        kernel.Spaces.TrueForAll(space =>
-            space.Locking == Locking.Stopped || space.Caller == CallerState.Freeing || !space.Members.ContainsKey(node)),
-        $"interface: n{kernel.Node} closes its connection to n{node} under a lock space that uses it");
+    public void RemovingComms(KernelModel kernel, uint node)
+    {
+        Check(
+            kernel.Spaces.TrueForAll(space =>
+                space.Locking == Locking.Stopped || space.Caller == CallerState.Freeing || !space.Members.ContainsKey(node)),
+            $"interface: n{kernel.Node} closes its connection to n{node} under a lock space that uses it");
+        Check(
+            !kernel.Spaces.Exists(space =>
+                space.IsInUse && space.Members.GetValueOrDefault(node)?.Known is { IsInUse: true, Kernel.IsOn: true }),
+            $"connection: n{kernel.Node} loses messages of n{node}, which runs and is still a member");
+    }
 
     public void Answering(ModelSpace space, MountError error)
     {

@@ -13,6 +13,9 @@ internal sealed class KernelModel(uint node, KernelChecker checker) : IKernel
     private readonly SortedDictionary<string, SortedDictionary<uint, (bool IsNew, CommsEntry? Entry)>> _configfs =
         new(StringComparer.Ordinal);
 
+    // The release_recover of each node's newest removal since the last start.
+    private readonly Dictionary<(string Space, uint Node), uint> _gone = [];
+
     private string[] _answeredAhead = [];
 
     public uint Node => node;
@@ -24,14 +27,17 @@ internal sealed class KernelModel(uint node, KernelChecker checker) : IKernel
     /// <summary>Its lock manager's port is unreachable.</summary>
     public bool IsFiltered { get; set; }
 
+    /// <summary>As Linux 6.19, whose GFS2 leaves the replay after a withdraw to the others. Else as 6.1.</summary>
+    public bool HasReleaseRecover { get; set; }
+
     public bool IsMonitored { get; private set; }
 
     public List<ModelSpace> Spaces { get; } = [];
 
     public Queue<Input> Events { get; } = [];
 
-    /// <summary>The generation whose change the controller is handling; only for the checker.</summary>
-    public ulong Handling { get; set; }
+    /// <summary>By lock space, the generation whose change the controller handled last; only for the checker.</summary>
+    public Dictionary<string, ulong> Handling { get; } = [];
 
     /// <summary>The one caller that holds the kernel's mutex for creating and releasing lock spaces.</summary>
     public ModelSpace? Busy => Spaces.Find(space => !space.IsInUse);
@@ -56,11 +62,15 @@ internal sealed class KernelModel(uint node, KernelChecker checker) : IKernel
         if (IsMonitored && Busy is null && Find(name) is null)
         {
             Spaces.Add(new ModelSpace(this, name));
-            Events.Enqueue(new Input.Online(name));
+            Events.Enqueue(new Input.Online(name, Spaces[^1].IsGfs2));
         }
     }
 
-    public void Unmount(string name)
+    public void Unmount(string name) => Release(name, withdraws: false);
+
+    public void Withdraw(string name) => Release(name, HasReleaseRecover && Find(name) is { IsGfs2: true });
+
+    private void Release(string name, bool withdraws)
     {
         if (Busy is not null || Find(name) is not { } space)
         {
@@ -70,8 +80,10 @@ internal sealed class KernelModel(uint node, KernelChecker checker) : IKernel
         space.WasAnsweredAhead |= space.HoldsAnswer;
         _answeredAhead = space.HoldsAnswer ? [.. _answeredAhead, name] : _answeredAhead;
         space.Caller = IsMonitored && !space.HoldsAnswer ? CallerState.AwaitsOfflineAnswer : CallerState.Freeing;
-        Send(new Input.Offline(name));
-        checker.Note(IsMonitored ? "unmount" : "unmount without a controller");
+        space.IsWithdrawn = withdraws;
+        Send(new Input.Offline(name, withdraws ? 1u : 0));
+        checker.Note((withdraws ? "withdraw" : "unmount") + (IsMonitored ? "" : " without a controller"));
+        checker.Releasing(space, isSeen: space.Caller == CallerState.AwaitsOfflineAnswer);
     }
 
     /// <summary>What the kernel's own threads do.</summary>
@@ -121,7 +133,9 @@ internal sealed class KernelModel(uint node, KernelChecker checker) : IKernel
                 _configfs[add.Space][add.Node] = (true, _comms.GetValueOrDefault(add.Node));
                 break;
             case KernelEffect.RemoveNode remove:
+                checker.Check(remove.LeaveValue == 0 || HasReleaseRecover, $"interface: n{node} has no release_recover");
                 _configfs.GetValueOrDefault(remove.Space)?.Remove(remove.Node);
+                _gone[(remove.Space, remove.Node)] = remove.LeaveValue;
                 break;
             case KernelEffect.RemoveSpace remove:
                 _configfs.Remove(remove.Space);
@@ -142,10 +156,16 @@ internal sealed class KernelModel(uint node, KernelChecker checker) : IKernel
 
     public KernelSurvey Survey() => new(
         [
-            .. Spaces.Where(space => space.Caller != CallerState.Freeing).Select(space =>
-                new FoundSpace(space.Name, space.Id != 0, [.. _configfs.GetValueOrDefault(space.Name)?.Keys.ToArray() ?? []])),
+            .. Spaces.Where(space => space.Caller != CallerState.Freeing).Select(space => new FoundSpace(
+                space.Name,
+                space.Id != 0,
+                [.. _configfs.GetValueOrDefault(space.Name)?.Keys.ToArray() ?? []],
+                !space.IsGfs2 ? Gfs2State.None : space.IsWithdrawn ? Gfs2State.Withdrawn : Gfs2State.Healthy)),
         ],
-        [.. _comms.Keys]);
+        [.. _comms.Keys])
+    {
+        HasReleaseRecover = HasReleaseRecover,
+    };
 
     // Without stacks a lost offline event is not found, which is a known limit; all else must work.
     public bool? IsCallerWaiting() => HidesStacks && Busy?.Caller != CallerState.AwaitsOfflineAnswer ? null : HasWaitingCaller;
@@ -163,6 +183,11 @@ internal sealed class KernelModel(uint node, KernelChecker checker) : IKernel
     private void Answer(ModelSpace space, MountError error)
     {
         checker.Answering(space, error);
+        if (space.Caller == CallerState.AwaitsOfflineAnswer && !IsMonitored)
+        {
+            checker.Releasing(space, isSeen: !HidesStacks);
+        }
+
         space.WasAnsweredAhead |= !IsMonitored;
         space.HoldsAnswer |= space.Caller is CallerState.AwaitsRecovery or CallerState.Mounted;
         space.Caller = space.Caller switch
@@ -177,14 +202,15 @@ internal sealed class KernelModel(uint node, KernelChecker checker) : IKernel
     private void Start(ModelSpace space)
     {
         SortedDictionary<uint, (bool IsNew, CommsEntry? Entry)> nodes = _configfs.GetValueOrDefault(space.Name) ?? [];
-        space.Generation = Handling;
+        space.Generation = Handling.GetValueOrDefault(space.Name);
         checker.Starting(space, [.. nodes.Keys]);
         foreach ((uint peer, ModelMember member) in space.Members.ToArray())
         {
             if (!nodes.TryGetValue(peer, out (bool IsNew, CommsEntry? Entry) listed) || listed.IsNew)
             {
                 space.Members.Remove(peer);
-                bool replaysJournal = !_comms.TryGetValue(peer, out CommsEntry? entry) || entry != member.Entry;
+                bool replaysJournal = !_comms.TryGetValue(peer, out CommsEntry? entry) || entry != member.Entry
+                    || (!listed.IsNew && _gone.GetValueOrDefault((space.Name, peer)) != 0);
                 checker.ReleasingLocks(space, member.Known, replaysJournal, isReplaced: listed.IsNew);
             }
         }
@@ -195,6 +221,7 @@ internal sealed class KernelModel(uint node, KernelChecker checker) : IKernel
             nodes[peer] = (false, entry);
         }
 
+        _gone.Keys.Where(key => key.Space == space.Name).ToList().ForEach(key => _gone.Remove(key));
         space.Locking = Locking.Recovering;
     }
 

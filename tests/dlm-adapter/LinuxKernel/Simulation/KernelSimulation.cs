@@ -7,7 +7,8 @@ namespace Cluster.Locks.LinuxKernel.Tests.Simulation;
 
 /// <summary>
 /// Machines mount and unmount three lock spaces under a seeded scheduler, while they crash, are cut off and fenced, and their
-/// controllers die between any two writes. Then the faults end, and everything must come to work.
+/// controllers die between any two writes. Their kernels are old, new or both, and file systems withdraw. Then the faults end,
+/// and everything must come to work.
 /// </summary>
 internal sealed class KernelSimulation
 {
@@ -16,6 +17,7 @@ internal sealed class KernelSimulation
 
     private readonly KernelChecker _checker = new();
     private readonly ControllerMutation _mutation;
+    private readonly double _shareOfNewKernels;
     private readonly ModelMachine[] _machines;
     private readonly GroupModel[] _groups;
     private readonly Dictionary<ModelSpace, MonotonicTime> _waitingSince = [];
@@ -28,6 +30,7 @@ internal sealed class KernelSimulation
     {
         _random = new SplitMix64((ulong)seed);
         _mutation = mutation;
+        _shareOfNewKernels = (seed % 4) switch { 0 => 0, 1 => 1, _ => 0.5 };
         _machines = [.. Enumerable.Range(1, 2 + (seed % 3)).Select(node => Boot((uint)node))];
         _groups = [.. "abc".Select(name => new GroupModel(name.ToString(), () => ++_index))];
     }
@@ -62,7 +65,9 @@ internal sealed class KernelSimulation
         }
         else if (machine.Kernel.IsOn && _random.Chance(0.06))
         {
-            Action<string> use = _random.Chance(0.75) ? machine.Kernel.Mount : machine.Kernel.Unmount;
+            Action<string> use = _random.Chance(0.75) ? machine.Kernel.Mount
+                : _random.Chance(0.7) ? machine.Kernel.Unmount
+                : machine.Kernel.Withdraw;
             use(Any(_groups).Name);
         }
         else
@@ -116,7 +121,7 @@ internal sealed class KernelSimulation
                 GroupOf(acknowledge.Space).Acknowledge(machine.Node, acknowledge.Generation);
                 break;
             case Effect.Leave leave:
-                GroupOf(leave.Space).Leave(machine.Node);
+                GroupOf(leave.Space).Leave(machine.Node, leave.LeaveValue);
                 machine.InboxOf(leave.Space).Enqueue(new Input.Left(leave.Space));
                 break;
         }
@@ -143,7 +148,8 @@ internal sealed class KernelSimulation
                 break;
             case 6:
                 // The kernel's event is sent, but never read.
-                machine.Kernel.Unmount(Any(_groups).Name);
+                Action<string> release = _random.Chance(0.7) ? machine.Kernel.Unmount : machine.Kernel.Withdraw;
+                release(Any(_groups).Name);
                 machine.KillController();
                 break;
             case 7:
@@ -177,6 +183,11 @@ internal sealed class KernelSimulation
             machine.Kernel.HidesStacks = _random.Chance(0.3);
             machine.StartController(_now);
         }
+        else if (machine.Spaces.Select(space => space.HeldFor).OfType<Peer>().FirstOrDefault() is { } withdrawn
+            && _machines[withdrawn.Node - 1].Incarnation.Value == withdrawn.Incarnation && _random.Chance(0.2))
+        {
+            DeclareDown(_machines[withdrawn.Node - 1]); // As the log asks the operator to.
+        }
         else if (_random.Chance(0.1))
         {
             (machine.IsDraining, machine.Kernel.IsFiltered) = (false, false);
@@ -204,7 +215,7 @@ internal sealed class KernelSimulation
         }
     }
 
-    // No machine is fenced here unless a fault has already taken it down: restarts alone must be enough.
+    // No machine is fenced here unless a fault has taken it down or a withdraw asks for it: restarts alone must be enough.
     private void Settle()
     {
         foreach (ModelMachine machine in _machines)
@@ -243,7 +254,11 @@ internal sealed class KernelSimulation
     private bool HasNothing(ModelMachine machine) =>
         machine.Kernel.Spaces.Count == 0 && !machine.Spaces.Any() && _groups.All(group => group.MemberOn(machine.Node) is null);
 
-    private ModelMachine Boot(uint node) => new(node, _checker, _mutation) { Incarnation = new Incarnation(++_index) };
+    private ModelMachine Boot(uint node) => new(node, _checker, _mutation)
+    {
+        Incarnation = new Incarnation(++_index),
+        Kernel = { HasReleaseRecover = _random.Chance(_shareOfNewKernels) },
+    };
 
     private GroupModel GroupOf(string space) => _groups.Single(group => group.Name == space);
 

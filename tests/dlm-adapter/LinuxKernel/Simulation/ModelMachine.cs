@@ -85,12 +85,16 @@ internal sealed class ModelMachine(uint node, KernelChecker checker, ControllerM
             return;
         }
 
-        Kernel.Handling = (input as Input.Changed)?.Change switch
+        if (input is Input.Changed changed)
         {
-            GroupChange.Ready ready => ready.Generation.Value,
-            GroupChange.Started started => started.Generation.Value,
-            _ => 0,
-        };
+            Kernel.Handling[changed.Space] = changed.Change switch
+            {
+                GroupChange.Ready ready => ready.Generation.Value,
+                GroupChange.Started started => started.Generation.Value,
+                _ => 0,
+            };
+        }
+
         Carry(_core.Step(now, input));
     }
 
@@ -115,6 +119,9 @@ internal sealed class ModelMachine(uint node, KernelChecker checker, ControllerM
                     break;
                 case Effect.CheckPeers check when Kernel.HasReachedPeers(check):
                     Kernel.Events.Enqueue(new Input.PeersReached(check.Space));
+                    break;
+                case Effect.ReportHeld held:
+                    checker.Held(held.Space, Spaces.Single(space => space.Name == held.Space).HeldFor!.Node);
                     break;
                 case Effect.Join or Effect.Adopt or Effect.Acknowledge or Effect.Leave:
                     Requests.Enqueue(effect);

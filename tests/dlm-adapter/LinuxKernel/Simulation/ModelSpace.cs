@@ -19,6 +19,11 @@ internal sealed class ModelSpace(KernelModel kernel, string name)
     /// <summary>A takeover answered it on a guess, so the controller cannot stop it before its release.</summary>
     public bool WasAnsweredAhead { get; set; }
 
+    public bool IsGfs2 => name != "c";
+
+    /// <summary>Its file system has released it with a dirty journal.</summary>
+    public bool IsWithdrawn { get; set; }
+
     public bool HasRecovered { get; set; }
 
     /// <summary>The generation for which it was last started.</summary>
