@@ -73,36 +73,28 @@ internal sealed class StonithAgent(StonithOptions options, ISecretSource secrets
     /// <summary>
     /// A plug-in for one host takes any name for that host: one that it does not list would stop another machine than the target.
     /// </summary>
-    private async Task<FenceResult?> NotListedAsync(StonithRun run, FenceRequest request)
+    private async Task<(IReadOnlyList<string> Arguments, FenceResult? Failed)> ResolveAsync(StonithRun run, FenceRequest request)
     {
         if (options.Refusal is { } refusal)
         {
-            return FenceResult.Failed(FenceFailure.Configuration, refusal);
+            throw new FenceConfigurationException(refusal);
         }
 
         // The topology may use a device for a target that it does not name, and that goes by its own name then.
         var owners = options.HostsOf(request).SelectMany(host => options.Owners?[host] ?? []);
         if (owners.FirstOrDefault(owner => owner != request.Target) is { } other)
         {
-            return FenceResult.Failed(
-                FenceFailure.Configuration,
+            throw new FenceConfigurationException(
                 $"Fence device '{options.Device}' would use the host of {other} for {request.Target}, "
                 + $"so it was not called. Name the host of {request.Target} in 'hostMap'.");
         }
 
-        var (listed, failed) = await run.HostsAsync().ConfigureAwait(false);
-        return failed ?? options.HostsOf(request)
-            .Where(host => !listed.Contains(host, StringComparer.OrdinalIgnoreCase))
-            .Select(host => FenceResult.Failed(
-                FenceFailure.Configuration,
-                $"{run.Plugin} does not list '{host}' ({request.Target}) among the hosts that it can stop ({string.Join(", ", listed.Take(20))}). "
-                + "Set 'hostMap', or correct its parameter 'hostname' or 'hostlist'."))
-            .FirstOrDefault();
+        return await new StonithHosts(options, run, request.Target).ResolveAsync(options.HostsOf(request)).ConfigureAwait(false);
     }
 
     private async Task<FenceResult> MonitorAsync(StonithRun run, FenceRequest request)
     {
-        if (await NotListedAsync(run, request).ConfigureAwait(false) is { } missing)
+        if (await ResolveAsync(run, request).ConfigureAwait(false) is (_, { } missing))
         {
             return missing;
         }
@@ -125,7 +117,8 @@ internal sealed class StonithAgent(StonithOptions options, ISecretSource secrets
 
     private async Task<FenceResult> SwitchAsync(StonithRun run, FenceRequest request, PowerState wanted, CancellationToken cancellation)
     {
-        if (await NotListedAsync(run, request).ConfigureAwait(false) is { } missing)
+        var (hosts, missing) = await ResolveAsync(run, request).ConfigureAwait(false);
+        if (missing is not null)
         {
             return missing;
         }
@@ -133,7 +126,6 @@ internal sealed class StonithAgent(StonithOptions options, ISecretSource secrets
         var verb = wanted == PowerState.Off ? "off" : "on";
         var quarter = run.Remaining / 4;
         var reserve = quarter < LongestReserve ? quarter : LongestReserve;
-        var hosts = options.HostsOf(request);
         var answers = new List<AgentAnswer>();
         for (var at = 0; at < hosts.Count; at++)
         {

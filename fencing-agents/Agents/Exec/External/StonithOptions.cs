@@ -39,6 +39,10 @@ internal sealed record StonithOptions(
     /// <summary>The plug-in's name, for messages.</summary>
     public string PluginName => FamilyPrefix + Path.GetFileName(Executable);
 
+    /// <summary>The plug-in's file name behind any links, by which its faults are known.</summary>
+    public string PluginKind { get; } =
+        Path.GetFileName(File.ResolveLinkTarget(Executable, returnFinalTarget: true)?.FullName ?? Executable);
+
     /// <summary>Why the device is refused when it is added, and gives no evidence if it exists; null if it is not.</summary>
     public string? Refusal { get; init; }
 
@@ -100,7 +104,10 @@ internal sealed record StonithOptions(
 
     /// <summary>What the target is called by the plug-in: one name for each of its supplies.</summary>
     public IReadOnlyList<string> HostsOf(FenceRequest request) => request.Plugs.Count > 0 ? request.Plugs
-        : [Hosts.TryGetValue(request.Target, out var mapped) ? mapped : request.Target];
+        : Hosts.TryGetValue(request.Target, out var mapped) ? mapped.Split(',') : [request.Target];
+
+    /// <summary>One of the plug-in's own parameters; empty if it is not set.</summary>
+    public string Setting(string name) => Settings.FirstOrDefault(setting => setting.Key == name).Value ?? "";
 
     private static void CheckEvidence(FenceParameterReader read, bool verifies)
     {
