@@ -70,7 +70,10 @@ internal sealed class TrustedServer : IDisposable
                     FenceFailure.Configuration, mayPass: false, $"{_name} answered with a redirect ({(int)response.StatusCode}), which is never followed. Write the final address.");
             }
 
-            return new HttpAnswer(response.StatusCode, await ReadAsync(response, limit.Token).ConfigureAwait(false));
+            return new HttpAnswer(response.StatusCode, await ReadAsync(response, limit.Token).ConfigureAwait(false))
+            {
+                RetryAfter = HttpAnswer.RetryAfterOf(response.Headers),
+            };
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {

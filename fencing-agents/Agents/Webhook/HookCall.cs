@@ -17,14 +17,21 @@ internal sealed class HookCall(WebhookOptions options, byte[] secret, TrustedSer
 {
     private const int LongestDetail = 300;
 
+    // By default a third of the deadline, so that a repeat has time too.
+    private readonly TimeSpan _timeout =
+        options.RequestTimeout ?? TimeSpan.FromSeconds(Math.Clamp(request.Deadline.TotalSeconds / 3, 1, 5));
+
+    // By address, the last refusal that came with a Retry-After.
+    private readonly Dictionary<Uri, (Deadline Until, HttpFailure Refusal)> _waits = [];
+
     public TimeSpan Remaining => server.Remaining;
 
     public string Name => Called(options);
 
     public static string Called(WebhookOptions options) => $"The web service {options.Url.Authority}";
 
-    /// <summary>Asks something new.</summary>
-    public Task<HookAnswer> AskAsync(Uri address, string action) => AskAsync(address, action, NewId());
+    /// <summary>Asks whether the service works.</summary>
+    public Task<HookAnswer> MonitorAsync() => QueryAsync("monitor", request.Plugs);
 
     public static string NewId() => Guid.NewGuid().ToString();
 
@@ -39,13 +46,68 @@ internal sealed class HookCall(WebhookOptions options, byte[] secret, TrustedSer
         List<HookAnswer> answers = [];
         foreach (var plugs in request.Plugs.Chunk(1).DefaultIfEmpty([]))
         {
-            answers.Add(await AskAsync(options.StatusUrl, "status", NewId(), plugs).ConfigureAwait(false));
+            answers.Add(await QueryAsync("status", plugs).ConfigureAwait(false));
         }
 
         return HookStatus.Of(answers);
     }
 
+    // A question changes nothing, so it is asked again whenever the service names a time for that.
+    private async Task<HookAnswer> QueryAsync(string action, IReadOnlyList<string> plugs)
+    {
+        while (true)
+        {
+            try
+            {
+                return await AskAsync(options.StatusUrl, action, NewId(), plugs).ConfigureAwait(false);
+            }
+            catch (HttpFailure error) when (_waits.GetValueOrDefault(options.StatusUrl).Refusal == error)
+            {
+                // The next request waits, or fails if the time is too short.
+            }
+        }
+    }
+
     private async Task<HookAnswer> AskAsync(Uri address, string action, string id, IReadOnlyList<string> plugs)
+    {
+        await WaitAsAskedAsync(address).ConfigureAwait(false);
+
+        // An unanswered "on" is not repeated: one copy could succeed, and the other undo a later "off" (S3).
+        var answer = action == "on"
+            ? await SendAsync(address, action, id, plugs, cancellation).ConfigureAwait(false)
+            : await RepeatedRequest.SendAsync(token => SendAsync(address, action, id, plugs, token), _timeout, cancellation)
+                .ConfigureAwait(false);
+        if (answer.IsSuccess)
+        {
+            return Read(answer, action, id);
+        }
+
+        var refusal = Refused(answer, action);
+        if (refusal.MayPass && answer.RetryAfter is { } wait)
+        {
+            _waits[address] = (new Deadline(wait > options.Poll ? wait : options.Poll), refusal);
+        }
+
+        throw refusal;
+    }
+
+    // A wait past the deadline fails at once, so that the next fencing level need not wait for it.
+    private async Task WaitAsAskedAsync(Uri address)
+    {
+        while (_waits.TryGetValue(address, out var asked) && asked.Until.Remaining is { Ticks: > 0 } wait)
+        {
+            if (wait >= Remaining)
+            {
+                throw new HttpFailure(
+                    asked.Refusal.Failure, mayPass: false, $"{asked.Refusal.Message} Its Retry-After ends after the deadline.");
+            }
+
+            await Task.Delay(wait + TimeSpan.FromMilliseconds(1), cancellation).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<HttpAnswer> SendAsync(
+        Uri address, string action, string id, IReadOnlyList<string> plugs, CancellationToken token)
     {
         var body = JsonSerializer.SerializeToUtf8Bytes(
             new HookRequest(1, id, options.Device, request.Target, plugs, action, (long)Remaining.TotalMilliseconds), HookJson.Default.HookRequest);
@@ -55,13 +117,7 @@ internal sealed class HookCall(WebhookOptions options, byte[] secret, TrustedSer
         var timestamp = DateTimeOffset.UtcNow.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture);
         message.Headers.Add("Cluster-Timestamp", timestamp);
         message.Headers.Add("Cluster-Signature", $"v1={Sign(timestamp, body)}");
-        var answer = await server.SendAsync(message, cancellation).ConfigureAwait(false);
-        if (!answer.IsSuccess)
-        {
-            throw Refused(answer, action);
-        }
-
-        return Read(answer, action, id);
+        return await server.SendAsync(message, token).ConfigureAwait(false);
     }
 
     public Task PauseAsync(TimeSpan wanted) => Task.Delay(wanted < Remaining ? wanted : Remaining, cancellation);

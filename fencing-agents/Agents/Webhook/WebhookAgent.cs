@@ -50,7 +50,7 @@ internal sealed class WebhookAgent(WebhookOptions options, ISecretSource secrets
 
     private async Task<FenceResult> MonitorAsync(HookCall call)
     {
-        var answer = HookStatus.Of([await call.AskAsync(options.StatusUrl, "monitor").ConfigureAwait(false)]);
+        var answer = HookStatus.Of([await call.MonitorAsync().ConfigureAwait(false)]);
         return FenceResult.Done(answer.Power, Said($"{call.Name} answers.", answer));
     }
 

@@ -24,7 +24,13 @@ internal sealed record WebhookOptions(
         { Type = FenceParameterType.Choice, Choices = Effects },
         new("pollMs", Required: false, Secret: false, "500", "Interval in milliseconds at which the power state is polled after an order.")
         { Type = FenceParameterType.Integer },
+        new("requestTimeoutMs", Required: false, Secret: false, "a third of the deadline, from 1000 to 5000",
+            "Milliseconds after which an unanswered request is sent again with the same id. An 'on' is not.")
+        { Type = FenceParameterType.Integer },
     ];
+
+    /// <summary>When an unanswered request is sent again; null if that follows from the deadline.</summary>
+    public TimeSpan? RequestTimeout { get; init; }
 
     public static WebhookOptions From(FenceDevice device)
     {
@@ -38,7 +44,12 @@ internal sealed record WebhookOptions(
             ServerTrust.From(read),
             read.OneOf("effect", Effects) == "fabric",
             TimeSpan.FromMilliseconds(read.Integer("pollMs", 500, least: 50, greatest: 60_000)),
-            TargetsOf(device));
+            TargetsOf(device))
+        {
+            RequestTimeout = read.Integer("requestTimeoutMs", 0, least: 100, greatest: 3_600_000) is > 0 and var timeout
+                ? TimeSpan.FromMilliseconds(timeout)
+                : null,
+        };
     }
 
     public static TargetMap TargetsOf(FenceDevice device) => new(device, "plug");

@@ -17,8 +17,6 @@ internal sealed class RedfishHttp : IDisposable
     private const int MostRedirections = 3;
     private const int LongestLink = 2048;
 
-    private static readonly TimeSpan s_longestRetryAfter = TimeSpan.FromMinutes(10);
-
     private readonly RedfishOptions _options;
     private readonly HttpClient _client;
     private readonly ConnectionProgress _progress = new();
@@ -165,14 +163,8 @@ internal sealed class RedfishHttp : IDisposable
         {
             Location = PathOf(response.Headers.Location?.OriginalString),
             Token = response.Headers.TryGetValues("X-Auth-Token", out var tokens) ? tokens.First() : null,
-            RetryAfter = Wait(response.Headers.RetryAfter),
+            RetryAfter = HttpAnswer.RetryAfterOf(response.Headers),
         };
-    }
-
-    private static TimeSpan? Wait(RetryConditionHeaderValue? asked)
-    {
-        var wait = asked?.Delta ?? (asked?.Date is { } date ? date - DateTimeOffset.UtcNow : null);
-        return wait is { } some ? TimeSpan.FromTicks(Math.Clamp(some.Ticks, 0, s_longestRetryAfter.Ticks)) : null;
     }
 
     private RedfishException Failure(HttpRequestException error)
