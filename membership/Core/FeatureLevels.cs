@@ -97,29 +97,45 @@ public static class FeatureLevels
     /// <summary>The highest level that this build understands.</summary>
     public const uint Understood = EarnedEvidence;
 
+    /// <summary>What every release understands. A new cluster goes there before its first lease, and waits for no node.</summary>
+    public const uint Baseline = Renewal;
+
     /// <summary>
-    /// The level that a command needs because of what came with <see cref="Fencing"/> or later; 0 when it uses none of that. Whoever hands commands in need not
-    /// know: what is handed in to a node is given this level.
+    /// The level that a command needs, by its kind and by the fields that it uses; 0 when every build knows it. A node stamps
+    /// each request with this level, so callers need not.
     /// </summary>
     public static uint NeededBy(Command command) => command.KindCase switch
     {
         _ when WideNameUse.IsIn(command) => WideNames,
-        Command.KindOneofCase.DeviceConfigure or Command.KindOneofCase.DeviceRemove or Command.KindOneofCase.TopologyConfigure
-            or Command.KindOneofCase.PathReport or Command.KindOneofCase.FenceOverride or Command.KindOneofCase.FenceHold
-            or Command.KindOneofCase.FenceWindowPassed => Fencing,
         Command.KindOneofCase.FenceOpen when command.FenceOpen.Kind == FenceKind.On || command.FenceOpen.TolerateSinceIndex != 0 => Fencing,
-        Command.KindOneofCase.ArchiveMark => Archive,
-        Command.KindOneofCase.DrillOpen or Command.KindOneofCase.DrillStep => EarnedEvidence,
-        Command.KindOneofCase.DeviceReport or Command.KindOneofCase.NodeCopied => EarnedEvidence,
         Command.KindOneofCase.GroupJoin when command.GroupJoin.RequiresKind => Kinds,
         Command.KindOneofCase.GroupJoin when command.GroupJoin.KernelLockSpace.Length > 0 => KernelGroups,
-        Command.KindOneofCase.GroupReport => MemberHealth,
-        Command.KindOneofCase.NodeRestart or Command.KindOneofCase.NodeResume => Restarts,
+        Command.KindOneofCase.GroupJoin when command.GroupJoin is not { AckDeadlineMs: 0, LateMember: LateMember.Unspecified } =>
+            Membership,
         Command.KindOneofCase.GroupExpel when command.GroupExpel.IsBlamed => MemberHealth,
         Command.KindOneofCase.GroupLeave when command.GroupLeave.Holders.Count > 0 => MemberHealth,
         Command.KindOneofCase.NodeRemove when command.NodeRemove.BasedOn != 0 => Preconditions,
         Command.KindOneofCase.TokenIssue when command.TokenIssue.Role != AccessRole.None => Access,
         Command.KindOneofCase.SettingsChange when UsesFencing(command.SettingsChange.Settings) => Fencing,
+        var kind => NeededBy(kind),
+    };
+
+    /// <summary>
+    /// The level that a kind of command came with; 0 when every build knows it. Logs are replayed by this, so no row may change.
+    /// </summary>
+    internal static uint NeededBy(Command.KindOneofCase kind) => kind switch
+    {
+        Command.KindOneofCase.NodeAdd or Command.KindOneofCase.NodeRemove or Command.KindOneofCase.NodeConfigure
+            or Command.KindOneofCase.TokenIssue or Command.KindOneofCase.TokenRevoke or Command.KindOneofCase.GroupExpel
+            or Command.KindOneofCase.SettingsChange or Command.KindOneofCase.ClusterAssemble => Membership,
+        Command.KindOneofCase.DeviceConfigure or Command.KindOneofCase.DeviceRemove or Command.KindOneofCase.TopologyConfigure
+            or Command.KindOneofCase.PathReport or Command.KindOneofCase.FenceOverride or Command.KindOneofCase.FenceHold
+            or Command.KindOneofCase.FenceWindowPassed or Command.KindOneofCase.NodeGuard => Fencing,
+        Command.KindOneofCase.ArchiveMark => Archive,
+        Command.KindOneofCase.DrillOpen or Command.KindOneofCase.DrillStep => EarnedEvidence,
+        Command.KindOneofCase.DeviceReport or Command.KindOneofCase.NodeCopied => EarnedEvidence,
+        Command.KindOneofCase.GroupReport => MemberHealth,
+        Command.KindOneofCase.NodeRestart or Command.KindOneofCase.NodeResume => Restarts,
         _ => 0,
     };
 

@@ -197,4 +197,7 @@ public enum MembershipMutations : long
 
     /// <summary>Let the deadlines of group members run while the leader can't commit (breaks L3).</summary>
     CountWhileCommitsStopped = 1L << 62,
+
+    /// <summary>Grant leases in a new cluster before its feature level and its settings are in the log.</summary>
+    GrantBeforeRules = 1L << 63,
 }

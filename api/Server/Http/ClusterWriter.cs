@@ -32,8 +32,9 @@ internal sealed class ClusterWriter(ICluster cluster, ApiLimits limits)
     public async Task<CommandOutcome> SubmitAsync(string what, Command command, CancellationToken cancellation, bool needsQuorum = true)
     {
         Deed ??= what;
-        command.RequiredLevel = LevelOf(command);
+        command.RequiredLevel = FeatureLevels.NeededBy(command);
         ClusterDocument seen = await WaitForLeaderAsync(what, needsQuorum, cancellation).ConfigureAwait(false);
+        await WaitForLevelAsync(what, command.RequiredLevel, seen, cancellation).ConfigureAwait(false);
         if (EngineGuard.MayRefuse(seen.Engine.Traits(), command))
         {
             // A node that was added through another member a moment ago counts.
@@ -115,10 +116,25 @@ internal sealed class ClusterWriter(ICluster cluster, ApiLimits limits)
 
     private static ProblemException NotNewest(string what) => Problems.NoQuorum(what, "no majority confirmed in time that this node's state is up to date");
 
-    /// <summary>From which feature level on builds know this kind of command: older ones must not be made to judge it.</summary>
-    private static uint LevelOf(Command command) => Math.Max(
-        FeatureLevels.NeededBy(command),
-        command.KindCase is Command.KindOneofCase.FenceOpen or Command.KindOneofCase.FenceConfirm or Command.KindOneofCase.NodeLeave ? 0 : FeatureLevels.Membership);
+    /// <summary>A raise that is under way is waited for; the startup grace is longer than a caller waits.</summary>
+    private async Task WaitForLevelAsync(string what, uint needed, ClusterDocument seen, CancellationToken cancellation)
+    {
+        long started = Stopwatch.GetTimestamp();
+        while (PendingLevel.WaitFor(needed, seen) is { } wait)
+        {
+            if (Stopwatch.GetElapsedTime(started) > limits.LeaderWait)
+            {
+                throw new ProblemException(
+                    ProblemKinds.WrongState, $"{what} must wait: {wait}. Nothing was changed; try again then.")
+                {
+                    RetryAfterSeconds = 5,
+                };
+            }
+
+            await Task.Delay(limits.LeaderPoll, cancellation).ConfigureAwait(false);
+            seen = await cluster.ReadAsync(cancellation).ConfigureAwait(false);
+        }
+    }
 
     private async Task<ClusterDocument> WaitForLeaderAsync(string what, bool needsQuorum, CancellationToken cancellation)
     {

@@ -63,6 +63,7 @@ public static class Refounding
         }
 
         Invariant.Check(plan.Founding.Start.Value > saved.AppliedIndex && plan.Founding.Number > former, "a later recovery starts beyond all indexes of the earlier ones");
+        uint common = CommonLevel(saved);
         List<string> unproven = [];
         foreach (SavedNode node in saved.Nodes)
         {
@@ -77,6 +78,7 @@ public static class Refounding
             }
             else
             {
+                node.FeatureLevel = node.State == SavedLifeState.NodeAbsent ? common : node.FeatureLevel;
                 CountAsRunning(saved, node, plan);
                 unproven.Add(node.Name);
             }
@@ -104,6 +106,16 @@ public static class Refounding
         begun.Restore((byte[])[.. saved.ToByteArray(), .. plan.Founding.ToSaved()], plan.Founding.Start, configuration);
         return new RefoundedState(plan.Founding.Start, configuration, begun.Save(), unproven);
     }
+
+    /// <summary>
+    /// A copy made during the startup grace is below the level that its members support. A node that never joined gets a stand-in
+    /// incarnation here, which would otherwise hold the level back for good.
+    /// </summary>
+    private static uint CommonLevel(SavedState state) => state.Nodes
+        .Where(node => node.State is SavedLifeState.NodeUp or SavedLifeState.NodeDown or SavedLifeState.NodeFenced)
+        .Select(node => node.FeatureLevel)
+        .DefaultIfEmpty()
+        .Min();
 
     private static void CountAsRunning(SavedState state, SavedNode node, RefoundingPlan plan)
     {

@@ -18,7 +18,9 @@ namespace Cluster.Membership;
 /// ends with them, and can't outlive the start of the cluster that it was said about.
 /// </para>
 /// </remarks>
-internal sealed class Assembly(MembershipOptions options, SettingsInForce settings, ClusterState state, DutyLog log, Contacts contacts, Func<Incarnation> ownLife)
+internal sealed class Assembly(
+    MembershipOptions options, SettingsInForce settings, ClusterState state, DutyLog log, Contacts contacts, BootstrapRules rules,
+    Func<Incarnation> ownLife)
 {
     private static readonly TimeSpan s_proposeAgain = TimeSpan.FromSeconds(1);
     private readonly SortedSet<ulong> _proposed = [];
@@ -29,7 +31,9 @@ internal sealed class Assembly(MembershipOptions options, SettingsInForce settin
     private bool IsAskedFor => settings.Values.Quorum is { WaitForAll: true } or { TwoNode: true };
 
     /// <summary>On the leader: whether leases may be granted and nodes be declared down.</summary>
-    public bool IsComplete => state.FeatureLevel < FeatureLevels.Membership || !IsAskedFor || GoesOn;
+    public bool IsComplete => !rules.ArePending && !WaitsForAll;
+
+    private bool WaitsForAll => state.FeatureLevel >= FeatureLevels.Membership && IsAskedFor && !GoesOn;
 
     private bool IsToldToGoOn => _toldBy.Length > 0;
 
@@ -69,14 +73,14 @@ internal sealed class Assembly(MembershipOptions options, SettingsInForce settin
                 }
             }
 
-            return true;
+            return !rules.ArePending;
         }
     }
 
     /// <summary>The nodes that are waited for, by name; empty when nobody is.</summary>
     public IEnumerable<string> Missing()
     {
-        if (IsComplete)
+        if (!WaitsForAll)
         {
             yield break;
         }
@@ -124,7 +128,7 @@ internal sealed class Assembly(MembershipOptions options, SettingsInForce settin
 
     public void Tick(MonotonicTime now, long wallClockMs, LeaseGrantor grantor)
     {
-        if (now < _lookAgainAt || state.FeatureLevel < FeatureLevels.Membership || !grantor.MayGrant(now))
+        if (now < _lookAgainAt || state.FeatureLevel < FeatureLevels.Membership || rules.ArePending || !grantor.MayGrant(now))
         {
             return;
         }

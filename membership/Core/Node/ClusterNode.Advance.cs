@@ -54,7 +54,12 @@ public sealed partial class ClusterNode
             _members.Tick(now, SubmitInternal);
         }
 
-        _voters.Tick(now);
+        if (!_rules.ArePending)
+        {
+            // Until then it is not known which nodes are arbiters.
+            _voters.Tick(now);
+        }
+
         _handovers.Tick(now, Incarnation, Effects.Messages);
         _settingsSteward.Tick(now, _wallClockMs);
         _guard.Tick(now, _isMember ? Own : null, SubmitInternal);
@@ -143,6 +148,7 @@ public sealed partial class ClusterNode
         _lateUnfencing.Applied(Effects.Events, told, now);
         NoticeOwnLife();
         (Command command, CommandOutcome outcome) = applied;
+        _rules.Applied(command, outcome);
         if (outcome.Accepted && command.FenceAttemptStart is { IntentWasLocal: false })
         {
             FenceAttemptStart start = command.FenceAttemptStart;

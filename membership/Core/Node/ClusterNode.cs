@@ -12,6 +12,7 @@ public sealed partial class ClusterNode
     private readonly MembershipOptions _options;
     private readonly PendingRequests _requests;
     private readonly Contacts _contacts = new();
+    private readonly BootstrapRules _rules;
     private readonly Assembly _assembly;
     private readonly LeaseGrantor _grantor;
     private readonly FormerLeases _formerLeases;
@@ -84,7 +85,8 @@ public sealed partial class ClusterNode
         DutyLog duties = new(log);
         _reads = new ReadBarriers(duties, options.Mutations);
         _formerLeases = new FormerLeases(State, _settings);
-        _assembly = new Assembly(options, _settings, State, duties, _contacts, () => Incarnation);
+        _rules = new BootstrapRules(options, _settings, State);
+        _assembly = new Assembly(options, _settings, State, duties, _contacts, _rules, () => Incarnation);
         _grantor = new LeaseGrantor(options.Self, _settings, State, duties, _contacts, _assembly, options.Mutations);
         _holder = new LeaseHolder(options.Self, _settings, duties, options.Mutations);
         _detector = new Detector(options.Self, options, _settings, State, duties, _contacts, _grantor, _formerLeases, _assembly, now);
@@ -103,7 +105,7 @@ public sealed partial class ClusterNode
         _members = new MemberWatch(State, options.Mutations);
         _voters = new VoterSteward(options.Self, _settings, State, duties, _grantor, guard, options.Mutations);
         _handovers = new HandoverSteward(options.Self, _settings, State, duties, _contacts, _grantor);
-        _settingsSteward = new SettingsSteward(options, State, _settings, duties, _grantor);
+        _settingsSteward = new SettingsSteward(options, State, _settings, duties, _grantor, _rules);
         _joiner = new Joiner(options, State, duties);
         _resumer = new Resumer(options, State, duties, now);
         _restart = new RestartAnnouncer(options.Self, _settings, State, duties, _holder);
@@ -277,10 +279,12 @@ public sealed partial class ClusterNode
         return request;
     }
 
-    /// <summary>
-    /// Whether a request may be brought to the leader now. A group is joined only once the devices that cut this node off have let it in; until then the join waits here.
-    /// </summary>
+    /// <summary>Whether a request may be brought to the leader now; until then it waits here.</summary>
     private bool MayGo(Command command) =>
+        IsUnfencedFor(command) && !_rules.HoldsBack(command, hadLease: LeaseDeadline != MonotonicTime.DistantPast);
+
+    /// <summary>A group is joined only once the devices that cut this node off have unfenced it.</summary>
+    private bool IsUnfencedFor(Command command) =>
         command.KindCase != Command.KindOneofCase.GroupJoin
         || command.GroupJoin.Adopts
         || Own is not { AwaitsUnfencing: true } own

@@ -5,28 +5,31 @@ using Google.Protobuf;
 namespace Cluster.Membership;
 
 /// <summary>
-/// The leader's care for the feature level: proposes to raise it when every member understands more than is used. While a cluster forms for the first time, nodes
-/// that have not joined yet are given a while to say what they understand; one that comes later must understand what is used by then.
+/// The leader's care for the feature level: proposes to raise it when every member understands more than is used. It goes to
+/// <see cref="FeatureLevels.Baseline"/> at once. Before it goes further, nodes that have not joined yet get the startup grace to
+/// say what they understand; one that comes later must understand what is used by then.
 /// </summary>
 internal sealed class FeatureSteward(MembershipOptions options, SettingsInForce settings, ClusterState state, DutyLog log, LeaseGrantor grantor)
 {
     private static readonly TimeSpan s_proposeAgain = TimeSpan.FromSeconds(1);
     private MonotonicTime _proposeAgainAt = MonotonicTime.DistantPast;
+    private uint _proposed;
 
     public void Tick(MonotonicTime now, long wallClockMs)
     {
-        if (state.FeatureLevel >= options.FeatureLevel || now < _proposeAgainAt || !grantor.MayGrant(now))
+        if (state.FeatureLevel >= options.FeatureLevel || !grantor.MayGrant(now))
         {
             return;
         }
 
         uint level = Math.Min(state.CommonFeatureLevel, options.FeatureLevel);
-        if (level <= state.FeatureLevel || IsForming(now))
+        level = IsForming(now) ? Math.Min(level, FeatureLevels.Baseline) : level;
+        if (level <= state.FeatureLevel || (level <= _proposed && now < _proposeAgainAt))
         {
             return;
         }
 
-        _proposeAgainAt = now + s_proposeAgain;
+        (_proposed, _proposeAgainAt) = (level, now + s_proposeAgain);
         FeatureRaise raise = new() { Level = level };
         if (level >= FeatureLevels.Membership && state.FeatureLevel < FeatureLevels.Membership)
         {

@@ -8,14 +8,17 @@ namespace Cluster.Membership;
 /// Gives the cluster its first settings: what the leader was configured with, as soon as the cluster can have any. Before them, which founders are arbiters, so that this is
 /// settled when the settings are there. From then on only commands change both, and what the daemons' files say of them is not looked at.
 /// </summary>
-internal sealed class SettingsSteward(MembershipOptions options, ClusterState state, SettingsInForce settings, DutyLog log, LeaseGrantor grantor)
+internal sealed class SettingsSteward(
+    MembershipOptions options, ClusterState state, SettingsInForce settings, DutyLog log, LeaseGrantor grantor,
+    BootstrapRules rules)
 {
     private static readonly TimeSpan s_proposeAgain = TimeSpan.FromSeconds(1);
     private MonotonicTime _proposeAgainAt = MonotonicTime.DistantPast;
 
     public void Tick(MonotonicTime now, long wallClockMs)
     {
-        if (state.Settings.Version != 0 || state.FeatureLevel < FeatureLevels.Membership || now < _proposeAgainAt || !grantor.MayGrant(now))
+        // Until all nodes understand what is configured here, each goes by its own configuration.
+        if (state.Settings.Version != 0 || !rules.MayPropose || now < _proposeAgainAt || !grantor.MayGrant(now))
         {
             return;
         }
@@ -29,11 +32,6 @@ internal sealed class SettingsSteward(MembershipOptions options, ClusterState st
                 Who = $"configuration of {state.FindNode(options.Self)?.Name ?? options.Self.ToString()}",
             },
         };
-        if (FeatureLevels.NeededBy(first) > state.FeatureLevel)
-        {
-            // Until all nodes understand what is configured here, each goes by its own configuration.
-            return;
-        }
 
         // One behind the other: who is an arbiter is settled when the settings are there.
         _proposeAgainAt = now + s_proposeAgain;
@@ -52,7 +50,7 @@ internal sealed class SettingsSteward(MembershipOptions options, ClusterState st
     {
         command.AtUnixMs = wallClockMs;
         command.Proposer = options.Self.Value;
-        command.RequiredLevel = Math.Max(FeatureLevels.Membership, FeatureLevels.NeededBy(command));
+        command.RequiredLevel = FeatureLevels.NeededBy(command);
         log.TryPropose(command.ToByteArray(), now, out _);
     }
 }

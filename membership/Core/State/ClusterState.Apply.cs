@@ -84,7 +84,8 @@ public sealed partial class ClusterState
 
     private CommandOutcome Dispatch(Command command) => command.KindCase switch
     {
-        var kind when BeganWith(kind) > FeatureLevel => Unknown(),
+        // Older builds may be members, and refuse what they do not know. This one does so in the same words.
+        var kind when FeatureLevels.NeededBy(kind) > FeatureLevel => Unknown(),
         Command.KindOneofCase.NodeJoin => ApplyNodeJoin(command.NodeJoin),
         Command.KindOneofCase.NodeDown => ApplyNodeDown(command.NodeDown),
         Command.KindOneofCase.NodeLeave => ApplyNodeLeave(command.NodeLeave),
@@ -103,7 +104,7 @@ public sealed partial class ClusterState
         Command.KindOneofCase.GroupJoin => ApplyGroupJoin(command.GroupJoin),
         Command.KindOneofCase.GroupLeave => ApplyGroupLeave(command.GroupLeave),
         Command.KindOneofCase.GroupAck => ApplyGroupAck(command.GroupAck),
-        Command.KindOneofCase.GroupExpel when FeatureLevel >= FeatureLevels.Membership => ApplyGroupExpel(command.GroupExpel),
+        Command.KindOneofCase.GroupExpel => ApplyGroupExpel(command.GroupExpel),
         Command.KindOneofCase.GroupReport => ApplyGroupReport(command.GroupReport),
         Command.KindOneofCase.FeatureRaise => ApplyFeatureRaise(command.FeatureRaise),
         Command.KindOneofCase.SettingsChange => ApplySettingsChange(command.SettingsChange),
@@ -121,26 +122,6 @@ public sealed partial class ClusterState
         Command.KindOneofCase.DrillOpen => ApplyDrillOpen(command.DrillOpen),
         Command.KindOneofCase.DrillStep => ApplyDrillStep(command.DrillStep),
         _ => Unknown(),
-    };
-
-    /// <summary>
-    /// The level that a kind of command came with. Before the cluster has reached it, older builds may be among the members: they refuse what they don't know, and
-    /// this build refuses it in the same words, whether or not the proposer has named the level.
-    /// </summary>
-    private static uint BeganWith(Command.KindOneofCase kind) => kind switch
-    {
-        Command.KindOneofCase.NodeAdd or Command.KindOneofCase.NodeRemove or Command.KindOneofCase.NodeConfigure
-            or Command.KindOneofCase.TokenIssue or Command.KindOneofCase.TokenRevoke or Command.KindOneofCase.GroupExpel
-            or Command.KindOneofCase.SettingsChange or Command.KindOneofCase.ClusterAssemble => FeatureLevels.Membership,
-        Command.KindOneofCase.DeviceConfigure or Command.KindOneofCase.DeviceRemove or Command.KindOneofCase.TopologyConfigure
-            or Command.KindOneofCase.PathReport or Command.KindOneofCase.FenceOverride or Command.KindOneofCase.FenceHold
-            or Command.KindOneofCase.FenceWindowPassed or Command.KindOneofCase.NodeGuard => FeatureLevels.Fencing,
-        Command.KindOneofCase.ArchiveMark => FeatureLevels.Archive,
-        Command.KindOneofCase.DrillOpen or Command.KindOneofCase.DrillStep => FeatureLevels.EarnedEvidence,
-        Command.KindOneofCase.DeviceReport or Command.KindOneofCase.NodeCopied => FeatureLevels.EarnedEvidence,
-        Command.KindOneofCase.GroupReport => FeatureLevels.MemberHealth,
-        Command.KindOneofCase.NodeRestart or Command.KindOneofCase.NodeResume => FeatureLevels.Restarts,
-        _ => FeatureLevels.First,
     };
 
     private CommandOutcome Unknown() =>

@@ -37,6 +37,11 @@ public sealed partial class ClusterState
         }
     }
 
+    /// <summary>Whether the cluster is at a level, or gets there without an upgrade of this build or of a member.</summary>
+    internal bool CanReach(uint level) =>
+        level <= FeatureLevel
+        || (level <= _understood && _nodes.Values.All(node => !HoldsBack(node) || node.FeatureLevel >= level));
+
     private CommandOutcome ApplyFeatureRaise(FeatureRaise raise)
     {
         if (raise.Level <= FeatureLevel)

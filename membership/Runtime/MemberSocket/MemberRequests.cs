@@ -321,9 +321,8 @@ internal sealed class MemberRequests(
                 ProcessId = session.Process.Id,
                 ProcessStart = session.Process.StartTicks,
             };
-            bool plain = join is { AckDeadlineMs: 0, LateMember: LateMember.Unspecified };
             CommandOutcome outcome = await host.SubmitAsync(
-                new Command { RequiredLevel = plain ? 0 : FeatureLevels.Membership, GroupJoin = command }, stopping, session.ProcessEnded).ConfigureAwait(false);
+                new Command { GroupJoin = command }, stopping, session.ProcessEnded).ConfigureAwait(false);
 
             // The adoption of a controller that has died since may have been decided first. If it lives, the next round refuses.
             if (join.Adopts && outcome.Code == OutcomeCode.Conflict

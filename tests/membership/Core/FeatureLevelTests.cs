@@ -159,7 +159,7 @@ public sealed class FeatureLevelTests
         var driver = new NodeDriver(new MembershipTiming { StartupGrace = TimeSpan.FromSeconds(3) });
         driver.Join(2);
         driver.Run(TimeSpan.FromSeconds(2.5));
-        Assert.Equal(1U, driver.Node.State.FeatureLevel);
+        Assert.Equal(FeatureLevels.Baseline, driver.Node.State.FeatureLevel);
 
         driver.Run(TimeSpan.FromSeconds(1));
 
@@ -211,7 +211,7 @@ public sealed class FeatureLevelTests
         driver.Join(3);
         driver.Run(TimeSpan.FromSeconds(0.3));
 
-        Command raise = driver.Proposed.Single(command => command.KindCase == Command.KindOneofCase.FeatureRaise);
+        Command raise = driver.Proposed.First(command => command.KindCase == Command.KindOneofCase.FeatureRaise);
         Assert.Equal(["n1", "n2", "n3"], raise.FeatureRaise.Founders.Select(node => node.Name));
     }
 

@@ -9,10 +9,11 @@ public class JoinerTests
     {
         NodeDriver driver = new(startedAtUnixMs: 1_800_000_000_123);
 
-        driver.Node.Submit(driver.Node.AssembleByOperator("ann"), driver.Now);
+        driver.Node.Submit(new Command { FenceConfirm = new FenceConfirm { Node = 2, Who = "ann" } }, driver.Now);
         driver.Settle();
 
-        Assert.Equal(2, driver.Proposed.Count(command => command.AtUnixMs == 1_800_000_000_123 && command.KindCase is Command.KindOneofCase.ClusterAssemble or Command.KindOneofCase.NodeJoin));
+        Assert.Equal(2, driver.Proposed.Count(command => command.AtUnixMs == 1_800_000_000_123
+            && command.KindCase is Command.KindOneofCase.FenceConfirm or Command.KindOneofCase.NodeJoin));
     }
 
     [Fact]

@@ -197,15 +197,15 @@ public sealed class NodeCareTests
     [Fact]
     public void A_founder_that_holds_something_by_then_keeps_no_settings_waiting()
     {
-        // While the cluster forms its level is not raised, so there are no settings yet.
-        NodeDriver driver = new(new MembershipTiming { StartupGrace = TimeSpan.FromSeconds(5) }, arbiters: [new(3)]);
-        driver.Run(TimeSpan.FromMilliseconds(20));
+        // A leader of an earlier release lets groups be joined before there are settings.
+        NodeDriver driver = new(leads: false, arbiters: [new(3)]);
         Incarnation three = driver.Join(3);
         driver.Commit(new Command
         {
             GroupJoin = new GroupJoin { Group = "locks", Node = 3, Incarnation = three.Value, Nonce = 1, Endpoint = "h:1", RequiredEvidence = Evidence.ConfirmedByHuman, ProcessId = 5 },
         });
         Assert.Equal(0UL, driver.Node.State.Settings.Version);
+        driver.Log.Lead(driver.Now);
         driver.Join(2);
         driver.Run(TimeSpan.FromMilliseconds(50), () => driver.Hear(2, 3));
 

@@ -138,7 +138,10 @@ public sealed class RestartStateTests
     public void A_cluster_with_nodes_of_the_last_release_refuses_both()
     {
         StateDriver old = new();
-        old.AllJoin();
+        old.Join(1);
+        old.Join(2);
+        NodeJoin join = new() { Node = 3, Name = "n3", Nonce = 3, FeatureLevel = FeatureLevels.Renewal };
+        old.Apply(new Command { NodeJoin = join });
         old.Apply(new Command { FeatureRaise = new FeatureRaise { Level = FeatureLevels.Renewal } });
 
         NodeResume resume = new() { Node = 2, Incarnation = old.Life(2), BootId = "b1", FeatureLevel = FeatureLevels.Understood };

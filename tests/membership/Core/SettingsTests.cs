@@ -121,12 +121,10 @@ public sealed class SettingsTests
     public void The_leaders_configuration_becomes_version_1_once_the_level_is_reached()
     {
         NodeDriver driver = new(MembershipTiming.Fast with { StartupGrace = TimeSpan.FromSeconds(3) });
-        driver.Join(2);
-        driver.Run(TimeSpan.FromSeconds(1));
         Assert.Equal(0UL, driver.Node.State.Settings.Version);
         Assert.Equal(MembershipTiming.Fast.Lease, driver.Node.Settings.Timing.Lease);
 
-        driver.Join(3);
+        driver.Join(2);
         driver.Run(TimeSpan.FromSeconds(0.3));
 
         Assert.Equal((1UL, "configuration of n1"), (driver.Node.State.Settings.Version, driver.Node.State.Settings.Who));

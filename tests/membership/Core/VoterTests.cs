@@ -236,7 +236,7 @@ public sealed class VoterTests
     public void Before_the_level_nobody_comes_or_goes()
     {
         var driver = new NodeDriver(new MembershipTiming { StartupGrace = TimeSpan.FromMinutes(10) });
-        driver.Join(2);
+        driver.Commit(new Command { NodeJoin = new NodeJoin { Node = 2, Name = "n2", Nonce = 7, FeatureLevel = 1 } });
         driver.Log.Configuration = new ClusterConfiguration([new(1)]);
         driver.Run(TimeSpan.FromSeconds(1));
 

@@ -13,11 +13,11 @@ public sealed class FeatureLevelTests
     public async Task The_cluster_runs_at_what_its_oldest_member_understands_until_that_is_upgraded()
     {
         await using var cluster = new TestCluster();
-        cluster[3].Options = cluster[3].Options with { FeatureLevel = FeatureLevels.First };
+        cluster[3].Options = cluster[3].Options with { FeatureLevel = FeatureLevels.Baseline };
         await Task.WhenAll(cluster.Nodes.Select(node => node.StartAsync()));
         await cluster.WaitUntilUpAsync();
         await AllKnowAllAsync(cluster);
-        Assert.All(cluster.Nodes, node => Assert.Equal(FeatureLevels.First, node.Runtime.Status.FeatureLevel));
+        Assert.All(cluster.Nodes, node => Assert.Equal(FeatureLevels.Baseline, node.Runtime.Status.FeatureLevel));
 
         Assert.True(await cluster[3].StopAsync(), string.Join('\n', cluster[3].Log.Lines));
         cluster[3].Options = cluster[3].Options with { FeatureLevel = FeatureLevels.Understood };
@@ -63,7 +63,7 @@ public sealed class FeatureLevelTests
         await using var cluster = new TestCluster();
         TestNode old = cluster[3];
         ConcurrentQueue<string> failures = [];
-        old.Options = old.Options with { FeatureLevel = FeatureLevels.First, FailFast = (what, reason) => failures.Enqueue($"{what}: {reason.Message}") };
+        old.Options = old.Options with { FeatureLevel = FeatureLevels.Baseline, FailFast = (what, reason) => failures.Enqueue($"{what}: {reason.Message}") };
 
         // One of the others is to lead: the old node itself would raise nothing.
         await Task.WhenAll(cluster.Nodes.Select(node => node.StartAsync()));

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Cli.Output;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning;
 using FeatureLevels = Cluster.Membership.FeatureLevels;
 
 namespace Cluster.Api.Cli.Setup;
@@ -19,6 +20,7 @@ internal sealed class ClusterWait(ApiClient api, TimeSpan timeout, TextWriter pr
     /// <exception cref="CliException">The timeout passed.</exception>
     public Task ForQuorumAsync(CancellationToken cancellation) => UntilAsync(
         cluster => !cluster.Quorum.Quorate ? "the cluster has no quorum; see 'clusterctl status'"
+            : PendingLevel.WaitFor(PendingLevel.Common(cluster), cluster) is { } wait ? wait
             : cluster.FeatureLevel < FeatureLevels.Fencing
                 ? "the nodes have not agreed on a feature level; see 'clusterctl status'"
             : null,

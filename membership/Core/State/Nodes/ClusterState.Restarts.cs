@@ -31,8 +31,10 @@ public sealed partial class ClusterState
     {
         if (FeatureLevel < FeatureLevels.Restarts)
         {
-            return new($"that needs feature level {FeatureLevels.Restarts}, and the cluster runs at {FeatureLevel}; "
-                + "upgrade clusterd on all nodes first");
+            string lack = $"that needs feature level {FeatureLevels.Restarts}, and the cluster runs at {FeatureLevel}";
+            return CanReach(FeatureLevels.Restarts)
+                ? new($"{lack} until all nodes have joined or the startup grace ends; wait for that", IsTemporary: true)
+                : new($"{lack}; upgrade clusterd on all nodes first");
         }
 
         if (OpenOperation(node.Id, node.Incarnation) is { } operation)
