@@ -14,13 +14,20 @@ internal static class MembershipSeedRun
     public static SeedResult Run(ulong seed, Mutant mutant, int lines = 0, bool? guarded = null)
     {
         SeedPlan plan = new(seed, mutant.Guarded ?? guarded);
-        World world = new(plan, mutant, lines);
+        World world = new(plan, mutant, lines) { Absent = plan.Absent };
         return SeedResult.Of(world, () =>
         {
             world.Trace.Line(0, $"{plan}");
             RandomStream start = world.Stream("start");
             foreach (Machine machine in world.Members)
             {
+                if (plan.Absent.Contains(machine.Id))
+                {
+                    // The leader brings it in like any voter that comes with an empty disk.
+                    machine.ReplaceDisk(isVoter: true, after: start.LogMs(1_000, 15_000));
+                    continue;
+                }
+
                 world.After(start.LogMs(1, 600), () => machine.PowerOn("the first time"));
             }
 

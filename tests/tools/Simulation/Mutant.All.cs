@@ -138,6 +138,12 @@ internal sealed partial record Mutant
             Membership = MembershipMutations.AssembleWithoutAll,
             World = SeedClass.ColdStarts,
         },
+        new("lease-before-rules", "bootstrap", "grants a lease before a new cluster has its feature level and its settings")
+        {
+            Membership = MembershipMutations.GrantBeforeRules,
+            World = SeedClass.Swarm,
+            Suits = static plan => plan.Absent.Count > 0,
+        },
         new("fenced-without-asking", "startup fencing", "declares a node down although an operator must decide about it")
         {
             Membership = MembershipMutations.FenceUnasked,

@@ -23,7 +23,6 @@ internal sealed class AssemblyChecker(World world) : Checker(world)
     // What is proposed bears the time of its daemon's last tick.
     private readonly long _tickMs = (long)Math.Ceiling(1.06 * world.Plan.Timing.HeartbeatInterval.TotalMilliseconds / world.Plan.Fleet.TicksPerHeartbeat);
     private bool _isAssembled;
-    private bool _wasEverAssembled;
 
     public override string Rule => "wait-for-all";
 
@@ -51,7 +50,7 @@ internal sealed class AssemblyChecker(World world) : Checker(world)
 
     public override void Sending(Daemon from, PeerMessage message)
     {
-        if (message is LeaseGrant grant && _wasEverAssembled && !_isAssembled)
+        if (message is LeaseGrant grant && !_isAssembled)
         {
             Fail($"{from.Machine.Name} grants {grant.Incarnation} of {grant.To} a lease, though the cluster was not assembled since all of it was down");
         }
@@ -144,13 +143,12 @@ internal sealed class AssemblyChecker(World world) : Checker(world)
         }
 
         _isAssembled |= beginning == _beginningsMs[^1];
-        _wasEverAssembled = true;
     }
 
     private void Check(NodeDownEvent down, long atMs)
     {
         bool isForSilence = down.Reason.StartsWith("silent for", StringComparison.Ordinal);
-        if (!isForSilence || !_wasEverAssembled || BeginningBefore(atMs) != _beginningsMs[^1])
+        if (!isForSilence || BeginningBefore(atMs) != _beginningsMs[^1])
         {
             return;
         }

@@ -31,6 +31,7 @@ internal sealed class CheckerSet
             Evidence,
             new LeaderChecker(world),
             new LeaseChecker(world, Facts),
+            new BootstrapChecker(world),
             new FenceBeforeRecoverChecker(world, Facts),
             new IntentChecker(world, Facts),
             new DeadStaysDeadChecker(world),

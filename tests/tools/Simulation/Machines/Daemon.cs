@@ -37,7 +37,8 @@ internal sealed class Daemon : HostProcess
             {
                 Self = machine.Id,
                 Voters = world.Plan.Voters,
-                AsksFounders = world.Plan.ReplacesDisks,
+                AsksFounders = world.Plan.ReplacesDisks || world.Absent.Count > 0,
+                AbsentVoters = world.Absent,
                 HeartbeatInterval = timing.HeartbeatInterval,
                 ElectionTimeoutMin = timing.ElectionTimeoutMin,
                 ElectionTimeoutMax = timing.ElectionTimeoutMax,
@@ -64,7 +65,7 @@ internal sealed class Daemon : HostProcess
                 BootId = machine.BootId,
                 Identities = machine.Identities,
                 SelfFencing = machine.Watchdog?.Guard ?? TimeSpan.Zero,
-                FeatureLevel = world.Plan.Watchdog is null ? FeatureLevels.Understood : FeatureLevels.Fencing,
+                FeatureLevel = world.Plan.FeatureLevel,
                 Timing = world.Plan.Timing,
                 StoredTiming = stored,
                 Fencing = world.Plan.Fencing,

@@ -123,6 +123,15 @@ internal sealed class SeedPlan
     /// <summary>Late last pets of a watchdog are its only fault. Chosen in the same way.</summary>
     public bool DelaysLastPets => Seed % 8 == 0 && Watchdog is { HasWorstTiming: true, IsAlone: true };
 
+    /// <summary>The initial members that are marked as absent, and boot seconds late. Chosen in the same way.</summary>
+    public IReadOnlyList<NodeId> Absent =>
+        Seed % 16 == 2 && Class is SeedClass.Swarm or SeedClass.ColdStarts && Mishap == Mishap.None && !ReplacesDisks
+            ? [Voters[^1]]
+            : [];
+
+    /// <summary>The highest feature level that the daemons understand.</summary>
+    public uint FeatureLevel => Watchdog is null ? FeatureLevels.Understood : FeatureLevels.Fencing;
+
     public int NodeCount { get; }
 
     public IReadOnlyList<ConfiguredNode> Nodes { get; }

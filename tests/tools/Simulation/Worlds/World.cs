@@ -38,6 +38,9 @@ internal sealed class World : Site
 
     public Mutant Mutant { get; }
 
+    /// <summary>The initial members that the daemons' configuration marks as absent.</summary>
+    public IReadOnlyList<NodeId> Absent { get; init; } = [];
+
     public LockLinks LockLinks { get; }
 
     public BulkLinks BulkLinks { get; }
