@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Cluster.Tests.DevCluster;
 using Cluster.Tests.Support;
 
 namespace Cluster.Integration.Tests.Release;
@@ -8,7 +9,7 @@ public sealed class StoredArchiveTests
 {
     private const string AllRows = "select row_number, kind, hash, document from cluster_archive.history order by row_number";
 
-    public static TheoryData<string> Releases => [.. Recordings.Releases];
+    public static TheoryData<string> Releases => [.. ReleaseHistory.All];
 
     [Theory]
     [MemberData(nameof(Releases))]
@@ -20,7 +21,7 @@ public sealed class StoredArchiveTests
         await database.LoadAsync(files.ArchiveDump);
         string[] released = await database.QueryAsync(AllRows);
         await using Node node = new(1, files.Folder, ProgramSet.Current);
-        node.Configure([node], $"{StoredDataRecorder.Configuration}\n{database.ArchiveSection()}");
+        node.Configure([node], $"{StoredDataRecorder.Configuration()}\n{database.ArchiveSection()}");
         await node.StartDaemonAsync();
 
         await node.SetLabelAsync("rack", "appended");

@@ -6,29 +6,36 @@ namespace Cluster.Integration.Tests.Release;
 /// <summary>The current programs open the data folder, the backup and the poison-pill disk that each release wrote.</summary>
 public sealed class StoredDataTests
 {
-    public static TheoryData<string> Releases => [.. Recordings.Releases];
+    public static TheoryData<string> Releases => [.. ReleaseHistory.All];
+
+    public static TheoryData<string, string> ReleasesAndEngines =>
+    [
+        .. ReleaseHistory.All.Select(release => (release, StoredFiles.BuiltIn)),
+        .. ReleaseHistory.Since(ReleaseHistory.V070).Select(release => (release, StoredFiles.DotNext)),
+    ];
 
     [Theory]
-    [MemberData(nameof(Releases))]
-    public async Task A_daemon_starts_on_a_released_data_folder_shows_its_contents_and_keeps_new_writes(string release)
+    [MemberData(nameof(ReleasesAndEngines))]
+    public async Task A_daemon_starts_on_a_released_data_folder_shows_its_contents_and_keeps_new_writes(
+        string release, string engine)
     {
-        using StoredFiles files = await StoredFiles.UnpackAsync(release);
+        using StoredFiles files = await StoredFiles.UnpackAsync(release, engine);
         await using Node node = new(1, files.Folder, ProgramSet.Current);
         JsonElement log = JsonElement.Parse(await node.Programs.CtlAsync("wal", "check", files.DataFolder, "--json"));
         Assert.True(log.At("sound").GetBoolean());
         Assert.True(log.At("lastIndex").GetInt64() >= Assert.Single(log.Items("snapshots")).At("index").GetInt64() + 4);
 
-        node.Configure([node], StoredDataRecorder.Configuration);
+        node.Configure([node], StoredDataRecorder.Configuration(engine));
         await node.StartDaemonAsync();
-        await AssertContentsAsync(node, files);
+        await AssertContentsAsync(node, files, release);
         await AssertWritableAsync(node);
     }
 
     [Theory]
-    [MemberData(nameof(Releases))]
-    public async Task A_cluster_is_restored_from_a_released_backup(string release)
+    [MemberData(nameof(ReleasesAndEngines))]
+    public async Task A_cluster_is_restored_from_a_released_backup(string release, string engine)
     {
-        using StoredFiles files = await StoredFiles.UnpackAsync(release);
+        using StoredFiles files = await StoredFiles.UnpackAsync(release, engine);
         Directory.Delete(files.DataFolder, recursive: true);
         await using Node node = new(1, files.Folder, ProgramSet.Current);
         JsonElement backup = JsonElement.Parse(await node.Programs.CtlAsync("backup", files.Backup, "--check", "--json"));
@@ -36,10 +43,10 @@ public sealed class StoredDataTests
 
         await node.Programs.CtlAsync(
             "restore", files.Backup, "--data-dir", node.DataFolder, "--node", "n1", "--stopped", "n1",
-            "--who", "operator", "--yes", Node.ClusterName);
-        node.Configure([node], StoredDataRecorder.Configuration);
+            "--engine", engine, "--who", "operator", "--yes", Node.ClusterName);
+        node.Configure([node], StoredDataRecorder.Configuration(engine));
         await node.StartDaemonAsync();
-        await AssertContentsAsync(node, files);
+        await AssertContentsAsync(node, files, release);
         await AssertWritableAsync(node);
     }
 
@@ -63,7 +70,7 @@ public sealed class StoredDataTests
         Assert.Equal(["test 11 clusterctl", "off 22 clusterctl"], Messages(disk));
     }
 
-    private static async Task AssertContentsAsync(Node node, StoredFiles files)
+    private static async Task AssertContentsAsync(Node node, StoredFiles files, string release)
     {
         Assert.Equal(["1 n1 up 7"], Rows(await node.GetAsync("/v1/nodes"), "nodes", "id", "name", "state", "labels.rack"));
         JsonElement settings = await node.GetAsync("/v1/settings");
@@ -84,6 +91,11 @@ public sealed class StoredDataTests
         Assert.Equal("n2 confirmed-by-human", operations.Items("operations")[0].Row("node", "evidence"));
         AssertIncludes(files.Operations, "operations", operations);
         AssertIncludes(files.Events, "events", await node.GetAsync(StoredDataRecorder.EventsPath));
+        if (release != ReleaseHistory.V060)
+        {
+            AssertIncludes(files.Settings, "values", settings);
+            AssertIncludes(files.Tokens, "tokens", await node.GetAsync(StoredDataRecorder.TokensPath));
+        }
     }
 
     /// <summary>The stored group goes on with a new member, and a change outlasts a crash.</summary>

@@ -3,42 +3,40 @@ using Cluster.Tests.Support;
 namespace Cluster.Integration.Tests.Release;
 
 /// <summary>A private, unpacked copy of what a release stored; <see cref="StoredDataRecorder"/> describes the contents.</summary>
-internal sealed class StoredFiles : IDisposable
+internal sealed class StoredFiles(TemporaryFolder folder) : IDisposable
 {
-    private readonly TemporaryFolder _folder = new();
+    public const string BuiltIn = "built-in";
+    public const string DotNext = "dotnext";
 
     /// <summary>The folder for nodes: n1 finds its data folder in it.</summary>
-    public string Folder => _folder.Path;
+    public string Folder => folder.Path;
 
-    public string DataFolder => _folder["n1/data"];
+    public string DataFolder => folder["n1/data"];
 
-    public string Backup => _folder["cluster.backup"];
+    public string Backup => folder["cluster.backup"];
 
-    public string PillDisk => _folder["poison-pill.disk"];
+    public string PillDisk => folder["poison-pill.disk"];
 
-    public string ArchiveDump => _folder["archive.sql"];
+    public string ArchiveDump => folder["archive.sql"];
 
     /// <summary>The release's answer to <see cref="StoredDataRecorder.EventsPath"/> just before the backup.</summary>
-    public string Events => _folder["events.json"];
+    public string Events => folder["events.json"];
 
     /// <summary>The release's answer to <see cref="StoredDataRecorder.OperationsPath"/> just before the backup.</summary>
-    public string Operations => _folder["operations.json"];
+    public string Operations => folder["operations.json"];
 
-    public static async Task<StoredFiles> UnpackAsync(string release)
-    {
-        string packed = await Recordings.FindAsync(release, "stored-data.tar.gz", StoredDataRecorder.RecordAsync);
-        StoredFiles files = new();
-        await Command.RunAsync("tar", "-xzf", packed, "--no-same-owner", "-C", files.Folder);
-        return files;
-    }
+    /// <summary>Its settings and tokens at that time. The recording of 0.6.0 has neither.</summary>
+    public string Settings => folder["settings.json"];
 
-    public Task PackAsync(string path) => Command.RunAsync(
-        "tar",
-        [
-            "-czf", path, "--owner=0", "--group=0", "--numeric-owner", "--sort=name", "-C", Folder,
-            .. new[] { DataFolder, Backup, PillDisk, ArchiveDump, Events, Operations }
-                .Select(each => Path.GetRelativePath(Folder, each)),
-        ]);
+    /// <inheritdoc cref="Settings"/>
+    public string Tokens => folder["tokens.json"];
 
-    public void Dispose() => _folder.Dispose();
+    /// <summary>Only that of the built-in engine has the archive and the poison-pill disk.</summary>
+    public static async Task<StoredFiles> UnpackAsync(string release, string engine = BuiltIn) =>
+        new(await Recordings.UnpackAsync(
+            release,
+            engine == BuiltIn ? "stored-data.tar.gz" : $"stored-data-{engine}.tar.gz",
+            async empty => await StoredDataRecorder.RecordAsync(await ReleasedBuild.GetAsync(release), engine, new(empty))));
+
+    public void Dispose() => folder.Dispose();
 }

@@ -14,6 +14,8 @@ internal sealed class Node(int id, string clusterFolder, ProgramSet programs) : 
     private readonly HttpClient _http = new() { Timeout = Eventually.Deadline };
     private readonly List<Service> _started = [];
 
+    public int Id => id;
+
     public string Name => $"n{id}";
 
     public string Folder { get; } = Directory.CreateDirectory(Path.Combine(clusterFolder, $"n{id}")).FullName;
@@ -38,11 +40,16 @@ internal sealed class Node(int id, string clusterFolder, ProgramSet programs) : 
     private string Entry => $$"""{ id: {{id}}, name: {{Name}}, address: "{{Address}}" }""";
 
     /// <summary>
-    /// Outlasts the start of a development build on a busy machine. A NativeAOT program keeps the default, and the last release
-    /// does not know the key.
+    /// Outlasts the start of a development build on a busy machine. A NativeAOT program keeps the default, and 0.6.0 does not
+    /// know the key.
     /// </summary>
     private string RestartGrace =>
-        Programs.Clusterd == ProgramSet.Current.Clusterd && File.Exists($"{Programs.Clusterd}.dll") ? ", restartGrace: 60s" : "";
+        File.Exists($"{Programs.Clusterd}.dll")
+        && !Programs.Clusterd.StartsWith(ReleasedBuild.FolderOf(ReleaseHistory.V060), StringComparison.Ordinal)
+            ? ", restartGrace: 60s"
+            : "";
+
+    private string InstalledDaemon => Path.Combine(Folder, "installed", "clusterd");
 
     public string LockdSocket => Path.Combine(Folder, "lockd.sock");
 
@@ -88,6 +95,25 @@ internal sealed class Node(int id, string clusterFolder, ProgramSet programs) : 
             Programs.Clusterd, ["--config", Path.Combine(Folder, "clusterd.yaml"), "--restart"], TimeSpan.FromMinutes(2));
         Assert.True(result.ExitCode == 0, $"{result.Error}{Tails}");
         await Eventually.Holds(() => Daemon.Starts > starts, "the daemon to serve again", () => Tails);
+    }
+
+    /// <summary>Gives the node its own copy of clusterd, which <see cref="UpgradeInPlaceAsync"/> can replace.</summary>
+    public async Task InstallDaemonAsync()
+    {
+        await Command.RunAsync("cp", "-R", Path.GetDirectoryName(Programs.Clusterd)!, Path.GetDirectoryName(InstalledDaemon)!);
+        Programs = Programs with { Clusterd = InstalledDaemon };
+    }
+
+    /// <summary>As the package does: replaces the programs, then restarts clusterd in place, then lockd.</summary>
+    public async Task UpgradeInPlaceAsync(ProgramSet next)
+    {
+        // A link, so that each of the two programs loads the assemblies in its own folder.
+        File.Delete(InstalledDaemon);
+        File.CreateSymbolicLink(InstalledDaemon, next.Clusterd);
+        Programs = Programs with { Clusterctl = next.Clusterctl, Lockd = next.Lockd };
+        await RestartDaemonInPlaceAsync();
+        await Lockd!.StopAsync();
+        await StartLockdAsync();
     }
 
     public async Task RestartDaemonBySignalAsync()
@@ -168,7 +194,7 @@ internal sealed class Node(int id, string clusterFolder, ProgramSet programs) : 
     /// <summary>Admits another node and starts its daemon.</summary>
     public async Task AdmitAsync(Node other, string more = "")
     {
-        await CtlAsync("nodes", "add", other.Name, "--address", other.Address, "--who", "operator");
+        await CtlAsync("nodes", "add", other.Name, "--id", $"{other.Id}", "--address", other.Address, "--who", "operator");
         other.Configure([this], more);
         await other.StartDaemonAsync();
     }

@@ -31,7 +31,8 @@ internal static class OpenApiNames
             ? Schema($"{name} {media.Name}", schema)
             : [$"{name} {media.Name}"]);
 
-    private static IEnumerable<string> Schema(string name, JsonElement schema) => schema.ValueKind != JsonValueKind.Object ? [] :
+    /// <summary>The paths in a JSON schema, with their types and enum values.</summary>
+    public static IEnumerable<string> Schema(string name, JsonElement schema) => schema.ValueKind != JsonValueKind.Object ? [] :
     [
         .. TypeOf(schema) is { Length: > 0 } type ? [$"{name}: {type}"] : Array.Empty<string>(),
         .. schema.ItemsOrNone("enum").Select(value => $"{name} = {value.GetRawText()}"),

@@ -1,3 +1,6 @@
+using Cluster.Tests.DevCluster;
+using Cluster.Tests.Support;
+
 namespace Cluster.Integration.Tests.Release;
 
 /// <summary>Compares a list of public names, one a line, with the list of every release.</summary>
@@ -7,7 +10,18 @@ internal static class RecordedNames
     /// <param name="file">The name of the recorded list.</param>
     /// <param name="list">Makes the list from a set of programs.</param>
     public static async Task AssertKeptAsync(string file, Func<ProgramSet, Task<IEnumerable<string>>> list) =>
-        AssertKept(file, await ReadAsync(file, release => list(release.Programs)), await list(ProgramSet.Current));
+        AssertKept(file, await ReadAsync(file, list), await list(ProgramSet.Current));
+
+    /// <summary>The same, for a list that is made from the files below the top of a checkout.</summary>
+    public static async Task AssertKeptInSourceAsync(string file, Func<string, IEnumerable<string>> list)
+    {
+        string[] recorded = await ReadEachAsync(file, async release =>
+        {
+            using TemporaryFolder source = await Recordings.CheckOutAsync(release);
+            return [.. list(source.Path)];
+        });
+        AssertKept(file, recorded, list(RepositoryLayout.Root));
+    }
 
     public static void AssertKept(string file, string[] recorded, IEnumerable<string> current)
     {
@@ -18,18 +32,20 @@ internal static class RecordedNames
     }
 
     /// <summary>The lines of all releases.</summary>
-    public static async Task<string[]> ReadAsync(string file, Func<ReleasedBuild, Task<IEnumerable<string>>> list)
+    public static Task<string[]> ReadAsync(string file, Func<ProgramSet, Task<IEnumerable<string>>> list) =>
+        ReadEachAsync(file, async release => await list((await ReleasedBuild.GetAsync(release)).Programs));
+
+    private static async Task<string[]> ReadEachAsync(string file, Func<string, Task<IEnumerable<string>>> list)
     {
         List<string> lines = [];
-        foreach (string release in Recordings.Releases)
+        foreach (string release in ReleaseHistory.All)
         {
-            lines.AddRange(await File.ReadAllLinesAsync(await Recordings.FindAsync(release, file, RecordAsync)));
+            string[] own = await File.ReadAllLinesAsync(await Recordings.FindAsync(release, file, async path =>
+                await File.WriteAllLinesAsync(path, (await list(release)).Distinct().Order(StringComparer.Ordinal))));
+            Assert.NotEmpty(own);
+            lines.AddRange(own);
         }
 
-        Assert.NotEmpty(lines);
         return [.. lines.Distinct()];
-
-        async Task RecordAsync(ReleasedBuild build, string path) =>
-            await File.WriteAllLinesAsync(path, (await list(build)).Distinct().Order(StringComparer.Ordinal));
     }
 }

@@ -5,7 +5,7 @@ using Cluster.Tests.Support;
 
 namespace Cluster.Integration.Tests.Release;
 
-/// <summary>Every route, JSON field, flag, configuration key and metric of a release still exists.</summary>
+/// <summary>Every route, JSON field, flag, configuration key, metric and protobuf name of a release still exists.</summary>
 public sealed partial class SurfaceTests
 {
     [Fact]
@@ -28,6 +28,7 @@ public sealed partial class SurfaceTests
         .. await CommandNames.ListAsync(programs.Clusterctl),
         .. await CommandNames.ListAsync(programs.Clusterd),
         .. await CommandNames.ListAsync(programs.Lockd),
+        .. programs.Dlmd is null ? [] : await CommandNames.ListAsync(programs.Dlmd),
     ]);
 
     [Fact]
@@ -48,20 +49,18 @@ public sealed partial class SurfaceTests
     public async Task A_running_daemon_serves_the_released_metrics_with_their_types_and_labels()
     {
         const string File = "metrics-served.txt";
-        string[] recorded = await RecordedNames.ReadAsync(File, release => ScrapeAsync(release.Programs));
-        RecordedNames.AssertKept(File, recorded, await ScrapeAsync(ProgramSet.Current));
+        string[] recorded = await RecordedNames.ReadAsync(File, programs => ScrapeAsync(programs, []));
+        RecordedNames.AssertKept(File, recorded, await ScrapeAsync(ProgramSet.Current, recorded));
     }
 
     /// <summary>Covers metrics that need a watchdog, an archive or a failure; MetricsPageTests checks the page.</summary>
     [Fact]
-    public async Task The_metrics_page_keeps_the_released_metrics_with_their_types_and_labels()
-    {
-        const string File = "metrics.txt";
-        string[] recorded = await RecordedNames.ReadAsync(
-            File, release => Task.FromResult(MetricNames.OnPage(release.MetricsPage)));
-        string page = Path.Combine(RepositoryLayout.Root, "docs", "reference", "metrics.md");
-        RecordedNames.AssertKept(File, recorded, MetricNames.OnPage(page));
-    }
+    public Task The_metrics_page_keeps_the_released_metrics_with_their_types_and_labels() =>
+        RecordedNames.AssertKeptInSourceAsync("metrics.txt", root => MetricNames.OnPage($"{root}/docs/reference/metrics.md"));
+
+    [Fact]
+    public Task Protobuf_messages_and_gRPC_services_keep_their_names_numbers_and_types() =>
+        RecordedNames.AssertKeptInSourceAsync("protobuf.txt", ProtobufNames.InSource);
 
     private static async Task<IEnumerable<string>> AskDaemonAsync(ProgramSet programs, Func<Node, Task<IEnumerable<string>>> ask)
     {
@@ -72,25 +71,28 @@ public sealed partial class SurfaceTests
         return await ask(node);
     }
 
-    /// <summary>Scrapes a leader that has a peer and a lock space.</summary>
-    private static Task<IEnumerable<string>> ScrapeAsync(ProgramSet programs) => AskDaemonAsync(programs, async node =>
-    {
-        await using Node peer = new(2, Path.GetDirectoryName(node.Folder)!, programs);
-        await node.UntilMemberAsync();
-        await Task.WhenAll(node.AdmitAsync(peer), node.StartLockdAsync());
-        string[] last = ["cluster_lock_held label group", "cluster_peer_path_round_trip_seconds label peer"];
-        string[] names = [];
-        await Eventually.Holds(
-            async () => !last.Except(names = [.. MetricNames.InScrape(await node.GetTextAsync("/metrics"))]).Any(),
-            string.Join(" and ", last));
+    /// <summary>Scrapes a leader that has a peer and a lock space, once it serves the awaited lines.</summary>
+    private static Task<IEnumerable<string>> ScrapeAsync(ProgramSet programs, string[] awaited) =>
+        AskDaemonAsync(programs, async node =>
+        {
+            await using Node peer = new(2, Path.GetDirectoryName(node.Folder)!, programs);
+            await node.UntilMemberAsync();
+            await Task.WhenAll(node.AdmitAsync(peer), node.StartLockdAsync());
+            string[] last = ["cluster_lock_held label group", "cluster_peer_path_round_trip_seconds label peer", .. awaited];
+            string[] names = [];
+            await Eventually.Holds(
+                async () => !last.Except(names = [.. MetricNames.InScrape(await node.GetTextAsync("/metrics"))]).Any(),
+                "the released metrics",
+                () => $"These are missing:\n{string.Join('\n', last.Except(names))}");
 
-        // These depend on whether the machine has stalled.
-        return names.Where(name => !name.StartsWith("cluster_stall_", StringComparison.Ordinal));
-    });
+            // These depend on whether the machine has stalled.
+            return names.Where(name => !name.StartsWith("cluster_stall_", StringComparison.Ordinal));
+        });
 
     private static async Task<IEnumerable<string>> ClusterctlFieldsAsync(ProgramSet programs)
     {
-        using StoredFiles files = await StoredFiles.UnpackAsync(ReleasedBuild.Commit);
+        using StoredFiles files = await StoredFiles.UnpackAsync(ReleaseHistory.Latest);
+        using TemporaryFolder shares = await ShareTests.UnpackAsync(ReleaseHistory.Latest);
         string[] confirm = ["--who", "operator", "--yes", Node.ClusterName];
         List<string> names = [];
         await AddAsync("backup --check", "backup", files.Backup, "--check");
@@ -98,6 +100,9 @@ public sealed partial class SurfaceTests
         await AddAsync("disk dump", "disk", "dump", files.PillDisk);
         await AddAsync("wal check", "wal", "check", files.DataFolder);
         await AddAsync("recover --check", "recover", files.DataFolder, "--check");
+        names.AddRange(Fields("init", JsonElement.Parse(await ShareTests.InitAsync(programs, shares, "again"))));
+        await AddAsync("install", "install", shares["again/n1.share"], "--root", shares["root"], "--clusterd", programs.Clusterd);
+        await AddAsync("pki show", "pki", "show", shares["root/etc/cluster/pki/n1.crt"]);
         return await AskDaemonAsync(programs, async node =>
         {
             await node.UntilMemberAsync();

@@ -5,17 +5,21 @@ using Cluster.Locks;
 using Cluster.Locks.Contract;
 using Cluster.Locks.InProcess;
 using Cluster.Locks.UserSpace.Client;
+using Cluster.Tests.DevCluster;
 using Cluster.Tests.Support;
 
 namespace Cluster.Integration.Tests.Release;
 
-/// <summary>A lockd of this checkout beside the released one, the other manager, and applications.</summary>
+/// <summary>A lockd of this checkout beside a released one, the other manager, and applications.</summary>
+/// <remarks>The refusals and the mastering by slot are those of 0.6.0; later releases have all features.</remarks>
 [Tier(Tier.Full)]
 public sealed class MixedLockdTests : IAsyncDisposable
 {
     private readonly TemporaryFolder _folder = new();
     private readonly List<Node> _nodes = [];
     private readonly List<LockdClient> _clients = [];
+
+    public static TheoryData<string> Releases => [.. ReleaseHistory.All];
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
@@ -81,10 +85,11 @@ public sealed class MixedLockdTests : IAsyncDisposable
         Assert.False(first.Lost.IsCancellationRequested);
     }
 
-    [Fact]
-    public async Task Released_clients_count_exactly_through_a_current_and_a_released_lockd()
+    [Theory]
+    [MemberData(nameof(Releases))]
+    public async Task Released_clients_count_exactly_through_a_current_and_a_released_lockd(string commit)
     {
-        ProgramSet released = (await ReleasedBuild.GetAsync()).Programs;
+        ProgramSet released = (await ReleasedBuild.GetAsync(commit)).Programs;
         await using WorkingCluster cluster = new(2, ProgramSet.Current with { Workload = released.Workload });
         cluster.Nodes[1].Programs = cluster.Nodes[1].Programs with { Lockd = released.Lockd };
         await cluster.StartAsync();
@@ -94,7 +99,7 @@ public sealed class MixedLockdTests : IAsyncDisposable
     [Fact]
     public async Task First_use_is_refused_by_a_released_daemon_and_below_the_feature_level()
     {
-        ProgramSet released = (await ReleasedBuild.GetAsync()).Programs;
+        ProgramSet released = (await ReleasedBuild.GetAsync(ReleaseHistory.V060)).Programs;
         await StartDaemonsAsync(ProgramSet.Current, ProgramSet.Current with { Clusterd = released.Clusterd });
         await Task.WhenAll(_nodes.Select(node => node.LaunchLockd("s").ReadyAsync()));
         Assert.Contains("needs feature level 11", await RefusalAsync("fresh"), StringComparison.Ordinal);
@@ -124,7 +129,7 @@ public sealed class MixedLockdTests : IAsyncDisposable
     }
 
     private static async Task<ProgramSet> WithReleasedLockdAsync() =>
-        ProgramSet.Current with { Lockd = (await ReleasedBuild.GetAsync()).Programs.Lockd };
+        ProgramSet.Current with { Lockd = (await ReleasedBuild.GetAsync(ReleaseHistory.V060)).Programs.Lockd };
 
     private static Task<HeldLock> LockAsync(LockdClient client, string resource, LockRequestOptions? options = null) =>
         Eventually.Ends(client.LockAsync(resource, LockMode.EX, options, Stop).AsTask(), $"an answer for {resource}");

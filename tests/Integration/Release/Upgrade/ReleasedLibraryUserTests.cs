@@ -7,10 +7,13 @@ namespace Cluster.Integration.Tests.Release;
 [Tier(Tier.Full)]
 public sealed class ReleasedLibraryUserTests
 {
-    [Fact]
-    public async Task The_released_workload_takes_locks_with_the_current_libraries_in_place_of_its_own()
+    public static TheoryData<string> Releases => [.. ReleaseHistory.All];
+
+    [Theory]
+    [MemberData(nameof(Releases))]
+    public async Task The_released_workload_takes_locks_with_the_current_libraries_in_place_of_its_own(string commit)
     {
-        ReleasedBuild release = await ReleasedBuild.GetAsync();
+        ReleasedBuild release = await ReleasedBuild.GetAsync(commit);
         using TemporaryFolder folder = new();
         string workload = await WithCurrentLibrariesAsync(release.Programs.Workload, folder["workload"]);
 
@@ -44,7 +47,9 @@ public sealed class ReleasedLibraryUserTests
         return copy;
     }
 
+    /// <summary>The workload's own code is in its program, in the demo's cluster, and in 0.6.0 in test assemblies.</summary>
     private static bool IsLibrary(string path) =>
-        Path.GetFileName(path) is not ("cluster-workload.dll" or "System.CommandLine.dll")
+        Path.GetFileName(path)
+            is not ("cluster-workload.dll" or "clusterctl.dll" or "Cluster.DevCluster.dll" or "System.CommandLine.dll")
         && !Path.GetFileName(path).StartsWith("Cluster.Tests.", StringComparison.Ordinal);
 }

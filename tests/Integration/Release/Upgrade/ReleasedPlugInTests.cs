@@ -1,16 +1,20 @@
 using System.Text.Json;
+using Cluster.Tests.DevCluster;
 using Cluster.Tests.Support;
 
 namespace Cluster.Integration.Tests.Release;
 
-/// <summary>A fencing plug-in compiled against the latest release works in the current daemon.</summary>
+/// <summary>A fencing plug-in compiled against a release works in the current daemon.</summary>
 [Tier(Tier.Full)]
 public sealed class ReleasedPlugInTests
 {
-    [Fact]
-    public async Task The_current_daemon_probes_and_fences_through_the_released_sample_plug_in()
+    public static TheoryData<string> Releases => [.. ReleaseHistory.All];
+
+    [Theory]
+    [MemberData(nameof(Releases))]
+    public async Task The_current_daemon_probes_and_fences_through_the_released_sample_plug_in(string commit)
     {
-        ReleasedBuild release = await ReleasedBuild.GetAsync();
+        ReleasedBuild release = await ReleasedBuild.GetAsync(commit);
         using TemporaryFolder folder = new();
         File.Copy(release.PlugIn, Path.Combine(Directory.CreateDirectory(folder["plugins/acme"]).FullName, "acme.dll"));
         string token = folder.Secret("token", PowerSocketMock.Token);

@@ -1,3 +1,5 @@
+using Cluster.Tests.DevCluster;
+
 namespace Cluster.Integration.Tests.Release;
 
 /// <summary>
@@ -7,6 +9,8 @@ namespace Cluster.Integration.Tests.Release;
 [Tier(Tier.Full)]
 public sealed class RollingRestartTests
 {
+    public static TheoryData<string> Releases => [.. ReleaseHistory.All];
+
     [Fact]
     public async Task Daemons_restart_in_place_and_by_signal_and_no_lock_is_lost()
     {
@@ -41,10 +45,11 @@ public sealed class RollingRestartTests
         await cluster.StopAndAuditAsync();
     }
 
-    [Fact]
-    public async Task Lock_managers_of_the_last_release_keep_their_locks_through_a_restart_of_the_daemon()
+    [Theory]
+    [MemberData(nameof(Releases))]
+    public async Task Released_lock_managers_keep_their_locks_through_a_restart_of_the_daemon(string commit)
     {
-        ReleasedBuild release = await ReleasedBuild.GetAsync();
+        ReleasedBuild release = await ReleasedBuild.GetAsync(commit);
         await using WorkingCluster cluster = new(3, release.Programs with { Clusterd = ProgramSet.Current.Clusterd });
         await cluster.StartAsync();
 

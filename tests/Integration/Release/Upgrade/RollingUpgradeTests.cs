@@ -1,13 +1,18 @@
+using Cluster.Tests.DevCluster;
+
 namespace Cluster.Integration.Tests.Release;
 
-/// <summary>A cluster of the latest release is upgraded node by node while both lock managers are in use.</summary>
+/// <summary>A cluster of each release is upgraded node by node while both lock managers are in use.</summary>
 [Tier(Tier.Full)]
 public sealed class RollingUpgradeTests
 {
-    [Fact]
-    public async Task Whole_nodes_are_upgraded_one_at_a_time_and_both_managers_keep_granting()
+    public static TheoryData<string> Releases => [.. ReleaseHistory.All];
+
+    [Theory]
+    [MemberData(nameof(Releases))]
+    public async Task Whole_nodes_are_upgraded_one_at_a_time_and_both_managers_keep_granting(string commit)
     {
-        ReleasedBuild release = await ReleasedBuild.GetAsync();
+        ReleasedBuild release = await ReleasedBuild.GetAsync(commit);
         await using WorkingCluster cluster = new(3, release.Programs);
         await cluster.StartAsync();
 
@@ -16,10 +21,11 @@ public sealed class RollingUpgradeTests
         await cluster.StopAndAuditAsync();
     }
 
-    [Fact]
-    public async Task Released_programs_keep_working_when_first_clusterd_and_then_lockd_is_upgraded_under_them()
+    [Theory]
+    [MemberData(nameof(Releases))]
+    public async Task Released_programs_keep_working_when_first_clusterd_and_then_lockd_is_upgraded_under_them(string commit)
     {
-        ReleasedBuild release = await ReleasedBuild.GetAsync();
+        ReleasedBuild release = await ReleasedBuild.GetAsync(commit);
         await using WorkingCluster cluster = new(3, release.Programs);
         await cluster.StartAsync();
 

@@ -1,0 +1,63 @@
+using Cluster.Client.Protocol;
+using Cluster.Runtime.Processes;
+using Cluster.Runtime.Restarts;
+using Cluster.Tests.DevCluster;
+using Google.Protobuf;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Cluster.Runtime.Tests.Parts;
+
+/// <summary>The daemon takes over the holders and members of a released one; see <c>DaemonRecords.cs.txt</c>.</summary>
+public sealed class ReleasedRecordTests
+{
+    private const string Records = "boot-records.tar.gz";
+    private const string Boot = "sample-boot";
+
+    public static TheoryData<string> Releases => [.. ReleaseHistory.Since(ReleaseHistory.V070)];
+
+    [Theory]
+    [MemberData(nameof(Releases))]
+    public void Released_holders_are_loaded_with_their_policies_and_can_be_released(string release)
+    {
+        using TemporaryFolder folder = ReleaseHistory.Unpack(release, Records);
+        HolderFiles files = new(folder["data"], Boot);
+
+        Holder[] holders = [.. files.Load().OrderBy(holder => holder.Process.Id)];
+
+        Assert.Equal(
+            [
+                "5000001 Wait evicted=False linger=00:00:00 guard=False heir=/",
+                "5000002 Kill evicted=True linger=00:00:00 guard=False heir=/",
+                "5000003 Fence evicted=False linger=00:00:00 guard=False heir=5000009/800",
+                "5000004 Wait evicted=False linger=00:00:10 guard=False heir=/",
+                "5000005 Wait evicted=False linger=49.00:00:00 guard=True heir=/",
+            ],
+            holders.Select(each => $"{each.Process.Id} {each.Policy.Action} evicted={files.IsEvicted(each)} linger={each.Linger} "
+                + $"guard={each.IsGuard} heir={each.Heir?.Id}/{each.Heir?.StartTicks}"));
+        Assert.All(holders, each => Assert.Equal(
+            "41 900 998 997 00:00:30",
+            $"{each.Member.Value} {each.Process.StartTicks} {each.User} {each.Group} {each.Policy.Timeout}"));
+        Array.ForEach(holders, files.Delete);
+        Assert.Empty(files.Load());
+    }
+
+    [Theory]
+    [MemberData(nameof(Releases))]
+    public void A_released_incarnation_is_taken_over_with_its_members(string release)
+    {
+        using TemporaryFolder folder = ReleaseHistory.Unpack(release, Records);
+
+        // A copy of a data folder is never taken over, so the record is made to name this one.
+        KeptNode kept = KeptNode.Parser.ParseFrom(File.ReadAllBytes(folder["data/memberships"]));
+        Assert.Equal("/var/lib/cluster 5000000 700", $"{kept.DataDirectory} {kept.ProcessId} {kept.ProcessStart}");
+        kept.DataDirectory = folder["data"];
+        File.WriteAllBytes(folder["data/memberships"], kept.ToByteArray());
+        MembershipFile file = new(folder["data"], Boot, NullLogger.Instance);
+
+        Assert.Equal(12UL, file.TakeOver().Value);
+        Assert.Equal(
+            ["41 orders 77 5000005/900 left=True kernel=False", "42 gfs 77 5000005/900 left=False kernel=True"],
+            file.Members.Select(each => $"{each.Member} {JoinGroup.Parser.ParseFrom(each.Join).Group} {each.Client} "
+                + $"{each.ProcessId}/{each.ProcessStart} left={each.HasLeft} kernel={each.IsKernelHeld}"));
+    }
+}
