@@ -62,11 +62,7 @@ internal static class RedfishProbe
     // What the configuration says of the machine was compared when the system was found; what the node says of itself is compared here.
     private static ProbeVerdict Identify(ComputerSystem system, RedfishOptions options, ProbeRequest request)
     {
-        if (request.KnownIdentities.Count == 0 || !system.Identity.CanBeTold)
-        {
-            return options.Expected.IsEmpty ? ProbeVerdict.Unknown : ProbeVerdict.Good;
-        }
-
-        return system.Identity.IsOneOf(request.KnownIdentities) ? ProbeVerdict.Good : ProbeVerdict.Bad;
+        var verdict = system.Identity.Judge(new KnownMachine(request.KnownIdentities, "", [])).Verdict;
+        return verdict == ProbeVerdict.Unknown && !options.Expected.IsEmpty ? ProbeVerdict.Good : verdict;
     }
 }

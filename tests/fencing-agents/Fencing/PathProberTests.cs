@@ -57,7 +57,7 @@ public sealed class PathProberTests : IAsyncDisposable
     [Fact]
     public async Task An_identity_that_belongs_to_nobody_known_is_no_proof_of_anything()
     {
-        Add("bmc-3", "n3").Probe = (_, _) => Task.FromResult(Good() with { SeenIdentity = "11111111-2222-3333-4444-555555555555" });
+        Add("bmc-3", "n3").Probe = (_, _) => Task.FromResult(Good() with { SeenIdentity = "11111111-2222-4333-8444-555555555555" });
         Know();
         var finding = await _prober.ProbeAsync("bmc-3", "n3", CancellationToken.None);
         Assert.Equal((true, ProbeVerdict.Unknown), (finding!.IsSound, finding.Probe.Identity));

@@ -95,7 +95,7 @@ public sealed class ProbeTests : RedfishTest
     public async Task Two_bmcs_whose_addresses_were_swapped_are_found_before_any_fence()
     {
         await StartAsync();
-        var probe = await Device().ProbeAsync(known: ["11111111-2222-3333-4444-555555555555", "CZ1234"]);
+        var probe = await Device().ProbeAsync(known: ["11111111-2222-4333-8444-555555555555", "CZ1234"]);
         Assert.Equal((ProbeVerdict.Bad, FenceFailure.WrongTarget, false), (probe.Identity, probe.Failure, probe.IsSound));
         Assert.Contains("another machine than n1", probe.Detail, StringComparison.Ordinal);
     }
@@ -104,7 +104,16 @@ public sealed class ProbeTests : RedfishTest
     public async Task A_machine_that_does_not_know_itself_is_neither()
     {
         await StartAsync(options => options with { Systems = [options.Systems[0] with { Uuid = "", SerialNumber = "To be filled by O.E.M." }] });
-        var probe = await Device().ProbeAsync(known: ["11111111-2222-3333-4444-555555555555", "To be filled by O.E.M."]);
+        var probe = await Device().ProbeAsync(known: ["11111111-2222-4333-8444-555555555555", "To be filled by O.E.M."]);
+        Assert.Equal((ProbeVerdict.Unknown, true), (probe.Identity, probe.IsSound));
+    }
+
+    [Fact]
+    public async Task A_canned_uuid_beside_a_serial_number_that_the_node_does_not_report_is_neither()
+    {
+        const string Canned = "100f0e0d-0c0b-0a09-0807-060504030201";
+        await StartAsync(options => options with { Systems = [options.Systems[0] with { Uuid = Canned }] });
+        var probe = await Device().ProbeAsync(known: Uuid);
         Assert.Equal((ProbeVerdict.Unknown, true), (probe.Identity, probe.IsSound));
     }
 
@@ -124,7 +133,7 @@ public sealed class ProbeTests : RedfishTest
 
     [Theory]
     [InlineData("uuid", Uuid, true)]
-    [InlineData("uuid", "11111111-2222-3333-4444-555555555555", false)]
+    [InlineData("uuid", "11111111-2222-4333-8444-555555555555", false)]
     [InlineData("serialNumber", "437xr1138r2", true)]
     [InlineData("serialNumber", "OTHER", false)]
     [InlineData("hostName", "n1", true)]

@@ -22,9 +22,6 @@ internal sealed record SystemIdentity(string Uuid, string SerialNumber, string H
 
     private bool HasUuid => Guid.TryParse(Uuid, out _) && !MachineIdentity.IsPlaceholder(Uuid);
 
-    /// <summary>Whether the machine says enough of itself to be told from another one.</summary>
-    public bool CanBeTold => HasUuid || IsSerial(SerialNumber) || IsSerial(ServiceTag);
-
     /// <summary>Whether a machine that says this of itself can be the expected one: everything that is expected is there and equal.</summary>
     public bool Fits(SystemIdentity expected) =>
         (expected.Uuid.Length == 0 || MachineIdentity.AreSame(Uuid, expected.Uuid))
@@ -33,9 +30,6 @@ internal sealed record SystemIdentity(string Uuid, string SerialNumber, string H
 
     /// <summary>Whose machine this is, by the rule of all agents.</summary>
     public IdentityVerdict Judge(KnownMachine machine) => MachineIdentity.Judge((this with { HostName = "" }).Words, machine);
-
-    /// <summary>Whether this is the machine of a node that reports these values, other nodes aside.</summary>
-    public bool IsOneOf(IEnumerable<string> known) => Judge(new KnownMachine([.. known], "", [])).Verdict == ProbeVerdict.Good;
 
     /// <summary>Whether a name, with its domain or without, is this host's.</summary>
     public static bool SameHost(string one, string other)
