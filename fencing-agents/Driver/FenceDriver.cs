@@ -105,6 +105,7 @@ internal sealed partial class FenceDriver(FenceEngine engine, FenceMeters meters
         FenceFailure.Configuration => "configuration",
         FenceFailure.NeedsHuman => "needs-human",
         FenceFailure.WrongTarget => "wrong-target",
+        FenceFailure.Unbound => "unbound",
         FenceFailure.Unproven => AttemptFailures.Unproven,
         FenceFailure.OffWhileRunning => AttemptFailures.OffWhileRunning,
         FenceFailure.PlugInFault => AttemptFailures.PlugInFault,

@@ -23,8 +23,8 @@ internal sealed class FenceEngine : IAsyncDisposable
         ClusterDevices = new FenceDeviceSet(registry, secrets);
         FilePaths = new PathProber(FileDevices, probing ?? new ProberOptions(), time ?? TimeProvider.System);
         ClusterPaths = new PathProber(ClusterDevices, probing ?? new ProberOptions(), time ?? TimeProvider.System);
-        _ofFile = new DeviceSource(FileDevices, FilePaths, isFile: true);
-        _ofCluster = new DeviceSource(ClusterDevices, ClusterPaths, isFile: false);
+        _ofFile = new DeviceSource(FileDevices, FilePaths, isFile: true, UnboundOf);
+        _ofCluster = new DeviceSource(ClusterDevices, ClusterPaths, isFile: false, UnboundOf);
     }
 
     public FenceAgentRegistry Registry { get; }
@@ -38,6 +38,8 @@ internal sealed class FenceEngine : IAsyncDisposable
     public PathProber FilePaths { get; }
 
     public PathProber ClusterPaths { get; }
+
+    public Placement Placement { get; init; } = Placement.None;
 
     /// <summary>The version under which the state knows a device of this daemon's file; 0 if there is none of that name.</summary>
     public ulong FileVersionOf(string device, string target) => _ofFile.KeyOf(device, target)?.Version ?? 0;
@@ -115,12 +117,15 @@ internal sealed class FenceEngine : IAsyncDisposable
         }
     }
 
+    private string? UnboundOf(string target, IReadOnlyList<string> identities, FenceProbe? probe) =>
+        Placement.Doubt(target, MachineName.Of(_view?.FindTarget(target)?.Node), identities, probe);
+
     private void KnowAlone(FencingView view)
     {
         SortedDictionary<string, SortedSet<string>> usedFor = UsedFor(view);
         ClusterDevices.Apply(
             view.Devices.Select(device => Named(ReplicatedDevice.Of(device.Config, device.Version, view.Tries), usedFor)));
-        FenceNode[] nodes = [.. view.Targets.Select(target => target.Node)];
+        FenceNode[] nodes = [.. view.Targets.Select(target => MachineName.Without(target.Node))];
         FilePaths.Know(view.Self, nodes, view.Members, view.ProbeEvery, granted: (_, _) => view.AttemptDeadline);
         ClusterPaths.Know(view.Self, nodes, view.Members, view.ProbeEvery, usedFor, (device, target) => GrantedFor(view, device, target));
     }
@@ -138,6 +143,17 @@ internal sealed class FenceEngine : IAsyncDisposable
     private void ProbeAgain(KnownTarget target, KnownTarget? former)
     {
         string name = target.Node.Name;
+        if (MachineName.Of(target.Node) != MachineName.Of((former ?? target).Node))
+        {
+            foreach (DeviceSource source in (DeviceSource[])[_ofFile, _ofCluster])
+            {
+                foreach (FenceDevice device in source.Devices.Devices)
+                {
+                    source.Paths.Hurry(device.Name, name);
+                }
+            }
+        }
+
         foreach (DeviceTrust trust in target.Trust.Except(former?.Trust ?? target.Trust))
         {
             PathProber paths = trust.IsOfFile ? FilePaths : ClusterPaths;

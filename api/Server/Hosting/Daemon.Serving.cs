@@ -122,8 +122,10 @@ internal sealed partial class Daemon
         loggers.CreateLogger<HookService>());
 
     /// <summary>Where processes stand for machines, the firmware of the machine that they share says nothing of any of them.</summary>
-    private IReadOnlyList<string> Identities() =>
-        _configuration.Identities ?? (string.IsNullOrEmpty(Environment.GetEnvironmentVariable(BootIdVariable)) ? DmiIdentity.Read() : []);
+    private IReadOnlyList<string> Identities() => _pod.Published(
+        _configuration.Identities
+        ?? _pod.Identities
+        ?? (string.IsNullOrEmpty(Environment.GetEnvironmentVariable(BootIdVariable)) ? DmiIdentity.Read() : []));
 
     [LoggerMessage(5301, LogLevel.Information, "The API is listening on {Addresses}")]
     private static partial void LogServing(ILogger log, string addresses);

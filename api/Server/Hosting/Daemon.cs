@@ -22,10 +22,18 @@ internal sealed partial class Daemon : IAsyncDisposable
     private readonly ApiCredentials _credentials;
     private readonly GuardMeans _means;
     private readonly PlugInProcess? _plugIns;
+    private readonly PodEnvironment _pod;
     private Task? _fencingEnded;
 
-    private Daemon(DaemonConfiguration configuration, ApiCredentials credentials, FenceEngine fencing, PlugInProcess? plugIns, GuardMeans means)
+    private Daemon(
+        DaemonConfiguration configuration,
+        ApiCredentials credentials,
+        FenceEngine fencing,
+        PlugInProcess? plugIns,
+        GuardMeans means,
+        PodEnvironment pod)
     {
+        _pod = pod;
         (_credentials, _plugIns, _means) = (credentials, plugIns, means);
         _configuration = configuration;
         _fencing = fencing;
@@ -48,13 +56,16 @@ internal sealed partial class Daemon : IAsyncDisposable
     {
         TryCertificates(configuration);
         ApiCredentials credentials = LoadCredentials(configuration);
+        PodEnvironment pod = PodEnvironment.Read(Environment.GetEnvironmentVariable);
         PlugInProcess? plugIns = null;
         try
         {
             plugIns = configuration.PlugIns is { } folder ? PlugInProcess.StartAsync(new PlugInOptions(folder)).GetAwaiter().GetResult() : null;
             FenceAgentRegistry registry = FencePlugIns.With(configuration.Cluster, configuration.Self.Name, plugIns?.PlugIns ?? []);
             var secrets = new SecretSource(configuration.BaseDirectory);
-            return new Daemon(configuration, credentials, new FenceEngine(registry, secrets, FenceDeviceSet.Create(configuration.Devices, registry, secrets)), plugIns, means);
+            FenceDeviceSet devices = FenceDeviceSet.Create(configuration.Devices, registry, secrets);
+            var fencing = new FenceEngine(registry, secrets, devices) { Placement = pod.Placement };
+            return new Daemon(configuration, credentials, fencing, plugIns, means, pod);
         }
         catch (FenceConfigurationException error)
         {

@@ -6,7 +6,8 @@ using Cluster.Membership;
 namespace Cluster.Fencing.Driver;
 
 /// <summary>The devices of the cluster, or those of this daemon's file, with what probes and uses them.</summary>
-internal sealed class DeviceSource(FenceDeviceSet devices, PathProber paths, bool isFile)
+internal sealed class DeviceSource(
+    FenceDeviceSet devices, PathProber paths, bool isFile, Func<string, IReadOnlyList<string>, FenceProbe?, string?> unbound)
 {
     public FenceDeviceSet Devices => devices;
 
@@ -17,6 +18,10 @@ internal sealed class DeviceSource(FenceDeviceSet devices, PathProber paths, boo
     /// <summary>A device in its present configuration; null if there is none of that name.</summary>
     public DeviceKey? KeyOf(string name, string target) =>
         devices.Find(name) is { } device ? new DeviceKey(name, isFile, isFile ? Hash(device, target) : device.Version) : null;
+
+    /// <summary>Why a device that answered a probe like this might switch another machine; see <see cref="Placement"/>.</summary>
+    public string? UnboundOf(string name, string target, FenceProbe? probe) =>
+        unbound(target, paths.MachineOf(name, target).Identities, probe);
 
     /// <summary>What a device's agent says of it.</summary>
     /// <exception cref="FenceConfigurationException">The device can give no evidence for the target.</exception>

@@ -68,6 +68,12 @@ internal sealed class ProbeWitness(
         ReadingStart? start =
             await runtime.ReadAsync((node, _) => node.BeginReading(key, path.Target), cancellation).ConfigureAwait(false);
         FenceProbe? answer = await probe(true).ConfigureAwait(false);
+        if (answer is { IsSound: true } && source.UnboundOf(path.Device, path.Target, answer) is { } unbound)
+        {
+            // What it reads may be another machine's power, so it earns nothing.
+            return answer with { Failure = FenceFailure.Unbound, Detail = unbound };
+        }
+
         if (start is null || answer is not { IsSound: true } || source.KeyOf(path.Device, path.Target) != key)
         {
             return answer;

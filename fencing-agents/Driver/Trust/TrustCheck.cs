@@ -66,6 +66,34 @@ internal sealed class TrustCheck(NodeRuntime runtime, FenceOrder order)
         return use with { IsOffUnfinished = distrust is not { EndsWhenSeenOn: true, IsUnfinishedOff: false } };
     }
 
+    /// <summary>Where an identity could settle it, the device is asked again: its last probe may have failed.</summary>
+    private static async Task<FenceResult?> UnboundAsync(
+        DeviceSource source, FenceAttempt attempt, string device, CancellationToken cancellation)
+    {
+        string target = attempt.Target;
+        string? doubt = source.UnboundOf(device, target, source.Paths.FindingOf(device, target)?.Probe);
+        if (doubt is null || source.Paths.MachineOf(device, target).Identities.Count == 0)
+        {
+            return doubt is null ? null : FenceResult.Failed(FenceFailure.Unbound, doubt);
+        }
+
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(attempt.Deadline / 4);
+        FenceProbe? probe;
+        try
+        {
+            probe = (await source.Paths.ProbeAsync(device, target, limit.Token).ConfigureAwait(false))?.Probe;
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            return FenceResult.Failed(FenceFailure.Unreachable, "It did not report its machine's identity in time. Check it.");
+        }
+
+        return source.UnboundOf(device, target, probe) is not { } still ? null
+            : probe is { IsSound: false } ? FenceResult.Failed(probe.Failure, probe.Detail)
+            : FenceResult.Failed(FenceFailure.Unbound, still);
+    }
+
     private async Task<(DeviceUse? Use, FenceResult? Refusal)> CheckAsync(
         DeviceSource source, FenceAttempt attempt, string device, CancellationToken cancellation)
     {
@@ -89,6 +117,11 @@ internal sealed class TrustCheck(NodeRuntime runtime, FenceOrder order)
         {
             // Should it claim to have read a state all the same, the core will find that unearned.
             return (about.Kind == FenceAgentKind.Veto ? null : use, null);
+        }
+
+        if (await UnboundAsync(source, attempt, device, cancellation).ConfigureAwait(false) is { } unbound)
+        {
+            return (use, unbound);
         }
 
         (Distrust? distrust, ReadingStart? start) = await runtime.ReadAsync(

@@ -41,4 +41,7 @@ public enum FenceFailure
 
     /// <summary>The device reported the target as off while the target was running.</summary>
     OffWhileRunning,
+
+    /// <summary>A scheduler chooses the target's machine, and nothing shows that the device belongs to that one (S9).</summary>
+    Unbound,
 }

@@ -77,9 +77,16 @@ internal static class FencePathEndpoints
         FencingView view = await cluster.ReadFencingAsync(cancellation).ConfigureAwait(false);
         DrillsView drills = await cluster.ReadDrillsAsync(cancellation).ConfigureAwait(false);
         return TypedResults.Ok(ReadinessAdvice.Qualify(
-            view.Targets.Select(target => DrillReadiness.Add(Of(target, view, engine), target, drills, engine)),
+            view.Targets.Select(target => DrillReadiness.Add(WithRemedy(Of(target, view, engine)), target, drills, engine)),
             await cluster.ReadAsync(cancellation).ConfigureAwait(false)));
     }
+
+    /// <summary>No device needs repair here: a setting is missing, so the overview names it.</summary>
+    private static FenceReadinessDocument WithRemedy(FenceReadinessDocument node) =>
+        node.Because is not null
+        && node.Paths.FirstOrDefault(path => path.Failure == FenceDriver.Word(FenceFailure.Unbound)) is { } unbound
+            ? node with { Because = $"{node.Because}. {unbound.Detail}" }
+            : node;
 
     private static FenceReadinessDocument Of(KnownTarget target, FencingView view, FenceEngine engine)
     {

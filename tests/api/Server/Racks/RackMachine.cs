@@ -27,6 +27,9 @@ internal sealed class RackMachine(string name, Guid uuid) : IPowerSwitch, IAsync
     /// <summary>Its only plug-in; null for the built-in ones.</summary>
     public IFenceAgentFactory? PlugIn { get; set; }
 
+    /// <summary>The machine on which a scheduler has placed it; null if none has.</summary>
+    public MachineName? ScheduledOn { get; set; }
+
     public async Task StartAsync(NodeRuntimeOptions options, string secretsFolder, IReadOnlyList<FenceDevice> ofFile)
     {
         FenceAgentRegistry registry = PlugIn is null ? FencePlugIns.With(options.ClusterId, name, []) : new([PlugIn]);
@@ -40,7 +43,7 @@ internal sealed class RackMachine(string name, Guid uuid) : IPowerSwitch, IAsync
         options = options with
         {
             Fencing = options.Fencing with { Levels = levels },
-            Identities = [uuid.ToString()],
+            Identities = ScheduledOn is { } machine ? [machine.Identity, uuid.ToString()] : [uuid.ToString()],
             BeforeStart = runtime => driver.Follow(runtime, options.Self),
         };
         Runtime = await NodeRuntime.StartAsync(options, driver, NullLoggerFactory.Instance, CancellationToken.None);

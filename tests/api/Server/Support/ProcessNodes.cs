@@ -29,6 +29,9 @@ internal sealed class ProcessNodes : IAsyncDisposable
     /// <summary>Variables that the daemons get beside those of the tests.</summary>
     public IReadOnlyDictionary<string, string> Environment { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>Further variables of each node, by its place; asked at each start.</summary>
+    public Func<int, Dictionary<string, string>> EnvironmentOf { get; init; } = _ => [];
+
     /// <summary>The folder of the build that nodes are started with from now on.</summary>
     public string Programs { get; set; } = AppContext.BaseDirectory;
 
@@ -51,7 +54,8 @@ internal sealed class ProcessNodes : IAsyncDisposable
         foreach (int at in which)
         {
             _processes[at]?.Dispose();
-            _processes[at] = ClusterdProcess.Start(Programs, Environment, "--config", Configure(at));
+            Dictionary<string, string> variables = new(Environment.Concat(EnvironmentOf(at)));
+            _processes[at] = ClusterdProcess.Start(Programs, variables, "--config", Configure(at));
         }
 
         foreach (int at in which)

@@ -47,6 +47,7 @@ export const failures = {
   configuration: 'the device is misconfigured',
   device: 'the device reported an error',
   'wrong-target': 'the device belongs to another machine',
+  unbound: 'the device may belong to another machine',
   unproven: 'the device\'s "off" proves nothing',
   'off-while-running': 'the device reported the running node as off',
   'needs-human': 'an operator must stop it by hand',
