@@ -42,19 +42,29 @@ timing: lan                   # or fast, or wan
 quorum: {}                    # keys of the daemon's `quorum`, e.g. { lastManStanding: true }
 logLevel: information
 
+# A fence device belongs to a machine. One that switches power or cuts a machine off is used for a pod only while the pod runs on
+# the machine that is named here, or the device reports the identity of the pod's machine.
+machines:
+  nodes: []                   # one Kubernetes node for each pod, in order; pods run only on these
+  # true: each pod can run only on its own node. Decide at install: it appends -0 to the pods' names, and upgrades use OnDelete.
+  # false, for an installed release: list the nodes on which the pods run now. A pod on another one is not fenced by its devices.
+  pinned: false
+  identities: {}              # by Kubernetes node, its UUID (status.nodeInfo.systemUUID) and serial numbers; finds swapped BMCs
+
 fencing:
   onDown: reboot              # or "off", in quotes: helm reads the bare word as false
-  # Fence devices as in the daemon's file. Targets are pods' names. Secrets are references into the secret below:
-  #   - name: bmc-0
+  # Fence devices as in the daemon's file. The target is the device's machine, one of machines.nodes.
+  # Secrets are references into the secret below. With machines: { nodes: [worker-a, worker-b, worker-c], pinned: true }:
+  #   - name: bmc-a
   #     agent: ipmi
-  #     targets: [production-cluster-0]
-  #     parameters: { address: 10.0.1.1, user: fence, password: "file:/etc/cluster/secrets/bmc-0" }
+  #     targets: [worker-a]
+  #     parameters: { address: 10.0.1.1, user: fence, password: "file:/etc/cluster/secrets/bmc-a" }
   devices: []
   secretName: ""              # mounted at /etc/cluster/secrets
   # The agent that cordons Kubernetes nodes and cuts them off from their volumes. Decide at install: it changes the pods' names.
   kubernetes:
     enabled: false
-    nodes: []                 # one Kubernetes node for each pod, in order; each pod stays on its own
+    nodes: []                 # one Kubernetes node for each pod, in order; this sets machines.nodes and machines.pinned
     evidence: human           # or volumes-detached: read docs/decisions/0008 first
     cuttingDrivers: []        # for volumes-detached: the CSI drivers whose detach ends access at the storage; without any, no node is ready
 
@@ -91,7 +101,7 @@ podAnnotations: {}
 podLabels: {}
 
 # RollingUpdate: an upgrade replaces the pods one at a time, and is refused unless all are ready.
-# OnDelete: an upgrade restarts no pod; delete them yourself. fencing.kubernetes always uses OnDelete.
+# OnDelete: an upgrade restarts no pod; delete them yourself. Pinned pods always use OnDelete.
 updateStrategy: RollingUpdate
 
 podDisruptionBudget:

@@ -10,6 +10,7 @@
 {{- if and $kubernetes.enabled (eq (include "cluster.serviceAccount" .) "default") -}}
 {{- fail "fencing.kubernetes would give its rights to the service account 'default', and so to every pod of the namespace that names no other; set serviceAccount.name to an account for these pods alone" -}}
 {{- end -}}
+{{- include "cluster.machineChecks" . -}}
 {{- $engine := include "cluster.engine" . -}}
 {{- $quorum := default dict .Values.quorum -}}
 {{- if eq $engine "dotnext" -}}
@@ -29,7 +30,7 @@
 {{- end -}}
 {{- $first := include "cluster.pod" (dict "root" . "number" 0) -}}
 {{- if and $old $old.data (not (hasKey $old.data (printf "%s.yaml" $first))) -}}
-{{- fail (printf "the first pod would now be called %s, but nodes keep their names. Leave fencing.kubernetes.enabled as it was, or uninstall first" $first) -}}
+{{- fail (printf "the first pod would now be called %s, but nodes keep their names. Leave machines.pinned and fencing.kubernetes.enabled as they were, or uninstall first" $first) -}}
 {{- end -}}
 {{- if and $old $old.data -}}
 {{- $installed := ternary "dotnext" "built-in" (contains "consensus: { engine: dotnext }" (index $old.data (printf "%s.yaml" $first))) -}}

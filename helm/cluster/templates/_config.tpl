@@ -51,7 +51,7 @@ quorum:
 {{- end }}
 fencing:
   onDown: {{ $values.fencing.onDown }}
-  {{- $devices := $values.fencing.devices }}
+  {{- $devices := include "cluster.devices" $root | fromJsonArray }}
   {{- if $values.fencing.kubernetes.enabled }}
     {{- range $number, $node := $values.fencing.kubernetes.nodes }}
       {{- $parameters := dict "node" $node "evidence" $values.fencing.kubernetes.evidence }}

@@ -63,13 +63,10 @@ helm.sh/chart: {{ printf "%s-%s" .root.Chart.Name .root.Chart.Version | replace 
 
 {{/* Kubernetes would exchange the pods of several StatefulSets at once, so those that are bound to a machine are left to the operator. */}}
 {{- define "cluster.updateStrategy" -}}
-{{- ternary "OnDelete" .Values.updateStrategy .Values.fencing.kubernetes.enabled -}}
+{{- ternary "OnDelete" .Values.updateStrategy (not (empty (include "cluster.pinned" .))) -}}
 {{- end -}}
 
-{{/*
-A pod's name by its number. Pods that are bound to a machine each have a StatefulSet of their own, because the pods of one
-can't be given different machines.
-*/}}
+{{/* A pod's name by its number. A pinned pod is the first of its own StatefulSet. */}}
 {{- define "cluster.pod" -}}
-{{ include "cluster.fullname" .root }}-{{ .number }}{{ if .root.Values.fencing.kubernetes.enabled }}-0{{ end }}
+{{ include "cluster.fullname" .root }}-{{ .number }}{{ if include "cluster.pinned" .root }}-0{{ end }}
 {{- end -}}

@@ -4,13 +4,17 @@
 {{- $values := .root.Values -}}
 {{- $selector := dict "matchLabels" (include "cluster.selectorLabels" $root | fromYaml) -}}
 {{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" $selector -}}
+{{- /* With as many machines as pods, a pod that is replaced alone finds only its former machine free. */ -}}
+{{- $machines := ternary (include "cluster.machines" $root | fromJsonArray) (list .machine) (empty .machine) -}}
 affinity:
-  {{- with .machine }}
+  {{- with $machines }}
   # By the node's own name; its label for the host name may say something else.
   nodeAffinity:
     requiredDuringSchedulingIgnoredDuringExecution:
       nodeSelectorTerms:
-        - matchFields: [{ key: metadata.name, operator: In, values: [{{ . }}] }]
+        {{- range . }}
+        - matchFields: [{ key: metadata.name, operator: In, values: [{{ quote . }}] }]
+        {{- end }}
   {{- end }}
   podAntiAffinity:
     {{- if eq $values.antiAffinity "required" }}

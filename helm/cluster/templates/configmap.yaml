@@ -5,6 +5,10 @@ metadata:
   name: {{ include "cluster.fullname" . }}
   labels:
     {{- include "cluster.labels" (dict "root" . "component" "daemon") | nindent 4 }}
+  {{- with include "cluster.machines" . | fromJsonArray }}
+  annotations:
+    cluster/machines: {{ join "," . | quote }}
+  {{- end }}
 # A whole file for each pod, so that nothing is put together in the pod: each can be checked by 'clusterd --check' as it stands.
 data:
   {{- range $number := until (int .Values.replicas) }}

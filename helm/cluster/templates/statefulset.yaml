@@ -1,12 +1,11 @@
 {{- /*
-One StatefulSet of all pods, or, where pods are fenced by their Kubernetes node, one of a single pod for each node: a pod that moved would be
-taken for cut off while it runs elsewhere.
+One StatefulSet of all pods, or, where pods are pinned, one of a single pod for each Kubernetes node.
 */}}
 {{- $name := include "cluster.fullname" . }}
 {{- $sets := list (dict "root" . "name" $name "replicas" (int .Values.replicas)) }}
-{{- if .Values.fencing.kubernetes.enabled }}
+{{- if include "cluster.pinned" . }}
   {{- $sets = list }}
-  {{- range $number, $node := .Values.fencing.kubernetes.nodes }}
+  {{- range $number, $node := include "cluster.machines" . | fromJsonArray }}
     {{- $sets = append $sets (dict "root" $ "name" (printf "%s-%d" $name $number) "replicas" 1 "machine" $node) }}
   {{- end }}
 {{- end }}

@@ -26,8 +26,8 @@ public sealed class YamlExampleTests
             "devices" => FencingFile.Of(YamlFile.Parse(code, place), place),
             "- name" => FencingFile.Of(YamlFile.Parse($"devices:\n{code}", place), place),
 
-            // For Kubernetes and Prometheus.
-            "apiVersion" or "scrape_configs" => YamlFile.Parse(code, place),
+            // For Kubernetes, Helm and Prometheus.
+            "apiVersion" or "machines" or "scrape_configs" => YamlFile.Parse(code, place),
             var first => ConfigurationFile.Parse(
                 code + string.Join('\n', s_required.Where(line => !line.StartsWith($"{first}:", StringComparison.Ordinal))),
                 place),

@@ -1,0 +1,3 @@
+# refused: machines.nodes
+machines: { nodes: [a, b, c] }
+fencing: { kubernetes: { enabled: true, nodes: [c, b, a] } }

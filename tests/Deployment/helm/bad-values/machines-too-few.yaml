@@ -1,0 +1,2 @@
+# refused: machines.nodes
+machines: { nodes: [worker-a, worker-b] }

@@ -1,0 +1,2 @@
+# refused: machines.nodes
+machines: { pinned: true }
