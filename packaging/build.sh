@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Builds the Debian and NuGet packages: ./cluster package [--out DIR] [--only debian|nuget]. Exit codes: 0 done, 1 failed, 2 wrong usage, 3 the compiler or the .NET runtime that is needed could not be fetched.
+# Builds the Debian and NuGet packages: ./cluster package [--out DIR] [--only debian|nuget]. Callers read each line that it
+# prints as a package. Exit codes: 0 done, 1 failed, 2 wrong usage, 3 the compiler, runtime or SBOM tool could not be fetched.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
@@ -10,6 +11,9 @@ usage: ./cluster package [--out DIR] [--only debian|nuget]
   Builds clusterd_VERSION_amd64.deb with clusterd, lockd, cluster-dlmd and clusterctl, and clusterd-plugins_VERSION_amd64.deb,
   which only nodes with third-party fencing plug-ins need; then the NuGet packages of the libraries, for which DIR is a
   local feed. Prints their paths. DIR defaults to artifacts/.
+
+  Beside the Debian packages goes clusterd_VERSION.cdx.json, the SBOM of their programs. SHA256SUMS covers it and all
+  packages of this version in DIR.
 TEXT
 }
 
@@ -28,8 +32,23 @@ while [ $# -gt 0 ]; do
     *) echo "cluster: package has no option '$1'" >&2; usage >&2; exit 2 ;;
   esac
 done
-[ "$only" != nuget ] || exec packaging/nuget/pack.sh "$out"
+version=$(dotnet msbuild api/Server/Cluster.Api.Server.csproj -getProperty:Version)
+
+# Also of what an earlier run with another --only has left.
+write_checksums() (
+  cd "$out"
+  LC_ALL=C
+  shopt -s nullglob
+  sha256sum Cluster.*."$version".{nupkg,snupkg} clusterd*_"$version"{.cdx.json,_amd64.deb} >SHA256SUMS
+)
+
+if [ "$only" = nuget ]; then
+  packaging/nuget/pack.sh "$out"
+  write_checksums
+  exit 0
+fi
 command -v dpkg-deb >/dev/null || { echo "cluster: dpkg-deb is needed to build a Debian package; install dpkg" >&2; exit 1; }
+command -v jq >/dev/null || { echo "cluster: jq is needed to write the packages' SBOM; install jq" >&2; exit 1; }
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -37,12 +56,12 @@ tree=$work/clusterd
 plugins=$work/clusterd-plugins
 docs=$tree/usr/share/doc/clusterd
 
-version=$(dotnet msbuild api/Server/Cluster.Api.Server.csproj -getProperty:Version)
-# The date in the changelog and the man pages.
+# The date in the changelog, the man pages and the SBOM.
 SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
 export SOURCE_DATE_EPOCH
 packaging/programs.sh "$tree/usr/lib/clusterd" lockd cluster-dlmd clusterctl clusterd
 packaging/programs.sh "$plugins/usr/lib/clusterd" clusterd-plugins
+packaging/sbom.sh "$version" {"$tree","$plugins"}/usr/lib/clusterd/* >"$work/sbom"
 
 mkdir -p "$tree"/{usr/bin,usr/sbin,etc/cluster,usr/lib/{systemd/system,sysusers.d,tmpfiles.d}} "$docs/examples"
 ln -s ../lib/clusterd/clusterctl "$tree/usr/bin/clusterctl"
@@ -101,4 +120,6 @@ package() {
 mkdir -p "$out"
 package clusterd "$tree"
 package clusterd-plugins "$plugins"
+cp "$work/sbom" "$out/clusterd_$version.cdx.json"
 [ "$only" = debian ] || packaging/nuget/pack.sh "$out"
+write_checksums
