@@ -7,8 +7,8 @@ out=$(realpath "$1")
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 # Only the manual's kinds of file: nothing that a build or an editor left, and no project file, which needs the checkout.
-(cd docs && find . \( -name bin -o -name obj -o -name '.?*' \) -prune -o -type f -regextype posix-extended \
-  -regex '.*\.(md|png|svg|json|yaml|cs|py)' -exec cp --parents -t "$out" {} +)
+(cd docs && find . \( -name bin -o -name obj -o -name packages.lock.json -o -name '.?*' \) -prune -o -type f \
+  -regextype posix-extended -regex '.*\.(md|png|svg|json|yaml|cs|py)' -exec cp --parents -t "$out" {} +)
 
 # The source tree is not installed, so a link that leaves docs/ keeps only its text.
 sed -i -E 's|\[([^]]*)\]\(\.\./[^)]*\)|\1|g' "$out"/*.md
