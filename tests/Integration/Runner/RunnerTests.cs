@@ -33,12 +33,31 @@ public sealed class RunnerTests
         Assert.Equal((code, lastLine, 1), (await RunAsync("default", nameof(Specimens.Skips), ci)).Summary);
 
     [Theory]
-    [InlineData("default", 2, "", 0)]
-    [InlineData("full", 0, "1 passed, 0 failed", 1)]
-    public async Task A_test_runs_once_and_only_in_its_most_expensive_tier(string tier, int code, string lastLine, int runs) =>
-        Assert.Equal((code, lastLine, runs), (await RunAsync(tier, nameof(Specimens.Belongs_to_the_full_tier))).Summary);
+    [InlineData("default", nameof(Specimens.Belongs_to_the_full_tier), false)]
+    [InlineData("default", nameof(Specimens.Belongs_to_the_shipped_tier), false)]
+    [InlineData("default", nameof(Specimens.Is_a_sample), true)]
+    [InlineData("shipped", nameof(Specimens.Is_a_sample), true)]
+    [InlineData("shipped", nameof(Specimens.Skips), false)]
+    [InlineData("full", nameof(Specimens.Belongs_to_the_full_tier), true)]
+    [InlineData("--part clusters full", nameof(Specimens.Is_a_sample), true)]
+    [InlineData("--part packages full", nameof(Specimens.Is_a_sample), false)]
+    public async Task A_test_runs_once_and_only_in_its_tiers_and_part(string run, string specimen, bool runs) =>
+        Assert.Equal(runs ? (0, "1 passed, 0 failed", 1) : (2, "", 0), (await RunAsync(run, specimen)).Summary);
 
-    private static async Task<Run> RunAsync(string tier, string specimen, string ci = "")
+    [Fact]
+    public async Task A_CPU_bound_test_runs_at_idle_priority() =>
+        Assert.Equal((0, "1 passed, 0 failed", 1), (await RunAsync("default", nameof(Specimens.Expects_idle_priority))).Summary);
+
+    [Fact]
+    public async Task A_check_counts_as_a_test_and_a_slow_run_is_reported()
+    {
+        Run run = await RunAsync("--check /bin/false --phase build=61 --limit 1 default", nameof(Specimens.Is_a_sample));
+
+        Assert.Equal((1, "1 passed, 1 failed", 1), run.Summary);
+        Assert.Matches("time: build 1 min 1 s, tests .*\nover the limit of 1 min by ", run.Output);
+    }
+
+    private static async Task<Run> RunAsync(string optionsAndTier, string specimen, string ci = "")
     {
         using TemporaryFolder folder = new();
         await File.WriteAllTextAsync(folder["runs"], "");
@@ -46,7 +65,8 @@ public sealed class RunnerTests
             "env",
             [
                 $"CI={ci}", $"{Specimens.RunsVariable}={folder["runs"]}",
-                RepositoryLayout.Program("tests/tools/Runner", "cluster-test"), tier, $"{nameof(Specimens)}.{specimen}",
+                RepositoryLayout.Program("tests/tools/Runner", "cluster-test"), .. optionsAndTier.Split(' '),
+                $"{nameof(Specimens)}.{specimen}",
                 Path.ChangeExtension(typeof(Specimens).Assembly.Location, null), "--", "-explicit", "only",
             ],
             Eventually.Deadline);

@@ -60,6 +60,20 @@ public sealed class Specimens
     [Tier(Tier.Full)]
     public void Belongs_to_the_full_tier() => InFirstRun(() => { });
 
+    [Fact(Explicit = true)]
+    [Tier(Tier.Shipped)]
+    public void Belongs_to_the_shipped_tier() => InFirstRun(() => { });
+
+    [Fact(Explicit = true)]
+    [Tier(Tier.Shipped)]
+    [Sample]
+    public void Is_a_sample() => InFirstRun(() => { });
+
+    [Fact(Explicit = true)]
+    [CpuBound]
+    public void Expects_idle_priority() =>
+        InFirstRun(() => Assert.Equal("5", File.ReadAllText("/proc/self/stat").Split(") ")[^1].Split(' ')[38])); // SCHED_IDLE
+
     private static void TimeOut() => throw new WaitTimeoutException("waited in vain");
 
     private static void InFirstRun(Action misbehave)

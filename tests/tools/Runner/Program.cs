@@ -1,22 +1,31 @@
 using System.Diagnostics;
 using Cluster.Tests.Runner;
 
-// cluster-test TIER FILTER PROGRAM... [-- XUNIT_OPTIONS]. An empty FILTER selects every test. ./cluster test calls it.
-string[] own = [.. args.TakeWhile(argument => argument != "--")];
-if (own is not [string tierName, string filter, _, ..] || !Enum.TryParse(tierName, ignoreCase: true, out Tier tier))
+// ./cluster test calls it.
+if (Options.Parse(args) is not { } options)
 {
-    await Console.Error.WriteLineAsync("usage: cluster-test quick|default|full FILTER PROGRAM... [-- XUNIT_OPTIONS]");
+    await Console.Error.WriteLineAsync(Options.Usage);
     return 2;
 }
 
-List<Suite> suites = [];
+long began = Stopwatch.GetTimestamp();
+List<(string Name, List<Job> Jobs)> queues;
 try
 {
-    foreach (List<Suite> listed in await Task.WhenAll(own[2..].Select(path =>
-        new TestProgram(Path.GetFullPath(path), [.. args.Skip(own.Length + 1)]).ListAsync(filter == "" ? null : filter))))
-    {
-        suites.AddRange(listed);
-    }
+    List<TestMethod>[] listed = await Task.WhenAll(
+        options.Programs.Select(path => new TestProgram(Path.GetFullPath(path), options.XunitOptions).ListAsync()));
+    List<TestMethod> all = [.. listed.SelectMany(tests => tests)];
+
+    // The parts of the full tier run one after the other, so that benchmarks and guests have the machine to themselves.
+    queues =
+    [
+        .. all.Where(test => test.RunsIn(options.Tier))
+            .Where(test => test.FullName.Contains(options.Filter, StringComparison.OrdinalIgnoreCase))
+            .GroupBy(test => options.Tier == Tier.Full ? Tables.PartOf(test.Class) : "tests")
+            .Where(part => options.Part is null || part.Key == options.Part)
+            .OrderBy(part => Tables.Parts.IndexOf(part.Key))
+            .Select(part => (part.Key, Suite.Of(part, all).ToList<Job>())),
+    ];
 }
 catch (InvalidOperationException error)
 {
@@ -25,28 +34,36 @@ catch (InvalidOperationException error)
     return 1;
 }
 
-if (!suites.Exists(suite => suite.Tier <= tier))
+if (queues.Count == 0)
 {
+    string scope = options.Part is null ? $"{options.Tier.ToString().ToLowerInvariant()} tier" : $"part {options.Part}";
     await Console.Error.WriteLineAsync(
-        $"cluster: no test of the {tierName} tier has '{filter}' in its name. Give a part of Namespace.Class.Method"
-        + (tier == Tier.Full ? "." : ", or try a larger tier."));
+        $"cluster: no test of the {scope} has '{options.Filter}' in its name. Give a part of Namespace.Class.Method"
+        + (options is { Tier: Tier.Full, Part: null } ? "." : ", or try the full tier."));
     return 2;
 }
+
+queues[0].Jobs.AddRange(options.Checks.Select(program => new Check(program)));
 
 // No package can supply what these tests need of the machine.
 string[] expectedSkips = ["no container can be booted here"];
 var report = new Report(Console.Out, Environment.GetEnvironmentVariable("CI") == "true" ? expectedSkips : null);
-foreach (IGrouping<(Tier Tier, bool IsAlone), Suite> stage in suites.Where(suite => suite.Tier <= tier)
-    .GroupBy(suite => (suite.Tier, suite.IsAlone)).OrderBy(stage => stage.Key))
+List<(string, TimeSpan)> phases = [.. options.Phases];
+foreach ((string name, List<Job> jobs) in queues)
 {
-    // Each suite runs a test on every core, but most tests wait much of their time.
-    var atOnce = new ParallelOptions { MaxDegreeOfParallelism = stage.Key.IsAlone ? 1 : 2 };
-    await Parallel.ForEachAsync(stage.OrderBy(suite => suite.Name, StringComparer.Ordinal), atOnce, async (suite, _) =>
+    await JobQueue.RunAsync(Tables.InStartingOrder(jobs), async job =>
     {
         long started = Stopwatch.GetTimestamp();
-        List<TestResult> results = await suite.RunAsync();
-        report.Add(suite, results, Stopwatch.GetElapsedTime(started));
+        (List<TestResult> results, TimeSpan cpu) = await job.RunAsync();
+        report.Add(job, results, Stopwatch.GetElapsedTime(started), cpu);
     });
+    phases.Add((name, Stopwatch.GetElapsedTime(began)));
+    began = Stopwatch.GetTimestamp();
 }
 
-return report.Finish() ? 0 : 1;
+if (options.ResultsFile is { } file)
+{
+    report.Save(file);
+}
+
+return report.Finish(phases, options.Limit) ? 0 : 1;

@@ -1,6 +1,6 @@
 namespace Cluster.Tests.Runner;
 
-/// <summary>Prints failures as soon as their suite ends, and a summary whose last line is "N passed, N failed".</summary>
+/// <summary>Prints failures as soon as their job ends, and a summary whose last line is "N passed, N failed".</summary>
 /// <param name="output">Where to print.</param>
 /// <param name="expectedSkips">How the reasons of allowed skips begin; null if every skip is allowed.</param>
 internal sealed class Report(TextWriter output, IReadOnlyList<string>? expectedSkips)
@@ -10,7 +10,7 @@ internal sealed class Report(TextWriter output, IReadOnlyList<string>? expectedS
     private readonly Lock _gate = new();
     private readonly List<TestResult> _results = [];
 
-    public void Add(Suite suite, IEnumerable<TestResult> reported, TimeSpan took)
+    public void Add(Job job, IEnumerable<TestResult> reported, TimeSpan took, TimeSpan cpu)
     {
         List<TestResult> results = [.. reported.Select(FailUnexpectedSkip)];
         lock (_gate)
@@ -22,13 +22,18 @@ internal sealed class Report(TextWriter output, IReadOnlyList<string>? expectedS
                 output.WriteLine("    " + result.Detail.TrimEnd().ReplaceLineEndings("\n    "));
             }
 
-            output.WriteLine($"{suite.Tier.ToString().ToLowerInvariant(),-8}{suite.Name,-36}{took.TotalSeconds,6:0.0} s  "
-                + $"({Counts(results)})");
+            output.WriteLine($"{job.Name,-46}{took.TotalSeconds,5:0} s{cpu.TotalSeconds,5:0} s CPU  ({Counts(results)})");
         }
     }
 
+    /// <summary>Writes a line for each test, slowest first.</summary>
+    public void Save(string file) => File.WriteAllLines(file, _results.OrderByDescending(result => result.Seconds)
+        .Select(result => $"{result.Seconds:0.00}\t{result.Outcome}\t{result.Name.ReplaceLineEndings(" ")}"));
+
+    /// <param name="phases">What the run's time went into.</param>
+    /// <param name="limit">How long they may take together. A slow machine is reported, but fails no test.</param>
     /// <returns>Whether no test failed.</returns>
-    public bool Finish()
+    public bool Finish(IReadOnlyList<(string Name, TimeSpan Took)> phases, TimeSpan? limit)
     {
         output.WriteLine("slowest tests:");
         foreach ((string method, double seconds) in _results.GroupBy(result => result.Method)
@@ -49,9 +54,19 @@ internal sealed class Report(TextWriter output, IReadOnlyList<string>? expectedS
             output.WriteLine($"{(result.IsRetry ? "passed only when run again" : "failed")}: {result.Name}");
         }
 
+        TimeSpan total = phases.Aggregate(TimeSpan.Zero, (sum, phase) => sum + phase.Took);
+        output.WriteLine($"time: {string.Join(", ", phases.Select(phase => $"{phase.Name} {Minutes(phase.Took)}"))}; "
+            + $"total {Minutes(total)}");
+        if (total > limit)
+        {
+            output.WriteLine($"over the limit of {limit.Value.TotalMinutes} min by {Minutes(total - limit.Value)}");
+        }
+
         output.WriteLine(Counts(_results));
         return _results.TrueForAll(result => result.Outcome != Outcome.Failed);
     }
+
+    private static string Minutes(TimeSpan time) => $"{(int)time.TotalMinutes} min {time.Seconds} s";
 
     private static string Counts(List<TestResult> results)
     {

@@ -1,27 +1,25 @@
 namespace Cluster.Tests.Runner;
 
 /// <summary>
-/// The tests of one tier under one namespace, such as <c>Cluster.Storage.Tests</c>. Each suite has a process of its own, so that
-/// tests that measure the heap or wait on timers do not share one with tests that keep the CPU busy.
+/// The tests of a run under one namespace, such as <c>Cluster.Storage.Tests</c>; its CPU-bound tests are a second suite.
+/// Each has a process of its own, so that tests that measure the heap or wait on timers do not share one with busy tests.
 /// </summary>
-internal sealed record Suite(TestProgram Program, string Name, Tier Tier, string? Filter)
+/// <param name="Name">The namespace.</param>
+/// <param name="Demand">The greatest of its tests.</param>
+/// <param name="Program">Where its tests are.</param>
+/// <param name="Selection">The xunit options that select them.</param>
+internal sealed record Suite(string Name, Demand Demand, TestProgram Program, string[] Selection) : Job(Name, Demand)
 {
-    /// <summary>Whether no other suite may run beside it.</summary>
-    public bool IsAlone { get; init; }
-
-    /// <summary>The suite of a test class: its namespace up to the part <c>Tests</c>.</summary>
-    /// <exception cref="InvalidOperationException">The namespace has no such part.</exception>
-    public static string NameOf(string testClass) => testClass.IndexOf(".Tests.", StringComparison.Ordinal) is >= 0 and var at
-        ? testClass[..(at + ".Tests".Length)]
-        : throw new InvalidOperationException($"{testClass} is in no suite: put it in or below a namespace that ends in .Tests");
-
-    /// <summary>The xunit options that select the methods whose full name contains <paramref name="filter"/>.</summary>
-    public static string[] Matching(string? filter) => filter is null ? [] : ["-method", $"*{filter}*"];
+    /// <summary>Groups the <paramref name="chosen"/> of <paramref name="all"/> tests; each is in exactly one suite.</summary>
+    /// <exception cref="InvalidOperationException">A test's namespace has no part <c>Tests</c>.</exception>
+    public static IEnumerable<Suite> Of(IEnumerable<TestMethod> chosen, IReadOnlyList<TestMethod> all) => chosen
+        .GroupBy(test => (test.Program, Name: NameOf(test.Class) + (test.Demand == Demand.CpuBound ? " (CPU-bound)" : "")))
+        .Select(tests => new Suite(tests.Key.Name, tests.Max(test => test.Demand), tests.Key.Program, Select([.. tests], all)));
 
     /// <summary>Runs it. A method runs a second time only if each of its failures allows that.</summary>
-    public async Task<List<TestResult>> RunAsync()
+    public override async Task<(List<TestResult> Results, TimeSpan Cpu)> RunAsync()
     {
-        List<TestResult> results = await Program.RunAsync(Name, Selection());
+        (List<TestResult> results, TimeSpan cpu) = await Program.RunAsync(Name, Selection, Demand);
         string[] methods =
         [
             .. results.Where(result => result.Outcome == Outcome.Failed).GroupBy(result => result.Method)
@@ -29,7 +27,7 @@ internal sealed record Suite(TestProgram Program, string Name, Tier Tier, string
         ];
         foreach (string method in methods)
         {
-            List<TestResult> again = await Program.RunAsync(method, ["-method", method]);
+            (List<TestResult> again, _) = await Program.RunAsync(method, ["-method", method], Demand);
             if (again.TrueForAll(result => result.Outcome == Outcome.Passed))
             {
                 results = [.. results.Select(first => first.Method == method && first.Outcome == Outcome.Failed
@@ -43,22 +41,22 @@ internal sealed record Suite(TestProgram Program, string Name, Tier Tier, string
             }
         }
 
-        return results;
+        return (results, cpu);
     }
 
-    private List<string> Selection()
+    private static string NameOf(string testClass) => testClass.IndexOf(".Tests.", StringComparison.Ordinal) is >= 0 and var at
+        ? testClass[..(at + ".Tests".Length)]
+        : throw new InvalidOperationException($"{testClass} is in no suite: put it in or below a namespace that ends in .Tests");
+
+    /// <summary>Names the classes and their unwanted methods, which keeps the command line short.</summary>
+    private static string[] Select(HashSet<TestMethod> wanted, IReadOnlyList<TestMethod> all)
     {
-        List<string> selection = ["-class", $"{Name}.*", .. Matching(Filter)];
-        if (Tier != Tier.Quick)
-        {
-            selection.AddRange(["-trait", $"{nameof(Tier)}={Tier}"]);
-        }
-
-        foreach (Tier above in Enum.GetValues<Tier>().Where(tier => tier > Tier))
-        {
-            selection.AddRange(["-trait-", $"{nameof(Tier)}={above}"]);
-        }
-
-        return selection;
+        HashSet<(TestProgram, string Name)> classes = [.. wanted.Select(test => (test.Program, test.Class))];
+        return
+        [
+            .. classes.SelectMany(testClass => (string[])["-class", testClass.Name]),
+            .. all.Where(test => classes.Contains((test.Program, test.Class)) && !wanted.Contains(test))
+                .SelectMany(test => (string[])["-method-", test.FullName]),
+        ];
     }
 }

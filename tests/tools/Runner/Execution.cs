@@ -1,0 +1,46 @@
+using System.Diagnostics;
+using System.Globalization;
+
+namespace Cluster.Tests.Runner;
+
+/// <summary>One finished run of a program.</summary>
+/// <param name="ExitCode">Null if it had to be killed.</param>
+/// <param name="Output">All that it printed.</param>
+/// <param name="Cpu">Its CPU time, with that of the processes that it waited for.</param>
+internal sealed record Execution(int? ExitCode, string Output, TimeSpan Cpu)
+{
+    // To a file: a pipe stays open, and would hold up the run, as long as a process that a test left behind lives.
+    // With default signal handling: a run in the background inherits an ignored SIGINT, which some tests send.
+    private const string Script = "env --default-signal \"$@\" </dev/null >\"$0\" 2>&1; code=$?; times; exit $code";
+
+    // The whole matrix of network cuts takes longer than any other suite.
+    private static readonly TimeSpan s_limit =
+        TimeSpan.FromMinutes(Environment.GetEnvironmentVariable("CLUSTER_NETNS") == "full" ? 90 : 45);
+
+    public string Ending => ExitCode is null ? $"was killed after {s_limit.TotalMinutes} minutes" : $"exited with {ExitCode}";
+
+    /// <summary>Runs a program in its own folder.</summary>
+    public static async Task<Execution> RunAsync(string path, IEnumerable<string> arguments, Demand demand)
+    {
+        string log = Path.GetTempFileName();
+        string[] priority = demand == Demand.CpuBound ? ["chrt", "--idle", "0"] : [];
+        string[] command = ["-c", Script, log, .. priority, path, .. arguments];
+        using Process process = Process.Start(new ProcessStartInfo("/bin/sh", command)
+        {
+            WorkingDirectory = Path.GetDirectoryName(path),
+            RedirectStandardOutput = true,
+        })!;
+        await process.WaitForExitAsync().WaitAsync(s_limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        int? code = process.HasExited ? process.ExitCode : null;
+        process.Kill(entireProcessTree: true);
+        string output = await File.ReadAllTextAsync(log);
+        File.Delete(log);
+        return new Execution(code, output, SumOfTimes(await process.StandardOutput.ReadToEndAsync()));
+    }
+
+    /// <summary>Adds up what the shell's <c>times</c> prints, such as <c>1m2.5s</c>.</summary>
+    private static TimeSpan SumOfTimes(string times) => TimeSpan.FromSeconds(
+        times.Replace(',', '.').Split(['s', ' ', '\n'], StringSplitOptions.RemoveEmptyEntries)
+            .Select(time => Array.ConvertAll(time.Split('m'), part => double.Parse(part, CultureInfo.InvariantCulture)))
+            .Sum(time => (time[0] * 60) + time[1]));
+}
