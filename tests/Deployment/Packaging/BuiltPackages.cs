@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Cluster.Tests.DevCluster;
 using Cluster.Tests.Support;
 
 [assembly: AssemblyFixture(typeof(Cluster.Packaging.Tests.BuiltPackages))]
@@ -29,12 +30,20 @@ public sealed class BuiltPackages : IDisposable
     {
         Assert.SkipUnless(Programs.Installed("dpkg", "dpkg-deb"), Programs.Missing("dpkg", "dpkg-deb"));
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "only root can install a package");
-        ProcessResult built = await ProcessRunner.RunAsync(Source("cluster"), ["package", "--only", "debian", "--out", _made.Path], TimeSpan.FromMinutes(10));
-        Assert.SkipWhen(built.ExitCode == NoRuntime, "the compiler or the .NET runtime can't be fetched here");
-        Assert.True(built.ExitCode == 0, built.Output + built.Error);
-        string[] packages = built.Output.Trim().Split('\n');
-        Assert.Equal(2, packages.Length);
-        return (packages[0], packages[1], await NewerAsync(packages[0]));
+        if (RepositoryLayout.Packages is { } folder)
+        {
+            Array.ForEach(Directory.GetFiles(folder, "*.deb"), file => File.Copy(file, _made[Path.GetFileName(file)]));
+        }
+        else
+        {
+            ProcessResult built = await ProcessRunner.RunAsync(
+                Source("cluster"), ["package", "--only", "debian", "--out", _made.Path], TimeSpan.FromMinutes(10));
+            Assert.SkipWhen(built.ExitCode == NoRuntime, "the compiler or the .NET runtime can't be fetched here");
+            Assert.True(built.ExitCode == 0, built.Output + built.Error);
+        }
+
+        string programs = Directory.GetFiles(_made.Path, "clusterd_*.deb").Single();
+        return (programs, Directory.GetFiles(_made.Path, "clusterd-plugins_*.deb").Single(), await NewerAsync(programs));
     }
 
     /// <summary>The same package under a higher version, with other contents in the file that the operator has changed: dpkg has to choose.</summary>

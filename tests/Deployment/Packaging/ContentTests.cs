@@ -5,7 +5,7 @@ using Cluster.Tests.Support;
 namespace Cluster.Packaging.Tests;
 
 /// <summary>What the packages hold, and what they must not.</summary>
-[Tier(Tier.Full)]
+[Tier(Tier.Shipped)]
 public sealed partial class ContentTests(BuiltPackages packages)
 {
     [Fact]

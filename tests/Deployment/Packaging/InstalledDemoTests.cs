@@ -6,13 +6,14 @@ using Cluster.Tests.Support;
 namespace Cluster.Packaging.Tests;
 
 /// <summary>The demo for a user who has the package and nothing else: no checkout, no .NET, no root.</summary>
-[Tier(Tier.Full)]
+[Tier(Tier.Shipped)]
 public sealed class InstalledDemoTests(BuiltPackages packages)
 {
     /// <summary>Only the built-in simulator can lie, so the second case needs no ipmi_sim even where that is installed.</summary>
     [Theory]
     [InlineData("--stop", "follower")]
     [InlineData("--break", "bmc-lies")]
+    [InlineData("--engine", Engines.DotNext)]
     public async Task It_fences_a_node_and_leaves_nothing_behind(string option, string value)
     {
         Assert.SkipUnless(Programs.Installed("ip", "pgrep"), Programs.Missing("ip", "pgrep"));

@@ -4,7 +4,7 @@ using Cluster.Tests.Support;
 namespace Cluster.Packaging.Tests;
 
 /// <summary>The man pages, as man shows them. Other tests hold the reference pages to the code.</summary>
-[Tier(Tier.Full)]
+[Tier(Tier.Shipped)]
 public sealed partial class ManPageTests(BuiltPackages packages)
 {
     [Fact]

@@ -3,7 +3,7 @@ using Cluster.Tests.Support;
 namespace Cluster.Packaging.Tests;
 
 /// <summary>The Debian package where no systemd runs, from its building to its removal.</summary>
-[Tier(Tier.Full)]
+[Tier(Tier.Shipped)]
 public sealed class PackageTests(BuiltPackages packages)
 {
     [Fact]

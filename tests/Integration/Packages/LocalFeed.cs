@@ -16,8 +16,10 @@ public sealed class LocalFeed : IAsyncLifetime, IDisposable
 
     public async ValueTask InitializeAsync()
     {
-        string printed = await RunAsync($"'{RepositoryLayout.Root}/cluster' package --only nuget --out '{_folder["feed"]}'");
-        Packages = printed.Trim().Split('\n');
+        await RunAsync(RepositoryLayout.Packages is { } built
+            ? $"mkdir feed && cp '{built}'/*nupkg feed/"
+            : $"'{RepositoryLayout.Root}/cluster' package --only nuget --out '{_folder["feed"]}'");
+        Packages = Directory.GetFiles(_folder["feed"], "*.nupkg");
 
         // Packages of others come from the cache that the build has filled. Ours must not get into it, where they would go stale.
         string cache = (await RunAsync("dotnet nuget locals global-packages --list")).Split(": ")[1].Trim();

@@ -8,7 +8,7 @@ using Cluster.Tests.Support;
 namespace Cluster.Integration.Tests.Packages;
 
 /// <summary>The libraries as a user gets them who has no checkout.</summary>
-[Tier(Tier.Full)]
+[Tier(Tier.Shipped)]
 public sealed class NuGetTests(LocalFeed feed, LockServer server) : IClassFixture<LocalFeed>, IClassFixture<LockServer>
 {
     private const string Build = "dotnet build -nologo -v quiet -nodeReuse:false -p:NuGetAudit=false";
@@ -18,8 +18,8 @@ public sealed class NuGetTests(LocalFeed feed, LockServer server) : IClassFixtur
     {
         Dictionary<string, string> files = feed.Packages.ToDictionary(file => Elements(file, "id").Single().Value);
         Assert.Equal(
-            ["Cluster.Client", "Cluster.Client.Hosting", "Cluster.Locks", "Cluster.Locks.DistributedLock", "Cluster.Fencing"],
-            files.Keys);
+            ["Cluster.Client", "Cluster.Client.Hosting", "Cluster.Fencing", "Cluster.Locks", "Cluster.Locks.DistributedLock"],
+            files.Keys.Order(StringComparer.Ordinal));
         foreach ((string id, string file) in files)
         {
             using ZipArchive package = ZipFile.OpenRead(file), symbols = ZipFile.OpenRead(Path.ChangeExtension(file, "snupkg"));

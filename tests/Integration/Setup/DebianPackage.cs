@@ -26,6 +26,11 @@ public sealed class DebianPackage : IDisposable
     private async Task<string> BuildAsync()
     {
         Assert.SkipUnless(Programs.Installed("dpkg-deb"), Programs.Missing("dpkg-deb"));
+        if (RepositoryLayout.Packages is { } folder)
+        {
+            return Directory.GetFiles(folder, "clusterd_*.deb").Single();
+        }
+
         ProcessResult built = Environment.GetEnvironmentVariable("CLUSTER_PACKAGE") == "development"
             ? await LinkAsync()
             : await ProcessRunner.RunAsync(

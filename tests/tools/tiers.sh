@@ -1,0 +1,99 @@
+# shellcheck shell=bash disable=SC2154
+# ./cluster test: what each tier installs and builds before the runner starts. ./cluster sources this file, and defines
+# need, need_conda, build, guests and $configuration. See docs/internals/testing.md.
+
+readonly parts_table=tests/tools/Runner/parts.tsv packages=$PWD/artifacts/packages
+runner_options=()
+
+list_parts() {
+  grep -v '^#' "$parts_table" | cut -f1 | uniq
+}
+
+refuse_test() {
+  echo "cluster: test $1. Use: ./cluster test [quick|default|shipped|full [--part NAME]] [FILTER]" >&2
+  exit 2
+}
+
+# phase NAME COMMAND...: times a step before the tests. If it fails, the last line stays the one that CI reads.
+phase() {
+  local name=$1 began=$SECONDS
+  shift
+  trap 'echo "0 passed, 1 failed"' EXIT
+  "$@"
+  trap - EXIT
+  runner_options+=(--phase "$name=$((SECONDS - began))")
+}
+
+# install_for TIER
+install_for() {
+  need openipmi ipmitool fence-agents cluster-glue redfishtool prometheus prometheus-alertmanager procps postgresql-15 \
+    iproute2 nftables curl chromium python3-kubernetes shellcheck iputils-ping openssh-server openssh-client
+  need_conda helm kubernetes-helm=4
+  need_conda actionlint actionlint
+  [ "$1" != default ] || return 0
+  need gcc libc6-dev systemd-container lintian man-db python3-grpcio python3-protobuf protobuf-compiler protobuf-compiler-grpc
+  need_conda grpcurl grpcurl
+  [ "$1" != shipped ] || return 0
+  need etcd-server pcs pacemaker-cli-utils pgbouncer
+  need_conda kube-apiserver kubernetes-server=1.34 kubernetes-client=1.34
+}
+
+# images_for [PART]: prepares what the part boots; without a part, what any does.
+images_for() {
+  local boots
+  boots=$(awk -F'\t' -v part="$1" '!/^#/ && (part == "" || $1 == part) { print $2 }' "$parts_table")
+  if [[ $boots == *guests* ]]; then guests 6.1 6.12 || echo "cluster: the tests in guests are skipped" >&2; fi
+}
+
+# Builds the packages, and has the tests use them and the programs in them.
+use_packages() {
+  local package
+  echo "cluster: building the packages in artifacts/packages" >&2
+  rm -rf "$packages"
+  packaging/build.sh --out "$packages" >/dev/null
+  for package in "$packages"/*.deb; do dpkg-deb --extract "$package" "$packages/unpacked"; done
+  export CLUSTER_PACKAGES=$packages CLUSTER_PROGRAMS=$packages/unpacked/usr/lib/clusterd
+}
+
+# run_tests [TIER [--part NAME] [FILTER]]
+run_tests() {
+  local tier=${1:-default} part='' limit=20 solution=Cluster.sln project programs=()
+  local projects=(tests/*/*.Tests.csproj tests/*/*/*.Tests.csproj)
+  [[ $tier =~ ^(quick|default|shipped|full)$ ]] || refuse_test "has no tier '$tier'"
+  [ $# -eq 0 ] || shift
+  if [ "$tier $*" = "full --parts" ]; then
+    list_parts
+    return
+  elif [ "$tier ${1:-}" = "full --part" ]; then
+    part=${2:-}
+    grep -qxF -- "$part" <(list_parts) || refuse_test "full has no part '$part'; its parts are $(list_parts | xargs)"
+    runner_options+=(--part "$part")
+    shift 2
+  fi
+  [[ $# -le 1 && ${1:-} != -* ]] || refuse_test "$tier can't use '$*'"
+
+  case $tier in
+    quick)
+      limit=5 solution=tests/Quick.slnf
+      mapfile -t projects < <(grep -o 'tests/[^"]*\.Tests\.csproj' "$solution") ;;
+    default)
+      # shellcheck disable=SC2034
+      analyzers=true
+      [ $# -gt 0 ] || runner_options+=(--check .ci/lint) ;;
+    full) limit=${part:+45} ;;
+  esac
+  [ -z "$limit" ] || runner_options+=(--limit "$limit")
+
+  # Profile-guided compilation costs more than it gains in processes that live for a minute.
+  export DOTNET_TieredPGO=0
+  [ "$tier" = quick ] || phase install install_for "$tier"
+  [ "$tier" != full ] || phase images images_for "$part"
+  phase build build "$solution"
+  [[ $tier != shipped && $tier != full ]] || phase packages use_packages
+  for project in "${projects[@]}"; do
+    programs+=("$(dirname "$project")/bin/$configuration/net10.0/$(basename "$project" .csproj)")
+  done
+  mkdir -p artifacts/tests
+  exec "tests/tools/Runner/bin/$configuration/net10.0/cluster-test" "${runner_options[@]}" \
+    --results "artifacts/tests/$tier${part:+-$part}.tsv" "$tier" "${1:-}" "${programs[@]}"
+}
