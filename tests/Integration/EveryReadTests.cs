@@ -7,9 +7,11 @@ namespace Cluster.Integration.Tests;
 /// The API's own document, and every read that it names, asked of a daemon as it is shipped: what is compiled to machine code lacks whatever only reflection would have found, and tells so no
 /// sooner than when it is asked.
 /// </summary>
+[Tier(Tier.Shipped)]
 [RetryAfterTimeout]
 public sealed class EveryReadTests
 {
+    [Sample]
     [Fact]
     public async Task Every_read_of_the_document_is_answered()
     {

@@ -9,6 +9,7 @@ namespace Cluster.Integration.Tests;
 [Tier(Tier.Full)]
 public class FenceDrillTests
 {
+    [Sample]
     [Fact]
     public async Task The_leader_is_asked_to_drill_itself_and_its_second_level_is_proven()
     {

@@ -6,7 +6,7 @@ using Cluster.Tests.Support.Network;
 namespace Cluster.Integration.Tests;
 
 /// <summary>The quick start, as a user types it who has only the package.</summary>
-[Tier(Tier.Full)]
+[Tier(Tier.Shipped)]
 public sealed class QuickStartTests(DebianPackage package)
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(4);

@@ -10,7 +10,7 @@ using Cluster.Tests.Support;
 namespace Cluster.Integration.Tests.Languages;
 
 /// <summary>The examples of the manual's page on gRPC, against real daemons.</summary>
-[Tier(Tier.Full)]
+[Tier(Tier.Shipped)]
 public sealed class GrpcPageTests
 {
     private const string Page = "developing/grpc.md";

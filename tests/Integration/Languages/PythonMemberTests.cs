@@ -5,7 +5,7 @@ using Cluster.Tests.Support;
 namespace Cluster.Integration.Tests.Languages;
 
 /// <summary>The example of the member protocol's page, against real daemons.</summary>
-[Tier(Tier.Full)]
+[Tier(Tier.Shipped)]
 public sealed class PythonMemberTests
 {
     private const string Page = "reference/member-protocol.md";

@@ -1,6 +1,6 @@
 namespace Cluster.Integration.Tests.Setup;
 
-[Tier(Tier.Full)]
+[Tier(Tier.Shipped)]
 public sealed class ThreeCommandsTests(DebianPackage package)
 {
     [Fact]

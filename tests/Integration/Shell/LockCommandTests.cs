@@ -5,7 +5,7 @@ using Cluster.Tests.Support;
 namespace Cluster.Integration.Tests.Shell;
 
 /// <summary><c>clusterctl lock</c> in shell scripts.</summary>
-[Tier(Tier.Full)]
+[Tier(Tier.Shipped)]
 public sealed class LockCommandTests(LockServer server) : IClassFixture<LockServer>
 {
     [Fact]
@@ -17,6 +17,7 @@ public sealed class LockCommandTests(LockServer server) : IClassFixture<LockServ
         Assert.Equal(3, output.Length);
     }
 
+    [Sample]
     [Fact]
     public async Task Commands_run_one_after_the_other_with_growing_tokens()
     {
@@ -32,6 +33,7 @@ public sealed class LockCommandTests(LockServer server) : IClassFixture<LockServ
         Assert.Equal([2, 2, 2], tokens.CountBy(token => token).Select(each => each.Value));
     }
 
+    [Sample]
     [Fact]
     public async Task Modes_timeouts_and_failures_have_their_exit_codes() => Assert.Equal(
         ["PR", "1", "75", "7", "137", "127", "126", "3", "0"],

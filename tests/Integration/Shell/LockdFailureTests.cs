@@ -3,7 +3,7 @@ using Cluster.Tests.DevCluster;
 namespace Cluster.Integration.Tests.Shell;
 
 /// <summary><c>clusterctl lock</c> while its lockd, which the script starts, restarts or fails.</summary>
-[Tier(Tier.Full)]
+[Tier(Tier.Shipped)]
 public sealed class LockdFailureTests(LockServer server) : IClassFixture<LockServer>
 {
     // The command ignores SIGTERM, and holds a flock(2) lock by which the next holder sees whether it still runs.

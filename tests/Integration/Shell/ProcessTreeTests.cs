@@ -7,7 +7,7 @@ namespace Cluster.Integration.Tests.Shell;
 /// The lock of <c>clusterctl lock</c> passes on only when all of the command's processes have ended. They all inherit one
 /// flock(2) lock, so the next holder can see whether any is left, also across PID namespaces.
 /// </summary>
-[Tier(Tier.Full)]
+[Tier(Tier.Shipped)]
 public sealed class ProcessTreeTests(LockServer server) : IClassFixture<LockServer>
 {
     private const string OrdinaryUser = "setpriv --reuid 65534 --regid 65534 --clear-groups";

@@ -4,6 +4,7 @@ using Cluster.Locks.Mastering.Tests.Simulation;
 
 namespace Cluster.Locks.Mastering.Tests;
 
+[CpuBound]
 public sealed class CacheSimulationTests
 {
     private const ulong SeedsOfMutant = 60;

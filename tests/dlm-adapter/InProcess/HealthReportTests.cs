@@ -16,6 +16,7 @@ public sealed class HealthReportTests
     private Action? _onLeaseRead;
     private Task _quorum = Task.CompletedTask;
 
+    [Sample]
     [Fact]
     public async Task A_member_whose_link_is_dead_is_reported_though_no_lock_is_asked_for()
     {

@@ -4,6 +4,7 @@ using Cluster.Locks.LinuxKernel.Tests.Simulation;
 
 namespace Cluster.Locks.LinuxKernel.Tests;
 
+[CpuBound]
 public sealed class ControllerSimulationTests
 {
     private const int MaxSeedsForMutant = 300;

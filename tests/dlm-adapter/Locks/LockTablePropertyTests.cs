@@ -2,6 +2,7 @@ using Cluster.Locks.Tests.Reference;
 
 namespace Cluster.Locks.Tests;
 
+[CpuBound]
 public sealed class LockTablePropertyTests
 {
     private const int Steps = 400;

@@ -7,6 +7,7 @@ namespace Cluster.Locks.Mastering.Tests;
 /// of them have come to their end, without a user that gives up.
 /// </summary>
 [Tier(Tier.Default)]
+[CpuBound]
 public sealed class DeadlockSimulationTests
 {
     private const int Steps = 1500;

@@ -2,6 +2,7 @@ using Cluster.Locks.Mastering.Tests.Simulation;
 
 namespace Cluster.Locks.Mastering.Tests;
 
+[CpuBound]
 public sealed class ForesightSimulationTests
 {
     private const int Steps = 3000;

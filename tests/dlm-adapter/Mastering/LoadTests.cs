@@ -4,6 +4,7 @@ using Cluster.Locks.Mastering.Tests.Simulation;
 namespace Cluster.Locks.Mastering.Tests;
 
 /// <summary>A busy node's load counts against its member, and no load makes a tree go back and forth.</summary>
+[CpuBound]
 public sealed class LoadTests
 {
     private static readonly LoadOptions Usual = new();

@@ -3,6 +3,7 @@ using Cluster.Locks.Mastering.Tests.Simulation;
 namespace Cluster.Locks.Mastering.Tests;
 
 [Tier(Tier.Default)]
+[CpuBound]
 public sealed class SimulationTests
 {
     private const int Steps = 3000;

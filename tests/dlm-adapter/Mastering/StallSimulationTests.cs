@@ -4,6 +4,7 @@ namespace Cluster.Locks.Mastering.Tests;
 
 /// <summary>Members hang and links are cut while users lock, members join and members die.</summary>
 [Tier(Tier.Default)]
+[CpuBound]
 public sealed class StallSimulationTests
 {
     private const int Episodes = 3;

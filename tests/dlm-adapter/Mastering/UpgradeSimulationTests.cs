@@ -4,6 +4,7 @@ namespace Cluster.Locks.Mastering.Tests;
 
 /// <summary>Lockds of release 0.6.0 and of this one in one lock space, under all faults of the simulation.</summary>
 [Tier(Tier.Default)]
+[CpuBound]
 public sealed class UpgradeSimulationTests
 {
     private const int Steps = 3000;

@@ -4,6 +4,7 @@ using Cluster.Locks.Mastering.Tests.Simulation;
 namespace Cluster.Locks.Ranges.Tests;
 
 /// <summary>Range locks while members fail and join, links break and trees migrate.</summary>
+[CpuBound]
 public sealed class RangeSimulationTests(ITestOutputHelper output)
 {
     private const ulong MaxSeedsOfMutant = 2000;

@@ -3,6 +3,7 @@ using Cluster.Locks.Tests;
 
 namespace Cluster.Locks.Ranges.Tests;
 
+[CpuBound]
 public sealed class RangeTableTests
 {
     private static readonly ResourceName File = ResourceName.Create("file");

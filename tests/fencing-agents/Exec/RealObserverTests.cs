@@ -11,6 +11,7 @@ public sealed class RealObserverTests
     private const string Sender = "/usr/libexec/fence-agents/fence_kdump_send";
     private static readonly TimeSpan Plenty = TimeSpan.FromSeconds(60);
 
+    [Sample]
     [Theory]
     [InlineData("127.0.0.1", "30", FenceEvidence.SelfFenced)]
     [InlineData("127.0.0.2", "2", FenceEvidence.None)]

@@ -2,6 +2,7 @@ namespace Cluster.Membership.Tests;
 
 /// <summary>A cluster that is founded anew from old copies while lock managers of before run on gives nothing of theirs away (S3), and uses no life and no token twice (S5, S6).</summary>
 [Tier(Tier.Default)]
+[CpuBound]
 public sealed class FoundingWalkTests
 {
     [Fact]

@@ -5,6 +5,7 @@ using Google.Protobuf;
 namespace Cluster.Membership.Tests;
 
 /// <summary>A node that was given the state instead of the commands that made it must not be told from one that applied them all.</summary>
+[CpuBound]
 public sealed class SavedStateTests
 {
     private const int Commands = 400;

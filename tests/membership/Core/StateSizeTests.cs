@@ -3,6 +3,7 @@ using Cluster.Membership.Protocol;
 namespace Cluster.Membership.Tests;
 
 /// <summary>What a node keeps, and every snapshot holds, is bounded whatever the cluster's life was like.</summary>
+[CpuBound]
 public sealed class StateSizeTests
 {
     private const int Members = 1000;

@@ -3,6 +3,7 @@ using Cluster.Membership.Protocol;
 namespace Cluster.Membership.Tests;
 
 /// <summary>A command that is tried gets the answer, and makes the state, that it would get and make in the log; the state that it was tried on behalf of knows nothing of it.</summary>
+[CpuBound]
 public sealed class TryingTests
 {
     [Theory]

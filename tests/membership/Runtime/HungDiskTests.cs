@@ -9,6 +9,7 @@ namespace Cluster.Runtime.Tests;
 [Tier(Tier.Full)]
 public sealed class HungDiskTests
 {
+    [Sample]
     [Theory]
     [InlineData(ConsensusEngine.BuiltIn)]
     [InlineData(ConsensusEngine.DotNext)]

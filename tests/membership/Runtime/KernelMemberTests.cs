@@ -14,6 +14,7 @@ public sealed class KernelMemberTests
     private static readonly GroupJoinOptions s_adopt = s_join with { Adopts = true };
     private static readonly TimeSpan s_grace = TimeSpan.FromMinutes(1);
 
+    [Sample]
     [Fact]
     public async Task A_member_outlives_its_controller_and_two_daemons_and_no_node_is_fenced()
     {

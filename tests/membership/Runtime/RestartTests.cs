@@ -14,6 +14,7 @@ public sealed class RestartTests
 {
     private static readonly TimeSpan s_grace = TimeSpan.FromMinutes(1);
 
+    [Sample]
     [Theory]
     [InlineData(ConsensusEngine.BuiltIn, 3, false)]
     [InlineData(ConsensusEngine.DotNext, 3, false)]

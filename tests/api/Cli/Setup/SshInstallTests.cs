@@ -10,6 +10,7 @@ public sealed class SshInstallTests
 {
     private static readonly string[] s_programs = ["ssh", "sshd", "ssh-keygen", "unshare"];
 
+    [Sample]
     [Fact]
     public async Task A_share_is_installed_through_ssh()
     {

@@ -10,6 +10,7 @@ namespace Cluster.Api.Server.Tests.Journal;
 [Tier(Tier.Full)]
 public sealed partial class JournalDaemonTests
 {
+    [Sample]
     [Fact]
     public async Task Every_node_logs_each_step_once_and_a_restarted_one_repeats_no_history()
     {

@@ -18,6 +18,7 @@ public sealed class OperationTests
 
     public static TheoryData<string> Writes => [.. OperationRows.All.Where(row => row.Method != HttpMethod.Get).Select(row => row.Operation)];
 
+    [Sample]
     [Fact]
     public async Task Every_operation_has_a_row_and_every_row_an_operation()
     {

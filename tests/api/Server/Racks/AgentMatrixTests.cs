@@ -37,7 +37,7 @@ public sealed class AgentMatrixTests
     public void The_matrix_has_every_built_in_agent() =>
         Assert.Equal(FencePlugIns.With("c", "n", []).Words.Order(), s_evidence.Keys.Order());
 
-    [Tier(Tier.Full)]
+    [Tier(Tier.Default)]
     [Theory]
     [MemberData(nameof(Agents))]
     public async Task Only_the_right_target_gives_evidence(string agent)

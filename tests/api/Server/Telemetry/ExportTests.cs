@@ -10,6 +10,7 @@ namespace Cluster.Api.Server.Tests.Telemetry;
 [Tier(Tier.Full)]
 public sealed class ExportTests
 {
+    [Sample]
     [Fact]
     public async Task A_failover_is_one_trace_at_the_collector_and_the_log_comes_too()
     {

@@ -2,6 +2,7 @@ using System.Globalization;
 
 namespace Cluster.Locks.LinuxKernel.Posix.Tests;
 
+[CpuBound]
 public sealed class PosixSimulationTests
 {
     private const int MaxSeedsForMutant = 500;

@@ -2,6 +2,7 @@ using System.Globalization;
 
 namespace Cluster.Locks.Mastering.Tests.Replay;
 
+[CpuBound]
 public sealed class ReplaySimulationTests
 {
     private const int MaxSeedsForMutant = 500;

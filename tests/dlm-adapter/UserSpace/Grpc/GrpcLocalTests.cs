@@ -11,6 +11,7 @@ public sealed class GrpcLocalTests
 {
     private static readonly ClientMessage s_hello = new() { Hello = new Hello { Version = 1, Space = "s" } };
 
+    [Sample]
     [Fact]
     public async Task A_lock_excludes_others_until_it_is_unlocked()
     {

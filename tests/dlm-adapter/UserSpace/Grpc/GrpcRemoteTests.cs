@@ -15,6 +15,7 @@ public sealed class GrpcRemoteTests
 {
     private static readonly LockRequest s_request = new() { Space = "s", Resource = "r" };
 
+    [Sample]
     [Theory]
     [InlineData("the call breaks")]
     [InlineData("lockd stops")]

@@ -2,6 +2,7 @@ namespace Cluster.Consensus.Tests.Network;
 
 /// <summary>Changes of the configuration and transfers of leadership under fire.</summary>
 [Tier(Tier.Default)]
+[CpuBound]
 public class ChangingNetworkTests
 {
     [Theory]

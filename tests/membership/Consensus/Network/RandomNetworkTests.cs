@@ -1,6 +1,7 @@
 namespace Cluster.Consensus.Tests.Network;
 
 [Tier(Tier.Default)]
+[CpuBound]
 public class RandomNetworkTests
 {
     [Theory]

@@ -2,6 +2,7 @@ namespace Cluster.Membership.Tests.Quorum;
 
 /// <summary>Random designs, each answered by the calculator and by a model that tries everything. A failing design is printed.</summary>
 [Tier(Tier.Default)]
+[CpuBound]
 public sealed class QuorumPropertyTests
 {
     private const int Designs = 400;
