@@ -8,36 +8,59 @@ mkdir -p "$1"
 out=$(cd "$1" && pwd)
 shift
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
-log=$(mktemp)
-trap 'rm -f "$log"' EXIT
+logs=$(mktemp -d)
+trap 'rm -rf "$logs"' EXIT
+
+declare -A projects=(
+  [clusterd]=api/Server/Cluster.Api.Server.csproj
+  [clusterctl]=api/Cli/Cluster.Api.Cli.csproj
+  [lockd]=dlm-adapter/UserSpace/Server/Cluster.Locks.UserSpace.Server.csproj
+  [cluster-dlmd]=dlm-adapter/LinuxKernel/Cluster.Locks.LinuxKernel.csproj
+  [clusterd-plugins]=fencing-agents/PlugInHost/Cluster.Fencing.PlugInHost.csproj
+)
 
 # What is built here lies apart from the usual bin/ and obj/, which are for no particular platform. Stack traces name no folder of the builder's machine (PathMap).
-ship() {
-  local name=$1 project=$2
+run() {
+  local verb=$1 name=$2
   shift 2
-  if ! dotnet publish "$project" -c Release -r linux-x64 "$@" --artifacts-path "$PWD/artifacts/programs" -nologo -v quiet \
-      -p:RunAnalyzers=false -p:EnableSourceLink=false "-p:PathMap=$PWD=/clusterd" >"$log" 2>&1; then
-    cat "$log" >&2
-    echo "cluster: building $name failed" >&2
-    if grep -qE 'error NU1(101|102|301)' "$log"; then exit 3; fi
-    exit 1
-  fi
-  # Under another name first: a program that runs can't be written to.
-  cp "artifacts/programs/publish/$(basename "$project" .csproj)/release_linux-x64/$name" "$out/$name.new"
-  mv "$out/$name.new" "$out/$name"
+  dotnet "$verb" "${projects[$name]}" -c Release -r linux-x64 "$@" --artifacts-path "$PWD/artifacts/programs" -nologo -v quiet \
+    -p:RunAnalyzers=false -p:EnableSourceLink=false "-p:PathMap=$PWD=/clusterd" >"$logs/$name" 2>&1 && return 0
+  cat "$logs/$name" >&2
+  echo "cluster: building $name failed" >&2
+  if grep -qE 'error NU1(101|102|301)' "$logs/$name"; then exit 3; fi
+  exit 1
 }
 
+ship() {
+  local name=$1
+  run publish "$@"
+  # Under another name first: a program that runs can't be written to.
+  cp "artifacts/programs/publish/$(basename "${projects[$name]}" .csproj)/release_linux-x64/$name" "$out/$name.new"
+  mv "$out/$name.new" "$out/$name"
+  printf '%5d s  %s\n' "$SECONDS" "$name" >&2
+}
+
+native=()
 for name in "$@"; do
   if [ -n "${CLUSTER_PROGRAMS:-}" ] && [ -x "$CLUSTER_PROGRAMS/$name" ]; then
     cp "$CLUSTER_PROGRAMS/$name" "$out/"
-    continue
+  elif [ -z "${projects[$name]:-}" ]; then
+    echo "cluster: unknown program '$name'; choose from clusterd, lockd, clusterctl, cluster-dlmd, clusterd-plugins" >&2
+    exit 2
+  elif [ "$name" = clusterd-plugins ]; then
+    ship "$name" --self-contained -p:PublishSingleFile=true
+  else
+    native+=("$name")
   fi
-  case "$name" in
-    clusterd) ship clusterd api/Server/Cluster.Api.Server.csproj -p:PublishAot=true ;;
-    clusterctl) ship clusterctl api/Cli/Cluster.Api.Cli.csproj -p:PublishAot=true ;;
-    lockd) ship lockd dlm-adapter/UserSpace/Server/Cluster.Locks.UserSpace.Server.csproj -p:PublishAot=true ;;
-    cluster-dlmd) ship cluster-dlmd dlm-adapter/LinuxKernel/Cluster.Locks.LinuxKernel.csproj -p:PublishAot=true ;;
-    clusterd-plugins) ship clusterd-plugins fencing-agents/PlugInHost/Cluster.Fencing.PlugInHost.csproj --self-contained -p:PublishSingleFile=true ;;
-    *) echo "cluster: unknown program '$name'; choose from clusterd, lockd, clusterctl, cluster-dlmd, clusterd-plugins" >&2; exit 2 ;;
-  esac
 done
+
+# The programs share libraries, so their C# is compiled in turn. The native compiler uses one core for much of its time, and
+# writes only to its own program's folders, so those runs overlap.
+for name in "${native[@]}"; do run build "$name" -p:PublishAot=true; done
+compilers=() status=0
+for name in "${native[@]}"; do
+  ship "$name" -p:PublishAot=true --no-build &
+  compilers+=($!)
+done
+for compiler in "${compilers[@]}"; do wait "$compiler" || status=$?; done
+exit "$status"
