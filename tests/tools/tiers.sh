@@ -1,9 +1,9 @@
 # shellcheck shell=bash disable=SC2154
 # ./cluster test: what each tier installs and builds before the runner starts. ./cluster sources this file, and defines
-# need, need_conda, build, guests and $configuration. See docs/internals/testing.md.
+# need, need_conda, build, guests, servers and $configuration. See docs/internals/testing.md.
 
 readonly parts_table=tests/tools/Runner/parts.tsv packages=$PWD/artifacts/packages
-runner_options=()
+runner_wrapper=() runner_options=()
 
 list_parts() {
   grep -v '^#' "$parts_table" | cut -f1 | uniq
@@ -28,13 +28,14 @@ phase() {
 install_for() {
   need openipmi ipmitool fence-agents cluster-glue redfishtool prometheus prometheus-alertmanager procps postgresql-15 \
     iproute2 nftables curl chromium python3-kubernetes shellcheck iputils-ping openssh-server openssh-client
+  command -v npm >/dev/null || need nodejs npm
   need_conda helm kubernetes-helm=4
   need_conda actionlint actionlint
   [ "$1" != default ] || return 0
-  need gcc libc6-dev systemd-container lintian man-db python3-grpcio python3-protobuf protobuf-compiler protobuf-compiler-grpc
+  need gcc libc6-dev jq lintian man-db python3-grpcio python3-protobuf protobuf-compiler protobuf-compiler-grpc
   need_conda grpcurl grpcurl
   [ "$1" != shipped ] || return 0
-  need etcd-server pcs pacemaker-cli-utils pgbouncer
+  need systemd-container etcd-server pcs pacemaker-cli-utils pgbouncer
   need_conda kube-apiserver kubernetes-server=1.34 kubernetes-client=1.34
 }
 
@@ -43,6 +44,7 @@ images_for() {
   local boots
   boots=$(awk -F'\t' -v part="$1" '!/^#/ && (part == "" || $1 == part) { print $2 }' "$parts_table")
   if [[ $boots == *guests* ]]; then guests 6.1 6.12 || echo "cluster: the tests in guests are skipped" >&2; fi
+  if [[ $boots == *servers* ]]; then guests 6.1 && servers || echo "cluster: the tests on servers are skipped" >&2; fi
 }
 
 # Builds the packages, and has the tests use them and the programs in them.
@@ -94,6 +96,13 @@ run_tests() {
     programs+=("$(dirname "$project")/bin/$configuration/net10.0/$(basename "$project" .csproj)")
   done
   mkdir -p artifacts/tests
-  exec "tests/tools/Runner/bin/$configuration/net10.0/cluster-test" "${runner_options[@]}" \
+  exec "${runner_wrapper[@]}" "tests/tools/Runner/bin/$configuration/net10.0/cluster-test" "${runner_options[@]}" \
     --results "artifacts/tests/$tier${part:+-$part}.tsv" "$tier" "${1:-}" "${programs[@]}"
+}
+
+# run_coverage [FILTER]
+run_coverage() {
+  need libxml2
+  runner_wrapper=(tests/tools/coverage.sh)
+  run_tests quick "$@"
 }
