@@ -5,17 +5,17 @@ internal static class RepeatedRequest
 {
     /// <summary>
     /// Earlier copies stay open, because closing one could abort the work of a server that is merely slow. The first success
-    /// counts, and a failure only when no copy is left: a server may reject a copy while it works on the original.
+    /// counts, and a failure only when no copy is left: a server may reject a copy while it works on the original. It may also
+    /// accept a copy at once, so the others outlast the answer, until the action ends.
     /// </summary>
-    /// <param name="send">Sends one copy, and ends by the action's deadline.</param>
+    /// <param name="send">Sends one copy, and ends with the action.</param>
     /// <param name="timeout">The wait for the first answer. It doubles with each copy.</param>
     /// <param name="cancellation">Ends all copies.</param>
     public static async Task<HttpAnswer> SendAsync(
         Func<CancellationToken, Task<HttpAnswer>> send, TimeSpan timeout, CancellationToken cancellation)
     {
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        List<Task<HttpAnswer>> sent = [send(over.Token)];
-        List<Task> open = [.. sent];
+        List<Task> open = [send(cancellation)];
         var again = Task.Delay(timeout, over.Token);
         try
         {
@@ -24,8 +24,7 @@ internal static class RepeatedRequest
                 if (await Task.WhenAny([.. open, again]).ConfigureAwait(false) is not Task<HttpAnswer> ended)
                 {
                     await again.ConfigureAwait(false);
-                    sent.Add(send(over.Token));
-                    open.Add(sent[^1]);
+                    open.Add(send(cancellation));
                     again = Task.Delay(timeout *= 2, over.Token);
                     continue;
                 }
@@ -43,7 +42,9 @@ internal static class RepeatedRequest
         finally
         {
             await over.CancelAsync().ConfigureAwait(false);
-            await ((Task)Task.WhenAll(sent)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            _ = IgnoreAsync(Task.WhenAll(open));
         }
     }
+
+    private static async Task IgnoreAsync(Task copies) => await copies.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 }

@@ -94,6 +94,33 @@ public sealed class WebhookRetryTests
         Assert.Equal(FenceEvidence.ObservedOff, (await hook.RunAsync(FenceAction.Off)).Evidence);
     }
 
+    [Fact]
+    public async Task A_slow_order_is_not_aborted_when_its_copy_is_accepted_at_once()
+    {
+        await using var hook = await HookService.StartAsync(null, ("requestTimeoutMs", "200"));
+        hook.Obeys = false;
+        TaskCompletionSource polled = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        var orders = 0;
+        hook.Instead = async (request, http) =>
+        {
+            if ((string)request["action"]! == "status")
+            {
+                polled.TrySetResult();
+            }
+            else if (Interlocked.Increment(ref orders) == 1)
+            {
+                // Only the original does the work, and only while its caller listens.
+                await polled.Task.WaitAsync(http.RequestAborted);
+                await Task.Delay(500, http.RequestAborted);
+                hook.Obeys = true;
+            }
+
+            return false;
+        };
+
+        Assert.Equal(FenceEvidence.ObservedOff, (await hook.RunAsync(FenceAction.Off)).Evidence);
+    }
+
     [Theory]
     [InlineData("power")]
     [InlineData("fabric")]
