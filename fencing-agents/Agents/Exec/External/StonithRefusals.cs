@@ -41,6 +41,7 @@ internal static class StonithRefusals
     private static string? NameProblem(StonithOptions options) => options.PluginKind switch
     {
         "ipmi" or "ibmrsa" or "nut" or "drac5" => SeveralMachines(options, "hostname"),
+        "ibmrsa-telnet" or "dracmc-telnet" => SeveralMachines(options, "nodename"),
         "hmchttp" => SeveralMachines(options, "hostlist"),
         "riloe" => SeveralMachines(options, "hostlist") ?? SeveralMachines(options, "RI_HOST"),
         "vmware" when options.Setting("host_map").Length == 0 =>

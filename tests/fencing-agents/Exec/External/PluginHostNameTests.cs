@@ -61,6 +61,8 @@ public sealed class PluginHostNameTests : IDisposable
     [InlineData("vmware", "host_map=a-1=/other.vmx;a.1=/own.vmx|hostMap=n1:a.1", "would switch 'a-1'", false)]
     [InlineData("vmware", "device_host=localhost", "'host_map'", true)]
     [InlineData("ipmi", "hostname=n1 n10|ipaddr=127.0.0.1|userid=u|passwd=file:secret", "'n1' and 'n10'", true)]
+    [InlineData("ibmrsa-telnet", "nodename=n1 n10", "'n1' and 'n10'", true)]
+    [InlineData("dracmc-telnet", "nodename=n1 n10", "'n1' and 'n10'", true)]
     [InlineData("drac5", "hostname=n1", "exec:fence_drac5", true)]
     public async Task A_device_that_could_miss_its_target_loads_but_is_not_ready(
         string plugin, string parameters, string reason, bool isRefusedWhenNew)
