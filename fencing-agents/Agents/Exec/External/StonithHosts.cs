@@ -74,7 +74,7 @@ internal sealed class StonithHosts(StonithOptions options, StonithRun run, strin
         foreach (var wanted in hosts.Select(host => Entries("HOSTLIST").LastOrDefault(entry => entry.Host == host).Value ?? host))
         {
             var matches = machines.Where(name => name.StartsWith(wanted, StringComparison.OrdinalIgnoreCase)).ToList();
-            var own = matches.FindIndex(name => name.Length == wanted.Length);
+            var own = matches.FindIndex(name => name.Length == wanted.Length || name[wanted.Length] == '.');
             if (own < 0)
             {
                 throw Wrong($"finds no virtual machine named '{wanted}'. Write its full name in 'HOSTLIST'.");
@@ -106,8 +106,10 @@ internal sealed class StonithHosts(StonithOptions options, StonithRun run, strin
         }
 
         var pattern = AsPattern(host);
-        if (lines.Select(line => line.Split('=', StringSplitOptions.TrimEntries)).Where(parts => parts[0] == host).ToArray()
-            is not [[_, var outlet]] || !byte.TryParse(outlet, NumberStyles.None, CultureInfo.InvariantCulture, out _))
+        string[][] entries = [.. lines.Select(line => line.Split('=', StringSplitOptions.TrimEntries))];
+        var own = Array.FindAll(entries, parts => parts[0] == host);
+        own = own.Length > 0 ? own : Array.FindAll(entries, parts => parts[0].StartsWith($"{host}.", StringComparison.Ordinal));
+        if (own is not [[var name, var outlet]] || !byte.TryParse(outlet, NumberStyles.None, CultureInfo.InvariantCulture, out _))
         {
             throw Wrong($"needs exactly one line '{host}=OUTLET' in {file}. Give each supply a name of its own there.");
         }
@@ -115,7 +117,7 @@ internal sealed class StonithHosts(StonithOptions options, StonithRun run, strin
         // The shell expands the argument, so the pattern has no * and no brackets.
         return lines.Count(line => Regex.IsMatch(line, pattern)) == 1
             ? host
-            : $@"^\s\{{0,\}}{host.Replace(".", @"\.", StringComparison.Ordinal)}\s\{{0,\}}=";
+            : $@"^\s\{{0,\}}{AsPattern(name).Replace(".", @"\.", StringComparison.Ordinal)}\s\{{0,\}}=";
     }
 
     // vmware takes the first entry that the argument matches as a regular expression.
