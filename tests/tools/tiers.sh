@@ -2,7 +2,7 @@
 # ./cluster test: what each tier installs and builds before the runner starts. ./cluster sources this file, and defines
 # need, need_conda, build, guests, servers and $configuration. See docs/internals/testing.md.
 
-readonly parts_table=tests/tools/Runner/parts.tsv packages=$PWD/artifacts/packages
+readonly last_release=80adadd2 parts_table=tests/tools/Runner/parts.tsv packages=$PWD/artifacts/packages
 runner_wrapper=() runner_options=()
 
 list_parts() {
@@ -47,6 +47,13 @@ images_for() {
   if [[ $boots == *servers* ]]; then guests 6.1 && servers || echo "cluster: the tests on servers are skipped" >&2; fi
 }
 
+# build_all SOLUTION [RELEASE]: the upgrade test would build the release by itself, while no other suite can run.
+build_all() {
+  if [ $# -gt 1 ]; then tests/Integration/Release/build.sh "$2" >/dev/null 2>&1 & fi
+  build "$1"
+  wait
+}
+
 # Builds the packages, and has the tests use them and the programs in them.
 use_packages() {
   local package
@@ -59,7 +66,7 @@ use_packages() {
 
 # run_tests [TIER [--part NAME] [FILTER]]
 run_tests() {
-  local tier=${1:-default} part='' limit=20 solution=Cluster.sln project programs=()
+  local tier=${1:-default} part='' limit=20 solution=Cluster.sln project programs=() release=()
   local projects=(tests/*/*.Tests.csproj tests/*/*/*.Tests.csproj)
   [[ $tier =~ ^(quick|default|shipped|full)$ ]] || refuse_test "has no tier '$tier'"
   [ $# -eq 0 ] || shift
@@ -81,7 +88,7 @@ run_tests() {
     default)
       # shellcheck disable=SC2034
       analyzers=true
-      [ $# -gt 0 ] || runner_options+=(--check .ci/lint) ;;
+      [ $# -gt 0 ] || runner_options+=(--check .ci/lint) release=("$last_release") ;;
     full) limit=${part:+45} ;;
   esac
   [ -z "$limit" ] || runner_options+=(--limit "$limit")
@@ -90,7 +97,7 @@ run_tests() {
   export DOTNET_TieredPGO=0
   [ "$tier" = quick ] || phase install install_for "$tier"
   [ "$tier" != full ] || phase images images_for "$part"
-  phase build build "$solution"
+  phase build build_all "$solution" "${release[@]}"
   [[ $tier != shipped && $tier != full ]] || phase packages use_packages
   for project in "${projects[@]}"; do
     programs+=("$(dirname "$project")/bin/$configuration/net10.0/$(basename "$project" .csproj)")
