@@ -116,6 +116,7 @@ internal sealed record IpmiOptions(
         }
 
         return read.Optional("identity", "") is { Length: > 0 } identity && MachineIdentity.Meaningful(identity).Length == 0
+            && !Placeholders.MayBeStored(identity)
             ? read.Wrong(
                 "identity",
                 $"is '{identity}', a placeholder or too short to identify a machine. Write the GUID or the board's serial number, "

@@ -8,6 +8,7 @@ public sealed class NeighbourTests
     private const string Mine = "6f1a2b3c-0d4e-4f5a-8b6c-7d8e9fa0b1c1";
     private const string Theirs = "6f1a2b3c-0d4e-4f5a-8b6c-7d8e9fa0b1c2";
     private const string Template = "03000200-0400-0500-0006-000700080009";
+    private const string OpenBmc = "01020304-0506-0708-090a-0b0c0d0e0f10";
 
     [Theory]
     [InlineData(Theirs, $"{Mine} CH-77 BOARD-1", $"{Theirs} CH-77 BOARD-2", "")]
@@ -46,6 +47,19 @@ public sealed class NeighbourTests
         await using var bmc = Start(bmcGuid, "BOARD-1");
         await using var device = new IpmiDevice(bmc.Port);
         Assert.Equal(expected, (await device.ProbeAsync(Mine)).SeenIdentity);
+    }
+
+    /// <summary>0.7.0 refused such a BMC, and advised setting <c>identity</c> to what it reports.</summary>
+    [Theory]
+    [InlineData(OpenBmc, "BOARD-1", true)]
+    [InlineData(OpenBmc, "BOARD-2", false)]
+    [InlineData(Theirs, "BOARD-3", false)]
+    public async Task A_stored_identity_that_became_a_placeholder_works_as_before(string bmcGuid, string board, bool isFenced)
+    {
+        await using var bmc = Start(bmcGuid, board);
+        await using var device = new IpmiDevice(bmc.Port, more: ("identity", OpenBmc));
+        var result = await device.OffAsync(Machine(Mine, "BOARD-2"));
+        Assert.True(isFenced == (result.Evidence == FenceEvidence.ObservedOff), result.Detail);
     }
 
     private static KnownMachine Machine(string ofTarget, string ofNeighbour) =>

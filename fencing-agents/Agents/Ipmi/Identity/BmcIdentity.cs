@@ -5,9 +5,11 @@ internal sealed class BmcIdentity
 {
     private readonly string[] _values;
     private readonly string[] _boardSerials;
+    private readonly string[] _canned;
 
-    private BmcIdentity(byte[] guid, string[] serials, string[] boardSerials, bool isWhole)
+    private BmcIdentity(byte[] guid, string[] serials, string[] boardSerials, bool isWhole, string[] reported)
     {
+        _canned = [.. reported.Append(Convert.ToHexString(guid)).Where(Placeholders.MayBeStored).Select(IdentitySpelling.Plain)];
         _values = IsGuid(guid) ? [Spelling(guid), .. serials] : serials;
         _boardSerials = boardSerials;
         IsWhole = isWhole;
@@ -20,7 +22,7 @@ internal sealed class BmcIdentity
     public bool IsEmpty => _values.Length == 0;
 
     /// <summary>From the bytes of the system's GUID (empty when there is none) alone: the inventory was not read.</summary>
-    public static BmcIdentity From(byte[] guid) => new(guid, [], [], isWhole: false);
+    public static BmcIdentity From(byte[] guid) => new(guid, [], [], isWhole: false, []);
 
     /// <summary>From the bytes of the system's GUID (empty when there is none) and the serial numbers of its FRU inventory.</summary>
     /// <param name="guid">The GUID.</param>
@@ -28,8 +30,9 @@ internal sealed class BmcIdentity
     /// <param name="boardSerial">The board's, which no neighbour shares. Without one, the others are the best there is.</param>
     public static BmcIdentity From(byte[] guid, IEnumerable<string> serials, string boardSerial = "")
     {
-        string[] all = [.. serials.Select(Canonical).Where(serial => serial.Length > 0).Distinct(StringComparer.Ordinal)];
-        return new(guid, all, Canonical(boardSerial) is { Length: > 0 } board ? [board] : all, isWhole: true);
+        string[] reported = [.. serials];
+        string[] all = [.. reported.Select(Canonical).Where(serial => serial.Length > 0).Distinct(StringComparer.Ordinal)];
+        return new(guid, all, Canonical(boardSerial) is { Length: > 0 } board ? [board] : all, isWhole: true, reported);
     }
 
     /// <summary>Whether the bytes are a GUID and no placeholder.</summary>
@@ -42,8 +45,14 @@ internal sealed class BmcIdentity
     /// <summary>Whose machine this is.</summary>
     public IdentityVerdict Judge(KnownMachine machine) => MachineIdentity.Judge(ToString(), machine, _boardSerials);
 
-    /// <summary>Whether this is the machine that is known by these identities, other nodes aside.</summary>
-    public ProbeVerdict Compare(IReadOnlyList<string> known) => Judge(new KnownMachine(known, "", [])).Verdict;
+    /// <summary>
+    /// Whether this is the machine that is known by these identities, other nodes aside. A placeholder that 0.7.0 accepted
+    /// as a device's <c>identity</c> still matches itself.
+    /// </summary>
+    public ProbeVerdict Compare(IReadOnlyList<string> known) =>
+        known.SelectMany(IdentitySpelling.All).Intersect(_canned, StringComparer.Ordinal).Any()
+            ? ProbeVerdict.Good
+            : Judge(new KnownMachine(known, "", [])).Verdict;
 
     /// <summary>For the operator: the GUID as the system itself would most likely spell it, and the serial numbers.</summary>
     public override string ToString() => string.Join(", ", _values);
