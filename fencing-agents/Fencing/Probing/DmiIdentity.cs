@@ -15,7 +15,9 @@ public static class DmiIdentity
         {
             try
             {
-                var text = MachineIdentity.Meaningful(File.ReadAllText(Path.Combine(folder ?? Folder, file)));
+                // A node that no longer reported what the ledger holds of it would join as another machine.
+                var read = File.ReadAllText(Path.Combine(folder ?? Folder, file)).Trim();
+                var text = Placeholders.MayBeStored(read) ? read : MachineIdentity.Meaningful(read);
                 if (text.Length is > 0 and <= 128 && !text.Any(char.IsControl) && !found.Contains(text, StringComparer.OrdinalIgnoreCase))
                 {
                     found.Add(text);
