@@ -24,19 +24,21 @@ public static class YamlFile
 
     /// <summary>The same, with advice for a file that can't be read.</summary>
     /// <remarks>See <see cref="Parse"/> for the mistakes.</remarks>
-    public static YamlNode? Read(string path, string advice, ISet<(long Line, string Cause)>? mistakes = null)
+    public static YamlNode? Read(string path, string advice, ISet<(long Line, string Cause)>? mistakes = null) =>
+        Parse(ReadText(path, advice), path, mistakes);
+
+    /// <summary>A file's text, for <see cref="Parse"/>.</summary>
+    /// <exception cref="ConfigurationException">The file can't be read, or is beyond a limit.</exception>
+    public static string ReadText(string path, string advice)
     {
-        string text;
         try
         {
-            text = BoundedFile.ReadText(path, FileLimit.Configuration);
+            return BoundedFile.ReadText(path, FileLimit.Configuration);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             throw new ConfigurationException($"{path}: can't be read: {error.Message} {advice}".TrimEnd());
         }
-
-        return Parse(text, path, mistakes);
     }
 
     /// <summary>The same for a text; <paramref name="path"/> names it in messages.</summary>

@@ -51,13 +51,13 @@ internal static partial class ConfigurationFile
     };
 
     /// <exception cref="ConfigurationException">The file can't be read, or something in it is wrong.</exception>
-    public static DaemonConfiguration Load(string path) =>
-        Parse(mistakes => YamlFile.Read(path, "Name a readable file with --config.", mistakes), path);
+    public static DaemonConfiguration Load(string path) => Parse(YamlFile.ReadText(path, "Name a readable file with --config."), path);
 
     /// <summary>The words that <c>--log-level</c> and <c>logLevel</c> take.</summary>
     public static IReadOnlyDictionary<string, LogLevel> LogLevelWords => LogLevels;
 
-    internal static DaemonConfiguration Parse(string text, string path) => Parse(mistakes => YamlFile.Parse(text, path, mistakes), path);
+    internal static DaemonConfiguration Parse(string text, string path) =>
+        Parse(mistakes => YamlFile.Parse(text, path, mistakes), path) with { Placement = PodEnvironment.PlacementIn(text) };
 
     private static DaemonConfiguration Parse(Func<ISet<(long, string)>, YamlNode?> read, string path)
     {

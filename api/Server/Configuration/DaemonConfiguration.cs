@@ -19,6 +19,9 @@ internal sealed record DaemonConfiguration
     /// <summary>The folder of the configuration file: relative paths and <c>file:</c> secrets start there.</summary>
     public required string BaseDirectory { get; init; }
 
+    /// <inheritdoc cref="PodEnvironment.PlacementIn"/>
+    public string? Placement { get; init; }
+
     public required string Cluster { get; init; }
 
     public required NodeEntry Self { get; init; }

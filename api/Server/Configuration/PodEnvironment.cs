@@ -2,10 +2,7 @@ using Cluster.Fencing.Driver;
 
 namespace Cluster.Api.Server.Configuration;
 
-/// <summary>
-/// What a daemon's environment holds about machines. It is not in the file: during an upgrade, a pod of the former release may
-/// restart with the new file, and would refuse a key that it does not know.
-/// </summary>
+/// <summary>What a daemon's environment holds about machines.</summary>
 /// <param name="Machine">The machine on which a scheduler has placed this daemon; null if none has.</param>
 /// <param name="Identities">That machine's UUID and serial numbers; null if none are given.</param>
 /// <param name="Placement">The machines to which the nodes' devices belong.</param>
@@ -14,12 +11,24 @@ internal sealed record PodEnvironment(MachineName? Machine, IReadOnlyList<string
     public const string MachineVariable = "CLUSTER_MACHINE";
     public const string PlacementVariable = "CLUSTER_PLACEMENT";
 
+    private const string PlacementLine = $"# {PlacementVariable}=";
+
     // The cluster takes 16 identities of a node, and the machine's name is one.
     private const int MaxIdentities = 15;
     private const int MaxIdentityLength = 128;
 
+    /// <summary>The placement in a daemon's file; null if it has none.</summary>
+    /// <remarks>
+    /// A container that restarts reads the newest file but keeps its variables, so the placement must come with the devices that
+    /// it describes. It is a comment, because a pod of 0.7.0 may restart with that file, and would refuse an unknown key.
+    /// </remarks>
+    public static string? PlacementIn(string file) => file.Split('\n')
+        .FirstOrDefault(line => line.StartsWith(PlacementLine, StringComparison.Ordinal))?[PlacementLine.Length..];
+
+    /// <param name="variable">Reads the environment.</param>
+    /// <param name="ofFile">The result of <see cref="PlacementIn"/>, which replaces the variable.</param>
     /// <exception cref="ConfigurationException">A variable is malformed.</exception>
-    public static PodEnvironment Read(Func<string, string?> variable)
+    public static PodEnvironment Read(Func<string, string?> variable, string? ofFile = null)
     {
         string machine = variable(MachineVariable)?.Trim() ?? "";
         if (!machine.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '.' or '_'))
@@ -29,7 +38,7 @@ internal sealed record PodEnvironment(MachineName? Machine, IReadOnlyList<string
         }
 
         var errors = new ConfigErrors(PlacementVariable);
-        string? text = variable(PlacementVariable);
+        string? text = ofFile ?? variable(PlacementVariable);
         var root = new YamlMap(string.IsNullOrWhiteSpace(text) ? null : YamlFile.Parse(text, PlacementVariable), "", errors);
         var placement = new Placement(root.StringMap("nodes"), root.Flag("pinned", otherwise: false));
         YamlMap byMachine = root.Map("identities");

@@ -56,7 +56,7 @@ internal sealed partial class Daemon : IAsyncDisposable
     {
         TryCertificates(configuration);
         ApiCredentials credentials = LoadCredentials(configuration);
-        PodEnvironment pod = PodEnvironment.Read(Environment.GetEnvironmentVariable);
+        PodEnvironment pod = PodEnvironment.Read(Environment.GetEnvironmentVariable, configuration.Placement);
         PlugInProcess? plugIns = null;
         try
         {

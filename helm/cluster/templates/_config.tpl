@@ -8,6 +8,7 @@
 {{- $root := .root -}}
 {{- $values := .root.Values -}}
 {{- $self := include "cluster.pod" . -}}
+# CLUSTER_PLACEMENT={{ include "cluster.daemonPlacement" $root }}
 cluster: {{ include "cluster.id" $root | quote }}
 node: {{ $self }}
 nodes:

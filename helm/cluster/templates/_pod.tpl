@@ -54,11 +54,8 @@ spec:
       env:
         - name: POD_NAME
           valueFrom: { fieldRef: { fieldPath: metadata.name } }
-        # Where the pod runs, and where the pods' fence devices are.
         - name: CLUSTER_MACHINE
           valueFrom: { fieldRef: { fieldPath: spec.nodeName } }
-        - name: CLUSTER_PLACEMENT
-          value: {{ include "cluster.daemonPlacement" $root | quote }}
         # For clusterctl by 'kubectl exec'.
         - { name: CLUSTER_ENDPOINT, value: "unix:/run/cluster-admin/api.sock" }
         {{- if ne $values.peerTls.mode "plain" }}

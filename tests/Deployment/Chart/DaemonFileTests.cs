@@ -32,13 +32,8 @@ public sealed class DaemonFileTests
         folder.Secret("archive/password", "secret");
         await File.WriteAllTextAsync(folder["clusterd.yaml"], InFolder(text, folder));
 
-        string placement = set.Pods.First().Containers()[0].Items("env")
-            .Single(variable => variable.Text("name") == "CLUSTER_PLACEMENT").Text("value");
-        string daemon = RepositoryLayout.Program("api/Server", "clusterd");
         ProcessResult result = await ProcessRunner.RunAsync(
-            "env",
-            [$"CLUSTER_PLACEMENT={placement}", daemon, "--config", folder["clusterd.yaml"], "--check"],
-            TimeSpan.FromMinutes(2));
+            RepositoryLayout.Program("api/Server", "clusterd"), ["--config", folder["clusterd.yaml"], "--check"], TimeSpan.FromMinutes(2));
         Assert.True(result.ExitCode == 0, result.Error);
         Assert.Contains($"good: node {self} of cluster {cluster}", result.Output, StringComparison.Ordinal);
     }

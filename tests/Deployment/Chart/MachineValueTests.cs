@@ -17,9 +17,12 @@ public sealed class MachineValueTests
         JsonNode[] pods = [.. set.Of("StatefulSet").Select(one => one.At("spec", "template")!)];
         Assert.Equal(allowed, string.Join(',', pods.Select(Allowed)));
         Assert.All(pods, pod =>
+            Assert.Equal("spec.nodeName", Variable(pod, "CLUSTER_MACHINE").Text("valueFrom", "fieldRef", "fieldPath")));
+        Assert.All(set.DaemonNames, daemon =>
         {
-            Assert.Equal("spec.nodeName", Variable(pod, "CLUSTER_MACHINE").Text("valueFrom", "fieldRef", "fieldPath"));
-            JsonNode placement = JsonNode.Parse(Variable(pod, "CLUSTER_PLACEMENT").Text("value"))!;
+            string[] line = set.Of("ConfigMap").First().Text("data", $"{daemon}.yaml").Split('\n')[0].Split('=', 2);
+            Assert.Equal("# CLUSTER_PLACEMENT", line[0]);
+            JsonNode placement = JsonNode.Parse(line[1])!;
             Assert.Equal(named, string.Join(',', set.DaemonNames.Select(name => (string)placement["nodes"]![name]!)));
             Assert.Equal(pinned, (bool)placement["pinned"]!);
         });

@@ -30,6 +30,18 @@ public sealed class PlacementTests
         Assert.Contains(doubt ?? "", found ?? "", StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_restarted_container_takes_the_placement_that_came_with_its_devices()
+    {
+        string? ofFile = PodEnvironment.PlacementIn("# CLUSTER_PLACEMENT={\"nodes\":{\"pod\":\"d\"}}\r\ncluster: c\r\n");
+
+        PodEnvironment pod = PodEnvironment.Read(
+            name => name == PodEnvironment.MachineVariable ? "c" : "{ nodes: { pod: c } }", ofFile);
+
+        string? doubt = pod.Placement.Doubt("pod", Published(pod), [], null);
+        Assert.Contains("runs on c, but its devices are those of d", doubt, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(Uuid, ProbeVerdict.Good, true)]
     [InlineData(Other, ProbeVerdict.Good, false)]
