@@ -74,6 +74,21 @@ public sealed class GuardHostTests : IDisposable
         Assert.Equal(2, _machine.Stops);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_note_that_cannot_be_replaced_is_released_only_if_it_names_this_process(bool isOwn)
+    {
+        ResetNote note = _machine.LeaveNote(isAlive: isOwn);
+        Directory.CreateDirectory(_machine.NotePath + ".new");
+        var successor = new GuardHost(note.Watchdog, _means);
+
+        successor.Claim(WatchdogExposure.None);
+        successor.Release();
+
+        Assert.Equal(!isOwn, File.Exists(_machine.NotePath));
+    }
+
     [Fact]
     public void A_file_that_stands_in_for_a_watchdog_never_stops_the_machine()
     {

@@ -41,8 +41,16 @@ internal sealed class GuardHost(WatchdogConfiguration watchdog, GuardMeans means
     }
 
     /// <summary>From now on the exit of this process resets the machine, until <see cref="Release"/>.</summary>
-    public void Claim(WatchdogExposure exposure) =>
-        _isClaimed |= NotePath is { } path && ResetNote.Of(Environment.ProcessId, watchdog, exposure).TryWrite(path);
+    public void Claim(WatchdogExposure exposure)
+    {
+        if (NotePath is { } path)
+        {
+            // After a restart in place the former daemon's note names this process, even if it can't be replaced.
+            ResetNote own = ResetNote.Of(Environment.ProcessId, watchdog, exposure);
+            _isClaimed |= own.TryWrite(path)
+                || (Note is { } former && former.Process == own.Process && former.Start == own.Start);
+        }
+    }
 
     public void Release()
     {
