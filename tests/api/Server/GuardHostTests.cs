@@ -1,3 +1,5 @@
+using System.Diagnostics;
+using System.Globalization;
 using Cluster.Api.Server.Fencing;
 using Cluster.Fencing.PoisonPill;
 using Cluster.Fencing.Watchdog;
@@ -87,6 +89,31 @@ public sealed class GuardHostTests : IDisposable
         successor.Release();
 
         Assert.Equal(!isOwn, File.Exists(_machine.NotePath));
+    }
+
+    [Fact]
+    public async Task A_daemon_that_has_died_is_gone_before_its_parent_reaps_it()
+    {
+        var start = new ProcessStartInfo("/bin/sh", ["-c", "sleep 300 & echo $!; exec sleep 300"])
+        {
+            RedirectStandardOutput = true,
+        };
+        using Process parent = Process.Start(start)!;
+        try
+        {
+            string? line = await parent.StandardOutput.ReadLineAsync(TestContext.Current.CancellationToken);
+            using Process daemon = Process.GetProcessById(int.Parse(line!, CultureInfo.InvariantCulture));
+            ResetNote note = ResetNote.Of(daemon.Id, _machine.LeaveNote(isAlive: true).Watchdog, WatchdogExposure.None);
+            Assert.False(note.IsOwed);
+
+            daemon.Kill();
+
+            await Eventually.Holds(() => note.IsOwed, "the reset to be due");
+        }
+        finally
+        {
+            parent.Kill();
+        }
     }
 
     [Fact]

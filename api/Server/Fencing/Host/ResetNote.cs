@@ -16,7 +16,9 @@ internal sealed record ResetNote(int Process, string Start, WatchdogConfiguratio
 {
     public const string Pattern = "clusterd-*.armed";
 
-    // Field 22 of /proc/PID/stat, counted from the first after the program's name; proc(5).
+    // Fields 3, 20 and 22 of /proc/PID/stat, counted from the first after the program's name; proc(5).
+    private const int StateField = 0;
+    private const int ThreadsField = 17;
     private const int StartTimeField = 19;
 
     /// <summary>Whether its process has ended on this boot.</summary>
@@ -67,7 +69,11 @@ internal sealed record ResetNote(int Process, string Start, WatchdogConfiguratio
         try
         {
             string status = File.ReadAllText($"/proc/{process}/stat");
-            return $"{NodeGuard.ReadBootId()} {status[(status.LastIndexOf(')') + 2)..].Split(' ')[StartTimeField]}";
+            string[] fields = status[(status.LastIndexOf(')') + 2)..].Split(' ');
+
+            // systemd starts ExecStopPost before it reaps. A zombie with a second thread is in the middle of execve(2).
+            bool hasEnded = fields[StateField] == "Z" && fields[ThreadsField] == "1";
+            return hasEnded ? "" : $"{NodeGuard.ReadBootId()} {fields[StartTimeField]}";
         }
         catch (IOException) when (!Directory.Exists($"/proc/{process}"))
         {
