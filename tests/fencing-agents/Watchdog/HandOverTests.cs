@@ -87,6 +87,31 @@ public sealed class HandOverTests : IDisposable
         Assert.Equal((0, true, true), (driver.Pets, driver.Ticks, device.CanDisarm));
     }
 
+    [Fact]
+    public void The_successor_pets_an_inherited_device_once()
+    {
+        using var driver = new ScriptedDriver { IsInherited = true };
+
+        using LinuxWatchdog device = LinuxWatchdog.TakeOver("/dev/fake", TimeSpan.FromSeconds(60), _ => driver);
+
+        Assert.Equal(1, driver.Pets);
+    }
+
+    [Fact]
+    public void After_a_late_pet_none_is_left_for_a_successor()
+    {
+        var device = new FakeWatchdog(s_timeout, () => _now) { BeforePet = () => _now += TimeSpan.FromSeconds(2) };
+        using var keeper = new WatchdogKeeper(device, mark: null, pills: null, () => _now, NullLogger.Instance)
+        {
+            Machine = device,
+        };
+        TimeSpan leaseEnd = _now + TimeSpan.FromSeconds(1);
+        keeper.Follow(() => new WatchdogVitals(true, leaseEnd, false, _now.Ticks));
+
+        Assert.False(keeper.HandOver(pause => _now += pause));
+        Assert.Equal((1, false), (device.Pets, device.HandedOver));
+    }
+
     private static async Task<bool> IsInheritedAsync(int? descriptor, string file)
     {
         using var child = Process.Start("test", [$"/proc/self/fd/{descriptor!.Value}", "-ef", file]);

@@ -75,6 +75,8 @@ public sealed class IpmiWatchdogTests
 
         public void HandOver() => throw new NotSupportedException();
 
+        public bool IsInherited => false;
+
         public string? IpmiParameter(string name) => name == "action" ? action : noWayOut;
 
         public void Dispose()

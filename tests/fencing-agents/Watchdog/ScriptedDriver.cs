@@ -23,6 +23,8 @@ internal sealed class ScriptedDriver : IWatchdogDriver
 
     public bool RefusesToClose { get; set; }
 
+    public bool IsInherited { get; set; }
+
     public int Pets { get; private set; }
 
     public bool IsClosed { get; private set; }

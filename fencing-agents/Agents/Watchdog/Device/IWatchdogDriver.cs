@@ -37,6 +37,9 @@ internal interface IWatchdogDriver : IDisposable
     /// <summary>Gives up the descriptor without closing it, and lets it survive execve(2).</summary>
     void HandOver();
 
+    /// <summary>Whether the descriptor came from <see cref="HandOver"/>. Unlike opening the device, that is no pet.</summary>
+    bool IsInherited { get; }
+
     /// <summary>A parameter of the module <c>ipmi_watchdog</c>; null when the system does not tell.</summary>
     string? IpmiParameter(string name);
 }

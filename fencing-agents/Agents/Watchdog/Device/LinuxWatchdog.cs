@@ -75,8 +75,8 @@ public sealed class LinuxWatchdog : IWatchdogDevice
     }
 
     /// <summary>
-    /// Takes a device that a former clusterd left armed. Unlike <see cref="Open(string, TimeSpan)"/> it sets no timeout, which
-    /// would pet once more, and does not stop the timer after a failure.
+    /// Takes a device that a former clusterd left armed, and pets it exactly once. Unlike <see cref="Open(string, TimeSpan)"/> it
+    /// sets no timeout, which would pet once more, and does not stop the timer after a failure.
     /// </summary>
     /// <exception cref="WatchdogException">It cannot be opened, or has another timeout; the machine is reset.</exception>
     public static LinuxWatchdog TakeOver(string path, TimeSpan timeout) => TakeOver(path, timeout, LinuxWatchdogDriver.TakeOver);
@@ -87,6 +87,11 @@ public sealed class LinuxWatchdog : IWatchdogDevice
         try
         {
             driver = open(path);
+            if (driver.IsInherited)
+            {
+                driver.KeepAlive();
+            }
+
             var (info, seconds) = (driver.Support(), driver.GetTimeout());
             return timeout == TimeSpan.FromSeconds(seconds)
                 ? new LinuxWatchdog(driver, info, seconds, info.Has(DriverInfo.MagicClose) && HasNoWayOut(driver, info) != true)

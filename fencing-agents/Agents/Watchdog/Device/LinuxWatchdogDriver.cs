@@ -45,8 +45,10 @@ internal sealed partial class LinuxWatchdogDriver : IWatchdogDriver
     /// <summary>Uses the descriptor of <see cref="HandOver"/>. Release 0.7.0 hands over none: then it opens the device.</summary>
     /// <exception cref="IOException">It cannot be opened.</exception>
     public static LinuxWatchdogDriver TakeOver(string path) => WatchdogFile.FindDescriptor(path) is { } descriptor
-        ? new LinuxWatchdogDriver(new SafeFileHandle(descriptor, ownsHandle: true), path)
+        ? new LinuxWatchdogDriver(new SafeFileHandle(descriptor, ownsHandle: true), path) { IsInherited = true }
         : Open(path);
+
+    public bool IsInherited { get; private init; }
 
     public void HandOver()
     {

@@ -115,8 +115,9 @@ public sealed partial class WatchdogKeeper : IDisposable
 
     /// <summary>Ends the petting and leaves the watchdog armed and open, for the next clusterd to pet within its timeout.</summary>
     /// <remarks>
-    /// The last pet is an ordinary one, and the device is never closed, so to the watchdog a restart is a pause of this thread.
-    /// The next daemon pets for nothing but a new lease or its devices.
+    /// The rule is asked once more after the last pet, and after the usual pause. The pet that this allows is left to the next
+    /// daemon, where it is the late pet of <see cref="SelfFencingTime"/>: so the promise stands, and that daemon has a whole
+    /// timeout to get a lease. After that it pets for nothing but a new lease or its devices.
     /// </remarks>
     /// <param name="sleep">Lets time pass.</param>
     /// <returns>Whether the next daemon may have it (<see cref="ArmedMark.HandOver"/>); if not, the machine is reset.</returns>
@@ -127,17 +128,21 @@ public sealed partial class WatchdogKeeper : IDisposable
             return false;
         }
 
+        // Only the wait for a poison pill counts on the pause.
+        var pause = PauseOf(_device.Timeout);
+        var beforeDecision = _hasPills ? pause : TimeSpan.Zero;
         for (var tries = 1; tries < PetsPerTimeout; tries++)
         {
-            // Only the wait for a poison pill counts on the pause.
-            if (tries > 1 || _hasPills)
-            {
-                sleep(PauseOf(_device.Timeout));
-            }
-
+            sleep(tries > 1 ? pause : beforeDecision);
             var pets = _state.Pets;
             Round();
-            if (_state.Verdict == PetVerdict.HasLease && _state.Pets > pets)
+            if (_state.Pets == pets)
+            {
+                continue;
+            }
+
+            sleep(beforeDecision);
+            if (_rule.Judge(Volatile.Read(ref _vitals)(), _clock()) == PetVerdict.HasLease)
             {
                 _device.HandOver();
                 return true;
