@@ -32,7 +32,7 @@ public sealed class BuiltPackages : IDisposable
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "only root can install a package");
         if (RepositoryLayout.Packages is { } folder)
         {
-            Array.ForEach(Directory.GetFiles(folder, "*.deb"), file => File.Copy(file, _made[Path.GetFileName(file)]));
+            Array.ForEach(Directory.GetFiles(folder), file => File.Copy(file, _made[Path.GetFileName(file)]));
         }
         else
         {
