@@ -105,7 +105,7 @@ public static class AttentionCauses
     /// <summary>The answering node can't prepare or delete log files.</summary>
     public const string LogDisk = "log-disk";
 
-    /// <summary>The answering node's watchdog is not petted.</summary>
+    /// <summary>The answering node's watchdog is not petted, or is not safe from other programs.</summary>
     public const string Watchdog = "watchdog";
 
     /// <summary>All that this release reports.</summary>

@@ -10,6 +10,7 @@ using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Cluster.Runtime;
 using Cluster.Runtime.Inspection;
+using NodeGuard = Cluster.Api.Server.Fencing.NodeGuard;
 using Protocol = Cluster.Membership.Protocol;
 
 namespace Cluster.Api.Server.Cluster;
@@ -25,7 +26,7 @@ internal sealed partial class RuntimeCluster(
     ClusterProjection projection,
     FenceEngine fencing,
     FencePolicy policy,
-    Func<WatchdogDocument?>? watchdog = null,
+    NodeGuard? guard = null,
     ClusterState? tried = null) : ICluster
 {
     /// <summary>A loop that does not answer within this is stuck.</summary>
@@ -64,7 +65,8 @@ internal sealed partial class RuntimeCluster(
             Peers = runtime.Peers.ToDictionary(peer => peer.Node.Value),
             Votes = votes,
             Condition = runtime.Condition,
-            Watchdog = watchdog?.Invoke(),
+            Watchdog = guard?.Document(),
+            Exposure = guard?.Exposure ?? default,
         });
     }
 
@@ -256,7 +258,7 @@ internal sealed partial class RuntimeCluster(
         // Only the copying holds up the loop; what is made of it and tried on it does not.
         ClusterState copy = (await OnLoopAsync((_, state, _) => state.TakeImage(), cancellation).ConfigureAwait(false)).ToState();
         CommandOutcome outcome = copy.Try(command, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
-        return (outcome, new RuntimeCluster(runtime, name, self, projection, fencing, policy, watchdog, copy));
+        return (outcome, new RuntimeCluster(runtime, name, self, projection, fencing, policy, guard, copy));
     }
 
     private async Task<T> OnLoopAsync<T>(Func<ClusterNode, ClusterState, MonotonicTime, T> read, CancellationToken cancellation)

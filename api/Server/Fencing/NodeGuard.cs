@@ -46,6 +46,9 @@ internal sealed partial class NodeGuard : IDisposable
     /// </summary>
     public TimeSpan Promise => _pills is null ? ExposedGuard.Announce(_exposure.Current, _keeper.Guard) : TimeSpan.Zero;
 
+    /// <summary>Why the node is not ready for self-fencing.</summary>
+    public WatchdogExposure Exposure => _exposure.Current;
+
     /// <summary>Whether <see cref="HandOver"/> can be expected to succeed.</summary>
     public bool CanHandOver => _keeper.Status.Verdict == PetVerdict.HasLease;
 

@@ -48,7 +48,7 @@ internal sealed partial class Daemon
             },
             _fencing,
             _policy,
-            guard is null ? null : guard.Document);
+            guard);
         Task fencing = new FenceFollower(_fencing, cluster, () => runtime.NextApplied, Identities(), loggers.CreateLogger<FenceFollower>()).RunAsync(following.Token);
         await using ArchiveKeeper? archive = ArchiveKeeper.Of(_configuration, loggers);
         // One log for both: the last registration of a service is the one that counts, and the container does not dispose what it did not make.

@@ -117,16 +117,19 @@ public sealed class GuardHostTests : IDisposable
     }
 
     [Fact]
-    public void A_file_that_stands_in_for_a_watchdog_never_stops_the_machine()
+    public async Task A_file_that_stands_in_for_a_watchdog_never_stops_the_machine_and_is_no_promise()
     {
         ResetNote note = _machine.LeaveNote(isAlive: false);
         File.WriteAllText(note.Watchdog.Device, "");
         GuardMeans means = _means with { KernelNameOf = WatchdogFile.KernelNameOf };
 
         AfterExit(means);
-        new GuardHost(note.Watchdog, means).Stop(PillAction.Off);
+        var host = new GuardHost(note.Watchdog, means);
+        host.Claim(WatchdogExposure.None);
+        host.Stop(PillAction.Off);
 
         Assert.Equal(0, _machine.Stops);
+        Assert.Equal(WatchdogExposure.ResetNotPermitted, await host.ExamineAsync(CancellationToken.None));
     }
 
     private static bool AfterExit(GuardMeans means) => GuardHost.AfterExit(means, _ => { });

@@ -96,6 +96,7 @@ public sealed class GuardTests : IDisposable
         using var client = new HttpClient { BaseAddress = new Uri(Text($"http://127.0.0.1:{_api}")) };
         await UntilLeaseAsync(client);
         Assert.False(await PromisesAsync());
+        Assert.Contains("RebootWatchdogSec", await client.GetStringAsync("/v1/cluster"), StringComparison.Ordinal);
 
         machine.Facts = FakeGuardHost.Packaged;
         await Eventually.Holds(PromisesAsync, "the promise");

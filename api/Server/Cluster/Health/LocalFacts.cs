@@ -1,4 +1,5 @@
 using Cluster.Api.Contract;
+using Cluster.Fencing.Watchdog;
 using Cluster.Membership;
 using Cluster.Runtime;
 
@@ -25,4 +26,7 @@ internal sealed record LocalFacts
 
     /// <summary>Null if the node has none.</summary>
     public WatchdogDocument? Watchdog { get; init; }
+
+    /// <summary>Why another program could stop that watchdog.</summary>
+    public WatchdogExposure Exposure { get; init; }
 }

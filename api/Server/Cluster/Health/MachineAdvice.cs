@@ -1,5 +1,6 @@
 using System.Globalization;
 using Cluster.Api.Contract;
+using Cluster.Fencing.Watchdog;
 using Cluster.Runtime;
 
 namespace Cluster.Api.Server.Cluster;
@@ -59,6 +60,11 @@ internal static class MachineAdvice
                 trouble,
                 "free space on the disk of its data folder, but delete nothing in that folder; "
                     + "this clears only with the next write to the log, or for old files with the next snapshot");
+        }
+
+        if (ExposedGuard.Describe(facts.Exposure) is var (reason, remedy))
+        {
+            yield return Advice.Warning(AttentionCauses.Watchdog, self, $"{self} is not ready for self-fencing", reason, remedy);
         }
 
         if (Math.Abs(condition.ClockRate - 1) > MaxClockError)

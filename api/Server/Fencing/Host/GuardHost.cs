@@ -78,9 +78,9 @@ internal sealed class GuardHost(WatchdogConfiguration watchdog, GuardMeans means
 
     /// <summary>Finds out whether another program could stretch or stop the timer while the node may hold anything.</summary>
     public async Task<WatchdogExposure> ExamineAsync(CancellationToken cancellation) =>
-        KernelName is not { } name ? WatchdogExposure.None
-        : !_isClaimed ? WatchdogExposure.ResetNotPermitted
-        : ExposureRule.Judge(await means.ReadFacts(cancellation).ConfigureAwait(false), name, means.KernelNameOf);
+        !_isClaimed || KernelName is not { } name
+            ? WatchdogExposure.ResetNotPermitted
+            : ExposureRule.Judge(await means.ReadFacts(cancellation).ConfigureAwait(false), name, means.KernelNameOf);
 
     /// <summary>Whether the program that a restart would execute takes over an open watchdog; null if that is unknown.</summary>
     public async Task<bool?> CanNextInheritAsync() => KernelName is null ? true

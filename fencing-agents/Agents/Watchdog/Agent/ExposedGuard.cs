@@ -23,19 +23,27 @@ public static class ExposedGuard
             : WatchdogExposure.None;
 
     /// <summary>Why a node's watchdog is no evidence, and what to do; null if it is evidence.</summary>
-    public static string? Explain(string node, WatchdogExposure exposure) => exposure == WatchdogExposure.None ? null
-        : $"{node} is not ready for self-fencing: " + exposure switch
-        {
-            WatchdogExposure.Unchecked =>
-                "its systemd has not answered whether it uses the watchdog; check that 'systemctl show' works there",
-            WatchdogExposure.OpenedBySystemd =>
-                "its systemd would take over the watchdog and extend the timeout; set RuntimeWatchdogSec, RebootWatchdogSec and "
-                + "KExecWatchdogSec to 0 in /etc/systemd/system.conf.d, and run 'systemctl daemon-reload'",
-            WatchdogExposure.NoResetAfterExit =>
-                "after a crash of clusterd, another program could stop the watchdog; run clusterd as the main process of a unit "
-                + "whose ExecStopPost is 'clusterd --config FILE --after-exit', as in the packaged clusterd.service",
-            WatchdogExposure.ResetNotPermitted =>
-                "clusterd may not reset the machine; run it as root, with write access to /proc/sysrq-trigger and /run",
-            _ => "another program could stop its watchdog; see the log of its clusterd",
-        };
+    public static string? Explain(string node, WatchdogExposure exposure) =>
+        Describe(exposure) is var (reason, remedy) ? $"{node} is not ready for self-fencing: {reason}; {remedy}" : null;
+
+    /// <summary>The two parts of <see cref="Explain"/>; null without an exposure.</summary>
+    public static (string Reason, string Remedy)? Describe(WatchdogExposure exposure) => exposure switch
+    {
+        WatchdogExposure.None => null,
+        WatchdogExposure.Unchecked => (
+            "its systemd has not answered whether it uses the watchdog",
+            "check that 'systemctl show' works there"),
+        WatchdogExposure.OpenedBySystemd => (
+            "its systemd would take over the watchdog and extend the timeout",
+            "set RuntimeWatchdogSec, RebootWatchdogSec and KExecWatchdogSec to 0 in /etc/systemd/system.conf.d, "
+                + "and run 'systemctl daemon-reload'"),
+        WatchdogExposure.NoResetAfterExit => (
+            "after a crash of clusterd, another program could stop the watchdog",
+            "run clusterd as the main process of a unit whose ExecStopPost is 'clusterd --config FILE --after-exit', "
+                + "as in the packaged clusterd.service"),
+        WatchdogExposure.ResetNotPermitted => (
+            "clusterd may not reset the machine",
+            "run it as root, with /sys mounted and write access to /proc/sysrq-trigger and /run"),
+        _ => ("another program could stop its watchdog", "see the log of its clusterd"),
+    };
 }
