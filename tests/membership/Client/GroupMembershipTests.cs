@@ -87,6 +87,26 @@ public sealed class GroupMembershipTests
     }
 
     [Fact]
+    public async Task A_member_that_is_expelled_before_its_join_is_answered_ends()
+    {
+        await using var daemon = new FakeDaemon { Decide = _ => null };
+        daemon.Grant(7, s_long);
+        await using MembershipClient client = await MembershipClientTests.ConnectAsync(daemon);
+        Task<IGroupMembership> joining = client.JoinGroupAsync(s_options, CancellationToken.None);
+        await Eventually.Holds(() => !daemon.Commands.IsEmpty, "the command");
+
+        daemon.EmitStart("g", 1, 50, 101);
+        daemon.Emit(new ClusterEvent { GroupStop = new() { Group = "g", Reason = "expelled", Departed = { 101 } } });
+        await Eventually.Holds(() => client.Current.Position.Index == 102, "the events");
+        daemon.Decide = AcceptAs(101);
+        daemon.Release.SetResult();
+        IGroupMembership stay = await Eventually.Ends(joining, "the join");
+
+        Assert.IsType<GroupChange.Started>(await NextAsync(stay));
+        Assert.Equal(new GroupChange.Ended("expelled"), await NextAsync(stay));
+    }
+
+    [Fact]
     public async Task Acknowledging_and_leaving_become_commands_and_the_stay_ends()
     {
         await using var daemon = new FakeDaemon { Decide = AcceptAs(200) };

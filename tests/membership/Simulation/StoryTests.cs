@@ -62,6 +62,26 @@ public sealed class StoryTests
         });
     }
 
+    [Fact]
+    public void A_lock_holder_that_is_expelled_before_its_join_is_answered_ends()
+    {
+        StoryWorld story = new(3, suitable: plan => plan is { Watchdog: null, LateMember: LateMember.Expel });
+        story.UntilReady();
+        (Daemon leader, Machine victim) = (story.Leader.Daemon!, story.Follower);
+        GroupRecord group = leader.Core.State.FindGroup(story.World.Plan.Groups[0])!;
+
+        // Its requests still reach the leader, but no entry reaches it.
+        story.World.BulkLinks.Drop(victim, bytes: 1_400, 2 * SimTime.Of(SeedPlan.AckDeadline));
+        leader.Submit(new Command { GroupAck = new GroupAck { Group = new string('x', 1_400) } }, static _ => { });
+        victim.Holders.First(holder => holder.Group == group.Name).Exit("it is restarted");
+        story.Until("the joiner is expelled", () => group.Departed.Any(departed => !departed.Clean));
+        ToyLockHolder joiner = victim.Holders.First(holder => holder.Group == group.Name);
+        Assert.True(joiner.JoinPending);
+
+        story.Until("it has ended", () => !joiner.Alive);
+        story.UntilReady();
+    }
+
     [Theory]
     [InlineData(BmcFault.Unreachable, "unreachable")]
     [InlineData(BmcFault.WrongPassword, "authentication")]

@@ -22,6 +22,7 @@ internal sealed class ToyLockHolder
     private readonly HolderView _view;
     private readonly bool[] _holds = new bool[Resources];
     private readonly List<(Command Command, Action<CommandOutcome> Answer)> _unanswered = [];
+    private readonly List<GroupStopEvent> _stopsWhileJoining = [];
     private EventPosition _heard;
     private Daemon? _daemon;
     private uint _grants;
@@ -233,11 +234,7 @@ internal sealed class ToyLockHolder
             case ClusterEvent.KindOneofCase.GroupStop:
                 _view.Stop();
                 Peers?.Stop(clusterEvent.GroupStop);
-                if (MemberKnown && clusterEvent.GroupStop.Departed.Contains(Id.Value))
-                {
-                    EndStay(clusterEvent.GroupStop.Reason);
-                }
-
+                NoticeDeparture(clusterEvent.GroupStop);
                 break;
             case ClusterEvent.KindOneofCase.GroupStart when _view.Start(clusterEvent.GroupStart) && !_ended:
                 ulong generation = _view.Generation;
@@ -259,6 +256,19 @@ internal sealed class ToyLockHolder
             case ClusterEvent.KindOneofCase.GroupReady:
                 _view.Ready(clusterEvent.GroupReady.Generation);
                 break;
+        }
+    }
+
+    /// <summary>As the client library does, it keeps what arrives before the answer to its join: that may name it.</summary>
+    private void NoticeDeparture(GroupStopEvent stop)
+    {
+        if (!MemberKnown)
+        {
+            _stopsWhileJoining.Add(stop);
+        }
+        else if (stop.Departed.Contains(Id.Value))
+        {
+            EndStay(stop.Reason);
         }
     }
 
@@ -371,6 +381,7 @@ internal sealed class ToyLockHolder
             if (outcome.Accepted)
             {
                 Id = new MemberId(outcome.Id);
+                _stopsWhileJoining.ForEach(NoticeDeparture);
             }
             else
             {
