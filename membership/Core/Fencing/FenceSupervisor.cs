@@ -15,6 +15,7 @@ internal sealed class FenceSupervisor(
     ClusterState state,
     DutyLog log,
     LeaseGrantor grantor,
+    Assembly assembly,
     TwoNodeStandoff standoff,
     AttemptPlanner planner,
     QuorumGuard guard,
@@ -83,8 +84,8 @@ internal sealed class FenceSupervisor(
         bool mayFence = grantor.MayFence(now);
         foreach (FenceOperation operation in state.OpenOperations)
         {
-            // While nodes are missing from an assembly only an operator has anybody switched off: see Assembly.
-            if ((mayFence || operation.IsAskedFor) && !standoff.Owns(operation))
+            // While nodes are missing from an assembly only an operator starts fencing: see Assembly.
+            if ((mayFence || operation.IsAskedFor || assembly.MayHaveSwitchedOff(operation, now)) && !standoff.Owns(operation))
             {
                 Consider(operation, now, wallClockMs, ownLife);
             }

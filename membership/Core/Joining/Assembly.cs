@@ -77,6 +77,24 @@ internal sealed class Assembly(
         }
     }
 
+    /// <summary>
+    /// On the leader: whether the target of an operation may be missing because that operation switched it off. The operation
+    /// then continues while nodes are missing, since only it would record that the target is off, or switch it on (L2).
+    /// </summary>
+    public bool MayHaveSwitchedOff(FenceOperation operation, MonotonicTime now)
+    {
+        // A target that is merely slow to boot gets the startup grace.
+        bool mayHave = now >= log.Status.LeaderSince + settings.Timing.StartupGrace
+            && !IsThere(state.FindNode(operation.Node)!)
+            && operation.Attempts.Any(MayHaveActed);
+        if (options.RestartMutations.HasFlag(RestartMutations.AwaitSwitchedOff))
+        {
+            mayHave = false;
+        }
+
+        return mayHave;
+    }
+
     /// <summary>The nodes that are waited for, by name; empty when nobody is.</summary>
     public IEnumerable<string> Missing()
     {
@@ -176,6 +194,17 @@ internal sealed class Assembly(
             _proposeAgainAt = now + s_proposeAgain;
         }
     }
+
+    /// <summary>
+    /// A device can act and still fail, so every attempt since the cold start counts. One that failed before it does not: in a
+    /// power cut, the first machine to fail often takes its device with it, and is then to be waited for like any other.
+    /// </summary>
+    private bool MayHaveActed(FenceAttempt attempt) =>
+        attempt.Action == AttemptAction.SwitchOff
+        && (!state.IsAssembled(attempt.ExecutorIncarnation)
+            || !attempt.Ended
+            || attempt.Succeeded
+            || AttemptFailures.IsInDoubt(attempt.Failure));
 
     /// <summary>Up, and this leader itself or one that asked it for a lease since it was elected: not one of whose life it only reads in the log.</summary>
     private bool IsHeard(NodeRecord node) =>

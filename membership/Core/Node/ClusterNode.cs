@@ -95,7 +95,8 @@ public sealed partial class ClusterNode
         _lateUnfencing = new LateUnfencing(State, _settings, planner, options.Mutations);
         _standoff = new TwoNodeStandoff(options, _settings, State, duties, new TwoNodeLog(log), _grantor, _holder, _contacts, _formerLeases, levels);
         QuorumGuard guard = new(duties, _settings, State);
-        _supervisor = new FenceSupervisor(options.Self, options, _settings, State, duties, _grantor, _standoff, planner, guard, _lateUnfencing)
+        _supervisor = new FenceSupervisor(
+            options.Self, options, _settings, State, duties, _grantor, _assembly, _standoff, planner, guard, _lateUnfencing)
         {
             Ahead = options.Mutations.HasFlag(MembershipMutations.ActBeforeCommit) ? Effects.FenceOrders : null,
         };

@@ -24,4 +24,7 @@ public enum RestartMutations
 
     /// <summary>Resume an incarnation that was declared down (breaks S5).</summary>
     ResumeAfterDown = 1 << 5,
+
+    /// <summary>After a cold start, wait for a node that the cluster has switched off itself (breaks L2).</summary>
+    AwaitSwitchedOff = 1 << 6,
 }

@@ -285,9 +285,11 @@ public sealed partial class AssemblyTests
     private static bool IsAssembled(ClusterEvent clusterEvent) => clusterEvent.ClusterAssembled is not null;
 
     /// <summary>All three were up and assembled; now node 1 starts anew and leads, and has heard nobody yet.</summary>
-    private static NodeDriver AfterPowerCut(QuorumPolicy quorum, Action<Elsewhere>? before = null, bool follows = false, bool joins = true)
+    private static NodeDriver AfterPowerCut(
+        QuorumPolicy quorum, Action<Elsewhere>? before = null, bool follows = false, bool joins = true,
+        MembershipTiming? timing = null)
     {
-        var driver = new NodeDriver(quorum: quorum, leads: false);
+        var driver = new NodeDriver(timing, quorum: quorum, leads: false);
         driver.Log.Silent.UnionWith([new NodeId(2), new NodeId(3)]);
         Elsewhere elsewhere = driver.Elsewhere();
         elsewhere.Join(1);

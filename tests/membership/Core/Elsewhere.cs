@@ -72,13 +72,13 @@ internal sealed class Elsewhere
         return State.FindOperation(operation.Id)!;
     }
 
-    public void EndAttempt(FenceOperation operation) => Apply(new Command
+    public void EndAttempt(FenceOperation operation, string failure = "unreachable") => Apply(new Command
     {
         FenceAttemptEnd = new FenceAttemptEnd
         {
             Operation = operation.Id.Value,
             Attempt = (uint)operation.Attempts.Count,
-            Failure = "unreachable",
+            Failure = failure,
         },
     });
 }

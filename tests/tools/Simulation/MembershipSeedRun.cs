@@ -44,6 +44,7 @@ internal static class MembershipSeedRun
             new Chatter(world).Start();
             new StateReader(world).Start();
             new DeviceSetup(world).Start();
+            new LostOutcome(world).Start();
             world.RunUntil(plan.FaultsEnd);
             new Recovery(world).Run();
         }, () => world.Checks.EventCount);

@@ -1,4 +1,5 @@
 using Cluster.Membership;
+using Cluster.Membership.Protocol;
 using Cluster.Simulation.Worlds;
 
 namespace Cluster.Simulation;
@@ -20,6 +21,11 @@ internal sealed partial record Mutant
         OfRestart("grace-taken-for-lease", "S2", "lets members grant throughout the grace", RestartMutations.LeaseThroughGrace),
         OfRestart("grace-taken-for-evidence", "S3", "gives locks away when the grace ends", RestartMutations.GraceEndIsEvidence),
         OfRestart("resumed-after-down", "S5", "resumes an incarnation that was declared down", RestartMutations.ResumeAfterDown),
+        OfRestart("switched-off-awaited", "L2", "waits for a node that it switched off", RestartMutations.AwaitSwitchedOff) with
+        {
+            World = SeedClass.ColdStarts,
+            Suits = static plan => plan.LosesOutcome && plan.RequiredEvidence(plan.Groups[1]) == Evidence.ObservedOff,
+        },
     ];
 
     private static Mutant OfRestart(string name, string promise, string mistake, RestartMutations mutation) =>

@@ -117,6 +117,9 @@ internal sealed class SeedPlan
         || (Seed % 48 is 28 or 40 && Watchdog is null && Mishap == Mishap.None && !Devices.CutsOff && !DelaysGrants
             && Class is SeedClass.Swarm or SeedClass.Shifts or SeedClass.TwoNodes or SeedClass.ColdStarts);
 
+    /// <summary>Its faults end with a <see cref="Faults.LostOutcome"/>. Chosen in the same way.</summary>
+    public bool LosesOutcome => Class == SeedClass.ColdStarts && Seed % 8 == 2;
+
     /// <summary>Each machine also mounts a lock space of its kernel. Chosen in the same way.</summary>
     public bool HasKernels => Resumes && (Seed % 96 == 88 || Seed % 384 == 364);
 
