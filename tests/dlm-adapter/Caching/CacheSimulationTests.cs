@@ -23,7 +23,7 @@ public sealed class CacheSimulationTests
         RunSeeds(
             evicts, 101, ulong.TryParse(Environment.GetEnvironmentVariable("CLUSTER_LOCK_SEEDS"), out ulong seeds) ? seeds : 100);
 
-    [Tier(Tier.Full)]
+    [Tier(Tier.Shipped)]
     [Theory]
     [InlineData((int)CacheMutations.LendTwice, "history")]
     [InlineData((int)CacheMutations.ServeAnyMode, "history")]
@@ -32,19 +32,19 @@ public sealed class CacheSimulationTests
     public void A_faulty_cache_is_caught(int mutation, string checker) =>
         AssertCaught(checker, seed => new CacheSimulation(seed) { CacheFaults = (CacheMutations)mutation });
 
-    [Tier(Tier.Full)]
+    [Tier(Tier.Shipped)]
     [Fact]
     public void A_master_that_does_not_count_reserved_tokens_is_caught() =>
         AssertCaught("history", seed => new CacheSimulation(seed) { InquiryFaults = InquiryMutations.ReserveUncounted });
 
-    [Tier(Tier.Full)]
+    [Tier(Tier.Shipped)]
     [Theory]
     [InlineData((int)DeadlineMutations.IgnoreProgress, "evicted wrongly")]
     [InlineData((int)DeadlineMutations.EvictUnwanted, "evicted wrongly")]
     public void A_faulty_deadline_is_caught(int mutation, string checker) =>
         AssertCaught(checker, seed => new CacheSimulation(seed) { Evicts = true, DeadlineFaults = (DeadlineMutations)mutation });
 
-    [Tier(Tier.Full)]
+    [Tier(Tier.Shipped)]
     [Fact]
     public void Passing_locks_on_before_the_evicted_process_is_dead_is_caught() =>
         AssertCaught("history", seed => new CacheSimulation(seed) { Evicts = true, ReleasesAtEviction = true });

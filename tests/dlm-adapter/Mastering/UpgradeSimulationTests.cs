@@ -20,7 +20,7 @@ public sealed class UpgradeSimulationTests
     public void A_member_that_ignores_an_old_one_is_caught() =>
         Assert.StartsWith("agreement", FirstCaught(LockSpaceMutations.IgnoreOlderMembers), StringComparison.Ordinal);
 
-    [Tier(Tier.Full)]
+    [Tier(Tier.Shipped)]
     [Fact]
     public void A_table_that_is_kept_on_a_fallback_is_caught() =>
         Assert.Matches("^(S8|invariant|history|liveness)", FirstCaught(LockSpaceMutations.KeepTableOnFallback));

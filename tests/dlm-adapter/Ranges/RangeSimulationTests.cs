@@ -26,7 +26,7 @@ public sealed class RangeSimulationTests(ITestOutputHelper output)
     public void A_fault_in_granting_is_caught(RangeMutations mutation, string promise) =>
         Catch(LockSpaceMutations.None, mutation, promise, transactions: false);
 
-    [Tier(Tier.Full)]
+    [Tier(Tier.Shipped)]
     [Theory]
     [InlineData(RangeMutations.RecoveryShrinks, "S8", false)]
     [InlineData(RangeMutations.MigrationShrinks, "range", false)]
@@ -35,7 +35,7 @@ public sealed class RangeSimulationTests(ITestOutputHelper output)
     public void A_rarer_fault_is_caught(RangeMutations mutation, string promise, bool transactions) =>
         Catch(LockSpaceMutations.None, mutation, promise, transactions);
 
-    [Tier(Tier.Full)]
+    [Tier(Tier.Shipped)]
     [Theory]
     [InlineData(LockSpaceMutations.RecoverAtStop, "S8")]
     [InlineData(LockSpaceMutations.ForgetGenerationInTokens, "S6")]

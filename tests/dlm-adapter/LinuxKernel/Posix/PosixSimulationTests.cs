@@ -22,7 +22,7 @@ public sealed class PosixSimulationTests
     public void So_they_do_under_many_seeds() => RunSeeds(
         int.Parse(Environment.GetEnvironmentVariable("CLUSTER_LOCK_SEEDS") ?? "1500", CultureInfo.InvariantCulture));
 
-    [Tier(Tier.Full)]
+    [Tier(Tier.Shipped)]
     [Theory]
     [InlineData(nameof(PosixMutation.FreedBeforeFence), "S3")]
     [InlineData(nameof(PosixMutation.LocksForgotten), "S8")]

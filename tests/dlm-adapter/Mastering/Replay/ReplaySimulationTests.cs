@@ -29,7 +29,7 @@ public sealed class ReplaySimulationTests
     public void A_fault_in_the_exchange_is_caught(ReplayFault fault, string promise) =>
         AssertCaught(seed => ReplaySimulation.Run(seed, fault: fault), promise);
 
-    [Tier(Tier.Full)]
+    [Tier(Tier.Shipped)]
     [Theory]
     [InlineData(nameof(ReplayMutation.TreesStaySettled), "S8")]
     [InlineData(nameof(ReplayMutation.OutdatedClaimWins), "lost")]
