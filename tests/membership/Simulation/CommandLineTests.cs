@@ -8,10 +8,10 @@ public sealed class CommandLineTests
     [Fact]
     public void Clean_seeds_end_with_the_summary_and_success()
     {
-        (int code, string[] lines) = Run("--seeds", "4", "--from", "3", "--check-determinism", "all");
+        (int code, string[] lines) = Run("--seeds", "2", "--from", "3", "--check-determinism", "all");
 
         Assert.Equal(0, code);
-        Assert.Matches(@"^4 seeds, 0 violations, \d+ simulated seconds per second, [0-9.]+ seeds per second$", lines[^1]);
+        Assert.Matches(@"^2 seeds, 0 violations, \d+ simulated seconds per second, [0-9.]+ seeds per second$", lines[^1]);
     }
 
     [Theory]
@@ -60,6 +60,7 @@ public sealed class CommandLineTests
     [InlineData("--minutes", "5", "--seeds", "7")]
     [InlineData("--mutants", "--mutant", "sync-skipped")]
     [InlineData("--every", "24", "--mutants")]
+    [InlineData("--record")]
     [InlineData("--frobnicate")]
     public void What_is_not_understood_is_refused_with_the_reason(params string[] args)
     {
@@ -77,16 +78,39 @@ public sealed class CommandLineTests
         Assert.Matches(@"^seeds from \d+ on for 0.01 minutes, commit \S+$", lines[0]);
     }
 
-    [Tier(Tier.Full)]
     [Fact]
-    public void All_mutants_are_hunted_and_one_that_survives_is_failure()
+    public void Recording_replaces_a_stale_seed_and_keeps_one_that_catches()
     {
-        StringWriter output = new();
-        int code = new MutantTable(Arguments.Parse(["--mutants", "--seed", $"{Quiet()}"]), output).Run();
+        const string Name = "restart-group-before-evidence";
+        string path = Path.GetTempFileName();
+        try
+        {
+            File.WriteAllLines(path, [$"{Name} {Quiet()}", "removed-long-ago 7", "sync-skipped 9"]);
+            (int code, string table) = Record("--seeds", "1");
+            Assert.Equal((1, Quiet()), (code, new MutantSeeds(path).Seeds[Name]));
+            Assert.Contains("SURVIVED", table, StringComparison.Ordinal);
 
-        Assert.Equal(1, code);
-        Assert.Contains("restart-group-before-evidence", output.ToString(), StringComparison.Ordinal);
-        Assert.Contains("SURVIVED", output.ToString(), StringComparison.Ordinal);
+            Assert.Equal(0, Record().Code);
+            string refreshed = File.ReadAllText(path);
+            Assert.Equal([Name, "sync-skipped"], new MutantSeeds(path).Seeds.Keys);
+            Assert.Equal(0, Record("--seeds", "1").Code);
+            Assert.Equal(refreshed, File.ReadAllText(path));
+
+            File.AppendAllLines(path, ["<<<<<<< HEAD"]);
+            FormatException refusal = Assert.Throws<FormatException>(() => Record());
+            Assert.Contains(MutantSeeds.RefreshCommand, refusal.Message, StringComparison.Ordinal);
+        }
+        finally
+        {
+            File.Delete(path);
+        }
+
+        (int Code, string Table) Record(params string[] args)
+        {
+            StringWriter output = new();
+            Arguments arguments = Arguments.Parse(["--mutant", Name, "--record", .. args]);
+            return (new MutantTable(arguments, new MutantSeeds(path), output).Run([arguments.Mutant]), output.ToString());
+        }
     }
 
     /// <summary>A seed in which nobody goes down, so that hardly any mistake shows.</summary>

@@ -6,23 +6,6 @@ namespace Cluster.Simulation.Tests;
 [Tier(Tier.Full)]
 public sealed class KernelTests
 {
-    [Theory]
-    [InlineData("exit-taken-for-evidence")]
-    [InlineData("rejoin-taken-for-reboot")]
-    [InlineData("departure-named-once")]
-    [InlineData("controller-awaited")]
-    public void A_mutant_is_caught_by_the_checker_of_its_promise(string name)
-    {
-        Mutant mutant = Mutant.Find(name)!;
-
-        SeedResult caught = Enumerable.Range(0, 40)
-            .Select(number => SeedRun.Run(mutant.Seed(1, number), mutant))
-            .First(result => !result.IsClean);
-
-        Assert.Equal(mutant.Promise, caught.Rule);
-        Assert.True(SeedRun.RunWithout(mutant, caught.Seed).IsClean, $"seed {caught.Seed} is not clean without the mistake");
-    }
-
     [Fact]
     public void Worlds_with_kernels_keep_every_promise_and_reach_every_outcome()
     {

@@ -1,89 +1,104 @@
 using System.Runtime.CompilerServices;
-using System.Text.RegularExpressions;
+using Cluster.Simulation.Cli;
 
 namespace Cluster.Simulation.Tests;
 
-/// <summary>What must be true of the list of mistakes for it to prove anything of the checkers.</summary>
-[Tier(Tier.Default)]
-public sealed partial class MutantTests
+/// <summary>The checkers catch every mutant, and every promise has one.</summary>
+public sealed class MutantTests
 {
+    /// <summary>How many seeds are tried from a record on that no longer catches its mutant.</summary>
+    private const int MaxTries = 200;
+
     private static readonly string[] s_promises = ["S1", "S2", "S3", "S4", "S5", "S6", "S7", "S8", "S9", "L1", "L2", "L3", "L4"];
 
-    [Fact]
-    public void Every_promise_has_a_mutant_that_is_said_to_break_it()
+    public static TheoryData<string> All => [.. Mutant.All.Select(mutant => mutant.Name)];
+
+    /// <summary>Mutants that many seeds catch, so that a stale record costs little. They span the kinds of world.</summary>
+    public static TheoryData<string, string> OneForEachPromise => new()
     {
-        string[] broken = [.. Mutant.All.SelectMany(mutant => mutant.Promises).Distinct()];
-
-        Assert.Empty(s_promises.Except(broken));
-    }
-
-    [Fact]
-    public void The_record_lists_all_mutants_in_their_order_with_what_they_break()
-    {
-        Assert.Equal(Mutant.All.Select(mutant => $"{mutant.Name}: {mutant.Promise}"), Rows().Select(row => $"{row.Name}: {row.Promise}"));
-    }
-
-    /// <summary>
-    /// A checker of whose promise every mutant is caught by another one was never shown a real mistake. Which rule catches a mutant first in the record changes with the
-    /// simulator, so those that are hunted below count as well.
-    /// </summary>
-    [Fact]
-    public void Every_promise_is_the_rule_that_caught_a_mutant_said_to_break_it()
-    {
-        IEnumerable<string> caught = Rows().Where(row => row.Promise.Split(", ").Contains(row.Rule)).Select(row => row.Rule);
-
-        Assert.Empty(s_promises.Except(caught).Except(CaughtByTheRuleItself.Select(row => row.Data.Item3)));
-    }
-
-    /// <summary>Mutants that break two promises: the seed from which on the second shows soonest as the simulator is now, and its rule.</summary>
-    public static TheoryData<string, ulong, string> CaughtByTheRuleItself => new()
-    {
-        { "generation-kept", 2, "S6" },
-        { "ready-before-all-acknowledged", 15, "S8" },
+        { "S1", "duplicates-applied" },
+        { "S2", "declare-down-early" },
+        { "S3", "exit-taken-for-evidence" },
+        { "S4", "attempt-before-commit" },
+        { "S5", "resumed-after-down" },
+        { "S6", "generation-kept" },
+        { "S7", "sync-skipped" },
+        { "S8", "ready-before-all-acknowledged" },
+        { "S9", "unseen-device-trusted" },
+        { "L1", "majority-fenced" },
+        { "L2", "grace-without-end" },
+        { "L3", "oldest-member-blamed" },
+        { "L4", "log-stall-unrecorded" },
     };
 
-    /// <summary>Each is caught by the rule itself, not by another that the mistake breaks too.</summary>
+    [Tier(Tier.Shipped)]
     [Theory]
-    [MemberData(nameof(CaughtByTheRuleItself))]
-    public void The_checkers_of_tokens_and_of_exclusion_catch_a_mistake_themselves(string name, ulong from, string rule) => AssertCaught(name, from, rule);
+    [MemberData(nameof(All))]
+    public void Every_mutant_is_caught_by_its_recorded_seed(string name) => Catch(name);
 
-    /// <summary>Few worlds have devices that cut off, so the first seeds don't show this. The hunt begins where it is shortest as the simulator is now.</summary>
+    [Tier(Tier.Default)]
     [Theory]
-    [InlineData("late-let-in-ignored", 45878)]
-    [InlineData("let-in-wait-shortened", 42170)]
-    public void A_slow_device_undoes_a_cut_only_when_it_is_not_waited_for(string name, ulong from) => AssertCaught(name, from, "S3");
+    [MemberData(nameof(OneForEachPromise))]
+    public void The_checker_of_a_promise_catches_a_mutant(string promise, string name) => Assert.Equal(promise, Catch(name).Rule);
 
     [Fact]
-    public void A_cut_that_is_undone_is_a_violation_though_no_holder_is_left_on_the_machine()
-    {
-        Mutant mutant = Mutant.Find("late-let-in-ignored")!;
+    public void Every_promise_has_a_mutant_in_the_default_tier() =>
+        Assert.Equal(s_promises, OneForEachPromise.Select(row => row.Data.Item1));
 
-        Assert.Contains(
-            Enumerable.Range(0, 150),
-            number => SeedRun.Run(mutant.Seed(45878, number), mutant) is { Rule: "S3", What: { } what } && what.EndsWith("was recorded as cut off", StringComparison.Ordinal));
+    [Fact]
+    public void Every_mutant_has_a_recorded_seed()
+    {
+        SortedSet<string> differing = new(MutantSeeds.OfRepository().Seeds.Keys, StringComparer.Ordinal);
+        differing.SymmetricExceptWith(Mutant.All.Select(mutant => mutant.Name));
+
+        Assert.True(
+            differing.Count == 0,
+            $"records and mutants differ in {string.Join(", ", differing)}; run {MutantSeeds.RefreshCommand}");
     }
 
-    private static void AssertCaught(string name, ulong from, string rule)
+    [Fact]
+    public void Mutants_have_names_of_their_own_and_cover_every_switch_of_the_engine()
     {
-        Mutant mutant = Mutant.Find(name)!;
-        SeedResult caught = Enumerable.Range(0, 150).Select(number => SeedRun.Run(mutant.Seed(from, number), mutant)).First(result => !result.IsClean);
+        Assert.Equal(Mutant.All.Count, Mutant.All.Select(mutant => mutant.Name).Distinct().Count());
+        AssertCovered(mutant => mutant.Raft);
+        AssertCovered(mutant => mutant.Membership);
+        AssertCovered(mutant => mutant.Restart);
+        AssertCovered(mutant => mutant.Kernel);
+        AssertCovered(mutant => mutant.Petting);
 
-        Assert.Equal(rule, caught.Rule);
-        Assert.Contains(rule, mutant.Promises);
-        Assert.True(SeedRun.RunWithout(mutant, caught.Seed).IsClean, $"seed {caught.Seed} is not clean without the mistake");
+        static void AssertCovered<T>(Func<Mutant, T> switchOf)
+            where T : struct, Enum =>
+            Assert.Equal(Enum.GetValues<T>().Order(), Mutant.All.Select(switchOf).Distinct().Order());
     }
 
-    private static (string Name, string Promise, string Rule)[] Rows()
+    [Fact]
+    public void The_manual_lists_all_mutants_in_their_order_with_what_they_break()
     {
-        string page = File.ReadAllText(Path.Combine(Root(), "docs", "internals", "mutants.md"));
-        (string Name, string Promise, string Rule)[] rows =
-            [.. Row().Matches(page).Select(row => (row.Groups["name"].Value, row.Groups["promise"].Value, row.Groups[row.Groups["rule"].Success ? "rule" : "promise"].Value))];
-        Assert.NotEmpty(rows);
-        return rows;
+        IEnumerable<string> rows = File.ReadLines(Path.Combine(Root(), "docs", "internals", "mutants.md"))
+            .Where(line => line.StartsWith("| `", StringComparison.Ordinal));
+
+        Assert.Equal(Mutant.All.Select(mutant => $"| `{mutant.Name}` | {mutant.Promise} |{OtherRules(mutant)} |"), rows);
+
+        static string OtherRules(Mutant mutant) =>
+            mutant.Rules.SequenceEqual(mutant.Promises) ? "" : $" {string.Join(", ", mutant.Rules)}";
+    }
+
+    private static SeedResult Catch(string name)
+    {
+        ulong recorded = MutantSeeds.OfRepository().Seeds.GetValueOrDefault(name, 1UL);
+        SeedResult? caught = MutantHunt.Run(Mutant.Find(name)!, recorded, MaxTries, Environment.ProcessorCount);
+
+        Assert.True(
+            caught is not null,
+            $"{name} is not caught in {MaxTries} seeds from its recorded seed {recorded} on; run {MutantSeeds.RefreshCommand}");
+        if (caught.Seed != recorded)
+        {
+            TestContext.Current.AddWarning(
+                $"seed {recorded} no longer catches {name}, but {caught.Seed} does; run {MutantSeeds.RefreshCommand}");
+        }
+
+        return caught;
     }
 
     private static string Root([CallerFilePath] string file = "") => Path.GetFullPath(Path.Combine(Path.GetDirectoryName(file)!, "../../.."));
-
-    [GeneratedRegex(@"^\| `(?<name>[a-z-]+)` \| (?<promise>[^|]+) \|(?: (?<rule>[^|]+))? \|$", RegexOptions.Multiline)]
-    private static partial Regex Row();
 }

@@ -10,24 +10,6 @@ namespace Cluster.Simulation.Tests;
 [Tier(Tier.Default)]
 public sealed class PartialFaultTests
 {
-    /// <summary>The last test shows that these seeds are clean without the mistake.</summary>
-    [Theory]
-    [InlineData("oldest-member-blamed")]
-    [InlineData("late-while-commits-stopped")]
-    [InlineData("holders-end-with-member")]
-    [InlineData("group-stall-unrecorded")]
-    [InlineData("log-stall-unrecorded")]
-    public void A_mutant_is_caught_by_the_checker_of_its_promise(string name)
-    {
-        Mutant mutant = Mutant.Find(name)!;
-
-        SeedResult caught = Enumerable.Range(0, 15)
-            .Select(number => SeedRun.Run(mutant.Seed(1, number), mutant))
-            .First(result => !result.IsClean);
-
-        Assert.Equal(mutant.Promise, caught.Rule);
-    }
-
     [Theory]
     [InlineData(LateMember.Expel)]
     [InlineData(LateMember.Fence)]

@@ -4,26 +4,6 @@ namespace Cluster.Simulation.Tests;
 [Tier(Tier.Full)]
 public sealed class RestartTests
 {
-    [Theory]
-    [InlineData("grace-ignored")]
-    [InlineData("grace-ignored-by-peer")]
-    [InlineData("grace-without-end")]
-    [InlineData("late-while-restarting")]
-    [InlineData("grace-taken-for-lease")]
-    [InlineData("grace-taken-for-evidence")]
-    [InlineData("resumed-after-down")]
-    public void A_mutant_is_caught_by_the_checker_of_its_promise(string name)
-    {
-        Mutant mutant = Mutant.Find(name)!;
-
-        SeedResult caught = Enumerable.Range(0, 20)
-            .Select(number => SeedRun.Run(mutant.Seed(1, number), mutant))
-            .First(result => !result.IsClean);
-
-        Assert.Equal(mutant.Promise, caught.Rule);
-        Assert.True(SeedRun.RunWithout(mutant, caught.Seed).IsClean, $"seed {caught.Seed} is not clean without the mistake");
-    }
-
     [Fact]
     public void Worlds_with_restarts_keep_every_promise_and_reach_every_outcome()
     {
@@ -37,5 +17,15 @@ public sealed class RestartTests
         }
 
         Assert.Empty(missing);
+    }
+
+    [Fact]
+    public void Cold_starts_that_lose_the_outcome_of_an_attempt_keep_every_promise()
+    {
+        foreach (ulong seed in Mutant.Find("switched-off-awaited")!.Seeds(1).Take(40))
+        {
+            SeedResult result = SeedRun.Run(seed, Mutant.None);
+            Assert.True(result.IsClean, $"seed {result.Seed} broke {result.Rule}: {result.What}");
+        }
     }
 }

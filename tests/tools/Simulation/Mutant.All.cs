@@ -1,6 +1,7 @@
 using Cluster.Consensus;
 using Cluster.Fencing.Watchdog;
 using Cluster.Membership;
+using Cluster.Membership.Protocol;
 using Cluster.Simulation.Disks;
 using Cluster.Simulation.Worlds;
 using Cluster.Storage;
@@ -186,10 +187,12 @@ internal sealed partial record Mutant
         new("ready-before-all-acknowledged", "S6, S8", "a group is ready before all of its members have acknowledged")
         {
             Membership = MembershipMutations.ReadyBeforeAllAcknowledged,
+            Rules = ["S8"],
         },
         new("generation-kept", "S6, S8", "restarts a group under its previous generation")
         {
             Membership = MembershipMutations.KeepGeneration,
+            Rules = ["S6"],
         },
         new("weak-evidence-taken", "S3", "starts a group on evidence weaker than it demands")
         {
@@ -228,6 +231,10 @@ internal sealed partial record Mutant
         new("former-life-trusted", "S3, S4", "lets a node rejoin while members of its former incarnation are not proven gone")
         {
             Membership = MembershipMutations.TrustFormerLives,
+            World = SeedClass.Swarm,
+
+            // A group that demands more than the end of a process keeps the node out anyway.
+            Suits = static plan => plan.RequiredEvidence(plan.Groups[1]) == Evidence.ConfirmedByHuman,
         },
         new("dead-joins-groups", "S5", "lets lock managers into groups although their node's incarnation has ended")
         {
@@ -266,6 +273,7 @@ internal sealed partial record Mutant
             Membership = MembershipMutations.IgnoreLateUnfencing,
             World = SeedClass.Swarm,
             Suits = static plan => plan.Devices.CutsOff,
+            Symptom = "was recorded as cut off",
         },
         new("let-in-wait-shortened", "S3", "shortens the wait for a late unfence order when its attempt ended early")
         {
@@ -320,6 +328,7 @@ internal sealed partial record Mutant
         new("stale-append-truncates", "S1, S7", "an append that ends earlier than the log cuts the log there")
         {
             Raft = RaftMutations.TruncatesOnStaleAppend,
+            Rules = ["S1", "S7", "invariant"],
         },
         new("one-half-counted", "configuration, S7", "a joint configuration is counted by its incoming half alone")
         {
@@ -344,6 +353,7 @@ internal sealed partial record Mutant
         new("other-sessions-counted", "S7, raft-rs", "answers from before a node was removed and added again count")
         {
             Raft = RaftMutations.CountsOtherSessions,
+            Rules = ["S7", "L1"],
         },
         new("change-during-change", "configuration", "a change of the configuration begins while another is under way")
         {
@@ -388,10 +398,12 @@ internal sealed partial record Mutant
         new("wiped-voter-counted", "election safety", "a voter whose disk was replaced by an empty one goes on as the voter it was")
         {
             Raft = RaftMutations.CountsLostLogs,
+            Rules = ["election safety", "L1"],
         },
         new("snapshot-referenced-early", "S7, etcd #10219", "the log refers to a snapshot before its file is saved")
         {
             Raft = RaftMutations.ReferencesSnapshotsBeforeSaved,
+            Rules = ["S7", "invariant"],
         },
         new("conflict-kept-at-install", "S1, nats-server #7567", "a log that differs from an installed snapshot is kept")
         {
@@ -404,6 +416,7 @@ internal sealed partial record Mutant
         new("chunk-checks-ignored", "S1", "damaged pieces of snapshots are taken for good")
         {
             Raft = RaftMutations.IgnoresChunkChecksums,
+            Rules = ["S1", "invariant"],
         },
         new("read-without-confirmation", "linearizability", "a read is answered without asking whether another node leads by now")
         {
@@ -412,6 +425,7 @@ internal sealed partial record Mutant
         new("duplicates-applied", "S1, exactly once", "a request has its effect as often as it stands in the log")
         {
             Raft = RaftMutations.AppliesDuplicates,
+            Rules = ["S1"],
         },
         new("truncation-not-replayed", "S7, etcd #22442", "entries that were cut off come back at the next start")
         {

@@ -17,28 +17,28 @@ internal sealed partial record Mutant
     private static IEnumerable<Mutant> OfEvidence() =>
     [
         OfS9("unseen-device-trusted", "accepts off from a device that was never seen on",
-            Mishap.UnusedPlug, MembershipMutations.TrustUnseenDevices),
+            Mishap.UnusedPlug, MembershipMutations.TrustUnseenDevices, "never reported it as on"),
         OfS9("off-while-running-ignored", "trusts a device that reported a running node as off",
-            Mishap.TurnsAlwaysOff, MembershipMutations.IgnoreOffWhileRunning),
+            Mishap.TurnsAlwaysOff, MembershipMutations.IgnoreOffWhileRunning, "known to mislead"),
         OfS9("heard-after-off-ignored", "accepts off although the target still answers",
-            Mishap.OtherMachine, MembershipMutations.IgnoreHeardAfterOff),
+            Mishap.OtherMachine, MembershipMutations.IgnoreHeardAfterOff, "runs on and answers"),
         OfS9("unfinished-off-forgotten", "lets status overrule an off that did not finish",
-            Mishap.UnfinishedOff, MembershipMutations.ForgetUnfinishedOff),
+            Mishap.UnfinishedOff, MembershipMutations.ForgetUnfinishedOff, "known to mislead"),
         OfS9("cut-without-unfencing", "accepts a cut from a device that has not unfenced the node",
-            Mishap.FabricChange, MembershipMutations.TrustWithoutUnfencing),
+            Mishap.FabricChange, MembershipMutations.TrustWithoutUnfencing, "has not unfenced it"),
         OfS9("changed-device-trusted", "keeps trusting a device that now selects something else",
-            Mishap.UnusedPlug, MembershipMutations.TrustChangedDevices),
+            Mishap.UnusedPlug, MembershipMutations.TrustChangedDevices, "never reported it as on"),
         OfS9("new-boot-trusted-early", "takes a new boot id for proof while the former lease may run",
-            Mishap.ExactCopy, MembershipMutations.TrustNewBootEarly),
+            Mishap.ExactCopy, MembershipMutations.TrustNewBootEarly, "the new boot id of a copy"),
         OfS9("other-machine-trusted", "takes another machine's boot id for proof",
-            Mishap.OtherCopy, MembershipMutations.TrustOtherMachine),
+            Mishap.OtherCopy, MembershipMutations.TrustOtherMachine, "the new boot id of a copy"),
         OfS9("shared-identity-trusted", "identifies a machine by a value that several nodes report",
-            Mishap.SharedSerial, MembershipMutations.None) with
+            Mishap.SharedSerial, MembershipMutations.None, "their identities differ") with
         {
             TrustsSharedIdentities = true,
         },
     ];
 
-    private static Mutant OfS9(string name, string mistake, Mishap mishap, MembershipMutations mutation) =>
-        new(name, "S9", mistake) { Membership = mutation, World = SeedClass.Swarm, Mishap = mishap };
+    private static Mutant OfS9(string name, string mistake, Mishap mishap, MembershipMutations mutation, string symptom) =>
+        new(name, "S9", mistake) { Membership = mutation, World = SeedClass.Swarm, Mishap = mishap, Symptom = symptom };
 }

@@ -19,8 +19,14 @@ internal sealed partial record Mutant(string Name, string Promise, string Mistak
     /// <summary>The kind of world that shows it soonest; null for any.</summary>
     public bool? InConsensus => Membership != MembershipMutations.None || Restart != RestartMutations.None || Kernel != KernelMutations.None || Petting != PettingMutations.None || TrustsAddresses || TrustsSharedIdentities ? false : Raft != RaftMutations.None || FencerLies ? true : null;
 
-    /// <summary>What it may break, one by one: it is caught as it should be when one of these is the rule that catches it.</summary>
+    /// <summary>What it may break, one by one.</summary>
     public IReadOnlyList<string> Promises => Promise.Split(", ");
+
+    /// <summary>The rules by which it counts as caught: its promises, unless it names others.</summary>
+    public IReadOnlyList<string> Rules { get => field ?? Promises; init; }
+
+    /// <summary>What the violation must contain, where one rule fails for several reasons.</summary>
+    public string Symptom { get; init; } = "";
 
     public RaftMutations Raft { get; init; }
 
@@ -47,34 +53,32 @@ internal sealed partial record Mutant(string Name, string Promise, string Mistak
     /// <summary>In whole clusters: who carries out an attempt does not ask a device whose machine's it is.</summary>
     public bool TrustsAddresses { get; init; }
 
-    /// <summary>The seed to try it on as number <paramref name="number"/>, from <paramref name="first"/> on.</summary>
-    public ulong Seed(ulong first, int number)
+    /// <summary>The seeds to try it on, from <paramref name="first"/> on, without end.</summary>
+    public IEnumerable<ulong> Seeds(ulong first)
     {
-        if (InConsensus is not bool consensus)
+        for (ulong seed = first; ; seed++)
         {
-            return first + (ulong)number;
+            if (Fits(seed))
+            {
+                yield return seed;
+            }
         }
-
-        if (World is SeedClass world)
-        {
-            return NthOf(world, first, number);
-        }
-
-        ulong fitting = SeedRun.IsConsensus(first) == consensus ? first : first + 1;
-        return fitting + (2 * (ulong)number);
     }
 
-    // The seed itself counts when it fits.
-    private ulong NthOf(SeedClass world, ulong first, int number)
+    /// <summary>Whether a run with it broke what it is meant to break.</summary>
+    public bool ShowsIn(SeedResult result) =>
+        result.Rule is { } rule && Rules.Contains(rule) && result.What.Contains(Symptom, StringComparison.Ordinal);
+
+    private bool Fits(ulong seed)
     {
-        ulong seed = first - 1;
-        for (int found = -1; found < number;)
+        if (InConsensus is bool consensus && SeedRun.IsConsensus(seed) != consensus)
         {
-            seed++;
-            found += !SeedRun.IsConsensus(seed) && new SeedPlan(seed, Guarded) is var plan && plan.Class == world && plan.Mishap == Mishap && Suits?.Invoke(plan) != false ? 1 : 0;
+            return false;
         }
 
-        return seed;
+        return World is null
+            || (new SeedPlan(seed, Guarded) is var plan
+                && plan.Class == World && plan.Mishap == Mishap && Suits?.Invoke(plan) != false);
     }
 
     public static Mutant? Find(string name)

@@ -8,7 +8,7 @@ internal sealed record Arguments
     public const string Usage =
         """
         usage: ./cluster sim [--seeds N | --minutes M] [--from S | --seed S] [--jobs J] [--mutant NAME | --mutants]
-                             [--every N] [--check-determinism all|sample|none] [--trace] [--list-mutants]
+                             [--record] [--every N] [--check-determinism all|sample|none] [--trace] [--list-mutants]
 
           --seeds N              how many seeds to run (default 200; at most so many for each mutant, default 2000)
           --minutes M            run seeds for so long instead; without --from they begin at a random number
@@ -17,7 +17,8 @@ internal sealed record Arguments
           --every N              run only every Nth seed; 24 from seed 20 gives the worlds with partial faults
           --jobs J               how many seeds run at once (default: one per CPU)
           --mutant NAME          run with this mutant, a deliberate bug; success means that it is caught
-          --mutants              run each mutant in turn; success means that all are caught
+          --mutants              run each mutant, from its recorded seed on; success means that all are caught
+          --record               with --mutants or --mutant: replace each record that no longer catches its mutant
           --check-determinism    which seeds are run twice and must give the same trace hash (default sample: one in ten)
           --trace                print the whole readable trace of each seed
           --list-mutants         print the mutants
@@ -40,6 +41,9 @@ internal sealed record Arguments
 
     /// <summary>All of them, one after the other.</summary>
     public bool Mutants { get; init; }
+
+    /// <summary>Whether the seeds that catch mutants are written to <see cref="MutantSeeds"/>.</summary>
+    public bool Record { get; init; }
 
     /// <summary>Each how manieth seed is run twice; 0 for none.</summary>
     public int DeterminismEvery { get; init; } = 10;
@@ -74,6 +78,7 @@ internal sealed record Arguments
                 "--jobs" => parsed with { Jobs = (int)Number(name, Value(), 1, 1_024) },
                 "--mutant" => parsed with { Mutant = FindMutant(Value()) },
                 "--mutants" => parsed with { Mutants = true },
+                "--record" => parsed with { Record = true },
                 "--check-determinism" => parsed with { DeterminismEvery = Every(Value()) },
                 "--trace" => parsed with { Trace = true },
                 "--list-mutants" => parsed with { ListMutants = true },
@@ -95,6 +100,11 @@ internal sealed record Arguments
         if (parsed.Mutants && (parsed.Mutant != Mutant.None || parsed.Minutes is not null || parsed.Trace))
         {
             throw new FormatException("--mutants runs all mutants by itself: leave out --mutant, --minutes and --trace");
+        }
+
+        if (parsed.Record && ((!parsed.Mutants && parsed.Mutant == Mutant.None) || parsed.Minutes is not null || parsed.Trace))
+        {
+            throw new FormatException("--record needs --mutants or --mutant, and excludes --minutes and --trace");
         }
 
         return parsed;

@@ -29,4 +29,18 @@ if (arguments.ListMutants)
     return 0;
 }
 
-return arguments.Mutants ? new MutantTable(arguments, Console.Out).Run() : new Runner(arguments, Console.Out).Run();
+if (!arguments.Mutants && !arguments.Record)
+{
+    return new Runner(arguments, Console.Out).Run();
+}
+
+try
+{
+    MutantTable table = new(arguments, MutantSeeds.OfRepository(), Console.Out);
+    return table.Run(arguments.Mutants ? Mutant.All : [arguments.Mutant]);
+}
+catch (Exception wrong) when (wrong is FormatException or IOException)
+{
+    Console.Error.WriteLine(wrong.Message);
+    return 2;
+}

@@ -25,7 +25,7 @@ internal sealed class Runner(Arguments arguments, TextWriter output)
         }
 
         TimeSpan limit = arguments.Minutes is double some ? TimeSpan.FromMinutes(some) : TimeSpan.MaxValue;
-        _pool.Run(arguments.SeedCount, limit, number => RunSeed(SeedOf(first, number), number));
+        _pool.Run(SeedsFrom(first), limit, RunSeed);
 
         bool mutated = arguments.Mutant != Mutant.None;
         _violations.Sort(static (a, b) => a.Seed.CompareTo(b.Seed));
@@ -50,9 +50,9 @@ internal sealed class Runner(Arguments arguments, TextWriter output)
     }
 
     // One seed that was asked for is run as it is.
-    private ulong SeedOf(ulong first, int number) => arguments.SeedCount == 1 || arguments.Stride > 1
-        ? first + (arguments.Stride * (ulong)number)
-        : arguments.Mutant.Seed(first, number);
+    private IEnumerable<ulong> SeedsFrom(ulong first) => arguments.SeedCount == 1 || arguments.Stride > 1
+        ? Enumerable.Range(0, arguments.SeedCount).Select(number => first + (arguments.Stride * (ulong)number))
+        : arguments.Mutant.Seeds(first).Take(arguments.SeedCount);
 
     private void RunSeed(ulong seed, int number)
     {

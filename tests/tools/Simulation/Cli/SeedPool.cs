@@ -7,7 +7,6 @@ internal sealed class SeedPool(int jobs)
 {
     private const int StackBytes = 16 * 1024 * 1024;
     private long _simulated;
-    private int _next;
     private int _done;
     private volatile bool _stop;
 
@@ -20,11 +19,13 @@ internal sealed class SeedPool(int jobs)
     /// <summary>No seed is begun after this.</summary>
     public void Stop() => _stop = true;
 
-    /// <summary>Runs <paramref name="run"/> for the numbers from 0 on until so many are done, time is over, or <see cref="Stop"/>.</summary>
-    public void Run(int count, TimeSpan limit, Action<int> run)
+    /// <summary>Runs <paramref name="run"/> for each seed and its index, until time is over or <see cref="Stop"/>.</summary>
+    public void Run(IEnumerable<ulong> seeds, TimeSpan limit, Action<ulong, int> run)
     {
         long began = Stopwatch.GetTimestamp();
-        Thread[] workers = new Thread[Math.Min(jobs, count)];
+        Lock gate = new();
+        using IEnumerator<(int Index, ulong Seed)> next = seeds.Index().GetEnumerator();
+        Thread[] workers = new Thread[jobs];
         for (int i = 0; i < workers.Length; i++)
         {
             workers[i] = new Thread(Work, StackBytes);
@@ -38,16 +39,18 @@ internal sealed class SeedPool(int jobs)
 
         void Work()
         {
-            while (!_stop && Stopwatch.GetElapsedTime(began) < limit)
+            while (!_stop && Stopwatch.GetElapsedTime(began) < limit && Take() is (int number, ulong seed))
             {
-                int number = Interlocked.Increment(ref _next) - 1;
-                if (number >= count || number < 0)
-                {
-                    return;
-                }
-
-                run(number);
+                run(seed, number);
                 Interlocked.Increment(ref _done);
+            }
+        }
+
+        (int, ulong)? Take()
+        {
+            lock (gate)
+            {
+                return next.MoveNext() ? next.Current : null;
             }
         }
     }
