@@ -39,7 +39,7 @@ internal sealed partial record Mutant
             World = SeedClass.Swarm,
 
             // The core must stand still for longer than the others wait.
-            Suits = static plan => plan.Watchdog is { IsAlone: true, Timeout.TotalSeconds: < 1 },
+            Suits = static plan => plan.StallsCores && plan.Watchdog!.Timeout.TotalSeconds < 1,
         },
         new("watchdog-waited-too-short", "S3", "a node counts as stopped by its watchdog before that is certain")
         {

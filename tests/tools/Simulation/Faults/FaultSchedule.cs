@@ -121,6 +121,7 @@ internal sealed class FaultSchedule(Site world)
         _ when plan.Devices.CutsOff => [.. Membership, new LateLetIn()],
         _ when plan.DelaysGrants => [new LateGrant()],
         _ when plan.DelaysLastPets => [new LastPet()],
+        _ when plan.StallsCores => [new CoreStall()],
         _ => plan.Watchdog is null ? Membership : Guarded,
     };
 

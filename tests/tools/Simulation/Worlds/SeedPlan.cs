@@ -123,6 +123,9 @@ internal sealed class SeedPlan
     /// <summary>Each machine also mounts a lock space of its kernel. Chosen in the same way.</summary>
     public bool HasKernels => Resumes && (Seed % 96 == 88 || Seed % 384 == 364);
 
+    /// <summary>Stalls of the core beside a running watchdog are its only fault. Chosen in the same way.</summary>
+    public bool StallsCores => Seed % 32 == 24 && Watchdog is { HasWorstTiming: false, IsAlone: true };
+
     /// <summary>Late last pets of a watchdog are its only fault. Chosen in the same way.</summary>
     public bool DelaysLastPets => Seed % 8 == 0 && Watchdog is { HasWorstTiming: true, IsAlone: true };
 
