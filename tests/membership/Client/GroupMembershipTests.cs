@@ -39,8 +39,8 @@ public sealed class GroupMembershipTests
         await Eventually.Ends(client.JoinGroupAsync(s_options, CancellationToken.None), "the plain join");
 
         Command[] commands = [.. daemon.Commands];
-        Assert.Equal((3000U, LateMember.Expel, 3U), (commands[0].GroupJoin.AckDeadlineMs, commands[0].GroupJoin.LateMember, commands[0].RequiredLevel));
-        Assert.Equal((0U, LateMember.Unspecified, 0U), (commands[1].GroupJoin.AckDeadlineMs, commands[1].GroupJoin.LateMember, commands[1].RequiredLevel));
+        Assert.Equal((3000U, LateMember.Expel, 3U), (commands[0].GroupJoin.AckDeadlineMs, commands[0].GroupJoin.LateMember, FeatureLevels.NeededBy(commands[0])));
+        Assert.Equal((0U, LateMember.Unspecified, 0U), (commands[1].GroupJoin.AckDeadlineMs, commands[1].GroupJoin.LateMember, FeatureLevels.NeededBy(commands[1])));
         await Assert.ThrowsAsync<ArgumentOutOfRangeException>(
             () => client.JoinGroupAsync(s_options with { AcknowledgeWithin = TimeSpan.Zero }, CancellationToken.None));
     }
