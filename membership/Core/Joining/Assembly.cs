@@ -201,7 +201,7 @@ internal sealed class Assembly(
     /// </summary>
     private bool MayHaveActed(FenceAttempt attempt) =>
         attempt.Action == AttemptAction.SwitchOff
-        && (!state.IsAssembled(attempt.ExecutorIncarnation)
+        && (state.IsSinceAssembly(attempt.Executor, attempt.ExecutorIncarnation)
             || !attempt.Ended
             || attempt.Succeeded
             || AttemptFailures.IsInDoubt(attempt.Failure));

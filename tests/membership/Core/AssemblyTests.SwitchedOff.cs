@@ -31,6 +31,20 @@ public sealed partial class AssemblyTests
     }
 
     [Fact]
+    public void It_is_waited_for_also_if_that_executor_restarted_before_the_power_cut()
+    {
+        NodeDriver driver = AfterAttempt("unreachable", then: elsewhere =>
+        {
+            elsewhere.Join(2);
+            var assemble = new ClusterAssemble { Incarnations = { elsewhere.Life(1), elsewhere.Life(2) } };
+            Assert.True(elsewhere.Apply(new Command { ClusterAssemble = assemble }).Accepted);
+        });
+        driver.Run(TimeSpan.FromSeconds(60));
+
+        Assert.Empty(driver.Orders);
+    }
+
+    [Fact]
     public void A_node_that_answers_is_not_fenced_again_while_another_is_missing()
     {
         NodeDriver driver = AfterAttempt(AttemptFailures.TimedOut);
@@ -61,7 +75,7 @@ public sealed partial class AssemblyTests
     }
 
     /// <summary>Node 2 tried to switch node 3 off, and both are missing. Without a failure the attempt is open.</summary>
-    private static NodeDriver AfterAttempt(string? failure, bool sinceColdStart = false)
+    private static NodeDriver AfterAttempt(string? failure, bool sinceColdStart = false, Action<Elsewhere>? then = null)
     {
         NodeDriver driver = AfterPowerCut(s_waits, Attempt, timing: new() { StartupGrace = TimeSpan.FromSeconds(10) });
 
@@ -82,6 +96,8 @@ public sealed partial class AssemblyTests
             {
                 elsewhere.EndAttempt(operation, failure);
             }
+
+            then?.Invoke(elsewhere);
         }
     }
 }

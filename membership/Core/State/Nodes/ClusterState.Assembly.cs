@@ -1,3 +1,4 @@
+using Cluster.Consensus;
 using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership;
@@ -12,6 +13,12 @@ public sealed partial class ClusterState
     /// assembled again.
     /// </summary>
     public bool IsAssembled(Incarnation incarnation) => _assembled.Contains(incarnation.Value);
+
+    /// <summary>Whether an incarnation is yet to be assembled. One that ended before the last assembly is not.</summary>
+    internal bool IsSinceAssembly(NodeId node, Incarnation incarnation) =>
+        incarnation == Incarnation.None
+        || incarnation.Value > _assembled.Max
+        || (!IsAssembled(incarnation) && FindNode(node) is { State: NodeLifeState.Up } up && up.Incarnation == incarnation);
 
     /// <summary>
     /// The cluster is assembled, or lives join one that is. If none of the lives that were part of it is named, all of them are over: those that are named are a new
