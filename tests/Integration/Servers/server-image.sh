@@ -1,0 +1,106 @@
+#!/usr/bin/env bash
+# Builds an installed Debian 12 with systemd and sshd: server-image.sh DIR. It needs root, and the kernel 6.1 that
+# guest-image.sh has left in DIR. An image that is up to date is kept.
+#   DIR/server/disk.img   the root file system, with an apt repository of the packages that the manual installs
+#   DIR/server/initrd     sets up the network, mounts the test's folder at /host, and starts systemd
+set -euo pipefail
+[[ $# -eq 1 && -n $1 ]] || { echo "usage: server-image.sh DIR" >&2; exit 2; }
+export PATH=$PATH:/usr/sbin:/sbin LC_ALL=C
+umask 022
+
+installed=systemd-sysv,udev,dbus,kmod,openssh-server,procps,lvm2,python3
+offered=(psmisc gfs2-utils ocfs2-tools lvm2-lockd)
+
+fail() {
+  echo "cluster: can't build the servers' image: $1" >&2
+  exit 1
+}
+
+# From this machine's sources, through its proxy.
+install_debian() {
+  # shellcheck disable=SC2016 # apt expands these
+  apt-get indextargets --format 'deb $(REPO_URI) $(RELEASE) $(COMPONENT)' 'Created-By: Packages' 'Origin: Debian' |
+    sort -u | grep ' bookworm' >"$work/sources.list" || fail "apt has no lists of Debian 12; run 'apt-get update' on Debian 12"
+  apt-config dump | grep -E '^Acquire::(Check-|https?::Proxy)' >"$work/apt.conf" || true
+  mmdebstrap --mode=root --variant=apt --include="$installed" --aptopt="$work/apt.conf" \
+    --dpkgopt='path-exclude=/usr/share/locale/*' --dpkgopt='path-exclude=/usr/share/man/*' \
+    --customize-hook="mkdir -p \"\$1/srv/packages/partial\"" \
+    --customize-hook="APT_CONFIG=\$MMDEBSTRAP_APT_CONFIG apt-get install -y --download-only --install-recommends \
+      -o Dir::Cache::Archives=\"\$1/srv/packages\" ${offered[*]}" \
+    bookworm "$root" "$work/sources.list" </dev/null >"$work/log" 2>&1 || fail "mmdebstrap failed: $(tail "$work/log")"
+  rm -f "$root"/etc/apt/{apt.conf.d/*mmdebstrap,sources.list.d/*} "$root"/etc/dpkg/dpkg.cfg.d/*mmdebstrap
+}
+
+# Without compression, which would cost an emulated CPU more than the rest of an installation.
+offer_packages() {
+  local deb packages=$root/srv/packages
+  for deb in "$packages"/*.deb; do
+    dpkg-deb --raw-extract "$deb" "$work/package"
+    dpkg-deb -Znone --build "$work/package" "$deb" >/dev/null
+    rm -r "$work/package"
+    dpkg-deb --field "$deb"
+    printf 'Filename: %s\nSize: %s\nSHA256: %.64s\n\n' "${deb##*/}" "$(stat -c %s "$deb")" "$(sha256sum <"$deb")"
+  done >"$packages/Packages"
+  echo 'deb [trusted=yes] file:/srv/packages ./' >"$root/etc/apt/sources.list"
+  echo 'APT::Get::Assume-Yes "true";' >"$root/etc/apt/apt.conf.d/assume-yes"
+  chroot "$root" apt-get update -qq
+}
+
+configure() {
+  local unit
+  cp -r 6.1/lib/modules "$root/usr/lib/"
+  mkdir "$root/host"
+  : >"$root/etc/resolv.conf"
+  : >"$root/etc/machine-id"
+  rm -f "$root/etc/hostname" "$root/var/lib/dbus/machine-id"
+  printf 'AuthorizedKeysFile /host/key.pub\nStrictModes no\n' >"$root/etc/ssh/sshd_config.d/tests.conf"
+  # What only takes CPU time from a boot, or from a test.
+  for unit in getty.target timers.target e2scrub_reap.service ldconfig.service; do
+    ln -s /dev/null "$root/etc/systemd/system/$unit"
+  done
+}
+
+# The kernel unpacks one archive after the other, so this init replaces that of the other guests.
+write_initrd() {
+  cat >"$work/init" <<'INIT'
+#!/bin/busybox sh
+set -e
+/bin/busybox --install -s /bin
+mount -t devtmpfs dev /dev
+for module in $(grep -vE 'dlm|configfs|overlay' /order); do insmod "$module"; done
+ip address add "10.0.0.$NODE/24" dev eth0
+ip address add "10.0.1.10$NODE/24" dev eth0
+ip link set eth0 up
+mount -t ext4 /dev/vda /root
+mount -t 9p -o ro,trans=virtio,msize=262144 host /root/host
+mount --move /dev /root/dev
+exec switch_root /root /sbin/init
+INIT
+  chmod 755 "$work/init"
+  cp 6.1/initrd server/initrd
+  truncate -s %512 server/initrd
+  (cd "$work" && echo init | ../../root/bin/busybox cpio -o -H newc 2>/dev/null) >>server/initrd
+}
+
+script=$(sha256sum <"${BASH_SOURCE[0]}")
+[ -e "$1/kernel-6.1.stamp" ] || fail "$1 lacks the kernel 6.1; './cluster guests' builds both"
+cd "$1"
+exec 9>lock
+flock 9
+stamp=$({ echo "$script" && cat kernel-6.1.stamp && ls 6.1/lib/modules; } | sha256sum)
+[ "$(cat server.stamp 2>/dev/null)" != "$stamp" ] || exit 0
+[ "$(id -u)" -eq 0 ] || fail "only root can"
+command -v mmdebstrap >/dev/null || fail "mmdebstrap is not installed"
+
+echo "cluster: installing the servers' Debian in $PWD/server" >&2
+work=$PWD/server/work root=$PWD/server/work/root
+# An interrupted mmdebstrap may have left mounts.
+rm -rf --one-file-system server.stamp server
+mkdir -p "$work"
+trap 'rm -rf --one-file-system "$work"' EXIT
+install_debian
+offer_packages
+configure
+write_initrd
+mke2fs -q -t ext4 -E lazy_itable_init=0 -d "$root" server/disk.img 2G >/dev/null
+echo "$stamp" >server.stamp
