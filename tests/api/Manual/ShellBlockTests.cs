@@ -28,7 +28,6 @@ public sealed class ShellBlockTests
     private static readonly (string Start, string Reason)[] s_notRun =
     [
         ("./cluster ", "it builds the checkout, or runs the tests themselves"),
-        ("dotnet restore ", "it rewrites the lock files of the checkout"),
         ("LOCKD_OPTIONS=", "it is a line of lockd.env, which lockd's CommandLineTests parses"),
         ("clusterctl demo\n", "InstalledDemoTests runs the command, but does not read it from the page"),
         ("for pod in ", "it needs running pods"),
