@@ -30,8 +30,12 @@ internal sealed class TestProgram(string path, IReadOnlyList<string> options)
         try
         {
             Execution run = await StartAsync(["-noColor", "-xml", report, .. selection], demand);
-            List<TestResult> results = ReadOrNothing(report);
-            if (results.Count == 0 || run.ExitCode != (results.Exists(result => result.Outcome == Outcome.Failed) ? 1 : 0))
+            XDocument document = LoadOrEmpty(report);
+            List<TestResult> results = TestResult.Read(document);
+
+            // Explicit tests are reported as not run, and give no result.
+            int expected = results.Exists(result => result.Outcome == Outcome.Failed) ? 1 : 0;
+            if (!document.Descendants("test").Any() || run.ExitCode != expected)
             {
                 results.Add(TestResult.Error(
                     name, $"the test program {run.Ending} and reported {results.Count} tests:\n{run.Output}"));
@@ -45,15 +49,15 @@ internal sealed class TestProgram(string path, IReadOnlyList<string> options)
         }
     }
 
-    private static List<TestResult> ReadOrNothing(string report)
+    private static XDocument LoadOrEmpty(string report)
     {
         try
         {
-            return TestResult.Read(XDocument.Load(report));
+            return XDocument.Load(report);
         }
         catch (XmlException)
         {
-            return [];
+            return new XDocument();
         }
     }
 
