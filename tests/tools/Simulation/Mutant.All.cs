@@ -213,6 +213,10 @@ internal sealed partial record Mutant
         new("granted-unconfirmed", "S2", "a leader grants leases after its majority is not confirmed any more")
         {
             Membership = MembershipMutations.GrantUnconfirmed,
+            World = SeedClass.Swarm,
+
+            // The old leader must still grant when the new one's wait begins, which takes a quick election.
+            Suits = static plan => plan.CutsLeaders && plan.Timing.Lease == MembershipTiming.Fast.Lease,
         },
         new("granted-to-condemned", "S2", "a leader renews the lease of an incarnation whose end it has proposed")
         {

@@ -120,6 +120,7 @@ internal sealed class FaultSchedule(Site world)
         SeedClass.MemberSwarm => [.. Membership, new MemberFault()],
         _ when plan.Devices.CutsOff => [.. Membership, new LateLetIn()],
         _ when plan.DelaysGrants => [new LateGrant()],
+        _ when plan.CutsLeaders => [new LeaderCut()],
         _ when plan.DelaysLastPets => [new LastPet()],
         _ when plan.StallsCores => [new CoreStall()],
         _ => plan.Watchdog is null ? Membership : Guarded,

@@ -126,6 +126,9 @@ internal sealed class SeedPlan
     /// <summary>Stalls of the core beside a running watchdog are its only fault. Chosen in the same way.</summary>
     public bool StallsCores => Seed % 32 == 24 && Watchdog is { HasWorstTiming: false, IsAlone: true };
 
+    /// <summary>Cuts around the leader and a follower are its only fault. Chosen in the same way.</summary>
+    public bool CutsLeaders => Class == SeedClass.Swarm && Seed % 100 == 86 && NodeCount == 5 && Watchdog is null;
+
     /// <summary>Late last pets of a watchdog are its only fault. Chosen in the same way.</summary>
     public bool DelaysLastPets => Seed % 8 == 0 && Watchdog is { HasWorstTiming: true, IsAlone: true };
 
