@@ -38,11 +38,16 @@ public sealed class MachineValueTests
 
     /// <summary>A pod of the former release that restarts during the upgrade reads the new file.</summary>
     [Fact]
-    public async Task Naming_the_machines_changes_no_file_of_a_daemon()
+    public async Task Naming_the_machines_changes_only_a_comment_in_the_files_of_the_daemons()
     {
-        ManifestSet[] sets =
-            [await ChartRenderer.ManifestsAsync("defaults.yaml"), await ChartRenderer.ManifestsAsync("named-machines.yaml")];
-        Assert.Single(sets.Select(set => set.Of("ConfigMap").First().At("data")!.ToJsonString()).Distinct());
+        Assert.Equal(await FilesAsync("defaults.yaml"), await FilesAsync("named-machines.yaml"));
+
+        static async Task<string[]> FilesAsync(string values) =>
+        [
+            .. (await ChartRenderer.ManifestsAsync(values)).Of("ConfigMap").First().At("data")!.AsObject()
+                .SelectMany(file => ((string)file.Value!).Split('\n').Prepend(file.Key))
+                .Where(line => !line.StartsWith('#')),
+        ];
     }
 
     [Theory]
