@@ -7,6 +7,9 @@ namespace Cluster.Packaging.Tests;
 
 /// <summary>The demo for a user who has the package and nothing else: no checkout, no .NET, no root.</summary>
 [Tier(Tier.Shipped)]
+[Trait("Machine", "Exclusive")]
+[Collection(nameof(InstalledDemoTests))]
+[CollectionDefinition(nameof(InstalledDemoTests), DisableParallelization = true)]
 public sealed class InstalledDemoTests(BuiltPackages packages)
 {
     /// <summary>Only the built-in simulator can lie, so the second case needs no ipmi_sim even where that is installed.</summary>

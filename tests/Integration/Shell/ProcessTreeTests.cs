@@ -40,9 +40,14 @@ public sealed class ProcessTreeTests(LockServer server) : IClassFixture<LockServ
     public async Task In_a_PID_namespace_none_outlasts_it_when_all_of_clusterctl_is_killed(string user)
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "only root can act as another user");
+
+        // The checkout may lie in a folder that only root can enter.
+        using TemporaryFolder programs = new();
+        File.Copy(ProgramPaths.Clusterctl, programs["clusterctl"]);
+        await ProcessRunner.RunAsync("chmod", ["-R", "a+rX", programs.Path], Eventually.Deadline);
+        user += $" env PATH={programs.Path}:\"$PATH\"";
         ProcessResult allowed = await ProcessRunner.RunAsync(
-            "sh", ["-c", $"{user} unshare -Ucpf --mount-proc {ProgramPaths.Clusterctl} --version"],
-            Eventually.Deadline);
+            "sh", ["-c", $"{user} unshare -Ucpf --mount-proc {programs["clusterctl"]} --version"], Eventually.Deadline);
         Assert.SkipUnless(allowed.ExitCode == 0, $"this user can't run clusterctl in a namespace: {allowed.Error}");
 
         string[] output = await RunAsync(
