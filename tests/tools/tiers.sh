@@ -47,11 +47,10 @@ images_for() {
   if [[ $boots == *servers* ]]; then guests 6.1 && servers || echo "cluster: the tests on servers are skipped" >&2; fi
 }
 
-# build_all SOLUTION [RELEASE]: the upgrade test would build the release by itself, while no other suite can run.
-build_all() {
-  if [ $# -gt 1 ]; then tests/Integration/Release/build.sh "$2" >/dev/null 2>&1 & fi
-  build "$1"
-  wait
+# The upgrade test would build the release by itself, while no other suite can run. This uses idle CPU time until then, with a
+# compiler server of its own: the checkout's must not inherit the priority.
+begin_release_build() {
+  SharedCompilationId=release chrt --idle 0 tests/Integration/Release/build.sh "$last_release" >/dev/null 2>&1 &
 }
 
 # Builds the packages, and has the tests use them and the programs in them.
@@ -66,7 +65,7 @@ use_packages() {
 
 # run_tests [TIER [--part NAME] [FILTER]]
 run_tests() {
-  local tier=${1:-default} part='' limit=20 solution=Cluster.sln project programs=() release=()
+  local tier=${1:-default} part='' limit=20 solution=Cluster.sln project programs=()
   local projects=(tests/*/*.Tests.csproj tests/*/*/*.Tests.csproj)
   [[ $tier =~ ^(quick|default|shipped|full)$ ]] || refuse_test "has no tier '$tier'"
   [ $# -eq 0 ] || shift
@@ -88,16 +87,18 @@ run_tests() {
     default)
       # shellcheck disable=SC2034
       analyzers=true
-      [ $# -gt 0 ] || runner_options+=(--check .ci/lint) release=("$last_release") ;;
+      [ $# -gt 0 ] || runner_options+=(--check .ci/lint) ;;
     full) limit=${part:+45} ;;
   esac
   [ -z "$limit" ] || runner_options+=(--limit "$limit")
 
-  # Profile-guided compilation costs more than it gains in processes that live for a minute.
-  export DOTNET_TieredPGO=0
+  # Most processes live for less than a minute. Profile-guided compilation, and optimizing a method before its 1024th call,
+  # cost them more than they gain.
+  export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=0x400
   [ "$tier" = quick ] || phase install install_for "$tier"
   [ "$tier" != full ] || phase images images_for "$part"
-  phase build build_all "$solution" "${release[@]}"
+  [ "$tier $#" != "default 0" ] || begin_release_build
+  phase build build "$solution"
   [[ $tier != shipped && $tier != full ]] || phase packages use_packages
   for project in "${projects[@]}"; do
     programs+=("$(dirname "$project")/bin/$configuration/net10.0/$(basename "$project" .csproj)")

@@ -9,7 +9,7 @@ namespace Cluster.Integration.Tests.Namespaces;
 
 /// <summary>
 /// Both lock managers guard counters on a shared disk while machines hang, die, lose programs and are cut off: no increment is lost, and every token is
-/// greater than the one before. CLUSTER_LOCK_CHAOS_SECONDS makes it last longer than the 40 seconds of an ordinary run; CLUSTER_CHAOS_SEED repeats a
+/// greater than the one before. CLUSTER_LOCK_CHAOS_SECONDS makes it last longer than an ordinary run; CLUSTER_CHAOS_SEED repeats a
 /// run's choices, though not its timing.
 /// </summary>
 public class LockChaosTests(ITestOutputHelper output)
@@ -23,15 +23,17 @@ public class LockChaosTests(ITestOutputHelper output)
     private static readonly TimeSpan s_untilNoticed = TimeSpan.FromSeconds(2);
 
     [Fact]
-    public Task Two_never_hold_what_excludes_the_other_whatever_happens_to_their_machines() => RunAsync(Engines.BuiltIn);
+    public Task Two_never_hold_what_excludes_the_other_whatever_happens_to_their_machines() => RunAsync(Engines.BuiltIn, 15);
 
     [Tier(Tier.Full)]
-    [Fact]
-    public Task Two_never_hold_what_excludes_the_other_on_DotNext() => RunAsync(Engines.DotNext);
+    [Theory]
+    [InlineData(Engines.BuiltIn)]
+    [InlineData(Engines.DotNext)]
+    public Task Two_never_hold_what_excludes_the_other_in_a_longer_run(string engine) => RunAsync(engine, 40);
 
-    private async Task RunAsync(string engine)
+    private async Task RunAsync(string engine, int usualSeconds)
     {
-        int seconds = Setting("CLUSTER_LOCK_CHAOS_SECONDS", 40);
+        int seconds = Setting("CLUSTER_LOCK_CHAOS_SECONDS", usualSeconds);
         int seed = Setting("CLUSTER_CHAOS_SEED", Environment.TickCount);
         output.WriteLine($"seed {seed}");
         Random random = new(seed);

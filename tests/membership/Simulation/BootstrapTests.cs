@@ -4,6 +4,7 @@ namespace Cluster.Simulation.Tests;
 
 /// <summary>Clusters that bootstrap with an absent member.</summary>
 [Tier(Tier.Default)]
+[CpuBound]
 public sealed class BootstrapTests
 {
     [Fact]

@@ -8,6 +8,7 @@ namespace Cluster.Simulation.Tests;
 
 /// <summary>S9 in whole clusters: every mishap is survived.</summary>
 [Tier(Tier.Default)]
+[CpuBound]
 public sealed class EvidenceTests
 {
     public static TheoryData<string> Mishaps => [.. Enum.GetNames<Mishap>().Except([nameof(Mishap.None)])];

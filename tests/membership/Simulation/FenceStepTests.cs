@@ -10,6 +10,7 @@ namespace Cluster.Simulation.Tests;
 /// costs more than one action more of each switch.
 /// </summary>
 [Tier(Tier.Full)]
+[CpuBound]
 public sealed class FenceStepTests
 {
     public static TheoryData<string> Stories { get; } =

@@ -4,6 +4,7 @@ namespace Cluster.Simulation.Tests;
 
 /// <summary>Whole clusters whose kernels hold a lock space.</summary>
 [Tier(Tier.Full)]
+[CpuBound]
 public sealed class KernelTests
 {
     [Fact]

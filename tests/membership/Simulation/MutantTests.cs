@@ -4,6 +4,7 @@ using Cluster.Simulation.Cli;
 namespace Cluster.Simulation.Tests;
 
 /// <summary>The checkers catch every mutant, and every promise has one.</summary>
+[CpuBound]
 public sealed class MutantTests
 {
     /// <summary>How many seeds are tried from a record on that no longer catches its mutant.</summary>

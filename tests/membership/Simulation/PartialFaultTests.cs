@@ -8,6 +8,7 @@ namespace Cluster.Simulation.Tests;
 
 /// <summary>Faults that heartbeats do not show: of lock managers, of their links, and of the links that carry the log.</summary>
 [Tier(Tier.Default)]
+[CpuBound]
 public sealed class PartialFaultTests
 {
     [Theory]

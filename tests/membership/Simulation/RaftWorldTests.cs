@@ -5,6 +5,7 @@ using Cluster.Simulation.Worlds;
 namespace Cluster.Simulation.Tests;
 
 [Tier(Tier.Default)]
+[CpuBound]
 public sealed class RaftWorldTests
 {
     [Fact]

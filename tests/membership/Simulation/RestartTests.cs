@@ -2,6 +2,7 @@ namespace Cluster.Simulation.Tests;
 
 /// <summary>Daemons that restart and resume their incarnations.</summary>
 [Tier(Tier.Full)]
+[CpuBound]
 public sealed class RestartTests
 {
     [Fact]

@@ -4,6 +4,7 @@ using Cluster.Simulation.Worlds;
 namespace Cluster.Simulation.Tests;
 
 [Tier(Tier.Default)]
+[CpuBound]
 public sealed class SeedTests
 {
     [Theory]

@@ -31,6 +31,11 @@ public sealed class StoredDataTests
         await AssertWritableAsync(node);
     }
 
+    [Fact]
+    public Task A_cluster_is_restored_from_the_oldest_backup() =>
+        A_cluster_is_restored_from_a_released_backup(ReleaseHistory.V060, StoredFiles.BuiltIn);
+
+    [Tier(Tier.Full)]
     [Theory]
     [MemberData(nameof(ReleasesAndEngines))]
     public async Task A_cluster_is_restored_from_a_released_backup(string release, string engine)
