@@ -17,11 +17,14 @@ public sealed class ShellBlockTests
         ["QuickStartTests"] = "operating/quick-start:5",
         ["GuideTests"] = "operating/kubernetes:3",
         ["FencingPageTests"] = "fencing/agents fencing/devices:2 fencing/drill fencing/evidence fencing/exec fencing/ipmi "
-            + "fencing/operations:3 fencing/pacemaker fencing/redfish fencing/watchdog:2 fencing/webhook operating/hooks",
+            + "fencing/operations:3 fencing/pacemaker fencing/redfish fencing/webhook operating/hooks",
         ["OperatingPageTests"] = "operating/access:2 operating/archive operating/certificates operating/data-folder "
             + "operating/disaster-recovery:4 operating/lockd operating/logs operating/nodes:3 operating/page operating/quorum:3 "
             + "operating/settings operating/sizing operating/status:2 reference/metrics",
         ["ThreeCommandsTests"] = "operating/install",
+        ["InstalledClusterTests"] = "operating/lockd operating/upgrade",
+        ["WatchdogTests"] = "fencing/watchdog:2",
+        ["FileSystemPageTests"] = "operating/file-systems:5",
     };
 
     /// <summary>The blocks that no test runs, by how they begin.</summary>
@@ -31,10 +34,6 @@ public sealed class ShellBlockTests
         ("LOCKD_OPTIONS=", "it is a line of lockd.env, which lockd's CommandLineTests parses"),
         ("clusterctl demo\n", "InstalledDemoTests runs the command, but does not read it from the page"),
         ("for pod in ", "it needs running pods"),
-        ("systemctl restart lockd ", "it needs a test on servers"),
-        ("systemctl enable --now cluster-dlmd", "it needs a test on servers"),
-        ("apt install ", "an upgrade and the kernel's file systems need tests on servers"),
-        ("clusterctl locks data ", "it needs a mounted file system"),
     ];
 
     [Fact]
