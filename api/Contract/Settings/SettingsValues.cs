@@ -44,7 +44,7 @@ public sealed record TimingValues
     /// <summary>How long a granted lease lasts.</summary>
     public uint? LeaseMs { get; init; }
 
-    /// <summary>The greatest ratio between the rates of two clocks, 1 to 2.</summary>
+    /// <summary>The greatest ratio between the rates of two clocks, 1.003 to 2.</summary>
     public double? ClockRateBound { get; init; }
 
     /// <summary>A daemon that stalls for longer than this discards what it knew about the other nodes.</summary>
