@@ -65,7 +65,10 @@ public sealed class WatchdogTests(SharedServers servers)
             printf '[Manager]\nRebootWatchdogSec=10min\n' | install -D /dev/stdin {Setting}
             systemctl daemon-reload
             """);
-        await cluster.N1.RunAsync("await shows RebootWatchdog clusterctl readiness n3; ! command clusterctl readiness n3");
+        await cluster.N1.RunAsync("""
+            await eval '! command clusterctl readiness n3'
+            shows RebootWatchdog clusterctl readiness n3
+            """);
 
         await cluster.N3.RunAsync($"rm {Setting}; systemctl daemon-reload");
         await cluster.N1.RunAsync("await command clusterctl readiness n3");
