@@ -99,7 +99,10 @@ public sealed class StoredDataTests
         if (release != ReleaseHistory.V060)
         {
             AssertIncludes(files.Settings, "values", settings);
-            AssertIncludes(files.Tokens, "tokens", await node.GetAsync(StoredDataRecorder.TokensPath));
+
+            // A token's state is not stored: it follows from its expiry and today's date.
+            AssertIncludes(files.Tokens, "tokens", await node.GetAsync(StoredDataRecorder.TokensPath), except: "state");
+            Assert.All(tokens, token => Assert.Matches("^(good|expired)$", token.Text("state")));
         }
     }
 
@@ -116,13 +119,17 @@ public sealed class StoredDataTests
     }
 
     /// <summary>Every value of a list that the release answered with is still in its place.</summary>
-    private static void AssertIncludes(string recordedFile, string list, JsonElement current)
+    private static void AssertIncludes(string recordedFile, string list, JsonElement current, string? except = null)
     {
         string[] recorded = Values(JsonElement.Parse(File.ReadAllText(recordedFile)));
         Assert.NotEmpty(recorded);
         Assert.Empty(recorded.Except(Values(current)));
 
-        string[] Values(JsonElement page) => [.. page.At(list).Leaves(list).Select(leaf => $"{leaf.Path} = {leaf.Value}")];
+        string[] Values(JsonElement page) =>
+        [
+            .. page.At(list).Leaves(list).Where(leaf => leaf.Path.Split('.')[^1] != except)
+                .Select(leaf => $"{leaf.Path} = {leaf.Value}"),
+        ];
     }
 
     private static string[] Messages(JsonElement disk) => Rows(disk, "slots", "message.action", "message.life", "message.sender");
