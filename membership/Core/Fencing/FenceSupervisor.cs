@@ -30,6 +30,7 @@ internal sealed class FenceSupervisor(
     private readonly SortedDictionary<NodeId, MonotonicTime> _mayStillAct = [];
 
     private readonly Abdication _abdication = new(self, settings, state, log, standoff);
+    private readonly OwnSwitchOff _ownSwitchOff = new(self, planner);
     private FenceGovernor? _governor;
 
     /// <summary>Takes orders before they are committed: only for the mistake that does so.</summary>
@@ -65,6 +66,7 @@ internal sealed class FenceSupervisor(
         foreach (FenceOperation operation in state.OpenOperations)
         {
             Observe(operation, now);
+            _ownSwitchOff.Observe(operation, now);
         }
 
         foreach ((NodeId target, MonotonicTime until) in _mayStillAct)
@@ -242,7 +244,8 @@ internal sealed class FenceSupervisor(
             return;
         }
 
-        if (!on && !Governor.Allows(operation, standoff.CanGoOnWithout(operation.Node, ownLife), now, wallClockMs))
+        bool canGoOnAlone = !on && standoff.CanGoOnWithout(operation.Node, ownLife) && !_ownSwitchOff.Delays(operation, now);
+        if (!on && !Governor.Allows(operation, canGoOnAlone, now, wallClockMs))
         {
             if (Governor.HoldsBack(operation))
             {

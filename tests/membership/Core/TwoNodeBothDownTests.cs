@@ -1,0 +1,96 @@
+using Cluster.Consensus;
+using Cluster.Membership.Protocol;
+
+namespace Cluster.Membership.Tests;
+
+/// <summary>Both of two nodes are to be fenced. If both were switched off, no node would be left to switch either on.</summary>
+public sealed class TwoNodeBothDownTests
+{
+    [Fact]
+    public void A_node_leaves_its_peer_on_while_an_order_may_still_switch_itself_off()
+    {
+        NodeDriver driver = BothDown();
+        driver.Run(TimeSpan.FromSeconds(19));
+        Assert.Empty(driver.Orders);
+
+        driver.Run(TimeSpan.FromSeconds(30));
+        Assert.Contains(driver.Orders, order => order.Target == "n2");
+    }
+
+    [Fact]
+    public void The_wait_does_not_begin_again_with_each_tenure()
+    {
+        NodeDriver driver = BothDown();
+        for (int tenure = 0; tenure < 30; tenure++)
+        {
+            driver.Log.Lead(driver.Now, driver.Log.Status.Term.Value + 1);
+            driver.Run(TimeSpan.FromSeconds(2));
+        }
+
+        Assert.Contains(driver.Orders, order => order.Target == "n2");
+    }
+
+    [Fact]
+    public void Further_attempts_on_this_node_do_not_prolong_the_wait()
+    {
+        NodeDriver driver = BothDown();
+        FenceOperation own = driver.Node.State.OpenOperations.Single(operation => operation.Node == new NodeId(1));
+        for (int round = 0; round < 6; round++)
+        {
+            driver.Run(TimeSpan.FromSeconds(10));
+            StartOn(driver, own, Incarnation.None);
+        }
+
+        Assert.Contains(driver.Orders, order => order.Target == "n2");
+    }
+
+    /// <summary>n2 was switching n1 off when it went down too.</summary>
+    private static NodeDriver BothDown()
+    {
+        NodeDriver driver = TwoNodeTests.Pair(TwoNodeTests.Two);
+        driver.Commit(new Command
+        {
+            // The group keeps n1 from joining again before it was switched off.
+            GroupJoin = new GroupJoin
+            {
+                Group = "g",
+                Node = 1,
+                Incarnation = driver.Node.Incarnation.Value,
+                RequiredEvidence = Evidence.ObservedOff,
+                Nonce = 1,
+            },
+        });
+        StartOn(driver, Down(driver, 1), driver.Node.State.FindNode("n2")!.Incarnation);
+        Down(driver, 2);
+        return driver;
+    }
+
+    private static void StartOn(NodeDriver driver, FenceOperation own, Incarnation executor)
+    {
+        uint number = (uint)own.Attempts.Count + 1;
+        driver.Commit(new Command
+        {
+            FenceAttemptStart = new FenceAttemptStart
+            {
+                Operation = own.Id.Value,
+                Attempt = number,
+                Executor = 2,
+                ExecutorIncarnation = executor.Value,
+                ExecutorNonce = executor == Incarnation.None ? 7UL : 0,
+                Level = 1,
+                Action = AttemptAction.SwitchOff,
+            },
+        });
+        Assert.Equal(number, (uint)own.Attempts.Count);
+    }
+
+    private static FenceOperation Down(NodeDriver driver, uint node)
+    {
+        Incarnation incarnation = driver.Node.State.FindNode(new NodeId(node))!.Incarnation;
+        driver.Commit(new Command
+        {
+            NodeDown = new NodeDown { Node = node, Incarnation = incarnation.Value, Reason = "gone", FenceKind = FenceKind.Off },
+        });
+        return driver.Node.State.OpenOperation(new NodeId(node), incarnation)!;
+    }
+}
