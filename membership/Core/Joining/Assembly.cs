@@ -27,6 +27,7 @@ internal sealed class Assembly(
     private MonotonicTime _lookAgainAt = MonotonicTime.DistantPast;
     private MonotonicTime _proposeAgainAt = MonotonicTime.DistantPast;
     private string _toldBy = "";
+    private ulong _lastInherited = ulong.MaxValue;
 
     private bool IsAskedFor => settings.Values.Quorum is { WaitForAll: true } or { TwoNode: true };
 
@@ -124,7 +125,11 @@ internal sealed class Assembly(
         && node.Incarnation != ownLife()
         && (!state.IsAssembled(node.Incarnation) || !IsAssembledLifeHeard)
         && contacts.HeardAt(node.Id, node.Incarnation) is null
+        && !HasJustJoined(node)
         && state.OpenOperation(node.Id, node.Incarnation) is null;
+
+    /// <summary>A new tenure begins.</summary>
+    public void Reset() => _lastInherited = log.Status.LastIndex.Value;
 
     /// <summary>
     /// An operator has said, while this process heard the leader of the term, to go on though no life could be named: this process was there, so that the cluster has not been
@@ -210,6 +215,12 @@ internal sealed class Assembly(
     private bool IsHeard(NodeRecord node) =>
         node.State == NodeLifeState.Up
         && (node.Incarnation == ownLife() || contacts.HeardAt(node.Id, node.Incarnation) >= log.Status.LeaderSince);
+
+    /// <summary>
+    /// Its incarnation, which is a log index, began in this tenure, and its daemon answers. It may not have asked for a lease
+    /// yet.
+    /// </summary>
+    private bool HasJustJoined(NodeRecord node) => node.Incarnation.Value > _lastInherited && IsThere(node);
 
     /// <summary>Heard, or its daemon answers this leader: a later process than that of the life which the state knows.</summary>
     private bool IsThere(NodeRecord node) => IsHeard(node) || node.Id == options.Self || log.HeardAt(node.Id) >= log.Status.LeaderSince;

@@ -16,6 +16,7 @@ public sealed partial class ClusterNode
         {
             _leading = status.Term;
             _contacts.Reset();
+            _assembly.Reset();
             _supervisor.Reset();
             _groups.Reset();
             _voters.Reset();

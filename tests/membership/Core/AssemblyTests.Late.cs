@@ -27,6 +27,20 @@ public sealed partial class AssemblyTests
     }
 
     [Fact]
+    public void A_node_that_joined_through_this_leader_is_not_left_to_an_operator_before_it_asks_for_a_lease()
+    {
+        NodeDriver driver = AfterPowerCut(new QuorumPolicy { StartupFencing = StartupFencing.AskOperator }, elsewhere =>
+            elsewhere.Apply(new Command { NodeLeave = new NodeLeave { Node = 2, Incarnation = elsewhere.Life(2) } }));
+
+        driver.Log.Silent.Remove(new NodeId(2));
+        driver.Run(TimeSpan.FromSeconds(0.1));
+        driver.Join(2);
+
+        Assert.Equal(NodeLifeState.Up, driver.StateOf(2));
+        Assert.Equal(["n3"], driver.Node.NodesLeftToAnOperator);
+    }
+
+    [Fact]
     public void A_member_asks_in_the_term_of_the_leader_that_it_asks()
     {
         NodeDriver driver = AfterPowerCut(new QuorumPolicy(), follows: true);
