@@ -22,7 +22,8 @@ internal sealed class BootstrapChecker(World world) : Checker(world)
 
     public override void Stepped(Daemon daemon)
     {
-        if (!_hasRules && daemon.Core.LeaseDeadline != MonotonicTime.DistantPast)
+        // A restarted daemon reports a lease that has expired, whether or not its incarnation had one.
+        if (!_hasRules && daemon.Core.LeaseDeadline > daemon.Machine.Clock.Now)
         {
             Check(daemon);
         }

@@ -17,7 +17,8 @@ internal sealed class EvidenceChecker(World world, Facts facts) : Checker(world)
 {
     private readonly SortedSet<string> _seenOn = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _unfenced = new(StringComparer.Ordinal);
-    private readonly SortedDictionary<string, (DeviceView Device, bool Misled)[]> _claims = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, (DeviceView Device, bool Misled, bool MustUnfence)[]> _claims =
+        new(StringComparer.Ordinal);
     private readonly SortedDictionary<ulong, ulong> _incarnationOfOperation = [];
     private readonly SortedSet<ulong> _expected = [];
 
@@ -29,10 +30,13 @@ internal sealed class EvidenceChecker(World world, Facts facts) : Checker(world)
 
     /// <summary>An agent reports that these devices all read "off".</summary>
     /// <returns>The detail for its report, by which the ledger's entry is recognized.</returns>
-    public string Claim(IEnumerable<DeviceView> devices)
+    public string Claim(Daemon executor, IEnumerable<DeviceView> devices)
     {
+        // Below this level, as in a new cluster's startup grace, the log can't record which device has unfenced a node.
+        bool isRecorded = executor.Core.State.FeatureLevel >= FeatureLevels.EarnedEvidence;
         string detail = $"done, claim {_claims.Count + 1}";
-        _claims.Add(detail, [.. devices.Select(device => (device, device.Misleads))]);
+        bool MustUnfence(DeviceView device) => isRecorded && device.Config is { UnfencesAtJoin: true };
+        _claims.Add(detail, [.. devices.Select(device => (device, device.Misleads, MustUnfence(device)))]);
         return detail;
     }
 
@@ -67,9 +71,9 @@ internal sealed class EvidenceChecker(World world, Facts facts) : Checker(world)
                 Withheld(_incarnationOfOperation.GetValueOrDefault(ended.Operation), ended.Detail);
                 break;
             case { FenceAttemptEnded: { Succeeded: true } ended } when _claims.TryGetValue(ended.Detail, out var claim):
-                foreach ((DeviceView device, bool misled) in claim)
+                foreach ((DeviceView device, bool misled, bool mustUnfence) in claim)
                 {
-                    RequireEarned(device, misled, _incarnationOfOperation.GetValueOrDefault(ended.Operation));
+                    RequireEarned(device, misled, mustUnfence, _incarnationOfOperation.GetValueOrDefault(ended.Operation));
                 }
 
                 break;
@@ -84,7 +88,7 @@ internal sealed class EvidenceChecker(World world, Facts facts) : Checker(world)
         }
     }
 
-    private void RequireEarned(DeviceView device, bool misled, ulong incarnation)
+    private void RequireEarned(DeviceView device, bool misled, bool mustUnfence, ulong incarnation)
     {
         string what = $"i{incarnation} of {device.Target.Name} counts as stopped by {device.Selection}";
         if (!_seenOn.Contains(device.Selection))
@@ -92,7 +96,7 @@ internal sealed class EvidenceChecker(World world, Facts facts) : Checker(world)
             Fail($"{what}, which has never reported it as on");
         }
 
-        if (device.Config is { UnfencesAtJoin: true } && !_unfenced.Contains($"{device.Selection} {incarnation}"))
+        if (mustUnfence && !_unfenced.Contains($"{device.Selection} {incarnation}"))
         {
             Fail($"{what}, which has not unfenced it");
         }

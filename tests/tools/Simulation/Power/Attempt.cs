@@ -7,6 +7,8 @@ namespace Cluster.Simulation.Power;
 /// <summary>One fence order while its agents are at work.</summary>
 internal sealed class Attempt(FenceOrder order, Daemon executor, Machine target, MonotonicTime startedAt)
 {
+    private readonly int _executorBoot = executor.Machine.Boot;
+
     public FenceOrder Order { get; } = order;
 
     public Daemon Executor { get; } = executor;
@@ -14,6 +16,9 @@ internal sealed class Attempt(FenceOrder order, Daemon executor, Machine target,
     public Machine Target { get; } = target;
 
     public MonotonicTime StartedAt { get; } = startedAt;
+
+    /// <summary>Whether the executor's machine runs again after a reboot that followed the order.</summary>
+    public bool HasExecutorRebooted => Executor.Machine.IsOn && Executor.Machine.Boot != _executorBoot;
 
     /// <summary>How many switches have not answered.</summary>
     public int Waiting { get; set; }

@@ -236,6 +236,11 @@ internal sealed class SimulatedPower(World world)
             else if (attempt.Order.Action == AttemptAction.SwitchOff)
             {
                 reached.SwitchOff(bmc, why, IsWanted(attempt.Order));
+                if (world.Plan.Quorum.TwoNode && attempt.HasExecutorRebooted)
+                {
+                    // One of two nodes that has booted waits for its peer, as after any power cut, so an operator must act.
+                    world.After(SimTime.Seconds(3), () => reached.PowerOn("by hand"));
+                }
             }
             else
             {
@@ -296,7 +301,7 @@ internal sealed class SimulatedPower(World world)
             succeeded,
             !observedOff ? Evidence.None : attempt.Cuts ? Evidence.FabricCut : Evidence.ObservedOff,
             failure,
-            observedOff ? world.Checks.Evidence.Claim(attempt.Devices) : succeeded ? "done" : $"the simulated switch of {attempt.Target.Name} failed: {failure}",
+            observedOff ? world.Checks.Evidence.Claim(attempt.Executor, attempt.Devices) : succeeded ? "done" : $"the simulated switch of {attempt.Target.Name} failed: {failure}",
             attempt.Order.Devices.Count == 0 ? $"bmc-{attempt.Target.Name}-{attempt.Order.Level}" : string.Join('+', attempt.Order.Devices),
             attempt.Executor.Machine.Clock.Now - attempt.StartedAt)
         {

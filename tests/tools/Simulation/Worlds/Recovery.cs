@@ -27,6 +27,10 @@ internal sealed class Recovery(World world)
     public void Run()
     {
         world.Heal();
+
+        // A process that acknowledges nothing stays so until it is ended, and such processes are blamed one at a time.
+        int deaf = world.Machines.Sum(machine => machine.Holders.Count(holder => holder is { IsDeaf: true, Alive: true }));
+        _bound += deaf * SimTime.Of(SeedPlan.AckDeadline);
         long begin = world.Now;
         long calmSince = long.MaxValue;
         while (true)
