@@ -46,10 +46,16 @@ public sealed class TwoNodeTests
         await Eventually.Holds(() => lives.Runtime.ReadAsync(
             (node, _) => node.State.Nodes.All(each => node.State.IsAssembled(each.Incarnation)), CancellationToken.None), "both to be assembled");
 
+        TaskCompletionSource restarted = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        lives.Driver.Before = async _ =>
+        {
+            await restarted.Task;
+            await lost.KillAsync();
+        };
         await lost.KillAsync();
         Directory.Delete(lost.Options.DataDirectory, recursive: true);
-        lives.Driver.Before = _ => lost.KillAsync();
         await lost.StartAsync();
+        restarted.SetResult();
         await lives.WaitForEventAsync(e => e.NodeFenced?.Evidence == Evidence.ObservedOff, "the other to be fenced");
         Assert.Equal("1", await VotersAsync(lives));
 
