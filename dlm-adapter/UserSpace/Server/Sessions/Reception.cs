@@ -141,7 +141,7 @@ internal sealed class Reception(
         }
 
         string? refusal = space.Host.Loss.Reason
-            ?? (space.Host.Leave.IsRequested && hello.Resume is null
+            ?? ((space.Host.Leave.IsRequested || spaces.IsDraining) && hello.Resume is null
                 ? Departure.Reason
                 : limits.TryOpenSession(client, hello.HeirStart));
         if (refusal is null)
