@@ -11,9 +11,6 @@ internal sealed class FenceCare
     /// <summary>How many attempts were seen to end.</summary>
     public uint Ended { get; set; }
 
-    /// <summary>How many attempts that are over were looked at for what their devices may still do.</summary>
-    public int Looked { get; set; }
-
     public MonotonicTime BegunAt { get; set; }
 
     public MonotonicTime NextAt { get; set; }

@@ -19,16 +19,13 @@ internal sealed class FenceSupervisor(
     TwoNodeStandoff standoff,
     AttemptPlanner planner,
     QuorumGuard guard,
-    LateUnfencing lateUnfencing)
+    LateUnfencing lateUnfencing,
+    LateSwitchOffs lateSwitchOffs)
 {
     private static readonly TimeSpan s_proposeAgain = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_reportGrace = TimeSpan.FromSeconds(2);
     private readonly SortedDictionary<ulong, FenceCare> _cares = [];
     private readonly SortedSet<NodeId> _postponed = [];
-
-    // Until when a device may still carry out what it did not answer in time, though the operation may be over by then.
-    private readonly SortedDictionary<NodeId, MonotonicTime> _mayStillAct = [];
-
     private readonly Abdication _abdication = new(self, settings, state, log, standoff);
     private readonly OwnSwitchOff _ownSwitchOff = new(self, planner);
     private FenceGovernor? _governor;
@@ -43,7 +40,6 @@ internal sealed class FenceSupervisor(
     {
         _cares.Clear();
         _postponed.Clear();
-        _mayStillAct.Clear();
         Governor.Reset();
         _abdication.Reset();
     }
@@ -69,12 +65,9 @@ internal sealed class FenceSupervisor(
             _ownSwitchOff.Observe(operation, now);
         }
 
-        foreach ((NodeId target, MonotonicTime until) in _mayStillAct)
+        foreach (NodeId target in lateSwitchOffs.Targets(now))
         {
-            if (now < until)
-            {
-                guard.MarkAtWork(target, now);
-            }
+            guard.MarkAtWork(target, now);
         }
 
         if (standoff.MayStillBeStopped(now) is { IsNone: false } peer)
@@ -162,16 +155,6 @@ internal sealed class FenceSupervisor(
             care.Begun = begun;
             care.BegunAt = now;
             care.ProposeAgainAt = MonotonicTime.DistantPast;
-        }
-
-        for (; care.Looked < operation.Attempts.Count && operation.Attempts[care.Looked].Ended; care.Looked++)
-        {
-            FenceAttempt over = operation.Attempts[care.Looked];
-            if (over.Action == AttemptAction.SwitchOff && AttemptFailures.IsInDoubt(over.Failure))
-            {
-                // Also one that was followed by another at once.
-                _mayStillAct[operation.Node] = now + planner.ActionOf(over);
-            }
         }
 
         if (operation.Running is null && begun != care.Ended)

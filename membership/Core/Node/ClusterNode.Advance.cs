@@ -147,6 +147,7 @@ public sealed partial class ClusterNode
 
         _formerLeases.Applied(now);
         _lateUnfencing.Applied(Effects.Events, told, now);
+        _lateSwitchOffs.Applied(Effects.Events, told, now);
         NoticeOwnLife();
         (Command command, CommandOutcome outcome) = applied;
         _rules.Applied(command, outcome);

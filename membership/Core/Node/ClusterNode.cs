@@ -17,6 +17,7 @@ public sealed partial class ClusterNode
     private readonly LeaseGrantor _grantor;
     private readonly FormerLeases _formerLeases;
     private readonly LateUnfencing _lateUnfencing;
+    private readonly LateSwitchOffs _lateSwitchOffs;
     private readonly LeaseHolder _holder;
     private readonly Detector _detector;
     private readonly TwoNodeStandoff _standoff;
@@ -93,10 +94,12 @@ public sealed partial class ClusterNode
         TargetLevels levels = new(options, _settings, State);
         AttemptPlanner planner = new(options.Self, options, _settings, State, _contacts, levels, _grantor);
         _lateUnfencing = new LateUnfencing(State, _settings, planner, options.Mutations);
+        _lateSwitchOffs = new LateSwitchOffs(State, planner, wallClockMs);
         _standoff = new TwoNodeStandoff(options, _settings, State, duties, new TwoNodeLog(log), _grantor, _holder, _contacts, _formerLeases, levels);
         QuorumGuard guard = new(duties, _settings, State);
         _supervisor = new FenceSupervisor(
-            options.Self, options, _settings, State, duties, _grantor, _assembly, _standoff, planner, guard, _lateUnfencing)
+            options.Self, options, _settings, State, duties, _grantor, _assembly, _standoff, planner, guard, _lateUnfencing,
+            _lateSwitchOffs)
         {
             Ahead = options.Mutations.HasFlag(MembershipMutations.ActBeforeCommit) ? Effects.FenceOrders : null,
         };
