@@ -40,7 +40,8 @@ internal sealed class OwnSwitchOff(NodeId self, AttemptPlanner planner)
             && (operation.Id.Value, attempt.Number).CompareTo(_awaited) > 0)
         {
             _awaited = (operation.Id.Value, attempt.Number);
-            _until = now + (attempt.Ended ? TimeSpan.Zero : planner.SpanOf(attempt)) + planner.ActionOf(attempt);
+            TimeSpan running = attempt.Ended ? TimeSpan.Zero : planner.SpanOf(attempt);
+            _until = MonotonicTime.Max(_until, now + running + planner.ActionOf(attempt));
         }
     }
 

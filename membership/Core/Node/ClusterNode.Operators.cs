@@ -38,7 +38,7 @@ public sealed partial class ClusterNode
     public IReadOnlyList<string> VotersWithoutLog => [.. State.Voters.Where(Log.HasLostLog).Select(id => State.FindNode(id)?.Name ?? id.ToString())];
 
     /// <summary>In two-node mode: what this node waits for to go on without its silent peer, in words; empty while it has quorum.</summary>
-    public string StandoffState(MonotonicTime now) => _standoff.Describe(now);
+    public string StandoffState(MonotonicTime now) => _standoff.Describe(now, Incarnation);
 
     /// <summary>
     /// In two-node mode: takes a human's word that the silent peer is stopped, upon which this node goes on alone. Without quorum the word can't be committed first; it

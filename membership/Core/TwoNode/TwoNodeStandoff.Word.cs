@@ -89,6 +89,11 @@ internal sealed partial class TwoNodeStandoff
             return $"{peer.Name} has a majority of the votes by itself, so it may have committed entries that this node lacks: bring {peer.Name} back";
         }
 
+        if (HasMet(peer.Id) && !MayAct(peer.Id, ownLife))
+        {
+            return $"this node is not a member of the assembled cluster, so it can't continue alone: bring {peer.Name} back";
+        }
+
         return !MayAct(peer.Id, ownLife)
             ? $"this node has not connected to {peer.Name} since its daemon started, so {peer.Name} may have continued alone and have newer data, even if it is off "
                 + $"now. Bring {peer.Name} back, at least until the two have connected"

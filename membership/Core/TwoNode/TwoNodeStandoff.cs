@@ -59,7 +59,7 @@ internal sealed partial class TwoNodeStandoff(
     }
 
     /// <summary>What is going on, for people; empty when nothing is.</summary>
-    public string Describe(MonotonicTime now)
+    public string Describe(MonotonicTime now, Incarnation ownLife)
     {
         string name = state.FindNode(_peer)?.Name ?? _peer.ToString();
         string trouble = _trouble.Length == 0 ? "" : $" ({_trouble})";
@@ -71,6 +71,9 @@ internal sealed partial class TwoNodeStandoff(
             Phase.Recording => "",
             _ when Other() is { IsNone: false } other && !HasMet(other) && !HasQuorum(now) =>
                 $"{state.FindNode(other)?.Name ?? other.ToString()} to come back: this daemon has not connected to it since it started, and does not fence it before that",
+            _ when Opponent(now) is { } peer && !MayAct(peer.Id, ownLife) =>
+                $"{peer.Name} to come back: this node is not a member of the assembled cluster, "
+                + $"so it does not fence {peer.Name}; start {peer.Name}",
             _ when Opponent(now) is { } peer => Waiting(peer, now),
             _ when Other() is { IsNone: false } other && !HasSay(other) && !HasQuorum(now) =>
                 $"{state.FindNode(other)?.Name ?? other.ToString()} to come back: it has a majority of the votes by itself, so nothing is committed without it",

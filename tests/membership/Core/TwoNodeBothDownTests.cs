@@ -44,8 +44,30 @@ public sealed class TwoNodeBothDownTests
         Assert.Contains(driver.Orders, order => order.Target == "n2");
     }
 
+    [Fact]
+    public void A_short_attempt_after_a_long_one_does_not_shorten_the_wait()
+    {
+        NodeDriver driver = BothDown(shortAttemptMs: 1_000);
+        driver.Run(TimeSpan.FromSeconds(19));
+
+        Assert.Empty(driver.Orders);
+    }
+
+    [Fact]
+    public void A_node_that_is_no_member_reports_that_it_does_not_fence_its_silent_peer()
+    {
+        NodeDriver driver = BothDown();
+        TwoNodeTests.Lose(driver);
+        driver.Run(TimeSpan.FromMinutes(1));
+
+        Assert.Empty(driver.Orders);
+        Assert.Equal(
+            "n2 to come back: this node is not a member of the assembled cluster, so it does not fence n2; start n2",
+            driver.Node.StandoffState(driver.Now));
+    }
+
     /// <summary>n2 was switching n1 off when it went down too.</summary>
-    private static NodeDriver BothDown()
+    private static NodeDriver BothDown(uint shortAttemptMs = 0)
     {
         NodeDriver driver = TwoNodeTests.Pair(TwoNodeTests.Two);
         driver.Commit(new Command
@@ -60,12 +82,19 @@ public sealed class TwoNodeBothDownTests
                 Nonce = 1,
             },
         });
-        StartOn(driver, Down(driver, 1), driver.Node.State.FindNode("n2")!.Incarnation);
+        FenceOperation own = Down(driver, 1);
+        Incarnation executor = driver.Node.State.FindNode("n2")!.Incarnation;
+        StartOn(driver, own, executor);
+        if (shortAttemptMs > 0)
+        {
+            StartOn(driver, own, executor, shortAttemptMs);
+        }
+
         Down(driver, 2);
         return driver;
     }
 
-    private static void StartOn(NodeDriver driver, FenceOperation own, Incarnation executor)
+    private static void StartOn(NodeDriver driver, FenceOperation own, Incarnation executor, uint deadlineMs = 0)
     {
         uint number = (uint)own.Attempts.Count + 1;
         driver.Commit(new Command
@@ -79,6 +108,7 @@ public sealed class TwoNodeBothDownTests
                 ExecutorNonce = executor == Incarnation.None ? 7UL : 0,
                 Level = 1,
                 Action = AttemptAction.SwitchOff,
+                DeadlineMs = deadlineMs,
             },
         });
         Assert.Equal(number, (uint)own.Attempts.Count);
