@@ -3,6 +3,7 @@ using System.Text.Json;
 using Cluster.Api.Server.Configuration;
 using Cluster.Api.Server.Fencing;
 using Cluster.Api.Server.Hosting;
+using Cluster.Client;
 using Cluster.Fencing.PoisonPill;
 using Cluster.Fencing.Watchdog;
 using Cluster.Transport.Security;
@@ -74,6 +75,7 @@ public sealed class GuardTests : IDisposable
         using var client = new HttpClient { BaseAddress = new Uri(Text($"http://127.0.0.1:{_api}")) };
         await Eventually.Holds(
             async () => (await Watchdog(client)) is { ValueKind: JsonValueKind.Object } watchdog && watchdog.GetProperty("verdict").GetString() == "has-lease", "the node to have a lease");
+        await using MembershipClient member = await JoinAsync();
         await hurry.CancelAsync();
         stop.SetResult();
         await Assert.ThrowsAnyAsync<Exception>(async () => Assert.True(await Eventually.Ends(running, "the daemon to end")));
@@ -127,6 +129,7 @@ public sealed class GuardTests : IDisposable
         Task<bool> running = Task.Run(() => daemon.RunAsync(_ => { }, stop.Task, hurry.Token), CancellationToken.None);
         using var client = new HttpClient { BaseAddress = new Uri(Text($"http://127.0.0.1:{_api}")) };
         await UntilLeaseAsync(client);
+        await using MembershipClient member = await JoinAsync();
 
         await hurry.CancelAsync();
         stop.SetResult();
@@ -244,6 +247,14 @@ public sealed class GuardTests : IDisposable
             logLevel: error
             """),
         _folder["n1.yaml"]);
+
+    /// <summary>A member keeps the node from leaving. A hurried stop alone does not: a single node can commit at once.</summary>
+    private async Task<MembershipClient> JoinAsync()
+    {
+        MembershipClient client = await MembershipClient.ConnectAsync(_folder["members.sock"], default);
+        await Eventually.Ends(client.JoinGroupAsync(new("g", "127.0.0.1:1"), default), "the join");
+        return client;
+    }
 
     private async Task<bool> Run(TellingWatchdog device, Task stop, CancellationToken hurry, string api = "")
     {
