@@ -10,6 +10,10 @@ public sealed class SeedTests
     [Theory]
     [InlineData(2796)] // One of two whose disk hangs answers pings and gives no vote: it is spared three times only.
     [InlineData(5978)] // A node that left for good loses its vote by a change that is committed 16 s after it came back.
+    [InlineData(81024120)] // A late order switches one of two off while the other is no member: an operator switches it on.
+    [InlineData(81028790)] // A request to remove a node arrives after its machine was to be added again.
+    [InlineData(81033818)] // A request to add an arbiter arrives after its machine was to be added as an ordinary node.
+    [InlineData(81037214)] // An order that was lost under an earlier leader acts while two other voters are to be fenced.
     public void What_is_rare_and_allowed_is_no_violation(ulong seed)
     {
         SeedResult result = SeedRun.Run(seed, Mutant.None);

@@ -16,6 +16,9 @@ internal sealed class FleetOperator(World world)
     private static readonly long s_patience = SimTime.Seconds(4);
     private readonly RandomStream _random = world.Stream("fleet");
     private readonly SortedDictionary<uint, Machine> _machines = [];
+
+    // A request to remove a node can take effect long after it was made, so no machine is given such a number.
+    private readonly SortedSet<NodeId> _givenUp = [];
     private int _tokens;
 
     /// <summary>The names of join tokens that are good for something, as far as the operators know.</summary>
@@ -180,6 +183,14 @@ internal sealed class FleetOperator(World world)
             return;
         }
 
+        if (seen.FindNode(machine.Name) is { State: NodeLifeState.Absent } stale
+            && (stale.IsArbiter != machine.IsArbiter || _givenUp.Contains(stale.Id)))
+        {
+            // A late request from the machine's former installation has added it.
+            Remove(stale.Id);
+            return;
+        }
+
         NodeAdd add = new()
         {
             Name = machine.Name,
@@ -193,9 +204,11 @@ internal sealed class FleetOperator(World world)
         Ask(new Command { RequiredLevel = FeatureLevels.Membership, NodeAdd = add }, outcome =>
         {
             world.Trace.Line(machine.Number, $"adding {machine.Name}: {outcome.Code} {outcome.Id} {outcome.Detail}");
-            if (outcome.Accepted && machine.AwaitsNumber && machine.Installation == installation && machine.Duty == MachineDuty.Serves)
+            NodeId id = new((uint)outcome.Id);
+            bool isWanted = machine is { AwaitsNumber: true, Duty: MachineDuty.Serves } && machine.Installation == installation;
+            if (outcome.Accepted && isWanted && !_givenUp.Contains(id))
             {
-                Assign(machine, new NodeId((uint)outcome.Id));
+                Assign(machine, id);
                 world.After(_random.LogMs(20, 2_000), () => machine.PowerOn("as a new node"));
             }
             else if (!outcome.Accepted)
@@ -306,8 +319,11 @@ internal sealed class FleetOperator(World world)
         Ask(new Command { RequiredLevel = FeatureLevels.Membership, NodeConfigure = change }, static _ => { });
     }
 
-    private void Remove(NodeId id) =>
+    private void Remove(NodeId id)
+    {
+        _givenUp.Add(id);
         Ask(
             new Command { RequiredLevel = FeatureLevels.Membership, NodeRemove = new NodeRemove { Node = id.Value, Who = Who } },
             outcome => world.Trace.Line(0, $"removing node {id}: {outcome.Code} {outcome.Detail}"));
+    }
 }

@@ -8,6 +8,7 @@ namespace Cluster.Simulation.Power;
 internal sealed class Attempt(FenceOrder order, Daemon executor, Machine target, MonotonicTime startedAt)
 {
     private readonly int _executorBoot = executor.Machine.Boot;
+    private readonly int _targetBoot = target.Boot;
 
     public FenceOrder Order { get; } = order;
 
@@ -19,6 +20,10 @@ internal sealed class Attempt(FenceOrder order, Daemon executor, Machine target,
 
     /// <summary>Whether the executor's machine runs again after a reboot that followed the order.</summary>
     public bool HasExecutorRebooted => Executor.Machine.IsOn && Executor.Machine.Boot != _executorBoot;
+
+    /// <summary>Whether the target has booted since the order, and the executor still runs but is no member.</summary>
+    public bool OutlivesTargetAtNonMember =>
+        Target.Boot != _targetBoot && Executor.Alive && Executor.Core.Incarnation == Incarnation.None;
 
     /// <summary>How many switches have not answered.</summary>
     public int Waiting { get; set; }

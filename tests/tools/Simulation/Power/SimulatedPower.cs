@@ -236,9 +236,9 @@ internal sealed class SimulatedPower(World world)
             else if (attempt.Order.Action == AttemptAction.SwitchOff)
             {
                 reached.SwitchOff(bmc, why, IsWanted(attempt.Order));
-                if (world.Plan.Quorum.TwoNode && attempt.HasExecutorRebooted)
+                if (world.Plan.Quorum.TwoNode && (attempt.HasExecutorRebooted || attempt.OutlivesTargetAtNonMember))
                 {
-                    // One of two nodes that has booted waits for its peer, as after any power cut, so an operator must act.
+                    // One of two nodes that has booted, or is no member, waits for its peer, so an operator must act.
                     world.After(SimTime.Seconds(3), () => reached.PowerOn("by hand"));
                 }
             }
