@@ -147,7 +147,8 @@ public sealed partial class ClusterNode
 
         _formerLeases.Applied(now);
         _lateUnfencing.Applied(Effects.Events, told, now);
-        _lateSwitchOffs.Applied(Effects.Events, told, now);
+        bool isCurrent = _isMember || (Log.Status is { IsLeader: true } status && status.Term == entry.Term);
+        _lateSwitchOffs.Applied(Effects.Events, told, now, isCurrent ? null : _wallClockMs);
         NoticeOwnLife();
         (Command command, CommandOutcome outcome) = applied;
         _rules.Applied(command, outcome);

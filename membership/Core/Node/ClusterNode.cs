@@ -94,7 +94,7 @@ public sealed partial class ClusterNode
         TargetLevels levels = new(options, _settings, State);
         AttemptPlanner planner = new(options.Self, options, _settings, State, _contacts, levels, _grantor);
         _lateUnfencing = new LateUnfencing(State, _settings, planner, options.Mutations);
-        _lateSwitchOffs = new LateSwitchOffs(State, planner, wallClockMs);
+        _lateSwitchOffs = new LateSwitchOffs(State, planner);
         _standoff = new TwoNodeStandoff(options, _settings, State, duties, new TwoNodeLog(log), _grantor, _holder, _contacts, _formerLeases, levels);
         QuorumGuard guard = new(duties, _settings, State);
         _supervisor = new FenceSupervisor(
@@ -203,7 +203,7 @@ public sealed partial class ClusterNode
 
     /// <summary>Advances time. To be called at least every few milliseconds.</summary>
     /// <param name="now">This machine's clock.</param>
-    /// <param name="wallClockMs">Unix milliseconds, only for what people read.</param>
+    /// <param name="wallClockMs">Unix milliseconds. Entries are stamped with it; no lease and no evidence depends on it.</param>
     public void Tick(MonotonicTime now, long wallClockMs)
     {
         _wallClockMs = wallClockMs;

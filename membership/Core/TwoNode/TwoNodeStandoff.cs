@@ -73,7 +73,7 @@ internal sealed partial class TwoNodeStandoff(
                 $"{state.FindNode(other)?.Name ?? other.ToString()} to come back: this daemon has not connected to it since it started, and does not fence it before that",
             _ when Opponent(now) is { } peer && !MayAct(peer.Id, ownLife) =>
                 $"{peer.Name} to come back: this node is not a member of the assembled cluster, "
-                + $"so it does not fence {peer.Name}; start {peer.Name}",
+                + $"so it does not fence {peer.Name}; bring {peer.Name} back",
             _ when Opponent(now) is { } peer => Waiting(peer, now),
             _ when Other() is { IsNone: false } other && !HasSay(other) && !HasQuorum(now) =>
                 $"{state.FindNode(other)?.Name ?? other.ToString()} to come back: it has a majority of the votes by itself, so nothing is committed without it",

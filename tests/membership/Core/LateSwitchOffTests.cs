@@ -14,6 +14,9 @@ public sealed class LateSwitchOffTests
     {
         _fencing.Down(3);
         _fencing.Run(0.1);
+
+        // What a process sees happen counts, whatever its wall clock shows.
+        _fencing.Driver.WallClockMs = 7_200_000;
         _fencing.Finish(ReplicatedFencing.Unreachable with { Failure = AttemptFailures.TimedOut });
         _fencing.Run(0.1);
         _fencing.Finish(ReplicatedFencing.Off);
@@ -43,9 +46,9 @@ public sealed class LateSwitchOffTests
     [Theory]
     [InlineData(39_000, true)]
     [InlineData(41_000, false)]
-    public void A_new_process_waits_only_for_an_order_that_was_given_shortly_before_it_started(long startedAtUnixMs, bool waits)
+    public void A_process_that_catches_up_waits_only_for_a_recent_order(long wallClockMs, bool waits)
     {
-        NodeDriver driver = new(startedAtUnixMs: startedAtUnixMs);
+        NodeDriver driver = new() { WallClockMs = wallClockMs };
         driver.Restore(_fencing.Driver.Elsewhere());
         driver.Log.Silent.Add(new NodeId(2));
         Incarnation two = driver.Node.State.FindNode("n2")!.Incarnation;

@@ -59,6 +59,8 @@ internal sealed class NodeDriver
 
     public MonotonicTime Now { get; private set; } = new(1_000_000_000_000);
 
+    public long WallClockMs { get; set; }
+
     public List<PeerMessage> Sent { get; } = [];
 
     /// <summary>Commands that this node proposed as leader.</summary>
@@ -106,7 +108,7 @@ internal sealed class NodeDriver
     public void Restore(ulong index, byte[] state)
     {
         Log.Restore(index, state);
-        Node.Tick(Now, 0);
+        Node.Tick(Now, WallClockMs);
         Settle();
     }
 
@@ -123,7 +125,7 @@ internal sealed class NodeDriver
             }
 
             eachStep?.Invoke();
-            Node.Tick(Now, 0);
+            Node.Tick(Now, WallClockMs);
             Settle();
         }
     }
@@ -138,7 +140,7 @@ internal sealed class NodeDriver
     /// <summary>Whether the node finds all well when it is ticked now.</summary>
     public bool IsCalm()
     {
-        Node.Tick(Now, 0);
+        Node.Tick(Now, WallClockMs);
         Settle();
         return Node.IsCalm;
     }
@@ -172,7 +174,7 @@ internal sealed class NodeDriver
     public void Commit(Command command)
     {
         Log.CommitFromElsewhere(command.ToByteArray());
-        Node.Tick(Now, 0);
+        Node.Tick(Now, WallClockMs);
         Settle();
     }
 
@@ -240,7 +242,7 @@ internal sealed class NodeDriver
             }
 
             Log.Commit();
-            Node.Tick(Now, 0);
+            Node.Tick(Now, WallClockMs);
         }
     }
 }

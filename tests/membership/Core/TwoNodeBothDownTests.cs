@@ -62,7 +62,7 @@ public sealed class TwoNodeBothDownTests
 
         Assert.Empty(driver.Orders);
         Assert.Equal(
-            "n2 to come back: this node is not a member of the assembled cluster, so it does not fence n2; start n2",
+            "n2 to come back: this node is not a member of the assembled cluster, so it does not fence n2; bring n2 back",
             driver.Node.StandoffState(driver.Now));
     }
 

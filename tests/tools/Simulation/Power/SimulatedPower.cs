@@ -235,8 +235,9 @@ internal sealed class SimulatedPower(World world)
             }
             else if (attempt.Order.Action == AttemptAction.SwitchOff)
             {
+                bool isLate = attempt.Order.Operation.Value == 0 || !IsWanted(attempt.Order);
                 reached.SwitchOff(bmc, why, IsWanted(attempt.Order));
-                if (world.Plan.Quorum.TwoNode && (attempt.HasExecutorRebooted || attempt.OutlivesTargetAtNonMember))
+                if (world.Plan.Quorum.TwoNode && (attempt.HasExecutorRebooted || (isLate && attempt.OutlivesTargetAtNonMember)))
                 {
                     // One of two nodes that has booted, or is no member, waits for its peer, so an operator must act.
                     world.After(SimTime.Seconds(3), () => reached.PowerOn("by hand"));
