@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Cluster.Tests.DevCluster;
 using Cluster.Tests.Support;
 
@@ -36,6 +37,11 @@ public sealed class InstalledDemoTests(BuiltPackages packages)
         Assert.True(report.GetProperty("operations").GetProperty("inProcess").GetInt64() > 0);
         Assert.True(report.GetProperty("operations").GetProperty("userSpace").GetInt64() > 0);
         Assert.Empty(Directory.GetFileSystemEntries(home.Path));
+        if (option == "--stop")
+        {
+            string shown = ManualBlock.In("text").Single(block => block.Page == "README.md").Code;
+            Assert.Subset(StepsOf(demo.Error), StepsOf(shown));
+        }
     }
 
     [Fact]
@@ -49,4 +55,8 @@ public sealed class InstalledDemoTests(BuiltPackages packages)
         Assert.Equal(1, demo.ExitCode);
         Assert.Contains("usr/lib/clusterd/lockd is missing; install the package clusterd", demo.Error, StringComparison.Ordinal);
     }
+
+    /// <summary>The lines up to their first comma, without their numbers.</summary>
+    private static HashSet<string> StepsOf(string output) =>
+        [.. output.TrimEnd().Split('\n').Select(line => Regex.Replace(line.Split(',')[0], @"[\d.]+", "").Trim())];
 }

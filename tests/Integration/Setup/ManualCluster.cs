@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 
 namespace Cluster.Integration.Tests.Setup;
 
@@ -59,6 +60,15 @@ internal sealed class ManualCluster(BareMachines machines) : IAsyncDisposable
             : $"cd home; echo '{answer}' | SHELL=/bin/bash TERM=dumb script -qec '{ssh}' /dev/null");
         TestContext.Current.TestOutputHelper?.WriteLine($"n{node}$ {commands}\n{output}");
         return output;
+    }
+
+    /// <summary>Runs commands on n1, and returns their output with the manual's addresses and paths.</summary>
+    public async Task<string> ShowAsync(string commands)
+    {
+        string[] output = (await RunAsync(1, $"dirname $MACHINE\n{commands}")).Split('\n', 2);
+        return Regex.Replace(output[1], $@"{Regex.Escape(output[0])}/n\d", "")
+            .Replace("10.80.9.10", "10.0.1.", StringComparison.Ordinal)
+            .Replace("10.80.0.", "10.0.0.", StringComparison.Ordinal);
     }
 
     /// <summary>Runs commands, and checks that their output matches each pattern.</summary>
