@@ -12,11 +12,11 @@ internal sealed class PendingRequests(NodeId self, ulong firstRequest, Membershi
 {
     private readonly PendingProposals<bool> _pending = new(self, log, 6 * timing.HeartbeatInterval);
     private readonly SortedDictionary<ulong, Command> _kept = [];
-    private ulong _next = firstRequest;
+    private ulong _made;
 
     public ulong Add(Command command, bool isInternal, long wallClockMs)
     {
-        ulong request = _next++;
+        ulong request = firstRequest + _made++;
         Bring(request, command, isInternal, wallClockMs);
         return request;
     }
@@ -24,10 +24,13 @@ internal sealed class PendingRequests(NodeId self, ulong firstRequest, Membershi
     /// <summary>Takes a request of a user that is not to be brought to the leader yet.</summary>
     public ulong Keep(Command command)
     {
-        ulong request = _next++;
+        ulong request = firstRequest + _made++;
         _kept.Add(request, command);
         return request;
     }
+
+    /// <summary>Each process begins its numbers at random.</summary>
+    public bool IsOfThisProcess(ulong request) => request - firstRequest < _made;
 
     /// <summary>How many are not decided.</summary>
     public int Count => _pending.Count;

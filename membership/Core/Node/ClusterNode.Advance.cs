@@ -164,44 +164,17 @@ public sealed partial class ClusterNode
         }
         else if (outcome.Accepted && command.KindCase == Command.KindOneofCase.ClusterAssemble)
         {
-            NoteVouched(command.ClusterAssemble, entry.Term);
+            _assemblyNews.Applied(command.ClusterAssemble, entry.Term);
         }
 
         if (command.Proposer == _options.Self.Value && command.Request != 0)
         {
+            if (_requests.IsOfThisProcess(command.Request))
+            {
+                _assemblyNews.OwnEntryApplied(entry.Term);
+            }
+
             Finish(command.Request, outcome, now);
-        }
-    }
-
-    /// <summary>
-    /// The lives that a leader names it has heard in its own term. It counts only from a leader that this process hears, in that term: what stands in the log of
-    /// earlier terms may be from before the whole cluster was down. An operator's word names nobody that was heard; one that names nobody at all is to be heeded as long as
-    /// processes go on that heard it.
-    /// </summary>
-    private void NoteVouched(ClusterAssemble assemble, Term term)
-    {
-        ReplicatedLogStatus status = Log.Status;
-        if (term != status.Term || status.Leader.IsNone)
-        {
-            return;
-        }
-
-        if (assemble.Who.Length > 0)
-        {
-            if (assemble.Incarnations.Count == 0)
-            {
-                _assembly.GoOn(assemble.Who);
-            }
-
-            return;
-        }
-
-        foreach (NodeRecord node in State.Nodes)
-        {
-            if (node.State == NodeLifeState.Up && assemble.Incarnations.Contains(node.Incarnation.Value))
-            {
-                _contacts.Vouch(node.Id, node.Incarnation);
-            }
         }
     }
 

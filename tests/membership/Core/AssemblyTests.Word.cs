@@ -48,6 +48,40 @@ public sealed partial class AssemblyTests
         Assert.Equal(NodeLifeState.Up, driver.StateOf(2));
     }
 
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(1, true)]
+    [InlineData(2, true)]
+    [InlineData(3, false)]
+    public void A_follower_heeds_an_operator_only_if_that_leader_ran_after_this_process_started(ulong joinTerm, bool goesOn)
+    {
+        NodeDriver driver = Restarted(s_waits, elsewhere =>
+        {
+            elsewhere.Apply(new Command { FeatureRaise = new FeatureRaise { Level = FeatureLevels.Fencing } });
+            InGroup(elsewhere, 1, 2, 3);
+        });
+        for (ulong term = 1; term <= 3; term++)
+        {
+            driver.Log.Follow(new NodeId(2), term);
+            driver.Run(TimeSpan.FromSeconds(1));
+            if (term == 2)
+            {
+                // It may come in a message that was under way while the whole cluster was down.
+                driver.Commit(AnnsWord());
+            }
+
+            if (term == joinTerm)
+            {
+                driver.Commit(Command.Parser.ParseFrom(driver.Forwarded[^1].Data.Span));
+            }
+        }
+
+        driver.Log.Lead(driver.Now, term: 4);
+        driver.Run(TimeSpan.FromSeconds(0.3));
+
+        Assert.Equal(goesOn ? [] : ["n2", "n3"], driver.Node.MissingNodes);
+    }
+
     private static NodeDriver NobodyCanJoin(QuorumPolicy quorum, Action<Elsewhere>? before = null) => AfterPowerCut(
         quorum,
         elsewhere =>

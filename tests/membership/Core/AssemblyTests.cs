@@ -289,6 +289,24 @@ public sealed partial class AssemblyTests
         QuorumPolicy quorum, Action<Elsewhere>? before = null, bool follows = false, bool joins = true,
         MembershipTiming? timing = null)
     {
+        NodeDriver driver = Restarted(quorum, before, timing);
+        driver.Log.Lead(driver.Now);
+
+        // Its new boot joins when the lease of its former incarnation has ended.
+        driver.Run(driver.Timing.LeaseBound + TimeSpan.FromSeconds(0.1));
+        driver.Proposed.RemoveAll(command => command.NodeDown is { Node: 1 });
+        if (follows)
+        {
+            driver.Log.Follow(new NodeId(2), 2);
+        }
+
+        Assert.Equal(joins, driver.Node.Incarnation != Incarnation.None);
+        return driver;
+    }
+
+    /// <summary>n1 has read the state of an assembled cluster from its disk, and has heard nobody.</summary>
+    private static NodeDriver Restarted(QuorumPolicy quorum, Action<Elsewhere>? before, MembershipTiming? timing = null)
+    {
         var driver = new NodeDriver(timing, quorum: quorum, leads: false);
         driver.Log.Silent.UnionWith([new NodeId(2), new NodeId(3)]);
         Elsewhere elsewhere = driver.Elsewhere();
@@ -304,17 +322,6 @@ public sealed partial class AssemblyTests
         before?.Invoke(elsewhere);
         driver.Restore(elsewhere);
         driver.Events.Clear();
-        driver.Log.Lead(driver.Now);
-
-        // Its new boot joins when the lease of its former incarnation has ended.
-        driver.Run(driver.Timing.LeaseBound + TimeSpan.FromSeconds(0.1));
-        driver.Proposed.RemoveAll(command => command.NodeDown is { Node: 1 });
-        if (follows)
-        {
-            driver.Log.Follow(new NodeId(2), 2);
-        }
-
-        Assert.Equal(joins, driver.Node.Incarnation != Incarnation.None);
         return driver;
     }
 }
