@@ -14,6 +14,10 @@ public sealed class SeedTests
     [InlineData(81028790)] // A request to remove a node arrives after its machine was to be added again.
     [InlineData(81033818)] // A request to add an arbiter arrives after its machine was to be added as an ordinary node.
     [InlineData(81037214)] // An order that was lost under an earlier leader acts while two other voters are to be fenced.
+    [InlineData(81063474)] // A dead leader's late heartbeat commits an operator's word from before the cold start.
+    [InlineData(81063958)] // The same, among seven nodes.
+    [InlineData(81072282)] // A founder that missed the bootstrap loses its vote, to be brought in with an empty log.
+    [InlineData(81077888)] // A voter is to be removed while it is being given more votes.
     public void What_is_rare_and_allowed_is_no_violation(ulong seed)
     {
         SeedResult result = SeedRun.Run(seed, Mutant.None);

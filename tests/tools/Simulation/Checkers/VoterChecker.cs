@@ -7,13 +7,14 @@ namespace Cluster.Simulation.Checkers;
 
 /// <summary>
 /// Last man standing takes the vote from nobody who was not proven stopped, or left: a voter whose life is up, or down and not fenced, keeps its vote
-/// unless more vote than are wanted.
+/// unless more vote than are wanted, or it asks to be brought in with an empty log.
 /// </summary>
 internal sealed class VoterChecker(World world) : Checker(world)
 {
     private static readonly long s_onItsWay = SimTime.Seconds(3);
     private readonly SortedDictionary<uint, (bool IsOver, long OverUntil)> _lives = [];
     private readonly SortedSet<uint> _removed = [];
+    private readonly SortedSet<uint> _withEmptyLog = [];
     private readonly SortedDictionary<(ulong Index, ulong Term), long> _sentAt = [];
     private readonly SortedDictionary<ulong, long> _begunAt = [];
     private SortedSet<uint> _voters = [.. world.Plan.Voters.Select(voter => voter.Value)];
@@ -24,6 +25,15 @@ internal sealed class VoterChecker(World world) : Checker(world)
 
     public override void Sending(Daemon from, in RaftMessage message)
     {
+        if (message is { Kind: RaftMessageKind.FoundingRequest, Granted: false })
+        {
+            _withEmptyLog.Add(message.From.Value);
+        }
+        else if (message.Kind != RaftMessageKind.FoundingResponse)
+        {
+            _withEmptyLog.Remove(message.From.Value);
+        }
+
         foreach (ref readonly LogEntry entry in message.Entries.Span)
         {
             if (entry.Kind == EntryKind.Configuration)
@@ -104,5 +114,6 @@ internal sealed class VoterChecker(World world) : Checker(world)
     private bool MayGo(uint voter, long begunAt) =>
         _removed.Contains(voter)
         || World.MachineOf(voter).IsWiped
+        || _withEmptyLog.Contains(voter)
         || (_lives.TryGetValue(voter, out (bool IsOver, long OverUntil) life) && (life.IsOver || begunAt - life.OverUntil < s_onItsWay));
 }
