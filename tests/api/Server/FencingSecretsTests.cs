@@ -69,6 +69,9 @@ public sealed class FencingSecretsTests : IDisposable
             ("cuttingDrivers", "csi.example"), ("pollMs", "50"));
         await PutAsync(
             nodes, "plug-in", "stonith", ("plugin", WritePlugIn()), ("hostlist", "n3"), ("community", "file:plug-in.secret"), ("verify.agent", WriteVerifier()));
+        await Eventually.Holds(
+            async () => (await nodes.GetAsync(0, "/v1/fencing/operations")).Contains("\"unfenced\"", StringComparison.Ordinal),
+            "n3 to be unfenced");
 
         await using var hunt = new SecretHunt(HookSecret, RedfishSecret, TokenSecret, PlugInSecret) { MayBeBeside = "hostlist=n3" };
         ulong life = JsonDocument.Parse(await nodes.GetAsync(0, "/v1/nodes/n3")).RootElement.GetProperty("incarnation").GetUInt64();
