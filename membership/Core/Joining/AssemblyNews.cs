@@ -9,12 +9,14 @@ namespace Cluster.Membership;
 /// <remarks>
 /// That is known if the leader of the entry's term ran after this process started. To hear from it is not enough, because a
 /// message can outlive its sender. The proof is a request of this process that stands before the entry, or in the same term.
+/// A node that can't ask to join makes no request, so for an operator's decision the answer to a read serves as well.
 /// </remarks>
-internal sealed class AssemblyNews(ClusterState state, DutyLog log, Contacts contacts, Assembly assembly)
+internal sealed class AssemblyNews(ClusterState state, DutyLog log, ReadBarriers reads, Contacts contacts, Assembly assembly)
 {
     private readonly List<ClusterAssemble> _unproven = [];
     private Term _term;
-    private bool _hasOwnEntry;
+    private bool _isProven;
+    private ulong? _read;
 
     public void Applied(ClusterAssemble assemble, Term term)
     {
@@ -24,7 +26,7 @@ internal sealed class AssemblyNews(ClusterState state, DutyLog log, Contacts con
             return;
         }
 
-        if (_hasOwnEntry || status.IsLeader)
+        if (_isProven || status.IsLeader)
         {
             Heed(assemble);
             return;
@@ -32,12 +34,26 @@ internal sealed class AssemblyNews(ClusterState state, DutyLog log, Contacts con
 
         Enter(term);
         _unproven.Add(assemble);
+        if (assemble.Who.Length > 0)
+        {
+            _read ??= reads.Add();
+        }
     }
 
-    /// <summary>A request of this process was applied.</summary>
-    public void OwnEntryApplied(Term term)
+    /// <summary>The engine has answered a read, which may be another's.</summary>
+    public void Take(ReadResult result)
     {
-        _hasOwnEntry = true;
+        if (result.Context == _read && !result.IsRefused)
+        {
+            reads.Forget(result.Context);
+            LeaderAnswered(log.Status.Term);
+        }
+    }
+
+    /// <summary>The leader of a term has decided a request of this process; no term if that is not known.</summary>
+    public void LeaderAnswered(Term term = default)
+    {
+        _isProven = true;
         Enter(term);
         _unproven.ForEach(Heed);
         _unproven.Clear();

@@ -129,6 +129,7 @@ public sealed partial class ClusterNode
 
             foreach (ReadResult read in effects.Reads)
             {
+                _assemblyNews.Take(read);
                 _reads.Take(read);
             }
 
@@ -171,7 +172,7 @@ public sealed partial class ClusterNode
         {
             if (_requests.IsOfThisProcess(command.Request))
             {
-                _assemblyNews.OwnEntryApplied(entry.Term);
+                _assemblyNews.LeaderAnswered(entry.Term);
             }
 
             Finish(command.Request, outcome, now);

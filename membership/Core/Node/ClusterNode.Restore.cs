@@ -60,6 +60,7 @@ public sealed partial class ClusterNode
         {
             if (State.FindOutcome(_options.Self, request) is { } outcome)
             {
+                _assemblyNews.LeaderAnswered();
                 Finish(request, outcome, now);
             }
         }

@@ -89,7 +89,7 @@ public sealed partial class ClusterNode
         _formerLeases = new FormerLeases(State, _settings);
         _rules = new BootstrapRules(options, _settings, State);
         _assembly = new Assembly(options, _settings, State, duties, _contacts, _rules, () => Incarnation);
-        _assemblyNews = new AssemblyNews(State, duties, _contacts, _assembly);
+        _assemblyNews = new AssemblyNews(State, duties, _reads, _contacts, _assembly);
         _grantor = new LeaseGrantor(options.Self, _settings, State, duties, _contacts, _assembly, options.Mutations);
         _holder = new LeaseHolder(options.Self, _settings, duties, options.Mutations);
         _detector = new Detector(options.Self, options, _settings, State, duties, _contacts, _grantor, _formerLeases, _assembly, now);

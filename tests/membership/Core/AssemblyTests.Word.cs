@@ -49,11 +49,14 @@ public sealed partial class AssemblyTests
     }
 
     [Theory]
-    [InlineData(0, false)]
-    [InlineData(1, true)]
-    [InlineData(2, true)]
-    [InlineData(3, false)]
-    public void A_follower_heeds_an_operator_only_if_that_leader_ran_after_this_process_started(ulong joinTerm, bool goesOn)
+    [InlineData(0, 0, false)]
+    [InlineData(1, 0, true)]
+    [InlineData(2, 0, true)]
+    [InlineData(3, 0, false)]
+    [InlineData(0, 2, true)]
+    [InlineData(0, 3, false)]
+    public void A_follower_heeds_an_operator_only_if_that_leader_ran_after_this_process_started(
+        ulong joinTerm, ulong readTerm, bool goesOn)
     {
         NodeDriver driver = Restarted(s_waits, elsewhere =>
         {
@@ -73,6 +76,13 @@ public sealed partial class AssemblyTests
             if (term == joinTerm)
             {
                 driver.Commit(Command.Parser.ParseFrom(driver.Forwarded[^1].Data.Span));
+            }
+
+            if (term == readTerm)
+            {
+                ulong read = Assert.Single(driver.Log.Reads);
+                driver.Log.Effects.Reads.Add(new ReadResult(read, driver.Node.State.AppliedIndex, IsRefused: false));
+                driver.Run(TimeSpan.FromSeconds(0.1));
             }
         }
 
