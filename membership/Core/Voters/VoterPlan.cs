@@ -173,14 +173,16 @@ internal sealed record VoterPlan(
         return change is not null && GoesOn(change) ? change : null;
     }
 
-    /// <summary>A vote that counts otherwise than it should.</summary>
+    /// <summary>A vote that counts otherwise than it should. Only a member gains weight: any other machine may be switched off.</summary>
     private ConfigurationChange? Weights()
     {
         foreach (NodeId voter in InForce.Voters)
         {
-            int votes = State.FindNode(voter)?.Votes ?? InForce.VotesOf(voter);
+            NodeRecord? node = State.FindNode(voter);
+            int votes = node?.Votes ?? InForce.VotesOf(voter);
+            bool isDue = votes < InForce.VotesOf(voter) || (votes > InForce.VotesOf(voter) && node!.State == NodeLifeState.Up);
             ConfigurationChange change = new(ConfigurationStep.Reweigh(voter, votes));
-            if (votes != InForce.VotesOf(voter) && GoesOn(change))
+            if (isDue && GoesOn(change))
             {
                 return change;
             }

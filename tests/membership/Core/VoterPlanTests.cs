@@ -251,6 +251,18 @@ public sealed class VoterPlanTests
         Assert.Null(Next());
     }
 
+    [Fact]
+    public void A_voter_gains_weight_only_as_a_member()
+    {
+        _driver.Configure(new NodeConfigure { Node = 2, Votes = 3 });
+        _driver.Down(2);
+        _driver.Confirm(2);
+        Assert.Null(Next());
+
+        _driver.Join(2, nonce: 77, boot: "b2");
+        Assert.Equal("Reweigh #2 to 3", Next()?.ToString());
+    }
+
     private void Joined(uint node, bool isArbiter = false, uint votes = 0)
     {
         _driver.Add(node, isArbiter: isArbiter, votes: votes);

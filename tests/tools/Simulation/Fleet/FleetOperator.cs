@@ -308,13 +308,9 @@ internal sealed class FleetOperator(World world)
     }
 
 
-    /// <summary>
-    /// Whether those that are up, as far as is seen, have no majority of the votes without a machine, or may have none once
-    /// it has the votes that it is to get.
-    /// </summary>
+    /// <summary>Whether those that are up, as far as is seen, have no majority of the votes without a machine.</summary>
     private static bool IsNeeded(Machine machine, ClusterState seen) =>
-        !seen.Configuration.IsDecidedBy(voter => voter != machine.Id && seen.FindNode(voter) is { State: NodeLifeState.Up })
-        || (seen.Configuration.IsVoter(machine.Id) && seen.FindNode(machine.Id)?.Votes > seen.Configuration.VotesOf(machine.Id));
+        !seen.Configuration.IsDecidedBy(voter => voter != machine.Id && seen.FindNode(voter) is { State: NodeLifeState.Up });
 
     private void Configure(NodeId id, Action<NodeConfigure> set)
     {
