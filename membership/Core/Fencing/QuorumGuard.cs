@@ -26,8 +26,10 @@ internal sealed class QuorumGuard(DutyLog log, SettingsInForce settings, Cluster
     }
 
     /// <summary>Whether a node answers this leader now, and nothing that was begun is about to switch it off, or has just done so.</summary>
+    /// <remarks>An engine that reads the clock itself can report a time after <paramref name="now"/>, which must not undo a mark.</remarks>
     public bool Runs(NodeId node, MonotonicTime now) =>
-        Answers(node, now) && log.HeardAt(node) > _atWork.GetValueOrDefault(node, MonotonicTime.DistantPast);
+        Answers(node, now)
+        && MonotonicTime.Min(log.HeardAt(node), now) > _atWork.GetValueOrDefault(node, MonotonicTime.DistantPast);
 
     private bool Answers(NodeId node, MonotonicTime now) => log.HeardAt(node) > now - settings.Timing.ElectionTimeoutMin;
 }

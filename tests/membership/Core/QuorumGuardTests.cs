@@ -80,6 +80,15 @@ public sealed class QuorumGuardTests
     }
 
     [Fact]
+    public void A_mark_holds_for_its_whole_step_although_the_engine_reads_the_clock_later()
+    {
+        _guard.MarkAtWork(new NodeId(1), s_start);
+        _log.Tick(s_start + TimeSpan.FromMicroseconds(5));
+
+        Assert.False(_guard.Allows(new NodeId(2), s_start));
+    }
+
+    [Fact]
     public void Votes_are_counted_not_nodes()
     {
         _log.Configuration = new ClusterConfiguration(
