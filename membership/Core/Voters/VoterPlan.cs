@@ -173,7 +173,10 @@ internal sealed record VoterPlan(
         return change is not null && GoesOn(change) ? change : null;
     }
 
-    /// <summary>A vote that counts otherwise than it should. Only a member gains weight: any other machine may be switched off.</summary>
+    /// <summary>
+    /// A vote that counts otherwise than it should. A machine that is no member may be switched off, so it gains no weight, and
+    /// the majority must not come to need one that is fenced or has left.
+    /// </summary>
     private ConfigurationChange? Weights()
     {
         foreach (NodeId voter in InForce.Voters)
@@ -182,13 +185,15 @@ internal sealed record VoterPlan(
             int votes = node?.Votes ?? InForce.VotesOf(voter);
             bool isDue = votes < InForce.VotesOf(voter) || (votes > InForce.VotesOf(voter) && node!.State == NodeLifeState.Up);
             ConfigurationChange change = new(ConfigurationStep.Reweigh(voter, votes));
-            if (isDue && GoesOn(change))
+            if (isDue && GoesOn(change) && (IsDecidedAfter(change, Stays) || !InForce.IsDecidedBy(Stays)))
             {
                 return change;
             }
         }
 
         return null;
+
+        bool Stays(NodeId voter) => State.FindNode(voter) is { State: not (NodeLifeState.Fenced or NodeLifeState.Left) };
     }
 
     /// <summary>The learner that is to vote next, if any is there.</summary>
@@ -223,13 +228,10 @@ internal sealed record VoterPlan(
     /// Whether the votes that answer are a majority of what a change ends in, and of what is in force, without which it is not decided: begun while one of two is being
     /// switched off, it would also keep the other from going on alone.
     /// </summary>
-    private bool GoesOn(ConfigurationChange change)
-    {
-        if (!InForce.IsDecidedBy(Answers))
-        {
-            return false;
-        }
+    private bool GoesOn(ConfigurationChange change) => InForce.IsDecidedBy(Answers) && IsDecidedAfter(change, Answers);
 
+    private bool IsDecidedAfter(ConfigurationChange change, Predicate<NodeId> voters)
+    {
         SortedDictionary<NodeId, int> votes = [];
         for (int i = 0; i < InForce.Voters.Length; i++)
         {
@@ -248,6 +250,6 @@ internal sealed record VoterPlan(
             }
         }
 
-        return votes.Count > 0 && new ClusterConfiguration(votes.Keys, votes: votes).IsDecidedBy(Answers);
+        return votes.Count > 0 && new ClusterConfiguration(votes.Keys, votes: votes).IsDecidedBy(voters);
     }
 }

@@ -263,6 +263,22 @@ public sealed class VoterPlanTests
         Assert.Equal("Reweigh #2 to 3", Next()?.ToString());
     }
 
+    [Fact]
+    public void A_voter_keeps_its_weight_while_the_majority_would_otherwise_need_a_fenced_one()
+    {
+        _driver.Configure(new NodeConfigure { Node = 1, Votes = 3 });
+        _driver.Configure(new NodeConfigure { Node = 3, Votes = 3 });
+        Assert.Equal(2, TakeAll().Count);
+        _driver.Down(3);
+        _driver.Confirm(3);
+
+        _driver.Configure(new NodeConfigure { Node = 1, Votes = 1 });
+        Assert.Null(Next());
+
+        _driver.Configure(new NodeConfigure { Node = 3, Votes = 1 });
+        Assert.Equal(["Reweigh #3 to 1", "Reweigh #1 to 1"], TakeAll());
+    }
+
     private void Joined(uint node, bool isArbiter = false, uint votes = 0)
     {
         _driver.Add(node, isArbiter: isArbiter, votes: votes);
