@@ -66,8 +66,14 @@ public sealed class MachineValueTests
     [Theory]
     [InlineData("reused-without-machines.yaml", "WARNING: machines.nodes is not set")]
     [InlineData("named-machines.yaml", "The pods are not pinned")]
+    [InlineData("misspelt-machines.yaml", "WARNING: the target wroker-b of the device bmc-b is neither a pod nor")]
+    [InlineData("misspelt-machines.yaml", "WARNING: machines.identities lists worker-d, which is no pod's machine")]
     public async Task The_notes_name_what_to_set(string values, string note) =>
         Assert.Contains(note, await ChartRenderer.NotesAsync(values), StringComparison.Ordinal);
+
+    [Fact]
+    public async Task The_notes_have_no_warning_when_all_names_match() =>
+        Assert.DoesNotContain("WARNING", await ChartRenderer.NotesAsync("pinned-machines.yaml"), StringComparison.Ordinal);
 
     private static JsonNode Variable(JsonNode pod, string name) =>
         pod.Containers()[0].Items("env").Single(one => one.Text("name") == name);
