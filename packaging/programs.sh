@@ -24,7 +24,8 @@ run() {
   local verb=$1 name=$2
   shift 2
   dotnet "$verb" "${projects[$name]}" -c Release -r linux-x64 "$@" --artifacts-path "$PWD/artifacts/programs" -nologo -v quiet \
-    -p:RunAnalyzers=false -p:EnableSourceLink=false "-p:PathMap=$PWD=/clusterd" >"$logs/$name" 2>&1 && return 0
+    -p:WithoutMutants=true -p:RunAnalyzers=false -p:EnableSourceLink=false "-p:PathMap=$PWD=/clusterd" \
+    >"$logs/$name" 2>&1 && return 0
   cat "$logs/$name" >&2
   echo "cluster: building $name failed" >&2
   if grep -qE 'error NU1(101|102|301)' "$logs/$name"; then exit 3; fi
