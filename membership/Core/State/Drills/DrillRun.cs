@@ -134,7 +134,7 @@ internal sealed class DrillRun(FenceDrill drill, NodeRecord node, ClusterState s
             return DrillFailure.OfAttempt(attempt, node.Name);
         }
 
-        IEnumerable<string> used = attempt.Devices.Count > 0 ? attempt.Devices : attempt.Device.Split(", ");
+        IEnumerable<string> used = attempt.Devices.Count > 0 ? attempt.Devices : StoredText.Devices(attempt.Device);
         bool isSame = used.Order(StringComparer.Ordinal).SequenceEqual(drill.Level.Devices.Select(device => device.Name))
             && DrillLevels.IsUnchanged(drill.Level, node, state.Topology);
         return isSame ? null : new DrillFailure(

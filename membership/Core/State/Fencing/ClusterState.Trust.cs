@@ -94,7 +94,8 @@ public sealed partial class ClusterState
     /// <summary>The ledger knows devices of a file only by the names that their executor reported.</summary>
     private static void DisproveFileDevices(NodeRecord node, string names)
     {
-        foreach (DeviceTrust trust in node.DeviceTrust.Where(each => each.IsOfFile && names.Split(", ").Contains(each.Device)))
+        string[] devices = StoredText.Devices(names);
+        foreach (DeviceTrust trust in node.DeviceTrust.Where(each => each.IsOfFile && devices.Contains(each.Device)))
         {
             Put(node, TrustRules.After(trust, new DeviceNote { Standing = DeviceStanding.StandingDisproved }));
         }
