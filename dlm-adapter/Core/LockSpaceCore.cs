@@ -38,14 +38,18 @@ public sealed partial class LockSpaceCore
     {
         LockSpaceOptions.Check(options);
         _view = new LockSpaceView(options);
-        bool trustsTheDead = _view.Mutated(LockSpaceMutations.TrustDeadWriters);
-        _table = new LockTable(new LockTableOptions
+        var tableOptions = new LockTableOptions
         {
             ValueBlockSize = options.ValueBlockSize,
-            Mutations = trustsTheDead ? LockTableMutations.ValidAfterDeath : LockTableMutations.None,
             RangeMutations = options.RangeMutations,
             JoinsFamilies = options.JoinsFamilies,
-        });
+        };
+        if (Mutants.IsOn(options.Mutations, LockSpaceMutations.TrustDeadWriters))
+        {
+            tableOptions = tableOptions with { Mutations = LockTableMutations.ValidAfterDeath };
+        }
+
+        _table = new LockTable(tableOptions);
 
         // Each part calls only parts that are made before it, except that the master hands a move's messages to the mover.
         var locks = new LocalLocks(options.LocksAtHand);
@@ -123,7 +127,7 @@ public sealed partial class LockSpaceCore
         _recovery.NoteDeparted(departed);
         _watch.NoteDeparted(departed);
         _inquirer.NoteDeparted(departed);
-        if (_view.Mutated(LockSpaceMutations.RecoverAtStop) && State == LockSpaceState.Granting)
+        if (Mutants.IsOn(_view.Mutations, LockSpaceMutations.RecoverAtStop) && State == LockSpaceState.Granting)
         {
             _table.PurgeOwners(member => departed.Contains(member));
             _table.GrantAfterRecovery();

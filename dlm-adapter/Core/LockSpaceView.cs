@@ -16,6 +16,8 @@ internal sealed class LockSpaceView(LockSpaceOptions options)
 
     public MemberId Self { get; } = options.Self;
 
+    public LockSpaceMutations Mutations { get; } = options.Mutations;
+
     public LockSpaceEffects Effects { get; } = new();
 
     public MemberAbilities Abilities => field ??= new MemberAbilities(this);
@@ -70,11 +72,17 @@ internal sealed class LockSpaceView(LockSpaceOptions options)
     /// <summary>A master may serve: its generation is recovered and its node holds the lease at this very moment (S2).</summary>
     public bool MayServe => IsServing && HoldsLease(Now);
 
-    public bool HoldsLease(MonotonicTime now) => now < _leaseDeadline || Mutated(LockSpaceMutations.IgnoreLease);
+    public bool HoldsLease(MonotonicTime now)
+    {
+        if (Mutants.IsOn(Mutations, LockSpaceMutations.IgnoreLease))
+        {
+            return true;
+        }
+
+        return now < _leaseDeadline;
+    }
 
     public bool IsMember(MemberId member) => _memberSet.Contains(member);
-
-    public bool Mutated(LockSpaceMutations mutation) => (Options.Mutations & mutation) != 0;
 
     /// <summary>Asks for a tick at <paramref name="at"/> or earlier. Each tick disarms the timer.</summary>
     public void Arm(MonotonicTime at)

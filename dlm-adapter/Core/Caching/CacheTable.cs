@@ -47,7 +47,7 @@ public sealed class CacheTable(int maxLocks, TimeSpan maxIdle)
             return null;
         }
 
-        if ((Mutations & CacheMutations.LendTwice) != 0)
+        if (Mutants.IsOn(Mutations, CacheMutations.LendTwice))
         {
             return found;
         }
@@ -80,7 +80,7 @@ public sealed class CacheTable(int maxLocks, TimeSpan maxIdle)
             taken.TokensLeft--;
         }
 
-        if ((Mutations & CacheMutations.RepeatTokens) != 0)
+        if (Mutants.IsOn(Mutations, CacheMutations.RepeatTokens))
         {
             taken.NextToken = token;
         }
@@ -129,7 +129,7 @@ public sealed class CacheTable(int maxLocks, TimeSpan maxIdle)
     public void OnBlocking(CachedLock blocking)
     {
         Recall(blocking);
-        if ((Mutations & CacheMutations.ForgetNotices) != 0)
+        if (Mutants.IsOn(Mutations, CacheMutations.ForgetNotices))
         {
             blocking.IsWanted = false;
         }
@@ -201,7 +201,7 @@ public sealed class CacheTable(int maxLocks, TimeSpan maxIdle)
     private bool Serves(CachedLock kept, in CacheRequest request)
     {
         bool covers = request.UsesValue ? kept.Mode == request.Mode : LockCompatibility.Covers(kept.Mode, request.Mode);
-        if ((Mutations & CacheMutations.ServeAnyMode) != 0)
+        if (Mutants.IsOn(Mutations, CacheMutations.ServeAnyMode))
         {
             covers = true;
         }

@@ -173,14 +173,25 @@ internal sealed class DeadlockSearch(
         int victim = 0;
         for (int i = 1; i < cycle.Length; i++)
         {
-            if (cycle[i].IsRatherVictimThan(cycle[victim]) != view.Mutated(LockSpaceMutations.WrongVictim))
+            bool isPreferred = cycle[i].IsRatherVictimThan(cycle[victim]);
+            if (Mutants.IsOn(view.Mutations, LockSpaceMutations.WrongVictim))
+            {
+                isPreferred = !isPreferred;
+            }
+
+            if (isPreferred)
             {
                 victim = i;
             }
         }
 
         WaitEdge[] ordered = [.. cycle.Skip(victim + 1), .. cycle.Take(victim + 1)];
-        int start = view.Mutated(LockSpaceMutations.BreakUnconfirmed) ? ordered.Length - 1 : 0;
+        int start = 0;
+        if (Mutants.IsOn(view.Mutations, LockSpaceMutations.BreakUnconfirmed))
+        {
+            start = ordered.Length - 1;
+        }
+
         SendProbe(ordered[start].Waiter.Owner, new LockMessageBody.Confirm(ordered, start, ConfirmingRole.Waiter));
     }
 
@@ -222,7 +233,12 @@ internal sealed class DeadlockSearch(
     {
         WaitEdge edge = confirm.Cycle[confirm.Step];
         bool stands = table.BlockersOf(edge.Waiter, edge.Operation).Contains(edge.Blocker!.Value);
-        if (mover.IsMoving(edge.Waiter) || (!stands && !view.Mutated(LockSpaceMutations.BreakUnconfirmed)))
+        if (Mutants.IsOn(view.Mutations, LockSpaceMutations.BreakUnconfirmed))
+        {
+            stands = true;
+        }
+
+        if (mover.IsMoving(edge.Waiter) || !stands)
         {
             return;
         }

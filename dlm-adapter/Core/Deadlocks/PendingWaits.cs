@@ -141,9 +141,11 @@ internal sealed class PendingWaits(LockSpaceView view)
             if (wait.SearchAt <= view.Now)
             {
                 search.Start(wait);
-                wait.SearchAt = view.Mutated(LockSpaceMutations.SearchOnce)
-                    ? MonotonicTime.DistantFuture
-                    : view.Now + wait.Interval;
+                wait.SearchAt = view.Now + wait.Interval;
+                if (Mutants.IsOn(view.Mutations, LockSpaceMutations.SearchOnce))
+                {
+                    wait.SearchAt = MonotonicTime.DistantFuture;
+                }
             }
 
             earliest = MonotonicTime.Min(earliest, wait.SearchAt);

@@ -24,12 +24,12 @@ internal static class PolicySwitch
 
         bool wasDirectory = view.Policy == MasteringPolicy.Directory;
         view.Policy = view.Abilities.AllHave(Abilities.MasteringByUse) ? MasteringPolicy.Directory : MasteringPolicy.LowestSlot;
-        if (view.Mutated(LockSpaceMutations.IgnoreOlderMembers))
+        if (Mutants.IsOn(view.Mutations, LockSpaceMutations.IgnoreOlderMembers))
         {
             view.Policy = MasteringPolicy.Directory;
         }
 
-        if (view.Mutated(LockSpaceMutations.KeepTableOnFallback) && wasDirectory)
+        if (Mutants.IsOn(view.Mutations, LockSpaceMutations.KeepTableOnFallback) && wasDirectory)
         {
             return;
         }

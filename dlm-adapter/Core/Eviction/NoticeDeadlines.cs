@@ -50,7 +50,7 @@ public sealed class NoticeDeadlines<TLock>(TimeSpan timeout, Func<TLock, Fencing
     public void OnProgress(TLock held, MonotonicTime now)
     {
         Advance(now);
-        if (Mutated(DeadlineMutations.IgnoreProgress))
+        if (Mutants.IsOn(Mutations, DeadlineMutations.IgnoreProgress))
         {
             return;
         }
@@ -90,7 +90,7 @@ public sealed class NoticeDeadlines<TLock>(TimeSpan timeout, Func<TLock, Fencing
             return DeadlineVerdict.None; // The holder has reacted meanwhile.
         }
 
-        if (Mutated(DeadlineMutations.EvictUnwanted) && isBlocking == false)
+        if (Mutants.IsOn(Mutations, DeadlineMutations.EvictUnwanted) && isBlocking == false)
         {
             isBlocking = true;
         }
@@ -105,7 +105,7 @@ public sealed class NoticeDeadlines<TLock>(TimeSpan timeout, Func<TLock, Fencing
         // A master does not repeat a notice under the same grant, so it is asked for as long as that lasts.
         entry.IsRunning &= isBlocking is null;
         (entry.Due, entry.Check) = (now + (timeout / 2), 0);
-        if (Mutated(DeadlineMutations.ForgetUnwanted) && !entry.IsRunning)
+        if (Mutants.IsOn(Mutations, DeadlineMutations.ForgetUnwanted) && !entry.IsRunning)
         {
             entry.Due = MonotonicTime.DistantFuture;
         }
@@ -124,7 +124,7 @@ public sealed class NoticeDeadlines<TLock>(TimeSpan timeout, Func<TLock, Fencing
     {
         bool hasPaused = _entries.Count > 0 && now - _now > MaxTickGap;
         _now = now;
-        if (Mutated(DeadlineMutations.CountOwnPause))
+        if (Mutants.IsOn(Mutations, DeadlineMutations.CountOwnPause))
         {
             return;
         }
@@ -137,8 +137,6 @@ public sealed class NoticeDeadlines<TLock>(TimeSpan timeout, Func<TLock, Fencing
             }
         }
     }
-
-    private bool Mutated(DeadlineMutations mutation) => (Mutations & mutation) != 0;
 
     private sealed class Entry(TLock held)
     {

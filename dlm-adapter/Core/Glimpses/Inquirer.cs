@@ -136,7 +136,7 @@ internal sealed class Inquirer(LockSpaceView view, ReliableChannel channel, Inqu
             inquiry.SurveyAt = view.Now;
         }
 
-        if ((responder.Mutations & InquiryMutations.KeepFirstReport) != 0)
+        if (Mutants.IsOn(responder.Mutations, InquiryMutations.KeepFirstReport))
         {
             inquiry.Settle(id => id == writer, new WriterAnswer(WriterOutcome.Answered));
         }

@@ -50,7 +50,7 @@ internal sealed class InquiryResponder(LockSpaceView view, LockTable table, Loca
         Span<byte> contents = stackalloc byte[view.Options.ValueBlockSize];
         table.TryReadValue(id, contents, out _, out bool isValid);
         List<Writer> writers = table.WritersBeside(id, MasterReport.MaxWriters + 1);
-        if ((Mutations & InquiryMutations.SkipWriters) != 0)
+        if (Mutants.IsOn(Mutations, InquiryMutations.SkipWriters))
         {
             writers.Clear();
         }
@@ -74,7 +74,7 @@ internal sealed class InquiryResponder(LockSpaceView view, LockTable table, Loca
             return FencingToken.None;
         }
 
-        if ((Mutations & InquiryMutations.ReserveUncounted) != 0)
+        if (Mutants.IsOn(Mutations, InquiryMutations.ReserveUncounted))
         {
             tokens = 0;
         }

@@ -33,7 +33,7 @@ internal sealed class PeerWatch(LockSpaceView view, ReliableChannel channel, Loc
     /// <summary>The cluster is already dealing with these members.</summary>
     public void NoteDeparted(IReadOnlyList<MemberId> departed)
     {
-        if (view.Mutated(LockSpaceMutations.WatchDeparted))
+        if (Mutants.IsOn(view.Mutations, LockSpaceMutations.WatchDeparted))
         {
             return;
         }
@@ -46,7 +46,7 @@ internal sealed class PeerWatch(LockSpaceView view, ReliableChannel channel, Loc
         _runningSince = RunningSince();
         _tickedAt = view.Now;
         ArmWhileWatching();
-        if (view.Mutated(LockSpaceMutations.NoHeartbeats))
+        if (Mutants.IsOn(view.Mutations, LockSpaceMutations.NoHeartbeats))
         {
             return;
         }
@@ -72,7 +72,7 @@ internal sealed class PeerWatch(LockSpaceView view, ReliableChannel channel, Loc
     private MonotonicTime RunningSince()
     {
         MonotonicTime since = view.Now - _tickedAt > MaxTickGap ? view.Now : _runningSince;
-        if (view.Mutated(LockSpaceMutations.CountOwnPause))
+        if (Mutants.IsOn(view.Mutations, LockSpaceMutations.CountOwnPause))
         {
             since = MonotonicTime.DistantPast;
         }

@@ -30,7 +30,7 @@ namespace Cluster.Locks.Leases;
 /// </remarks>
 /// <param name="timeout">How long the client may go without a renewal, from its first grant on.</param>
 /// <param name="mutations">Deliberate bugs, for the simulation.</param>
-public sealed class RemoteLease(TimeSpan timeout, RemoteLeaseMutations mutations = RemoteLeaseMutations.None)
+public sealed class RemoteLease(TimeSpan timeout, RemoteLeaseMutations mutations = default)
 {
     /// <summary>How fast the node's clock may run, in percent of the client's.</summary>
     public const int ClockRatePercent = 125;
@@ -63,12 +63,12 @@ public sealed class RemoteLease(TimeSpan timeout, RemoteLeaseMutations mutations
 
         _heardAt = _heardAt is null ? null : now;
         MonotonicTime end = MonotonicTime.Min(nodeDeadline, now + MaxLength);
-        if (mutations.HasFlag(RemoteLeaseMutations.OutlastNodeLease))
+        if (Mutants.IsOn(mutations, RemoteLeaseMutations.OutlastNodeLease))
         {
             end = now + MaxLength;
         }
 
-        if (mutations.HasFlag(RemoteLeaseMutations.OutlastLinger))
+        if (Mutants.IsOn(mutations, RemoteLeaseMutations.OutlastLinger))
         {
             end = nodeDeadline;
         }
@@ -80,7 +80,7 @@ public sealed class RemoteLease(TimeSpan timeout, RemoteLeaseMutations mutations
 
         Promised = MonotonicTime.Max(Promised, end);
         TimeSpan length = TimeSpan.FromTicks((end - now).Ticks * 100 / ClockRatePercent);
-        if (mutations.HasFlag(RemoteLeaseMutations.IgnoreClockRate))
+        if (Mutants.IsOn(mutations, RemoteLeaseMutations.IgnoreClockRate))
         {
             length = end - now;
         }
@@ -107,7 +107,7 @@ public sealed class RemoteLease(TimeSpan timeout, RemoteLeaseMutations mutations
     public bool MayRelease(MonotonicTime now)
     {
         bool isOver = IsStopped && now >= Promised;
-        if (mutations.HasFlag(RemoteLeaseMutations.ReleaseWhenStopped))
+        if (Mutants.IsOn(mutations, RemoteLeaseMutations.ReleaseWhenStopped))
         {
             isOver = IsStopped;
         }

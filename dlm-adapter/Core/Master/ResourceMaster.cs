@@ -148,7 +148,12 @@ internal sealed class ResourceMaster(
             return false;
         }
 
-        _breaking = view.Mutated(LockSpaceMutations.HideCycles) ? null : cycle;
+        _breaking = cycle;
+        if (Mutants.IsOn(view.Mutations, LockSpaceMutations.HideCycles))
+        {
+            _breaking = null;
+        }
+
         DrainTable();
         _breaking = null;
         return true;

@@ -250,7 +250,7 @@ internal sealed class ReliableChannel(LockSpaceView view)
 
     private void Resend(PeerLink link, int most, ulong after = 0)
     {
-        if (view.Mutated(LockSpaceMutations.NeverRetransmit))
+        if (Mutants.IsOn(view.Mutations, LockSpaceMutations.NeverRetransmit))
         {
             return;
         }

@@ -89,7 +89,7 @@ internal sealed class TreeMover(
         pausedTrees.Pause(route);
         AskMembers(root, move);
         view.Arm(move.GiveUpAt);
-        if (view.Mutated(LockSpaceMutations.MoveAtOnce))
+        if (Mutants.IsOn(view.Mutations, LockSpaceMutations.MoveAtOnce))
         {
             SendTree(root, move);
         }
@@ -151,7 +151,12 @@ internal sealed class TreeMover(
             channel.Send(move.To, new LockMessageBody.TreeBlock(root, block));
         }
 
-        ulong tokens = view.Mutated(LockSpaceMutations.LeaveTokensBehind) ? 0 : table.TokenCounter;
+        ulong tokens = table.TokenCounter;
+        if (Mutants.IsOn(view.Mutations, LockSpaceMutations.LeaveTokensBehind))
+        {
+            tokens = 0;
+        }
+
         MemberId[] paused = [.. move.Members.Where(member => member != move.To), view.Self];
         channel.Send(move.To, new LockMessageBody.TreeEnd(root, tokens, paused));
         table.DropTree(root);

@@ -56,7 +56,12 @@ internal sealed class InheritedLocks(
     /// <summary>A former master may have granted the lock's conversion, so only the next master can cancel it.</summary>
     public void MarkSent(ulong number, MemberId former)
     {
-        if (Find(number) is { IsUnsent: true } converting && Mutation != ReplayMutation.ConversionNeverSent)
+        if (Mutants.IsOn(Mutation, ReplayMutation.ConversionNeverSent))
+        {
+            return;
+        }
+
+        if (Find(number) is { IsUnsent: true } converting)
         {
             converting.SentTo = former;
         }
@@ -91,10 +96,12 @@ internal sealed class InheritedLocks(
             }
         }
 
-        if (Mutation != ReplayMutation.TreesStaySettled)
+        if (Mutants.IsOn(Mutation, ReplayMutation.TreesStaySettled))
         {
-            unsettled.Learn(roots);
+            return;
         }
+
+        unsettled.Learn(roots);
     }
 
     /// <summary>
@@ -123,7 +130,12 @@ internal sealed class InheritedLocks(
     {
         foreach ((ulong number, MemberId former) in _unconfirmed)
         {
-            bool isKept = _departed.Contains(former) || Mutation == ReplayMutation.AnyFormerMember;
+            bool isKept = _departed.Contains(former);
+            if (Mutants.IsOn(Mutation, ReplayMutation.AnyFormerMember))
+            {
+                isKept = true;
+            }
+
             if (Find(number) is { } local && (!isKept || local.Token >= _firstOwnToken))
             {
                 local.Token = FencingToken.None;

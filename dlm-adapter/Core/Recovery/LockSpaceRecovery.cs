@@ -55,7 +55,12 @@ internal sealed class LockSpaceRecovery(
             channel.Send(newcomer, view.Introduction);
         }
 
-        table.StartGeneration(view.Mutated(LockSpaceMutations.ForgetGenerationInTokens) ? new Generation(1) : view.Generation);
+        table.StartGeneration(view.Generation);
+        if (Mutants.IsOn(view.Mutations, LockSpaceMutations.ForgetGenerationInTokens))
+        {
+            table.StartGeneration(new Generation(1));
+        }
+
         if (view.Options.Policy == MasteringPolicy.LowestSlot && view.Server != view.Self)
         {
             // Somebody else serves. If this pass is broken off and it is this member's turn again, its locks would be out of
@@ -64,11 +69,7 @@ internal sealed class LockSpaceRecovery(
             peers.NoteOwnLocksDropped();
         }
 
-        if (!view.Mutated(LockSpaceMutations.KeepUnfinishedAdoptions))
-        {
-            table.DropAdoptedAfter(view.LastCompleted);
-        }
-
+        DropUnfinishedAdoptions();
         table.PurgeOwners(owner => !view.IsMember(owner));
         table.DropIdle();
     }
@@ -187,8 +188,13 @@ internal sealed class LockSpaceRecovery(
             channel.SendToPeers(peers.OwnPhaseDone(_phase));
         }
 
-        bool skip = view.Mutated(LockSpaceMutations.SkipLastBarrier);
-        if (_phase == RecoveryPhase.Locks && (skip || AllHaveDone()))
+        bool isComplete = _phase == RecoveryPhase.Locks && AllHaveDone();
+        if (Mutants.IsOn(view.Mutations, LockSpaceMutations.SkipLastBarrier))
+        {
+            isComplete = _phase == RecoveryPhase.Locks;
+        }
+
+        if (isComplete)
         {
             Complete();
         }
@@ -196,6 +202,16 @@ internal sealed class LockSpaceRecovery(
 
     /// <summary>Since when the current phase waits for the peer's part; null when it does not.</summary>
     public MonotonicTime? AwaitedSince(MemberId peer) => IsRecovering && !HasDone(peer) ? _phaseSince : null;
+
+    private void DropUnfinishedAdoptions()
+    {
+        if (Mutants.IsOn(view.Mutations, LockSpaceMutations.KeepUnfinishedAdoptions))
+        {
+            return;
+        }
+
+        table.DropAdoptedAfter(view.LastCompleted);
+    }
 
     public string DescribeBarrier()
     {

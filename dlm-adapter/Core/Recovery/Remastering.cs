@@ -85,9 +85,13 @@ internal sealed class Remastering(
 
     private void Adopt(MemberId owner, in AdoptedLock held, bool mayBeOutdated)
     {
-        Invariant.Check(
-            held.Token < FencingToken.Compose(view.Generation, 0) || view.Options.Mutations != LockSpaceMutations.None,
-            "an adopted lock was granted in an earlier generation, so every later token is greater");
+        bool isEarlier = held.Token < FencingToken.Compose(view.Generation, 0);
+        if (Mutants.IsOn(view.Mutations, ~LockSpaceMutations.None))
+        {
+            isEarlier = true; // a checker must catch each mutant, not this invariant
+        }
+
+        Invariant.Check(isEarlier, "an adopted lock was granted in an earlier generation, so every later token is greater");
         if (view.Policy == MasteringPolicy.Directory && held.Parent == 0)
         {
             directory.Enter(held.Resource, view.Self);
@@ -180,10 +184,21 @@ internal sealed class Remastering(
 
         var claim = new AdoptedLock(local.Resource, local.Number, local.Mode, local.Token, local.Operation, requested, flags)
         {
-            Parent = view.Mutated(LockSpaceMutations.ForgetParents) ? 0 : local.Branch?.ParentNumber ?? 0,
+            Parent = local.Branch?.ParentNumber ?? 0,
             Range = local.Range,
         };
-        TellMaster(master, view.Mutated(LockSpaceMutations.LoseValues) ? claim : HolderValues.AddTo(claim, local), batches);
+        if (Mutants.IsOn(view.Mutations, LockSpaceMutations.ForgetParents))
+        {
+            claim = claim with { Parent = 0 };
+        }
+
+        AdoptedLock withValue = HolderValues.AddTo(claim, local);
+        if (Mutants.IsOn(view.Mutations, LockSpaceMutations.LoseValues))
+        {
+            withValue = claim;
+        }
+
+        TellMaster(master, withValue, batches);
     }
 
     private void TellMaster(MemberId master, in AdoptedLock held, MessageBatches<AdoptedLock> batches)

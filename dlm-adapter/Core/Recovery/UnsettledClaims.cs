@@ -34,7 +34,7 @@ internal sealed class UnsettledClaims(RecoveryPeers peers, UnsettledTrees unsett
         var ordered = _kept.OrderBy(each => each.Depth)
             .ThenBy(each => peers.IsNewcomer(each.Owner))
             .ThenByDescending(each => each.Held.Token);
-        if (mutation == ReplayMutation.OutdatedClaimWins)
+        if (Mutants.IsOn(mutation, ReplayMutation.OutdatedClaimWins))
         {
             ordered = _kept.OrderBy(each => each.Depth).ThenBy(each => each.Held.Token);
         }

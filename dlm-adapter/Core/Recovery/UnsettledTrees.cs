@@ -46,7 +46,7 @@ internal sealed class UnsettledTrees(LockSpaceView view, LockTable table, Reliab
             return; // all trees are rebuilt: see PolicySwitch
         }
 
-        if (view.Mutated(LockSpaceMutations.ForgetMoves))
+        if (Mutants.IsOn(view.Mutations, LockSpaceMutations.ForgetMoves))
         {
             return;
         }

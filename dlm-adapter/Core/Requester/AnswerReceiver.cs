@@ -46,7 +46,12 @@ internal sealed class AnswerReceiver(LockSpaceView view, LocalLocks locks, Route
         local.State = LocalLockState.Held;
         local.CancelWanted = false;
         local.Formerly = MemberId.None;
-        local.Demoted = completion.Demoted && !view.Mutated(LockSpaceMutations.HideDemotions);
+        local.Demoted = completion.Demoted;
+        if (Mutants.IsOn(view.Mutations, LockSpaceMutations.HideDemotions))
+        {
+            local.Demoted = false;
+        }
+
         if (completion.Status != LockStatus.Granted)
         {
             if (local.IsHeld)

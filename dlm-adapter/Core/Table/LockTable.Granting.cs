@@ -9,8 +9,12 @@ public sealed partial class LockTable
     private void ArriveAtRequest(TableLock asked, MonotonicTime deadline)
     {
         TableResource resource = asked.Resource!;
-        bool inTurn = resource.Queued is null || asked.Has(LockFlags.NoOrder) || Mutated(LockTableMutations.RequestsOvertake);
-        inTurn = inTurn || PassesQueue(asked);
+        bool inTurn = resource.Queued is null || asked.Has(LockFlags.NoOrder) || PassesQueue(asked);
+        if (Mutants.IsOn(_options.Mutations, LockTableMutations.RequestsOvertake))
+        {
+            inTurn = true;
+        }
+
         if (asked.Has(LockFlags.Expedite))
         {
             Grant(asked, asked.Requested, isQueued: false);
@@ -96,8 +100,12 @@ public sealed partial class LockTable
         bool inTurn = !converted.Has(LockFlags.QueCvt)
             || !resource.HasConversions
             || converted.Has(LockFlags.NoOrder)
-            || PassesQueue(converted)
-            || Mutated(LockTableMutations.QueuedConversionsOvertake);
+            || PassesQueue(converted);
+        if (Mutants.IsOn(_options.Mutations, LockTableMutations.QueuedConversionsOvertake))
+        {
+            inTurn = true;
+        }
+
         if (!inTurn || !IsCompatible(converted, out LockMode mode))
         {
             return false;
@@ -128,6 +136,11 @@ public sealed partial class LockTable
     /// </summary>
     private bool IsConversionDeadlock(TableLock newcomer)
     {
+        if (Mutants.IsOn(_options.Mutations, LockTableMutations.DeadlocksUnseen))
+        {
+            return false;
+        }
+
         bool inOrder = !newcomer.Has(LockFlags.NoOrder) && !newcomer.Has(LockFlags.HeadQue);
         for (TableLock? queued = newcomer.Resource!.Queued?.Converting.Head; queued is not null; queued = queued.Next)
         {
@@ -135,7 +148,7 @@ public sealed partial class LockTable
                 && (inOrder || newcomer.IsBlockedBy(queued.Granted))
                 && Meet(newcomer, queued))
             {
-                return !Mutated(LockTableMutations.DeadlocksUnseen);
+                return true;
             }
         }
 
@@ -184,8 +197,12 @@ public sealed partial class LockTable
         while (waiter is not null)
         {
             TableLock? next = waiter.Next;
-            bool isNext = waiter == resource.Queued!.Waiting.Head
-                && (!resource.HasConversions || Mutated(LockTableMutations.WaitersOvertakeConversions));
+            bool isNext = waiter == resource.Queued!.Waiting.Head && !resource.HasConversions;
+            if (Mutants.IsOn(_options.Mutations, LockTableMutations.WaitersOvertakeConversions))
+            {
+                isNext = waiter == resource.Queued.Waiting.Head;
+            }
+
             if ((isNext || waiter.Has(LockFlags.NoOrder)) && IsCompatible(waiter, out LockMode mode))
             {
                 Grant(waiter, mode);
@@ -238,15 +255,10 @@ public sealed partial class LockTable
         granted.State = TableLockState.Granted;
         granted.Granted = mode;
         granted.Believed = mode;
-        granted.Told = Mutated(LockTableMutations.NoticesOutliveGrants) ? granted.Told : (byte)0;
+        ForgetNotices(ref granted.Told);
         granted.Set(LockAttributes.Orphan, false);
         granted.Set(LockAttributes.UsesValue, granted.Has(LockFlags.ValBlk));
-        _tokenCounter++;
-        if (before is null || !Mutated(LockTableMutations.TokensKept))
-        {
-            granted.Token = FencingToken.Compose(Generation, _tokenCounter);
-        }
-
+        granted.Token = IssueToken(granted.Token, isNew: before is null);
         if (resource.HasRanges && before is null)
         {
             GrowIfWanted(granted.Entry!, mode);
@@ -258,9 +270,14 @@ public sealed partial class LockTable
         var completion = new LockCompletion(
             granted.Id, granted.Operation, LockStatus.Granted, mode, granted.Token, IsKnownDemoted(granted))
         {
-            AltMode = mode != granted.Requested && !Mutated(LockTableMutations.AlternateUntold),
+            AltMode = mode != granted.Requested,
             IsRange = resource.HasRanges && granted.Entry!.Terms is not null,
         };
+        if (Mutants.IsOn(_options.Mutations, LockTableMutations.AlternateUntold))
+        {
+            completion = completion with { AltMode = false };
+        }
+
         Completions.Add(granted.Has(LockFlags.ValBlk) ? WithValue(completion, resource, before) : completion);
         if (resource.Queued is not null)
         {

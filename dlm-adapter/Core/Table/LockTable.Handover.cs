@@ -48,7 +48,12 @@ public sealed partial class LockTable
         TableLock? parent = FindLock(record.Parent);
         Invariant.Check(parent is not null || record.Parent.Equals(default), "a parent is handed over before its sub-locks");
         TableResource resource = GetOrAdd(parent?.Resource, record.Resource, Generation);
-        RangeTerms? range = TakeOver(record.Range, RangeMutations.MigrationShrinks);
+        RangeTerms? range = record.Range;
+        if (Mutants.IsOn(_options.RangeMutations, RangeMutations.MigrationShrinks) && range is not null)
+        {
+            range = range with { Range = range.Range with { Last = range.Range.First } };
+        }
+
         TableLock restored = Rent(record.Id, resource, parent, record.Operation, range);
         restored.State = record.State;
         restored.Granted = record.Granted;

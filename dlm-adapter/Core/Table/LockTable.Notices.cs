@@ -9,7 +9,12 @@ public sealed partial class LockTable
     // more than one of those has nobody to tell. (Conversions do not count: a converter is not told of its own wish.)
     private bool WaitersCover(TableResource resource, LockMode mode)
     {
-        if (resource.Queued is null || resource.HasRanges || Mutated(LockTableMutations.NoticesRepeated))
+        if (Mutants.IsOn(_options.Mutations, LockTableMutations.NoticesRepeated))
+        {
+            return false;
+        }
+
+        if (resource.Queued is null || resource.HasRanges)
         {
             return false;
         }
@@ -63,6 +68,17 @@ public sealed partial class LockTable
         }
     }
 
+    // Notices concern the mode that was held, so each grant starts without any.
+    private void ForgetNotices(ref byte told)
+    {
+        if (Mutants.IsOn(_options.Mutations, LockTableMutations.NoticesOutliveGrants))
+        {
+            return;
+        }
+
+        told = 0;
+    }
+
     // A repeat is suppressed unless more is blocked than the holder knows of. PR and CW are neither more nor less than each
     // other, so one does not silence the other. An orphan has nobody to be told; who adopts it is told then.
     private void TellOne(TableLock holder, LockMode blocked)
@@ -72,7 +88,13 @@ public sealed partial class LockTable
             return;
         }
 
-        if (!holder.WasToldOf(blocked) || Mutated(LockTableMutations.NoticesRepeated))
+        bool isRepeat = holder.WasToldOf(blocked);
+        if (Mutants.IsOn(_options.Mutations, LockTableMutations.NoticesRepeated))
+        {
+            isRepeat = false;
+        }
+
+        if (!isRepeat)
         {
             holder.Told |= (byte)(1 << (int)blocked);
             Notices.Add(new BlockingNotice(holder.Id, blocked));

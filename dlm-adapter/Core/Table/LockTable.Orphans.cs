@@ -65,11 +65,15 @@ public sealed partial class LockTable
         int found = _gathered.Count;
         for (int each = 0; each < found; each++)
         {
+            if (Mutants.IsOn(_options.Mutations, LockTableMutations.ValidAfterDeath))
+            {
+                break;
+            }
+
             TableLock left = _gathered[each];
             left.Resource!.ValueNotValid |= left.IsHeld
                 && left.Is(LockAttributes.UsesValue)
-                && ValueBlockRules.OnUnlock(left.Granted) == ValueTransfer.Written
-                && !Mutated(LockTableMutations.ValidAfterDeath);
+                && ValueBlockRules.OnUnlock(left.Granted) == ValueTransfer.Written;
         }
 
         for (int each = 0; each < found; each++)
@@ -86,7 +90,13 @@ public sealed partial class LockTable
     // What an orphan only waited for is nobody's wish any more.
     private void Bereave(TableLock left)
     {
-        if (!left.IsHeld || !left.Is(LockAttributes.Persistent) || Mutated(LockTableMutations.OrphansLost))
+        bool stays = left.IsHeld && left.Is(LockAttributes.Persistent);
+        if (Mutants.IsOn(_options.Mutations, LockTableMutations.OrphansLost))
+        {
+            stays = false;
+        }
+
+        if (!stays)
         {
             RemoveWithSubLocks(left);
             return;
@@ -110,7 +120,11 @@ public sealed partial class LockTable
         {
             bool isOrphan = holder.Is(LockAttributes.Orphan);
             hasOrphans |= isOrphan;
-            found = isOrphan && (holder.Granted == mode || Mutated(LockTableMutations.OrphansInAnyMode)) ? holder : null;
+            found = isOrphan && holder.Granted == mode ? holder : null;
+            if (Mutants.IsOn(_options.Mutations, LockTableMutations.OrphansInAnyMode) && isOrphan)
+            {
+                found = holder;
+            }
         }
 
         if (found is null)

@@ -49,7 +49,12 @@ public sealed partial class LockTable
             resource.ValueNotValid = true; // until a holder can vouch for it
         }
 
-        RangeTerms? range = TakeOver(claim.Range, RangeMutations.RecoveryShrinks);
+        RangeTerms? range = claim.Range;
+        if (Mutants.IsOn(_options.RangeMutations, RangeMutations.RecoveryShrinks) && range is not null)
+        {
+            range = range with { Range = range.Range with { Last = range.Range.First } };
+        }
+
         LockMode certain = CertainMode(claim);
         Invariant.Check(!IsExcluded(resource, claim.Id, certain, range), "adopted locks are compatible");
         TableLock adopted = Rent(claim.Id, resource, parent, claim.Operation, range);
@@ -167,8 +172,12 @@ public sealed partial class LockTable
     private void TakeClaimedValue(TableResource resource, in LockClaim claim)
     {
         bool mayBeDemoted = claim.Requested is not null && (claim.Flags & LockFlags.ConvDeadlk) != 0;
-        bool staysAbove = claim.Granted > LockMode.CR && (claim.Requested ?? claim.Granted) > LockMode.CR && !mayBeDemoted;
-        bool isCertain = staysAbove || Mutated(LockTableMutations.AnyCopyIsValid);
+        bool isCertain = claim.Granted > LockMode.CR && (claim.Requested ?? claim.Granted) > LockMode.CR && !mayBeDemoted;
+        if (Mutants.IsOn(_options.Mutations, LockTableMutations.AnyCopyIsValid))
+        {
+            isCertain = true;
+        }
+
         if (claim.Value.IsEmpty || (resource.ValueIsCertain && !isCertain))
         {
             return;
@@ -242,7 +251,13 @@ public sealed partial class LockTable
             RestoreBelieved(resource);
         }
 
-        Rescan(resource, anyOrder: resource.OrderLost && !Mutated(LockTableMutations.OrderKeptByNewMaster));
+        bool anyOrder = resource.OrderLost;
+        if (Mutants.IsOn(_options.Mutations, LockTableMutations.OrderKeptByNewMaster))
+        {
+            anyOrder = false;
+        }
+
+        Rescan(resource, anyOrder);
         if (resource.OrderLost)
         {
             resource.OrderLost = false;

@@ -37,10 +37,12 @@ public sealed partial class LockTable
         {
             TableLock overdue = _deadlines.Earliest!;
             _deadlines.Remove(overdue);
-            if (overdue.State == TableLockState.Waiting || !Mutated(LockTableMutations.ConversionsWaitOn))
+            if (Mutants.IsOn(_options.Mutations, LockTableMutations.ConversionsWaitOn) && overdue.IsHeld)
             {
-                EndWait(overdue, LockStatus.TimedOut);
+                continue;
             }
+
+            EndWait(overdue, LockStatus.TimedOut);
         }
     }
 
@@ -77,14 +79,25 @@ public sealed partial class LockTable
             return LockCallResult.Busy;
         }
 
-        if (released.HasSubLocks && !Mutated(LockTableMutations.SubLocksGoWithParent))
+        bool isParent = released.HasSubLocks;
+        if (Mutants.IsOn(_options.Mutations, LockTableMutations.SubLocksGoWithParent))
+        {
+            isParent = false;
+        }
+
+        if (isParent)
         {
             return LockCallResult.HasSubLocks;
         }
 
         TableResource resource = released.Resource!;
         bool writes = released.IsHeld && ValueBlockRules.OnUnlock(released.Granted) == ValueTransfer.Written;
-        if ((writes || Mutated(LockTableMutations.ReadersWriteValue)) && !TryWriteValue(resource, flags, value))
+        if (Mutants.IsOn(_options.Mutations, LockTableMutations.ReadersWriteValue))
+        {
+            writes = true;
+        }
+
+        if (writes && !TryWriteValue(resource, flags, value))
         {
             return LockCallResult.InvalidArgument;
         }
@@ -109,10 +122,12 @@ public sealed partial class LockTable
             EndUngranted(ended, status);
         }
 
-        if (!Mutated(LockTableMutations.CancelGrantsNobody))
+        if (Mutants.IsOn(_options.Mutations, LockTableMutations.CancelGrantsNobody))
         {
-            Rescan(resource, anyOrder: false);
+            return;
         }
+
+        Rescan(resource, anyOrder: false);
     }
 
     // A converter stands among the holders again, in the mode it has.
@@ -138,6 +153,13 @@ public sealed partial class LockTable
             converted.Id, converted.Operation, status, converted.Granted, converted.Token, IsKnownDemoted(converted)));
     }
 
-    private bool IsKnownDemoted(TableLock converted) =>
-        converted.Is(LockAttributes.Demoted) && !Mutated(LockTableMutations.DemotionUntold);
+    private bool IsKnownDemoted(TableLock converted)
+    {
+        if (Mutants.IsOn(_options.Mutations, LockTableMutations.DemotionUntold))
+        {
+            return false;
+        }
+
+        return converted.Is(LockAttributes.Demoted);
+    }
 }

@@ -206,5 +206,14 @@ public sealed partial class LockTable
 
     private bool Exists(LockId id) => PlaceOf(id) >= 0 || _locks.Find(id) is not null;
 
-    private bool Mutated(LockTableMutations mutation) => (_options.Mutations & mutation) != 0;
+    private FencingToken IssueToken(FencingToken former, bool isNew)
+    {
+        _tokenCounter++;
+        if (Mutants.IsOn(_options.Mutations, LockTableMutations.TokensKept) && !isNew)
+        {
+            return former;
+        }
+
+        return FencingToken.Compose(Generation, _tokenCounter);
+    }
 }

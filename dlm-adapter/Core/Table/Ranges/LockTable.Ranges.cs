@@ -191,7 +191,7 @@ public sealed partial class LockTable
         for (RangeEntry? holder = null; (holder = blocked.Index.NextInWay(blocked, wanted, holder)) is not null;)
         {
             TellOne(holder.Lock, wanted);
-            if (blocked.Index.Mutated(RangeMutations.OneHolderNotified))
+            if (Mutants.IsOn(blocked.Index.Mutations, RangeMutations.OneHolderNotified))
             {
                 return;
             }
@@ -235,15 +235,5 @@ public sealed partial class LockTable
         List<LockRecord> locks = [.. holders.Select(ToRecord), .. queued];
         bool? isValid = resource.Value is null ? null : !resource.ValueNotValid;
         return new ResourceView(PathOf(resource), isValid, locks, index.Count - locks.Count);
-    }
-
-    private RangeTerms? TakeOver(RangeTerms? terms, RangeMutations mutation)
-    {
-        if (terms is not null && (_options.RangeMutations & mutation) != 0)
-        {
-            return terms with { Range = terms.Range with { Last = terms.Range.First } };
-        }
-
-        return terms;
     }
 }

@@ -51,7 +51,7 @@ internal static class RangeBlockers
                 }
             }
 
-            if (waiter.Index.Mutated(RangeMutations.QueueHiddenFromSearch))
+            if (Mutants.IsOn(waiter.Index.Mutations, RangeMutations.QueueHiddenFromSearch))
             {
                 return;
             }

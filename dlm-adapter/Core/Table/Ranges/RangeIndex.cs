@@ -14,7 +14,7 @@ internal sealed class RangeIndex(RangeMutations mutations)
     /// <summary>How many locks the resource has, in all queues.</summary>
     public int Count { get; private set; }
 
-    public bool Mutated(RangeMutations mutation) => (mutations & mutation) != 0;
+    public RangeMutations Mutations => mutations;
 
     /// <summary>Gives a lock its entry, which is in no tree yet.</summary>
     public RangeEntry Enter(TableLock added, RangeTerms? terms)
@@ -70,7 +70,7 @@ internal sealed class RangeIndex(RangeMutations mutations)
     {
         _queued!.Remove(queued);
         queued.Turn = long.MaxValue;
-        if (Mutated(RangeMutations.CancelGrantsNothing))
+        if (Mutants.IsOn(Mutations, RangeMutations.CancelGrantsNothing))
         {
             return;
         }
@@ -96,7 +96,7 @@ internal sealed class RangeIndex(RangeMutations mutations)
     public RangeEntry? NextInWay(RangeEntry asker, LockMode mode, RangeEntry? after = null)
     {
         LockRange range = asker.Range;
-        if (Mutated(RangeMutations.LastPositionIgnored) && range.Last > range.First)
+        if (Mutants.IsOn(Mutations, RangeMutations.LastPositionIgnored) && range.Last > range.First)
         {
             range = range with { Last = range.Last - 1 };
         }
@@ -110,7 +110,7 @@ internal sealed class RangeIndex(RangeMutations mutations)
     /// <summary>The next queued operation that must be granted before the asker's, after the previous result.</summary>
     public RangeEntry? NextAhead(RangeEntry asker, RangeEntry? after = null)
     {
-        if (Mutated(RangeMutations.WaitersOvertaken))
+        if (Mutants.IsOn(Mutations, RangeMutations.WaitersOvertaken))
         {
             return null;
         }
@@ -141,12 +141,12 @@ internal sealed class RangeIndex(RangeMutations mutations)
             }
         }
 
-        if (Mutated(RangeMutations.GrowsOverHolders))
+        if (Mutants.IsOn(Mutations, RangeMutations.GrowsOverHolders))
         {
             last = ulong.MaxValue;
         }
 
-        if (Mutated(RangeMutations.GrowsOverWaiters))
+        if (Mutants.IsOn(Mutations, RangeMutations.GrowsOverWaiters))
         {
             return new LockRange(first, last);
         }

@@ -71,13 +71,8 @@ public sealed partial class LockTable
         root.Operation = operation;
         root.Flags = flags;
         root.Granted = mode;
-        root.Told = Mutated(LockTableMutations.NoticesOutliveGrants) ? root.Told : (byte)0;
-        _tokenCounter++;
-        if (isNew || !Mutated(LockTableMutations.TokensKept))
-        {
-            root.Token = FencingToken.Compose(Generation, _tokenCounter);
-        }
-
+        ForgetNotices(ref root.Told);
+        root.Token = IssueToken(root.Token, isNew);
         Grants++;
         Completions.Add(new LockCompletion(root.Holder, operation, LockStatus.Granted, mode, root.Token));
     }

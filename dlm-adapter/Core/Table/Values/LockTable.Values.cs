@@ -63,7 +63,12 @@ public sealed partial class LockTable
         }
 
         SetValue(resource, contents, (resource.Value?.Sequence ?? 0) + 1);
-        resource.ValueNotValid &= Mutated(LockTableMutations.InvalidAfterWrite);
+        if (Mutants.IsOn(_options.Mutations, LockTableMutations.InvalidAfterWrite))
+        {
+            return true;
+        }
+
+        resource.ValueNotValid = false;
         return true;
     }
 
