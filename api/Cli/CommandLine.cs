@@ -9,6 +9,7 @@ using Cluster.Api.Cli.Commands.Recovery;
 using Cluster.Api.Cli.Commands.Settings;
 using Cluster.Api.Cli.Completion;
 using Cluster.Api.Cli.Demo;
+using Cluster.Api.Cli.Demo.Gfs2;
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Cli.Import;
 using Cluster.Api.Cli.Locking;
@@ -20,7 +21,7 @@ namespace Cluster.Api.Cli;
 /// <summary>The command line as a whole.</summary>
 internal static class CommandLine
 {
-    public static RootCommand Build(CommonOptions common, CliConsole console)
+    public static RootCommand Build(CommonOptions common, CliConsole console, Func<string, IDemoGuests>? guestsWithKernel = null)
     {
         var switches = new SwitchCommand(common, console);
         var root = new RootCommand(
@@ -62,17 +63,17 @@ internal static class CommandLine
             new PkiCommand(common, console).Build(),
             new DiskCommand(common, console).Build(),
             new ImportCommand(common, console).Build(),
-            new DemoCommands(common, console).Build(),
+            new DemoCommands(common, console, guestsWithKernel).Build(),
             new CompletionCommand(console).Build(),
         };
         common.AddTo(root);
         return root;
     }
 
-    public static async Task<int> RunAsync(string[] args, CliConsole console)
+    public static async Task<int> RunAsync(string[] args, CliConsole console, Func<string, IDemoGuests>? guestsWithKernel = null)
     {
         var common = new CommonOptions();
-        RootCommand root = Build(common, console);
+        RootCommand root = Build(common, console, guestsWithKernel);
         new NodeNames(common, console).AddTo(root);
         if (Flags.IsQuestion(args))
         {

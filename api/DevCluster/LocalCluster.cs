@@ -50,7 +50,7 @@ public sealed class LocalCluster : IAsyncDisposable
     /// <summary>The workloads end in good order when this file is there.</summary>
     public string StopFile => Path.Combine(Options.Folder, "stop");
 
-    /// <summary>Whether the nodes are the emulated machines of a <see cref="Guests.GuestCluster"/>.</summary>
+    /// <summary>Whether the nodes are emulated machines.</summary>
     public bool IsInGuests => Options.Machines is not null;
 
     /// <summary>What plays the BMCs.</summary>

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Cluster.Api.Contract;
 using Cluster.Tests.DevCluster;
-using Cluster.Tests.DevCluster.Guests;
 
 namespace Cluster.Api.Cli.Demo;
 
@@ -11,7 +10,7 @@ internal static class ClusterForming
     private static readonly string[] s_managers = ["in-process", "user-space"];
 
     /// <summary>How long one step may take: machines boot beside workloads that leave no CPU idle.</summary>
-    public static TimeSpan StepLimit(LocalCluster cluster) => cluster.IsInGuests ? Guest.DefaultLimit : TimeSpan.FromSeconds(90);
+    public static TimeSpan StepLimit(LocalCluster cluster) => cluster.IsInGuests ? GuestLimits.Step : TimeSpan.FromSeconds(90);
 
     /// <summary>Waits until all nodes are up and all groups are ready with a member on each node.</summary>
     /// <exception cref="DemoFailedException">It took too long; the message says what was still missing.</exception>

@@ -3,7 +3,6 @@ using Cluster.Api.Cli.Demo.Gfs2;
 using Cluster.Api.Cli.Http;
 using Cluster.Tests.DevCluster;
 using Cluster.Tests.DevCluster.Counters;
-using Cluster.Tests.DevCluster.Guests;
 
 namespace Cluster.Api.Cli.Demo;
 
@@ -11,16 +10,16 @@ namespace Cluster.Api.Cli.Demo;
 internal static class DemoCommand
 {
     /// <summary>Prints the steps to <paramref name="output"/>, and the report to <paramref name="json"/> if there is one.</summary>
-    public static async Task<int> RunAsync(DemoSettings settings, TextWriter output, TextWriter? json, CancellationToken cancellation)
+    public static async Task<int> RunAsync(
+        DemoSettings settings, IDemoGuests? guests, TextWriter output, TextWriter? json, CancellationToken cancellation)
     {
-        if (settings.GuestKernel is not null && GuestImage.Missing(settings.GuestKernel) is { } missing)
+        if (guests?.Missing() is { } missing)
         {
             throw new CliException(ExitCode.Refused, $"The demo can't start: {missing}.");
         }
 
         string folder = DemoFolder.Create("cluster-demo-");
-        GuestCluster? guests = null;
-        SharedFileSystem? fileSystem = null;
+        ISharedFileSystem? fileSystem = null;
         LocalCluster? cluster = null;
         Failover? failover = null;
         List<string> problems = [];
@@ -29,15 +28,13 @@ internal static class DemoCommand
         try
         {
             Stopwatch clock = Stopwatch.StartNew();
-            if (settings.GuestKernel is { } kernel)
+            if (guests is not null)
             {
-                GuestClusterOptions options = settings.Cluster.InGuests(folder, kernel);
-                output.WriteLine($"booting 3 emulated guests with kernel {kernel}; timing: {options.Timing}");
-                guests = await GuestCluster.StartAsync(options, cancellation).ConfigureAwait(false);
-                fileSystem = new SharedFileSystem(guests, output);
+                fileSystem = await guests.BootAsync(settings.Cluster.In(folder), output, cancellation).ConfigureAwait(false);
             }
 
-            cluster = guests?.Local ?? await LocalCluster.StartAsync(Processes(settings, folder), cancellation).ConfigureAwait(false);
+            cluster = fileSystem?.Local
+                ?? await LocalCluster.StartAsync(Processes(settings, folder), cancellation).ConfigureAwait(false);
             output.WriteLine($"starting {cluster.Nodes.Count} nodes on the {settings.Cluster.Engine} engine; BMCs: {cluster.BmcKind}");
             failover = new Failover(cluster, settings, output, fileSystem);
             await failover.RunAsync(clock, cancellation).ConfigureAwait(false);
@@ -78,7 +75,7 @@ internal static class DemoCommand
                 {
                     if (!left)
                     {
-                        await (guests ?? (IAsyncDisposable)cluster).DisposeAsync().ConfigureAwait(false);
+                        await (fileSystem ?? (IAsyncDisposable)cluster).DisposeAsync().ConfigureAwait(false);
                     }
                 }
             }
@@ -152,7 +149,7 @@ internal static class DemoCommand
         }
     }
 
-    private static DemoReport Judge(LocalCluster cluster, Failover failover, SharedFileSystem? fileSystem, List<string> problems)
+    private static DemoReport Judge(LocalCluster cluster, Failover failover, ISharedFileSystem? fileSystem, List<string> problems)
     {
         CounterAudit audit = CounterAudit.Run(cluster.SharedFolder, cluster.Nodes.Select(node => node.Journal));
         problems.AddRange(audit.Problems);

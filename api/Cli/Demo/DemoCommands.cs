@@ -1,15 +1,15 @@
 using System.CommandLine;
 using System.Runtime.InteropServices;
 using Cluster.Api.Cli.Commands;
+using Cluster.Api.Cli.Demo.Gfs2;
 using Cluster.Api.Cli.Demo.Workload;
 using Cluster.Tests.BmcSimulator;
 using Cluster.Tests.DevCluster;
-using Cluster.Tests.DevCluster.Guests;
 
 namespace Cluster.Api.Cli.Demo;
 
 /// <summary><c>clusterctl demo</c>, <c>demo up</c>, and the hidden commands that play a node's workload and BMC.</summary>
-internal sealed class DemoCommands(CommonOptions common, CliConsole console)
+internal sealed class DemoCommands(CommonOptions common, CliConsole console, Func<string, IDemoGuests>? guestsWithKernel)
 {
     private const string Name = "demo";
 
@@ -65,7 +65,7 @@ internal sealed class DemoCommands(CommonOptions common, CliConsole console)
                 + "Needs the guests' image, which './cluster demo --gfs2' builds in a checkout.",
         };
         Option<string> kernel = new("--kernel") { DefaultValueFactory = _ => "6.1", Description = "With --gfs2: the guests' kernel." };
-        kernel.AcceptOnlyFromAmong([.. GuestImage.Kernels]);
+        kernel.AcceptOnlyFromAmong([.. GuestLimits.Kernels]);
 
         Command demo = new(
             Name,
@@ -88,6 +88,17 @@ internal sealed class DemoCommands(CommonOptions common, CliConsole console)
         });
         demo.SetAction((arguments, _) =>
         {
+            IDemoGuests? guests = null;
+            if (arguments.GetValue(gfs2))
+            {
+                if (guestsWithKernel is null)
+                {
+                    GuestTool.ReplaceThisProcess();
+                }
+
+                guests = guestsWithKernel(arguments.GetRequiredValue(kernel));
+            }
+
             DemoSettings settings = new(
                 arguments.GetValue(report)?.FullName,
                 arguments.GetValue(keep),
@@ -100,13 +111,10 @@ internal sealed class DemoCommands(CommonOptions common, CliConsole console)
                     "leader-dies-midway" => DemoBreak.LeaderDiesMidway,
                     _ => DemoBreak.None,
                 },
-                Choices(arguments))
-            {
-                GuestKernel = arguments.GetValue(gfs2) ? arguments.GetRequiredValue(kernel) : null,
-            };
+                Choices(arguments));
             bool json = arguments.GetValue(common.Json);
-            return UntilSignalAsync(
-                ended => DemoCommand.RunAsync(settings, json ? console.Error : console.Out, json ? console.Out : null, ended));
+            return UntilSignalAsync(ended =>
+                DemoCommand.RunAsync(settings, guests, json ? console.Error : console.Out, json ? console.Out : null, ended));
         });
         return demo;
     }

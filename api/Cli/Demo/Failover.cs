@@ -7,7 +7,8 @@ using Cluster.Tests.Support;
 namespace Cluster.Api.Cli.Demo;
 
 /// <summary>The failover itself: one node hangs, the others prove it off and take over what it held, it comes back.</summary>
-internal sealed partial class Failover(LocalCluster cluster, DemoSettings settings, TextWriter output, SharedFileSystem? fileSystem)
+internal sealed partial class Failover(
+    LocalCluster cluster, DemoSettings settings, TextWriter output, ISharedFileSystem? fileSystem)
 {
     private static readonly TimeSpan s_work = TimeSpan.FromSeconds(2);
     private static readonly string[] s_groups = [LocalCluster.InProcessSpace, LocalCluster.UserSpaceSpace];
@@ -84,7 +85,7 @@ internal sealed partial class Failover(LocalCluster cluster, DemoSettings settin
         await FencedAsync(events, victim, lost, cancellation).ConfigureAwait(false);
         if (fileSystem is not null)
         {
-            await RestartedAsync(events, victim.Name, [.. s_groups, SharedFileSystem.Space], cancellation).ConfigureAwait(false);
+            await RestartedAsync(events, victim.Name, [.. s_groups, ISharedFileSystem.Space], cancellation).ConfigureAwait(false);
         }
 
         await GrantingAsync(takeOvers, victim, stopped, cancellation).ConfigureAwait(false);

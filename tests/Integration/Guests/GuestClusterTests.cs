@@ -68,7 +68,7 @@ public sealed class GuestClusterTests
         ProcessResult demo = await ProcessRunner.RunAsync(
             "env",
             [
-                $"CLUSTER_GUESTS={GuestImage.Folder}", ProgramPaths.Clusterctl,
+                $"CLUSTER_GUESTS={GuestImage.Folder}", $"CLUSTER_CHECKOUT={RepositoryLayout.Root}", ProgramPaths.Clusterctl,
                 "demo", "--gfs2", "--kernel", kernel, "--stop", stop, "--json",
             ],
             TimeSpan.FromMinutes(15));

@@ -1,4 +1,4 @@
-using Cluster.Api.Cli.Demo.Gfs2;
+using Cluster.Tests.DevCluster.Guests;
 
 namespace Cluster.Api.Cli.Tests;
 
@@ -26,5 +26,5 @@ public sealed class DemoGfs2Tests
     [InlineData(false, 2, 1, 3)]
     [InlineData(false, 0)]
     public void The_counter_may_have_one_increment_in_doubt_and_lose_none(bool isExact, int counter, params int[] confirmed) =>
-        Assert.Equal(isExact, SharedFileSystem.IsExact(counter, [.. confirmed.Select(value => (long)value)]));
+        Assert.Equal(isExact, Gfs2Check.IsCounterExact(counter, [.. confirmed.Select(value => (long)value)]));
 }

@@ -1,6 +1,8 @@
 using System.Runtime.InteropServices;
+using Cluster.Api.Cli.Demo.Gfs2;
 using Cluster.Benchmarks.Api;
 using Cluster.Benchmarks.Consensus;
+using Cluster.Benchmarks.Demo;
 using Cluster.Benchmarks.Detection;
 using Cluster.Benchmarks.Fencing;
 using Cluster.Benchmarks.Kernel;
@@ -14,6 +16,12 @@ using Cluster.Tests.DevCluster;
 if (args is [NodeProgram.Command, .. string[] node])
 {
     return await NodeProgram.RunAsync(node);
+}
+
+// The demo handles signals itself.
+if (args is [GuestTool.Command, .. string[] demo])
+{
+    return await DemoGuests.RunAsync(demo);
 }
 
 const string Usage = "usage: cluster-bench consensus|detection|scale|fencing|locks|api|kernel [OPTIONS]; --help after one of them for its options";

@@ -1,15 +1,16 @@
 using System.Globalization;
+using Cluster.Api.Cli.Demo;
+using Cluster.Api.Cli.Demo.Gfs2;
+using Cluster.Tests.DevCluster;
 using Cluster.Tests.DevCluster.Guests;
 using Cluster.Tests.Support;
 
-namespace Cluster.Api.Cli.Demo.Gfs2;
+namespace Cluster.Benchmarks.Demo;
 
 /// <summary>The kernel's part of <c>demo --gfs2</c>: GFS2 on the guests' shared disk, with a workload of its own.</summary>
-internal sealed class SharedFileSystem(GuestCluster cluster, TextWriter output)
+internal sealed class SharedFileSystem(GuestCluster cluster, TextWriter output) : ISharedFileSystem
 {
-    /// <summary>The name of the file system, and so of its lock space and group.</summary>
-    public const string Space = "demo-gfs2";
-
+    private const string Space = ISharedFileSystem.Space;
     private const string Disk = "/dev/shared0";
     private const string Holding = "holding";
     private const string StopFile = "gfs2.stop";
@@ -35,10 +36,10 @@ internal sealed class SharedFileSystem(GuestCluster cluster, TextWriter output)
     private readonly List<GuestJob> _workloads = [];
     private readonly List<(string Node, GuestJob Job)> _waiters = [];
 
-    /// <summary>Set once the file system is unmounted and checked.</summary>
+    public LocalCluster Local => cluster.Local;
+
     public Gfs2Report? Report { get; private set; }
 
-    /// <summary>Makes the file system, mounts it in all guests and starts their workloads.</summary>
     public async Task StartAsync(CancellationToken cancellation)
     {
         string format = $"mkfs.gfs2 -OK -p lock_dlm -t {GuestCluster.Name}:{Space} -j {cluster.Guests.Count} -J 8 {Disk}";
@@ -50,7 +51,6 @@ internal sealed class SharedFileSystem(GuestCluster cluster, TextWriter output)
         }
     }
 
-    /// <summary>Has the others wait for the lock of the node that will hang, with all clocks set for the timeline.</summary>
     public async Task WatchAsync(string victim, CancellationToken cancellation)
     {
         foreach (Guest guest in cluster.Guests)
@@ -64,13 +64,11 @@ internal sealed class SharedFileSystem(GuestCluster cluster, TextWriter output)
         }
     }
 
-    /// <summary>The first grant of the watched lock, if there was one yet.</summary>
     public TakeOver? FirstTakeOver() => _waiters
         .Where(waiter => waiter.Job.Completion is { IsCompleted: true, Result.ExitCode: 0 })
         .Select(waiter => new TakeOver("kernel", waiter.Node, "", DateTime.UnixEpoch.AddTicks(10 * Number(waiter.Job.Output))))
         .MinBy(takeOver => takeOver.At);
 
-    /// <summary>Shows the survivor's account of the journal replay, and mounts again on the node that has rebooted.</summary>
     public async Task ReturnAsync(string victim, CancellationToken cancellation)
     {
         foreach (Guest guest in cluster.Guests.Where(guest => guest.Name != victim))
@@ -86,7 +84,6 @@ internal sealed class SharedFileSystem(GuestCluster cluster, TextWriter output)
         await MountAsync(cluster.Guests.First(guest => guest.Name == victim), cancellation).ConfigureAwait(false);
     }
 
-    /// <summary>Stops the workloads, audits the counter, unmounts everywhere and checks the disk.</summary>
     public async Task FinishAsync(CancellationToken cancellation)
     {
         await File.WriteAllTextAsync(Path.Combine(cluster.Folder, StopFile), "", cancellation).ConfigureAwait(false);
@@ -118,12 +115,11 @@ internal sealed class SharedFileSystem(GuestCluster cluster, TextWriter output)
         Report = new Gfs2Report(
             (await first.RunAsync("uname -r", cancellation).ConfigureAwait(false)).Trim(),
             confirmed.Length,
-            IsExact(counter, confirmed),
+            Gfs2Check.IsCounterExact(counter, confirmed),
             Gfs2Check.IsClean(check),
             cluster.Guests.Sum(guest => guest.Power.Done.Count(done => done == "off")));
     }
 
-    /// <summary>What is wrong with the result, in words.</summary>
     public IEnumerable<string> Problems()
     {
         if (Report is { CounterExact: false })
@@ -142,10 +138,7 @@ internal sealed class SharedFileSystem(GuestCluster cluster, TextWriter output)
         }
     }
 
-    /// <summary>Two holders at once would confirm the same value, and so would the successor of a lost write.</summary>
-    internal static bool IsExact(long counter, IReadOnlyCollection<long> confirmed) =>
-        confirmed.Count > 0 && confirmed.Distinct().Count() == confirmed.Count && confirmed.Max() <= counter
-        && counter - confirmed.Count <= 1;
+    public ValueTask DisposeAsync() => cluster.DisposeAsync();
 
     private static long Number(string text) => long.Parse(text, CultureInfo.InvariantCulture);
 

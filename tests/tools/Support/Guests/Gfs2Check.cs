@@ -16,6 +16,11 @@ public static partial class Gfs2Check
     /// </summary>
     public static bool HasOnlyWrongTotals(ProcessResult fsck) => WrongTotals().IsMatch(fsck.Error) && ShowsOnlyProgress(fsck);
 
+    /// <summary>Two holders at once would confirm the same value, and so would the successor of a lost write.</summary>
+    public static bool IsCounterExact(long counter, IReadOnlyCollection<long> confirmed) =>
+        confirmed.Count > 0 && confirmed.Distinct().Count() == confirmed.Count && confirmed.Max() <= counter
+        && counter - confirmed.Count <= 1;
+
     private static bool ShowsOnlyProgress(ProcessResult fsck) => Steps().IsMatch(Percentage().Replace(fsck.Output, ""));
 
     [GeneratedRegex(@"\r\d+ percent complete\.\r")]

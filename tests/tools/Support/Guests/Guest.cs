@@ -16,7 +16,7 @@ public sealed class Guest
     internal Guest(NodeDefinition node, string kernel, string startUp) => (Node, Kernel, _startUp) = (node, kernel, startUp);
 
     /// <summary>How long a command or a boot may take, unless the caller names a limit.</summary>
-    public static TimeSpan DefaultLimit { get; } = TimeSpan.FromMinutes(ProgramPaths.AreNative ? 3 : 10);
+    public static TimeSpan DefaultLimit => GuestLimits.Step;
 
     /// <summary>Its node. The folder holds the console's and the services' logs, and is <c>/host/NAME</c> in the guest.</summary>
     public NodeDefinition Node { get; }

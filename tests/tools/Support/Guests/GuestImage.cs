@@ -16,7 +16,7 @@ public static class GuestImage
     public static string Root => Path.Combine(Folder, "root");
 
     /// <summary>The kernel series that Debian 12 offers.</summary>
-    public static IReadOnlyList<string> Kernels { get; } = ["6.1", "6.12"];
+    public static IReadOnlyList<string> Kernels => GuestLimits.Kernels;
 
     /// <summary>Null if guests can boot these kernels; else what is missing, and how to get it.</summary>
     public static string? Missing(params string[] kernels)

@@ -7,7 +7,7 @@
 set -euo pipefail
 [[ $# -ge 2 && -n $1 ]] || { echo "usage: guest-image.sh DIR KERNEL..." >&2; exit 2; }
 export PATH=$PATH:/usr/sbin:/sbin LC_ALL=C
-packaged=$(realpath "$(dirname "${BASH_SOURCE[0]}")/../../../packaging/kernel")
+packaged=$(realpath "$(dirname "${BASH_SOURCE[0]}")/../../../../packaging/kernel")
 mkdir -p "$1/debs"
 cd "$1"
 shift
