@@ -5,11 +5,9 @@ namespace Cluster.DotNext;
 /// <summary>The parts of one node that DotNext's threads and the owner's share. Used inside <see cref="Gate"/> only.</summary>
 internal sealed class Replica
 {
-    private readonly DotNextMutations _mutations;
-
     public Replica(RaftOptions options, RecoveredLog recovered, Gate gate, DotNextMutations mutations)
     {
-        _mutations = mutations;
+        Mutations = mutations;
         Options = options;
         Gate = gate;
         Log = new LocalLog(this, recovered);
@@ -56,7 +54,7 @@ internal sealed class Replica
     public ImmutableArray<NodeId> WantedRoster =>
         !Bootstrap.HasBegun ? [] : Log.IsNewcomer ? Log.Configuration.Voters.Remove(Self) : Log.Configuration.Voters;
 
-    public bool Breaks(DotNextMutations mutation) => (_mutations & mutation) != 0;
+    public DotNextMutations Mutations { get; }
 
     /// <summary>DotNext has made this node the leader.</summary>
     public Tenure BeginTenure()

@@ -133,7 +133,7 @@ internal sealed class LogReplay(
             throw new CorruptLogException(image.File, offset, $"record {_sequence + 1} is damaged, and a later segment exists");
         }
 
-        if (Breaks(StorageMutations.TornTailRefused))
+        if (Mutants.IsOn(mutations, StorageMutations.TornTailRefused))
         {
             throw new CorruptLogException(image.File, offset, $"record {_sequence + 1} is damaged");
         }
@@ -241,7 +241,7 @@ internal sealed class LogReplay(
         {
             var entry = new EntryPlace(image.Kept, offset);
             int place = (int)(record.Index - _firstEntry);
-            if (place >= 0 && place < _entries.Count && Breaks(StorageMutations.TruncationNotReplayed))
+            if (Mutants.IsOn(mutations, StorageMutations.TruncationNotReplayed) && place >= 0 && place < _entries.Count)
             {
                 _entries[place] = entry;
                 return true;
@@ -253,8 +253,6 @@ internal sealed class LogReplay(
         return true;
     }
 
-    private bool Breaks(StorageMutations mutation) => (mutations & mutation) != 0;
-
     private bool TryTruncate(ulong from)
     {
         if (!State.TryTruncate(from))
@@ -262,7 +260,7 @@ internal sealed class LogReplay(
             return false;
         }
 
-        if (Breaks(StorageMutations.TruncationNotReplayed))
+        if (Mutants.IsOn(mutations, StorageMutations.TruncationNotReplayed))
         {
             return true;
         }

@@ -107,11 +107,12 @@ public sealed partial class WriteAheadLog
         {
             byte[] image = replay.Image.Bytes;
             int unproven = replay.UnprovenFrom;
-            if ((mutations & StorageMutations.EndNotSettled) == 0)
+            if (Mutants.IsOn(mutations, StorageMutations.EndNotSettled))
             {
-                file.Write(unproven, image.AsSpan(unproven, replay.End - unproven));
+                unproven = replay.End;
             }
 
+            file.Write(unproven, image.AsSpan(unproven, replay.End - unproven));
             SegmentPreparer.Zero(file, replay.End, replay.Image.Used);
             SegmentPreparer.Zero(file, Math.Max(file.Length, replay.End), image.Length);
             file.Sync();

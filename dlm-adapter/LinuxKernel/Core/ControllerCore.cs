@@ -109,7 +109,7 @@ internal sealed class ControllerCore
             _events.End(space, KernelUse.Released);
         }
 
-        if (_mutation == ControllerMutation.ProcessExitAsEvidence)
+        if (Mutants.IsOn(_mutation, ControllerMutation.ProcessExitAsEvidence))
         {
             _events.Abandon(space);
         }

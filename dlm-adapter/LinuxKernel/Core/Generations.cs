@@ -18,7 +18,7 @@ internal sealed class Generations(
         space.Stop(effects);
         space.Departure = stopped.Departed.Count > 0 ? stopped.Reason : space.Departure;
 
-        if (mutation == ControllerMutation.StartBeforeFencing && stopped.Departed.Count > 0 && space.Nodes.Count > 0)
+        if (Mutants.IsOn(mutation, ControllerMutation.StartBeforeFencing) && stopped.Departed.Count > 0 && space.Nodes.Count > 0)
         {
             Peer[] departed = [.. space.Nodes.Values.Where(peer => stopped.Departed.Contains(new MemberId(peer.Member)))];
             Array.ForEach(departed, comms.RemoveFailed);
@@ -38,7 +38,7 @@ internal sealed class Generations(
         (space.Generation, space.Departure) = (started.Generation, null);
         Peer[] failed = [.. started.Departed.Where(member => member.Departure != DepartureCause.Left).Select(Peer.Of)];
 
-        if (mutation == ControllerMutation.CommsLeftInPlace)
+        if (Mutants.IsOn(mutation, ControllerMutation.CommsLeftInPlace))
         {
             failed = [];
         }
@@ -65,7 +65,7 @@ internal sealed class Generations(
         SetNodes(space, members);
         space.Configured = started.Generation;
 
-        if (mutation == ControllerMutation.StartBeforeBarrier)
+        if (Mutants.IsOn(mutation, ControllerMutation.StartBeforeBarrier))
         {
             space.Start(now, effects);
         }
@@ -87,7 +87,7 @@ internal sealed class Generations(
     {
         Peer[] gone = [.. space.Nodes.Values.Where(old => !members.Any(peer => peer.Member == old.Member))];
 
-        if (mutation == ControllerMutation.RejoinUnnoticed)
+        if (Mutants.IsOn(mutation, ControllerMutation.RejoinUnnoticed))
         {
             gone = [.. gone.Where(old => !members.Any(peer => peer.Node == old.Node))];
         }

@@ -91,7 +91,7 @@ internal sealed class KernelEvents(TimeSpan joinTimeout, List<Effect> effects, C
 
     public void Advance(Space space, MonotonicTime now)
     {
-        if (mutation == ControllerMutation.NoMountDeadline && space.Use == KernelUse.Joining)
+        if (Mutants.IsOn(mutation, ControllerMutation.NoMountDeadline) && space.Use == KernelUse.Joining)
         {
             space.AnswerBy = MonotonicTime.DistantFuture;
         }

@@ -40,12 +40,12 @@ internal sealed class Withdrawals(CommsTable comms, List<Effect> effects, Contro
 
         space.LeaveValue = UnseenValue;
 
-        if (mutation == ControllerMutation.UnseenReleaseAsClean)
+        if (Mutants.IsOn(mutation, ControllerMutation.UnseenReleaseAsClean))
         {
             space.LeaveValue = 0;
         }
 
-        if (mutation == ControllerMutation.UnseenReleaseAsWithdraw)
+        if (Mutants.IsOn(mutation, ControllerMutation.UnseenReleaseAsWithdraw))
         {
             space.LeaveValue = Recover;
         }
@@ -66,7 +66,7 @@ internal sealed class Withdrawals(CommsTable comms, List<Effect> effects, Contro
             space.Withdrawn[member.Node.Value] = Peer.Of(member);
         }
 
-        if (mutation == ControllerMutation.WithdrawDropped && !HasReleaseRecover)
+        if (Mutants.IsOn(mutation, ControllerMutation.WithdrawDropped) && !HasReleaseRecover)
         {
             space.Withdrawn.Clear();
         }
@@ -82,7 +82,7 @@ internal sealed class Withdrawals(CommsTable comms, List<Effect> effects, Contro
     {
         Peer? untold = space.Withdrawn.Values.ToList().Find(peer => !TryTellKernel(space, peer));
 
-        if (mutation == ControllerMutation.SharedCommsRemoved && untold is not null)
+        if (Mutants.IsOn(mutation, ControllerMutation.SharedCommsRemoved) && untold is not null)
         {
             effects.Add(new KernelEffect.RemoveComms(untold.Node));
         }

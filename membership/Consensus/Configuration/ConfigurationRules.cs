@@ -50,7 +50,12 @@ internal static class ConfigurationRules
 
         bool votersChange = !voters.Keys.SequenceEqual(current.Voters);
         bool votesChange = voters.Any(voter => voter.Value != current.VotesOf(voter.Key));
-        next = votersChange || (votesChange && (mutations & RaftMutations.ReweighsInOneStep) == 0)
+        if (Mutants.IsOn(mutations, RaftMutations.ReweighsInOneStep))
+        {
+            votesChange = false;
+        }
+
+        next = votersChange || votesChange
             ? new ClusterConfiguration(voters.Keys, current.Voters, learners, learnersNext, voters, VotesBy(current))
             : new ClusterConfiguration(voters.Keys, learners: learners, votes: voters);
         return null;

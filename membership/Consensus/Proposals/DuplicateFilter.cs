@@ -18,12 +18,11 @@ public sealed class DuplicateFilter<TOutcome>
     public const int SequencesPerSession = 1024;
 
     private readonly SortedDictionary<NodeId, List<Past>> _nodes = [];
-    private readonly bool _forgetsEverything;
+    private readonly RaftMutations _mutations;
 
     /// <summary>Makes an empty filter.</summary>
     /// <param name="mutations">Promises to break, for the simulator's canaries only.</param>
-    public DuplicateFilter(RaftMutations mutations = RaftMutations.None) =>
-        _forgetsEverything = (mutations & RaftMutations.AppliesDuplicates) != 0;
+    public DuplicateFilter(RaftMutations mutations = RaftMutations.None) => _mutations = mutations;
 
     /// <summary>How many sessions of a node are remembered: the newest. Part of the replicated state, so the same on every node.</summary>
     public int SessionsPerNode
@@ -45,7 +44,12 @@ public sealed class DuplicateFilter<TOutcome>
     /// <param name="outcome">The outcome when it is known.</param>
     public ProposalVerdict Judge(ProposalSession session, ulong sequence, out TOutcome? outcome)
     {
-        Past? past = _forgetsEverything ? null : Find(session);
+        Past? past = Find(session);
+        if (Mutants.IsOn(_mutations, RaftMutations.AppliesDuplicates))
+        {
+            past = null;
+        }
+
         if (past is not null && past.Outcomes.TryGetValue(sequence, out outcome))
         {
             return ProposalVerdict.Known;

@@ -60,7 +60,12 @@ public sealed partial class RaftNode
         }
 
         bool isUnderWay = _commit < _changeIndex || Configuration.IsJoint;
-        if (isUnderWay && !(Breaks(RaftMutations.ChangesDuringChange) && !Configuration.IsJoint))
+        if (Mutants.IsOn(_options.Mutations, RaftMutations.ChangesDuringChange))
+        {
+            isUnderWay = Configuration.IsJoint;
+        }
+
+        if (isUnderWay)
         {
             return $"another change is in progress ({Configuration} at index {ConfigurationIndex.Value}): wait until it is done";
         }
@@ -101,9 +106,16 @@ public sealed partial class RaftNode
 
     private bool IsAnswering(Peer peer) => _now <= peer.Progress.EchoedAt + _options.ElectionTimeoutMax;
 
-    private bool HasCaughtUp(Peer peer) =>
-        _log.LastIndex.Value - peer.Progress.Match.Value <= (ulong)_options.MaxPromotionLag
-        && (peer.IsSettled || Breaks(RaftMutations.TrustsNewcomers));
+    private bool HasCaughtUp(Peer peer)
+    {
+        bool isSettled = peer.IsSettled;
+        if (Mutants.IsOn(_options.Mutations, RaftMutations.TrustsNewcomers))
+        {
+            isSettled = true;
+        }
+
+        return isSettled && _log.LastIndex.Value - peer.Progress.Match.Value <= (ulong)_options.MaxPromotionLag;
+    }
 
     /// <summary>What stands in the log that was recovered. Before a snapshot's index nothing is ever undone, so nothing is kept.</summary>
     private ConfigurationHistory Recovered(RecoveredLog recovered)
@@ -132,21 +144,27 @@ public sealed partial class RaftNode
     private LogIndex AppendConfiguration(ClusterConfiguration configuration)
     {
         _changeIndex = Append(EntryKind.Configuration, ConfigurationCodec.Encode(configuration));
-        if (!Breaks(RaftMutations.AppliesConfigurationAtCommit))
+        if (Mutants.IsOn(_options.Mutations, RaftMutations.AppliesConfigurationAtCommit))
         {
-            _configurations.Add(_changeIndex, configuration);
-            ApplyConfiguration();
+            return _changeIndex;
         }
 
+        _configurations.Add(_changeIndex, configuration);
+        ApplyConfiguration();
         return _changeIndex;
     }
 
     // Entries of a leader were taken into the log.
     private void NoteConfigurations(EntryRange entries)
     {
+        if (Mutants.IsOn(_options.Mutations, RaftMutations.AppliesConfigurationAtCommit))
+        {
+            return;
+        }
+
         foreach (ref readonly LogEntry entry in entries.Span)
         {
-            if (entry.Kind == EntryKind.Configuration && !Breaks(RaftMutations.AppliesConfigurationAtCommit))
+            if (entry.Kind == EntryKind.Configuration)
             {
                 _configurations.Add(entry.Index, Decoded(entry));
                 ApplyConfiguration();
@@ -227,7 +245,7 @@ public sealed partial class RaftNode
     // The commit index has moved.
     private void ConfigurationCommitted(LogIndex before)
     {
-        if (Breaks(RaftMutations.AppliesConfigurationAtCommit))
+        if (Mutants.IsOn(_options.Mutations, RaftMutations.AppliesConfigurationAtCommit))
         {
             ApplyCommittedConfigurations(before);
         }

@@ -81,6 +81,14 @@ public sealed partial class RaftNode
     }
 
     // An answer in a later term says only that this term is over, whichever session it belongs to.
-    private bool IsOfThisSession(in RaftMessage answer, Peer peer) =>
-        answer.Session == peer.Session || answer.Term > _term || Breaks(RaftMutations.CountsOtherSessions);
+    private bool IsOfThisSession(in RaftMessage answer, Peer peer)
+    {
+        bool isOfThis = answer.Session == peer.Session || answer.Term > _term;
+        if (Mutants.IsOn(_options.Mutations, RaftMutations.CountsOtherSessions))
+        {
+            isOfThis = true;
+        }
+
+        return isOfThis;
+    }
 }

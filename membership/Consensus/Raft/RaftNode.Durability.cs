@@ -8,14 +8,26 @@ public sealed partial class RaftNode
     private ulong _persistedTicket;
     private ulong _hardStateTicket;
 
-    private bool AcknowledgesTooEarly => Breaks(RaftMutations.AcknowledgeBeforePersisted);
+    private bool IsHardStateDurable => IsPersisted(_hardStateTicket);
 
-    private bool IsHardStateDurable => AcknowledgesTooEarly || _hardStateTicket <= _persistedTicket;
+    private LogIndex DurableIndex
+    {
+        get
+        {
+            LogIndex durable = _log.DurableIndex;
+            if (Mutants.IsOn(_options.Mutations, RaftMutations.AcknowledgeBeforePersisted))
+            {
+                durable = _log.WrittenIndex;
+            }
 
-    private LogIndex DurableIndex =>
-        AcknowledgesTooEarly || (_role == LogRole.Leader && Breaks(RaftMutations.CountsOwnCopyEarly))
-            ? _log.WrittenIndex
-            : _log.DurableIndex;
+            if (Mutants.IsOn(_options.Mutations, RaftMutations.CountsOwnCopyEarly) && _role == LogRole.Leader)
+            {
+                durable = _log.WrittenIndex;
+            }
+
+            return durable;
+        }
+    }
 
     /// <inheritdoc/>
     public void Persisted(ulong ticket, MonotonicTime now)
@@ -78,8 +90,13 @@ public sealed partial class RaftNode
 
     private void WriteTruncation(LogIndex from)
     {
-        Invariant.Check(
-            from > _commit || Breaks(RaftMutations.TruncatesOnStaleAppend), "a committed entry is never removed");
+        bool mayRemove = from > _commit;
+        if (Mutants.IsOn(_options.Mutations, RaftMutations.TruncatesOnStaleAppend))
+        {
+            mayRemove = true;
+        }
+
+        Invariant.Check(mayRemove, "a committed entry is never removed");
         _log.Truncate(from);
         Effects.Writes.Add(LogWrite.Truncate(++_lastTicket, from));
         if (_configurations.Truncate(from))
@@ -95,9 +112,20 @@ public sealed partial class RaftNode
     private void SendOnceDurable(LogIndex index, in RaftMessage message) =>
         SendAfter(Math.Max(_hardStateTicket, _log.TicketCovering(index)), message);
 
+    private bool IsPersisted(ulong ticket)
+    {
+        bool isPersisted = ticket <= _persistedTicket;
+        if (Mutants.IsOn(_options.Mutations, RaftMutations.AcknowledgeBeforePersisted))
+        {
+            isPersisted = true;
+        }
+
+        return isPersisted;
+    }
+
     private void SendAfter(ulong ticket, in RaftMessage message)
     {
-        if (ticket <= _persistedTicket || AcknowledgesTooEarly)
+        if (IsPersisted(ticket))
         {
             Effects.Messages.Add(message);
         }

@@ -15,14 +15,34 @@ public sealed partial class RaftNode
     private MonotonicTime _askedForVotesAt;
     private bool _hasAskedForVotes;
 
-    private bool IsQuiet =>
-        (_now < _quietUntil || (_role == LogRole.Leader && _now < PromisedUntil()))
-        && !Breaks(RaftMutations.VotesWhileHearingLeader);
+    private bool IsQuiet
+    {
+        get
+        {
+            bool isQuiet = _now < _quietUntil || (_role == LogRole.Leader && _now < PromisedUntil());
+            if (Mutants.IsOn(_options.Mutations, RaftMutations.VotesWhileHearingLeader))
+            {
+                isQuiet = false;
+            }
 
+            return isQuiet;
+        }
+    }
 
     // A voter that restarts has forgotten what it promised; it keeps quiet as long as any promise can last.
-    private bool HasForgotten =>
-        _now < _rememberedSince + _abstention && !Breaks(RaftMutations.VotesRightAfterRestart);
+    private bool HasForgotten
+    {
+        get
+        {
+            bool hasForgotten = _now < _rememberedSince + _abstention;
+            if (Mutants.IsOn(_options.Mutations, RaftMutations.VotesRightAfterRestart))
+            {
+                hasForgotten = false;
+            }
+
+            return hasForgotten;
+        }
+    }
 
     // A voter that is on its way out is needed until that is committed: perhaps only those that go hold the entry that removes them
     // (thesis §4.2.2). It counts the new voters' ballots, not its own.
@@ -35,13 +55,18 @@ public sealed partial class RaftNode
     /// </summary>
     private void KeepQuiet()
     {
-        bool forgets = _now == _rememberedSince && Breaks(RaftMutations.VotesRightAfterRestart);
-        if (!forgets && !Breaks(RaftMutations.VotesWhileHearingLeader))
+        MonotonicTime until = _now + (_now == _rememberedSince ? _abstention : _options.ElectionTimeoutMin);
+        if (Mutants.IsOn(_options.Mutations, RaftMutations.VotesRightAfterRestart) && _now == _rememberedSince)
         {
-            TimeSpan patience = _now == _rememberedSince ? _abstention : _options.ElectionTimeoutMin;
-            _quietUntil = MonotonicTime.Max(_quietUntil, _now + patience);
+            until = _quietUntil;
         }
 
+        if (Mutants.IsOn(_options.Mutations, RaftMutations.VotesWhileHearingLeader))
+        {
+            until = _quietUntil;
+        }
+
+        _quietUntil = MonotonicTime.Max(_quietUntil, until);
         ResetElectionTimer();
     }
 
@@ -88,15 +113,16 @@ public sealed partial class RaftNode
             // No voter, or none any more: it waits for a leader.
             BecomeFollower(NodeId.None);
             ResetElectionTimer();
+            return;
         }
-        else if (Breaks(RaftMutations.SkipsPreVote))
+
+        if (Mutants.IsOn(_options.Mutations, RaftMutations.SkipsPreVote))
         {
             BecomeCandidate();
+            return;
         }
-        else
-        {
-            BecomePreCandidate();
-        }
+
+        BecomePreCandidate();
     }
 
     private void BecomePreCandidate()
@@ -183,7 +209,16 @@ public sealed partial class RaftNode
         }
     }
 
-    private bool IsUpToDate(in RaftMessage candidate) => _log.IsUpToDate(candidate.Index, candidate.LogTerm) || Breaks(RaftMutations.VotesForOutdatedLogs);
+    private bool IsUpToDate(in RaftMessage candidate)
+    {
+        bool isUpToDate = _log.IsUpToDate(candidate.Index, candidate.LogTerm);
+        if (Mutants.IsOn(_options.Mutations, RaftMutations.VotesForOutdatedLogs))
+        {
+            isUpToDate = true;
+        }
+
+        return isUpToDate;
+    }
 
     private void OnPreVoteRequest(in RaftMessage request)
     {

@@ -100,10 +100,12 @@ public sealed partial class RaftNode
     // It gives way to the later term, and elects anew. Without the answer both would stay: who hears it grants this node no pre-vote.
     private void SendToEarlierLeader(in RaftMessage answer)
     {
-        if (!Breaks(RaftMutations.IgnoresEarlierLeaders))
+        if (Mutants.IsOn(_options.Mutations, RaftMutations.IgnoresEarlierLeaders))
         {
-            Send(answer);
+            return;
         }
+
+        Send(answer);
     }
 
     /// <summary>Follows the sender, unless its term has passed.</summary>
@@ -131,7 +133,8 @@ public sealed partial class RaftNode
     private void Store(EntryRange entries)
     {
         ReadOnlySpan<LogEntry> span = entries.Span;
-        if (Breaks(RaftMutations.TruncatesOnStaleAppend) && span.Length > 0 && span[^1].Index < _log.LastIndex)
+        if (Mutants.IsOn(_options.Mutations, RaftMutations.TruncatesOnStaleAppend)
+            && span.Length > 0 && span[^1].Index < _log.LastIndex)
         {
             WriteTruncation(span[^1].Index.Next);
         }

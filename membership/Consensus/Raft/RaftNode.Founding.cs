@@ -70,8 +70,12 @@ public sealed partial class RaftNode
     {
         // A snapshot without a term is no voter's work: it was put there for a cluster that is to be founded anew from it.
         bool isEmpty = recovered.HardState.Term == Term.Zero && recovered.Entries.Count == 0;
-        bool asks = options.AsksFounders && (options.Mutations & RaftMutations.CountsLostLogs) == 0;
-        return !isEmpty || !asks ? LogBeginning.Begun
+        if (Mutants.IsOn(options.Mutations, RaftMutations.CountsLostLogs))
+        {
+            isEmpty = false;
+        }
+
+        return !isEmpty || !options.AsksFounders ? LogBeginning.Begun
             : recovered.HardState.VotedFor == ReadyMark ? LogBeginning.Ready
             : LogBeginning.Empty;
     }

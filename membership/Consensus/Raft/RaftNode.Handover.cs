@@ -40,7 +40,18 @@ public sealed partial class RaftNode
 
     private bool IsHandingOver => !_successor.IsNone;
 
-    private bool HasGivenUpPromise => IsHandingOver && !Breaks(RaftMutations.KeepsLeaseWhileHandingOver);
+    private bool HasGivenUpPromise
+    {
+        get
+        {
+            if (Mutants.IsOn(_options.Mutations, RaftMutations.KeepsLeaseWhileHandingOver))
+            {
+                return false;
+            }
+
+            return IsHandingOver;
+        }
+    }
 
     // Proposals are taken until the successor may be asked to stand, so that commits stop only for the election.
     private bool IsClosedForHandover => IsHandingOver && _now >= _handOverAt;
@@ -87,8 +98,12 @@ public sealed partial class RaftNode
 
     private void BeginHandover(NodeId to)
     {
-        bool waits = !Breaks(RaftMutations.KeepsLeaseWhileHandingOver);
-        _handOverAt = waits ? MonotonicTime.Max(_now, MonotonicTime.Max(_quietUntil, PromisedUntil())) : _now;
+        _handOverAt = MonotonicTime.Max(_now, MonotonicTime.Max(_quietUntil, PromisedUntil()));
+        if (Mutants.IsOn(_options.Mutations, RaftMutations.KeepsLeaseWhileHandingOver))
+        {
+            _handOverAt = _now;
+        }
+
         _giveUpAt = _handOverAt + _options.ElectionTimeoutMin;
         _askSuccessorAt = _handOverAt;
         _successor = to;
@@ -124,7 +139,7 @@ public sealed partial class RaftNode
             return;
         }
 
-        if (Breaks(RaftMutations.HonoursAbortedTransfers))
+        if (Mutants.IsOn(_options.Mutations, RaftMutations.HonoursAbortedTransfers))
         {
             return;
         }

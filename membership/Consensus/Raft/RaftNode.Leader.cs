@@ -100,7 +100,13 @@ public sealed partial class RaftNode
 
     private void TickLeader()
     {
-        if (_now > ConfirmedAt() + _options.ElectionTimeoutMax && !Breaks(RaftMutations.LeadsWithoutQuorum))
+        bool hasLostQuorum = _now > ConfirmedAt() + _options.ElectionTimeoutMax;
+        if (Mutants.IsOn(_options.Mutations, RaftMutations.LeadsWithoutQuorum))
+        {
+            hasLostQuorum = false;
+        }
+
+        if (hasLostQuorum)
         {
             // Check-quorum: a majority may follow somebody else by now.
             BecomeFollower(NodeId.None);
@@ -169,7 +175,12 @@ public sealed partial class RaftNode
         peer.Newcomer = response.Context;
         peer.HasLostLog = false;
         peer.IsSettled = response.Context == 0;
-        MonotonicTime stamp = Breaks(RaftMutations.CountsPromisesFromArrival) ? _now : response.SentAt;
+        MonotonicTime stamp = response.SentAt;
+        if (Mutants.IsOn(_options.Mutations, RaftMutations.CountsPromisesFromArrival))
+        {
+            stamp = _now;
+        }
+
         bool isNews = progress.Echoed(stamp);
         progress.Outgoing?.ReceiverSpoke(stamp);
         Promised(peer, stamp, response.Patience);
@@ -189,8 +200,13 @@ public sealed partial class RaftNode
     private void AdvanceLeaderCommit()
     {
         LogIndex reached = _peers.Electorate.Matched(DurableIndex);
-        if (reached <= _commit
-            || (_log.TermAt(reached) != _term && !Breaks(RaftMutations.CommitsOlderTermsByCount)))
+        bool commits = reached > _commit && _log.TermAt(reached) == _term;
+        if (Mutants.IsOn(_options.Mutations, RaftMutations.CommitsOlderTermsByCount))
+        {
+            commits = reached > _commit;
+        }
+
+        if (!commits)
         {
             return;
         }

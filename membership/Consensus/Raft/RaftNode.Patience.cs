@@ -60,7 +60,7 @@ public sealed partial class RaftNode
         KeepPromise();
         bool isShorter = next.ElectionTimeoutMin < _options.ElectionTimeoutMin;
         _options = next;
-        if (isShorter && Breaks(RaftMutations.ShortensPatienceAtOnce))
+        if (Mutants.IsOn(_options.Mutations, RaftMutations.ShortensPatienceAtOnce) && isShorter)
         {
             _quietUntil = MonotonicTime.Min(_quietUntil, _now + next.ElectionTimeoutMin);
         }
@@ -81,8 +81,12 @@ public sealed partial class RaftNode
     {
         TimeSpan told = patience <= TimeSpan.Zero ? _untoldPatience : patience;
         told = told < LongestPatience ? told : LongestPatience;
-        TimeSpan counted = Breaks(RaftMutations.CountsOwnPatience) ? _options.ElectionTimeoutMin : told;
-        return TimeSpan.FromTicks((long)(counted.Ticks / _options.ClockRateBound));
+        if (Mutants.IsOn(_options.Mutations, RaftMutations.CountsOwnPatience))
+        {
+            told = _options.ElectionTimeoutMin;
+        }
+
+        return TimeSpan.FromTicks((long)(told.Ticks / _options.ClockRateBound));
     }
 
     /// <summary>Takes note, on a leader, of what a voter promised when something sent at <paramref name="stamp"/> reached it.</summary>

@@ -69,7 +69,12 @@ public sealed partial class RaftNode
             return;
         }
 
-        MonotonicTime confirmedAt = Breaks(RaftMutations.ReadsWithoutConfirmation) ? _now : ConfirmedAt();
+        MonotonicTime confirmedAt = ConfirmedAt();
+        if (Mutants.IsOn(_options.Mutations, RaftMutations.ReadsWithoutConfirmation))
+        {
+            confirmedAt = _now;
+        }
+
         while (_reads.TryTake(confirmedAt, out PendingRead read))
         {
             if (read.Asker == _self)

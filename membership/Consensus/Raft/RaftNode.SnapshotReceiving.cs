@@ -49,8 +49,7 @@ public sealed partial class RaftNode
             return;
         }
 
-        ChunkVerdict verdict = _incoming!.Accept(
-            chunk.Offset, chunk.Data.Span, chunk.Checksum, Breaks(RaftMutations.IgnoresChunkChecksums));
+        ChunkVerdict verdict = _incoming!.Accept(chunk.Offset, chunk.Data.Span, chunk.Checksum, _options.Mutations);
         if (_incoming.IsComplete && !_incoming.IsSound)
         {
             // Each chunk was sound and the whole is not: begin anew.

@@ -44,7 +44,12 @@ public sealed partial class RaftNode
                 nameof(state));
         }
 
-        LogIndex index = Breaks(RaftMutations.CompactsBeyondApplied) ? _log.LastIndex : through;
+        LogIndex index = through;
+        if (Mutants.IsOn(_options.Mutations, RaftMutations.CompactsBeyondApplied))
+        {
+            index = _log.LastIndex;
+        }
+
         var meta = new SnapshotMeta(
             index, _log.TermAt(index), _configurations.At(index), state.Length, Crc32C.Of(state.Span));
         _ownSave = new Snapshot(meta, state);
@@ -102,7 +107,7 @@ public sealed partial class RaftNode
     private void Save(Snapshot snapshot)
     {
         Effects.SnapshotSaves.Add(snapshot);
-        if (Breaks(RaftMutations.ReferencesSnapshotsBeforeSaved))
+        if (Mutants.IsOn(_options.Mutations, RaftMutations.ReferencesSnapshotsBeforeSaved))
         {
             Use(snapshot);
         }
@@ -121,8 +126,12 @@ public sealed partial class RaftNode
         bool isInLog = meta.Index <= _commit || _log.Matches(meta.Index, meta.Term);
         _snapshot = snapshot;
         ulong ticket = ++_lastTicket;
-        bool keepsConflict = Breaks(RaftMutations.InstallKeepsConflictingEntries) && meta.Index <= _log.LastIndex;
-        if (isInLog || keepsConflict)
+        if (Mutants.IsOn(_options.Mutations, RaftMutations.InstallKeepsConflictingEntries))
+        {
+            isInLog |= meta.Index <= _log.LastIndex;
+        }
+
+        if (isInLog)
         {
             KnownAsCommitted(meta.Index);
             LogIndex keepFrom = KeepFrom(meta.Index);

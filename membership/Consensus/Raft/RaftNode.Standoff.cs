@@ -88,7 +88,13 @@ public sealed partial class RaftNode
             return $"the other node has a majority of the votes by itself ({Configuration}), so it may have committed entries that this node lacks: bring it back";
         }
 
-        if (!_isInStep && !Breaks(RaftMutations.GoesAloneOutOfStep))
+        bool isInStep = _isInStep;
+        if (Mutants.IsOn(_options.Mutations, RaftMutations.GoesAloneOutOfStep))
+        {
+            isInStep = true;
+        }
+
+        if (!isInStep)
         {
             return "this node has not been in sync with the other node since it started, so that node may have continued alone: wait until they connect";
         }
@@ -103,7 +109,12 @@ public sealed partial class RaftNode
             return $"the other node has been heard since attempt {_standoff.Attempt} was recorded: record a new attempt, then fence it again";
         }
 
-        return IsQuiet && !Breaks(RaftMutations.GoesAloneImpatiently)
+        if (Mutants.IsOn(_options.Mutations, RaftMutations.GoesAloneImpatiently))
+        {
+            return null;
+        }
+
+        return IsQuiet
             ? $"this node's minimum election timeout has not passed yet: try again in {(MonotonicTime.Max(_quietUntil, PromiseAsLeader()) - _now).TotalMilliseconds:F0} ms"
             : null;
     }

@@ -55,13 +55,23 @@ public sealed partial class RaftNode : IReplicatedLog
         _log = new RaftLog(recovered);
         _term = recovered.HardState.Term;
         _standoff = recovered.HardState.Standoff;
-        _votedFor = Breaks(RaftMutations.ForgetsVoteAtRestart) ? NodeId.None : recovered.HardState.VotedFor;
+        _votedFor = recovered.HardState.VotedFor;
+        if (Mutants.IsOn(_options.Mutations, RaftMutations.ForgetsVoteAtRestart))
+        {
+            _votedFor = NodeId.None;
+        }
+
         Invariant.Check(_term >= _log.LastTerm, "a term is on disk before an entry of it");
         _pacer = new SnapshotPacer(options.MaxSnapshotBytesPerSecond);
 
         // Differs from the numbers of this process's earlier lives, which may have had the same seed.
         _forwardedReads = new ForwardedReads(new SplitMix64(options.Seed ^ (ulong)now.Nanoseconds).Next());
-        _isNewcomer = IsNewcomer(options, recovered) && !Breaks(RaftMutations.TrustsNewcomers);
+        _isNewcomer = IsNewcomer(options, recovered);
+        if (Mutants.IsOn(_options.Mutations, RaftMutations.TrustsNewcomers))
+        {
+            _isNewcomer = false;
+        }
+
         _newcomersNumber = new SplitMix64(options.Seed + (ulong)now.Nanoseconds).Next() | 1;
         _beginning = BeginningOf(options, recovered);
         _listensUntil = AwaitedFounders.Count() < 2 ? now + options.NewcomerPatience + options.ElectionTimeoutMax : now;
@@ -161,8 +171,6 @@ public sealed partial class RaftNode : IReplicatedLog
             BecomeFollower(NodeId.None);
         }
     }
-
-    private bool Breaks(RaftMutations mutation) => (_options.Mutations & mutation) != 0;
 
     // Time never goes back, even if a caller's reading does.
     private void Observe(MonotonicTime now) => _now = MonotonicTime.Max(_now, now);

@@ -65,13 +65,19 @@ internal sealed class PeerSet(RaftOptions options)
         }
 
         Replace(peers);
-        bool countsLearners = (options.Mutations & RaftMutations.CountsLearners) != 0;
-        bool countsOneHalf = (options.Mutations & RaftMutations.CountsOneHalf) != 0;
         IEnumerable<Voter> incoming = configuration.Voters.Select(id => Known(id, configuration.VotesOf(id)));
         IEnumerable<Voter> outgoing = configuration.OutgoingVoters.Select(id => Known(id, configuration.OutgoingVotesOf(id)));
-        Electorate = new Electorate(
-            [.. incoming, .. countsLearners ? configuration.Learners.Select(id => Known(id, 1)) : []],
-            countsOneHalf ? [] : [.. outgoing]);
+        if (Mutants.IsOn(options.Mutations, RaftMutations.CountsLearners))
+        {
+            incoming = incoming.Concat(configuration.Learners.Select(id => Known(id, 1)));
+        }
+
+        if (Mutants.IsOn(options.Mutations, RaftMutations.CountsOneHalf))
+        {
+            outgoing = [];
+        }
+
+        Electorate = new Electorate([.. incoming], [.. outgoing]);
     }
 
     /// <summary>Adds a node that takes no part.</summary>
@@ -86,8 +92,15 @@ internal sealed class PeerSet(RaftOptions options)
         }
     }
 
-    private Voter Known(NodeId id, int votes) => new(
-        id == options.Self ? null : Find(id), (options.Mutations & RaftMutations.CountsHeads) == 0 ? votes : 1);
+    private Voter Known(NodeId id, int votes)
+    {
+        if (Mutants.IsOn(options.Mutations, RaftMutations.CountsHeads))
+        {
+            votes = 1;
+        }
+
+        return new(id == options.Self ? null : Find(id), votes);
+    }
 
     private void Replace(List<Peer> peers)
     {

@@ -37,15 +37,21 @@ internal sealed class IncomingSnapshot
     /// <param name="offset">Where in the snapshot the chunk begins.</param>
     /// <param name="data">The bytes; none when the sender only asks how far the receiver is.</param>
     /// <param name="checksum">The CRC-32C of the bytes by the sender.</param>
-    /// <param name="ignoresChecksum">Only for the simulator's canaries: takes damaged bytes for good.</param>
-    public ChunkVerdict Accept(long offset, ReadOnlySpan<byte> data, uint checksum, bool ignoresChecksum)
+    /// <param name="mutations">Only for the simulator.</param>
+    public ChunkVerdict Accept(long offset, ReadOnlySpan<byte> data, uint checksum, RaftMutations mutations = default)
     {
         if (offset < 0 || offset > _state.Length || data.Length > _state.Length - offset)
         {
             return ChunkVerdict.Damaged;
         }
 
-        if (!ignoresChecksum && Crc32C.Of(data) != checksum)
+        bool isDamaged = Crc32C.Of(data) != checksum;
+        if (Mutants.IsOn(mutations, RaftMutations.IgnoresChunkChecksums))
+        {
+            isDamaged = false;
+        }
+
+        if (isDamaged)
         {
             return ChunkVerdict.Damaged;
         }
@@ -65,7 +71,12 @@ internal sealed class IncomingSnapshot
         ReadOnlySpan<byte> fresh = data[known..];
         fresh.CopyTo(_state.AsSpan(_received));
         _received += fresh.Length;
-        _checksum = ignoresChecksum && IsComplete ? Meta.Checksum : Crc32C.Of(fresh, _checksum);
+        _checksum = Crc32C.Of(fresh, _checksum);
+        if (Mutants.IsOn(mutations, RaftMutations.IgnoresChunkChecksums) && IsComplete)
+        {
+            _checksum = Meta.Checksum;
+        }
+
         return ChunkVerdict.Taken;
     }
 }

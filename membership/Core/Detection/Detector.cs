@@ -55,7 +55,12 @@ internal sealed class Detector(
         bool allHeard = true;
         foreach (NodeRecord node in state.Nodes)
         {
-            if (node.State == NodeLifeState.Up && node.Incarnation != ownLife && !(node.Id == self && Breaks(MembershipMutations.IgnoreOwnFormerLife)))
+            if (Mutants.IsOn(options.Mutations, MembershipMutations.IgnoreOwnFormerLife) && node.Id == self)
+            {
+                continue;
+            }
+
+            if (node.State == NodeLifeState.Up && node.Incarnation != ownLife)
             {
                 Watch(node, now, wallClockMs, messages);
                 allHeard &= now - contacts.Of(node.Id).LastHeard < settings.Timing.LeaseRenewal + (BeatsOfSilence * settings.Timing.HeartbeatInterval);
@@ -78,9 +83,16 @@ internal sealed class Detector(
     {
         Contacts.Contact contact = contacts.Of(node.Id);
         MonotonicTime tenure = log.Status.LeaderSince;
-        TimeSpan bound = Breaks(MembershipMutations.DeclareDownEarly) ? settings.Timing.Lease / 2
-            : Breaks(MembershipMutations.IgnoreClockRates) ? settings.Timing.Lease
-            : settings.Timing.LeaseBound;
+        TimeSpan bound = settings.Timing.LeaseBound;
+        if (Mutants.IsOn(options.Mutations, MembershipMutations.IgnoreClockRates))
+        {
+            bound = settings.Timing.Lease;
+        }
+
+        if (Mutants.IsOn(options.Mutations, MembershipMutations.DeclareDownEarly))
+        {
+            bound = settings.Timing.Lease / 2;
+        }
 
         MonotonicTime leaseOver = LeaseOver(contact, tenure, bound);
         FenceOperation? wanted = state.OpenOperation(node.Id, node.Incarnation);
@@ -106,7 +118,12 @@ internal sealed class Detector(
             return;
         }
 
-        MonotonicTime heard = Breaks(MembershipMutations.ForgetPredecessorsLeases) ? contact.LastHeard : MonotonicTime.Max(contact.LastHeard, tenure);
+        MonotonicTime heard = MonotonicTime.Max(contact.LastHeard, tenure);
+        if (Mutants.IsOn(options.Mutations, MembershipMutations.ForgetPredecessorsLeases))
+        {
+            heard = contact.LastHeard;
+        }
+
         MonotonicTime knownSince = MonotonicTime.Max(processStart, contacts.BegunAt(node.Id));
         if (isFenced && !contacts.HasSpoken(node.Id, node.Incarnation) && now < knownSince + settings.Timing.StartupGrace)
         {
@@ -141,8 +158,16 @@ internal sealed class Detector(
         }
 
         bool isWithin = now <= contact.Restart.SeenAt + node.RestartGrace;
-        isWithin &= !options.RestartMutations.HasFlag(RestartMutations.IgnoreGrace);
-        isWithin |= options.RestartMutations.HasFlag(RestartMutations.WaitWithoutLimit);
+        if (Mutants.IsOn(options.RestartMutations, RestartMutations.IgnoreGrace))
+        {
+            isWithin = false;
+        }
+
+        if (Mutants.IsOn(options.RestartMutations, RestartMutations.WaitWithoutLimit))
+        {
+            isWithin = true;
+        }
+
         return isWithin;
     }
 
@@ -152,16 +177,19 @@ internal sealed class Detector(
     /// </summary>
     private MonotonicTime LeaseOver(Contacts.Contact contact, MonotonicTime tenure, TimeSpan bound)
     {
-        if (Breaks(MembershipMutations.DeclareDownEarly | MembershipMutations.ForgetLongerLease | MembershipMutations.IgnoreClockRates))
+        MonotonicTime over = MonotonicTime.Max(MonotonicTime.Max(contact.LeaseOver, tenure + bound), former.OverAt);
+        if (Mutants.IsOn(options.Mutations, MembershipMutations.ForgetPredecessorsLeases))
         {
-            return MonotonicTime.Max(contact.LastGrant, tenure) + bound;
+            over = MonotonicTime.Max(contact.LeaseOver, former.OverAt);
         }
 
-        MonotonicTime predecessors = Breaks(MembershipMutations.ForgetPredecessorsLeases) ? MonotonicTime.DistantPast : tenure + bound;
-        return MonotonicTime.Max(MonotonicTime.Max(contact.LeaseOver, predecessors), former.OverAt);
-    }
+        if (Mutants.IsOn(options.Mutations, MembershipMutations.DeclareDownEarly | MembershipMutations.ForgetLongerLease | MembershipMutations.IgnoreClockRates))
+        {
+            over = MonotonicTime.Max(contact.LastGrant, tenure) + bound;
+        }
 
-    private bool Breaks(MembershipMutations mistakes) => (options.Mutations & mistakes) != 0;
+        return over;
+    }
 
     /// <summary>How long nothing was heard of a node, for people; since the election when this process never heard it.</summary>
     private TimeSpan Silence(NodeRecord node, MonotonicTime now) =>
@@ -169,7 +197,12 @@ internal sealed class Detector(
 
     private void Probe(NodeRecord target, Contacts.Contact contact, MonotonicTime now, List<PeerMessage> messages)
     {
-        if (now < contact.ProbeAgainAt || Breaks(MembershipMutations.SkipIndirectProbes))
+        if (Mutants.IsOn(options.Mutations, MembershipMutations.SkipIndirectProbes))
+        {
+            return;
+        }
+
+        if (now < contact.ProbeAgainAt)
         {
             return;
         }

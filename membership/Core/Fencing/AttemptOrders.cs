@@ -29,7 +29,12 @@ internal sealed class AttemptOrders(MembershipOptions options, SettingsInForce s
     {
         if (Running(operation, attempt, ownLife) is { } running)
         {
-            uint delayMs = options.Mutations.HasFlag(MembershipMutations.SkipDelay) ? 0 : running.DelayMs;
+            uint delayMs = running.DelayMs;
+            if (Mutants.IsOn(options.Mutations, MembershipMutations.SkipDelay))
+            {
+                delayMs = 0;
+            }
+
             _waiting.Add((operation, attempt, now + TimeSpan.FromMilliseconds(delayMs)));
         }
     }
@@ -123,7 +128,12 @@ internal sealed class AttemptOrders(MembershipOptions options, SettingsInForce s
     /// </summary>
     private void GiveUpWithoutLease(Ordered order, FenceAttempt attempt, MonotonicTime now, List<(OperationId Operation, uint Attempt)> cancels, Func<Command, ulong> submit)
     {
-        bool isOver = attempt.ExecutorIncarnation != Incarnation.None && !IsCountedOn(attempt, now) && !options.Mutations.HasFlag(MembershipMutations.ActWithoutLease);
+        bool isOver = attempt.ExecutorIncarnation != Incarnation.None && !IsCountedOn(attempt, now);
+        if (Mutants.IsOn(options.Mutations, MembershipMutations.ActWithoutLease))
+        {
+            isOver = false;
+        }
+
         if (order.ReportAt is null && isOver)
         {
             order.ReportAt = now + s_agentStops;

@@ -116,7 +116,8 @@ internal sealed class AttemptPlanner(
     private NodeRecord? ChooseExecutor(FenceOperation operation, FenceLevel level, int levelCount, MonotonicTime now, Incarnation ownLife)
     {
         NodeRecord target = state.FindNode(operation.Node)!;
-        if (options.Mutations.HasFlag(MembershipMutations.LetTargetExecute) && operation.Phase == FencePhase.SeekingEvidence)
+        if (Mutants.IsOn(options.Mutations, MembershipMutations.LetTargetExecute)
+            && operation.Phase == FencePhase.SeekingEvidence)
         {
             return target;
         }

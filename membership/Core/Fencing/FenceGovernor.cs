@@ -74,10 +74,15 @@ internal sealed class FenceGovernor(
             _postponed.TryAdd(operation.Id.Value, now);
         }
 
-        bool forgets = options.Mutations.HasFlag(MembershipMutations.ForgetHolds) && operation.Hold != HoldCause.None && !_heldByMe.Contains(operation.Id.Value);
-        if (state.FeatureLevel < FeatureLevels.Fencing || forgets)
+        if (Mutants.IsOn(options.Mutations, MembershipMutations.ForgetHolds)
+            && operation.Hold != HoldCause.None && !_heldByMe.Contains(operation.Id.Value))
         {
-            return forgets || cause == HoldCause.None;
+            return true;
+        }
+
+        if (state.FeatureLevel < FeatureLevels.Fencing)
+        {
+            return cause == HoldCause.None;
         }
 
         if (operation.Hold != HoldCause.None)
@@ -118,7 +123,13 @@ internal sealed class FenceGovernor(
     private (HoldCause Cause, string Detail) CauseOf(FenceOperation operation, bool canGoOnWithout, MonotonicTime now)
     {
         (HoldCause Cause, string Detail) any = CauseUnderAnybody(operation);
-        if (any.Cause == HoldCause.None && !canGoOnWithout && !guard.Allows(operation.Node, now) && !options.Mutations.HasFlag(MembershipMutations.FenceTheMajority))
+        bool costsQuorum = any.Cause == HoldCause.None && !canGoOnWithout && !guard.Allows(operation.Node, now);
+        if (Mutants.IsOn(options.Mutations, MembershipMutations.FenceTheMajority))
+        {
+            costsQuorum = false;
+        }
+
+        if (costsQuorum)
         {
             bool isTwo = log.Configuration.Voters.Length == 2;
             return (
@@ -133,7 +144,12 @@ internal sealed class FenceGovernor(
     {
         FencePolicy policy = state.Settings.Values.Fencing;
         int failures = FailuresOf(operation);
-        bool isLimited = state.FeatureLevel >= FeatureLevels.Fencing && policy.AttemptsMax > 0 && !options.Mutations.HasFlag(MembershipMutations.IgnoreAttemptsMax);
+        bool isLimited = state.FeatureLevel >= FeatureLevels.Fencing && policy.AttemptsMax > 0;
+        if (Mutants.IsOn(options.Mutations, MembershipMutations.IgnoreAttemptsMax))
+        {
+            isLimited = false;
+        }
+
         if (isLimited && failures >= policy.AttemptsMax)
         {
             return (HoldCause.Attempts, $"{failures} attempts have failed; after {policy.AttemptsMax}, an operator must decide");

@@ -256,7 +256,7 @@ internal sealed class FenceSupervisor(
         MonotonicTime heard = MonotonicTime.Max(log.HeardAt(operation.Node), log.Status.LeaderSince);
         start.TargetIsSilent = !on && operation.Node != self && now >= heard + (settings.Timing.Lease / 2);
         Propose(new Command { FenceAttemptStart = start }, now, wallClockMs);
-        if (start.Executor == self.Value)
+        if (Mutants.IsOn(options.Mutations, MembershipMutations.ActBeforeCommit) && start.Executor == self.Value)
         {
             Ahead?.Add(AttemptOrders.OrderOf(operation, start, settings.Fencing.AttemptDeadline));
         }

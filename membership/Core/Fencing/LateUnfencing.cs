@@ -65,13 +65,21 @@ internal sealed class LateUnfencing(ClusterState state, SettingsInForce settings
     {
         // No kind of failure says that the order was not taken: a connection may break, or a password be refused, when the agent looks what came of it.
         bool isInDoubt = attempt.Ended && (!attempt.Succeeded || attempt.Detail == AttemptFailures.JoinedFirst);
-        if (operation.Kind == FenceKind.On && isInDoubt && !mutations.HasFlag(MembershipMutations.IgnoreLateUnfencing))
+        if (Mutants.IsOn(mutations, MembershipMutations.IgnoreLateUnfencing))
+        {
+            isInDoubt = false;
+        }
+
+        if (operation.Kind == FenceKind.On && isInDoubt)
         {
             // A device has the attempt's time and as much again. It is no quicker for an attempt that ended early, as when its executor died.
             TimeSpan action = planner.ActionOf(attempt);
-            double unusedMs = mutations.HasFlag(MembershipMutations.ShortenUnfencingWait)
-                ? 0
-                : Math.Clamp(planner.SpanOf(attempt).TotalMilliseconds - UsedMs(operation, attempt, now), 0, action.TotalMilliseconds);
+            double unusedMs = Math.Clamp(
+                planner.SpanOf(attempt).TotalMilliseconds - UsedMs(operation, attempt, now), 0, action.TotalMilliseconds);
+            if (Mutants.IsOn(mutations, MembershipMutations.ShortenUnfencingWait))
+            {
+                unusedMs = 0;
+            }
 
             // Its executor's clock may be the slower one.
             MonotonicTime until = now + (settings.Timing.ClockRateBound * (TimeSpan.FromMilliseconds(unusedMs) + action)) + s_grace;

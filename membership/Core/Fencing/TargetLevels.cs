@@ -16,8 +16,12 @@ internal sealed class TargetLevels(MembershipOptions options, SettingsInForce se
         if (state.FeatureLevel >= FeatureLevels.Fencing && state.FindNode(target) is { } node && state.Topology.Names(node))
         {
             IReadOnlyList<FenceLevel> levels = state.Topology.LevelsOf(node);
-            bool skips = options.Mutations.HasFlag(MembershipMutations.SkipFirstLevel) && levels.Count > 1;
-            return skips ? [.. levels.Skip(1)] : levels;
+            if (Mutants.IsOn(options.Mutations, MembershipMutations.SkipFirstLevel) && levels.Count > 1)
+            {
+                levels = [.. levels.Skip(1)];
+            }
+
+            return levels;
         }
 
         return settings.Fencing.Levels.TryGetValue(target, out IReadOnlyList<int>? configured)

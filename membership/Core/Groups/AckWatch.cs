@@ -75,7 +75,7 @@ internal sealed class AckWatch(MemberPenalties penalties, MembershipMutations mu
             }
         }
 
-        if (mutations.HasFlag(MembershipMutations.BlameOldestMember))
+        if (Mutants.IsOn(mutations, MembershipMutations.BlameOldestMember))
         {
             late = [.. owing.Take(1)];
         }

@@ -26,13 +26,18 @@ internal sealed class GroupSupervisor(
         // Leases go on while commits do not. A penalty proposed then would take effect once the log advances again, right
         // behind the acknowledgements that it missed.
         bool canCommit = logStall is not { CommitsStopped: true };
-        if (mutations.HasFlag(MembershipMutations.CountWhileCommitsStopped))
+        if (Mutants.IsOn(mutations, MembershipMutations.CountWhileCommitsStopped))
         {
             canCommit = true;
         }
 
         bool isCounting = state.FeatureLevel >= FeatureLevels.Membership && grantor.IsGranting(now) && canCommit;
-        if (!isCounting || mutations.HasFlag(MembershipMutations.WaitForLateMembers))
+        if (Mutants.IsOn(mutations, MembershipMutations.WaitForLateMembers))
+        {
+            isCounting = false;
+        }
+
+        if (!isCounting)
         {
             Reset();
             return;
@@ -41,13 +46,17 @@ internal sealed class GroupSupervisor(
         foreach (GroupRecord group in state.Groups)
         {
             GroupStall? stall = group.Stall;
-            if (mutations.HasFlag(MembershipMutations.BlameOldestMember))
+            if (Mutants.IsOn(mutations, MembershipMutations.BlameOldestMember))
             {
                 stall = null;
             }
 
             bool isExcused = (stall is not null || group.Phase == GroupPhase.Starting) && state.RestartingIn(group) is not null;
-            isExcused &= !state.RestartMutations.HasFlag(RestartMutations.CountDuringRestart);
+            if (Mutants.IsOn(state.RestartMutations, RestartMutations.CountDuringRestart))
+            {
+                isExcused = false;
+            }
+
             if (isExcused)
             {
                 _acks.Forget(group);

@@ -17,7 +17,7 @@ internal sealed class MemberPenalties(
     public bool HasApplied(LogIndex index)
     {
         bool isApplied = state.AppliedIndex >= index;
-        if (mutations.HasFlag(MembershipMutations.CountWhileCommitsStopped))
+        if (Mutants.IsOn(mutations, MembershipMutations.CountWhileCommitsStopped))
         {
             isApplied = true;
         }

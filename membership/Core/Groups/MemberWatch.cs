@@ -61,12 +61,12 @@ internal sealed class MemberWatch(ClusterState state, MembershipMutations mutati
                 : now - at > HungAfter ? MemberHealth.Hung
                 : group.IsKernelHeld ? MemberHealth.Well
                 : new MemberHealth(false, report.Unreachable, report.Awaited);
-            if (state.KernelMutations.HasFlag(KernelMutations.WaitForController) && group.IsKernelHeld)
+            if (Mutants.IsOn(state.KernelMutations, KernelMutations.WaitForController) && group.IsKernelHeld)
             {
                 health = MemberHealth.Well;
             }
 
-            if (mutations.HasFlag(MembershipMutations.HideStalls) && health is not null)
+            if (Mutants.IsOn(mutations, MembershipMutations.HideStalls) && health is not null)
             {
                 health = MemberHealth.Well;
             }

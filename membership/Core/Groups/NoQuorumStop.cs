@@ -19,7 +19,12 @@ internal sealed class NoQuorumStop(SettingsInForce settings, MembershipMutations
 
     public void Tick(MonotonicTime now, bool isMember, bool knowsOfQuorum, NodeEffects effects)
     {
-        if (knowsOfQuorum || !isMember || mutations.HasFlag(MembershipMutations.IgnoreNoQuorum))
+        if (Mutants.IsOn(mutations, MembershipMutations.IgnoreNoQuorum))
+        {
+            knowsOfQuorum = true;
+        }
+
+        if (knowsOfQuorum || !isMember)
         {
             _since = null;
             IsStopped = false;

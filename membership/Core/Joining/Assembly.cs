@@ -88,7 +88,7 @@ internal sealed class Assembly(
         bool mayHave = now >= log.Status.LeaderSince + settings.Timing.StartupGrace
             && !IsThere(state.FindNode(operation.Node)!)
             && operation.Attempts.Any(MayHaveActed);
-        if (options.RestartMutations.HasFlag(RestartMutations.AwaitSwitchedOff))
+        if (Mutants.IsOn(options.RestartMutations, RestartMutations.AwaitSwitchedOff))
         {
             mayHave = false;
         }
@@ -117,16 +117,22 @@ internal sealed class Assembly(
     /// Whether what is known of a node is from before the cluster was last assembled, and this process has not heard it since: with <see cref="StartupFencing.AskOperator"/> it
     /// is an operator's to say what becomes of it.
     /// </summary>
-    public bool IsLeftToAnOperator(NodeRecord node) =>
-        settings.Values.Quorum.StartupFencing == StartupFencing.AskOperator
-        && !options.Mutations.HasFlag(MembershipMutations.FenceUnasked)
-        && state.FeatureLevel >= FeatureLevels.Membership
-        && node.State == NodeLifeState.Up
-        && node.Incarnation != ownLife()
-        && (!state.IsAssembled(node.Incarnation) || !IsAssembledLifeHeard)
-        && contacts.HeardAt(node.Id, node.Incarnation) is null
-        && !HasJustJoined(node)
-        && state.OpenOperation(node.Id, node.Incarnation) is null;
+    public bool IsLeftToAnOperator(NodeRecord node)
+    {
+        if (Mutants.IsOn(options.Mutations, MembershipMutations.FenceUnasked))
+        {
+            return false;
+        }
+
+        return settings.Values.Quorum.StartupFencing == StartupFencing.AskOperator
+            && state.FeatureLevel >= FeatureLevels.Membership
+            && node.State == NodeLifeState.Up
+            && node.Incarnation != ownLife()
+            && (!state.IsAssembled(node.Incarnation) || !IsAssembledLifeHeard)
+            && contacts.HeardAt(node.Id, node.Incarnation) is null
+            && !HasJustJoined(node)
+            && state.OpenOperation(node.Id, node.Incarnation) is null;
+    }
 
     /// <summary>A new tenure begins.</summary>
     public void Reset() => _lastInherited = log.Status.LastIndex.Value;
@@ -173,7 +179,12 @@ internal sealed class Assembly(
             }
         }
 
-        bool isHeldBack = isMissing && IsAskedFor && !GoesOn && !options.Mutations.HasFlag(MembershipMutations.AssembleWithoutAll);
+        bool isHeldBack = isMissing && IsAskedFor && !GoesOn;
+        if (Mutants.IsOn(options.Mutations, MembershipMutations.AssembleWithoutAll))
+        {
+            isHeldBack = false;
+        }
+
         if (isNew && !isHeldBack && (now >= _proposeAgainAt || !_proposed.IsSupersetOf(heard)))
         {
             // Who are the first to join after an operator's word are a new beginning in that operator's name: not all were seen.

@@ -17,9 +17,18 @@ internal sealed class LeaseGrantor(
     public bool MayGrant(MonotonicTime now)
     {
         ReplicatedLogStatus status = log.Status;
-        return status.IsLeader
-            && (status.BarrierCommitted || mutations.HasFlag(MembershipMutations.GrantBeforeBarrier))
-            && (now < status.ConfirmedUntil || mutations.HasFlag(MembershipMutations.GrantUnconfirmed));
+        bool mayGrant = status.IsLeader && status.BarrierCommitted && now < status.ConfirmedUntil;
+        if (Mutants.IsOn(mutations, MembershipMutations.GrantBeforeBarrier))
+        {
+            mayGrant = status.IsLeader && now < status.ConfirmedUntil;
+        }
+
+        if (Mutants.IsOn(mutations, MembershipMutations.GrantUnconfirmed))
+        {
+            mayGrant = status.IsLeader && status.BarrierCommitted;
+        }
+
+        return mayGrant;
     }
 
     /// <summary>True when the members have leases as long as they are heard: this leader may grant, and the cluster is assembled (see <see cref="Assembly"/>).</summary>
@@ -31,12 +40,21 @@ internal sealed class LeaseGrantor(
     public bool MayFence(MonotonicTime now) => MayGrant(now) && (assembly.IsComplete || assembly.IsEverybodyThere);
 
     /// <summary>Whether this life of a node is to have its lease prolonged.</summary>
-    public bool Deserves(NodeRecord node, Incarnation incarnation) =>
-        assembly.IsComplete
-        && node.State == NodeLifeState.Up
-        && node.Incarnation == incarnation
-        && (contacts.Of(node.Id).Condemned != incarnation || mutations.HasFlag(MembershipMutations.GrantToCondemned))
-        && state.OpenOperation(node.Id, incarnation) is null;
+    public bool Deserves(NodeRecord node, Incarnation incarnation)
+    {
+        if (!assembly.IsComplete || node.State != NodeLifeState.Up || node.Incarnation != incarnation)
+        {
+            return false;
+        }
+
+        bool isCondemned = contacts.Of(node.Id).Condemned == incarnation;
+        if (Mutants.IsOn(mutations, MembershipMutations.GrantToCondemned))
+        {
+            isCondemned = false;
+        }
+
+        return !isCondemned && state.OpenOperation(node.Id, incarnation) is null;
+    }
 
     public void Receive(LeaseRequest request, Incarnation own, MonotonicTime now, List<PeerMessage> messages)
     {

@@ -49,7 +49,12 @@ internal sealed class LeaseHolder(NodeId self, SettingsInForce settings, DutyLog
         {
             // A shorter one does not take back what was granted before: the leader waits for the longer.
             TimeSpan lease = grant.Duration > TimeSpan.Zero ? grant.Duration : settings.Timing.Lease;
-            MonotonicTime from = mutations.HasFlag(MembershipMutations.CountLeaseFromArrival) ? now : grant.Stamp;
+            MonotonicTime from = grant.Stamp;
+            if (Mutants.IsOn(mutations, MembershipMutations.CountLeaseFromArrival))
+            {
+                from = now;
+            }
+
             Deadline = MonotonicTime.Max(Deadline, from + lease);
             GrantedAsOf = MonotonicTime.Max(GrantedAsOf, grant.Stamp);
         }

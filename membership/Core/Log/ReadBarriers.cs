@@ -72,8 +72,18 @@ internal sealed class ReadBarriers(DutyLog log, MembershipMutations mutations)
         int before = done.Count;
         foreach ((ulong read, LogIndex? index) in _waiting)
         {
-            bool isThere = index is { } needed && (needed.Value <= applied.Value || mutations.HasFlag(MembershipMutations.ReadBehind));
-            if (isThere || mutations.HasFlag(MembershipMutations.ReadAtOnce))
+            bool isThere = index is { } needed && needed.Value <= applied.Value;
+            if (Mutants.IsOn(mutations, MembershipMutations.ReadBehind))
+            {
+                isThere = index is not null;
+            }
+
+            if (Mutants.IsOn(mutations, MembershipMutations.ReadAtOnce))
+            {
+                isThere = true;
+            }
+
+            if (isThere)
             {
                 done.Add(read);
             }

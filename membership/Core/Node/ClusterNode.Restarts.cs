@@ -36,7 +36,7 @@ public sealed partial class ClusterNode
         }
 
         _restart.Tick(now, _isMember ? Own : null, SubmitInternal);
-        if (_options.RestartMutations.HasFlag(RestartMutations.LeaseThroughGrace) && _isMember && Own!.IsRestarting)
+        if (Mutants.IsOn(_options.RestartMutations, RestartMutations.LeaseThroughGrace) && _isMember && Own!.IsRestarting)
         {
             _holder.Receive(new LeaseGrant(Own.Id, Own.Id, Incarnation, now, Incarnation, Own.RestartGrace), Incarnation, now);
         }

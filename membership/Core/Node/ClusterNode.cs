@@ -103,7 +103,7 @@ public sealed partial class ClusterNode
             options.Self, options, _settings, State, duties, _grantor, _assembly, _standoff, planner, guard, _lateUnfencing,
             _lateSwitchOffs)
         {
-            Ahead = options.Mutations.HasFlag(MembershipMutations.ActBeforeCommit) ? Effects.FenceOrders : null,
+            Ahead = Effects.FenceOrders,
         };
         _features = new FeatureSteward(options, _settings, State, duties, _grantor);
         _groups = new GroupSupervisor(
@@ -290,13 +290,20 @@ public sealed partial class ClusterNode
         IsUnfencedFor(command) && !_rules.HoldsBack(command, hadLease: LeaseDeadline != MonotonicTime.DistantPast);
 
     /// <summary>A group is joined only once the devices that cut this node off have unfenced it.</summary>
-    private bool IsUnfencedFor(Command command) =>
-        command.KindCase != Command.KindOneofCase.GroupJoin
-        || command.GroupJoin.Adopts
-        || Own is not { AwaitsUnfencing: true } own
-        || _options.Mutations.HasFlag(MembershipMutations.SkipUnfencing)
-        || command.GroupJoin.Node != own.Id.Value
-        || command.GroupJoin.Incarnation != own.Incarnation.Value;
+    private bool IsUnfencedFor(Command command)
+    {
+        bool isUnfenced = command.KindCase != Command.KindOneofCase.GroupJoin
+            || command.GroupJoin.Adopts
+            || Own is not { AwaitsUnfencing: true } own
+            || command.GroupJoin.Node != own.Id.Value
+            || command.GroupJoin.Incarnation != own.Incarnation.Value;
+        if (Mutants.IsOn(_options.Mutations, MembershipMutations.SkipUnfencing))
+        {
+            isUnfenced = true;
+        }
+
+        return isUnfenced;
+    }
 
     /// <summary>Stops asking for a request; its effect may still come to pass.</summary>
     public void Forget(ulong request) => _requests.Forget(request);

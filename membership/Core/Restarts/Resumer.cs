@@ -56,7 +56,7 @@ internal sealed class Resumer(MembershipOptions options, ClusterState state, Dut
         bool hasEnded = state.IsRemoved(options.Self)
             || own?.Incarnation.Value > Pending.Value
             || (own?.Incarnation == Pending && own.State != NodeLifeState.Up);
-        if (options.RestartMutations.HasFlag(RestartMutations.ResumeAfterDown))
+        if (Mutants.IsOn(options.RestartMutations, RestartMutations.ResumeAfterDown))
         {
             hasEnded = false;
         }

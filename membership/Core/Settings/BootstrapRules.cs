@@ -23,7 +23,11 @@ internal sealed class BootstrapRules(MembershipOptions options, SettingsInForce 
         get
         {
             bool arePending = state.Settings.Version == 0 && !_wereRefused && state.CanReach(_settingsLevel);
-            arePending &= !options.Mutations.HasFlag(MembershipMutations.GrantBeforeRules);
+            if (Mutants.IsOn(options.Mutations, MembershipMutations.GrantBeforeRules))
+            {
+                arePending = false;
+            }
+
             return arePending;
         }
     }

@@ -100,7 +100,7 @@ internal sealed class LogStallWatch
         LogStall? found = status.IsLeader
             ? Lead(status, now, messages)
             : _reporter.Check(status, hasLease, hasRequests, now, messages);
-        if (_mutations.HasFlag(MembershipMutations.HideStalls))
+        if (Mutants.IsOn(_mutations, MembershipMutations.HideStalls))
         {
             found = null;
         }

@@ -30,9 +30,15 @@ internal sealed partial class TwoNodeStandoff
     private string WhyHeldBack(NodeRecord peer, MonotonicTime now)
     {
         FenceOperation? operation = state.OpenOperation(peer.Id, peer.Incarnation);
-        if (operation?.Hold == HoldCause.Attempts && !Breaks(MembershipMutations.ForgetHolds))
+        bool isHeld = operation?.Hold == HoldCause.Attempts;
+        if (Mutants.IsOn(options.Mutations, MembershipMutations.ForgetHolds))
         {
-            return $"operation {operation.Id.Value} is held back: {operation.HoldDetail}";
+            isHeld = false;
+        }
+
+        if (isHeld)
+        {
+            return $"operation {operation!.Id.Value} is held back: {operation.HoldDetail}";
         }
 
         bool isGoverned = operation is null || ClusterState.IsGoverned(operation);

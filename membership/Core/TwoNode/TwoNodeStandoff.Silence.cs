@@ -44,7 +44,16 @@ internal sealed partial class TwoNodeStandoff
     private bool HasMet(NodeId peer) => log.Status.IsInStep && _heard.ContainsKey(peer);
 
     /// <summary>Whether the peer has spoken since its end was ordered. A stall of this process says nothing of it: what came in meanwhile is read next.</summary>
-    private bool HasMetAgain(MonotonicTime now) => ((_hasSpoken && _callBacks < MostCallBacks) || HasQuorum(now)) && !Breaks(MembershipMutations.KeepStandoffOrders);
+    private bool HasMetAgain(MonotonicTime now)
+    {
+        bool hasMet = (_hasSpoken && _callBacks < MostCallBacks) || HasQuorum(now);
+        if (Mutants.IsOn(options.Mutations, MembershipMutations.KeepStandoffOrders))
+        {
+            hasMet = false;
+        }
+
+        return hasMet;
+    }
 
     /// <summary>The silence is over for which the peer was to be switched off. If the order has reached its switch already, it falls silent again, and another round finds it off.</summary>
     private void CallBack(MonotonicTime now, List<(OperationId Operation, uint Attempt)> cancels)

@@ -7,8 +7,16 @@ internal sealed partial class TwoNodeStandoff
 {
     private uint? _delayMs;
 
-    private MonotonicTime Patience(NodeRecord peer) => Over(peer.Id) + RestartGraceOf(peer)
-        + (IsFavoured(peer) || Breaks(MembershipMutations.NoTurns) ? TimeSpan.Zero : settings.Values.Quorum.TwoNodeDelay);
+    private MonotonicTime Patience(NodeRecord peer)
+    {
+        TimeSpan turn = IsFavoured(peer) ? TimeSpan.Zero : settings.Values.Quorum.TwoNodeDelay;
+        if (Mutants.IsOn(options.Mutations, MembershipMutations.NoTurns))
+        {
+            turn = TimeSpan.Zero;
+        }
+
+        return Over(peer.Id) + RestartGraceOf(peer) + turn;
+    }
 
     /// <summary>
     /// A peer that announced a restart may be running after all, cut off, and take its usual turn. Waiting for at least two
@@ -17,7 +25,11 @@ internal sealed partial class TwoNodeStandoff
     private TimeSpan RestartGraceOf(NodeRecord peer)
     {
         bool isExcused = peer.IsRestarting && state.OpenOperation(peer.Id, peer.Incarnation) is null;
-        isExcused &= !options.RestartMutations.HasFlag(RestartMutations.IgnoreGrace);
+        if (Mutants.IsOn(options.RestartMutations, RestartMutations.IgnoreGrace))
+        {
+            isExcused = false;
+        }
+
         TimeSpan least = 2 * settings.Values.Quorum.TwoNodeDelay;
         return !isExcused ? TimeSpan.Zero : peer.RestartGrace > least ? peer.RestartGrace : least;
     }
@@ -28,6 +40,11 @@ internal sealed partial class TwoNodeStandoff
     private TimeSpan Delay(NodeRecord peer)
     {
         _delayMs ??= targetLevels.DrawDelayMs(LevelsOf(peer.Id)[0], peer.Name);
-        return _failures == 0 && !Breaks(MembershipMutations.SkipDelay) ? TimeSpan.FromMilliseconds(_delayMs.Value) : TimeSpan.Zero;
+        if (Mutants.IsOn(options.Mutations, MembershipMutations.SkipDelay))
+        {
+            return TimeSpan.Zero;
+        }
+
+        return _failures == 0 ? TimeSpan.FromMilliseconds(_delayMs.Value) : TimeSpan.Zero;
     }
 }

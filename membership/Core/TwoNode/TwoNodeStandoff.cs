@@ -116,8 +116,13 @@ internal sealed partial class TwoNodeStandoff(
         }
 
         _mayActUntil = AttemptFailures.IsInDoubt(outcome.Failure) ? _mayActUntil : MonotonicTime.DistantPast;
-        if (outcome is { Succeeded: true, Evidence: Evidence.ObservedOff or Evidence.SelfFenced or Evidence.ConfirmedByHuman }
-            || Breaks(MembershipMutations.GoAloneUnproven))
+        bool isProven = outcome is { Succeeded: true, Evidence: Evidence.ObservedOff or Evidence.SelfFenced or Evidence.ConfirmedByHuman };
+        if (Mutants.IsOn(options.Mutations, MembershipMutations.GoAloneUnproven))
+        {
+            isProven = true;
+        }
+
+        if (isProven)
         {
             _outcome = outcome;
             _phase = Phase.Proven;
@@ -232,8 +237,16 @@ internal sealed partial class TwoNodeStandoff(
     private bool HasQuorum(MonotonicTime now) =>
         log.Status.IsLeader ? now < log.Status.ConfirmedUntil : now < holder.Deadline;
 
-    private bool MayAct(NodeId peer, Incarnation ownLife) =>
-        Breaks(MembershipMutations.FenceFromBoot) || (HasMet(peer) && (IsAtWorkOn(peer, ownLife) || (ownLife != Incarnation.None && state.IsAssembled(ownLife))));
+    private bool MayAct(NodeId peer, Incarnation ownLife)
+    {
+        bool mayAct = HasMet(peer) && (IsAtWorkOn(peer, ownLife) || (ownLife != Incarnation.None && state.IsAssembled(ownLife)));
+        if (Mutants.IsOn(options.Mutations, MembershipMutations.FenceFromBoot))
+        {
+            mayAct = true;
+        }
+
+        return mayAct;
+    }
 
     /// <summary>
     /// Neither node may be able to join before the other is fenced: then an attempt on the peer that both have committed says which of them is to go on, though this one is no member, or
@@ -245,8 +258,6 @@ internal sealed partial class TwoNodeStandoff(
         && (running.Executor == options.Self
             ? running.ExecutorNonce == options.Nonce && (running.ExecutorIncarnation == Incarnation.None || running.ExecutorIncarnation == ownLife)
             : running.Executor != peer);
-
-    private bool Breaks(MembershipMutations promise) => options.Mutations.HasFlag(promise);
 
     private IReadOnlyList<FenceLevel> LevelsOf(NodeId node) => targetLevels.Of(node);
 

@@ -92,7 +92,12 @@ internal sealed record VoterPlan(
         foreach (NodeId voter in InForce.Voters)
         {
             NodeRecord? node = State.FindNode(voter);
-            ConfigurationChange? change = node is null && !Mutations.HasFlag(MembershipMutations.KeepRemovedVoters) ? Without(ConfigurationStep.Remove(voter), mayShrink: true)
+            if (Mutants.IsOn(Mutations, MembershipMutations.KeepRemovedVoters) && node is null)
+            {
+                continue;
+            }
+
+            ConfigurationChange? change = node is null ? Without(ConfigurationStep.Remove(voter), mayShrink: true)
                 : node is { State: NodeLifeState.Left } && (node.IsDraining || Policy.TwoNode) ? Without(ConfigurationStep.Demote(voter), mayShrink: true)
                 : null;
             if (change is not null)
@@ -111,7 +116,12 @@ internal sealed record VoterPlan(
         bool mayShrink = Policy.LastManStanding && InForce.Voters.Length > fewest;
         foreach (NodeId voter in InForce.Voters)
         {
-            bool isOver = State.FindNode(voter)?.State is NodeLifeState.Fenced or NodeLifeState.Left || Mutations.HasFlag(MembershipMutations.DemoteUnfenced);
+            bool isOver = State.FindNode(voter)?.State is NodeLifeState.Fenced or NodeLifeState.Left;
+            if (Mutants.IsOn(Mutations, MembershipMutations.DemoteUnfenced))
+            {
+                isOver = true;
+            }
+
             if (isOver
                 && IsAway(voter)
                 && Without(ConfigurationStep.Demote(voter), mayShrink) is { } change)

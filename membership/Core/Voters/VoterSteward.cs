@@ -91,8 +91,12 @@ internal sealed class VoterSteward(
     {
         foreach (NodeRecord node in state.Nodes)
         {
-            bool isOver = node.State is NodeLifeState.Fenced or NodeLifeState.Left
-                || (node.State == NodeLifeState.Down && mutations.HasFlag(MembershipMutations.DemoteUnfenced));
+            bool isOver = node.State is NodeLifeState.Fenced or NodeLifeState.Left;
+            if (Mutants.IsOn(mutations, MembershipMutations.DemoteUnfenced))
+            {
+                isOver |= node.State == NodeLifeState.Down;
+            }
+
             if (!isOver || Answers(node.Id, now))
             {
                 _absent.Remove(node.Id);

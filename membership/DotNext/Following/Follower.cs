@@ -28,7 +28,7 @@ internal sealed class Follower(Replica replica)
         get
         {
             LogIndex match = _received < Log.Entries.DurableIndex ? _received : Log.Entries.DurableIndex;
-            if (replica.Breaks(DotNextMutations.AcknowledgesBeforeSync))
+            if (Mutants.IsOn(replica.Mutations, DotNextMutations.AcknowledgesBeforeSync))
             {
                 match = _received;
             }

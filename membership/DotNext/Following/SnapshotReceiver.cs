@@ -66,7 +66,7 @@ internal sealed class SnapshotReceiver(Replica replica)
     private void Take(in RaftMessage chunk, SnapshotMeta meta)
     {
         _incoming = _incoming?.Meta == meta ? _incoming : new IncomingSnapshot(meta);
-        _incoming.Accept(chunk.Offset, chunk.Data.Span, chunk.Checksum, ignoresChecksum: false);
+        _incoming.Accept(chunk.Offset, chunk.Data.Span, chunk.Checksum);
         if (_incoming.IsSound)
         {
             _whole = chunk with { Index = meta.Index, Data = _incoming.State };

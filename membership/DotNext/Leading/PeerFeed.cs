@@ -132,7 +132,7 @@ internal sealed class PeerFeed
         SendHeartbeatIfDue();
         BeginTransferIfNeeded();
         RoundAnswer answer = IsAnswering ? RoundAnswer.Alive : RoundAnswer.Silent;
-        if (IsAnswering && _replica.Breaks(DotNextMutations.CountsSnapshots))
+        if (Mutants.IsOn(_replica.Mutations, DotNextMutations.CountsSnapshots) && IsAnswering)
         {
             answer = RoundAnswer.Durable;
         }

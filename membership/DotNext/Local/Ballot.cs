@@ -94,7 +94,12 @@ internal sealed class Ballot(Replica replica, Term term, bool mayStand, Monotoni
 
     private void CloseIfWon()
     {
-        if (replica.Log.Configuration.IsDecidedBy(_granted.Contains) && !replica.Breaks(DotNextMutations.WaitsForAllVotes))
+        if (Mutants.IsOn(replica.Mutations, DotNextMutations.WaitsForAllVotes))
+        {
+            return;
+        }
+
+        if (replica.Log.Configuration.IsDecidedBy(_granted.Contains))
         {
             Close();
         }

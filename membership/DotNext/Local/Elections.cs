@@ -31,7 +31,7 @@ internal sealed class Elections
     {
         _replica = replica;
         _quietUntil = replica.Now + replica.Options.NewcomerPatience;
-        if (replica.Breaks(DotNextMutations.VotesAtStart))
+        if (Mutants.IsOn(replica.Mutations, DotNextMutations.VotesAtStart))
         {
             _quietUntil = replica.Now;
         }
@@ -58,7 +58,7 @@ internal sealed class Elections
     public TimeSpan Promise()
     {
         KeepQuiet(_replica.Now + _replica.Options.ElectionTimeoutMin);
-        if (_replica.Breaks(DotNextMutations.VotesWithinPromise))
+        if (Mutants.IsOn(_replica.Mutations, DotNextMutations.VotesWithinPromise))
         {
             _quietUntil = _replica.Now;
         }

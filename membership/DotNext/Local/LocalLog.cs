@@ -156,7 +156,8 @@ internal sealed class LocalLog
     public void Send(in RaftMessage message)
     {
         ulong ticket = _hardStateTicket;
-        if (message.Kind == RaftMessageKind.HeartbeatResponse && _replica.Breaks(DotNextMutations.HeartbeatsWaitForDisk))
+        if (Mutants.IsOn(_replica.Mutations, DotNextMutations.HeartbeatsWaitForDisk)
+            && message.Kind == RaftMessageKind.HeartbeatResponse)
         {
             ticket = _lastTicket;
         }
@@ -174,7 +175,7 @@ internal sealed class LocalLog
     private bool IsKnown(in LogEntry entry)
     {
         bool isKnown = entry.Index <= Entries.Before || Entries.Matches(entry.Index, entry.Term);
-        if (_replica.Breaks(DotNextMutations.TruncatesOnOverlap))
+        if (Mutants.IsOn(_replica.Mutations, DotNextMutations.TruncatesOnOverlap))
         {
             isKnown = entry.Index <= Commit;
         }

@@ -81,8 +81,16 @@ internal sealed class Reads(Replica replica)
         }
     }
 
-    private bool IsConfirmed(in Waiting read) =>
-        read.Tenure.ConfirmedAt() >= read.AskedAt || replica.Breaks(DotNextMutations.ReadsUnconfirmed);
+    private bool IsConfirmed(in Waiting read)
+    {
+        bool isConfirmed = read.Tenure.ConfirmedAt() >= read.AskedAt;
+        if (Mutants.IsOn(replica.Mutations, DotNextMutations.ReadsUnconfirmed))
+        {
+            isConfirmed = true;
+        }
+
+        return isConfirmed;
+    }
 
     private bool TryConfirm(NodeId asker, ulong context)
     {

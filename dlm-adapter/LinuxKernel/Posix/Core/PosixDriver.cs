@@ -25,7 +25,7 @@ internal sealed class PosixDriver
     {
         PosixLedger ledger = new(mutation);
         _journal = new PosixJournal(memory, ledger);
-        if (mutation == PosixMutation.LastAnswersNotRepeated)
+        if (Mutants.IsOn(mutation, PosixMutation.LastAnswersNotRepeated))
         {
             ledger.Written = ledger.LastAnswers.Count;
         }
@@ -54,7 +54,7 @@ internal sealed class PosixDriver
 
     public void CarryOut()
     {
-        if (_view.Mutation == PosixMutation.AnswersBeforeJournal)
+        if (Mutants.IsOn(_view.Mutation, PosixMutation.AnswersBeforeJournal))
         {
             WriteAnswers();
         }

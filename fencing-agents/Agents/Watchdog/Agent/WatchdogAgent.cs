@@ -73,12 +73,12 @@ internal sealed class WatchdogAgent(WatchdogOptions options, TimeProvider time, 
     internal static TimeSpan WaitFor(SelfFencing known, TimeSpan margin, PettingMutations mutations)
     {
         var wait = SelfFencingTime.Wait(known, margin);
-        if (mutations.HasFlag(PettingMutations.WaitsTooShort))
+        if (Mutants.IsOn(mutations, PettingMutations.WaitsTooShort))
         {
             wait = known.Guard / 4;
         }
 
-        if (mutations.HasFlag(PettingMutations.IgnoresPetOnClose))
+        if (Mutants.IsOn(mutations, PettingMutations.IgnoresPetOnClose))
         {
             wait = known.LeaseBound + (known.Guard * 2 / 3 * known.ClockRateBound) + margin;
         }

@@ -39,7 +39,7 @@ internal sealed class PettingRule(TimeSpan patience, IPillGuard? pills, PettingM
             _movedAt = now;
         }
 
-        if (!moved && mutations.HasFlag(PettingMutations.PetsWhileStuck))
+        if (Mutants.IsOn(mutations, PettingMutations.PetsWhileStuck) && !moved)
         {
             return _last;
         }
@@ -54,7 +54,7 @@ internal sealed class PettingRule(TimeSpan patience, IPillGuard? pills, PettingM
             return PetVerdict.Poisoned;
         }
 
-        if (mutations.HasFlag(PettingMutations.PetsWithoutLease))
+        if (Mutants.IsOn(mutations, PettingMutations.PetsWithoutLease))
         {
             return PetVerdict.HasLease;
         }

@@ -47,11 +47,16 @@ internal sealed class DeviceWitness(ClusterState state, Listener listener, Membe
 
         // A node that has just lost its power is a member until its lease ends. Only one that answers contradicts the device.
         bool isListening = _offReadings.Exists(each => IsSamePath(each.Start, start));
+        if (Mutants.IsOn(mutations, MembershipMutations.IgnoreOffWhileRunning) && !isOn)
+        {
+            return;
+        }
+
         if (isOn)
         {
             Note(start, DeviceStanding.StandingSeenOn, hasLease: IsMember(start));
         }
-        else if (!isListening && !mutations.HasFlag(MembershipMutations.IgnoreOffWhileRunning))
+        else if (!isListening)
         {
             _offReadings.Add((start, now));
         }
@@ -104,13 +109,19 @@ internal sealed class DeviceWitness(ClusterState state, Listener listener, Membe
     /// <summary>Why a device's "off" would be no evidence for a node now; null if it would be.</summary>
     public Distrust? Judge(NodeRecord node, DeviceKey device)
     {
-        if (state.LacksUnfencing(node, device) && !mutations.HasFlag(MembershipMutations.TrustWithoutUnfencing))
+        bool lacksUnfencing = state.LacksUnfencing(node, device);
+        if (Mutants.IsOn(mutations, MembershipMutations.TrustWithoutUnfencing))
+        {
+            lacksUnfencing = false;
+        }
+
+        if (lacksUnfencing)
         {
             return Distrust.NotUnfenced(node.Name);
         }
 
         DeviceTrust trust = TrustOf(node, device);
-        if (mutations.HasFlag(MembershipMutations.TrustUnseenDevices) && trust.Standing == DeviceStanding.StandingUnseen)
+        if (Mutants.IsOn(mutations, MembershipMutations.TrustUnseenDevices) && trust.Standing == DeviceStanding.StandingUnseen)
         {
             return null;
         }

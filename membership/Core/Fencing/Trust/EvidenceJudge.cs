@@ -101,8 +101,12 @@ internal sealed class EvidenceJudge(
             _interrupted[attempt.Target] = attempt.Incarnation;
         }
 
-        bool forgets = mutations.HasFlag(MembershipMutations.ForgetUnfinishedOff);
-        IEnumerable<DeviceUse> unfinished = outcome.Uses.Where(use => use.IsOffUnfinished && !forgets);
+        IEnumerable<DeviceUse> unfinished = outcome.Uses.Where(use => use.IsOffUnfinished);
+        if (Mutants.IsOn(mutations, MembershipMutations.ForgetUnfinishedOff))
+        {
+            unfinished = [];
+        }
+
         End(attempt, outcome, unfinished, DeviceStanding.StandingOffUnfinished, now);
     }
 
@@ -166,16 +170,23 @@ internal sealed class EvidenceJudge(
     /// <summary>
     /// A target that was silent before and during the attempt costs no wait, so a failover is as quick as its device.
     /// </summary>
-    private bool MustListen(Attempt attempt) =>
-        attempt.Order.Operation != default
-        && !mutations.HasFlag(MembershipMutations.IgnoreHeardAfterOff)
-        && (!_ofSilentTargets.Contains((attempt.Order.Operation.Value, attempt.Order.Attempt))
-            || listener.RanAfter(attempt.Target, attempt.OrderedAt));
+    private bool MustListen(Attempt attempt)
+    {
+        bool mustListen = attempt.Order.Operation != default
+            && (!_ofSilentTargets.Contains((attempt.Order.Operation.Value, attempt.Order.Attempt))
+                || listener.RanAfter(attempt.Target, attempt.OrderedAt));
+        if (Mutants.IsOn(mutations, MembershipMutations.IgnoreHeardAfterOff))
+        {
+            mustListen = false;
+        }
+
+        return mustListen;
+    }
 
     /// <summary>Whether an earlier off at this level may have been cut short without a note about its devices.</summary>
     private bool WasInterrupted(NodeRecord node, int level)
     {
-        if (mutations.HasFlag(MembershipMutations.ForgetUnfinishedOff))
+        if (Mutants.IsOn(mutations, MembershipMutations.ForgetUnfinishedOff))
         {
             return false;
         }

@@ -53,7 +53,7 @@ public class IncomingSnapshotTests
     {
         IncomingSnapshot incoming = Begin();
 
-        Assert.Equal(ChunkVerdict.Damaged, incoming.Accept(0, s_state.AsSpan(0, 500), checksum: 1, ignoresChecksum: false));
+        Assert.Equal(ChunkVerdict.Damaged, incoming.Accept(0, s_state.AsSpan(0, 500), checksum: 1));
         Assert.Equal(0, incoming.Received);
     }
 
@@ -67,7 +67,7 @@ public class IncomingSnapshotTests
         IncomingSnapshot incoming = Begin();
         byte[] data = new byte[length];
 
-        Assert.Equal(ChunkVerdict.Damaged, incoming.Accept(offset, data, Crc32C.Of(data), ignoresChecksum: false));
+        Assert.Equal(ChunkVerdict.Damaged, incoming.Accept(offset, data, Crc32C.Of(data)));
     }
 
     [Fact]
@@ -103,6 +103,6 @@ public class IncomingSnapshotTests
     private static ChunkVerdict Give(IncomingSnapshot incoming, int offset, int length)
     {
         ReadOnlySpan<byte> data = s_state.AsSpan(offset, length);
-        return incoming.Accept(offset, data, Crc32C.Of(data), ignoresChecksum: false);
+        return incoming.Accept(offset, data, Crc32C.Of(data));
     }
 }

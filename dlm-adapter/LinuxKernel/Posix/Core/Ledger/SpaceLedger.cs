@@ -101,7 +101,7 @@ internal sealed class SpaceLedger(uint id, PosixMutation mutation)
                 return place;
             }
 
-            if (isCandidate && mutation == PosixMutation.AnswersOneByOne)
+            if (Mutants.IsOn(mutation, PosixMutation.AnswersOneByOne) && isCandidate)
             {
                 return place;
             }
@@ -114,12 +114,12 @@ internal sealed class SpaceLedger(uint id, PosixMutation mutation)
     public void TakeLine(int place, List<PlockRecord> answers)
     {
         List<PendingRecord> line = LineOf(_unanswered[place].Record);
-        if (mutation == PosixMutation.AnswersOneByOne)
+        if (Mutants.IsOn(mutation, PosixMutation.AnswersOneByOne))
         {
             line = [_unanswered[place]];
         }
 
-        if (mutation == PosixMutation.AnswersOutOfOrder)
+        if (Mutants.IsOn(mutation, PosixMutation.AnswersOutOfOrder))
         {
             line.Reverse();
         }
@@ -147,7 +147,7 @@ internal sealed class SpaceLedger(uint id, PosixMutation mutation)
     private void Close(PlockRecord close)
     {
         List<PendingRecord> waiters = _unanswered.FindAll(each => each.Record.Waits && each.Record.Holder == close.Holder);
-        if (mutation == PosixMutation.CloseKeepsWaiters)
+        if (Mutants.IsOn(mutation, PosixMutation.CloseKeepsWaiters))
         {
             waiters.Clear();
         }

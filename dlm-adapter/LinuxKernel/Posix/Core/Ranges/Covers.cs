@@ -25,7 +25,7 @@ internal sealed class Covers(RangeMember ranges, PosixMutation mutation)
             cover.Retired.Add(id);
         }
 
-        if (mutation == PosixMutation.ReleasedBeforeRemainders && _awaitRecovery is null && cover.Taking == 0)
+        if (Mutants.IsOn(mutation, PosixMutation.ReleasedBeforeRemainders) && _awaitRecovery is null && cover.Taking == 0)
         {
             ReleaseRetired(cover);
         }
@@ -73,7 +73,7 @@ internal sealed class Covers(RangeMember ranges, PosixMutation mutation)
             cover.Unsettled.Add(unsettled);
         }
 
-        if (mutation == PosixMutation.UnlockAnsweredEarly)
+        if (Mutants.IsOn(mutation, PosixMutation.UnlockAnsweredEarly))
         {
             unsettled?.IsSettled = true;
         }

@@ -28,7 +28,7 @@ internal sealed class PosixMember : ILedgerWatcher
         (_view, _ledger) = (view, ledger);
         _ranges = new RangeMember(view, ledger.Id, self);
         _covers = new Covers(_ranges, view.Mutation);
-        if (view.Mutation == PosixMutation.LocksForgotten)
+        if (Mutants.IsOn(view.Mutation, PosixMutation.LocksForgotten))
         {
             ledger.Held.All.ToList().ForEach(held => ledger.Held.Replace(held with { Operation = PlockOperation.Unlock }));
         }
@@ -40,7 +40,7 @@ internal sealed class PosixMember : ILedgerWatcher
 
         foreach (PendingRecord pending in ledger.Unanswered)
         {
-            if (view.Mutation == PosixMutation.WaitersForgotten && !pending.IsDecided)
+            if (Mutants.IsOn(view.Mutation, PosixMutation.WaitersForgotten) && !pending.IsDecided)
             {
                 continue;
             }

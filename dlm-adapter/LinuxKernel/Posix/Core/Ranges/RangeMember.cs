@@ -23,8 +23,18 @@ internal sealed class RangeMember(PosixView view, uint space, MemberId self)
 
         // Acknowledgements may wait for a tick, and the links lose messages only with their connection.
         RetransmitAfter = TimeSpan.FromSeconds(1),
-        Mutations = view.Mutation == PosixMutation.FreedBeforeFence ? LockSpaceMutations.RecoverAtStop : default,
+        Mutations = MutationsOf(view),
     });
+
+    private static LockSpaceMutations MutationsOf(PosixView view)
+    {
+        if (Mutants.IsOn(view.Mutation, PosixMutation.FreedBeforeFence))
+        {
+            return LockSpaceMutations.RecoverAtStop;
+        }
+
+        return LockSpaceMutations.None;
+    }
 
     /// <summary>POSIX has no queue order: a request is granted as soon as no held lock is in its way.</summary>
     public LockId Lock(in PlockRecord wanted, Action<LockStatus> completed)
