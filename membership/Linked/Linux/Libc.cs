@@ -1,3 +1,6 @@
+using System.ComponentModel;
+using System.Runtime.InteropServices;
+
 namespace Cluster.Linux;
 
 /// <summary>
@@ -24,4 +27,13 @@ internal static partial class Libc
     public const int EDQUOT = 122;
 
     private const string Library = "libc";
+
+    /// <exception cref="Win32Exception">The call has failed.</exception>
+    public static void Check(int result)
+    {
+        if (result < 0)
+        {
+            throw new Win32Exception(Marshal.GetLastPInvokeError());
+        }
+    }
 }
