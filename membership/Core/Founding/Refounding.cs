@@ -10,7 +10,7 @@ A copy of the state does not know what was decided after it. So whoever goes on 
   of the processes that the copy knows proves anything: the machine may have booted anew before that life began. What counts is a fence device or a human's word (S3).
 - What was numbered since is left out: log indexes, and with them incarnations, members, operations and positions of events, go on from the founding's own start (S5); generations of groups go on
   further up, and with them tokens (S6).
-- What the copy does not know at all, nodes and groups of later, can't be named here. New groups see to themselves (ClusterState.NewGroup); of nodes that were added since, the operator must know.
+- What the copy does not know at all, nodes and groups of later, can't be named here. New groups see to themselves (GroupTable.Add); of nodes that were added since, the operator must know.
 Nodes that were not up in the copy are put in maintenance: they may have left for good long ago, and nobody switches them off by himself for what they might have done since.
 */
 
@@ -119,7 +119,7 @@ public static class Refounding
 
     private static void CountAsRunning(SavedState state, SavedNode node, RefoundingPlan plan)
     {
-        // Without a known boot it joins only once it is proven stopped (ClusterState.IsOfForgottenPast).
+        // Without a known boot it joins only once it is proven stopped (NodeSuccession.IsOfForgottenPast).
         node.BootId = "";
         node.SelfFencingMs = 0;
         node.Successor = null;

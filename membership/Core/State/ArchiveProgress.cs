@@ -2,39 +2,42 @@ using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership;
 
-/// <content>How far the events are archived.</content>
-public sealed partial class ClusterState
+/// <summary>How far the events are archived.</summary>
+internal sealed class ArchiveProgress(StateContext context)
 {
     private const int ChainHashBytes = 32;
 
-    /// <summary>The last mark of the archive; null while there is none. Read it only.</summary>
-    public ArchiveMark? Archive { get; private set; }
+    public ArchiveMark? Mark { get; private set; }
 
-    private CommandOutcome ApplyArchiveMark(ArchiveMark mark)
+    public CommandOutcome Advance(ArchiveMark mark)
     {
         if (mark.Archive.Length == 0 || mark.Hash.Length != ChainHashBytes)
         {
-            return Refused(OutcomeCode.Malformed, $"an archive mark needs the archive's identity and the hash of its chain ({ChainHashBytes} bytes)");
+            return context.Refused(
+                OutcomeCode.Malformed,
+                $"an archive mark needs the archive's identity and the hash of its chain ({ChainHashBytes} bytes)");
         }
 
         EventPosition through = new(mark.Index, mark.Ordinal);
-        if (through > Events.Last)
+        if (through > context.Events.Last)
         {
-            return Refused(OutcomeCode.Malformed, $"the archive mark is at {through}, but the last event is {Events.Last}");
+            return context.Refused(
+                OutcomeCode.Malformed, $"the archive mark is at {through}, but the last event is {context.Events.Last}");
         }
 
-        if (Events.ArchivedThrough is { } present && through < present)
+        if (context.Events.ArchivedThrough is { } present && through < present)
         {
-            return Refused(OutcomeCode.Stale, $"events are already archived through {present}, so a mark at {through} changes nothing");
+            return context.Refused(
+                OutcomeCode.Stale, $"events are already archived through {present}, so a mark at {through} changes nothing");
         }
 
         KeepFor(mark);
-        return Accepted();
+        return context.Accepted();
     }
 
-    private void KeepFor(ArchiveMark? mark)
+    public void KeepFor(ArchiveMark? mark)
     {
-        Archive = mark;
-        Events.ArchivedThrough = mark is null ? null : new EventPosition(mark.Index, mark.Ordinal);
+        Mark = mark;
+        context.Events.ArchivedThrough = mark is null ? null : new EventPosition(mark.Index, mark.Ordinal);
     }
 }

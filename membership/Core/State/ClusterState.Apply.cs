@@ -7,12 +7,6 @@ namespace Cluster.Membership;
 /// <content>Applying entries.</content>
 public sealed partial class ClusterState
 {
-    private readonly RequestHistory _requests = new();
-    private LogIndex _applying;
-    private long _applyingAtUnixMs;
-    private uint _ordinal;
-    private List<ClusterEvent>? _emitted;
-
     /// <summary>
     /// Applies the next committed entry and appends the events it causes to <paramref name="events"/>.
     /// </summary>
@@ -20,13 +14,10 @@ public sealed partial class ClusterState
     internal (Command Command, CommandOutcome Outcome)? Apply(in LogEntry entry, List<ClusterEvent> events)
     {
         Invariant.Check(entry.Index == AppliedIndex.Next, "entries are applied in order of their index, each once");
-        AppliedIndex = entry.Index;
-        _applying = entry.Index;
-        _ordinal = 0;
-        _emitted = events;
+        _context.Begin(entry.Index, events);
         if (entry.Kind == EntryKind.Configuration)
         {
-            ApplyConfiguration(entry);
+            _voters.Apply(entry);
         }
 
         if (entry.Kind != EntryKind.Command)
@@ -35,7 +26,7 @@ public sealed partial class ClusterState
         }
 
         Command command = Read(entry.Payload);
-        _applyingAtUnixMs = command.AtUnixMs;
+        _context.AtUnixMs = command.AtUnixMs;
         NodeId proposer = new(command.Proposer);
         if (command.Request != 0)
         {
@@ -44,19 +35,22 @@ public sealed partial class ClusterState
                 case ProposalVerdict.Known:
                     return (command, earlier!);
                 case ProposalVerdict.Forgotten:
-                    return (command, Refused(OutcomeCode.Stale, "the request is so old that its outcome is no longer recorded; check whether it took effect before you repeat it"));
+                    return (command, _context.Refused(
+                        OutcomeCode.Stale,
+                        "the request is so old that its outcome is no longer recorded; "
+                        + "check whether it took effect before you repeat it"));
                 case ProposalVerdict.New:
                     break;
             }
         }
 
-        CommandOutcome outcome = RefuseTooNew(command) ?? Dispatch(command);
+        CommandOutcome outcome = _features.RefuseTooNew(command) ?? Dispatch(command);
         if (outcome.Accepted)
         {
-            RenewReadiness(command);
+            _upkeep.Follow(command);
         }
 
-        FollowDrill(command, outcome);
+        _drills.Follow(command, outcome, this);
         if (command.Request != 0)
         {
             _requests.Remember(proposer, command.Request, outcome);
@@ -86,72 +80,44 @@ public sealed partial class ClusterState
     {
         // Older builds may be members, and refuse what they do not know. This one does so in the same words.
         var kind when FeatureLevels.NeededBy(kind) > FeatureLevel => Unknown(),
-        Command.KindOneofCase.NodeJoin => ApplyNodeJoin(command.NodeJoin),
-        Command.KindOneofCase.NodeDown => ApplyNodeDown(command.NodeDown),
-        Command.KindOneofCase.NodeLeave => ApplyNodeLeave(command.NodeLeave),
-        Command.KindOneofCase.NodeGuard => ApplyNodeGuard(command.NodeGuard),
-        Command.KindOneofCase.NodeRestart => ApplyNodeRestart(command.NodeRestart),
-        Command.KindOneofCase.NodeResume => ApplyNodeResume(command.NodeResume),
-        Command.KindOneofCase.NodeAdd => ApplyNodeAdd(command.NodeAdd),
-        Command.KindOneofCase.NodeRemove => ApplyNodeRemove(command.NodeRemove),
-        Command.KindOneofCase.NodeConfigure => ApplyNodeConfigure(command.NodeConfigure),
-        Command.KindOneofCase.TokenIssue => ApplyTokenIssue(command.TokenIssue),
-        Command.KindOneofCase.TokenRevoke => ApplyTokenRevoke(command.TokenRevoke),
-        Command.KindOneofCase.FenceOpen => ApplyFenceOpen(command.FenceOpen),
-        Command.KindOneofCase.FenceAttemptStart => ApplyAttemptStart(command.FenceAttemptStart),
-        Command.KindOneofCase.FenceAttemptEnd => ApplyAttemptEnd(command.FenceAttemptEnd),
-        Command.KindOneofCase.FenceConfirm => ApplyFenceConfirm(command.FenceConfirm),
-        Command.KindOneofCase.GroupJoin => ApplyGroupJoin(command.GroupJoin),
-        Command.KindOneofCase.GroupLeave => ApplyGroupLeave(command.GroupLeave),
-        Command.KindOneofCase.GroupAck => ApplyGroupAck(command.GroupAck),
-        Command.KindOneofCase.GroupExpel => ApplyGroupExpel(command.GroupExpel),
-        Command.KindOneofCase.GroupReport => ApplyGroupReport(command.GroupReport),
-        Command.KindOneofCase.FeatureRaise => ApplyFeatureRaise(command.FeatureRaise),
-        Command.KindOneofCase.SettingsChange => ApplySettingsChange(command.SettingsChange),
-        Command.KindOneofCase.ClusterAssemble => ApplyAssemble(command.ClusterAssemble),
-        Command.KindOneofCase.DeviceConfigure => ApplyDeviceConfigure(command.DeviceConfigure),
-        Command.KindOneofCase.DeviceRemove => ApplyDeviceRemove(command.DeviceRemove),
-        Command.KindOneofCase.TopologyConfigure => ApplyTopologyConfigure(command.TopologyConfigure),
-        Command.KindOneofCase.PathReport => ApplyPathReport(command.PathReport),
-        Command.KindOneofCase.FenceOverride => ApplyFenceOverride(command.FenceOverride),
-        Command.KindOneofCase.FenceHold => ApplyFenceHold(command.FenceHold),
-        Command.KindOneofCase.FenceWindowPassed => ApplyFenceWindowPassed(command.FenceWindowPassed),
-        Command.KindOneofCase.DeviceReport => ApplyDeviceReport(command.DeviceReport),
-        Command.KindOneofCase.NodeCopied => ApplyNodeCopied(command.NodeCopied),
-        Command.KindOneofCase.ArchiveMark => ApplyArchiveMark(command.ArchiveMark),
-        Command.KindOneofCase.DrillOpen => ApplyDrillOpen(command.DrillOpen),
-        Command.KindOneofCase.DrillStep => ApplyDrillStep(command.DrillStep),
+        Command.KindOneofCase.NodeJoin => _nodeJoins.Join(command.NodeJoin),
+        Command.KindOneofCase.NodeDown => _nodeDepartures.Down(command.NodeDown),
+        Command.KindOneofCase.NodeLeave => _nodeDepartures.Leave(command.NodeLeave),
+        Command.KindOneofCase.NodeGuard => _watchdogs.Guard(command.NodeGuard),
+        Command.KindOneofCase.NodeRestart => _restarts.Announce(command.NodeRestart),
+        Command.KindOneofCase.NodeResume => _restarts.Resume(command.NodeResume),
+        Command.KindOneofCase.NodeAdd => _nodeList.Add(command.NodeAdd),
+        Command.KindOneofCase.NodeRemove => _nodeList.Remove(command.NodeRemove),
+        Command.KindOneofCase.NodeConfigure => _nodeList.Configure(command.NodeConfigure),
+        Command.KindOneofCase.TokenIssue => _tokens.Issue(command.TokenIssue),
+        Command.KindOneofCase.TokenRevoke => _tokens.Revoke(command.TokenRevoke),
+        Command.KindOneofCase.FenceOpen => _fenceRequests.Open(command.FenceOpen),
+        Command.KindOneofCase.FenceAttemptStart => _attempts.Start(command.FenceAttemptStart),
+        Command.KindOneofCase.FenceAttemptEnd => _attempts.End(command.FenceAttemptEnd),
+        Command.KindOneofCase.FenceConfirm => _fenceRequests.Confirm(command.FenceConfirm),
+        Command.KindOneofCase.GroupJoin => _groupJoins.Join(command.GroupJoin),
+        Command.KindOneofCase.GroupLeave => _groupDepartures.Leave(command.GroupLeave),
+        Command.KindOneofCase.GroupAck => _generations.Acknowledge(command.GroupAck),
+        Command.KindOneofCase.GroupExpel => _groupDepartures.Expel(command.GroupExpel),
+        Command.KindOneofCase.GroupReport => _groupJoins.Report(command.GroupReport),
+        Command.KindOneofCase.FeatureRaise => _features.Raise(command.FeatureRaise),
+        Command.KindOneofCase.SettingsChange => _settingsChanges.Change(command.SettingsChange),
+        Command.KindOneofCase.ClusterAssemble => _assembly.Assemble(command.ClusterAssemble),
+        Command.KindOneofCase.DeviceConfigure => _devices.Configure(command.DeviceConfigure),
+        Command.KindOneofCase.DeviceRemove => _devices.Remove(command.DeviceRemove),
+        Command.KindOneofCase.TopologyConfigure => _devices.ConfigureTopology(command.TopologyConfigure),
+        Command.KindOneofCase.PathReport => _devices.ReportPaths(command.PathReport),
+        Command.KindOneofCase.FenceOverride => _holds.Override(command.FenceOverride),
+        Command.KindOneofCase.FenceHold => _holds.Hold(command.FenceHold),
+        Command.KindOneofCase.FenceWindowPassed => _holds.PassWindow(command.FenceWindowPassed),
+        Command.KindOneofCase.DeviceReport => _devices.Trust.Report(command.DeviceReport),
+        Command.KindOneofCase.NodeCopied => _succession.NoteCopy(command.NodeCopied),
+        Command.KindOneofCase.ArchiveMark => _archive.Advance(command.ArchiveMark),
+        Command.KindOneofCase.DrillOpen => _drills.Open(command.DrillOpen, this),
+        Command.KindOneofCase.DrillStep => _drills.Step(command.DrillStep, this),
         _ => Unknown(),
     };
 
     private CommandOutcome Unknown() =>
-        Refused(OutcomeCode.Malformed, "the command is not known to this version; upgrade all nodes before using it");
-
-    private void Emit(ClusterEvent clusterEvent)
-    {
-        clusterEvent.Index = _applying.Value;
-        clusterEvent.Ordinal = ++_ordinal;
-        clusterEvent.AtUnixMs = _applyingAtUnixMs;
-        clusterEvent.Epoch = Epoch.Value;
-        Events.Add(clusterEvent);
-        _emitted!.Add(clusterEvent);
-    }
-
-    private CommandOutcome Accepted(ulong id = 0) => new(OutcomeCode.Accepted, _applying.Value, id, "");
-
-    private CommandOutcome Refused(OutcomeCode code, string detail) => new(code, _applying.Value, 0, detail);
-
-    private CommandOutcome UnknownNode(uint node) =>
-        Refused(OutcomeCode.UnknownNode, $"no node has the number {node}; the configured nodes are {NodeNames()}");
-
-    private string NodeNames()
-    {
-        List<string> names = [];
-        foreach (NodeRecord node in _nodes.Values)
-        {
-            names.Add(node.Name);
-        }
-
-        return string.Join(", ", names);
-    }
+        _context.Refused(OutcomeCode.Malformed, "the command is not known to this version; upgrade all nodes before using it");
 }

@@ -5,80 +5,103 @@ namespace Cluster.Membership;
 /// <summary>
 /// The replicated state machine: the same commands in the same order make the same state, events and outcomes on every node.
 /// </summary>
+/// <remarks>
+/// Tables own the data and save it. Rules decide the commands that span tables. Each part is given only parts that were made
+/// before it, so the constructor shows what it can reach.
+/// </remarks>
 public sealed partial class ClusterState
 {
-    private readonly NodeMap<NodeRecord> _nodes = new();
-    private readonly SortedDictionary<ulong, FenceOperation> _operations = [];
-    private readonly SortedDictionary<string, GroupRecord> _groups = new(StringComparer.Ordinal);
+    /// <summary>
+    /// How the refusal of a key that belongs to another request begins: nothing else tells it from other contradictions.
+    /// </summary>
+    public const string KeyReused = "the idempotency key was used before for another request";
+
+    private readonly StateContext _context;
+    private readonly RequestHistory _requests = new();
+    private readonly SettingsTable _settings;
+    private readonly TokenTable _tokens;
+    private readonly ArchiveProgress _archive;
+    private readonly NodeTable _nodes;
+    private readonly VoterTable _voters;
+    private readonly AssemblyTable _assembly;
+    private readonly FenceLedger _ledger;
+    private readonly FenceKeys _keys;
+    private readonly FenceHolds _holds;
+    private readonly DeviceRegistry _devices;
+    private readonly GroupTable _groups;
+
+    private readonly FeatureGate _features;
+    private readonly QuorumRules _quorum;
+    private readonly WatchdogRules _watchdogs;
+    private readonly SettingsChanges _settingsChanges;
+    private readonly GroupGenerations _generations;
+    private readonly GroupJoins _groupJoins;
+    private readonly GroupDepartures _groupDepartures;
+    private readonly UnfencingRules _unfencing;
+    private readonly FenceRequests _fenceRequests;
+    private readonly FenceAttempts _attempts;
+    private readonly FencingUpkeep _upkeep;
+    private readonly NodeSuccession _succession;
+    private readonly NodeJoins _nodeJoins;
+    private readonly NodeDepartures _nodeDepartures;
+    private readonly NodeListChanges _nodeList;
+    private readonly NodeRestarts _restarts;
+    private readonly DrillHost _drills;
 
     /// <summary>Makes the state before the first command.</summary>
-    /// <param name="nodes">The founders.</param>
+    /// <param name="nodes">The initial members.</param>
     /// <param name="mutations">Canaries for the simulator; never set in production.</param>
-    /// <param name="understood">The highest feature level that this build understands; other than the default only in tests of mixed builds.</param>
+    /// <param name="understood">
+    /// The highest feature level that this build understands; other than the default only in tests of mixed builds.
+    /// </param>
     public ClusterState(
         IReadOnlyList<ConfiguredNode> nodes,
         MembershipMutations mutations = MembershipMutations.None,
         uint understood = FeatureLevels.Understood)
     {
-        foreach (ConfiguredNode node in nodes)
-        {
-            _nodes.Add(node.Id, new NodeRecord(node.Id, node.Name) { IsFounder = true, ConfiguredAddresses = node.Addresses });
-        }
+        _context = new StateContext(mutations, understood);
+        _settings = new SettingsTable(_context);
+        _tokens = new TokenTable(_context);
+        _archive = new ArchiveProgress(_context);
+        _nodes = new NodeTable(_context, nodes);
+        _voters = new VoterTable(_context, _nodes);
+        _assembly = new AssemblyTable(_context, _nodes);
+        _ledger = new FenceLedger(_context, _settings);
+        _keys = new FenceKeys(_settings);
+        _holds = new FenceHolds(_context, _settings, _ledger);
+        _devices = new DeviceRegistry(_context, _nodes);
+        _groups = new GroupTable(_context, _nodes);
 
-        Configuration = new ClusterConfiguration(_nodes.Keys);
-        Topology = new FenceTopology(_paths, mutations);
-        _mutations = mutations;
-        _understood = understood;
+        _features = new FeatureGate(_context, _requests, _nodes);
+        _quorum = new QuorumRules(_context, _settings, _nodes, _voters, _ledger);
+        _watchdogs = new WatchdogRules(_context, _settings, _nodes);
+        _settingsChanges = new SettingsChanges(_context, _settings, _nodes, _ledger, _keys, _watchdogs);
+        _generations = new GroupGenerations(_context, _groups);
+        KernelGroupRules kernel = new(_context, _ledger, _groups, _generations);
+        _groupJoins = new GroupJoins(_context, _nodes, _groups, _generations, kernel, _devices.Topology);
+        _groupDepartures = new GroupDepartures(_context, _nodes, _groups, _generations, kernel);
+        NodeLifecycle lifecycle = new(_context, _nodes, _ledger, _generations);
+        _unfencing = new UnfencingRules(_context, _nodes, _ledger, _keys, _devices.Trust, _devices.Topology);
+        _fenceRequests = new FenceRequests(_context, _nodes, _voters, _ledger, _keys, _groups, _quorum, lifecycle, _unfencing);
+        _attempts = new FenceAttempts(_context, _nodes, _ledger, _holds, _devices.Trust, _groups, lifecycle, _unfencing);
+        _upkeep = new FencingUpkeep(_context, _nodes, _devices, _unfencing);
+        _succession = new NodeSuccession(_context, _nodes, _ledger, _groups, kernel, lifecycle);
+        FenceDisproof disproof = new(_context, _ledger, _devices.Trust, _succession);
+        _nodeJoins = new NodeJoins(
+            _context, _nodes, _ledger, _groups, _features, _watchdogs, lifecycle, _unfencing, _succession, disproof);
+        _nodeDepartures = new NodeDepartures(_context, _nodes, _ledger, _groups, _quorum, _generations, lifecycle, _nodeJoins);
+        _nodeList = new NodeListChanges(_context, _settings, _tokens, _nodes, _voters, _ledger, _devices.Trust, _groups);
+        _restarts = new NodeRestarts(
+            _context, _settings, _nodes, _voters, _assembly, _ledger, _groups, _features, _quorum, _attempts, _succession);
+        _drills = new DrillHost(_context, _nodes, _ledger, _devices.Trust);
     }
 
     /// <summary>The engine, the same on every node: commands that need what it lacks are refused.</summary>
-    internal EngineTraits Engine { get; init; } = EngineTraits.Of(ConsensusEngine.BuiltIn);
+    internal EngineTraits Engine { get => _context.Engine; init => _context.Engine = value; }
 
-    /// <summary>All nodes, ordered by number.</summary>
-    public IReadOnlyCollection<NodeRecord> Nodes => _nodes.Values;
+    /// <summary>Canaries for the simulator; never set in production.</summary>
+    internal RestartMutations RestartMutations { get => _context.RestartMutations; init => _context.RestartMutations = value; }
 
-    /// <summary>All fence operations, oldest first.</summary>
-    public IReadOnlyCollection<FenceOperation> Operations => _operations.Values;
-
-    /// <summary>All groups, ordered by name.</summary>
-    public IReadOnlyCollection<GroupRecord> Groups => _groups.Values;
-
-    /// <summary>The newest events.</summary>
-    public EventLog Events { get; } = new();
-
-    /// <summary>The epoch of the set of nodes that are up.</summary>
-    public Epoch Epoch { get; private set; }
-
-    /// <summary>The last applied log index.</summary>
-    public LogIndex AppliedIndex { get; private set; }
-
-    /// <summary>Finds a node.</summary>
-    public NodeRecord? FindNode(NodeId id) => _nodes.TryGetValue(id, out NodeRecord? node) ? node : null;
-
-    /// <summary>Finds a node by name.</summary>
-    public NodeRecord? FindNode(string name)
-    {
-        foreach (NodeRecord node in _nodes.Values)
-        {
-            if (node.Name == name)
-            {
-                return node;
-            }
-        }
-
-        return null;
-    }
-
-    /// <summary>Finds an operation.</summary>
-    public FenceOperation? FindOperation(OperationId id) => _operations.GetValueOrDefault(id.Value);
-
-    /// <summary>Finds a group.</summary>
-    public GroupRecord? FindGroup(string name) => _groups.GetValueOrDefault(name);
-
-    /// <summary>A majority where every node has one vote: what counts before <see cref="FeatureLevels.Membership"/>. See <see cref="VotesNeeded"/>.</summary>
-    public int Majority => (_nodes.Count / 2) + 1;
-
-    private readonly MembershipMutations _mutations;
-
-    private bool Breaks(MembershipMutations promise) => (_mutations & promise) != 0;
+    /// <summary>Canaries for the simulator; never set in production.</summary>
+    internal KernelMutations KernelMutations { get => _context.KernelMutations; init => _context.KernelMutations = value; }
 }

@@ -3,89 +3,60 @@ using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership;
 
-/// <content>The settings of the whole cluster.</content>
-public sealed partial class ClusterState
+/// <summary>Checks a change of the settings, and puts it into force.</summary>
+internal sealed class SettingsChanges(
+    StateContext context, SettingsTable settings, NodeTable nodes, FenceLedger ledger, FenceKeys keys, WatchdogRules watchdogs)
 {
-    /// <summary>The settings, as far as the cluster has any: version 0 before the first change.</summary>
-    public SettingsRecord Settings { get; private set; } = SettingsRecord.None;
-
-    /// <summary>
-    /// The longest that a leader of any version so far waits for the end of a lease. A node that was given the state instead of the changes that made it
-    /// goes by this: it does not know which of them it missed just now.
-    /// </summary>
-    internal TimeSpan LongestLeaseBound { get; private set; }
-
-    private CommandOutcome ApplySettingsChange(SettingsChange change)
+    public CommandOutcome Change(SettingsChange change)
     {
-        if (change.BasedOn != Settings.Version)
+        if (change.BasedOn != settings.Current.Version)
         {
-            string present = Settings.Version == 0 ? "they were never changed (version 0)" : $"version {Settings.Version}, by {Settings.Who}, is in force";
-            return Refused(
-                OutcomeCode.Conflict, $"the change of the settings is based on version {change.BasedOn}, but {present}; read them and try again");
+            string present = settings.Current.Version == 0
+                ? "they were never changed (version 0)"
+                : $"version {settings.Current.Version}, by {settings.Current.Who}, is in force";
+            return context.Refused(
+                OutcomeCode.Conflict,
+                $"the change of the settings is based on version {change.BasedOn}, but {present}; read them and try again");
         }
 
         if (change.Who.Length == 0 || change.Settings is null)
         {
-            return Refused(OutcomeCode.Malformed, "a change of the settings needs the settings and the requester's name; give both");
+            return context.Refused(
+                OutcomeCode.Malformed, "a change of the settings needs the settings and the requester's name; give both");
         }
 
-        IReadOnlyList<string> problems = SettingsRules.Validate(change.Settings, FeatureLevel);
+        IReadOnlyList<string> problems = SettingsRules.Validate(change.Settings, context.FeatureLevel);
         if (problems.Count > 0)
         {
-            return Refused(OutcomeCode.Malformed, $"the settings conflict: {string.Join("; ", problems)}");
+            return context.Refused(OutcomeCode.Malformed, $"the settings conflict: {string.Join("; ", problems)}");
         }
 
         NodeId favoured = new(change.Settings.Quorum?.TwoNodeFavoured ?? 0);
         // One that was favoured and has been removed since must not stand in the way of other changes.
-        if (!favoured.IsNone && favoured != Settings.Values.Quorum.TwoNodeFavoured && FindNode(favoured) is null)
+        if (!favoured.IsNone && favoured != settings.Values.Quorum.TwoNodeFavoured && nodes.Find(favoured) is null)
         {
-            return UnknownNode(favoured.Value);
+            return nodes.RefuseUnknown(favoured.Value);
         }
 
         ClusterSettings wanted = ClusterSettings.From(change.Settings);
-        if (EngineRules.RefusalOf(Engine, wanted.Quorum, _nodes.Count) is { } lack)
+        if (EngineRules.RefusalOf(context.Engine, wanted.Quorum, nodes.All.Count) is { } lack)
         {
-            return Refused(OutcomeCode.Unsupported, $"the settings can't be used: {lack}");
+            return context.Refused(OutcomeCode.Unsupported, $"the settings can't be used: {lack}");
         }
 
-        if (RefuseToResetBoth(wanted) is { } reset)
+        if (watchdogs.RefuseToResetBoth(wanted) is { } reset)
         {
             return reset;
         }
 
-        Use(new SettingsRecord(Settings.Version + 1, wanted, change.Settings.Clone(), change.Who, _applyingAtUnixMs));
-        Emit(new ClusterEvent
+        SettingsRecord next = new(settings.Current.Version + 1, wanted, change.Settings.Clone(), change.Who, context.AtUnixMs);
+        settings.Use(next);
+        ledger.Trim();
+        keys.Trim();
+        context.Emit(new ClusterEvent
         {
-            SettingsChanged = new SettingsChangedEvent { Version = Settings.Version, Settings = Settings.Given, Who = Settings.Who },
+            SettingsChanged = new SettingsChangedEvent { Version = next.Version, Settings = next.Given, Who = next.Who },
         });
-        return Accepted(Settings.Version);
-    }
-
-    private void Use(SettingsRecord settings)
-    {
-        Settings = settings;
-        TimeSpan bound = settings.Values.Timing.LeaseBound;
-        LongestLeaseBound = bound > LongestLeaseBound ? bound : LongestLeaseBound;
-        Events.Capacity = settings.Values.Limits.EventsRetained;
-        TrimOperations();
-        TrimKeys();
-    }
-
-    private SavedSettings? SaveSettings() => Settings.Version == 0 ? null : new SavedSettings
-    {
-        Version = Settings.Version,
-        Settings = Settings.Given,
-        Who = Settings.Who,
-        ChangedAtUnixMs = Settings.ChangedAtUnixMs,
-        LongestLeaseBoundMs = (long)Math.Ceiling(LongestLeaseBound.TotalMilliseconds),
-    };
-
-    private void RestoreSettings(SavedSettings? saved)
-    {
-        LongestLeaseBound = TimeSpan.FromMilliseconds(saved?.LongestLeaseBoundMs ?? 0);
-        Settings = saved is null
-            ? SettingsRecord.None
-            : new SettingsRecord(saved.Version, SettingsForms.Read(saved.Settings), saved.Settings, saved.Who, saved.ChangedAtUnixMs);
-        Events.Capacity = Settings.Values.Limits.EventsRetained;
+        return context.Accepted(next.Version);
     }
 }

@@ -2,8 +2,8 @@ using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership;
 
-/// <content>Join tokens and access tokens.</content>
-public sealed partial class ClusterState
+/// <summary>Join tokens and access tokens.</summary>
+internal sealed class TokenTable(StateContext context)
 {
     /// <summary>How many tokens are kept; the useless ones go first.</summary>
     private const int TokenLimit = 100;
@@ -12,33 +12,38 @@ public sealed partial class ClusterState
 
     private readonly SortedDictionary<string, TokenRecord> _tokens = new(StringComparer.Ordinal);
 
-    /// <summary>The tokens, ordered by their names.</summary>
-    public IReadOnlyCollection<TokenRecord> Tokens => _tokens.Values;
+    public IReadOnlyCollection<TokenRecord> All => _tokens.Values;
 
-    /// <summary>Finds a token.</summary>
-    public TokenRecord? FindToken(string id) => _tokens.GetValueOrDefault(id);
+    public TokenRecord? Find(string id) => _tokens.GetValueOrDefault(id);
 
-    private CommandOutcome ApplyTokenIssue(TokenIssue issue)
+    public CommandOutcome Issue(TokenIssue issue)
     {
         if (!NodeRules.IsName(issue.Id) || issue.SecretSha256.Length != Sha256Bytes || issue.Who.Length == 0)
         {
-            return Refused(
+            return context.Refused(
                 OutcomeCode.Malformed,
-                $"a token needs a name ({NodeRules.NameRule}), the SHA-256 of its secret ({Sha256Bytes} bytes), and the issuer's name");
+                $"a token needs a name ({NodeRules.NameRule}), the SHA-256 of its secret ({Sha256Bytes} bytes), "
+                + "and the issuer's name");
         }
 
         if (_tokens.TryGetValue(issue.Id, out TokenRecord? known))
         {
             if (known.SecretSha256.Span.SequenceEqual(issue.SecretSha256.Span) && known.Role == issue.Role)
             {
-                return Accepted();
+                return context.Accepted();
             }
 
-            // The name of an access token says whose it is, and they need one again. That of a join token may stand for a request, which is to be done once.
-            bool isRenewal = known.Role != AccessRole.None && issue.Role != AccessRole.None && FeatureLevel >= FeatureLevels.Renewal;
-            if (!isRenewal || known.WhyUseless(_applyingAtUnixMs) is null)
+            // The name of an access token says whose it is, and they need one again. That of a join token may stand for a
+            // request, which is to be done once.
+            bool isRenewal = known.Role != AccessRole.None
+                && issue.Role != AccessRole.None
+                && context.FeatureLevel >= FeatureLevels.Renewal;
+            if (!isRenewal || known.WhyUseless(context.AtUnixMs) is null)
             {
-                return Refused(OutcomeCode.Conflict, $"there is a token {issue.Id} with another secret; {(isRenewal ? "revoke that first, or " : "")}give the new one another name");
+                return context.Refused(
+                    OutcomeCode.Conflict,
+                    $"there is a token {issue.Id} with another secret; "
+                    + $"{(isRenewal ? "revoke that first, or " : "")}give the new one another name");
             }
 
             _tokens.Remove(issue.Id);
@@ -51,7 +56,7 @@ public sealed partial class ClusterState
 
         if (_tokens.Count >= TokenLimit)
         {
-            return Refused(OutcomeCode.Conflict, $"the limit of {TokenLimit} valid tokens is reached; revoke some first");
+            return context.Refused(OutcomeCode.Conflict, $"the limit of {TokenLimit} valid tokens is reached; revoke some first");
         }
 
         _tokens.Add(issue.Id, new TokenRecord(issue.Id, issue.SecretSha256.ToByteArray())
@@ -61,18 +66,59 @@ public sealed partial class ClusterState
             Who = issue.Who,
             Role = issue.Role,
         });
-        return Accepted();
+        return context.Accepted();
     }
 
-    private CommandOutcome ApplyTokenRevoke(TokenRevoke revoke)
+    public CommandOutcome Revoke(TokenRevoke revoke)
     {
-        if (FindToken(revoke.Id) is not { } token)
+        if (Find(revoke.Id) is not { } token)
         {
-            return Refused(OutcomeCode.NotFound, $"there is no token {revoke.Id}; it may have been dropped after it was used up or had expired");
+            return context.Refused(
+                OutcomeCode.NotFound,
+                $"there is no token {revoke.Id}; it may have been dropped after it was used up or had expired");
         }
 
         token.IsRevoked = true;
-        return Accepted();
+        return context.Accepted();
+    }
+
+    public CommandOutcome? Use(string id)
+    {
+        if (Find(id) is not { } token)
+        {
+            return context.Refused(OutcomeCode.NotFound, $"there is no join token {id}; ask an operator for a new one");
+        }
+
+        if (token.Role != AccessRole.None)
+        {
+            return context.Refused(
+                OutcomeCode.WrongState,
+                $"the token {id} is for using the API, not for adding nodes; ask an operator for a join token");
+        }
+
+        if (token.WhyUseless(context.AtUnixMs) is { } why)
+        {
+            return context.Refused(OutcomeCode.WrongState, $"the join token {id} {why}; ask an operator for a new one");
+        }
+
+        if (Mutants.IsOn(context.Mutations, MembershipMutations.ReuseTokens))
+        {
+            return null;
+        }
+
+        token.Used++;
+        return null;
+    }
+
+    public void Save(SavedState saved) => saved.Tokens.AddRange(_tokens.Values.Select(SavedForms.Of));
+
+    public void Restore(SavedState saved)
+    {
+        _tokens.Clear();
+        foreach (SavedToken token in saved.Tokens)
+        {
+            _tokens.Add(token.Id, SavedForms.ToToken(token));
+        }
     }
 
     private void DropUselessTokens()
@@ -80,7 +126,7 @@ public sealed partial class ClusterState
         List<string> useless = [];
         foreach (TokenRecord token in _tokens.Values)
         {
-            if (token.WhyUseless(_applyingAtUnixMs) is not null)
+            if (token.WhyUseless(context.AtUnixMs) is not null)
             {
                 useless.Add(token.Id);
             }

@@ -3,31 +3,33 @@ using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership;
 
-/// <content>Connects fencing drills to the state; the rules are <see cref="DrillOpening"/> and <see cref="DrillRun"/>.</content>
-public sealed partial class ClusterState : IDrillHost
+/// <summary>
+/// Connects fencing drills to the tables. The rules are <see cref="DrillOpening"/> and <see cref="DrillRun"/>, which read the
+/// whole state.
+/// </summary>
+internal sealed class DrillHost(StateContext context, NodeTable nodes, FenceLedger ledger, TrustTable trust) : IDrillHost
 {
-    /// <summary>The fencing drills, and the levels that they proved.</summary>
-    public DrillBook Drills { get; } = new();
+    public DrillBook Book { get; } = new();
 
-    long IDrillHost.NowUnixMs => _applyingAtUnixMs;
+    public long NowUnixMs => context.AtUnixMs;
 
-    void IDrillHost.SetDraining(NodeRecord node, bool isDraining, string who)
+    public void SetDraining(NodeRecord node, bool isDraining, string who)
     {
         if (node.IsDraining != isDraining)
         {
             node.IsDraining = isDraining;
-            EmitChanged(node, who);
+            nodes.EmitChanged(node, who);
         }
     }
 
-    FenceOperation IDrillHost.OpenReboot(NodeRecord node, string reason, string who)
+    public FenceOperation OpenReboot(NodeRecord node, string reason, string who)
     {
-        FenceOperation operation = Open(node, FenceKind.Reboot, reason, who, "");
+        FenceOperation operation = ledger.Open(node, FenceKind.Reboot, reason, who, "");
         operation.IsAskedFor = true;
         return operation;
     }
 
-    void IDrillHost.Distrust(NodeRecord node, IEnumerable<DeviceKey> devices) => TakeNotes(
+    public void Distrust(NodeRecord node, IEnumerable<DeviceKey> devices) => trust.TakeNotes(
     [
         .. devices.Select(device => new DeviceNote
         {
@@ -36,52 +38,53 @@ public sealed partial class ClusterState : IDrillHost
             IsOfFile = device.IsOfFile,
             Version = device.Version,
             Standing = DeviceStanding.StandingDisproved,
-            AsOf = _applying.Value,
+            AsOf = context.Index.Value,
         }),
     ]);
 
-    private CommandOutcome ApplyDrillOpen(DrillOpen open)
+    public CommandOutcome Open(DrillOpen open, ClusterState state)
     {
-        if (FindNode(new NodeId(open.Node)) is not { } node)
+        if (nodes.Find(new NodeId(open.Node)) is not { } node)
         {
-            return UnknownNode(open.Node);
+            return nodes.RefuseUnknown(open.Node);
         }
 
-        (FenceDrill? drill, OutcomeCode code, string why) = DrillOpening.Decide(open, node, this);
+        (FenceDrill? drill, OutcomeCode code, string why) = DrillOpening.Decide(open, node, state);
         if (drill is { Id: 0 })
         {
-            drill.Id = _applying.Value;
-            RunOf(drill).Begin();
+            drill.Id = context.Index.Value;
+            RunOf(drill, state).Begin();
         }
 
-        return drill is null ? Refused(code, why) : Accepted(drill.Id);
+        return drill is null ? context.Refused(code, why) : context.Accepted(drill.Id);
     }
 
-    private CommandOutcome ApplyDrillStep(DrillStep step)
+    public CommandOutcome Step(DrillStep step, ClusterState state)
     {
-        if (Drills.Running is not { } drill
+        if (Book.Running is not { } drill
             || (drill.Id, drill.Phase) != (step.Drill, step.Phase)
-            || drill.Id < Founding.Start.Value)
+            || drill.Id < context.Founding.Start.Value)
         {
-            return Refused(OutcomeCode.Stale, $"drill {step.Drill} has left that phase");
+            return context.Refused(OutcomeCode.Stale, $"drill {step.Drill} has left that phase");
         }
 
-        RunOf(drill).Take(step);
-        return Accepted();
+        RunOf(drill, state).Take(step);
+        return context.Accepted();
     }
 
-    private void FollowDrill(Command command, CommandOutcome outcome)
+    public void Follow(Command command, CommandOutcome outcome, ClusterState state)
     {
         if (outcome.Accepted && command.NodeRemove is { } removed)
         {
-            Drills.Forget(removed.Node);
+            Book.Forget(removed.Node);
         }
 
-        if (Drills.Running is { } drill)
+        if (Book.Running is { } drill)
         {
-            RunOf(drill).Follow(command, outcome);
+            RunOf(drill, state).Follow(command, outcome);
         }
     }
 
-    private DrillRun RunOf(FenceDrill drill) => new(drill, _nodes[new NodeId(drill.Request.Node)], this, this);
+    private DrillRun RunOf(FenceDrill drill, ClusterState state) =>
+        new(drill, nodes[new NodeId(drill.Request.Node)], state, this);
 }

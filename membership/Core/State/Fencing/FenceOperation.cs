@@ -9,6 +9,9 @@ public sealed class FenceOperation
     /// <summary>Stands in the place of a person's name where the cluster decides by itself.</summary>
     public const string ByCluster = "cluster";
 
+    /// <summary>How many times switching a rebooted node on is tried before the operation is closed without.</summary>
+    private const int SwitchOnAttempts = 5;
+
     internal FenceOperation(OperationId id, NodeId node, string nodeName, Incarnation incarnation)
     {
         Id = id;
@@ -85,6 +88,8 @@ public sealed class FenceOperation
 
     /// <summary>An operator said that the window does not hold this one back.</summary>
     internal bool IsWindowWaived { get; set; }
+
+    internal bool HasUsedAllSwitchOns => AttemptList.Count(each => each.Action == AttemptAction.SwitchOn) >= SwitchOnAttempts;
 
     internal List<FenceAttempt> AttemptList { get; } = [];
 

@@ -16,14 +16,14 @@ public sealed class FenceTopology
     private readonly SortedDictionary<string, FenceDeviceRecord> _devices = new(StringComparer.Ordinal);
     private readonly SortedDictionary<NodeId, TargetPlan> _plans = [];
     private readonly FencePaths _paths;
-    private readonly bool _firstDeviceOnly;
+    private readonly MembershipMutations _mutations;
     private List<(TopologyLevel Entry, TargetMatcher Matcher)> _entries = [];
     private int _listsByItself;
 
     internal FenceTopology(FencePaths paths, MembershipMutations mutations)
     {
         _paths = paths;
-        _firstDeviceOnly = mutations.HasFlag(MembershipMutations.UseOneDeviceOfALevel);
+        _mutations = mutations;
     }
 
     /// <summary>All devices, ordered by name.</summary>
@@ -178,7 +178,11 @@ public sealed class FenceTopology
             }
             else
             {
-                usable.Add(new FenceLevel(number, _firstDeviceOnly ? devices[..1] : devices));
+                usable.Add(new FenceLevel(number, devices));
+                if (Mutants.IsOn(_mutations, MembershipMutations.UseOneDeviceOfALevel))
+                {
+                    usable[^1] = new FenceLevel(number, devices[..1]);
+                }
             }
         }
 

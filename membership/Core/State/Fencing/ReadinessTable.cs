@@ -3,79 +3,53 @@ using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership;
 
-/// <content>Whether each node could be fenced now. Derived from all the rest, so it is not saved.</content>
-public sealed partial class ClusterState
+/// <summary>
+/// Whether each node could be fenced now, and by which members. It is derived from nodes and devices, so it is not saved.
+/// </summary>
+internal sealed class ReadinessTable(StateContext context, NodeTable nodes, FenceTopology topology, FencePaths paths)
 {
     private readonly SortedDictionary<NodeId, TargetReadiness> _readiness = [];
 
-    /// <summary>Whether a node could be fenced now, as far as members have probed the ways to do it.</summary>
-    public TargetReadiness ReadinessOf(NodeId node) => _readiness.GetValueOrDefault(node, TargetReadiness.Unknown);
+    public TargetReadiness Of(NodeId node) => _readiness.GetValueOrDefault(node, TargetReadiness.Unknown);
 
-    /// <summary>After a command: what depends on it, and what is to be told of it.</summary>
-    private void RenewReadiness(Command command)
+    /// <inheritdoc cref="ClusterState.ExecutorsFor"/>
+    public IReadOnlyList<NodeRecord> ExecutorsFor(NodeRecord target, FenceLevel level, NodeId preferred)
     {
-        switch (command.KindCase)
+        List<NodeRecord> sound = [];
+        List<NodeRecord> untold = [];
+        List<NodeRecord> broken = [];
+        foreach (NodeRecord node in nodes.All)
         {
-            case Command.KindOneofCase.NodeJoin or Command.KindOneofCase.NodeDown or Command.KindOneofCase.NodeLeave:
-                DropPathsOfTheDead();
-                break;
-            case Command.KindOneofCase.NodeRemove:
-                _paths.Drop(path => FindNode(path.Target) is null || FindNode(path.Reporter) is null);
-                Topology.Forget();
-                break;
-            case Command.KindOneofCase.NodeAdd or Command.KindOneofCase.NodeConfigure:
-                Topology.Forget();
-                break;
-            case Command.KindOneofCase.DeviceConfigure or Command.KindOneofCase.DeviceRemove or Command.KindOneofCase.TopologyConfigure:
-                break;
-            case Command.KindOneofCase.FeatureRaise when HasTrust:
-                break;
-            case Command.KindOneofCase.PathReport:
-                if (Topology.HasListedTargets)
-                {
-                    RequireUnfencing();
-                }
-
-                RenewReadiness(NamedIn(command.PathReport));
-                return;
-            default:
-                return;
+            if (node.State == NodeLifeState.Up && node != target)
+            {
+                bool? can = CanCarryOut(node, level, target.Id);
+                List<NodeRecord> rank = can is null ? untold : can.Value ? sound : broken;
+                rank.Insert(node.Id == preferred ? 0 : rank.Count, node);
+            }
         }
 
-        EndNeedlessUnfencing();
-        RequireUnfencing();
-        RenewReadiness(_nodes.Values);
+        return [.. sound, .. untold, .. broken];
     }
 
-    /// <summary>A member that is gone can carry out nothing; its next life finds out anew.</summary>
-    private void DropPathsOfTheDead()
-    {
-        if (!Breaks(MembershipMutations.CountStalePaths))
-        {
-            _paths.Drop(path => !IsStillUp(path.Reporter, path.Life));
-            Topology.ForgetListed();
-        }
-    }
+    /// <summary>
+    /// Whether a member's present incarnation has found a level of a target healthy; null when it can't tell yet.
+    /// </summary>
+    public bool? CanCarryOut(NodeRecord member, FenceLevel level, NodeId target) =>
+        ReadinessRules.CanCarryOut(member, level, target, paths);
 
-    private List<NodeRecord> NamedIn(PathReport report)
-    {
-        SortedSet<string> names = new(report.Paths.Select(path => path.Target), StringComparer.Ordinal);
-        return [.. _nodes.Values.Where(node => names.Contains(node.Name))];
-    }
-
-    private void RenewReadiness(IEnumerable<NodeRecord> nodes)
+    public void Renew(IEnumerable<NodeRecord> targets)
     {
         int up = CountUp();
-        foreach (NodeRecord node in nodes)
+        foreach (NodeRecord node in targets)
         {
-            TargetReadiness readiness = ReadinessRules.Of(node, up, FindNode, Topology, _paths);
-            if (readiness == ReadinessOf(node.Id))
+            TargetReadiness readiness = ReadinessRules.Of(node, up, nodes.Find, topology, paths);
+            if (readiness == Of(node.Id))
             {
                 continue;
             }
 
             _readiness[node.Id] = readiness;
-            Emit(new ClusterEvent
+            context.Emit(new ClusterEvent
             {
                 ReadinessChanged = new ReadinessChangedEvent
                 {
@@ -90,10 +64,25 @@ public sealed partial class ClusterState
         ForgetReadinessOfTheRemoved();
     }
 
+    /// <summary>The state was replaced: subscribers hear of changes by the events that came with it.</summary>
+    public void Derive()
+    {
+        _readiness.Clear();
+        int up = CountUp();
+        foreach (NodeRecord node in nodes.All)
+        {
+            TargetReadiness readiness = ReadinessRules.Of(node, up, nodes.Find, topology, paths);
+            if (readiness != TargetReadiness.Unknown)
+            {
+                _readiness[node.Id] = readiness;
+            }
+        }
+    }
+
     private int CountUp()
     {
         int up = 0;
-        foreach (NodeRecord node in _nodes.Values)
+        foreach (NodeRecord node in nodes.All)
         {
             up += node.State == NodeLifeState.Up ? 1 : 0;
         }
@@ -103,24 +92,9 @@ public sealed partial class ClusterState
 
     private void ForgetReadinessOfTheRemoved()
     {
-        foreach (NodeId removed in _readiness.Keys.Where(id => FindNode(id) is null).ToArray())
+        foreach (NodeId removed in _readiness.Keys.Where(id => nodes.Find(id) is null).ToArray())
         {
             _readiness.Remove(removed);
-        }
-    }
-
-    /// <summary>The state was replaced: subscribers hear of changes by the events that came with it.</summary>
-    private void DeriveReadiness()
-    {
-        _readiness.Clear();
-        int up = CountUp();
-        foreach (NodeRecord node in _nodes.Values)
-        {
-            TargetReadiness readiness = ReadinessRules.Of(node, up, FindNode, Topology, _paths);
-            if (readiness != TargetReadiness.Unknown)
-            {
-                _readiness[node.Id] = readiness;
-            }
         }
     }
 }

@@ -1,126 +1,120 @@
-using Cluster.Consensus;
 using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership;
 
-/// <content>Letting nodes in: a device that cuts its targets off must let a new life in before that may hold anything.</content>
-public sealed partial class ClusterState
+/// <summary>A device that cuts its targets off must unfence a new incarnation before that may hold anything.</summary>
+internal sealed class UnfencingRules(
+    StateContext context, NodeTable nodes, FenceLedger ledger, FenceKeys keys, TrustTable trust, FenceTopology topology)
 {
-    /// <summary>The operation that lets a node in or switches it on, if one is open.</summary>
-    public FenceOperation? OpenUnfencing(NodeId node)
-    {
-        foreach (FenceOperation operation in _openOperations.Values)
-        {
-            if (operation.Node == node && operation.Kind == FenceKind.On)
-            {
-                return operation;
-            }
-        }
-
-        return null;
-    }
-
     /// <summary>
-    /// Whether the life that an operation lets in is over or is to be stopped: then nobody is to be let in any more. Its attempt may still be at work, and nothing
-    /// is cut off before that is over, or the late one would let in again whom the cut proved out.
+    /// Whether the incarnation that an operation lets in is over or is to be stopped: then nobody is to be let in any more. Its
+    /// attempt may still be at work, and nothing is cut off before that is over, or the late one would let in again whom the cut
+    /// proved out.
     /// </summary>
-    internal bool IsOvertaken(FenceOperation unfencing)
+    public bool IsOvertaken(FenceOperation unfencing)
     {
-        NodeRecord? node = FindNode(unfencing.Node);
+        NodeRecord? node = nodes.Find(unfencing.Node);
         return node is null
             || node.Incarnation != unfencing.Incarnation
             || node.State == NodeLifeState.Down
-            || OpenOperation(unfencing.Node, unfencing.Incarnation) is not null;
+            || ledger.OpenOperation(unfencing.Node, unfencing.Incarnation) is not null;
     }
 
-    private CommandOutcome OpenUnfencing(NodeRecord node, FenceOpen open, KeyedRequest request)
+    public CommandOutcome Request(NodeRecord node, FenceOpen open, KeyedRequest request)
     {
-        if (OpenOperation(node.Id, node.Incarnation) is { } fencing)
+        if (ledger.OpenOperation(node.Id, node.Incarnation) is { } fencing)
         {
-            return Refused(
-                OutcomeCode.Conflict, $"{node.Name} can't be unfenced: fence operation {fencing.Id.Value} is open for it; ask again when it has ended");
+            return context.Refused(
+                OutcomeCode.Conflict,
+                $"{node.Name} can't be unfenced: fence operation {fencing.Id.Value} is open for it; ask again when it has ended");
         }
 
         if (node.State == NodeLifeState.Down)
         {
-            return Refused(
-                OutcomeCode.WrongState, $"{node.Name} can't be unfenced: it is down and not proven stopped; fence it, or confirm that it is stopped, first");
+            return context.Refused(
+                OutcomeCode.WrongState,
+                $"{node.Name} can't be unfenced: it is down and not proven stopped; fence it, or confirm that it is stopped, "
+                + "first");
         }
 
-        FenceOperation operation = OpenUnfencing(node.Id) ?? OpenOn(node, open.Reason, open.Requester, open.IdempotencyKey);
-        operation.IsAskedFor |= !HasTrust || open.Requester != FenceOperation.ByCluster;
+        FenceOperation operation = ledger.OpenUnfencing(node.Id)
+            ?? OpenOn(node, open.Reason, open.Requester, open.IdempotencyKey);
+        operation.IsAskedFor |= !context.HasTrust || open.Requester != FenceOperation.ByCluster;
         if (open.IdempotencyKey.Length > 0)
         {
-            RememberKey(open.IdempotencyKey, request with { Operation = operation.Id });
+            keys.Remember(open.IdempotencyKey, request with { Operation = operation.Id });
         }
 
-        return Accepted(operation.Id.Value);
+        return context.Accepted(operation.Id.Value);
     }
 
-    private FenceOperation OpenOn(NodeRecord node, string reason, string requester, string key)
+    /// <summary>A new incarnation begins: those devices that cut nodes off must let it in.</summary>
+    public void Begin(NodeRecord node)
     {
-        FenceOperation operation = Open(node, FenceKind.On, reason, requester, key);
-        operation.Phase = FencePhase.SwitchingOn;
-        return operation;
-    }
-
-    /// <summary>A new life begins: those devices that cut nodes off must let it in.</summary>
-    private void BeginUnfencing(NodeRecord node)
-    {
-        if (FeatureLevel < FeatureLevels.Fencing)
+        if (context.FeatureLevel < FeatureLevels.Fencing)
         {
             return;
         }
 
-        IReadOnlyList<string> devices = node.IsArbiter ? [] : Topology.UnfencingOf(node);
+        IReadOnlyList<string> devices = node.IsArbiter ? [] : topology.UnfencingOf(node);
         node.AwaitsUnfencing = devices.Count > 0;
         if (node.AwaitsUnfencing)
         {
-            OpenOn(node, EventReasons.UnfenceOnJoin(FeatureLevel, string.Join(", ", devices)), FenceOperation.ByCluster, "");
+            string reason = EventReasons.UnfenceOnJoin(context.FeatureLevel, string.Join(", ", devices));
+            OpenOn(node, reason, FenceOperation.ByCluster, "");
         }
     }
 
-    /// <summary>The life is over or to be stopped: nobody is let in. An attempt at work is waited for; see <see cref="IsOvertaken"/>.</summary>
-    private void SupersedeUnfencing(NodeRecord node)
+    /// <summary>
+    /// Marks the members that a new or changed fabric device has yet to unfence; the leader opens the operations.
+    /// </summary>
+    public void Require()
     {
-        if (OpenUnfencing(node.Id) is { Running: null } operation)
+        foreach (NodeRecord node in nodes.All)
         {
-            Close(operation, "superseded");
+            node.AwaitsUnfencing |= trust.LacksAnyUnfencing(node);
         }
     }
 
     /// <summary>No device is left that would have to let it in.</summary>
-    private void EndNeedlessUnfencing()
+    public void EndNeedless()
     {
-        foreach (NodeRecord node in _nodes.Values)
+        foreach (NodeRecord node in nodes.All)
         {
-            if (node.AwaitsUnfencing && Topology.UnfencingOf(node).Count == 0)
+            if (node.AwaitsUnfencing && topology.UnfencingOf(node).Count == 0)
             {
                 node.AwaitsUnfencing = false;
-                if (OpenUnfencing(node.Id) is { IsAskedFor: false })
+                if (ledger.OpenUnfencing(node.Id) is { IsAskedFor: false })
                 {
-                    SupersedeUnfencing(node);
+                    ledger.SupersedeUnfencing(node);
                 }
             }
         }
     }
 
-    private void UnfencingEnded(FenceOperation operation, bool succeeded, bool isUnread)
+    public void AttemptEnded(FenceOperation operation, bool succeeded, bool isUnread)
     {
-        NodeRecord node = _nodes[operation.Node];
+        NodeRecord node = nodes[operation.Node];
         if (IsOvertaken(operation))
         {
-            Close(operation, "superseded");
+            ledger.Close(operation, "superseded");
         }
         else if (succeeded)
         {
-            NoteUnfenced(node, operation, isUnread);
-            node.AwaitsUnfencing = LacksUnfencing(node);
-            Close(operation, node.State == NodeLifeState.Up ? "unfenced" : "powered-on");
+            trust.NoteUnfenced(node, operation, isUnread);
+            node.AwaitsUnfencing = trust.LacksAnyUnfencing(node);
+            ledger.Close(operation, node.State == NodeLifeState.Up ? "unfenced" : "powered-on");
         }
-        else if (!node.AwaitsUnfencing && CountSwitchOns(operation) >= SwitchOnAttempts)
+        else if (!node.AwaitsUnfencing && operation.HasUsedAllSwitchOns)
         {
-            Close(operation, "on-failed");
+            ledger.Close(operation, "on-failed");
         }
+    }
+
+    private FenceOperation OpenOn(NodeRecord node, string reason, string requester, string key)
+    {
+        FenceOperation operation = ledger.Open(node, FenceKind.On, reason, requester, key);
+        operation.Phase = FencePhase.SwitchingOn;
+        return operation;
     }
 }

@@ -3,47 +3,57 @@ using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership;
 
-/// <content>What lives say of the watchdogs that guard them.</content>
-public sealed partial class ClusterState
+/// <summary>Records the watchdogs that guard incarnations, and keeps them from resetting both of two nodes.</summary>
+internal sealed class WatchdogRules(StateContext context, SettingsTable settings, NodeTable nodes)
 {
-    private CommandOutcome ApplyNodeGuard(NodeGuard guard)
+    public CommandOutcome Guard(NodeGuard guard)
     {
-        if (FindNode(new NodeId(guard.Node)) is not { } node)
+        if (nodes.Find(new NodeId(guard.Node)) is not { } node)
         {
-            return UnknownNode(guard.Node);
+            return nodes.RefuseUnknown(guard.Node);
         }
 
         if (node.Incarnation.Value != guard.Incarnation || node.State != NodeLifeState.Up)
         {
-            return Refused(OutcomeCode.Stale, $"incarnation {guard.Incarnation} of {node.Name} is no longer up");
+            return context.Refused(OutcomeCode.Stale, $"incarnation {guard.Incarnation} of {node.Name} is no longer up");
         }
 
         node.SelfFencing = TimeSpan.FromMilliseconds(guard.SelfFencingMs);
-        return Accepted();
+        return context.Accepted();
     }
 
     /// <summary>
-    /// Why two-node mode can't begin; null when it can. What a cluster begins with stands in its daemons' configuration, which is checked for the same thing; and where the mode is on already, it must not
-    /// stand in the way of other changes.
+    /// Why two-node mode can't begin; null when it can. What a cluster begins with stands in its daemons' configuration, which is
+    /// checked for the same thing; and where the mode is on already, it must not stand in the way of other changes.
     /// </summary>
-    private CommandOutcome? RefuseToResetBoth(ClusterSettings wanted)
+    public CommandOutcome? RefuseToResetBoth(ClusterSettings wanted)
     {
-        if (FeatureLevel < FeatureLevels.Disproof || Settings.Version == 0 || Settings.Values.Quorum.TwoNode || !wanted.Quorum.TwoNode)
+        if (context.FeatureLevel < FeatureLevels.Disproof || settings.Current.Version == 0 || settings.Values.Quorum.TwoNode
+            || !wanted.Quorum.TwoNode)
         {
             return null;
         }
 
-        List<string> guarded = [.. _nodes.Values.Where(node => node.State == NodeLifeState.Up && node.SelfFencing > TimeSpan.Zero).Select(node => node.Name)];
-        return guarded.Count == 0 ? null : Refused(
+        List<string> guarded = [.. nodes.All
+            .Where(node => node.State == NodeLifeState.Up && node.SelfFencing > TimeSpan.Zero)
+            .Select(node => node.Name)];
+        return guarded.Count == 0 ? null : context.Refused(
             OutcomeCode.WrongState,
-            $"two-node mode can't begin: the watchdog of {string.Join(" and that of ", guarded)} resets a machine that loses its lease, and when two nodes lose contact both lose theirs, so both would be "
-            + "reset; add poisonPill to the configuration there, so that shared disks decide which node survives, or remove the watchdog; then restart clusterd");
+            $"two-node mode can't begin: the watchdog of {string.Join(" and that of ", guarded)} resets a machine that loses its "
+            + "lease, and when two nodes lose contact both lose theirs, so both would be reset; add poisonPill to the "
+            + "configuration there, so that shared disks decide which node survives, or remove the watchdog; "
+            + "then restart clusterd");
     }
 
-    /// <summary>Why a node may not join in two-node mode; null when it may. One that was let in with its watchdog before is let in again: older builds knew no such rule.</summary>
-    private CommandOutcome? RefuseToBeReset(NodeRecord node, NodeJoin join) =>
-        FeatureLevel < FeatureLevels.Disproof || join.SelfFencingMs == 0 || node.SelfFencing > TimeSpan.Zero || !Settings.Values.Quorum.TwoNode ? null : Refused(
+    /// <summary>
+    /// Why a node may not join in two-node mode; null when it may. One that was let in with its watchdog before is let in again:
+    /// older builds knew no such rule.
+    /// </summary>
+    public CommandOutcome? RefuseToBeReset(NodeRecord node, NodeJoin join) =>
+        context.FeatureLevel < FeatureLevels.Disproof || join.SelfFencingMs == 0
+        || node.SelfFencing > TimeSpan.Zero || !settings.Values.Quorum.TwoNode ? null : context.Refused(
             OutcomeCode.WrongState,
-            $"{node.Name} can't join: its watchdog resets the machine when it loses its lease, and in two-node mode both nodes lose theirs when they lose contact, so both would be reset; "
-            + "add poisonPill to its configuration, remove the watchdog, or end two-node mode (quorum.twoNode)");
+            $"{node.Name} can't join: its watchdog resets the machine when it loses its lease, and in two-node mode both nodes "
+            + "lose theirs when they lose contact, so both would be reset; add poisonPill to its configuration, "
+            + "remove the watchdog, or end two-node mode (quorum.twoNode)");
 }

@@ -1,184 +1,47 @@
-using Cluster.Consensus;
 using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership;
 
-/// <content>Groups: nothing of a departed member is given away before it is proven stopped (S3).</content>
-public sealed partial class ClusterState
+/// <summary>Stops and starts groups: nothing of a departed member is given away before it is proven stopped (S3).</summary>
+internal sealed class GroupGenerations(StateContext context, GroupTable groups)
 {
-    private const int NameLimit = 64;
-
-    private CommandOutcome ApplyGroupJoin(GroupJoin join)
+    public CommandOutcome Acknowledge(GroupAck ack)
     {
-        if (FindNode(new NodeId(join.Node)) is not { } node)
-        {
-            return UnknownNode(join.Node);
-        }
-
-        if (!IsGroupName(join.Group))
-        {
-            return Refused(OutcomeCode.Malformed, $"a group's name has 1 to {NameLimit} characters of a-z 0-9 . _ -");
-        }
-
-        if (join.RequiredEvidence is <= Evidence.None or > Evidence.ObservedOff)
-        {
-            // A demand beyond the strongest could never be met: the group would wait, and a node of it stay out, for ever.
-            return Refused(OutcomeCode.Malformed, $"joining group {join.Group} needs the weakest evidence that it accepts; give a valid one");
-        }
-
-        if (!Enum.IsDefined(join.LateMember))
-        {
-            return Refused(OutcomeCode.Malformed, $"joining group {join.Group} names an action for late members that this release does not support: {join.LateMember:D}");
-        }
-
-        if ((node.State != NodeLifeState.Up || node.Incarnation.Value != join.Incarnation) && !Breaks(MembershipMutations.LetDeadJoinGroups))
-        {
-            return Refused(OutcomeCode.Stale, $"incarnation {join.Incarnation} of {node.Name} has ended; join again from its newest incarnation");
-        }
-
-        if (join.Resumptions != node.Resumptions)
-        {
-            return Refused(OutcomeCode.Stale, $"the daemon of {node.Name} was restarted; join again");
-        }
-
-        string lockSpace = FeatureLevel >= FeatureLevels.KernelGroups ? join.KernelLockSpace : "";
-        if ((DecideKernelJoin(node, join, lockSpace) ?? RefuseToHold(node, join.Group)) is { } decided)
-        {
-            return decided;
-        }
-
-        (string kind, bool requiresKind) = FeatureLevel >= FeatureLevels.Kinds ? (join.Kind, join.RequiresKind) : ("", false);
-        if (!_groups.TryGetValue(join.Group, out GroupRecord? group))
-        {
-            group = NewGroup(join.Group, join.RequiredEvidence);
-            group.Kind = kind;
-            _groups.Add(join.Group, group);
-        }
-
-        foreach (GroupMemberRecord present in group.MemberMap.Values)
-        {
-            if (present.Nonce == join.Nonce && present.Member.Node == node.Id)
-            {
-                return Accepted(present.Member.Id.Value);
-            }
-        }
-
-        if (GroupKinds.RefusalOf(group, kind, requiresKind) is { } otherKind)
-        {
-            return Refused(OutcomeCode.Conflict, otherKind);
-        }
-
-        if (group.Phase == GroupPhase.Empty)
-        {
-            // Nobody is in it and nothing of a departed member is left in it: a demand named by mistake must not stick to the name for ever.
-            group.Kind = kind;
-            group.KernelLockSpace = lockSpace;
-            group.RequiredEvidence = join.RequiredEvidence;
-            group.AckDeadline = AckDeadlineOf(join);
-            group.LateMember = LateMemberOf(join);
-        }
-        else if (group.RequiredEvidence != join.RequiredEvidence)
-        {
-            return Refused(
-                OutcomeCode.Conflict,
-                $"group {group.Name} requires {Words.Of(group.RequiredEvidence)}, not {Words.Of(join.RequiredEvidence)}; configure the same evidence on all members");
-        }
-        else if (group is { AckDeadline: null, LateMember: LateMember.Unspecified })
-        {
-            // What its first members named was not heeded if they joined before this level: from now on it counts.
-            group.AckDeadline = AckDeadlineOf(join);
-            group.LateMember = LateMemberOf(join);
-        }
-        else if (group.AckDeadline != AckDeadlineOf(join) || group.LateMember != LateMemberOf(join))
-        {
-            return Refused(
-                OutcomeCode.Conflict,
-                $"members of group {group.Name} have {Words.Deadline(group.AckDeadline, group.LateMember)} to acknowledge, "
-                + $"not {Words.Deadline(AckDeadlineOf(join), LateMemberOf(join))}; configure the same on all members");
-        }
-
-        bool isWatched = FeatureLevel >= FeatureLevels.MemberHealth;
-        GroupMember member = new(
-            new MemberId(_applying.Value), LowestFreeSlot(group), node.Id, node.Name, node.Incarnation, join.Endpoint)
-        {
-            KeyFingerprint = isWatched ? join.KeyFingerprint : "",
-            BootId = group.IsKernelHeld ? node.BootId : "",
-        };
-        group.MemberMap.Add(
-            member.Id,
-            new GroupMemberRecord(member, join.Nonce, join.ProcessId, join.ProcessStart)
-            {
-                Health = isWatched && join.Reports ? MemberHealth.Well : null,
-                Kind = kind,
-                RequiresKind = requiresKind,
-            });
-        group.Kind = group.Kind.Length == 0 ? kind : group.Kind;
-        Stop(group, [], $"a member joins on {node.Name}");
-        TryStart(group);
-        return Accepted(member.Id.Value);
-    }
-
-    private CommandOutcome ApplyGroupLeave(GroupLeave leave)
-    {
-        if (Breaks(MembershipMutations.IgnoreHolders))
-        {
-            leave.Holders.Clear();
-        }
-
-        MemberId id = new(leave.Member);
-        GroupRecord? group = FindGroup(leave.Group);
-        if (group is { IsKernelHeld: true })
-        {
-            return ApplyKernelLeave(group, leave);
-        }
-
-        if (group is null || !group.MemberMap.TryGetValue(id, out GroupMemberRecord? record))
-        {
-            return (group is null ? null : ApplyFarewell(group, id, [.. leave.Holders])) ?? Refused(OutcomeCode.NotFound, $"member {id.Value} is not in group {leave.Group}");
-        }
-
-        Depart(group, record, clean: leave.Holders.Count == 0);
-        group.DepartedMap[id] = group.DepartedMap[id] with { Holders = [.. leave.Holders] };
-        string how = leave.Evidence == Evidence.ProcessExited ? "ended" : "left";
-        Stop(group, [id], $"the member on {record.Member.NodeName} {how}");
-        TryStart(group);
-        return Accepted();
-    }
-
-    private CommandOutcome ApplyGroupAck(GroupAck ack)
-    {
-        if (FindGroup(ack.Group) is not { } group
+        if (groups.Find(ack.Group) is not { } group
             || group.Phase != GroupPhase.Starting
             || group.Generation.Value != ack.Generation
             || !group.MemberMap.TryGetValue(new MemberId(ack.Member), out GroupMemberRecord? record))
         {
-            return Refused(OutcomeCode.Stale, $"group {ack.Group} does not wait for member {ack.Member} in generation {ack.Generation}");
+            return context.Refused(
+                OutcomeCode.Stale, $"group {ack.Group} does not wait for member {ack.Member} in generation {ack.Generation}");
         }
 
         record.Acknowledged = group.Generation;
         foreach (GroupMemberRecord member in group.MemberMap.Values)
         {
-            if (member.Acknowledged != group.Generation && !Breaks(MembershipMutations.ReadyBeforeAllAcknowledged))
+            if (Mutants.IsOn(context.Mutations, MembershipMutations.ReadyBeforeAllAcknowledged))
             {
-                return Accepted();
+                break;
+            }
+
+            if (member.Acknowledged != group.Generation)
+            {
+                return context.Accepted();
             }
         }
 
         group.Phase = GroupPhase.Ready;
         group.DepartedMap.Clear();
-        Emit(new ClusterEvent { GroupReady = new GroupReadyEvent { Group = group.Name, Generation = group.Generation.Value } });
-        return Accepted();
+        context.Emit(new ClusterEvent
+        {
+            GroupReady = new GroupReadyEvent { Group = group.Name, Generation = group.Generation.Value },
+        });
+        return context.Accepted();
     }
 
-    // Builds of before know nothing of deadlines: until all nodes have a later one, what a join says of them counts nowhere.
-    private TimeSpan? AckDeadlineOf(GroupJoin join) =>
-        join.AckDeadlineMs == 0 || FeatureLevel < FeatureLevels.Membership ? null : TimeSpan.FromMilliseconds(join.AckDeadlineMs);
-
-    private LateMember LateMemberOf(GroupJoin join) => FeatureLevel < FeatureLevels.Membership ? LateMember.Unspecified : join.LateMember;
-
-    private void StopGroupsOf(NodeRecord node)
+    public void StopGroupsOf(NodeRecord node)
     {
-        foreach (GroupRecord group in _groups.Values)
+        foreach (GroupRecord group in groups.All)
         {
             List<MemberId> departed = [];
             foreach (GroupMemberRecord record in group.MemberMap.Values)
@@ -195,7 +58,8 @@ public sealed partial class ClusterState
             }
 
             // From here on only the node's fencing counts.
-            foreach (DepartedMember held in group.DepartedMap.Values.Where(each => each.Member.Node == node.Id && each.Holders.Count > 0).ToArray())
+            foreach (DepartedMember held in group.DepartedMap.Values
+                .Where(each => each.Member.Node == node.Id && each.Holders.Count > 0).ToArray())
             {
                 group.DepartedMap[held.Member.Id] = held with { Holders = [] };
             }
@@ -208,12 +72,20 @@ public sealed partial class ClusterState
         }
     }
 
-    /// <summary>Marks the departed members of a node as proven stopped where the evidence is enough, and starts what waited for it.</summary>
-    private void ClearDepartedOf(NodeRecord node)
+    /// <summary>
+    /// Marks the departed members of a node as proven stopped where the evidence is enough, and starts what waited for it.
+    /// </summary>
+    public void ClearDepartedOf(NodeRecord node)
     {
-        foreach (GroupRecord group in _groups.Values)
+        foreach (GroupRecord group in groups.All)
         {
-            if (node.Evidence < group.RequiredEvidence && !Breaks(MembershipMutations.TakeWeakEvidence))
+            bool isTooWeak = node.Evidence < group.RequiredEvidence;
+            if (Mutants.IsOn(context.Mutations, MembershipMutations.TakeWeakEvidence))
+            {
+                isTooWeak = false;
+            }
+
+            if (isTooWeak)
             {
                 continue;
             }
@@ -230,7 +102,9 @@ public sealed partial class ClusterState
             foreach (MemberId id in clean)
             {
                 DepartedMember gone = group.DepartedMap[id];
-                GroupMember member = group.IsKernelHeld && !gone.Clean ? gone.Member with { Departure = CauseOfFailure(node) } : gone.Member;
+                GroupMember member = group.IsKernelHeld && !gone.Clean
+                    ? gone.Member with { Departure = CauseOfFailure(node) }
+                    : gone.Member;
                 group.DepartedMap[id] = gone with { Clean = true, Member = member };
             }
 
@@ -238,31 +112,18 @@ public sealed partial class ClusterState
         }
     }
 
-    private bool AnybodyWaitsFor(NodeRecord node)
-    {
-        foreach (GroupRecord group in _groups.Values)
-        {
-            foreach (DepartedMember departed in group.DepartedMap.Values)
-            {
-                if (!departed.Clean && departed.Member.Node == node.Id)
-                {
-                    return true;
-                }
-            }
-        }
-
-        return false;
-    }
-
-    private static void Depart(GroupRecord group, GroupMemberRecord record, bool clean)
+    public static void Depart(GroupRecord group, GroupMemberRecord record, bool clean)
     {
         group.MemberMap.Remove(record.Member.Id);
         group.DepartedMap.Add(
             record.Member.Id,
-            new DepartedMember(record.Member, clean, record.ProcessId, record.ProcessStart) { RequiresKind = record.RequiresKind });
+            new DepartedMember(record.Member, clean, record.ProcessId, record.ProcessStart)
+            {
+                RequiresKind = record.RequiresKind,
+            });
     }
 
-    private void Stop(GroupRecord group, List<MemberId> departed, string reason)
+    public void Stop(GroupRecord group, List<MemberId> departed, string reason)
     {
         // A group nobody was in has no generation to stop; one that is stopped hears of further departures all the same.
         if (group.Phase == GroupPhase.Empty || (group.Phase == GroupPhase.Stopped && departed.Count == 0))
@@ -278,24 +139,26 @@ public sealed partial class ClusterState
             stop.Departed.Add(id.Value);
         }
 
-        Emit(new ClusterEvent { GroupStop = stop });
+        context.Emit(new ClusterEvent { GroupStop = stop });
     }
 
-    private void TryStart(GroupRecord group)
+    public void TryStart(GroupRecord group)
     {
         if (group.Phase != GroupPhase.Stopped)
         {
             return;
         }
 
-        if (!_mutations.HasFlag(MembershipMutations.RestartGroupBeforeEvidence))
+        foreach (DepartedMember departed in group.DepartedMap.Values)
         {
-            foreach (DepartedMember departed in group.DepartedMap.Values)
+            if (Mutants.IsOn(context.Mutations, MembershipMutations.RestartGroupBeforeEvidence))
             {
-                if (!departed.Clean)
-                {
-                    return;
-                }
+                break;
+            }
+
+            if (!departed.Clean)
+            {
+                return;
             }
         }
 
@@ -306,7 +169,13 @@ public sealed partial class ClusterState
             return;
         }
 
-        group.Generation = group.Generation != Generation.Zero && Breaks(MembershipMutations.KeepGeneration) ? group.Generation : group.Generation.Next;
+        Generation next = group.Generation.Next;
+        if (Mutants.IsOn(context.Mutations, MembershipMutations.KeepGeneration) && group.Generation != Generation.Zero)
+        {
+            next = group.Generation;
+        }
+
+        group.Generation = next;
         group.Phase = GroupPhase.Starting;
         group.Kind = GroupKinds.OfMembers(group);
         GroupStartEvent start = new() { Group = group.Name, Generation = group.Generation.Value };
@@ -329,46 +198,20 @@ public sealed partial class ClusterState
 
         // A controller that was away must still learn which members failed, or its kernel would not replay their journals. So a
         // kernel-held group repeats them until all members have acknowledged a generation.
-        if (!group.IsKernelHeld || KernelMutations.HasFlag(KernelMutations.ForgetDepartures))
+        if (!group.IsKernelHeld)
         {
             group.DepartedMap.Clear();
         }
 
-        Emit(new ClusterEvent { GroupStart = start });
+        if (Mutants.IsOn(context.KernelMutations, KernelMutations.ForgetDepartures))
+        {
+            group.DepartedMap.Clear();
+        }
+
+        context.Emit(new ClusterEvent { GroupStart = start });
     }
 
-    private static int LowestFreeSlot(GroupRecord group)
-    {
-        SortedSet<int> taken = [];
-        foreach (GroupMemberRecord record in group.MemberMap.Values)
-        {
-            taken.Add(record.Member.Slot);
-        }
-
-        foreach (DepartedMember departed in group.DepartedMap.Values)
-        {
-            taken.Add(departed.Member.Slot);
-        }
-
-        int slot = 0;
-        while (taken.Contains(slot))
-        {
-            slot++;
-        }
-
-        return slot;
-    }
-
-    internal static bool IsGroupName(string name)
-    {
-        foreach (char c in name)
-        {
-            if (c is not ((>= 'a' and <= 'z') or (>= '0' and <= '9') or '.' or '_' or '-'))
-            {
-                return false;
-            }
-        }
-
-        return name.Length is > 0 and <= NameLimit;
-    }
+    /// <summary>While a kernel-held member is not proven stopped, only a new boot is recorded as process-exited.</summary>
+    private static DepartureCause CauseOfFailure(NodeRecord node) =>
+        node.Evidence == Evidence.ProcessExited ? DepartureCause.Rebooted : DepartureCause.Fenced;
 }

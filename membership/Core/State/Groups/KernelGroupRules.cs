@@ -5,52 +5,30 @@ namespace Cluster.Membership;
 /*
 A kernel keeps its locks, and may write, whatever becomes of the process that controls it, and it never asks the lease. So a
 member of a kernel-held group counts as stopped on three grounds only (S3):
-- its present controller leaves explicitly, while the incarnation is up (ApplyKernelLeave);
-- its node is fenced, or confirmed to be stopped (ClearDepartedOf);
+- its present controller leaves explicitly, while the incarnation is up (Leave);
+- its node is fenced, or confirmed to be stopped (GroupGenerations.ClearDepartedOf);
 - its machine has rebooted (RefuseWhileKernelRuns).
 The rule stands here and not in the daemon's shell, so that no request, however late, can get around it. Such a member is never
 expelled, since no process could end that wait. A controller that is silent counts as hung, and its node is fenced (L2), unless
 a successor adopts the member within the group's deadline (L3).
 */
 
-/// <content>Groups whose locks the kernel holds.</content>
-public sealed partial class ClusterState
+/// <summary>Groups whose locks the kernel holds.</summary>
+internal sealed class KernelGroupRules(StateContext context, FenceLedger ledger, GroupTable groups, GroupGenerations generations)
 {
-    /// <summary>Canaries for the simulator; never set in production.</summary>
-    internal KernelMutations KernelMutations { get; init; }
-
-    /// <summary>While a kernel-held member is not proven stopped, only a new boot is recorded as process-exited.</summary>
-    private static DepartureCause CauseOfFailure(NodeRecord node) =>
-        node.Evidence == Evidence.ProcessExited ? DepartureCause.Rebooted : DepartureCause.Fenced;
-
-    private static string? FaultOfKernelJoin(GroupJoin join) =>
-        join.KernelLockSpace.Length > NameLimit || join.KernelLockSpace.Any(char.IsControl)
-            ? $"a lock space's name has 1 to {NameLimit} characters, and no control character"
-        : join.RequiredEvidence == Evidence.LeaseExpired
-            ? "the kernel does not check the lease, so its expiry is no evidence; require confirmed-by-human or more"
-        : !join.Reports || join.LateMember != LateMember.Fence
-            ? "only fencing stops a kernel whose controller is gone; report health, and have late members fenced"
-        : null;
-
-    private static string HolderOf(string lockSpace) =>
-        lockSpace.Length > 0 ? $"the kernel's lock space '{lockSpace}'" : "a lock manager in user space";
-
-    private bool HasKernelMember(NodeRecord node) =>
-        Groups.Any(group => group.IsKernelHeld && group.Members.Any(each => each.Member.Incarnation == node.Incarnation));
-
     /// <summary>Decides a join as far as it involves the kernel.</summary>
     /// <returns>Null if the rules of all groups decide it.</returns>
-    private CommandOutcome? DecideKernelJoin(NodeRecord node, GroupJoin join, string lockSpace)
+    public CommandOutcome? DecideJoin(NodeRecord node, GroupJoin join, string lockSpace)
     {
         if (lockSpace.Length > 0 && FaultOfKernelJoin(join) is { } fault)
         {
-            return Refused(OutcomeCode.Malformed, $"group {join.Group} can't be joined for the kernel: {fault}");
+            return context.Refused(OutcomeCode.Malformed, $"group {join.Group} can't be joined for the kernel: {fault}");
         }
 
-        GroupRecord? group = FindGroup(join.Group);
+        GroupRecord? group = groups.Find(join.Group);
         if (group is { Phase: not GroupPhase.Empty } && group.KernelLockSpace != lockSpace)
         {
-            return Refused(
+            return context.Refused(
                 OutcomeCode.Conflict,
                 $"group {group.Name} is in use by {HolderOf(group.KernelLockSpace)}, so {HolderOf(lockSpace)} can't join it; "
                 + "choose another name");
@@ -63,33 +41,89 @@ public sealed partial class ClusterState
 
         if (group?.Members.FirstOrDefault(each => each.Member.Node == node.Id) is not { } own)
         {
-            return !join.Adopts ? null : Refused(
+            return !join.Adopts ? null : context.Refused(
                 OutcomeCode.NotFound,
                 $"lock space '{lockSpace}' can't be adopted: this incarnation of {node.Name} is no member of it; "
                 + "if its kernel still has that lock space, reboot the machine");
         }
 
         return join.Adopts ? Adopt(node, group, own, join)
-            : own.Nonce == join.Nonce ? Accepted(own.Member.Id.Value)
-            : Refused(
+            : own.Nonce == join.Nonce ? context.Accepted(own.Member.Id.Value)
+            : context.Refused(
                 OutcomeCode.Conflict,
                 $"{node.Name} is in lock space '{lockSpace}' already, as member {own.Member.Id.Value}; adopt that member");
     }
+
+    /// <summary>The nonce refuses a leave that an adoption has overtaken: the kernel may use the member again by then.</summary>
+    public CommandOutcome Leave(GroupRecord group, GroupLeave leave)
+    {
+        if (!group.MemberMap.TryGetValue(new MemberId(leave.Member), out GroupMemberRecord? record))
+        {
+            return context.Refused(OutcomeCode.NotFound, $"member {leave.Member} is not in group {group.Name}");
+        }
+
+        bool isExplicit = leave.Evidence == Evidence.None && leave.Nonce == record.Nonce;
+        if (Mutants.IsOn(context.KernelMutations, KernelMutations.ExitIsEvidence))
+        {
+            isExplicit |= leave.Evidence == Evidence.ProcessExited;
+        }
+
+        if (!isExplicit)
+        {
+            return context.Refused(
+                OutcomeCode.Conflict,
+                $"member {leave.Member} stays in group {group.Name}: the kernel holds its locks, so it leaves only at the "
+                + "request of its present controller, with the nonce of its join or adoption");
+        }
+
+        record.Member = record.Member with { Departure = DepartureCause.Left, LeaveValue = leave.Value };
+        GroupGenerations.Depart(group, record, clean: true);
+        generations.Stop(group, [record.Member.Id], $"the member on {record.Member.NodeName} left");
+        generations.TryStart(group);
+        return context.Accepted();
+    }
+
+    /// <summary>Why a member of the former incarnation keeps a node from joining on the same boot; null if it does not.</summary>
+    public CommandOutcome? RefuseWhileKernelRuns(NodeRecord node, GroupRecord group, bool hasRebooted)
+    {
+        if (Mutants.IsOn(context.KernelMutations, KernelMutations.RejoinIsEvidence))
+        {
+            return null;
+        }
+
+        return hasRebooted ? null : context.Refused(
+            OutcomeCode.NotProvenStopped,
+            $"{node.Name} can't join yet: its kernel may still hold locks of lock space '{group.KernelLockSpace}', from its "
+            + $"previous incarnation {node.Incarnation.Value}; reboot the machine, or wait until it is fenced");
+    }
+
+    private static string? FaultOfKernelJoin(GroupJoin join) =>
+        join.KernelLockSpace.Length > GroupTable.NameLimit || join.KernelLockSpace.Any(char.IsControl)
+            ? $"a lock space's name has 1 to {GroupTable.NameLimit} characters, and no control character"
+        : join.RequiredEvidence == Evidence.LeaseExpired
+            ? "the kernel does not check the lease, so its expiry is no evidence; require confirmed-by-human or more"
+        : !join.Reports || join.LateMember != LateMember.Fence
+            ? "only fencing stops a kernel whose controller is gone; report health, and have late members fenced"
+        : null;
+
+    private static string HolderOf(string lockSpace) =>
+        lockSpace.Length > 0 ? $"the kernel's lock space '{lockSpace}'" : "a lock manager in user space";
 
     /// <summary>Also on a node that is drained or awaits unfencing: the member needs a controller to leave.</summary>
     private CommandOutcome Adopt(NodeRecord node, GroupRecord group, GroupMemberRecord own, GroupJoin join)
     {
         string refusal = $"lock space '{group.KernelLockSpace}' can't be adopted";
-        if (OpenOperation(node.Id, node.Incarnation) is { } operation)
+        if (ledger.OpenOperation(node.Id, node.Incarnation) is { } operation)
         {
-            return Refused(OutcomeCode.WrongState, $"{refusal}: {node.Name} is being fenced (operation {operation.Id.Value})");
+            return context.Refused(
+                OutcomeCode.WrongState, $"{refusal}: {node.Name} is being fenced (operation {operation.Id.Value})");
         }
 
         // The request of a controller that died before it was decided must not displace that controller's successor.
         if ((join.FormerProcessId, join.FormerProcessStart) != (own.ProcessId, own.ProcessStart)
             && (join.ProcessId, join.ProcessStart) != (own.ProcessId, own.ProcessStart))
         {
-            return Refused(OutcomeCode.Conflict, $"{refusal}: process {own.ProcessId} came first; try again");
+            return context.Refused(OutcomeCode.Conflict, $"{refusal}: process {own.ProcessId} came first; try again");
         }
 
         GroupMember member = own.Member with { Endpoint = join.Endpoint, KeyFingerprint = join.KeyFingerprint };
@@ -100,51 +134,8 @@ public sealed partial class ClusterState
             Kind = own.Kind,
             RequiresKind = own.RequiresKind,
         };
-        Stop(group, [], $"the member on {node.Name} has a new controller");
-        TryStart(group);
-        return Accepted(member.Id.Value);
-    }
-
-    /// <summary>The nonce refuses a leave that an adoption has overtaken: the kernel may use the member again by then.</summary>
-    private CommandOutcome ApplyKernelLeave(GroupRecord group, GroupLeave leave)
-    {
-        if (!group.MemberMap.TryGetValue(new MemberId(leave.Member), out GroupMemberRecord? record))
-        {
-            return Refused(OutcomeCode.NotFound, $"member {leave.Member} is not in group {group.Name}");
-        }
-
-        bool isExplicit = leave.Evidence == Evidence.None && leave.Nonce == record.Nonce;
-        if (KernelMutations.HasFlag(KernelMutations.ExitIsEvidence))
-        {
-            isExplicit |= leave.Evidence == Evidence.ProcessExited;
-        }
-
-        if (!isExplicit)
-        {
-            return Refused(
-                OutcomeCode.Conflict,
-                $"member {leave.Member} stays in group {group.Name}: the kernel holds its locks, so it leaves only at the "
-                + "request of its present controller, with the nonce of its join or adoption");
-        }
-
-        record.Member = record.Member with { Departure = DepartureCause.Left, LeaveValue = leave.Value };
-        Depart(group, record, clean: true);
-        Stop(group, [record.Member.Id], $"the member on {record.Member.NodeName} left");
-        TryStart(group);
-        return Accepted();
-    }
-
-    /// <summary>Why a member of the former incarnation keeps a node from joining on the same boot; null if it does not.</summary>
-    private CommandOutcome? RefuseWhileKernelRuns(NodeRecord node, GroupRecord group, bool hasRebooted)
-    {
-        if (KernelMutations.HasFlag(KernelMutations.RejoinIsEvidence))
-        {
-            return null;
-        }
-
-        return hasRebooted ? null : Refused(
-            OutcomeCode.NotProvenStopped,
-            $"{node.Name} can't join yet: its kernel may still hold locks of lock space '{group.KernelLockSpace}', from its "
-            + $"previous incarnation {node.Incarnation.Value}; reboot the machine, or wait until it is fenced");
+        generations.Stop(group, [], $"the member on {node.Name} has a new controller");
+        generations.TryStart(group);
+        return context.Accepted(member.Id.Value);
     }
 }

@@ -3,32 +3,30 @@ using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership;
 
-/// <content>Wait-for-all: which lives have been part of an assembled cluster.</content>
-public sealed partial class ClusterState
+/// <summary>Wait-for-all: which incarnations have been part of an assembled cluster.</summary>
+internal sealed class AssemblyTable(StateContext context, NodeTable nodes)
 {
     private readonly SortedSet<ulong> _assembled = [];
 
-    /// <summary>
-    /// Whether a life has been part of the cluster since it was last assembled. As long as one such life goes on, the cluster was never wholly down, and need not be
-    /// assembled again.
-    /// </summary>
+    /// <inheritdoc cref="ClusterState.IsAssembled"/>
     public bool IsAssembled(Incarnation incarnation) => _assembled.Contains(incarnation.Value);
 
     /// <summary>Whether an incarnation is yet to be assembled. One that ended before the last assembly is not.</summary>
-    internal bool IsSinceAssembly(NodeId node, Incarnation incarnation) =>
+    public bool IsSinceAssembly(NodeId node, Incarnation incarnation) =>
         incarnation == Incarnation.None
         || incarnation.Value > _assembled.Max
-        || (!IsAssembled(incarnation) && FindNode(node) is { State: NodeLifeState.Up } up && up.Incarnation == incarnation);
+        || (!IsAssembled(incarnation) && nodes.Find(node) is { State: NodeLifeState.Up } up && up.Incarnation == incarnation);
 
     /// <summary>
-    /// The cluster is assembled, or lives join one that is. If none of the lives that were part of it is named, all of them are over: those that are named are a new
-    /// beginning, and what is known of the others is from before it. One that was part of it when the leader heard it, and is over by now, was part of it still: that leader has
-    /// heard the others in the same tenure. An operator's word that names nobody changes no list: see <see cref="Assembly"/> for what it does.
+    /// The cluster is assembled, or incarnations join one that is. If none of the incarnations that were part of it is named, all
+    /// of them are over: those that are named are a new beginning, and what is known of the others is from before it. One that
+    /// was part of it when the leader heard it, and is over by now, was part of it still: that leader has heard the others in the
+    /// same tenure. An operator's word that names nobody changes no list: see <see cref="Assembly"/> for what it does.
     /// </summary>
-    private CommandOutcome ApplyAssemble(ClusterAssemble assemble)
+    public CommandOutcome Assemble(ClusterAssemble assemble)
     {
         SortedSet<ulong> up = [];
-        foreach (NodeRecord node in _nodes.Values)
+        foreach (NodeRecord node in nodes.All)
         {
             if (node.State == NodeLifeState.Up)
             {
@@ -36,20 +34,21 @@ public sealed partial class ClusterState
             }
         }
 
-        if (FeatureLevel >= FeatureLevels.Fencing && assemble.Who.Length > 0 && assemble.Incarnations.Count == 0)
+        if (context.FeatureLevel >= FeatureLevels.Fencing && assemble.Who.Length > 0 && assemble.Incarnations.Count == 0)
         {
-            // Nobody is a member who could be named. Which lives belong together is found when the first of them join.
-            Emit(new ClusterEvent { ClusterAssembled = new ClusterAssembledEvent { Who = assemble.Who } });
-            return Accepted();
+            // Nobody is a member who could be named. Which incarnations belong together is found when the first of them join.
+            context.Emit(new ClusterEvent { ClusterAssembled = new ClusterAssembledEvent { Who = assemble.Who } });
+            return context.Accepted();
         }
 
         SortedSet<ulong> named = new(assemble.Incarnations);
-        bool wentOn = FeatureLevel >= FeatureLevels.Fencing && _assembled.Overlaps(named);
+        bool wentOn = context.FeatureLevel >= FeatureLevels.Fencing && _assembled.Overlaps(named);
         _assembled.IntersectWith(up);
         named.IntersectWith(up);
         if (named.Count == 0)
         {
-            return Refused(OutcomeCode.Stale, "none of the incarnations to assemble is up; name at least that of the requesting node");
+            return context.Refused(
+                OutcomeCode.Stale, "none of the incarnations to assemble is up; name at least that of the requesting node");
         }
 
         bool goesOn = wentOn || _assembled.Overlaps(named);
@@ -61,9 +60,19 @@ public sealed partial class ClusterState
         _assembled.UnionWith(named);
         if (!goesOn)
         {
-            Emit(new ClusterEvent { ClusterAssembled = new ClusterAssembledEvent { Who = assemble.Who } });
+            context.Emit(new ClusterEvent { ClusterAssembled = new ClusterAssembledEvent { Who = assemble.Who } });
         }
 
-        return Accepted();
+        return context.Accepted();
+    }
+
+    public void Forget(Incarnation incarnation) => _assembled.Remove(incarnation.Value);
+
+    public void Save(SavedState saved) => saved.Assembled.AddRange(_assembled);
+
+    public void Restore(SavedState saved)
+    {
+        _assembled.Clear();
+        _assembled.UnionWith(saved.Assembled);
     }
 }

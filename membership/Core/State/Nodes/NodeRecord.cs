@@ -121,4 +121,11 @@ public sealed class NodeRecord
     internal IReadOnlyList<string> ConfiguredAddresses { get; set; } = [];
 
     internal SortedDictionary<string, string> LabelMap { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Whether a join comes from another boot than the newest incarnation ran on; false if either is unknown.</summary>
+    internal bool HasRebooted(NodeJoin join) => BootId.Length > 0 && join.BootId.Length > 0 && BootId != join.BootId;
+
+    /// <summary>A clone can share a serial number with its original, so every known identity must still be there.</summary>
+    internal bool IsSameMachine(NodeJoin join) =>
+        Identities.All(known => join.Identities.Contains(known, StringComparer.OrdinalIgnoreCase));
 }

@@ -9,12 +9,12 @@ public sealed partial class ClusterState
 {
     /// <summary>Takes down the state as it is now. It takes as long as a snapshot of the log does.</summary>
     public StateImage TakeImage() => new(
-        [.. _nodes.Values.Select(node => new ConfiguredNode(node.Id, node.Name) { Addresses = node.ConfiguredAddresses })],
+        [.. Nodes.Select(node => new ConfiguredNode(node.Id, node.Name) { Addresses = node.ConfiguredAddresses })],
         Save(),
         AppliedIndex,
         Configuration,
-        _mutations,
-        _understood)
+        _context.Mutations,
+        _context.UnderstoodLevel)
     {
         Engine = Engine,
     };

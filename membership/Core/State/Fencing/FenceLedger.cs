@@ -1,0 +1,259 @@
+using Cluster.Consensus;
+using Cluster.Membership.Protocol;
+
+namespace Cluster.Membership;
+
+/// <summary>The fence operations and their attempts: intent before action, evidence before success (S4).</summary>
+internal sealed class FenceLedger(StateContext context, SettingsTable settings)
+{
+    private readonly SortedDictionary<ulong, FenceOperation> _operations = [];
+    private readonly SortedDictionary<ulong, FenceOperation> _openOperations = [];
+
+    public IReadOnlyCollection<FenceOperation> All => _operations.Values;
+
+    public IReadOnlyCollection<FenceOperation> OpenOperations => _openOperations.Values;
+
+    public FenceOperation? Find(OperationId id) => _operations.GetValueOrDefault(id.Value);
+
+    public FenceOperation? FindOpen(ulong id) => _openOperations.GetValueOrDefault(id);
+
+    public FenceOperation? OpenOperation(NodeId node, Incarnation incarnation)
+    {
+        // Asked for every lease; a walk allocates, also through an empty tree.
+        if (_openOperations.Count == 0)
+        {
+            return null;
+        }
+
+        foreach (FenceOperation operation in _openOperations.Values)
+        {
+            if (operation.Node == node && operation.Incarnation == incarnation && operation.Kind != FenceKind.On)
+            {
+                return operation;
+            }
+        }
+
+        return null;
+    }
+
+    public FenceOperation? OpenUnfencing(NodeId node)
+    {
+        foreach (FenceOperation operation in _openOperations.Values)
+        {
+            if (operation.Node == node && operation.Kind == FenceKind.On)
+            {
+                return operation;
+            }
+        }
+
+        return null;
+    }
+
+    public FenceOperation Open(NodeRecord node, FenceKind kind, string reason, string requester, string key)
+    {
+        FenceOperation operation = new(new OperationId(context.Index.Value), node.Id, node.Name, node.Incarnation)
+        {
+            Kind = kind,
+            Reason = reason,
+            Requester = requester,
+            IdempotencyKey = key,
+            OpenedAtUnixMs = context.AtUnixMs,
+        };
+        if (Mutants.IsOn(context.Mutations, MembershipMutations.RememberOverride))
+        {
+            operation.IsWindowWaived = _operations.Values.Any(other => other.Node == node.Id && other.IsWindowWaived);
+        }
+
+        _operations.Add(operation.Id.Value, operation);
+        _openOperations.Add(operation.Id.Value, operation);
+        Trim();
+        context.Emit(new ClusterEvent
+        {
+            FenceOpened = new FenceOpenedEvent
+            {
+                Operation = operation.Id.Value,
+                Node = node.Id.Value,
+                Name = node.Name,
+                Incarnation = node.Incarnation.Value,
+                Kind = kind,
+                Reason = reason,
+                Requester = requester,
+            },
+        });
+        return operation;
+    }
+
+    public void StartAttempt(FenceOperation operation, NodeRecord executor, FenceAttemptStart start)
+    {
+        // Older builds know nothing of delays and devices: until all nodes have a later one, what a start says of them counts
+        // nowhere.
+        bool isDetailed = context.FeatureLevel >= FeatureLevels.Fencing;
+        Incarnation life = new(start.ExecutorIncarnation);
+        FenceAttempt attempt = new(start.Attempt, executor.Id, life, start.ExecutorNonce, start.Level, start.Action)
+        {
+            StartedAtUnixMs = context.AtUnixMs,
+            DelayMs = isDetailed ? start.DelayMs : 0,
+            Devices = isDetailed ? [.. start.Devices] : [],
+            DeadlineMs = isDetailed ? start.DeadlineMs : 0,
+        };
+        operation.AttemptList.Add(attempt);
+        FenceAttemptStartedEvent started = new()
+        {
+            Operation = operation.Id.Value,
+            Attempt = start.Attempt,
+            Node = operation.Node.Value,
+            Name = operation.NodeName,
+            Executor = executor.Id.Value,
+            ExecutorName = executor.Name,
+            Level = start.Level,
+            Action = start.Action,
+            DelayMs = attempt.DelayMs,
+            DeadlineMs = attempt.DeadlineMs,
+        };
+        started.Devices.AddRange(attempt.Devices);
+        context.Emit(new ClusterEvent { FenceAttemptStarted = started });
+    }
+
+    public void EndAttempt(
+        FenceOperation operation,
+        FenceAttempt attempt,
+        bool succeeded,
+        Evidence evidence,
+        string failure,
+        string detail,
+        string device,
+        long tookMs)
+    {
+        attempt.Ended = true;
+        attempt.Succeeded = succeeded;
+        attempt.Evidence = evidence;
+        attempt.Failure = failure;
+        attempt.Detail = detail;
+        attempt.Device = device;
+        attempt.TookMs = tookMs;
+        context.Emit(new ClusterEvent
+        {
+            FenceAttemptEnded = new FenceAttemptEndedEvent
+            {
+                Operation = operation.Id.Value,
+                Attempt = attempt.Number,
+                Node = operation.Node.Value,
+                Name = operation.NodeName,
+                Action = attempt.Action,
+                Succeeded = succeeded,
+                Evidence = evidence,
+                Detail = detail,
+                Failure = failure,
+                Device = device,
+                TookMs = tookMs,
+            },
+        });
+    }
+
+    public void EndLost(FenceOperation operation, FenceAttempt attempt) => EndAttempt(
+        operation, attempt, false, Evidence.None, AttemptFailures.Unreported, "the executor was lost before it reported", "", 0);
+
+    public void Close(FenceOperation operation, string result)
+    {
+        operation.Phase = FencePhase.Closed;
+        operation.Result = result;
+        operation.ClosedAtUnixMs = context.AtUnixMs;
+        operation.ClosedIndex = context.FeatureLevel >= FeatureLevels.Fencing ? context.Index : default;
+        operation.Hold = HoldCause.None;
+        operation.HoldDetail = "";
+        _openOperations.Remove(operation.Id.Value);
+        context.Emit(new ClusterEvent
+        {
+            FenceClosed = new FenceClosedEvent
+            {
+                Operation = operation.Id.Value,
+                Node = operation.Node.Value,
+                Name = operation.NodeName,
+                Outcome = result,
+            },
+        });
+    }
+
+    /// <summary>A node that has joined again needs nobody to switch it on.</summary>
+    public void ClosePowerOns(NodeRecord node)
+    {
+        foreach (FenceOperation waiting in _openOperations.Values.Where(operation => operation.Node == node.Id).ToArray())
+        {
+            Invariant.Check(
+                waiting.Phase == FencePhase.SwitchingOn,
+                "a node joins only when its previous incarnation needs no more evidence");
+            if (waiting.Running is { } running)
+            {
+                EndAttempt(waiting, running, true, Evidence.None, "", AttemptFailures.JoinedFirst, "", 0);
+            }
+
+            Close(waiting, "powered-on");
+        }
+    }
+
+    /// <summary>
+    /// The incarnation is over or to be stopped: nobody is let in. An attempt at work is waited for; see
+    /// <see cref="UnfencingRules.IsOvertaken"/>.
+    /// </summary>
+    public void SupersedeUnfencing(NodeRecord node)
+    {
+        if (OpenUnfencing(node.Id) is { Running: null } operation)
+        {
+            Close(operation, "superseded");
+        }
+    }
+
+    public void Trim()
+    {
+        int surplus = _operations.Count - settings.Values.Limits.OperationsRetained;
+        if (surplus <= 0)
+        {
+            return;
+        }
+
+        List<ulong> oldest = [];
+        foreach (FenceOperation operation in _operations.Values)
+        {
+            if (operation.Phase == FencePhase.Closed && oldest.Count < surplus)
+            {
+                oldest.Add(operation.Id.Value);
+            }
+        }
+
+        foreach (ulong id in oldest)
+        {
+            _operations.Remove(id);
+        }
+    }
+
+    public List<byte[]> Save()
+    {
+        List<byte[]> all = new(_operations.Count);
+        foreach (FenceOperation operation in _operations.Values)
+        {
+            all.Add(operation.Saved ?? SavedElement.Of(SavedState.OperationsFieldNumber, SavedOperations.Of(operation)));
+            if (operation.Phase == FencePhase.Closed)
+            {
+                // Nothing about it changes any more.
+                operation.Saved = all[^1];
+            }
+        }
+
+        return all;
+    }
+
+    public void Restore(SavedState saved)
+    {
+        _operations.Clear();
+        _openOperations.Clear();
+        foreach (SavedOperation form in saved.Operations)
+        {
+            FenceOperation operation = SavedOperations.ToOperation(form);
+            _operations.Add(operation.Id.Value, operation);
+            if (operation.Phase != FencePhase.Closed)
+            {
+                _openOperations.Add(operation.Id.Value, operation);
+            }
+        }
+    }
+}

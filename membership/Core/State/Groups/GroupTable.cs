@@ -1,0 +1,161 @@
+using Cluster.Consensus;
+using Cluster.Membership.Protocol;
+
+namespace Cluster.Membership;
+
+/// <summary>The groups, and which of their members are not proven stopped.</summary>
+internal sealed class GroupTable(StateContext context, NodeTable nodes)
+{
+    public const int NameLimit = 64;
+
+    private readonly SortedDictionary<string, GroupRecord> _groups = new(StringComparer.Ordinal);
+
+    public IReadOnlyCollection<GroupRecord> All => _groups.Values;
+
+    public GroupRecord? Find(string name) => _groups.GetValueOrDefault(name);
+
+    public static bool IsGroupName(string name)
+    {
+        foreach (char c in name)
+        {
+            if (c is not ((>= 'a' and <= 'z') or (>= '0' and <= '9') or '.' or '_' or '-'))
+            {
+                return false;
+            }
+        }
+
+        return name.Length is > 0 and <= NameLimit;
+    }
+
+    public static int LowestFreeSlot(GroupRecord group)
+    {
+        SortedSet<int> taken = [];
+        foreach (GroupMemberRecord record in group.MemberMap.Values)
+        {
+            taken.Add(record.Member.Slot);
+        }
+
+        foreach (DepartedMember departed in group.DepartedMap.Values)
+        {
+            taken.Add(departed.Member.Slot);
+        }
+
+        int slot = 0;
+        while (taken.Contains(slot))
+        {
+            slot++;
+        }
+
+        return slot;
+    }
+
+    /// <summary>
+    /// The group members of a node's incarnation about which it is not known that they are gone: present ones, and departed ones
+    /// that wait for proof.
+    /// </summary>
+    public IEnumerable<(GroupRecord Group, MemberId Member, int ProcessId, ulong ProcessStart)> UnprovenMembers(
+        NodeId node,
+        Incarnation incarnation)
+    {
+        foreach (GroupRecord group in _groups.Values)
+        {
+            foreach (GroupMemberRecord record in group.MemberMap.Values)
+            {
+                if (record.Member.Node == node && record.Member.Incarnation == incarnation)
+                {
+                    yield return (group, record.Member.Id, record.ProcessId, record.ProcessStart);
+                }
+            }
+
+            foreach (DepartedMember departed in group.DepartedMap.Values)
+            {
+                if (!departed.Clean && departed.Member.Node == node && departed.Member.Incarnation == incarnation)
+                {
+                    yield return (group, departed.Member.Id, departed.ProcessId, departed.ProcessStart);
+                }
+            }
+        }
+    }
+
+    public bool AnybodyWaitsFor(NodeRecord node)
+    {
+        foreach (GroupRecord group in _groups.Values)
+        {
+            foreach (DepartedMember departed in group.DepartedMap.Values)
+            {
+                if (!departed.Clean && departed.Member.Node == node.Id)
+                {
+                    return true;
+                }
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>
+    /// Whether somebody waits for proof that the newest incarnation of a node is stopped: it is down, or what is known of it, a
+    /// human's word say, is less than a group demands. Then it can be fenced, and must be before it can join.
+    /// </summary>
+    public bool IsToBeProven(NodeRecord node) =>
+        node.State == NodeLifeState.Down || (node.State == NodeLifeState.Fenced && AnybodyWaitsFor(node));
+
+    public bool HasKernelMember(NodeRecord node) =>
+        All.Any(group => group.IsKernelHeld && group.Members.Any(each => each.Member.Incarnation == node.Incarnation));
+
+    /// <summary>The first node with a member of a group whose daemon is restarting; null if there is none.</summary>
+    public NodeRecord? RestartingIn(GroupRecord group)
+    {
+        foreach (GroupMemberRecord record in group.MemberMap.Values)
+        {
+            if (nodes.Find(record.Member.Node) is { IsRestarting: true } node)
+            {
+                return node;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>
+    /// A group of a name that the state does not know. It may have been there before the cluster was recovered or restored, so
+    /// its generations go on above what they can have reached, and it waits for proof about every incarnation of before: any of
+    /// them may have been in it (S3). Builds that do not know this rule are refused in such a cluster, so it needs no feature
+    /// level.
+    /// </summary>
+    public GroupRecord Add(string name, Evidence requiredEvidence, string kind)
+    {
+        GroupRecord group = new(name, requiredEvidence) { Generation = context.Founding.Forgotten, Kind = kind };
+        foreach (NodeRecord node in nodes.All)
+        {
+            bool isOfBefore = node.Incarnation != Incarnation.None && context.IsFromBefore(node);
+            bool mayRun = node.State is NodeLifeState.Up or NodeLifeState.Down
+                || (node.State == NodeLifeState.Fenced && node.Evidence < requiredEvidence);
+            if (Mutants.IsOn(context.Mutations, MembershipMutations.RestartGroupBeforeEvidence))
+            {
+                continue;
+            }
+
+            if (isOfBefore && mayRun)
+            {
+                MemberId id = new(context.Founding.StandInFor(node.Id));
+                GroupMember member = new(id, LowestFreeSlot(group), node.Id, node.Name, node.Incarnation, "");
+                group.DepartedMap.Add(member.Id, new DepartedMember(member, Clean: false, ProcessId: 0, ProcessStart: 0));
+            }
+        }
+
+        _groups.Add(name, group);
+        return group;
+    }
+
+    public void Save(SavedState saved) => saved.Groups.AddRange(_groups.Values.Select(SavedForms.Of));
+
+    public void Restore(SavedState saved)
+    {
+        _groups.Clear();
+        foreach (SavedGroup group in saved.Groups)
+        {
+            _groups.Add(group.Name, SavedForms.ToGroup(group));
+        }
+    }
+}

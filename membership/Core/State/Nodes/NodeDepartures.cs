@@ -1,0 +1,111 @@
+using Cluster.Consensus;
+using Cluster.Membership.Protocol;
+
+namespace Cluster.Membership;
+
+/// <summary>Ends an incarnation: the node is down, or leaves gracefully.</summary>
+internal sealed class NodeDepartures(
+    StateContext context,
+    NodeTable nodes,
+    FenceLedger ledger,
+    GroupTable groups,
+    QuorumRules quorum,
+    GroupGenerations generations,
+    NodeLifecycle lifecycle,
+    NodeJoins nodeJoins)
+{
+    public CommandOutcome Down(NodeDown down)
+    {
+        if (nodes.Find(new NodeId(down.Node)) is not { } node)
+        {
+            return nodes.RefuseUnknown(down.Node);
+        }
+
+        if (node.Incarnation.Value != down.Incarnation || node.State != NodeLifeState.Up)
+        {
+            return context.Refused(OutcomeCode.Stale, $"incarnation {down.Incarnation} of {node.Name} is no longer up");
+        }
+
+        NodeJoin? successor = node.Successor;
+        lifecycle.MarkDown(node, successor is null ? down.Reason : "its machine has rebooted", down.SilentMs);
+        if (Mutants.IsOn(context.RestartMutations, RestartMutations.GraceEndIsEvidence) && node.RestartIndex != 0)
+        {
+            node.Evidence = Evidence.ObservedOff;
+            generations.ClearDepartedOf(node);
+        }
+
+        if (successor is not null && nodeJoins.Join(successor) is { Accepted: true } joined)
+        {
+            return joined;
+        }
+
+        if (ledger.OpenOperation(node.Id, node.Incarnation) is not null)
+        {
+            return context.Accepted();
+        }
+
+        bool needsOperator = node.IsMaintained;
+        if (Mutants.IsOn(context.Mutations, MembershipMutations.IgnoreMaintenance))
+        {
+            needsOperator = false;
+        }
+
+        if (node.IsArbiter && node.Incarnation.Value > context.Founding.Start.Value)
+        {
+            // Nothing can be in flight of one that never held anything, and its lease is over, or the leader would not have
+            // proposed this (S2). Of an incarnation from before the cluster was recovered or restored nobody knows that: groups
+            // wait for it, and may demand more.
+            lifecycle.MarkFenced(node, Evidence.LeaseExpired, default, "");
+        }
+        else if (!needsOperator)
+        {
+            FenceKind kind = down.FenceKind == FenceKind.Reboot ? FenceKind.Reboot : FenceKind.Off;
+            ledger.Open(node, kind, down.Reason, FenceOperation.ByCluster, "");
+        }
+
+        return context.Accepted();
+    }
+
+    public CommandOutcome Leave(NodeLeave leave)
+    {
+        if (nodes.Find(new NodeId(leave.Node)) is not { } node)
+        {
+            return nodes.RefuseUnknown(leave.Node);
+        }
+
+        if (node.Incarnation.Value != leave.Incarnation || node.State != NodeLifeState.Up)
+        {
+            return context.Refused(OutcomeCode.Stale, $"incarnation {leave.Incarnation} of {node.Name} is no longer up");
+        }
+
+        foreach ((GroupRecord group, MemberId member, _, _) in groups.UnprovenMembers(node.Id, node.Incarnation))
+        {
+            if (Mutants.IsOn(context.Mutations, MembershipMutations.LeaveBeforeGroups))
+            {
+                break;
+            }
+
+            string remedy = group.IsKernelHeld
+                ? $"unmount what uses lock space '{group.KernelLockSpace}'"
+                : "stop the lock managers";
+            return context.Refused(
+                OutcomeCode.WrongState,
+                $"{node.Name} can't leave: member {member.Value} is still in group {group.Name}; {remedy} first");
+        }
+
+        if (ledger.OpenOperation(node.Id, node.Incarnation) is { } operation)
+        {
+            return context.Refused(
+                OutcomeCode.WrongState, $"{node.Name} can't leave: fence operation {operation.Id.Value} is open for it");
+        }
+
+        if (leave.KeepQuorum && context.FeatureLevel >= FeatureLevels.KeepQuorum && quorum.WouldLeaveNoQuorum(node))
+        {
+            return context.Refused(
+                OutcomeCode.WouldLoseQuorum, $"{node.Name} can't leave: the remaining nodes would lose quorum without its vote");
+        }
+
+        lifecycle.MarkLeft(node);
+        return context.Accepted();
+    }
+}
