@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
+using Cluster.Linux;
 
 namespace Cluster.Client.Processes;
 
@@ -8,10 +9,8 @@ namespace Cluster.Client.Processes;
 /// </summary>
 /// <param name="Id">Its number in this daemon's namespace.</param>
 /// <param name="StartTicks">Its start in clock ticks since boot.</param>
-internal readonly partial record struct ProcessIdentity(int Id, ulong StartTicks)
+internal readonly record struct ProcessIdentity(int Id, ulong StartTicks)
 {
-    private const int NoSuchProcess = 3; // ESRCH
-    private const int SigKill = 9;
     private static readonly int[] s_pausesMs = [1, 2, 5, 10, 20];
 
     /// <summary>Whether /proc numbers processes as this process does. One of another PID namespace shows unrelated ones.</summary>
@@ -45,7 +44,7 @@ internal readonly partial record struct ProcessIdentity(int Id, ulong StartTicks
     }
 
     /// <summary>Sends SIGKILL, unless it has ended; false if that is not permitted.</summary>
-    public bool TryKill() => HasEnded() || Kill(Id, SigKill) == 0 || Marshal.GetLastPInvokeError() == NoSuchProcess;
+    public bool TryKill() => HasEnded() || Libc.kill(Id, Libc.SIGKILL) == 0 || Marshal.GetLastPInvokeError() == Libc.ESRCH;
 
     /// <inheritdoc/>
     public override string ToString() => $"process {Id} (started at tick {StartTicks})";
@@ -54,10 +53,10 @@ internal readonly partial record struct ProcessIdentity(int Id, ulong StartTicks
     {
         start = 0;
         dead = false;
-        string text;
+        ProcessStat stat;
         try
         {
-            text = File.ReadAllText($"/proc/{id.ToString(CultureInfo.InvariantCulture)}/stat");
+            stat = ProcessStat.Read($"/proc/{id.ToString(CultureInfo.InvariantCulture)}");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -65,31 +64,12 @@ internal readonly partial record struct ProcessIdentity(int Id, ulong StartTicks
             return Exists(id) ? Sight.Hidden : Sight.Gone;
         }
 
-        (start, dead) = Parse(text);
+        (start, dead) = (stat.StartTicks, stat.IsDead);
         return Sight.Seen;
     }
 
-    /// <summary>Reads a line of /proc/PID/stat (proc(5)).</summary>
-    /// <exception cref="FormatException">It is no such line: never to be taken for a death.</exception>
-    internal static (ulong StartTicks, bool Dead) Parse(string stat)
-    {
-        // The name (field 2) stands in parentheses and may contain anything, so fields are counted from the last parenthesis:
-        // 3 state, 20 number of threads, 22 start time. A dead first thread is a zombie although others may run on.
-        string[] fields = stat[(stat.LastIndexOf(')') + 1)..].Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        if (fields.Length < 20)
-        {
-            throw new FormatException($"cannot parse '{stat}' as a line of /proc/PID/stat; check that /proc is a procfs mount");
-        }
-
-        bool dead = fields[0] is "Z" or "X" or "x" && int.Parse(fields[17], CultureInfo.InvariantCulture) <= 1;
-        return (ulong.Parse(fields[19], CultureInfo.InvariantCulture), dead);
-    }
-
     /// <summary>Whether the kernel knows a process of this number (kill(2) with signal 0).</summary>
-    private static bool Exists(int id) => Kill(id, 0) == 0 || Marshal.GetLastPInvokeError() != NoSuchProcess;
-
-    [LibraryImport("libc", EntryPoint = "kill", SetLastError = true)]
-    private static partial int Kill(int id, int signal);
+    private static bool Exists(int id) => Libc.kill(id, 0) == 0 || Marshal.GetLastPInvokeError() != Libc.ESRCH;
 
     private enum Sight
     {

@@ -1,16 +1,15 @@
 using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using Cluster.Linux;
 using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Transport.Polling;
 
 /// <summary>An edge-triggered epoll(7) instance. One thread at a time may wait and read the results.</summary>
-internal sealed unsafe partial class EventPoll : IDisposable
+internal sealed unsafe class EventPoll : IDisposable
 {
     private const int MaxEvents = 64;
-    private const int CloseOnExec = 0x80000;
-    private const int Interrupted = 4;
     private const int AddOperation = 1;
     private const int DeleteOperation = 2;
     private const uint Readable = 0x1;
@@ -21,8 +20,8 @@ internal sealed unsafe partial class EventPoll : IDisposable
     private static readonly int s_keyOffset = RuntimeInformation.ProcessArchitecture == Architecture.X64 ? 4 : 8;
     private static readonly int s_eventBytes = s_keyOffset + sizeof(long);
 
-    private readonly SafeFileHandle _poll = Own(Create(CloseOnExec));
-    private readonly SafeFileHandle _alarm = Own(EventCounter(1, CloseOnExec));
+    private readonly SafeFileHandle _poll = Own(Libc.epoll_create1(Libc.O_CLOEXEC));
+    private readonly SafeFileHandle _alarm = Own(Libc.eventfd(1, Libc.O_CLOEXEC));
     private readonly byte[] _events = new byte[MaxEvents * s_eventBytes];
 
     /// <summary>Reports a descriptor under a key other than 0 whenever data or a hang-up arrives.</summary>
@@ -32,11 +31,11 @@ internal sealed unsafe partial class EventPoll : IDisposable
         byte* entry = stackalloc byte[s_eventBytes];
         Unsafe.WriteUnaligned(entry, Readable | HungUp | EdgeTriggered);
         Unsafe.WriteUnaligned(entry + s_keyOffset, key);
-        Check(Control(_poll, AddOperation, descriptor, entry));
+        Check(Libc.epoll_ctl(_poll, AddOperation, descriptor, entry));
     }
 
     /// <summary>Needed before closing: a forked child may keep the socket open.</summary>
-    public void Remove(SafeHandle descriptor) => _ = Control(_poll, DeleteOperation, descriptor, null);
+    public void Remove(SafeHandle descriptor) => _ = Libc.epoll_ctl(_poll, DeleteOperation, descriptor, null);
 
     /// <summary>Ends a wait with the key 0. Only once.</summary>
     public void Interrupt() => Add(_alarm, 0);
@@ -46,8 +45,8 @@ internal sealed unsafe partial class EventPoll : IDisposable
     {
         fixed (byte* events = _events)
         {
-            int count = Wait(_poll, events, MaxEvents, Timeout.Infinite);
-            return count < 0 && Marshal.GetLastPInvokeError() == Interrupted ? 0 : Check(count);
+            int count = Libc.epoll_wait(_poll, events, MaxEvents, Timeout.Infinite);
+            return count < 0 && Marshal.GetLastPInvokeError() == Libc.EINTR ? 0 : Check(count);
         }
     }
 
@@ -66,16 +65,4 @@ internal sealed unsafe partial class EventPoll : IDisposable
     private static int Check(int result) => result >= 0
         ? result
         : throw new IOException($"cannot poll sockets: {new Win32Exception(Marshal.GetLastPInvokeError()).Message}");
-
-    [LibraryImport("libc", EntryPoint = "epoll_create1", SetLastError = true)]
-    private static partial int Create(int flags);
-
-    [LibraryImport("libc", EntryPoint = "eventfd", SetLastError = true)]
-    private static partial int EventCounter(uint count, int flags);
-
-    [LibraryImport("libc", EntryPoint = "epoll_ctl", SetLastError = true)]
-    private static partial int Control(SafeHandle poll, int operation, SafeHandle descriptor, byte* entry);
-
-    [LibraryImport("libc", EntryPoint = "epoll_wait", SetLastError = true)]
-    private static partial int Wait(SafeHandle poll, byte* events, int maxEvents, int timeoutMs);
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Cluster.Linux;
 
 namespace Cluster.Transport.Pulse;
 
@@ -44,7 +45,9 @@ internal sealed class PulseSocket : IDisposable
         {
             try
             {
-                return PulseNative.SendTo(_socket.SafeHandle, bytes, (nuint)datagram.Length, PulseNative.DontWait, address, (uint)to.Size) == datagram.Length;
+                nint sent = Libc.sendto(
+                    _socket.SafeHandle, bytes, (nuint)datagram.Length, Libc.MSG_DONTWAIT, address, (uint)to.Size);
+                return sent == datagram.Length;
             }
             catch (ObjectDisposedException)
             {

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
+using Cluster.Linux;
 
 namespace Cluster.Transport.Pulse;
 
@@ -14,7 +15,7 @@ internal sealed unsafe class PulseThread(PulseHub hub, IPulseReceiver receiver, 
     private readonly byte[] _datagram = GC.AllocateUninitializedArray<byte>(2048, pinned: true);
     private readonly byte[] _body = GC.AllocateUninitializedArray<byte>(2048, pinned: true);
     private readonly ConcurrentQueue<PulseSocket> _closing = new();
-    private readonly int _wake = PulseNative.OpenEvent();
+    private readonly int _wake = Libc.eventfd(0, Libc.O_CLOEXEC | Libc.O_NONBLOCK);
     private Thread? _thread;
     private volatile bool _stop;
 
@@ -28,7 +29,11 @@ internal sealed unsafe class PulseThread(PulseHub hub, IPulseReceiver receiver, 
     }
 
     /// <summary>Has it look at the sockets anew.</summary>
-    public void Wake() => PulseNative.Raise(_wake);
+    public void Wake()
+    {
+        ulong one = 1;
+        _ = Libc.write(_wake, &one, sizeof(ulong));
+    }
 
     /// <summary>Has it close sockets that are not in use any more: while it waits at one, nobody else may.</summary>
     public void Close(IEnumerable<PulseSocket> sockets)
@@ -52,13 +57,15 @@ internal sealed unsafe class PulseThread(PulseHub hub, IPulseReceiver receiver, 
         Wake();
         _thread?.Join();
         CloseSockets();
-        _ = PulseNative.Close(_wake);
+        _ = Libc.close(_wake);
     }
 
     private void Run()
     {
-        IsRealtime = PulseNative.TryRaisePriority();
-        PulseNative.PollRequest[] requests = [];
+        // The lowest real-time priority, which children do not inherit. It needs CAP_SYS_NICE or RLIMIT_RTPRIO (sched(7)).
+        int priority = 1;
+        IsRealtime = Libc.sched_setscheduler(0, Libc.SCHED_RR | Libc.SCHED_RESET_ON_FORK, &priority) == 0;
+        Libc.PollRequest[] requests = [];
         PulseSocket[]? sockets = null;
         TimeSpan patience = idleInterval;
         while (!_stop)
@@ -66,24 +73,25 @@ internal sealed unsafe class PulseThread(PulseHub hub, IPulseReceiver receiver, 
             if (!ReferenceEquals(sockets, hub.Sockets))
             {
                 sockets = hub.Sockets;
-                requests = new PulseNative.PollRequest[sockets.Length + 1];
-                requests[0] = new PulseNative.PollRequest { Descriptor = _wake, Events = PulseNative.PollIn };
+                requests = new Libc.PollRequest[sockets.Length + 1];
+                requests[0] = new Libc.PollRequest { Descriptor = _wake, Events = Libc.POLLIN };
                 for (int i = 0; i < sockets.Length; i++)
                 {
-                    requests[i + 1] = new PulseNative.PollRequest { Descriptor = sockets[i].Handle, Events = PulseNative.PollIn };
+                    requests[i + 1] = new Libc.PollRequest { Descriptor = sockets[i].Handle, Events = Libc.POLLIN };
                 }
             }
 
             CloseSockets();
-            fixed (PulseNative.PollRequest* all = requests)
+            fixed (Libc.PollRequest* all = requests)
             {
                 // Also a call that was interrupted, or failed for want of memory, says only that it is time to look again.
-                _ = PulseNative.Poll(all, (nuint)requests.Length, Math.Max(1, (int)Math.Ceiling(patience.TotalMilliseconds)));
+                _ = Libc.poll(all, (nuint)requests.Length, Math.Max(1, (int)Math.Ceiling(patience.TotalMilliseconds)));
             }
 
             if (requests[0].Returned != 0)
             {
-                PulseNative.Lower(_wake);
+                ulong wakes;
+                _ = Libc.read(_wake, &wakes, sizeof(ulong));
             }
 
             for (int i = 0; i < sockets.Length && !_stop; i++)
@@ -108,13 +116,13 @@ internal sealed unsafe class PulseThread(PulseHub hub, IPulseReceiver receiver, 
             nint length;
             fixed (byte* buffer = _datagram)
             {
-                length = PulseNative.Receive(socket, buffer, (nuint)_datagram.Length, PulseNative.DontWait);
+                length = Libc.recv(socket, buffer, (nuint)_datagram.Length, Libc.MSG_DONTWAIT);
             }
 
             if (length < 0)
             {
                 // Nothing is left; or an error of an earlier datagram of ours, which this call has taken away.
-                if (Marshal.GetLastPInvokeError() is PulseNative.WouldBlock or PulseNative.InterruptedCall)
+                if (Marshal.GetLastPInvokeError() is Libc.EAGAIN or Libc.EINTR)
                 {
                     return;
                 }
@@ -122,7 +130,9 @@ internal sealed unsafe class PulseThread(PulseHub hub, IPulseReceiver receiver, 
                 continue;
             }
 
-            if (PulseNative.StampOf(socket) is > 0 and var stamp)
+            // When the kernel received this datagram, since 1970 (socket(7)).
+            Libc.Timespec arrival;
+            if (Libc.ioctl(socket, Libc.SIOCGSTAMPNS, &arrival) == 0 && arrival.TotalNanoseconds is > 0 and var stamp)
             {
                 receiver.Delayed(TimeSpan.FromTicks(DateTime.UtcNow.Ticks - DateTime.UnixEpoch.Ticks - (stamp / 100)));
             }
