@@ -1,6 +1,6 @@
 using System.Globalization;
-using System.Text;
 using Cluster.Consensus;
+using Cluster.Linux;
 
 namespace Cluster.Runtime;
 
@@ -24,7 +24,7 @@ internal static class DataDirectory
         if (!Directory.Exists(directory))
         {
             Directory.CreateDirectory(directory);
-            NativeMethods.SyncDirectory(Path.GetDirectoryName(directory) ?? "/");
+            AtomicFile.SyncFolder(Path.GetDirectoryName(directory) ?? "/");
         }
 
         // A former life may have been killed between a rename and the sync after it: what is read here, and then promised on its strength, must not be undone by a power cut (S2).
@@ -95,19 +95,8 @@ internal static class DataDirectory
 
     /// <summary>Returns when the names in a folder are on disk.</summary>
     /// <exception cref="IOException">They can't be synced.</exception>
-    public static void Sync(string directory) => NativeMethods.SyncDirectory(directory);
+    public static void Sync(string directory) => AtomicFile.SyncFolder(directory);
 
     /// <summary>Writes a whole file so that a crash leaves the old one or the new one.</summary>
-    public static void WriteDurably(string path, string text)
-    {
-        string temporary = path + ".new";
-        using (var file = new FileStream(temporary, FileMode.Create, FileAccess.Write, FileShare.None))
-        {
-            file.Write(Encoding.UTF8.GetBytes(text));
-            file.Flush(flushToDisk: true);
-        }
-
-        File.Move(temporary, path, overwrite: true);
-        NativeMethods.SyncDirectory(Path.GetDirectoryName(path)!);
-    }
+    public static void WriteDurably(string path, string text) => AtomicFile.Write(path, text, Durability.ContentAndNameSynced);
 }

@@ -1,5 +1,6 @@
 using Cluster.Client.Processes;
 using Cluster.Client.Protocol;
+using Cluster.Linux;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Cluster.Runtime.Restarts;
@@ -14,7 +15,7 @@ internal sealed class KernelMembers(IMemberHost host, MemberResumption resumptio
     {
         // An adopter can have a mounted file system counted as gone, and any such member can have its node fenced.
         string? fault = join.KernelLockSpace.Length == 0 ? (join.Adopts ? "an adoption must name the lock space" : null)
-            : user != 0 && user != NativeMethods.EffectiveUser() ? "only root and the daemon's user may do that"
+            : user != 0 && user != Libc.geteuid() ? "only root and the daemon's user may do that"
             : join.Holders is not null || join.GraceAfterExitMs != 0 ? "it can have neither holders nor a grace after exit"
             : null;
         return fault is null ? null : $"group {join.Group} can't be joined for the kernel: {fault}";

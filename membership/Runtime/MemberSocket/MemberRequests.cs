@@ -1,6 +1,7 @@
 using Cluster.Client;
 using Cluster.Client.Processes;
 using Cluster.Client.Protocol;
+using Cluster.Linux;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Cluster.Runtime.Processes;
@@ -258,7 +259,7 @@ internal sealed class MemberRequests(
     /// <summary>Passes a request to restart on to the daemon. The group that opens this socket is no administrator.</summary>
     public async Task<RequestResult> RestartAsync(PeerCredentials client, Restart restart)
     {
-        RestartRefusal? refusal = client.User != 0 && client.User != NativeMethods.EffectiveUser() ? new("only root and the daemon's user may ask for that")
+        RestartRefusal? refusal = client.User != 0 && client.User != Libc.geteuid() ? new("only root and the daemon's user may ask for that")
             : host.RestartInPlace is { } ask ? await Task.Run(() => ask(restart.IsDry)).ConfigureAwait(false)
             : new("this program does not restart in place");
         return new RequestResult

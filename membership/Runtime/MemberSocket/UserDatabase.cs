@@ -1,15 +1,15 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
+using Cluster.Linux;
 
 namespace Cluster.Runtime.MemberSocket;
 
 /// <summary>The machine's users and groups, as its name service gives them (nsswitch.conf(5)). A lookup may block.</summary>
-public static unsafe partial class UserDatabase
+public static unsafe class UserDatabase
 {
     /// <summary>The id that no group has: <c>(gid_t) -1</c>.</summary>
     internal const uint NoGroup = uint.MaxValue;
 
-    private const int BufferTooSmall = 34; // ERANGE
     private const int FirstBufferBytes = 1024;
     private const int MaxBufferBytes = 16 * 1024 * 1024;
 
@@ -29,8 +29,8 @@ public static unsafe partial class UserDatabase
         {
             fixed (byte* buffer = new byte[bytes])
             {
-                Entry entry;
-                if (GetGroup(name, &entry, buffer, (nuint)bytes, out nint found) != BufferTooSmall)
+                Libc.NameEntry entry;
+                if (Libc.getgrnam_r(name, &entry, buffer, (nuint)bytes, out nint found) != Libc.ERANGE)
                 {
                     return found == 0 ? null : entry.Id;
                 }
@@ -46,8 +46,8 @@ public static unsafe partial class UserDatabase
         {
             fixed (byte* buffer = new byte[bytes])
             {
-                Entry entry;
-                if (GetUser(user, &entry, buffer, (nuint)bytes, out nint found) != BufferTooSmall)
+                Libc.NameEntry entry;
+                if (Libc.getpwuid_r(user, &entry, buffer, (nuint)bytes, out nint found) != Libc.ERANGE)
                 {
                     return found == 0 ? null : Marshal.PtrToStringUTF8(entry.Name);
                 }
@@ -55,20 +55,5 @@ public static unsafe partial class UserDatabase
         }
 
         return null;
-    }
-
-    [LibraryImport("libc", EntryPoint = "getgrnam_r", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int GetGroup(string name, Entry* entry, byte* buffer, nuint bytes, out nint found);
-
-    [LibraryImport("libc", EntryPoint = "getpwuid_r")]
-    private static partial int GetUser(uint user, Entry* entry, byte* buffer, nuint bytes, out nint found);
-
-    /// <summary>How both <c>struct group</c> and <c>struct passwd</c> begin, with room for the rest of either.</summary>
-    [StructLayout(LayoutKind.Sequential, Size = 64)]
-    private struct Entry
-    {
-        public nint Name;
-        public nint Password;
-        public uint Id;
     }
 }

@@ -1,4 +1,5 @@
 using Cluster.Consensus;
+using Cluster.Linux;
 
 namespace Cluster.Runtime.Metrics;
 
@@ -56,9 +57,9 @@ internal sealed class ClockRate(Func<(long Steered, long Raw)> read)
         long closest = long.MaxValue;
         for (int reading = 0; reading < MostReadings; reading++)
         {
-            long before = NativeMethods.RawClock();
-            long steered = NativeMethods.SteeredClock();
-            long apart = NativeMethods.RawClock() - before;
+            long before = Nanoseconds(Libc.CLOCK_MONOTONIC_RAW);
+            long steered = Nanoseconds(Libc.CLOCK_MONOTONIC); // It runs at the rate of the leases' clock.
+            long apart = Nanoseconds(Libc.CLOCK_MONOTONIC_RAW) - before;
             if (apart < closest)
             {
                 (closest, best) = (apart, (steered, before + (apart / 2)));
@@ -66,5 +67,12 @@ internal sealed class ClockRate(Func<(long Steered, long Raw)> read)
         }
 
         return best;
+    }
+
+    private static unsafe long Nanoseconds(int clock)
+    {
+        Libc.Timespec reading;
+        _ = Libc.clock_gettime(clock, &reading);
+        return reading.TotalNanoseconds;
     }
 }

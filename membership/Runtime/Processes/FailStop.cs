@@ -1,3 +1,5 @@
+using Cluster.Linux;
+
 namespace Cluster.Runtime.Processes;
 
 /// <summary>Ends a process that can't be trusted any more (S7), with a sentence that says why.</summary>
@@ -9,7 +11,7 @@ internal static class FailStop
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1);
 
     /// <summary>Writes the last line of standard error and ends the process; without the line where it can't be written within a second.</summary>
-    public static void End(string sentence) => End(sentence, Console.Error, s_patience, static () => NativeMethods.ExitAtOnce(ExitCode));
+    public static void End(string sentence) => End(sentence, Console.Error, s_patience, ExitAtOnce);
 
     /// <param name="sentence">Why the process ends.</param>
     /// <param name="error">Shared with the log, and made by <see cref="TextWriter.Synchronized"/>, as the console's writers are.</param>
@@ -40,5 +42,12 @@ internal static class FailStop
             Thread.Sleep(patience);
             exit();
         }
+    }
+
+    /// <summary>No handler, finalizer or flush runs: after a broken invariant none of them can be trusted.</summary>
+    private static void ExitAtOnce()
+    {
+        Libc._exit(ExitCode);
+        Environment.FailFast("_exit returned");
     }
 }

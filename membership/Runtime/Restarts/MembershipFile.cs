@@ -1,4 +1,5 @@
 using Cluster.Client.Processes;
+using Cluster.Linux;
 using Cluster.Membership;
 using Cluster.Runtime.MemberSocket;
 using Google.Protobuf;
@@ -180,8 +181,7 @@ internal sealed partial class MembershipFile(string dataDirectory, string bootId
                 return null;
             }
 
-            File.WriteAllBytes(_path + ".new", _kept.ToByteArray());
-            File.Move(_path + ".new", _path, overwrite: true);
+            AtomicFile.Write(_path, _kept.ToByteArray(), Durability.Unsynced);
             return null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

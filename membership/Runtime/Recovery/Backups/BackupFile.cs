@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text.Json;
+using Cluster.Linux;
 using Cluster.Runtime;
 
 namespace Cluster.Recovery;
@@ -69,8 +70,7 @@ public static class BackupFile
             }
 
             Backup backup = Read(unfinished);
-            File.Move(unfinished, path, overwrite: true);
-            DataDirectory.Sync(Path.GetDirectoryName(path)!);
+            AtomicFile.Commit(unfinished, path, Durability.ContentAndNameSynced);
             return backup;
         }
         finally
