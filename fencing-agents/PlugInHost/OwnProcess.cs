@@ -1,13 +1,12 @@
 using System.Globalization;
-using System.Runtime.InteropServices;
 using Cluster.Fencing.Exec;
+using Cluster.Linux;
 
 namespace Cluster.Fencing.PlugInHost;
 
 /// <summary>What this process is to the system.</summary>
-internal static partial class OwnProcess
+internal static class OwnProcess
 {
-    private const int SigKill = 9;
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1);
     private const string MemoryRank = "/proc/self/oom_score_adj";
 
@@ -17,7 +16,7 @@ internal static partial class OwnProcess
     /// </summary>
     public static void StandApart()
     {
-        _ = BeginSession();
+        _ = Libc.setsid();
         try
         {
             if (int.Parse(File.ReadAllText(MemoryRank), CultureInfo.InvariantCulture) < 0)
@@ -37,10 +36,7 @@ internal static partial class OwnProcess
         _ = Leftovers.OfThisProcess().KillAsync(Environment.ProcessId).Wait(s_patience);
 
         // The group goes with one signal, so that nothing can be started between the two.
-        _ = ProcessGroup.SendSignal(-Environment.ProcessId, SigKill);
-        _ = ProcessGroup.SendSignal(Environment.ProcessId, SigKill);
+        _ = Libc.kill(-Environment.ProcessId, Libc.SIGKILL);
+        _ = Libc.kill(Environment.ProcessId, Libc.SIGKILL);
     }
-
-    [LibraryImport("libc", EntryPoint = "setsid")]
-    private static partial int BeginSession();
 }

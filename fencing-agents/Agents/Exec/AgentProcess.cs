@@ -1,6 +1,6 @@
 using System.ComponentModel;
-using System.Diagnostics;
 using System.Text;
+using Cluster.Linux;
 
 namespace Cluster.Fencing.Exec;
 
@@ -18,32 +18,34 @@ internal static class AgentProcess
     public static async Task<AgentAnswer> RunAsync(AgentCommand command, TimeSpan deadline, CancellationToken cancellation)
     {
         var leftovers = new Leftovers();
-        using var process = new Process { StartInfo = StartInfo(command, leftovers.Mark) };
+        ChildProcess started;
         try
         {
-            process.Start();
+            started = ChildProcess.StartIsolated(
+                command.Executable, command.Arguments, [.. BaseEnvironment(), .. command.Environment, leftovers.Mark]);
         }
         catch (Win32Exception error)
         {
             return new AgentAnswer(null, "", error.Message) { NotStarted = true };
         }
 
+        using var process = started;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(deadline);
         var output = new AgentOutput();
         var complaints = new AgentOutput();
         var flood = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var reading = Task.WhenAll(
-            output.ReadAsync(process.StandardOutput.BaseStream, () => flood.TrySetResult()),
-            complaints.ReadAsync(process.StandardError.BaseStream, () => flood.TrySetResult()));
+            output.ReadAsync(process.Output.BaseStream, () => flood.TrySetResult()),
+            complaints.ReadAsync(process.Error.BaseStream, () => flood.TrySetResult()));
         int? code = null;
         try
         {
-            await WriteAsync(process, command.Input, limit.Token).ConfigureAwait(false);
+            await process.FeedAsync(Encoding.UTF8.GetBytes(command.Input), limit.Token).ConfigureAwait(false);
             var ending = process.WaitForExitAsync(limit.Token);
             if (await Task.WhenAny(ending, flood.Task).ConfigureAwait(false) == flood.Task)
             {
-                ProcessGroup.Kill(process);
+                process.Kill();
             }
 
             await ending.ConfigureAwait(false);
@@ -51,7 +53,7 @@ internal static class AgentProcess
         }
         catch (OperationCanceledException)
         {
-            ProcessGroup.Kill(process);
+            process.Kill();
         }
 
         var left = await leftovers.KillAsync(process.Id).ConfigureAwait(false);
@@ -65,45 +67,14 @@ internal static class AgentProcess
         };
     }
 
-    private static ProcessStartInfo StartInfo(AgentCommand command, KeyValuePair<string, string> mark)
+    // This service's environment may hold secrets (env: references), which are no business of the agent's.
+    private static IEnumerable<KeyValuePair<string, string>> BaseEnvironment()
     {
-        var info = ProcessGroup.Launcher is { } launcher
-            ? new ProcessStartInfo(launcher, [command.Executable, .. command.Arguments])
-            : new ProcessStartInfo(command.Executable, command.Arguments);
-        info.RedirectStandardInput = true;
-        info.RedirectStandardOutput = true;
-        info.RedirectStandardError = true;
-        info.WorkingDirectory = "/";
-
-        // This service's environment may hold secrets (env: references), which are no business of the agent's.
-        var timeZone = Environment.GetEnvironmentVariable("TZ");
-        info.Environment.Clear();
-        info.Environment["PATH"] = "/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/sbin:/usr/local/bin";
-        info.Environment["LC_ALL"] = "C.UTF-8";
-        if (timeZone is not null)
+        yield return new("PATH", "/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/sbin:/usr/local/bin");
+        yield return new("LC_ALL", "C.UTF-8");
+        if (Environment.GetEnvironmentVariable("TZ") is { } timeZone)
         {
-            info.Environment["TZ"] = timeZone;
-        }
-
-        foreach (var (name, value) in command.Environment)
-        {
-            info.Environment[name] = value;
-        }
-
-        info.Environment[mark.Key] = mark.Value;
-        return info;
-    }
-
-    private static async Task WriteAsync(Process process, string input, CancellationToken cancellation)
-    {
-        try
-        {
-            await process.StandardInput.BaseStream.WriteAsync(Encoding.UTF8.GetBytes(input), cancellation).ConfigureAwait(false);
-            process.StandardInput.Close();
-        }
-        catch (IOException)
-        {
-            // It ended without reading everything; its exit code tells why.
+            yield return new("TZ", timeZone);
         }
     }
 }

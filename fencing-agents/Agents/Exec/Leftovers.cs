@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Cluster.Linux;
 
 namespace Cluster.Fencing.Exec;
 
@@ -12,10 +13,8 @@ namespace Cluster.Fencing.Exec;
 internal sealed class Leftovers
 {
     private const string Name = "CLUSTER_FENCE_RUN";
-    private const int SigKill = 9;
     private const int MostSweeps = 12;
-    private const int SessionField = 3;
-    private const string KernelThreadParent = "2";
+    private const int KernelThreadParent = 2;
 
     private static readonly TimeSpan PauseForUndecided = TimeSpan.FromMilliseconds(2);
 
@@ -49,7 +48,7 @@ internal sealed class Leftovers
             found.RemoveAll(process => !killed.Add(process));
             foreach (var process in found)
             {
-                _ = ProcessGroup.SendSignal(process, SigKill);
+                _ = Libc.kill(process, Libc.SIGKILL);
             }
 
             if (found.Count > 0)
@@ -94,15 +93,16 @@ internal sealed class Leftovers
             {
                 found.Add(process);
             }
-            else if (process > leader && Stat(folder) is { } stat)
+            else if (process > leader && ProcessStat.TryRead(folder) is { State: not ('Z' or 'X') } stat)
             {
                 // The agent's session bears the number of its leader for as long as anything is left of it.
-                if (ProcessGroup.Launcher is not null && stat.Session == leader)
+                if (ChildProcess.CanStartSessions && stat.Session == leader)
                 {
                     found.Add(process);
                 }
 
-                undecided |= environment is [] && stat.IsProgram;
+                // A thread of the kernel never has an environment.
+                undecided |= environment is [] && stat.Parent is not (KernelThreadParent or 0);
             }
         }
 
@@ -115,24 +115,6 @@ internal sealed class Leftovers
         try
         {
             return File.ReadAllBytes(Path.Combine(folder, "environ"));
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
-    }
-
-    // A process that has ended and waits for its parent has no environment any more, and a thread of the kernel never had one: neither
-    // is a program. Null for one that is gone.
-    private static (int Session, bool IsProgram)? Stat(string folder)
-    {
-        try
-        {
-            var stat = File.ReadAllText(Path.Combine(folder, "stat"));
-            var fields = stat[(stat.LastIndexOf(')') + 1)..].Split(' ', StringSplitOptions.RemoveEmptyEntries);
-            return fields.Length > SessionField && fields[0] is not ("Z" or "X")
-                ? (int.Parse(fields[SessionField], CultureInfo.InvariantCulture), fields[1] is not (KernelThreadParent or "0"))
-                : null;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -1,7 +1,7 @@
-using System.Buffers.Binary;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Text;
+using Cluster.Linux;
 using Microsoft.Win32.SafeHandles;
 
 namespace Cluster;
@@ -15,23 +15,11 @@ namespace Cluster;
 /// path. The plug-in contract imports no project, so it compiles this folder as internal types of its own.
 /// </remarks>
 #if LINKED_FILE_READER
-internal static partial class BoundedFile
+internal static class BoundedFile
 #else
-public static partial class BoundedFile
+public static class BoundedFile
 #endif
 {
-    private const int CurrentFolder = -100; // AT_FDCWD
-    private const int EmptyPath = 0x1000; // AT_EMPTY_PATH
-    private const uint BasicStats = 0x7ff; // STATX_BASIC_STATS
-    private const int ReadWithoutWaiting = 0x800 | 0x100 | 0x80000; // O_RDONLY, O_NONBLOCK, O_NOCTTY, O_CLOEXEC
-    private const int TypeMask = 0xf000; // S_IFMT, inode(7)
-    private const int Pipe = 0x1000;
-    private const int Folder = 0x4000;
-    private const int Regular = 0x8000;
-    private const int Socket = 0xc000;
-    private const int Interrupted = 4; // EINTR
-    private const int WouldBlock = 11; // EAGAIN
-
     /// <summary>The text of a file in UTF-8, UTF-16 or UTF-32, without a byte order mark.</summary>
     public static string ReadText(string path, FileLimit limit) => ReadText(path, limit, out _);
 
@@ -39,9 +27,9 @@ public static partial class BoundedFile
     public static string ReadText(string path, FileLimit limit, out UnixFileMode permissions)
     {
         using SafeFileHandle file = OpenChecked(path, limit, out int mode);
-        permissions = (UnixFileMode)(mode & ~TypeMask);
+        permissions = (UnixFileMode)(mode & ~Libc.S_IFMT);
         using MemoryStream bytes = ReadToEnd(file, path, limit);
-        if (bytes.Length == 0 && (mode & TypeMask) == Pipe)
+        if (bytes.Length == 0 && (mode & Libc.S_IFMT) == Libc.S_IFIFO)
         {
             throw new IOException($"'{path}' is a pipe that no process has written to.");
         }
@@ -78,8 +66,8 @@ public static partial class BoundedFile
             throw new IOException("The path contains a NUL character.");
         }
 
-        _ = Check(CurrentFolder, path, path, limit);
-        int descriptor = OpenFile(path, ReadWithoutWaiting);
+        _ = Check(Libc.AT_FDCWD, path, path, limit);
+        int descriptor = Libc.open(path, Libc.O_RDONLY | Libc.O_NONBLOCK | Libc.O_NOCTTY | Libc.O_CLOEXEC);
         if (descriptor < 0)
         {
             throw LastError(path);
@@ -102,34 +90,33 @@ public static partial class BoundedFile
     /// <returns>The file's type and permissions.</returns>
     private static int Check(int descriptor, string name, string path, FileLimit limit)
     {
-        Span<byte> stat = stackalloc byte[256];
-        if (Statx(descriptor, name, descriptor == CurrentFolder ? 0 : EmptyPath, BasicStats, stat) != 0)
+        int flags = descriptor == Libc.AT_FDCWD ? 0 : Libc.AT_EMPTY_PATH;
+        if (Libc.statx(descriptor, name, flags, Libc.STATX_BASIC_STATS, out Libc.FileStatus status) != 0)
         {
             throw LastError(path);
         }
 
-        int mode = BinaryPrimitives.ReadUInt16LittleEndian(stat[28..]); // stx_mode, statx(2)
-        long size = BinaryPrimitives.ReadInt64LittleEndian(stat[40..]); // stx_size
-        return (mode & TypeMask) switch
+        int mode = status.Mode;
+        return (mode & Libc.S_IFMT) switch
         {
-            Regular => size <= limit.MaxBytes ? mode : throw TooLarge(path, limit),
-            Pipe => limit.AllowsPipe ? mode : throw new IOException($"'{path}' is a pipe, not a regular file."),
-            Folder => throw new IOException($"'{path}' is a folder, not a file."),
-            Socket => throw new IOException($"'{path}' is a socket, not a regular file."),
+            Libc.S_IFREG => status.Size <= limit.MaxBytes ? mode : throw TooLarge(path, limit),
+            Libc.S_IFIFO => limit.AllowsPipe ? mode : throw new IOException($"'{path}' is a pipe, not a regular file."),
+            Libc.S_IFDIR => throw new IOException($"'{path}' is a folder, not a file."),
+            Libc.S_IFSOCK => throw new IOException($"'{path}' is a socket, not a regular file."),
             _ => throw new IOException($"'{path}' is a device, not a regular file."),
         };
     }
 
     /// <summary>Counts what it reads: a pipe has no size, and a file may grow.</summary>
-    private static MemoryStream ReadToEnd(SafeFileHandle file, string path, FileLimit limit)
+    private static unsafe MemoryStream ReadToEnd(SafeFileHandle file, string path, FileLimit limit)
     {
         var bytes = new MemoryStream();
-        Span<byte> step = stackalloc byte[8192];
-        int descriptor = (int)file.DangerousGetHandle();
+        const int StepBytes = 8192;
+        byte* step = stackalloc byte[StepBytes];
         long started = Stopwatch.GetTimestamp();
         while (true)
         {
-            int count = (int)Read(descriptor, step, step.Length);
+            int count = (int)Libc.read(file, step, StepBytes);
             if (count == 0)
             {
                 return bytes;
@@ -137,11 +124,11 @@ public static partial class BoundedFile
 
             if (count > 0)
             {
-                bytes.Write(bytes.Length + count <= limit.MaxBytes ? step[..count] : throw TooLarge(path, limit));
+                bytes.Write(bytes.Length + count <= limit.MaxBytes ? new Span<byte>(step, count) : throw TooLarge(path, limit));
                 continue;
             }
 
-            if (Marshal.GetLastPInvokeError() is not (WouldBlock or Interrupted))
+            if (Marshal.GetLastPInvokeError() is not (Libc.EAGAIN or Libc.EINTR))
             {
                 throw LastError(path);
             }
@@ -165,18 +152,10 @@ public static partial class BoundedFile
         bool hasTilde = path.StartsWith('~') || path.Contains("/~", StringComparison.Ordinal);
         return error switch
         {
-            2 or 20 => new FileNotFoundException(hasTilde ? $"{message} Only a shell expands '~'." : message), // ENOENT, ENOTDIR
-            1 or 13 => new UnauthorizedAccessException(message), // EPERM, EACCES
+            Libc.ENOENT or Libc.ENOTDIR =>
+                new FileNotFoundException(hasTilde ? $"{message} Only a shell expands '~'." : message),
+            Libc.EPERM or Libc.EACCES => new UnauthorizedAccessException(message),
             _ => new IOException(message),
         };
     }
-
-    [LibraryImport("libc", EntryPoint = "statx", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Statx(int folder, string path, int flags, uint mask, Span<byte> buffer);
-
-    [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int OpenFile(string path, int flags);
-
-    [LibraryImport("libc", EntryPoint = "read", SetLastError = true)]
-    private static partial nint Read(int descriptor, Span<byte> buffer, nint count);
 }

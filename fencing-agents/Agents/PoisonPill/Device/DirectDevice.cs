@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Cluster.Linux;
 using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Fencing.PoisonPill;
@@ -7,19 +8,8 @@ namespace Cluster.Fencing.PoisonPill;
 /// A block device, opened so that reads and writes go past this machine's cache (O_DIRECT): what another node wrote must be seen. A file, for tests and for file systems that do not
 /// know O_DIRECT, goes through the cache, which all processes of one machine share.
 /// </summary>
-internal sealed unsafe partial class DirectDevice : IBlockDevice
+internal sealed unsafe class DirectDevice : IBlockDevice
 {
-    private const int ReadOnly = 0;
-    private const int ReadWrite = 2;
-    private const int CloseOnExec = 0x80000;
-    private const int DataSync = 0x1000;
-    private const int SeekEnd = 2;
-    private const int InvalidArgument = 22;
-    private const int Interrupted = 4;
-
-    // x64; arm64 and arm have another value.
-    private static readonly int s_direct = RuntimeInformation.ProcessArchitecture is Architecture.Arm64 or Architecture.Arm ? 0x10000 : 0x4000;
-
     private readonly SafeFileHandle _file;
     private readonly Lock _gate = new();
     private byte* _buffer;
@@ -40,16 +30,16 @@ internal sealed unsafe partial class DirectDevice : IBlockDevice
     /// <exception cref="IOException">It can't be opened, or only through the cache although it is no file.</exception>
     public static DirectDevice Open(string path, bool writable = true)
     {
-        var access = (writable ? ReadWrite | DataSync : ReadOnly) | CloseOnExec;
-        var descriptor = OpenFile(path, access | s_direct);
-        if (descriptor < 0 && Marshal.GetLastPInvokeError() == InvalidArgument)
+        var access = (writable ? Libc.O_RDWR | Libc.O_DSYNC : Libc.O_RDONLY) | Libc.O_CLOEXEC;
+        var descriptor = Libc.open(path, access | Libc.O_DIRECT);
+        if (descriptor < 0 && Marshal.GetLastPInvokeError() == Libc.EINVAL)
         {
             if (IsDevice(path))
             {
                 throw new IOException($"{path} can't be read with direct I/O (O_DIRECT), so what other nodes write would not be seen; use another device");
             }
 
-            descriptor = OpenFile(path, access);
+            descriptor = Libc.open(path, access);
         }
 
         if (descriptor < 0)
@@ -58,7 +48,7 @@ internal sealed unsafe partial class DirectDevice : IBlockDevice
         }
 
         var file = new SafeFileHandle(descriptor, ownsHandle: true);
-        var bytes = Seek(file, 0, SeekEnd);
+        var bytes = Libc.lseek(file, 0, Libc.SEEK_END);
         if (bytes < 0)
         {
             file.Dispose();
@@ -79,7 +69,7 @@ internal sealed unsafe partial class DirectDevice : IBlockDevice
         lock (_gate)
         {
             var buffer = Buffer(target.Length);
-            Whole("read", target.Length, block, (at, left, offset) => ReadAt(_file, buffer + at, (nuint)left, offset));
+            Whole("read", target.Length, block, (at, left, offset) => Libc.pread(_file, buffer + at, (nuint)left, offset));
             new ReadOnlySpan<byte>(buffer, target.Length).CopyTo(target);
         }
     }
@@ -90,7 +80,7 @@ internal sealed unsafe partial class DirectDevice : IBlockDevice
         {
             var buffer = Buffer(source.Length);
             source.CopyTo(new Span<byte>(buffer, source.Length));
-            Whole("written", source.Length, block, (at, left, offset) => WriteAt(_file, buffer + at, (nuint)left, offset));
+            Whole("written", source.Length, block, (at, left, offset) => Libc.pwrite(_file, buffer + at, (nuint)left, offset));
         }
     }
 
@@ -120,7 +110,7 @@ internal sealed unsafe partial class DirectDevice : IBlockDevice
             {
                 throw new IOException($"block {block} of {Path} can't be {what}: the device ends before it");
             }
-            else if (Marshal.GetLastPInvokeError() != Interrupted)
+            else if (Marshal.GetLastPInvokeError() != Libc.EINTR)
             {
                 throw new IOException($"block {block} of {Path} can't be {what}: {Marshal.GetLastPInvokeErrorMessage()}");
             }
@@ -139,16 +129,4 @@ internal sealed unsafe partial class DirectDevice : IBlockDevice
 
         return _buffer;
     }
-
-    [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int OpenFile(string path, int flags);
-
-    [LibraryImport("libc", EntryPoint = "lseek", SetLastError = true)]
-    private static partial long Seek(SafeFileHandle file, long offset, int whence);
-
-    [LibraryImport("libc", EntryPoint = "pread", SetLastError = true)]
-    private static partial nint ReadAt(SafeFileHandle file, byte* target, nuint count, long offset);
-
-    [LibraryImport("libc", EntryPoint = "pwrite", SetLastError = true)]
-    private static partial nint WriteAt(SafeFileHandle file, byte* source, nuint count, long offset);
 }

@@ -1,4 +1,4 @@
-using System.Runtime.InteropServices;
+using Cluster.Linux;
 
 namespace Cluster.Fencing.PoisonPill;
 
@@ -6,7 +6,7 @@ namespace Cluster.Fencing.PoisonPill;
 /// Stops the machine by the kernel: the magic key first, which no file system and no driver holds up, then the system call. Nothing is synced: what this machine has not written yet
 /// must not be written any more.
 /// </summary>
-public sealed partial class KernelSelfStopper : ISelfStopper
+public sealed class KernelSelfStopper : ISelfStopper
 {
     private const string MagicKey = "/proc/sysrq-trigger";
 
@@ -14,10 +14,9 @@ public sealed partial class KernelSelfStopper : ISelfStopper
     private const int AutoBoot = 0x01234567;
     private const int PowerOff = 0x4321FEDC;
 
-    private const int MayWrite = 2; // W_OK
-
     /// <summary>Whether this process may stop the machine; not where the magic key is read-only, as in a container.</summary>
-    public static bool IsPermitted => File.Exists(MagicKey) ? Access(MagicKey, MayWrite) == 0 : Environment.IsPrivilegedProcess;
+    public static bool IsPermitted =>
+        File.Exists(MagicKey) ? Libc.access(MagicKey, Libc.W_OK) == 0 : Environment.IsPrivilegedProcess;
 
     /// <inheritdoc />
     public void Stop(PillAction action)
@@ -32,12 +31,6 @@ public sealed partial class KernelSelfStopper : ISelfStopper
             // The call below is the other way, and the watchdog the last.
         }
 
-        _ = Reboot(off ? PowerOff : AutoBoot);
+        _ = Libc.reboot(off ? PowerOff : AutoBoot);
     }
-
-    [LibraryImport("libc", EntryPoint = "access", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Access(string path, int mode);
-
-    [LibraryImport("libc", EntryPoint = "reboot", SetLastError = true)]
-    private static partial int Reboot(int command);
 }

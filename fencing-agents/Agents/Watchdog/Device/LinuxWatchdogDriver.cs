@@ -1,24 +1,23 @@
 using System.Runtime.InteropServices;
 using System.Text;
+using Cluster.Linux;
 using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Fencing.Watchdog;
 
 /// <summary>The real calls.</summary>
-internal sealed partial class LinuxWatchdogDriver : IWatchdogDriver
+internal sealed class LinuxWatchdogDriver : IWatchdogDriver
 {
-    private const int WriteOnly = 1;
-    private const int CloseOnExec = 0x80000;
     private const int IdentityBytes = 32;
     private const int DisableCard = 1;
 
     // _IOR('W', 0, struct watchdog_info), _IOR('W', 2, int), _IOR('W', 4, int), _IOR('W', 5, int), _IOWR('W', 6, int), _IOR('W', 7, int) of linux/watchdog.h, as most architectures encode them.
-    private const ulong GetSupport = 0x80285700;
-    private const ulong GetBootStatus = 0x80045702;
-    private const ulong SetOptions = 0x80045704;
-    private const ulong Ping = 0x80045705;
-    private const ulong SetTime = 0xC0045706;
-    private const ulong GetTime = 0x80045707;
+    private const uint GetSupport = 0x80285700;
+    private const uint GetBootStatus = 0x80045702;
+    private const uint SetOptions = 0x80045704;
+    private const uint Ping = 0x80045705;
+    private const uint SetTime = 0xC0045706;
+    private const uint GetTime = 0x80045707;
 
     private readonly SafeFileHandle _device;
     private readonly string _path;
@@ -33,7 +32,7 @@ internal sealed partial class LinuxWatchdogDriver : IWatchdogDriver
     /// <exception cref="IOException">It cannot be opened.</exception>
     public static LinuxWatchdogDriver Open(string path)
     {
-        var descriptor = OpenFile(path, WriteOnly | CloseOnExec);
+        var descriptor = Libc.open(path, Libc.O_WRONLY | Libc.O_CLOEXEC);
         if (descriptor < 0)
         {
             throw Failure("open");
@@ -59,7 +58,7 @@ internal sealed partial class LinuxWatchdogDriver : IWatchdogDriver
     public unsafe DriverInfo Support()
     {
         Info info;
-        if (Control(_device, GetSupport, &info) != 0)
+        if (Libc.ioctl(_device, GetSupport, &info) != 0)
         {
             throw Failure("WDIOC_GETSUPPORT");
         }
@@ -72,25 +71,25 @@ internal sealed partial class LinuxWatchdogDriver : IWatchdogDriver
     public unsafe uint? BootStatus()
     {
         int status;
-        return Control(_device, GetBootStatus, &status) == 0 ? (uint)status : null;
+        return Libc.ioctl(_device, GetBootStatus, &status) == 0 ? (uint)status : null;
     }
 
     public unsafe int SetTimeout(int seconds)
     {
         var time = seconds;
-        return Control(_device, SetTime, &time) == 0 ? time : throw Failure("WDIOC_SETTIMEOUT");
+        return Libc.ioctl(_device, SetTime, &time) == 0 ? time : throw Failure("WDIOC_SETTIMEOUT");
     }
 
     public unsafe int GetTimeout()
     {
         int time;
-        return Control(_device, GetTime, &time) == 0 ? time : throw Failure("WDIOC_GETTIMEOUT");
+        return Libc.ioctl(_device, GetTime, &time) == 0 ? time : throw Failure("WDIOC_GETTIMEOUT");
     }
 
     public unsafe void KeepAlive()
     {
         var unused = 0;
-        if (Control(_device, Ping, &unused) != 0)
+        if (Libc.ioctl(_device, Ping, &unused) != 0)
         {
             throw Failure("WDIOC_KEEPALIVE");
         }
@@ -99,7 +98,7 @@ internal sealed partial class LinuxWatchdogDriver : IWatchdogDriver
     public unsafe void AnnounceClose()
     {
         var magic = (byte)'V';
-        if (Write(_device, &magic, 1) != 1)
+        if (Libc.write(_device, &magic, 1) != 1)
         {
             throw Failure("write");
         }
@@ -121,7 +120,7 @@ internal sealed partial class LinuxWatchdogDriver : IWatchdogDriver
     public unsafe void Disable()
     {
         var option = DisableCard;
-        if (Control(_device, SetOptions, &option) != 0)
+        if (Libc.ioctl(_device, SetOptions, &option) != 0)
         {
             throw Failure("WDIOC_SETOPTIONS");
         }
@@ -144,15 +143,6 @@ internal sealed partial class LinuxWatchdogDriver : IWatchdogDriver
     }
 
     private static IOException Failure(string call) => new($"{call}: {Marshal.GetLastPInvokeErrorMessage()}");
-
-    [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int OpenFile(string path, int flags);
-
-    [LibraryImport("libc", EntryPoint = "ioctl", SetLastError = true)]
-    private static unsafe partial int Control(SafeFileHandle device, ulong request, void* argument);
-
-    [LibraryImport("libc", EntryPoint = "write", SetLastError = true)]
-    private static unsafe partial nint Write(SafeFileHandle device, byte* bytes, nint count);
 
     [StructLayout(LayoutKind.Sequential)]
     private unsafe struct Info

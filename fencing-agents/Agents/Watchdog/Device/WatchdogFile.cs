@@ -1,28 +1,21 @@
 using System.Globalization;
-using System.Runtime.InteropServices;
+using Cluster.Linux;
 
 namespace Cluster.Fencing.Watchdog;
 
 /// <summary>What can be learned of a watchdog's file without opening it, which would start its timer.</summary>
-public static partial class WatchdogFile
+public static class WatchdogFile
 {
-    private const int CurrentFolder = -100; // AT_FDCWD
-    private const uint BasicStats = 0x7ff; // STATX_BASIC_STATS
-    private const int TypeMask = 0xf000; // S_IFMT
-    private const int CharacterDevice = 0x2000; // S_IFCHR
-    private const int SetDescriptorFlags = 2; // F_SETFD
-    private const int CloseOnExec = 1; // FD_CLOEXEC
-
     /// <summary>The kernel's name for the watchdog at a path; <c>/dev/watchdog</c> is an alias of <c>watchdog0</c>.</summary>
     /// <returns>Null unless it is the character device of a watchdog driver that is loaded.</returns>
     public static string? KernelNameOf(string path)
     {
-        if (StatusOf(path) is not { } status || (status.Mode & TypeMask) != CharacterDevice)
+        if (StatusOf(path) is not { } status || (status.Mode & Libc.S_IFMT) != Libc.S_IFCHR)
         {
             return null;
         }
 
-        string? target = new FileInfo($"/sys/dev/char/{status.Major}:{status.Minor}").LinkTarget;
+        string? target = new FileInfo($"/sys/dev/char/{status.DeviceMajor}:{status.DeviceMinor}").LinkTarget;
         return target?.Split('/') switch
         {
             [.., "misc", "watchdog"] => "watchdog0",
@@ -50,40 +43,11 @@ public static partial class WatchdogFile
             : null;
 
     internal static void SetInheritable(int descriptor, bool isInheritable) =>
-        _ = Control(descriptor, SetDescriptorFlags, isInheritable ? 0 : CloseOnExec);
+        _ = Libc.fcntl(descriptor, Libc.F_SETFD, isInheritable ? 0 : Libc.FD_CLOEXEC);
 
-    private static bool IsSame(Status? status, Status other) =>
+    private static bool IsSame(Libc.FileStatus? status, Libc.FileStatus other) =>
         status is { } one && (one.FileSystem, one.Inode) == (other.FileSystem, other.Inode);
 
-    private static unsafe Status? StatusOf(string path)
-    {
-        Status status;
-        return Statx(CurrentFolder, path, 0, BasicStats, &status) == 0 ? status : null;
-    }
-
-    [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
-    private static unsafe partial int Statx(int folder, string path, int flags, uint mask, Status* status);
-
-    [LibraryImport("libc", EntryPoint = "fcntl")]
-    private static partial int Control(int descriptor, int command, int argument);
-
-    /// <summary><c>struct statx</c>, which is the same on every architecture.</summary>
-    [StructLayout(LayoutKind.Explicit, Size = 256)]
-    private struct Status
-    {
-        [FieldOffset(28)]
-        public ushort Mode;
-
-        [FieldOffset(32)]
-        public ulong Inode;
-
-        [FieldOffset(128)]
-        public uint Major;
-
-        [FieldOffset(132)]
-        public uint Minor;
-
-        [FieldOffset(136)]
-        public ulong FileSystem;
-    }
+    private static Libc.FileStatus? StatusOf(string path) =>
+        Libc.statx(Libc.AT_FDCWD, path, 0, Libc.STATX_BASIC_STATS, out Libc.FileStatus status) == 0 ? status : null;
 }

@@ -1,3 +1,5 @@
+using Cluster.Linux;
+
 namespace Cluster.Fencing.Watchdog;
 
 /// <summary>
@@ -58,9 +60,7 @@ public sealed class ArmedMark(string path, string bootId)
             }
 
             // Not synced: it is to outlive the process, and after the end of the machine it says nothing any more.
-            var beside = path + ".new";
-            File.WriteAllText(beside, bootId + "\n");
-            File.Move(beside, path, overwrite: true);
+            AtomicFile.Write(path, bootId + "\n", Durability.Unsynced);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
