@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using Cluster.Linux;
 
 namespace Cluster.Locks.UserSpace.Client;
 
@@ -7,20 +8,19 @@ namespace Cluster.Locks.UserSpace.Client;
 /// Asks the kernel whether the other end of a connection has hung up (poll(2)). It knows that as soon as the other process has ended, whatever is still
 /// to be read before.
 /// </summary>
-internal static partial class HangUp
+internal static class HangUp
 {
-    private const short PeerClosed = 0x2000; // POLLRDHUP
-    private const short Over = PeerClosed | 0x08 | 0x10 | 0x20; // POLLERR, POLLHUP, POLLNVAL
+    private const short Over = Libc.POLLRDHUP | Libc.POLLERR | Libc.POLLHUP | Libc.POLLNVAL;
 
-    public static bool IsSeen(Socket socket)
+    public static unsafe bool IsSeen(Socket socket)
     {
         SafeSocketHandle handle = socket.SafeHandle;
         bool isBorrowed = false;
         try
         {
             handle.DangerousAddRef(ref isBorrowed);
-            Entry entry = new() { Descriptor = (int)handle.DangerousGetHandle(), Wanted = PeerClosed, Found = 0 };
-            return Poll(ref entry, 1, 0) > 0 && (entry.Found & Over) != 0;
+            Libc.PollRequest entry = new() { Descriptor = (int)handle.DangerousGetHandle(), Events = Libc.POLLRDHUP };
+            return Libc.poll(&entry, 1, 0) > 0 && (entry.Returned & Over) != 0;
         }
         catch (ObjectDisposedException)
         {
@@ -33,16 +33,5 @@ internal static partial class HangUp
                 handle.DangerousRelease();
             }
         }
-    }
-
-    [LibraryImport("libc", EntryPoint = "poll")]
-    private static partial int Poll(ref Entry entries, nuint count, int timeoutMs);
-
-    [StructLayout(LayoutKind.Sequential)]
-    private struct Entry
-    {
-        public int Descriptor;
-        public short Wanted;
-        public short Found;
     }
 }

@@ -4,6 +4,7 @@ using System.Net;
 using System.Runtime.InteropServices;
 using Cluster.Client;
 using Cluster.Client.Processes;
+using Cluster.Linux;
 using Cluster.Membership.Protocol;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Console;
@@ -14,19 +15,18 @@ namespace Cluster.Locks.UserSpace.Server;
 /// The program. Exit codes: 0 left in order (SIGTERM, SIGINT, or its node is being drained); 1 could not start; 2 wrong usage; 3 the node's incarnation ended, or a replay met an older member, and everything
 /// held is lost: the supervisor starts it again.
 /// </summary>
-internal static partial class Program
+internal static class Program
 {
     private const int ExitCannotStart = 1;
     private const int ExitUsage = 2;
     private const int ExitIncarnationOver = 3;
-    private const int Interrupt = 2;
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
 
     // Signals are this program's own: the command line's handler would cut the orderly leave short.
     public static async Task<int> Main(string[] args)
     {
         // A script's & leaves SIGINT ignored, and .NET installs no handler for what it finds so when the console is first used.
-        _ = SetSignalAction(Interrupt, action: 0);
+        _ = Libc.signal(Libc.SIGINT, action: 0);
         ParseResult parsed = Command().Parse(args);
         int code = await parsed.InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = null }).ConfigureAwait(false);
         return parsed.Action is ParseErrorAction ? ExitUsage : code;
@@ -215,9 +215,6 @@ internal static partial class Program
             }
         }
     }
-
-    [LibraryImport("libc", EntryPoint = "signal")]
-    private static partial nint SetSignalAction(int signal, nint action);
 
     private static PosixSignalRegistration OnSignal(PosixSignal which, TaskCompletionSource<string> signal, CancellationTokenSource left) =>
         PosixSignalRegistration.Create(which, context =>

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Cluster.Linux;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Locks.UserSpace.Server;
@@ -66,7 +67,7 @@ internal sealed class ReplayFiles(string socketPath, ILogger logger)
     /// <summary>Replaces the record as a whole. False: the former one stays.</summary>
     public bool TrySave(MemberRecord record)
     {
-        string path = RecordOf(record.Space), draft = $"{path}.new";
+        string path = RecordOf(record.Space), draft = AtomicFile.DraftOf(path);
         return Change(path, () =>
         {
             using (FileStream file = CreatePrivate(draft))
@@ -74,7 +75,7 @@ internal sealed class ReplayFiles(string socketPath, ILogger logger)
                 record.Write(file);
             }
 
-            File.Move(draft, path, overwrite: true);
+            AtomicFile.Commit(draft, path, Durability.Unsynced);
         });
     }
 
