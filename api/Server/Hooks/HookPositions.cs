@@ -1,4 +1,4 @@
-using System.Text;
+using Cluster.Linux;
 using Cluster.Membership;
 
 namespace Cluster.Api.Server.Hooks;
@@ -26,15 +26,7 @@ internal sealed class HookPositions(string directory)
     public void Write(Hook hook, EventPosition position)
     {
         Directory.CreateDirectory(directory);
-        string path = PathOf(hook);
-        string beside = path + ".new";
-        using (FileStream file = File.Create(beside))
-        {
-            file.Write(Encoding.ASCII.GetBytes($"{position}\n"));
-            file.Flush(flushToDisk: true);
-        }
-
-        File.Move(beside, path, overwrite: true);
+        AtomicFile.Write(PathOf(hook), $"{position}\n", Durability.ContentSynced);
     }
 
     /// <summary>The hook is gone: one of the same name begins anew.</summary>

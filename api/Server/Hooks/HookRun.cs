@@ -1,6 +1,5 @@
 using System.ComponentModel;
-using System.Diagnostics;
-using System.Runtime.InteropServices;
+using Cluster.Linux;
 
 namespace Cluster.Api.Server.Hooks;
 
@@ -24,12 +23,8 @@ internal enum HookEnd
 }
 
 /// <summary>One run of one hook: a process in a session and process group of its own, so that all that it starts can be ended with it.</summary>
-internal static partial class HookRun
+internal static class HookRun
 {
-    private const int SigTerm = 15;
-    private const int SigKill = 9;
-    private const string Launcher = "/usr/bin/setsid"; // setsid(1): becomes the hook, with the same process number, as leader of a group
-
     /// <summary>How long output is still read when the hook has ended and something that it left behind holds the pipes open.</summary>
     private static readonly TimeSpan OutputGrace = TimeSpan.FromSeconds(1);
 
@@ -49,24 +44,23 @@ internal static partial class HookRun
         HookOptions options,
         CancellationToken stopping)
     {
-        using var process = new Process { StartInfo = StartOf(path, environment) };
+        ChildProcess started;
         try
         {
-            process.Start();
+            started = ChildProcess.StartIsolated(path, [], environment);
         }
         catch (Exception error) when (error is Win32Exception or IOException or InvalidOperationException)
         {
             return (HookEnd.NotStarted, error.Message);
         }
 
+        using ChildProcess process = started;
         Task told = Task.WhenAll(
-            FeedAsync(process, input), output.ReadAsync(process.StandardOutput), output.ReadAsync(process.StandardError));
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-        limit.CancelAfter(options.Timeout);
-        bool ended = await EndsAsync(process, limit.Token).ConfigureAwait(false);
+            process.FeedAsync(input, CancellationToken.None), output.ReadAsync(process.Output), output.ReadAsync(process.Error));
+        bool ended = await process.ExitsWithinAsync(options.Timeout, stopping).ConfigureAwait(false);
         if (!ended)
         {
-            await EndAsync(process, options.Grace).ConfigureAwait(false);
+            await process.TerminateAsync(options.Grace).ConfigureAwait(false);
         }
 
         await Task.WhenAny(told, Task.Delay(OutputGrace, CancellationToken.None)).ConfigureAwait(false);
@@ -77,82 +71,4 @@ internal static partial class HookRun
                 ? (HookEnd.Interrupted, "the daemon is stopping")
                 : (HookEnd.TimedOut, $"it took longer than {options.Timeout.TotalSeconds} s");
     }
-
-    private static ProcessStartInfo StartOf(string path, IReadOnlyDictionary<string, string> environment)
-    {
-        var start = new ProcessStartInfo
-        {
-            FileName = File.Exists(Launcher) ? Launcher : path,
-            WorkingDirectory = "/",
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        if (start.FileName == Launcher)
-        {
-            start.ArgumentList.Add(path);
-        }
-
-        start.Environment.Clear();
-        foreach ((string name, string value) in environment)
-        {
-            start.Environment[name] = value;
-        }
-
-        return start;
-    }
-
-    private static async Task<bool> EndsAsync(Process process, CancellationToken cancellation)
-    {
-        // Not WaitForExitAsync: with redirected output that waits for whoever holds the pipes open, too.
-        try
-        {
-            while (!process.HasExited)
-            {
-                await Task.Delay(10, cancellation).ConfigureAwait(false);
-            }
-
-            return true;
-        }
-        catch (OperationCanceledException)
-        {
-            return process.HasExited;
-        }
-    }
-
-    /// <summary>Asks the whole group to end, and kills what is left of it.</summary>
-    private static async Task EndAsync(Process process, TimeSpan grace)
-    {
-        Signal(process.Id, SigTerm);
-        using var patience = new CancellationTokenSource(grace);
-        await EndsAsync(process, patience.Token).ConfigureAwait(false);
-
-        // Always: the leader may have gone and left others behind. The number can't be anybody else's while the group has a member, nor while the leader is not collected.
-        Signal(process.Id, SigKill);
-        await EndsAsync(process, CancellationToken.None).ConfigureAwait(false);
-    }
-
-    private static void Signal(int leader, int signal)
-    {
-        if (Kill(-leader, signal) != 0)
-        {
-            _ = Kill(leader, signal); // not a leader yet, or no launcher
-        }
-    }
-
-    private static async Task FeedAsync(Process process, ReadOnlyMemory<byte> input)
-    {
-        try
-        {
-            await process.StandardInput.BaseStream.WriteAsync(input).ConfigureAwait(false);
-            process.StandardInput.Close();
-        }
-        catch (Exception error) when (error is IOException or ObjectDisposedException)
-        {
-            // It did not want to read.
-        }
-    }
-
-    [LibraryImport("libc", EntryPoint = "kill", SetLastError = true)]
-    private static partial int Kill(int process, int signal);
 }

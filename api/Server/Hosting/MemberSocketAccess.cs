@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
+using Cluster.Linux;
 
 namespace Cluster.Api.Server.Hosting;
 
@@ -28,7 +29,7 @@ internal static partial class MemberSocketAccess
     public static void Grant(string socket, uint group, ILogger log)
     {
         byte[] acl = AclWith(group);
-        if (SetAttribute(socket, "system.posix_acl_access", acl, (nuint)acl.Length, flags: 0) != 0)
+        if (Libc.lsetxattr(socket, "system.posix_acl_access", acl, (nuint)acl.Length, flags: 0) != 0)
         {
             LogNotGranted(log, group, socket, Marshal.GetLastPInvokeErrorMessage());
         }
@@ -50,9 +51,6 @@ internal static partial class MemberSocketAccess
 
         return acl;
     }
-
-    [LibraryImport("libc", EntryPoint = "lsetxattr", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int SetAttribute(string path, string name, ReadOnlySpan<byte> value, nuint bytes, int flags);
 
     [LoggerMessage(
         5307,

@@ -1,5 +1,5 @@
 using System.Globalization;
-using System.Text;
+using Cluster.Linux;
 
 namespace Cluster.Api.Server.Metrics;
 
@@ -8,7 +8,7 @@ namespace Cluster.Api.Server.Metrics;
 /// </summary>
 internal static class ProcessMetrics
 {
-    private const int TicksPerSecond = 100; // USER_HZ, the same on every Linux that .NET runs on
+    private const double TicksPerSecond = 100; // USER_HZ, the same on every Linux that .NET runs on
 
     private static double? s_bootTime;
 
@@ -27,19 +27,17 @@ internal static class ProcessMetrics
 
     private static void ReadProc(Action<string, MetricKind, string, double> report)
     {
-        string stat = Encoding.UTF8.GetString(File.ReadAllBytes("/proc/self/stat"));
-        // The second field, the name, may hold spaces and parentheses; the third begins after the last parenthesis.
-        string[] fields = stat[(stat.LastIndexOf(')') + 2)..].Split(' ');
-        double Field(int number) => double.Parse(fields[number - 3], CultureInfo.InvariantCulture);
-
+        ProcessStat stat = ProcessStat.Read("/proc/self");
         report(
-            "process_cpu_seconds_total", MetricKind.Counter, "CPU time used, user and system.", (Field(14) + Field(15)) / TicksPerSecond);
-        report("process_threads", MetricKind.Gauge, "Threads of the process.", Field(20));
-        report("process_virtual_memory_bytes", MetricKind.Gauge, "Virtual memory size.", Field(23));
+            "process_cpu_seconds_total", MetricKind.Counter, "CPU time used, user and system.", stat.CpuTicks / TicksPerSecond);
+        report("process_threads", MetricKind.Gauge, "Threads of the process.", stat.Threads);
+        report("process_virtual_memory_bytes", MetricKind.Gauge, "Virtual memory size.", stat.VirtualBytes);
         report(
-            "process_resident_memory_bytes", MetricKind.Gauge, "Resident memory size.", Field(24) * Environment.SystemPageSize);
+            "process_resident_memory_bytes", MetricKind.Gauge, "Resident memory size.",
+            stat.ResidentPages * Environment.SystemPageSize);
         report(
-            "process_start_time_seconds", MetricKind.Gauge, "When the process was started, in seconds since 1970.", (s_bootTime ??= BootTime()) + (Field(22) / TicksPerSecond));
+            "process_start_time_seconds", MetricKind.Gauge, "When the process was started, in seconds since 1970.",
+            (s_bootTime ??= BootTime()) + (stat.StartTicks / TicksPerSecond));
         report("process_open_fds", MetricKind.Gauge, "Open file descriptors.", OpenFiles.Count());
     }
 

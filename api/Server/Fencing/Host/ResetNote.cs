@@ -1,6 +1,7 @@
 using System.Globalization;
 using Cluster.Api.Server.Configuration;
 using Cluster.Fencing.Watchdog;
+using Cluster.Linux;
 
 namespace Cluster.Api.Server.Fencing;
 
@@ -15,11 +16,6 @@ namespace Cluster.Api.Server.Fencing;
 internal sealed record ResetNote(int Process, string Start, WatchdogConfiguration Watchdog, WatchdogExposure Exposure)
 {
     public const string Pattern = "clusterd-*.armed";
-
-    // Fields 3, 20 and 22 of /proc/PID/stat, counted from the first after the program's name; proc(5).
-    private const int StateField = 0;
-    private const int ThreadsField = 17;
-    private const int StartTimeField = 19;
 
     /// <summary>Whether its process has ended on this boot.</summary>
     public bool IsOwed => Start.StartsWith(NodeGuard.ReadBootId(), StringComparison.Ordinal) && StartOf(Process) != Start;
@@ -54,8 +50,7 @@ internal sealed record ResetNote(int Process, string Start, WatchdogConfiguratio
         try
         {
             string[] lines = [$"{Process}", Start, Watchdog.Device, $"{(int)Watchdog.Timeout.TotalSeconds}", $"{Exposure}"];
-            File.WriteAllLines(path + ".new", lines);
-            File.Move(path + ".new", path, overwrite: true);
+            AtomicFile.Write(path, string.Join('\n', lines) + '\n', Durability.Unsynced);
             return true;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
@@ -68,12 +63,10 @@ internal sealed record ResetNote(int Process, string Start, WatchdogConfiguratio
     {
         try
         {
-            string status = File.ReadAllText($"/proc/{process}/stat");
-            string[] fields = status[(status.LastIndexOf(')') + 2)..].Split(' ');
+            ProcessStat stat = ProcessStat.Read($"/proc/{process}");
 
             // systemd starts ExecStopPost before it reaps. A zombie with a second thread is in the middle of execve(2).
-            bool hasEnded = fields[StateField] == "Z" && fields[ThreadsField] == "1";
-            return hasEnded ? "" : $"{NodeGuard.ReadBootId()} {fields[StartTimeField]}";
+            return stat is { State: 'Z', Threads: 1 } ? "" : $"{NodeGuard.ReadBootId()} {stat.StartTicks}";
         }
         catch (IOException) when (!Directory.Exists($"/proc/{process}"))
         {

@@ -1,16 +1,11 @@
 using System.Runtime.InteropServices;
+using Cluster.Linux;
 
 namespace Cluster.Api.Server.Hosting;
 
 /// <summary>The program and the arguments of this process, as of its start: an upgrade may replace the file later.</summary>
-internal sealed partial class OwnProgram
+internal sealed class OwnProgram
 {
-    private const int Block = 0;
-    private const int Unblock = 1;
-    private const int SigInt = 2;
-    private const int SigUsr2 = 12;
-    private const int SigTerm = 15;
-
     private readonly string _path = Environment.ProcessPath ?? "/proc/self/exe";
     private readonly string[] _arguments = File.ReadAllText("/proc/self/cmdline").Split('\0')[..^1];
 
@@ -27,29 +22,18 @@ internal sealed partial class OwnProgram
     public void ExecuteAgain(Task stop)
     {
         string?[] arguments = [.. _arguments, null];
-        _ = Mask(Block, StopSignalSet(), 0);
+        _ = Libc.pthread_sigmask(Libc.SIG_BLOCK, StopSignalSet(), before: default);
         if (stop.IsCompleted)
         {
-            _ = Raise(SigTerm);
+            _ = Libc.raise(Libc.SIGTERM);
         }
 
-        _ = Execute(_path, arguments);
+        _ = Libc.execv(_path, arguments);
         throw new IOException($"can't execute {_path}: {Marshal.GetLastPInvokeErrorMessage()}; start clusterd at once");
     }
 
     /// <summary>To be called on the main thread, once the handlers are registered and before other threads are started.</summary>
-    public static void AcceptSignals() => _ = Mask(Unblock, StopSignalSet(), 0);
+    public static void AcceptSignals() => _ = Libc.pthread_sigmask(Libc.SIG_UNBLOCK, StopSignalSet(), before: default);
 
-    /// <summary>A sigset_t has 1024 bits, the first for signal 1.</summary>
-    private static ulong[] StopSignalSet() =>
-        [(1UL << (SigInt - 1)) | (1UL << (SigUsr2 - 1)) | (1UL << (SigTerm - 1)), .. new ulong[15]];
-
-    [LibraryImport("libc", EntryPoint = "pthread_sigmask")]
-    private static partial int Mask(int how, [In] ulong[] set, nint former);
-
-    [LibraryImport("libc", EntryPoint = "raise")]
-    private static partial int Raise(int signal);
-
-    [LibraryImport("libc", EntryPoint = "execv", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Execute(string path, string?[] arguments);
+    private static ulong[] StopSignalSet() => Libc.SignalSet([Libc.SIGINT, Libc.SIGUSR2, Libc.SIGTERM]);
 }
