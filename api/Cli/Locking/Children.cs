@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using Cluster.Linux;
 
 namespace Cluster.Api.Cli.Locking;
 
@@ -25,7 +26,7 @@ internal sealed unsafe class Children
 
     public Children()
     {
-        Libc.Check(Libc.ProcessControl(SetChildSubreaper, 1, 0, 0, 0));
+        Libc.Check(Libc.prctl(SetChildSubreaper, 1, 0, 0, 0));
         Signals.Reset(Signals.Child); // While it is ignored, exit codes are thrown away.
         _inherited = HasAny ? [.. List()] : [];
     }
@@ -38,7 +39,7 @@ internal sealed unsafe class Children
     {
         int? code = null;
         int ended;
-        while ((ended = Libc.WaitForProcess(-1, out int status, NoHang | AllKinds)) > 0)
+        while ((ended = Libc.waitpid(-1, out int status, NoHang | AllKinds)) > 0)
         {
             _inherited.Remove(ended);
             if (ended == process)
@@ -102,6 +103,6 @@ internal sealed unsafe class Children
     private static bool IsChild(int kind, int id)
     {
         int* information = stackalloc int[Libc.SignalInformationWords];
-        return Libc.WaitForId(kind, id, information, Exited | NoHang | NoReaping | AllKinds) == 0;
+        return Libc.waitid(kind, id, information, Exited | NoHang | NoReaping | AllKinds) == 0;
     }
 }

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text;
+using Cluster.Linux;
 
 namespace Cluster.Api.Cli.Locking;
 
@@ -29,14 +30,14 @@ internal sealed unsafe class KeeperLink(int input, int output, int frontGroup, u
     {
         int* signals = stackalloc int[2];
         int* report = stackalloc int[2];
-        Libc.Check(Libc.Pipe(signals, Libc.OpenCloseOnExec));
-        Libc.Check(Libc.Pipe(report, Libc.OpenCloseOnExec | Libc.OpenNonBlocking));
-        Libc.Check(Libc.Control(signals[0], Libc.SetDescriptorFlags, 0));
-        Libc.Check(Libc.Control(report[1], Libc.SetDescriptorFlags, 0));
+        Libc.Check(Libc.pipe2(signals, Libc.O_CLOEXEC));
+        Libc.Check(Libc.pipe2(report, Libc.O_CLOEXEC | Libc.O_NONBLOCK));
+        Libc.Check(Libc.fcntl(signals[0], Libc.F_SETFD, 0));
+        Libc.Check(Libc.fcntl(report[1], Libc.F_SETFD, 0));
         ulong started = OwnProcess.StartTicks();
         int process = start($"{signals[0]},{report[1]},{group},{started}");
-        _ = Libc.Close(signals[0]);
-        _ = Libc.Close(report[1]);
+        _ = Libc.close(signals[0]);
+        _ = Libc.close(report[1]);
         return (process, new KeeperLink(report[0], signals[1], group, started));
     }
 
@@ -50,8 +51,8 @@ internal sealed unsafe class KeeperLink(int input, int output, int frontGroup, u
 
         string[] parts = text.Split(',');
         int[] numbers = [.. parts[..3].Select(part => int.Parse(part, CultureInfo.InvariantCulture))];
-        Libc.Check(Libc.Control(numbers[0], Libc.SetDescriptorFlags, Libc.CloseOnExec));
-        Libc.Check(Libc.Control(numbers[1], Libc.SetDescriptorFlags, Libc.CloseOnExec));
+        Libc.Check(Libc.fcntl(numbers[0], Libc.F_SETFD, Libc.FD_CLOEXEC));
+        Libc.Check(Libc.fcntl(numbers[1], Libc.F_SETFD, Libc.FD_CLOEXEC));
         return new KeeperLink(numbers[0], numbers[1], numbers[2], ulong.Parse(parts[3], CultureInfo.InvariantCulture));
     }
 
@@ -73,7 +74,7 @@ internal sealed unsafe class KeeperLink(int input, int output, int frontGroup, u
     {
         fixed (byte* bytes = message)
         {
-            _ = Libc.Write(output, bytes, (nuint)Math.Min(message.Length, MaxMessage));
+            _ = Libc.write(output, bytes, (nuint)Math.Min(message.Length, MaxMessage));
         }
     }
 
@@ -83,9 +84,9 @@ internal sealed unsafe class KeeperLink(int input, int output, int frontGroup, u
         nint count;
         do
         {
-            count = Libc.Read(input, bytes, (nuint)size);
+            count = Libc.read(input, bytes, (nuint)size);
         }
-        while (count < 0 && Marshal.GetLastPInvokeError() == Libc.Interrupted);
+        while (count < 0 && Marshal.GetLastPInvokeError() == Libc.EINTR);
 
         return new ReadOnlySpan<byte>(bytes, Math.Max(0, (int)count)).ToArray();
     }

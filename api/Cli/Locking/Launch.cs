@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
+using Cluster.Linux;
 
 namespace Cluster.Api.Cli.Locking;
 
@@ -22,12 +23,13 @@ internal static unsafe class Launch
         using NativeStrings argv = new(arguments);
         using NativeStrings envp = new(variables);
         long* attributes = stackalloc long[64]; // posix_spawnattr_t has 336 bytes, and owns no memory.
-        Check(Libc.InitializeAttributes(attributes));
-        Check(Libc.SetFlags(attributes, (short)(WithDefaultSignals | WithMask | (group is null ? 0 : WithGroup))));
-        Check(Libc.SetGroup(attributes, group ?? 0));
-        Check(Libc.SetMask(attributes, Signals.SetOf(blocked)));
-        Check(Libc.SetDefaultSignals(attributes, Signals.SetOf([Signals.Pipe]))); // The runtime ignores it.
-        Check(Libc.Spawn(out int process, [.. program, 0], null, attributes, argv.Pointers, envp.Pointers));
+        Check(Libc.posix_spawnattr_init(attributes));
+        short flags = (short)(WithDefaultSignals | WithMask | (group is null ? 0 : WithGroup));
+        Check(Libc.posix_spawnattr_setflags(attributes, flags));
+        Check(Libc.posix_spawnattr_setpgroup(attributes, group ?? 0));
+        Check(Libc.posix_spawnattr_setsigmask(attributes, Libc.SignalSet(blocked)));
+        Check(Libc.posix_spawnattr_setsigdefault(attributes, Libc.SignalSet([Signals.Pipe]))); // The runtime ignores it.
+        Check(Libc.posix_spawnp(out int process, [.. program, 0], null, attributes, argv.Pointers, envp.Pointers));
         return process;
     }
 
@@ -36,7 +38,7 @@ internal static unsafe class Launch
     {
         using NativeStrings argv = new(arguments);
         using NativeStrings envp = new(variables);
-        _ = Libc.Execute([.. path, 0], argv.Pointers, envp.Pointers);
+        _ = Libc.execve([.. path, 0], argv.Pointers, envp.Pointers);
         return Marshal.GetLastPInvokeErrorMessage();
     }
 

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Text;
 using Cluster.Api.Cli.Http;
+using Cluster.Linux;
 using Cluster.Locks;
 using Cluster.Locks.Contract;
 using Cluster.Locks.UserSpace.Client;
@@ -71,7 +72,7 @@ internal static class LockFront
     {
         // A group of its own saves the keeper from a signal to the whole job. But the command must get back into this group
         // to use the terminal, and a group has no number inside a PID namespace that it was not made in.
-        int group = job.InPidNamespace ? 0 : Libc.GetProcessGroup();
+        int group = job.InPidNamespace ? 0 : Libc.getpgrp();
         byte[][] own = OwnProcess.Arguments();
         string[] user = Environment.IsPrivilegedProcess ? [] : ["--user", "--map-current-user"];
         string[] start = job.InPidNamespace

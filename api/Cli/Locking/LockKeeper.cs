@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.ComponentModel;
 using System.Globalization;
+using Cluster.Linux;
 using Cluster.Locks;
 using Cluster.Locks.Contract;
 using Cluster.Locks.Contract.Coordination;
@@ -102,7 +103,7 @@ internal sealed class LockKeeper(LockJob job, KeeperLink link, TextWriter errors
         }
         catch (Win32Exception e)
         {
-            int code = e.NativeErrorCode == Libc.NoSuchFile ? LockJob.NotFound : LockJob.NotExecutable;
+            int code = e.NativeErrorCode == Libc.ENOENT ? LockJob.NotFound : LockJob.NotExecutable;
             return new KeeperReport(code, $"Can't run '{job.Command[0]}': {e.Message}.");
         }
 

@@ -1,7 +1,7 @@
-using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text;
 using Cluster.Api.Cli.Http;
+using Cluster.Linux;
 
 namespace Cluster.Api.Cli.Locking;
 
@@ -12,12 +12,8 @@ internal static unsafe class OwnProcess
 
     public static string Path => Environment.ProcessPath!;
 
-    /// <summary>Field 22 of /proc/PID/stat. The second field, the name in parentheses, may contain anything.</summary>
-    public static ulong StartTicks()
-    {
-        string stat = File.ReadAllText("/proc/self/stat");
-        return ulong.Parse(stat[(stat.LastIndexOf(')') + 2)..].Split(' ')[19], CultureInfo.InvariantCulture);
-    }
+    /// <summary>The start in clock ticks since boot.</summary>
+    public static ulong StartTicks() => ProcessStat.Read("/proc/self").StartTicks;
 
     public static byte[][] Arguments()
     {
@@ -72,7 +68,7 @@ internal static unsafe class OwnProcess
     {
         fixed (byte* text = Encoding.UTF8.GetBytes(name + '\0'))
         {
-            Libc.Check(Libc.ProcessControl(SetProcessName, (nuint)text, 0, 0, 0));
+            Libc.Check(Libc.prctl(SetProcessName, (nuint)text, 0, 0, 0));
         }
     }
 }

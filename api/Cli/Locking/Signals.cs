@@ -1,3 +1,5 @@
+using Cluster.Linux;
+
 namespace Cluster.Api.Cli.Locking;
 
 /// <summary>
@@ -18,8 +20,6 @@ internal static unsafe class Signals
     private const int User2 = 12;
     private const int BackgroundWrite = 22;
 
-    private const int BlockMore = 0;
-    private const int Unblock = 1;
     private const int SentByKernel = 0x80;
     private const nint Ignore = 1;
 
@@ -29,24 +29,12 @@ internal static unsafe class Signals
     /// <summary>With SIGTTOU, so that a message does not stop a process in the background.</summary>
     public static int[] Blocked { get; } = [.. Passed, Child, BackgroundWrite];
 
-    /// <summary>A <c>sigset_t</c>.</summary>
-    public static ulong[] SetOf(ReadOnlySpan<int> signals)
-    {
-        ulong[] set = new ulong[16];
-        foreach (int signal in signals)
-        {
-            set[0] |= 1UL << (signal - 1);
-        }
-
-        return set;
-    }
-
     /// <summary>Blocks <see cref="Blocked"/> in this thread; false if they were blocked before.</summary>
     public static bool Block()
     {
-        ulong[] wanted = SetOf(Blocked);
-        ulong[] before = SetOf([]);
-        _ = Libc.ChangeMask(BlockMore, wanted, before);
+        ulong[] wanted = Libc.SignalSet(Blocked);
+        ulong[] before = Libc.SignalSet([]);
+        _ = Libc.pthread_sigmask(Libc.SIG_BLOCK, wanted, before);
         return (before[0] & wanted[0]) != wanted[0];
     }
 
@@ -54,14 +42,14 @@ internal static unsafe class Signals
     public static bool IsIgnored(int signal)
     {
         nint* action = stackalloc nint[32]; // struct sigaction begins with the handler.
-        return Libc.SignalAction(signal, null, action) == 0 && action[0] == Ignore;
+        return Libc.sigaction(signal, null, action) == 0 && action[0] == Ignore;
     }
 
     /// <summary>Restores the default action.</summary>
     public static void Reset(int signal)
     {
         nint* action = stackalloc nint[32];
-        Libc.Check(Libc.SignalAction(signal, action, null));
+        Libc.Check(Libc.sigaction(signal, action, null));
     }
 
     /// <summary>Takes one of the signals; null after the timeout, or if the wait was interrupted.</summary>
@@ -69,12 +57,12 @@ internal static unsafe class Signals
     {
         int* information = stackalloc int[Libc.SignalInformationWords];
         long* time = stackalloc long[] { (long)timeout.TotalSeconds, timeout.Milliseconds * 1_000_000L };
-        int number = Libc.WaitForSignal(SetOf(signals), information, timeout == Timeout.InfiniteTimeSpan ? null : time);
+        int number = Libc.sigtimedwait(Libc.SignalSet(signals), information, timeout == Timeout.InfiniteTimeSpan ? null : time);
         return number > 0 ? new Signal(number, number is Interrupt or Quit && information[2] == SentByKernel) : null;
     }
 
     /// <summary>A process that may not be signalled is left alone.</summary>
-    public static void Send(int process, int signal) => _ = Libc.Kill(process, signal);
+    public static void Send(int process, int signal) => _ = Libc.kill(process, signal);
 
     /// <summary>Ends a <see cref="Wait"/> for <see cref="Child"/>, or the next one.</summary>
     public static void Wake() => Send(Environment.ProcessId, Child);
@@ -83,7 +71,7 @@ internal static unsafe class Signals
     public static void DieOf(int signal)
     {
         Reset(signal);
-        _ = Libc.ChangeMask(Unblock, SetOf([signal]), SetOf([]));
+        _ = Libc.pthread_sigmask(Libc.SIG_UNBLOCK, Libc.SignalSet([signal]), Libc.SignalSet([]));
         Send(Environment.ProcessId, signal);
     }
 }

@@ -19,7 +19,7 @@ internal sealed partial class DaemonCheck(string program)
     public static DaemonCheck? Find(string? given, CliConsole console)
     {
         string sibling = Path.Combine(AppContext.BaseDirectory, "clusterd");
-        string? found = given ?? (File.Exists(sibling) ? sibling : ChildProcess.Find("clusterd", console));
+        string? found = given ?? (File.Exists(sibling) ? sibling : ProgramRun.Find("clusterd", console));
         return found is null ? null : new DaemonCheck(found);
     }
 
@@ -34,7 +34,7 @@ internal sealed partial class DaemonCheck(string program)
         }
 
         string[] arguments = ["--config", Path.Combine(folder, Share.Configuration), "--check"];
-        ChildProcess check = await ChildProcess.RunAsync(program, arguments, "", s_deadline, cancellation).ConfigureAwait(false);
+        ProgramRun check = await ProgramRun.RunAsync(program, arguments, "", s_deadline, cancellation).ConfigureAwait(false);
         if (check.Code != 0)
         {
             // The folder is gone when the message is read, so its paths and line numbers would lead nowhere.

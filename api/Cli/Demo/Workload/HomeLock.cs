@@ -1,3 +1,4 @@
+using Cluster.Linux;
 using Cluster.Locks;
 using Cluster.Locks.Contract;
 using Cluster.Tests.DevCluster.Counters;
@@ -51,8 +52,8 @@ internal sealed class HomeLock(ILockSpace space, string manager, WorkloadSetting
 
     private async Task AnnounceAsync(ulong token, CancellationToken stop)
     {
-        string temporary = Announcement(settings.Node) + ".new";
+        string temporary = AtomicFile.DraftOf(Announcement(settings.Node));
         await File.WriteAllTextAsync(temporary, $"{writer:x} {token}", stop).ConfigureAwait(false);
-        File.Move(temporary, Announcement(settings.Node), overwrite: true);
+        AtomicFile.Commit(temporary, Announcement(settings.Node), Durability.Unsynced);
     }
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Cluster.Api.Cli.Http;
+using Cluster.Linux;
 using Cluster.Runtime;
 
 namespace Cluster.Api.Cli.Setup;
@@ -102,10 +103,8 @@ internal sealed class Installer(NodePlaces places, DaemonCheck check)
         {
             if (Present(name) != share.Files[name] || File.GetUnixFileMode(PathOf(name)) != Share.ModeOf(name))
             {
-                string folder = Path.GetDirectoryName(PathOf(name))!;
-                CreateFolder(folder, PrivateFiles.OwnerOnlyFolder);
-                File.Move(Path.Combine(staged, name), PathOf(name), overwrite: true);
-                DataFolders.Sync(folder);
+                CreateFolder(Path.GetDirectoryName(PathOf(name))!, PrivateFiles.OwnerOnlyFolder);
+                AtomicFile.Commit(Path.Combine(staged, name), PathOf(name), Durability.ContentAndNameSynced);
                 written.Add(name);
             }
         }

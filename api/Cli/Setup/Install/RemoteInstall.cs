@@ -26,14 +26,14 @@ internal sealed class RemoteInstall(string destination, IReadOnlyList<string> op
             throw new CliException(ExitCode.Usage, $"--ssh: '{destination}' is not a destination. Write HOST or USER@HOST.");
         }
 
-        string ssh = ChildProcess.Find("ssh", console) ?? throw new CliException(
+        string ssh = ProgramRun.Find("ssh", console) ?? throw new CliException(
             ExitCode.Refused,
             "ssh is not installed. Install it, or copy the share to the node and run 'clusterctl install' there.");
         string command =
             $"{(usesSudo ? "sudo -n " : "")}clusterctl install -{string.Concat(arguments.Select(each => $" {Quoted(each)}"))}";
         string[] all = ["-T", .. options.Concat(s_defaults).Select(option => $"-o{option}"), "--", destination, command];
-        ChildProcess remote =
-            await ChildProcess.RunAsync(ssh, all, share.ToJson(), s_deadline, cancellation).ConfigureAwait(false);
+        ProgramRun remote =
+            await ProgramRun.RunAsync(ssh, all, share.ToJson(), s_deadline, cancellation).ConfigureAwait(false);
         await console.Error.WriteAsync(remote.Error).ConfigureAwait(false);
         await console.Out.WriteAsync(remote.Output).ConfigureAwait(false);
         return remote.Code switch

@@ -15,7 +15,7 @@ internal sealed class Services(string systemctl)
 
     /// <summary>Null unless systemd runs this machine, by the test of sd_booted(3).</summary>
     public static Services? Find(CliConsole console) =>
-        Directory.Exists("/run/systemd/system") && ChildProcess.Find("systemctl", console) is { } program
+        Directory.Exists("/run/systemd/system") && ProgramRun.Find("systemctl", console) is { } program
             ? new Services(program)
             : null;
 
@@ -49,10 +49,10 @@ internal sealed class Services(string systemctl)
     {
         foreach (string unit in UnitsOf(share))
         {
-            Task<ChildProcess> Run(params string[] command) => ChildProcess.RunAsync(
+            Task<ProgramRun> Run(params string[] command) => ProgramRun.RunAsync(
                 systemctl, ["--no-ask-password", .. command, $"{unit}.service"], "", s_deadline, cancellation);
 
-            ChildProcess started = await Run("enable", "--now").ConfigureAwait(false);
+            ProgramRun started = await Run("enable", "--now").ConfigureAwait(false);
             if (started.Code == 0 && unit == "lockd")
             {
                 // systemd counts lockd as started once it is executed, before it has read its options or bound its port.
