@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
+using Cluster.Linux;
 
 namespace Cluster.Tests.DevCluster;
 
@@ -8,14 +9,8 @@ namespace Cluster.Tests.DevCluster;
 /// The power switch of one node. The node is a process group; off is SIGKILL to all of it, on starts its boot script anew. The BMC calls the same
 /// script, so that what it reports is read off the processes themselves.
 /// </summary>
-public sealed partial class PowerSwitch(string nodeFolder)
+public sealed class PowerSwitch(string nodeFolder)
 {
-    private const int SigKill = 9;
-    private const int SigStop = 19;
-    private const int SigCont = 18;
-    private const int SigTerm = 15;
-    private const int NoSuchProcess = 3;
-
     /// <summary>The command line for a BMC: <c>get power</c> or <c>set power 0|1</c> is appended.</summary>
     public string CommandLine => $"{Path.Combine(nodeFolder, "power-switch")}";
 
@@ -74,7 +69,7 @@ public sealed partial class PowerSwitch(string nodeFolder)
     }
 
     /// <summary>Kills the node's processes at this instant: <see cref="Off"/> asks the script, which takes a while.</summary>
-    public void Kill() => Signal(SigKill);
+    public void Kill() => Signal(Libc.SIGKILL);
 
     /// <summary>Kills one program of the node at this instant; its boot script starts it again, as an init system would.</summary>
     /// <returns>False when it does not run.</returns>
@@ -82,7 +77,7 @@ public sealed partial class PowerSwitch(string nodeFolder)
     {
         foreach (int process in ProcessesOf(Group, name))
         {
-            return Kill(process, SigKill) == 0;
+            return Libc.kill(process, Libc.SIGKILL) == 0;
         }
 
         return false;
@@ -92,26 +87,26 @@ public sealed partial class PowerSwitch(string nodeFolder)
     public static bool IsAlive(int group) => ProcessesOf(group, name: null).Any();
 
     /// <summary>Hangs the machine: every process of the node stops where it is.</summary>
-    public void Hang() => Signal(SigStop);
+    public void Hang() => Signal(Libc.SIGSTOP);
 
     /// <summary>Lets a hung machine go on.</summary>
-    public void Resume() => Signal(SigCont);
+    public void Resume() => Signal(Libc.SIGCONT);
 
     /// <summary>Lets a machine go on that may have been switched off, or be just booting, meanwhile.</summary>
     public void TryResume()
     {
         if (File.Exists(Path.Combine(nodeFolder, "pgid")))
         {
-            Signal(SigCont, mayBeOff: true);
+            Signal(Libc.SIGCONT, mayBeOff: true);
         }
     }
 
     /// <summary>Asks every process of the node to end in good order; does nothing when none is left.</summary>
-    public void Shutdown() => Signal(SigTerm, mayBeOff: true);
+    public void Shutdown() => Signal(Libc.SIGTERM, mayBeOff: true);
 
     private void Signal(int signal, bool mayBeOff = false)
     {
-        if (Kill(-Group, signal) != 0 && !(mayBeOff && Marshal.GetLastPInvokeError() == NoSuchProcess))
+        if (Libc.kill(-Group, signal) != 0 && !(mayBeOff && Marshal.GetLastPInvokeError() == Libc.ESRCH))
         {
             throw new InvalidOperationException($"no process of the node in {nodeFolder} could be signalled: errno {Marshal.GetLastPInvokeError()}");
         }
@@ -122,22 +117,8 @@ public sealed partial class PowerSwitch(string nodeFolder)
     {
         foreach (string folder in Directory.EnumerateDirectories("/proc").Where(path => char.IsAsciiDigit(Path.GetFileName(path)[0])))
         {
-            string stat;
-            try
-            {
-                stat = File.ReadAllText(Path.Combine(folder, "stat"));
-            }
-            catch (IOException)
-            {
-                // It has ended.
-                continue;
-            }
-
-            // "PID (NAME) STATE PARENT GROUP ...", and a name may hold anything.
-            int nameEnd = stat.LastIndexOf(')');
-            string[] rest = stat[(nameEnd + 2)..].Split(' ');
-            if (rest[2] == group.ToString(CultureInfo.InvariantCulture) && rest[0] is not ("Z" or "X")
-                && (name is null || stat[(stat.IndexOf('(', StringComparison.Ordinal) + 1)..nameEnd] == name))
+            if (ProcessStat.TryRead(folder) is { State: not ('Z' or 'X') } stat
+                && stat.Group == group && (name is null || stat.Name == name))
             {
                 yield return int.Parse(Path.GetFileName(folder), CultureInfo.InvariantCulture);
             }
@@ -153,7 +134,4 @@ public sealed partial class PowerSwitch(string nodeFolder)
             ? output
             : throw new InvalidOperationException($"{CommandLine} {string.Join(' ', arguments)} exited with {process.ExitCode}: {output}");
     }
-
-    [LibraryImport("libc", EntryPoint = "kill", SetLastError = true)]
-    private static partial int Kill(int pid, int signal);
 }

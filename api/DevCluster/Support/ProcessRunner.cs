@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Cluster.Linux;
 
 namespace Cluster.Tests.Support;
 
@@ -9,25 +10,10 @@ public static class ProcessRunner
     /// <exception cref="TimeoutException">It did not end in time; it has been killed.</exception>
     public static async Task<ProcessResult> RunAsync(string program, IEnumerable<string> arguments, TimeSpan deadline)
     {
-        using var process = Process.Start(new ProcessStartInfo(Programs.Find(program) ?? program, arguments)
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        })!;
-        process.StandardInput.Close();
-        var output = process.StandardOutput.ReadToEndAsync();
-        var error = process.StandardError.ReadToEndAsync();
-        try
-        {
-            await Task.WhenAll(process.WaitForExitAsync(), output, error).WaitAsync(deadline).ConfigureAwait(false);
-        }
-        catch (TimeoutException)
-        {
-            process.Kill(entireProcessTree: true);
-            throw new TimeoutException($"'{program}' did not end within {deadline.TotalSeconds} s.");
-        }
-
-        return new ProcessResult(process.ExitCode, await output.ConfigureAwait(false), await error.ConfigureAwait(false));
+        var start = new ProcessStartInfo(Programs.Find(program) ?? program, arguments);
+        (int code, string output, string error) =
+            await ChildProcess.RunAsync(start, input: "", deadline, killTree: true).ConfigureAwait(false)
+            ?? throw new TimeoutException($"'{program}' did not end within {deadline.TotalSeconds} s.");
+        return new ProcessResult(code, output, error);
     }
 }

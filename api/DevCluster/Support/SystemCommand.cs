@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Cluster.Linux;
 
 namespace Cluster.Tests.Support;
 
@@ -11,30 +12,14 @@ public static class SystemCommand
     /// <exception cref="InvalidOperationException">It is not there, it failed, or it did not end; the message holds what it said.</exception>
     public static string Run(string program, IEnumerable<string> arguments, string? input = null)
     {
-        string[] all = [.. arguments];
-        using Process process = Process.Start(new ProcessStartInfo(Programs.Find(program) ?? program, all)
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        })!;
-        if (input is not null)
-        {
-            process.StandardInput.Write(input);
-        }
-
-        process.StandardInput.Close();
-        Task<string> output = process.StandardOutput.ReadToEndAsync();
-        Task<string> error = process.StandardError.ReadToEndAsync();
-        if (!process.WaitForExit(s_limit))
-        {
-            process.Kill();
-            throw new InvalidOperationException($"'{program} {string.Join(' ', all)}' did not end within {s_limit.TotalSeconds} s");
-        }
-
-        return process.ExitCode == 0
-            ? output.GetAwaiter().GetResult()
+        var start = new ProcessStartInfo(Programs.Find(program) ?? program, arguments);
+        string command = $"'{program} {string.Join(' ', start.ArgumentList)}'";
+        (int code, string output, string error) =
+            ChildProcess.RunAsync(start, input ?? "", s_limit, killTree: false).GetAwaiter().GetResult()
+            ?? throw new InvalidOperationException($"{command} did not end within {s_limit.TotalSeconds} s");
+        return code == 0
+            ? output
             : throw new InvalidOperationException(
-                $"'{program} {string.Join(' ', all)}' exited with {process.ExitCode}: {error.GetAwaiter().GetResult().Trim()}{(input is null ? "" : $"\nits input was:\n{input}")}");
+                $"{command} exited with {code}: {error.Trim()}{(input is null ? "" : $"\nits input was:\n{input}")}");
     }
 }
