@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Text;
 using Cluster.Client;
+using Cluster.Linux;
 using Cluster.Locks.Hosting;
 using Cluster.Locks.LinuxKernel.Core;
 using Cluster.Locks.LinuxKernel.Kernel;
@@ -98,7 +98,7 @@ internal sealed class Daemon(DaemonSettings settings, ILoggerFactory loggers)
         KernelSurvey before = _kernel.Survey();
 
         // While it is open the kernel sends events. When it closes, however this process ends, the kernel stops its lock spaces.
-        using SafeFileHandle monitor = Libc.OpenDevice("/dev/dlm-monitor");
+        using SafeFileHandle monitor = KernelCalls.OpenDevice("/dev/dlm-monitor");
         if (!isConfigured)
         {
             ConfigFs.AddLocalComms(context.Self.Value, context.Address);
@@ -188,31 +188,24 @@ internal sealed class Daemon(DaemonSettings settings, ILoggerFactory loggers)
 
     private static SafeFileHandle? TryLock()
     {
-        const int WouldBlock = 11;
         Directory.CreateDirectory(StateFolder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         try
         {
             return File.OpenHandle(Path.Combine(StateFolder, "lock"), FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
         }
-        catch (IOException e) when (e.HResult == WouldBlock)
+        catch (IOException e) when (e.HResult == Libc.EAGAIN)
         {
             return null;
         }
     }
 
-    // See sd_notify(3).
     private void NotifyReady(string status)
     {
-        if (Environment.GetEnvironmentVariable("NOTIFY_SOCKET") is not [char first, .. string rest])
-        {
-            return;
-        }
-
         try
         {
-            using Socket socket = new(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified) { SendTimeout = 5000 };
-            UnixDomainSocketEndPoint manager = new($"{(first == '@' ? '\0' : first)}{rest}");
-            socket.SendTo(Encoding.UTF8.GetBytes($"READY=1\nSTATUS={status}"), manager);
+            string? address = Environment.GetEnvironmentVariable(ServiceNotifier.AddressVariable);
+            using ServiceNotifier? manager = ServiceNotifier.Open(address, sendTimeoutMs: 5000);
+            manager?.Notify("READY=1", status);
         }
         catch (SocketException e)
         {

@@ -36,9 +36,9 @@ internal sealed class ClientSetup(ILogger logger)
     // mount.ocfs2 selects it too, but mkfs, fsck and tunefs do not. It can't change while a volume of o2cb is mounted.
     private void SelectOcfs2Stack()
     {
-        if (Libc.Write("/sys/fs/ocfs2/cluster_stack", "pcmk") is not 0 and int errno)
+        if (KernelCalls.Write("/sys/fs/ocfs2/cluster_stack", "pcmk") is not 0 and int errno)
         {
-            Log.SetupFailed(logger, Libc.Failure("select OCFS2's cluster stack pcmk", errno).Message);
+            Log.SetupFailed(logger, KernelCalls.Failure("select OCFS2's cluster stack pcmk", errno).Message);
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using Cluster.Linux;
 using Cluster.Locks.LinuxKernel.Core;
 
 namespace Cluster.Locks.LinuxKernel.Kernel;
@@ -47,8 +48,10 @@ internal static class ConfigFs
     {
         RemoveComms(node);
         Make($"{Comms}/{node}");
-        Check(Libc.Write($"{Comms}/{node}/nodeid", Text(node)), $"set the id of {Comms}/{node}");
-        Check(Libc.Write($"{Comms}/{node}/addr", SocketAddressOf(address)), $"set the address of {Comms}/{node} to {address}");
+        Check(KernelCalls.Write($"{Comms}/{node}/nodeid", Text(node)), $"set the id of {Comms}/{node}");
+        Check(
+            KernelCalls.Write($"{Comms}/{node}/addr", SocketAddressOf(address)),
+            $"set the address of {Comms}/{node} to {address}");
     }
 
     public static void RemoveComms(uint node) => Remove($"{Comms}/{node}");
@@ -64,7 +67,7 @@ internal static class ConfigFs
         Make($"{Spaces}/{space}");
         Remove(folder);
         Make(folder);
-        Check(Libc.Write($"{folder}/nodeid", Text(node)), $"set the id of {folder}");
+        Check(KernelCalls.Write($"{folder}/nodeid", Text(node)), $"set the id of {folder}");
     }
 
     public static void RemoveNode(string space, uint node, uint leaveValue)
@@ -118,19 +121,19 @@ internal static class ConfigFs
     {
         if (ProcFs.TryRead(path)?.TrimEnd('\n') != value)
         {
-            Check(Libc.Write(path, value), $"write {value} to {path}");
+            Check(KernelCalls.Write(path, value), $"write {value} to {path}");
         }
     }
 
-    private static void Make(string folder) => Check(Libc.MakeFolder(folder), $"create {folder}", Libc.Exists);
+    private static void Make(string folder) => Check(KernelCalls.MakeFolder(folder), $"create {folder}", Libc.EEXIST);
 
-    private static void Remove(string folder) => Check(Libc.RemoveFolder(folder), $"remove {folder}", Libc.NoEntry);
+    private static void Remove(string folder) => Check(KernelCalls.RemoveFolder(folder), $"remove {folder}", Libc.ENOENT);
 
     private static void Check(int errno, string what, int harmless = 0)
     {
         if (errno != 0 && errno != harmless)
         {
-            throw Libc.Failure(what, errno);
+            throw KernelCalls.Failure(what, errno);
         }
     }
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using Cluster.Linux;
 using Cluster.Locks.LinuxKernel.Core;
 
 namespace Cluster.Locks.LinuxKernel.Kernel;
@@ -92,7 +93,7 @@ internal sealed class KernelFiles : IKernel
         {
             return File.ReadAllText($"{Spaces}/{space}/id").Trim();
         }
-        catch (IOException e) when (e is FileNotFoundException or DirectoryNotFoundException || e.HResult == Libc.NoDevice)
+        catch (IOException e) when (e is FileNotFoundException or DirectoryNotFoundException || e.HResult == Libc.ENODEV)
         {
             return null;
         }
@@ -103,7 +104,7 @@ internal sealed class KernelFiles : IKernel
         if (answer.Error != MountError.None)
         {
             // The caller gets only an errno, and mount(8) sends its user to dmesg.
-            _ = Libc.Write("/dev/kmsg", $"<27>cluster-dlmd: {answer}\n");
+            _ = KernelCalls.Write("/dev/kmsg", $"<27>cluster-dlmd: {answer}\n");
         }
 
         Write(answer.Space, "event_done", (-(int)answer.Error).ToString(CultureInfo.InvariantCulture));
@@ -112,9 +113,9 @@ internal sealed class KernelFiles : IKernel
     private static void Write(string space, string file, string value)
     {
         string path = $"{Spaces}/{space}/{file}";
-        if (Libc.Write(path, value) is not (0 or Libc.NoEntry or Libc.NoDevice or Libc.Invalid) and int errno)
+        if (KernelCalls.Write(path, value) is not (0 or Libc.ENOENT or Libc.ENODEV or Libc.EINVAL) and int errno)
         {
-            throw Libc.Failure($"write {value} to {path}", errno);
+            throw KernelCalls.Failure($"write {value} to {path}", errno);
         }
     }
 }

@@ -1,3 +1,5 @@
+using Cluster.Linux;
+
 namespace Cluster.Locks.LinuxKernel.Kernel;
 
 /// <summary>Reads files of the kernel that can vanish at any moment.</summary>
@@ -36,7 +38,7 @@ internal static class ProcFs
 
         return Numbered("/proc")
             .SelectMany(process => Numbered($"{process}/task"))
-            .Where(thread => TryRead($"{thread}/stat") is { } stat && stat.AsSpan(stat.LastIndexOf(')') + 1).StartsWith(" D"))
+            .Where(thread => ProcessStat.TryRead(thread) is { State: 'D' })
             .Any(thread => TryRead($"{thread}/stack")?.Contains($" {function}", StringComparison.Ordinal) == true);
     }
 

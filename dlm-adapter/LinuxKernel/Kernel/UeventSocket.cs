@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Cluster.Linux;
 
 namespace Cluster.Locks.LinuxKernel.Kernel;
 
@@ -6,7 +7,7 @@ namespace Cluster.Locks.LinuxKernel.Kernel;
 internal sealed unsafe class UeventSocket
 {
     private const int Netlink = 16;
-    private const int DatagramCloseOnExec = 2 | 0x80000;
+    private const int DatagramCloseOnExec = 2 | Libc.O_CLOEXEC;
     private const int KobjectUevent = 15;
     private const int SocketLevel = 1;
     private const int ForceReceiveBuffer = 33;
@@ -17,16 +18,16 @@ internal sealed unsafe class UeventSocket
     /// <summary>Events queue up from here on.</summary>
     public UeventSocket()
     {
-        _socket = Libc.Socket(Netlink, DatagramCloseOnExec, KobjectUevent);
+        _socket = Libc.socket(Netlink, DatagramCloseOnExec, KobjectUevent);
         NetlinkAddress kernelEvents = new() { Family = Netlink, Groups = 1 };
-        if (_socket < 0 || Libc.Bind(_socket, &kernelEvents, sizeof(NetlinkAddress)) < 0)
+        if (_socket < 0 || Libc.bind(_socket, &kernelEvents, sizeof(NetlinkAddress)) < 0)
         {
-            throw Libc.Failure("listen to the kernel's events", Marshal.GetLastPInvokeError());
+            throw KernelCalls.Failure("listen to the kernel's events", Marshal.GetLastPInvokeError());
         }
 
         // A scan of a storage network sends thousands at once.
         int bytes = 32 << 20;
-        _ = Libc.SetSocketOption(_socket, SocketLevel, ForceReceiveBuffer, &bytes, sizeof(int));
+        _ = Libc.setsockopt(_socket, SocketLevel, ForceReceiveBuffer, &bytes, sizeof(int));
     }
 
     /// <exception cref="IOException">Events were lost. The next process finds out what they were.</exception>
@@ -39,12 +40,12 @@ internal sealed unsafe class UeventSocket
             nint length;
             fixed (byte* buffer = _buffer)
             {
-                length = Libc.Receive(_socket, buffer, (nuint)_buffer.Length, 0, &sender, &senderLength);
+                length = Libc.recvfrom(_socket, buffer, (nuint)_buffer.Length, 0, &sender, &senderLength);
             }
 
-            if (length < 0 && Marshal.GetLastPInvokeError() is not Libc.Interrupted and int errno)
+            if (length < 0 && Marshal.GetLastPInvokeError() is not Libc.EINTR and int errno)
             {
-                throw Libc.Failure("receive the kernel's events", errno);
+                throw KernelCalls.Failure("receive the kernel's events", errno);
             }
 
             // Port 0 is the kernel. A forged offline event would take a mounted node out of its group.

@@ -1,4 +1,5 @@
 using System.IO.MemoryMappedFiles;
+using Cluster.Linux;
 
 namespace Cluster.Locks.LinuxKernel.Posix;
 
@@ -35,7 +36,7 @@ internal sealed unsafe class JournalFile : IJournalMemory, IDisposable
         try
         {
             // Allocated in advance: a store to a page for which the file system has no room would kill the process.
-            using FileStream file = new(Path + ".new", new FileStreamOptions
+            using FileStream file = new(AtomicFile.DraftOf(Path), new FileStreamOptions
             {
                 Mode = FileMode.Create,
                 Access = FileAccess.ReadWrite,
@@ -46,7 +47,7 @@ internal sealed unsafe class JournalFile : IJournalMemory, IDisposable
             file.SetLength(bytes);
             other = Map(file);
             entries.CopyTo(SlotsOf(other));
-            File.Move(file.Name, Path, overwrite: true);
+            AtomicFile.Commit(file.Name, Path, Durability.Unsynced);
             (_view, other) = (other, _view);
             return true;
         }

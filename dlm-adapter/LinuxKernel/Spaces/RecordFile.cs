@@ -43,9 +43,9 @@ internal sealed partial class RecordFile(string folder)
         string spare = $"{_path}.spare";
         Write(_path, []);
         Write(spare, content);
-        if (Libc.Exchange(spare, _path) is not 0 and int errno)
+        if (KernelCalls.Exchange(spare, _path) is not 0 and int errno)
         {
-            throw Libc.Failure($"replace {_path}", errno);
+            throw KernelCalls.Failure($"replace {_path}", errno);
         }
 
         _saved = content;
