@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using Cluster.Client;
 using Cluster.Consensus;
 using Cluster.Membership;
@@ -48,6 +49,7 @@ public sealed class StallTests
     public async Task No_lease_is_lost_while_the_garbage_collector_runs_again_and_again()
     {
         await using TestCluster cluster = await StartAsync();
+        await DropRealTimePriorityAsync();
         byte[][] live = [.. Enumerable.Range(0, 20_000).Select(_ => new byte[1000])];
         int collections = GC.CollectionCount(2);
         Watch watch = await Watched(cluster, watching =>
@@ -120,6 +122,19 @@ public sealed class StallTests
         await cluster.WaitUntilUpAsync();
         await PulsingAsync(cluster);
         return cluster;
+    }
+
+    /// <summary>
+    /// In the JIT runtime a thread that returns from a native call can spin until the collecting thread moves on. At real-time
+    /// priority it keeps that thread from its CPU until the kernel steps in, after 950 ms. Hundreds of forced collections on a busy
+    /// machine run into that. The shipped programs use the NativeAOT runtime, whose threads sleep at that place.
+    /// </summary>
+    private static async Task DropRealTimePriorityAsync()
+    {
+        using var chrt = Process.Start("sh", [
+            "-c", "grep -lsx 'cluster pulse' /proc/$PPID/task/*/comm | cut -d/ -f5 | xargs -n1 chrt --reset-on-fork --other -p 0"]);
+        await Eventually.Ends(chrt.WaitForExitAsync(), "chrt");
+        Assert.Equal(0, chrt.ExitCode);
     }
 
     /// <summary>Waits until the leader's pulses to each follower, and theirs to it, are known to arrive.</summary>
