@@ -48,20 +48,18 @@ internal sealed partial class Daemon
         foreach (FenceDevice device in _configuration.Devices)
         {
             FenceDeviceFindings findings = await _fencing.Registry.CheckExistingAsync(device, _fencing.Secrets, CancellationToken.None).ConfigureAwait(false);
-            errors.AddRange(findings.Errors.Select(Placed));
-            warnings.AddRange(findings.Warnings.Select(Placed));
+            errors.AddRange(findings.Errors.Select(text => Placed(_configuration, device.Name, text)));
+            warnings.AddRange(findings.Warnings.Select(text => Placed(_configuration, device.Name, text)));
         }
 
         return errors.Count == 0 ? warnings : throw new ConfigurationException(string.Join('\n', errors));
-
-        string Placed(string complaint) => $"{_configuration.File}{LineOf(_configuration, complaint)}: fencing.devices: {complaint}";
     }
 
-    /// <summary>Every complaint begins with the name of its device, and that has a place in the file.</summary>
-    private static string LineOf(DaemonConfiguration configuration, string complaint) => configuration.DeviceLines
-        .Where(device => complaint.StartsWith($"Fence device '{device.Key}'", StringComparison.Ordinal))
-        .Select(device => string.Create(CultureInfo.InvariantCulture, $":{device.Value}"))
-        .FirstOrDefault("");
+    /// <summary>A complaint about a device, or with null about all, after its place in the file.</summary>
+    private static string Placed(DaemonConfiguration configuration, string? device, string complaint) =>
+        device is not null && configuration.DeviceLines.TryGetValue(device, out var line)
+            ? string.Create(CultureInfo.InvariantCulture, $"{configuration.File}:{line}: fencing.devices: {complaint}")
+            : $"{configuration.File}: fencing.devices: {complaint}";
 
     /// <summary>Secrets that can't be read and that the node's own work does not need: it starts without them.</summary>
     private IEnumerable<(string Key, string Why, string Consequence)> MissingSecrets()

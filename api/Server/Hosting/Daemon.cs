@@ -70,8 +70,9 @@ internal sealed partial class Daemon : IAsyncDisposable
         catch (FenceConfigurationException error)
         {
             plugIns?.DisposeAsync().AsTask().GetAwaiter().GetResult();
-            throw new ConfigurationException(
-                string.Join('\n', error.Message.Split('\n').Select(complaint => $"{configuration.File}{LineOf(configuration, complaint)}: fencing.devices: {complaint}")));
+            throw new ConfigurationException(string.Join('\n', error.Findings.Count > 0
+                ? error.Findings.Select(finding => Placed(configuration, finding.Device, finding.Text))
+                : error.Message.Split('\n').Select(line => Placed(configuration, null, line))));
         }
     }
 

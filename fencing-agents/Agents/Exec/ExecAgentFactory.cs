@@ -82,7 +82,9 @@ public sealed class ExecAgentFactory : IFenceAgentFactory
         }
 
         var profile = new AgentProfile(options, metadata);
-        return HasTargets(device) && ExecRefusals.Of(profile) is { } refusal ? throw new FenceConfigurationException(refusal) : profile;
+        return HasTargets(device) && ExecRefusals.Of(profile, isObserver ? "verify." : "") is { } refusal
+            ? throw new FenceConfigurationException(refusal)
+            : profile;
     }
 
     private async Task<AgentMetadata> MetadataAsync(FenceDevice device, string executable, CancellationToken cancellation)

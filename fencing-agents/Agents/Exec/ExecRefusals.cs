@@ -7,15 +7,17 @@ namespace Cluster.Fencing.Exec;
 internal static class ExecRefusals
 {
     /// <summary>What is wrong with a device and what to do; null if nothing is.</summary>
-    public static string? Of(AgentProfile profile) =>
-        (OfAgent(profile) ?? OfSelection(profile)) is { } reason
+    /// <param name="profile">The device and its agent.</param>
+    /// <param name="prefix">What the configuration has before the names of this agent's parameters.</param>
+    public static string? Of(AgentProfile profile, string prefix = "") =>
+        (OfAgent(profile, prefix) ?? OfSelection(profile, prefix)) is { } reason
             ? $"Fence device '{profile.Options.Device}': {reason}"
-            : OfPlugs(profile);
+            : OfPlugs(profile, prefix);
 
     /// <summary>The refusal of an agent by the catalog's reason.</summary>
     public static string ProvesNothing(string agent, string why) => $"{agent} can't prove that a node is stopped: it {why}.";
 
-    private static string? OfAgent(AgentProfile profile)
+    private static string? OfAgent(AgentProfile profile, string prefix)
     {
         var (options, traits) = (profile.Options, profile.Traits);
         var agent = options.AgentName;
@@ -26,7 +28,7 @@ internal static class ExecRefusals
 
         if (options.DeclaredKind is { } declared && declared != profile.Kind)
         {
-            return $"parameter 'agentKind' contradicts what {agent} is known to do as it is configured. Remove it.";
+            return $"parameter '{prefix}agentKind' contradicts what {agent} is known to do as it is configured. Remove it.";
         }
 
         if (options.IsObserver && profile.Kind != FenceAgentKind.Power)
@@ -56,7 +58,7 @@ internal static class ExecRefusals
             : null;
     }
 
-    private static string? OfSelection(AgentProfile profile)
+    private static string? OfSelection(AgentProfile profile, string prefix)
     {
         var (options, device) = (profile.Options, profile.Options.Source);
         var isOpen = device.TargetPattern.Length > 0 || device.TargetLabels.Count > 0 || device.TargetsListedByDevice;
@@ -64,7 +66,7 @@ internal static class ExecRefusals
         if (profile.IsOneMachine)
         {
             var cause = profile.Selector is { } name
-                ? $"parameter '{name}' selects one machine"
+                ? $"parameter '{prefix}{name}' selects one machine"
                 : $"{options.AgentName} drives one machine";
             var remedy = profile.Selector is null ? "" : ", or remove the parameter and map each target with --plug";
             if (isOpen || device.Targets.Count > 1)
@@ -83,18 +85,21 @@ internal static class ExecRefusals
         {
             if (isOpen)
             {
-                return "parameter 'plug' would stand for every node that the pattern or the labels select. Map each with --plug.";
+                return $"parameter '{prefix}plug' would stand for every node that the pattern or the labels select. "
+                    + "Map each with --plug.";
             }
 
             if (device.Targets.Count > 0 && !plugs.Values.Any(list => list.SequenceEqual(profile.Split([plug]))))
             {
-                return "parameter 'plug' is not used, because every target has other plugs. Remove it, or add it to those plugs.";
+                return $"parameter '{prefix}plug' is not used, because every target has other plugs. "
+                    + "Remove it, or add it to those plugs.";
             }
         }
 
         if (options.Plugs.FirstOrDefault(entry => !plugs[entry.Key].SequenceEqual(profile.Split(entry.Value))).Key is { } twice)
         {
-            return $"parameter 'hostMap' and --plug name different plugs for {twice}. Name all of its plugs in one of them.";
+            return $"parameter '{prefix}hostMap' and --plug name different plugs for {twice}. "
+                + "Name all of its plugs in one of them.";
         }
 
         return plugs.FirstOrDefault(entry => entry.Value.Any(string.IsNullOrWhiteSpace)).Key is { } blank
@@ -102,10 +107,11 @@ internal static class ExecRefusals
             : null;
     }
 
-    private static string? OfPlugs(AgentProfile profile)
+    private static string? OfPlugs(AgentProfile profile, string prefix)
     {
         var options = profile.Options;
-        var source = options.Plugs.Count > 0 ? "parameter 'hostMap'" : options.Plug is not null ? "parameter 'plug'" : "--plug";
+        var source = options.Plugs.Count > 0 ? $"parameter '{prefix}hostMap'"
+            : options.Plug is not null ? $"parameter '{prefix}plug'" : "--plug";
         return FencePlugRules.Complaint(options.Source, source, profile.PlugsByTarget());
     }
 }

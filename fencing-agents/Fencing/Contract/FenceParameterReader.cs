@@ -44,5 +44,5 @@ public sealed class FenceParameterReader(FenceDevice device)
 
     /// <summary>The error for a parameter; <paramref name="complaint"/> says what is wrong and what to do.</summary>
     public FenceConfigurationException Wrong(string name, string complaint) =>
-        new($"Fence device '{device.Name}': parameter '{name}' {complaint}");
+        FenceConfigurationException.Of(FenceDeviceFinding.OfParameter(device, name, complaint));
 }

@@ -84,10 +84,12 @@ public sealed class FenceAgentRegistry
         var structure = FenceDeviceChecker.CheckStructure(device, needsTargets: true);
         if (Find(device) is not { } factory)
         {
-            return structure with { Errors = [.. structure.Errors, Unknown(device)] };
+            return FenceDeviceFindings.Of([.. structure, Unknown(device)], []);
         }
 
-        List<string> refusals = structure.IsGood && FenceDeviceChecker.Refusal(device) is { } refusal ? [refusal] : [];
+        List<FenceDeviceFinding> refusals = structure.Count == 0 && FenceDeviceChecker.Refusal(device) is { } refusal
+            ? [FenceDeviceFinding.OfText(device, refusal)]
+            : [];
         FenceDeviceFindings parameters;
         try
         {
@@ -96,23 +98,23 @@ public sealed class FenceAgentRegistry
         }
         catch (FenceConfigurationException error)
         {
-            var message = FenceDeviceChecker.NamingDevice(device, error.Message);
+            var finding = FenceDeviceFinding.OfError(device, error);
             var general = await GeneralDescriptionAsync(factory, device, cancellation).ConfigureAwait(false);
-            refusals.AddRange(general is null ? [] : [message]);
+            refusals.AddRange(general is null ? [] : [finding]);
             parameters = general is null
-                ? new FenceDeviceFindings([message], [])
+                ? FenceDeviceFindings.Of([finding], [])
                 : FenceParameterRules.Check(device, general.Parameters, general.AcceptsOtherParameters);
         }
 
-        List<string> errors = [.. structure.Errors, .. parameters.Errors];
-        List<string> warnings = [.. structure.Warnings, .. parameters.Warnings];
+        List<FenceDeviceFinding> errors = [.. structure, .. parameters.Causes];
+        List<string> warnings = [.. parameters.Warnings];
         if (isNew)
         {
-            errors.InsertRange(structure.Errors.Count, refusals);
+            errors.InsertRange(structure.Count, refusals);
         }
         else
         {
-            warnings.AddRange(refusals.Select(reason => $"{reason} Until then the device loads, but gives no evidence."));
+            warnings.AddRange(refusals.Select(reason => $"{reason.Text} Until then the device loads, but gives no evidence."));
         }
 
         if (errors.Count == 0)
@@ -124,17 +126,17 @@ public sealed class FenceAgentRegistry
             }
             catch (FenceConfigurationException error) when (lenient.Complaints.Count == 0)
             {
-                errors.Add(FenceDeviceChecker.NamingDevice(device, error.Message));
+                errors.Add(FenceDeviceFinding.OfError(device, error));
             }
             catch (FenceConfigurationException)
             {
                 // What stood in for the secret was not to the agent's taste: nothing is known beyond the complaint below.
             }
 
-            warnings.AddRange(lenient.Complaints.Select(complaint => FenceDeviceChecker.NamingDevice(device, complaint)));
+            warnings.AddRange(lenient.Complaints.Select(complaint => FenceDeviceFinding.OfText(device, complaint).Text));
         }
 
-        return new FenceDeviceFindings(errors, warnings);
+        return FenceDeviceFindings.Of(errors, warnings);
     }
 
     // What the device's agent says of itself without the device; null if the agent itself is missing or broken.
@@ -154,7 +156,7 @@ public sealed class FenceAgentRegistry
         }
     }
 
-    internal string Unknown(FenceDevice device) => $"Fence device '{device.Name}': {Unknown(device.Agent)}";
+    internal FenceDeviceFinding Unknown(FenceDevice device) => FenceDeviceFinding.OfSetting(device, Unknown(device.Agent));
 
     private string Unknown(string agent) =>
         $"agent '{agent}' is not known. {PacemakerNames.ForAgent(agent) ?? $"Use one of: {string.Join(", ", _factories.Keys)}."}";

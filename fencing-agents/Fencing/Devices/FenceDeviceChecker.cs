@@ -1,3 +1,5 @@
+using static Cluster.Fencing.FenceDeviceFinding;
+
 namespace Cluster.Fencing;
 
 /// <summary>Checks devices against what their plug-ins declare, before any agent is made.</summary>
@@ -7,17 +9,20 @@ internal sealed class FenceDeviceChecker(FenceAgentRegistry registry)
     private readonly HashSet<string> _names = new(StringComparer.Ordinal);
 
     /// <summary>Everything that is wrong with one device, given the ones seen before; empty when nothing is.</summary>
-    public List<string> Check(FenceDevice device)
+    public List<FenceDeviceFinding> Check(FenceDevice device)
     {
-        List<string> complaints = [.. CheckStructure(device, needsTargets: true).Errors];
+        List<FenceDeviceFinding> complaints = CheckStructure(device, needsTargets: true);
         if (!string.IsNullOrWhiteSpace(device.Name) && !_names.Add(device.Name))
         {
-            complaints.Add($"Fence device '{device.Name}' is configured twice. Give each device a name of its own.");
+            complaints.Add(new(
+                FenceFindingKind.Name,
+                device.Name,
+                $"Fence device '{device.Name}' is configured twice. Give each device a name of its own."));
         }
 
         if (registry.Find(device) is { } factory)
         {
-            complaints.AddRange(FenceParameterRules.Check(device, factory.Parameters, factory.AcceptsOtherParameters).Errors);
+            complaints.AddRange(FenceParameterRules.Check(device, factory.Parameters, factory.AcceptsOtherParameters).Causes);
         }
         else
         {
@@ -30,12 +35,15 @@ internal sealed class FenceDeviceChecker(FenceAgentRegistry registry)
     /// <summary>What can be said of a device without knowing its agent.</summary>
     /// <param name="device">The device.</param>
     /// <param name="needsTargets">Whether it must name targets in one way or another.</param>
-    public static FenceDeviceFindings CheckStructure(FenceDevice device, bool needsTargets)
+    public static List<FenceDeviceFinding> CheckStructure(FenceDevice device, bool needsTargets)
     {
-        var errors = new List<string>();
+        var errors = new List<FenceDeviceFinding>();
         if (string.IsNullOrWhiteSpace(device.Name))
         {
-            errors.Add($"A fence device of agent '{device.Agent}' has no name. Give each device a name of its own.");
+            errors.Add(new(
+                FenceFindingKind.Name,
+                device.Name,
+                $"A fence device of agent '{device.Agent}' has no name. Give each device a name of its own."));
         }
 
         Within(device, errors, "level", device.Level, 1, 9, "Levels go from 1 to 9.");
@@ -47,38 +55,34 @@ internal sealed class FenceDeviceChecker(FenceAgentRegistry registry)
         Timeout(device, errors, "probeEvery", device.ProbeEvery);
         if (device.DelayBase < TimeSpan.Zero || device.DelayMax < TimeSpan.Zero || device.DelayBase > s_longestTimeout || device.DelayMax > s_longestTimeout)
         {
-            errors.Add($"Fence device '{device.Name}': its delay is out of range. Write a time from 0 to 1 hour.");
+            errors.Add(OfSetting(device, "its delay is out of range. Write a time from 0 to 1 hour."));
         }
 
         CheckTargets(device, needsTargets, errors);
-        return new FenceDeviceFindings(errors, []);
+        return errors;
     }
 
     /// <summary>Why a device with a sound structure gives no evidence, whatever its agent; null if it may.</summary>
     public static string? Refusal(FenceDevice device) => FencePlugRules.Complaint(device, "the map of plugs (--plug)", device.Plugs);
 
-    /// <summary>What a secret source says knows no device; what a plug-in says names it already.</summary>
-    public static string NamingDevice(FenceDevice device, string message) =>
-        message.Contains($"'{device.Name}'", StringComparison.Ordinal) ? message : $"Fence device '{device.Name}': {message}";
-
-    private static void CheckTargets(FenceDevice device, bool needsTargets, List<string> errors)
+    private static void CheckTargets(FenceDevice device, bool needsTargets, List<FenceDeviceFinding> errors)
     {
         var named = device.Targets.Count > 0 || device.TargetPattern.Length > 0 || device.TargetLabels.Count > 0 || device.TargetsListedByDevice;
         if ((needsTargets && !named) || device.Targets.Any(string.IsNullOrWhiteSpace))
         {
-            errors.Add($"Fence device '{device.Name}': targets are missing or blank. Name the nodes that it can fence.");
+            errors.Add(OfSetting(device, "targets are missing or blank. Name the nodes that it can fence."));
         }
 
         foreach (var twice in device.Targets.GroupBy(target => target, StringComparer.Ordinal).Where(group => group.Count() > 1))
         {
-            errors.Add($"Fence device '{device.Name}': target '{twice.Key}' is named twice. Name it once.");
+            errors.Add(OfSetting(device, $"target '{twice.Key}' is named twice. Name it once."));
         }
 
         foreach (var (target, plugs) in device.Plugs.OrderBy(pair => pair.Key, StringComparer.Ordinal))
         {
             if (plugs.Count == 0 || plugs.Any(string.IsNullOrWhiteSpace))
             {
-                errors.Add($"Fence device '{device.Name}': the plugs of target '{target}' are missing or blank. Write its plug on the device.");
+                errors.Add(OfSetting(device, $"the plugs of target '{target}' are missing or blank. Write its plug on the device."));
             }
         }
 
@@ -88,23 +92,23 @@ internal sealed class FenceDeviceChecker(FenceAgentRegistry registry)
         }
         catch (FenceConfigurationException error)
         {
-            errors.Add(error.Message);
+            errors.Add(OfError(device, error));
         }
     }
 
-    private static void Within(FenceDevice device, List<string> errors, string what, int value, int least, int most, string whatToDo)
+    private static void Within(FenceDevice device, List<FenceDeviceFinding> errors, string what, int value, int least, int most, string whatToDo)
     {
         if (value < least || value > most)
         {
-            errors.Add($"Fence device '{device.Name}': {what} is {value}. {whatToDo}");
+            errors.Add(OfSetting(device, $"{what} is {value}. {whatToDo}"));
         }
     }
 
-    private static void Timeout(FenceDevice device, List<string> errors, string what, TimeSpan? value)
+    private static void Timeout(FenceDevice device, List<FenceDeviceFinding> errors, string what, TimeSpan? value)
     {
         if (value is { } given && (given <= TimeSpan.Zero || given > s_longestTimeout))
         {
-            errors.Add($"Fence device '{device.Name}': {what} is {given.TotalSeconds:0.###} s. Write a time above 0 and of at most 1 hour.");
+            errors.Add(OfSetting(device, $"{what} is {given.TotalSeconds:0.###} s. Write a time above 0 and of at most 1 hour."));
         }
     }
 }

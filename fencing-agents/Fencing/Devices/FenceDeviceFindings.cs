@@ -7,4 +7,10 @@ public sealed record FenceDeviceFindings(IReadOnlyList<string> Errors, IReadOnly
 {
     /// <summary>Whether it can be used.</summary>
     public bool IsGood => Errors.Count == 0;
+
+    /// <summary>The values from which a check has made <see cref="Errors"/>, in the same order.</summary>
+    public IReadOnlyList<FenceDeviceFinding> Causes { get; private init; } = [];
+
+    internal static FenceDeviceFindings Of(IReadOnlyList<FenceDeviceFinding> errors, IEnumerable<string> warnings) =>
+        new([.. errors.Select(error => error.Text)], [.. warnings]) { Causes = errors };
 }

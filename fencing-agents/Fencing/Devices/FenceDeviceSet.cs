@@ -55,7 +55,7 @@ public sealed class FenceDeviceSet : IAsyncDisposable
     {
         var set = new FenceDeviceSet(registry, secrets);
         var checker = new FenceDeviceChecker(registry);
-        var errors = new List<string>();
+        var errors = new List<FenceDeviceFinding>();
         var made = ImmutableList.CreateBuilder<ConfiguredDevice>();
         foreach (var device in SharedServices.Mark(devices, registry))
         {
@@ -64,7 +64,9 @@ public sealed class FenceDeviceSet : IAsyncDisposable
             {
                 var configured = set.Make(device, former: null);
                 made.Add(configured);
-                complaints.AddRange(configured is { Trouble: { } trouble, IsRefused: false } ? [trouble] : []);
+                complaints.AddRange(configured is { Trouble: { } trouble, IsRefused: false }
+                    ? [FenceDeviceFinding.OfText(device, trouble)]
+                    : []);
             }
 
             errors.AddRange(complaints);
@@ -74,7 +76,7 @@ public sealed class FenceDeviceSet : IAsyncDisposable
         if (errors.Count > 0)
         {
             set.DisposeAsync().AsTask().GetAwaiter().GetResult();
-            throw new FenceConfigurationException(string.Join('\n', errors));
+            throw FenceConfigurationException.Of(errors);
         }
 
         return set;
@@ -166,7 +168,7 @@ public sealed class FenceDeviceSet : IAsyncDisposable
     internal async Task<FenceAgentDescription> DescribeAsync(ConfiguredDevice configured, CancellationToken cancellation)
     {
         var device = configured.Device;
-        var factory = _registry.Find(device) ?? throw new FenceConfigurationException(_registry.Unknown(device));
+        var factory = _registry.Find(device) ?? throw FenceConfigurationException.Of(_registry.Unknown(device));
         try
         {
             return configured.Description ??= await factory.DescribeAsync(device, cancellation).ConfigureAwait(false);
@@ -210,15 +212,15 @@ public sealed class FenceDeviceSet : IAsyncDisposable
 
     private ConfiguredDevice Make(FenceDevice device, ConfiguredDevice? former)
     {
-        var complaints = FenceDeviceChecker.CheckStructure(device, needsTargets: false).Errors;
+        var complaints = FenceDeviceChecker.CheckStructure(device, needsTargets: false);
         if (complaints.Count > 0)
         {
-            return new ConfiguredDevice(device, complaints[0]);
+            return new ConfiguredDevice(device, complaints[0].Text);
         }
 
         if (_registry.Find(device) is not { } factory)
         {
-            return new ConfiguredDevice(device, _registry.Unknown(device));
+            return new ConfiguredDevice(device, _registry.Unknown(device).Text);
         }
 
         // What is at work at the former version is at work at the same device: the new one waits for it.
@@ -230,7 +232,7 @@ public sealed class FenceDeviceSet : IAsyncDisposable
         }
         catch (FenceConfigurationException error)
         {
-            return new ConfiguredDevice(device, FenceDeviceChecker.NamingDevice(device, error.Message));
+            return new ConfiguredDevice(device, FenceDeviceFinding.OfError(device, error).Text);
         }
     }
 }

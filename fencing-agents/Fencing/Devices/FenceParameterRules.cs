@@ -1,4 +1,5 @@
 using System.Globalization;
+using static Cluster.Fencing.FenceDeviceFinding;
 
 namespace Cluster.Fencing;
 
@@ -9,8 +10,8 @@ internal static class FenceParameterRules
 
     public static FenceDeviceFindings Check(FenceDevice device, IReadOnlyList<FenceParameter> parameters, bool acceptsOther)
     {
-        var errors = new List<string>();
-        var warnings = new List<string>();
+        var errors = new List<FenceDeviceFinding>();
+        var warnings = new List<FenceDeviceFinding>();
         var known = new Dictionary<string, FenceParameter>(StringComparer.Ordinal);
         foreach (var parameter in parameters)
         {
@@ -26,21 +27,21 @@ internal static class FenceParameterRules
             else if (PacemakerNames.ForOwnParameter(name) is { } ours)
             {
                 // A program ignores what it does not know, so a device that has one still loads.
-                (acceptsOther ? warnings : errors).Add($"{Names(device, name)} is Pacemaker's, and has no effect here. {ours}");
+                (acceptsOther ? warnings : errors).Add(OfParameter(device, name, $"is Pacemaker's, and has no effect here. {ours}"));
             }
             else if (!acceptsOther)
             {
-                errors.Add($"{Names(device, name)} is not known to agent '{device.Agent}'.{Meant(name, known.Keys)} "
-                    + $"It takes: {string.Join(", ", known.Keys.Order(StringComparer.Ordinal))}.");
+                errors.Add(OfParameter(device, name, $"is not known to agent '{device.Agent}'.{Meant(name, known.Keys)} "
+                    + $"It takes: {string.Join(", ", known.Keys.Order(StringComparer.Ordinal))}."));
             }
         }
 
         foreach (var parameter in parameters.Where(parameter => parameter.Required && !IsSet(device, parameter, parameters)))
         {
-            errors.Add($"{Names(device, parameter.Name)} is missing. Set it: {parameter.Description}");
+            errors.Add(OfParameter(device, parameter.Name, $"is missing. Set it: {parameter.Description}"));
         }
 
-        return new FenceDeviceFindings(errors, warnings);
+        return FenceDeviceFindings.Of(errors, warnings.Select(warning => warning.Text));
     }
 
     // An older name of a parameter sets it too.
@@ -50,28 +51,33 @@ internal static class FenceParameterRules
 
     private static bool HasValue(FenceDevice device, string name) => device.Parameters.TryGetValue(name, out var value) && !string.IsNullOrWhiteSpace(value);
 
-    private static void CheckValue(FenceDevice device, FenceParameter parameter, string value, List<string> errors, List<string> warnings)
+    private static void CheckValue(
+        FenceDevice device,
+        FenceParameter parameter,
+        string value,
+        List<FenceDeviceFinding> errors,
+        List<FenceDeviceFinding> warnings)
     {
         if (parameter.Deprecated || parameter.ReplacedBy is not null)
         {
-            warnings.Add($"{Names(device, parameter.Name)} is kept for old configurations only."
-                + (parameter.ReplacedBy is { } better ? $" Write '{better}' instead." : " Leave it out."));
+            warnings.Add(OfParameter(device, parameter.Name, "is kept for old configurations only."
+                + (parameter.ReplacedBy is { } better ? $" Write '{better}' instead." : " Leave it out.")));
         }
 
         if (value.AsSpan().IndexOfAny('\n', '\r', '\0') >= 0)
         {
-            errors.Add($"{Names(device, parameter.Name)} contains a line break. Write it on one line.");
+            errors.Add(OfParameter(device, parameter.Name, "contains a line break. Write it on one line."));
         }
         else if (parameter.Secret)
         {
             if (value.Length > 0 && !SecretSource.IsReference(value))
             {
-                errors.Add($"{Names(device, parameter.Name)} is a secret in the clear. Write {SecretSource.Ways} instead.");
+                errors.Add(OfParameter(device, parameter.Name, $"is a secret in the clear. Write {SecretSource.Ways} instead."));
             }
         }
         else if (value.Length > 0 && Complaint(parameter, value) is { } complaint)
         {
-            errors.Add($"{Names(device, parameter.Name)} is '{Shown(value)}'. {complaint}");
+            errors.Add(OfParameter(device, parameter.Name, $"is '{Shown(value)}'. {complaint}"));
         }
     }
 
@@ -93,8 +99,6 @@ internal static class FenceParameterRules
             : value;
         return double.TryParse(number, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out _);
     }
-
-    private static string Names(FenceDevice device, string parameter) => $"Fence device '{device.Name}': parameter '{parameter}'";
 
     private static string Shown(string value) => value.Length <= 80 ? value : value[..80] + "…";
 

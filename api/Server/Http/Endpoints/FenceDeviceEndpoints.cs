@@ -144,7 +144,7 @@ internal static class FenceDeviceEndpoints
         foreach (DeviceParameter parameter in config.Parameters.Where(parameter => SecretNames.IsLikely(parameter.Name) && parameter.Value.Length > 0))
         {
             // The value goes into every node's log: an agent that does not call it a secret must not decide that.
-            if (!SecretSource.IsReference(parameter.Value) && !findings.Errors.Any(error => error.Contains($"'{parameter.Name}'", StringComparison.Ordinal)))
+            if (!SecretSource.IsReference(parameter.Value) && !findings.Causes.Any(cause => cause.Parameter == parameter.Name))
             {
                 findings = findings with
                 {

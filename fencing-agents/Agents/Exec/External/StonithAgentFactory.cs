@@ -69,7 +69,9 @@ public sealed class StonithAgentFactory : IFenceAgentFactory
 
     // The verifying agent knows its parameters by their names without the prefix.
     private static FenceConfigurationException OfVerifier(FenceConfigurationException error) =>
-        new(error.Message.Replace(": parameter '", ": parameter 'verify.", StringComparison.Ordinal));
+        error.Findings is [{ Parameter: { } name } finding]
+            ? FenceConfigurationException.Of(finding.WithParameter($"verify.{name}"))
+            : error;
 
     private async Task RefuseAsync(FenceDevice device, CancellationToken cancellation)
     {
