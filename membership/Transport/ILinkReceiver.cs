@@ -40,4 +40,7 @@ public interface ILinkReceiver
     void Refused(EndPoint? remote, string reason)
     {
     }
+
+    /// <summary>The other end closed or reset a connection before its first byte. By default that counts as refused.</summary>
+    void PortChecked(EndPoint? remote) => Refused(remote, RefusalReasons.NothingSent);
 }

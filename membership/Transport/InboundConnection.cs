@@ -106,7 +106,7 @@ internal sealed class InboundConnection(
         }
 
         await LinkSocket.CloseAsync(greeting?.Stream, socket).ConfigureAwait(false);
-        Tell(remote, reason);
+        Tell(remote, reason, greeting is { IsPortCheck: true });
         listener.Forget(this);
 
         // Ended while it still waited for the one before: whoever waits for this one waits for both.
@@ -271,7 +271,7 @@ internal sealed class InboundConnection(
         return receiver.TakeWork();
     }
 
-    private void Tell(EndPoint? remote, string reason)
+    private void Tell(EndPoint? remote, string reason, bool isPortCheck)
     {
         try
         {
@@ -279,6 +279,10 @@ internal sealed class InboundConnection(
             {
                 _accepted = false;
                 receiver.Disconnected(Peer!.Value, reason);
+            }
+            else if (isPortCheck)
+            {
+                receiver.PortChecked(remote);
             }
             else if (!_isSettled)
             {

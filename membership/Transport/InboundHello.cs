@@ -22,6 +22,9 @@ internal sealed class InboundHello(LinkStream link, LinkOptions options)
     /// <summary>The fingerprint of the <see cref="LinkKey"/> that the dialer has proven to hold; null without one.</summary>
     public string? Key { get; private set; }
 
+    /// <summary>Whether the connection ended before its first byte.</summary>
+    public bool IsPortCheck { get; private set; }
+
     /// <summary>Reads up to the hello that frames are to follow, and leaves that one unanswered.</summary>
     /// <returns>Null for a probe, which was answered.</returns>
     /// <exception cref="IOException">No such hello came.</exception>
@@ -77,6 +80,7 @@ internal sealed class InboundHello(LinkStream link, LinkOptions options)
 
         if (count == 0)
         {
+            IsPortCheck = true;
             throw new IOException(RefusalReasons.NothingSent);
         }
     }

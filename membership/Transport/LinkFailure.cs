@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Cluster.Transport.Security;
 
 namespace Cluster.Transport;
 
@@ -14,12 +15,9 @@ public sealed record LinkFailure(LinkFailureKind Kind, string Reason)
             new(LinkFailureKind.ConnectionRefused, "connection refused"),
         SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.TryAgain or SocketError.NoData } =>
             new(LinkFailureKind.NameNotResolved, "the name does not resolve"),
-        _ when IsAboutTls(error.Message) => new(LinkFailureKind.Tls, error.Message),
+        TlsHandshakeException or LinkRefusedException { IsDisproved: true } => new(LinkFailureKind.Tls, error.Message),
+        LinkRefusedException when TlsRefusalText.Matches(error.Message) => new(LinkFailureKind.Tls, error.Message),
         LinkRefusedException => new(LinkFailureKind.Rejected, error.Message),
         _ => new(LinkFailureKind.Down, error.Message),
     };
-
-    // A listener's refusal arrives as text alone, also from earlier releases.
-    private static bool IsAboutTls(string message) =>
-        message.Contains(" certificate ", StringComparison.Ordinal) || message.Contains(" TLS ", StringComparison.Ordinal);
 }

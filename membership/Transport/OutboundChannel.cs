@@ -186,7 +186,7 @@ internal sealed class OutboundChannel : IAsyncDisposable
             {
                 connection.Buffer(new LinkAnswer(_options.Identity.Session, disproof).Encode());
                 await connection.FlushAsync(deadline.Token).ConfigureAwait(false);
-                throw new LinkRefusedException($"refused by this end: {disproof}");
+                throw new LinkRefusedException($"refused by this end: {disproof}") { IsDisproved = true };
             }
 
             LinkIdentity identity = _options.History is { } history ? _options.Identity with { History = history() } : _options.Identity;

@@ -131,13 +131,12 @@ internal sealed partial class PeerReceiver(
     public void Disconnected(LinkPeer peer, string reason) => over(table.Release(peer.Node));
 
     /// <inheritdoc/>
+    public void PortChecked(EndPoint? remote) => LogPortCheck(logger, remote);
+
+    /// <inheritdoc/>
     public void Refused(EndPoint? remote, string reason)
     {
-        if (reason == RefusalReasons.NothingSent)
-        {
-            LogPortCheck(logger, remote);
-        }
-        else if (_refusals.IsDue(remote, reason))
+        if (_refusals.IsDue(remote, reason))
         {
             RuntimeLog.PeerRefused(logger, remote?.ToString() ?? "unknown", reason);
         }

@@ -123,7 +123,7 @@ public sealed class LinkKey
                 throw;
             }
 
-            throw new IOException($"the TLS handshake failed: {Printable.Of(e.GetBaseException().Message)}", e);
+            throw new TlsHandshakeException(Printable.Of(e.GetBaseException().Message), e);
         }
     }
 

@@ -57,8 +57,8 @@ public sealed class PeerTls
         catch (Exception e) when (e is AuthenticationException or IOException)
         {
             await tls.DisposeAsync().ConfigureAwait(false);
-            throw new IOException(
-                $"the TLS handshake failed: {Innermost(e)}; is peerTls configured there as it is here? See the log of the other end", e);
+            throw new TlsHandshakeException(
+                $"{Innermost(e)}; is peerTls configured there as it is here? See the log of the other end", e);
         }
 
         return new UpgradedStream(tls, remote => Disproof(presented, remote, CertificateAuthority.ServerUsage));
@@ -70,8 +70,7 @@ public sealed class PeerTls
         if (stream is LinkStream link && !await SpeaksTlsAsync(link, cancellation).ConfigureAwait(false))
         {
             // A plain hello can be answered so that both ends learn why; nothing else is taken from such a connection.
-            return new UpgradedStream(
-                stream, _ => "this node's links take TLS only, and this connection is plain: configure peerTls with certificates on every node");
+            return new UpgradedStream(stream, _ => TlsRefusalText.PlainConnection);
         }
 
         var presented = new Presented();
@@ -92,7 +91,7 @@ public sealed class PeerTls
         catch (Exception e) when (e is AuthenticationException or IOException)
         {
             await tls.DisposeAsync().ConfigureAwait(false);
-            throw new IOException($"the TLS handshake failed: {Innermost(e)}", e);
+            throw new TlsHandshakeException(Innermost(e), e);
         }
 
         return new UpgradedStream(tls, remote => Disproof(presented, remote, CertificateAuthority.ClientUsage));
@@ -111,7 +110,7 @@ public sealed class PeerTls
     {
         if (presented.Certificate is not { } certificate)
         {
-            return "no certificate was presented; configure peerTls with one of this cluster's CA";
+            return TlsRefusalText.NoCertificate;
         }
 
         string? refusal = _nameOf(node) is { } name
@@ -119,7 +118,7 @@ public sealed class PeerTls
             : _isFree is null
                 ? $"node {node} is not configured here; add it to the list of nodes"
                 : _credentials.RefusalOf(certificate, presented.Sent, node: null, usage) ?? NameTaken(certificate, node);
-        return refusal is null ? null : $"the certificate is not accepted: {refusal}";
+        return refusal is null ? null : TlsRefusalText.BadCertificate(refusal);
     }
 
     /// <summary>A certificate that names a known node proves no other one.</summary>

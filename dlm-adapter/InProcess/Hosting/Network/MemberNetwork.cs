@@ -213,13 +213,11 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
 
     void ILinkReceiver.Disconnected(LinkPeer peer, string reason) => _admission.Disconnected(peer);
 
+    void ILinkReceiver.PortChecked(EndPoint? remote) => LogPortCheck(remote);
+
     void ILinkReceiver.Refused(EndPoint? remote, string reason)
     {
-        if (reason == RefusalReasons.NothingSent)
-        {
-            LogPortCheck(remote);
-        }
-        else if (_refusals.TryTake(out string skipped))
+        if (_refusals.TryTake(out string skipped))
         {
             LogRefused(remote, reason, skipped);
         }
