@@ -24,7 +24,7 @@ public sealed class ForeignNameTests
     [InlineData("fence_apc", "Write exec:fence_apc to run that program.")]
     [InlineData("external/ssh", "Write stonith:external/ssh to run that program.")]
     public void An_agent_of_Pacemaker_is_answered_with_ours(string agent, string answer) =>
-        Assert.EndsWith(answer, new FenceAgentRegistry([]).Unknown(Device(agent, "x")), StringComparison.Ordinal);
+        Assert.EndsWith(answer, new FenceAgentRegistry([]).Unknown(Device(agent, "x")).Text, StringComparison.Ordinal);
 
     [Theory]
     [InlineData("pcmk_host_list", "--targets")]
