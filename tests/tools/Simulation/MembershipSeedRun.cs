@@ -14,7 +14,13 @@ internal static class MembershipSeedRun
     public static SeedResult Run(ulong seed, Mutant mutant, int lines = 0, bool? guarded = null)
     {
         SeedPlan plan = new(seed, mutant.Guarded ?? guarded);
-        World world = new(plan, mutant, lines) { Absent = plan.Absent };
+        return Run(new World(plan, mutant, lines) { Absent = plan.Absent });
+    }
+
+    /// <summary>Runs a new world, which the caller can inspect afterwards.</summary>
+    public static SeedResult Run(World world)
+    {
+        SeedPlan plan = world.Plan;
         return SeedResult.Of(world, () =>
         {
             world.Trace.Line(0, $"{plan}");

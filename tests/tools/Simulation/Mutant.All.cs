@@ -287,6 +287,7 @@ internal sealed partial record Mutant
         },
         .. OfEvidence(),
         .. OfPartialFaults(),
+        .. OfLocks(),
         .. OfRestarts(),
         .. OfKernels(),
         new("acknowledge-before-persisted", "S7, etcd #14370", "votes and acknowledges before the write is on disk")

@@ -53,10 +53,11 @@ internal sealed partial record Mutant(string Name, string Promise, string Mistak
     /// <summary>In whole clusters: who carries out an attempt does not ask a device whose machine's it is.</summary>
     public bool TrustsAddresses { get; init; }
 
-    /// <summary>The seeds to try it on, from <paramref name="first"/> on, without end.</summary>
+    /// <summary>The seeds to try it on, from <paramref name="first"/> on.</summary>
     public IEnumerable<ulong> Seeds(ulong first)
     {
-        for (ulong seed = first; ; seed++)
+        ulong end = InConsensus == true ? SeedRun.FirstWithLocks : ulong.MaxValue;
+        for (ulong seed = NeedsLocks ? SeedRun.WithLocks(first) : first; seed < end; seed++)
         {
             if (Fits(seed))
             {

@@ -1,3 +1,4 @@
+using Cluster.Locks.Mastering.Tests.Simulation;
 using Cluster.Simulation.Worlds;
 
 namespace Cluster.Simulation;
@@ -35,6 +36,13 @@ internal sealed record SeedResult(
         catch (ViolationException violation)
         {
             (rule, what) = (violation.Rule, violation.What);
+        }
+        catch (Violation violation)
+        {
+            // The lock ledger names the promise first, where there is one.
+            (rule, what) = violation.Message.Split(": ", 2) is [("S6" or "S8") and var promise, var how]
+                ? (promise, how)
+                : ("locks", violation.Message);
         }
         catch (Exception broken)
         {

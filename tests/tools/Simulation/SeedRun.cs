@@ -5,6 +5,12 @@ namespace Cluster.Simulation;
 /// <summary>Runs one seed in the kind of world that the seed decides: odd seeds have only consensus, even ones the whole membership.</summary>
 internal static class SeedRun
 {
+    /// <summary>From here on every seed is a whole cluster whose lock managers run the real lock core.</summary>
+    public const ulong FirstWithLocks = 10_000_000_000_000;
+
+    /// <summary>The seed itself if it has real locks, or else the one of that number among those that do.</summary>
+    public static ulong WithLocks(ulong seed) => seed < FirstWithLocks ? FirstWithLocks + seed : seed;
+
     /// <param name="seed">Decides everything.</param>
     /// <param name="mutant">A mistake to make, or <see cref="Mutant.None"/>.</param>
     /// <param name="lines">How many lines of the trace to keep as text.</param>
@@ -18,5 +24,5 @@ internal static class SeedRun
             : MembershipSeedRun.Run(seed, Mutant.None, guarded: mutant.Guarded);
 
     /// <summary>True when the world of a seed has only consensus.</summary>
-    public static bool IsConsensus(ulong seed) => seed % 2 == 1;
+    public static bool IsConsensus(ulong seed) => seed % 2 == 1 && seed < FirstWithLocks;
 }

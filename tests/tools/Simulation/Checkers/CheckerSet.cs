@@ -2,6 +2,7 @@ using Cluster.Consensus;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Cluster.Simulation.Holders;
+using Cluster.Simulation.LockSpaces;
 using Cluster.Simulation.Machines;
 using Cluster.Simulation.Network;
 using Cluster.Simulation.Worlds;
@@ -26,6 +27,7 @@ internal sealed class CheckerSet
         Evidence = new EvidenceChecker(world, Facts);
         Restarts = new RestartChecker(world, Facts);
         Kernels = new KernelChecker(world);
+        LockSpaces = world.Plan.HasLocks ? [.. world.Plan.Groups.Select(group => new LockSpaceChecker(world, group))] : [];
         _all =
         [
             Evidence,
@@ -51,6 +53,7 @@ internal sealed class CheckerSet
             new UnfencingChecker(world),
             Restarts,
             Kernels,
+            .. LockSpaces,
         ];
     }
 
@@ -95,6 +98,9 @@ internal sealed class CheckerSet
 
     /// <summary>Which kernels have released their lock space.</summary>
     public KernelChecker Kernels { get; }
+
+    /// <summary>The lock spaces of real cores; none where the lock managers are models.</summary>
+    public IReadOnlyList<LockSpaceChecker> LockSpaces { get; }
 
     /// <summary>What outsiders were told, and reads that must show it.</summary>
     public ReadChecker Reads { get; }

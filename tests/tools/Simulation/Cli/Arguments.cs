@@ -8,12 +8,13 @@ internal sealed record Arguments
     public const string Usage =
         """
         usage: ./cluster sim [--seeds N | --minutes M] [--from S | --seed S] [--jobs J] [--mutant NAME | --mutants]
-                             [--record] [--every N] [--check-determinism all|sample|none] [--trace] [--list-mutants]
+                             [--locks] [--record] [--every N] [--check-determinism all|sample|none] [--trace] [--list-mutants]
 
           --seeds N              how many seeds to run (default 200; at most so many for each mutant, default 2000)
           --minutes M            run seeds for so long instead; without --from they begin at a random number
           --from S               the first seed (default 1)
           --seed S               the same as --from S --seeds 1
+          --locks                run the real lock core in whole clusters: count the seeds from 10000000000000
           --every N              run only every Nth seed; 24 from seed 20 gives the worlds with partial faults
           --jobs J               how many seeds run at once (default: one per CPU)
           --mutant NAME          run with this mutant, a deliberate bug; success means that it is caught
@@ -32,6 +33,9 @@ internal sealed record Arguments
     public double? Minutes { get; init; }
 
     public ulong? First { get; init; }
+
+    /// <summary>Whether seeds count from <see cref="SeedRun.FirstWithLocks"/>.</summary>
+    public bool Locks { get; init; }
 
     public ulong Stride { get; init; } = 1;
 
@@ -78,6 +82,7 @@ internal sealed record Arguments
                 "--jobs" => parsed with { Jobs = (int)Number(name, Value(), 1, 1_024) },
                 "--mutant" => parsed with { Mutant = FindMutant(Value()) },
                 "--mutants" => parsed with { Mutants = true },
+                "--locks" => parsed with { Locks = true },
                 "--record" => parsed with { Record = true },
                 "--check-determinism" => parsed with { DeterminismEvery = Every(Value()) },
                 "--trace" => parsed with { Trace = true },
@@ -105,6 +110,11 @@ internal sealed record Arguments
         if (parsed.Record && ((!parsed.Mutants && parsed.Mutant == Mutant.None) || parsed.Minutes is not null || parsed.Trace))
         {
             throw new FormatException("--record needs --mutants or --mutant, and excludes --minutes and --trace");
+        }
+
+        if (parsed.Locks && (parsed.Mutants || parsed.Record))
+        {
+            throw new FormatException("--locks can't be used with --mutants or --record, which use recorded seeds: leave it out");
         }
 
         return parsed;

@@ -33,5 +33,5 @@ internal sealed class MutantTable(Arguments arguments, MutantSeeds records, Text
     }
 
     private void Row(string mutant, string promise, string seed, string tries, string rule, string after) =>
-        output.WriteLine($"{mutant,-34} {promise,-24} {seed,7} {tries,8} {rule,-18} {after,8}");
+        output.WriteLine($"{mutant,-34} {promise,-24} {seed,14} {tries,8} {rule,-18} {after,8}");
 }

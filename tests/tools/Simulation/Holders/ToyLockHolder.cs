@@ -1,6 +1,7 @@
 using Cluster.Consensus;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
+using Cluster.Simulation.LockSpaces;
 using Cluster.Simulation.Machines;
 using Cluster.Simulation.Worlds;
 
@@ -9,7 +10,8 @@ namespace Cluster.Simulation.Holders;
 /// <summary>
 /// A lock manager reduced to what membership owes it: one process that joins a group through its node's daemon, follows the group's events, and
 /// as master of a resource grants it to itself for a while, if its node's lease holds at that very moment. It goes on holding what it holds until
-/// it gives it up or is really dead, whatever the cluster believes.
+/// it gives it up or is really dead, whatever the cluster believes. In a world with real locks it only keeps the group
+/// membership, and a <see cref="LockMember"/> recovers and grants.
 /// </summary>
 internal sealed class ToyLockHolder
 {
@@ -23,6 +25,8 @@ internal sealed class ToyLockHolder
     private readonly bool[] _holds = new bool[Resources];
     private readonly List<(Command Command, Action<CommandOutcome> Answer)> _unanswered = [];
     private readonly List<GroupStopEvent> _stopsWhileJoining = [];
+    private readonly Queue<ClusterEvent> _changesForLocks = new();
+    private LockMember? _locks;
     private EventPosition _heard;
     private Daemon? _daemon;
     private uint _grants;
@@ -39,7 +43,7 @@ internal sealed class ToyLockHolder
         Nonce = nonce;
         Endpoint = $"{machine.Name}:{group}:{processId}";
         _view = new HolderView(Endpoint);
-        Peers = world.Plan.MembersReport ? new PeerModel(world, this) : null;
+        Peers = world.Plan.MembersReport && !world.Plan.HasLocks ? new PeerModel(world, this) : null;
         world.Checks.Started(this);
         world.After(_random.Ms(0, 20), Work);
     }
@@ -227,8 +231,30 @@ internal sealed class ToyLockHolder
         _world.Trace.Line(Machine.Number, $"{Endpoint} is dead: {why}");
     }
 
+    /// <summary>Something arrives from another member. While the process hangs it waits, and order is kept.</summary>
+    public void Receive(Action action)
+    {
+        _inbox.Enqueue(action);
+        DrainInbox();
+    }
+
+    /// <summary>The lock core needs the answer to the join, which may come after the group's first changes.</summary>
+    private void FeedLocks()
+    {
+        while (MemberKnown && !_ended && _changesForLocks.TryDequeue(out ClusterEvent? change))
+        {
+            (_locks ??= new LockMember(_world, this)).Follow(change);
+        }
+    }
+
     private void Follow(ClusterEvent clusterEvent)
     {
+        if (_world.Plan.HasLocks)
+        {
+            _changesForLocks.Enqueue(clusterEvent);
+            FeedLocks();
+        }
+
         switch (clusterEvent.KindCase)
         {
             case ClusterEvent.KindOneofCase.GroupStop:
@@ -236,7 +262,7 @@ internal sealed class ToyLockHolder
                 Peers?.Stop(clusterEvent.GroupStop);
                 NoticeDeparture(clusterEvent.GroupStop);
                 break;
-            case ClusterEvent.KindOneofCase.GroupStart when _view.Start(clusterEvent.GroupStart) && !_ended:
+            case ClusterEvent.KindOneofCase.GroupStart when !_world.Plan.HasLocks && _view.Start(clusterEvent.GroupStart) && !_ended:
                 ulong generation = _view.Generation;
                 for (int resource = 0; resource < Resources; resource++)
                 {
@@ -272,7 +298,7 @@ internal sealed class ToyLockHolder
         }
     }
 
-    private void Acknowledge(ulong generation)
+    public void Acknowledge(ulong generation)
     {
         if (IsDeaf)
         {
@@ -326,6 +352,12 @@ internal sealed class ToyLockHolder
             }
         }
 
+        if (Alive && !Hangs)
+        {
+            FeedLocks();
+            _locks?.Tick(_daemon!);
+        }
+
         _world.After(_random.Ms(8, 24), Work);
     }
 
@@ -371,7 +403,7 @@ internal sealed class ToyLockHolder
             LateMember = _world.Plan.FateIn(Group),
             ProcessId = ProcessId,
             ProcessStart = ProcessStart,
-            Reports = Peers is not null,
+            Reports = Peers is not null || _world.Plan.HasLocks,
         };
 
         // The daemon takes the answer even when the process is gone: it must tell the group that the member ended.
@@ -382,6 +414,12 @@ internal sealed class ToyLockHolder
             {
                 Id = new MemberId(outcome.Id);
                 _stopsWhileJoining.ForEach(NoticeDeparture);
+                if (_world.Plan.HasLocks)
+                {
+                    // The daemon makes the first report itself, so that a member that hangs before its own is found.
+                    LocalMemberReport first = new(Group, Id, "", Reports: true, [], []);
+                    _world.After(0, () => _daemon.Input(now => _daemon.Core.MemberReported(first, now)));
+                }
             }
             else
             {
@@ -421,6 +459,11 @@ internal sealed class ToyLockHolder
 
     private void ReleaseAll()
     {
+        if (_locks?.End() == true && _world.Plan.HasClients(Group))
+        {
+            Machine.Clients.Add(new ToyClient(_world, this, resource: 0, _world.Now + _random.LogMs(20, 10_000)));
+        }
+
         for (int resource = 0; resource < Resources; resource++)
         {
             if (_holds[resource] && _world.Plan.HasClients(Group))

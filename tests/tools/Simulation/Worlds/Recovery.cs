@@ -173,7 +173,9 @@ internal sealed class Recovery(World world)
             }
         }
 
-        return MissingVoters(leader) ?? MissingInGroups(leader);
+        return MissingVoters(leader)
+            ?? MissingInGroups(leader)
+            ?? world.Checks.LockSpaces.Select(space => space.Finish()).FirstOrDefault(waiting => waiting is not null);
     }
 
     private string? MissingInGroups(Daemon leader)

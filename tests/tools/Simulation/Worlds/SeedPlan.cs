@@ -29,6 +29,11 @@ internal sealed class SeedPlan
             44 => SeedClass.LogStalls,
             92 => SeedClass.MemberSwarm,
             76 => SeedClass.Restarts,
+
+            // Real lock managers meet their own faults more often.
+            _ when HasLocks && seed % 8 == 1 => SeedClass.MemberSwarm,
+            _ when HasLocks && seed % 16 == 3 => SeedClass.MemberFaults,
+            _ when HasLocks && seed % 32 == 11 => SeedClass.Restarts,
             _ => Class,
         };
 
@@ -96,6 +101,9 @@ internal sealed class SeedPlan
     public ulong Seed { get; }
 
     public SeedClass Class { get; }
+
+    /// <summary>The lock managers run the real lock core in place of a model.</summary>
+    public bool HasLocks => Seed >= SeedRun.FirstWithLocks;
 
     /// <summary>What takes the place of the faults of its class.</summary>
     public Mishap Mishap { get; }

@@ -1,0 +1,199 @@
+using Cluster.Consensus;
+using Cluster.Locks;
+using Cluster.Locks.Mastering;
+using Cluster.Locks.Mastering.Wire;
+using Cluster.Membership;
+using Cluster.Membership.Protocol;
+using Cluster.Simulation.Holders;
+using Cluster.Simulation.Machines;
+using Cluster.Simulation.Worlds;
+
+namespace Cluster.Simulation.LockSpaces;
+
+/// <summary>
+/// The real lock core in a simulated process, driven as <c>LockSpaceHost</c> drives it: by the group's events, the node's lease
+/// and clock, and the other members' messages. It exists from the answer to the join on.
+/// </summary>
+internal sealed class LockMember
+{
+    private static readonly TimeSpan s_reportInterval = TimeSpan.FromSeconds(1);
+
+    private readonly World _world;
+    private readonly LockSpaceChecker _space;
+    private readonly SortedSet<MemberId> _disconnected = [];
+    private MonotonicTime _leaseGiven = MonotonicTime.DistantPast;
+    private MonotonicTime _reportAt;
+
+    public LockMember(World world, ToyLockHolder process)
+    {
+        _world = world;
+        _space = world.Checks.LockSpaces.First(space => space.Group == process.Group);
+        _reportAt = process.Machine.Clock.Now + s_reportInterval;
+        Process = process;
+        Core = new LockSpaceCore(OptionsOf(world, process));
+        Users = new LockWorkload(Core, _space, world.Stream($"users of {process.Endpoint}"));
+        _space.Joined(this);
+    }
+
+    public ToyLockHolder Process { get; }
+
+    public LockSpaceCore Core { get; }
+
+    public LockWorkload Users { get; }
+
+    /// <summary>The locks that it mastered when it ended.</summary>
+    public IReadOnlyList<LockId> MasteredAtEnd { get; private set; } = [];
+
+    private Machine Machine => Process.Machine;
+
+    public void Follow(ClusterEvent change)
+    {
+        if (change.GroupStart is { } start && start.Members.Any(member => member.Member == Core.Self.Value))
+        {
+            Step(now => Core.Start(new Generation(start.Generation), MembersOf(start.Members), MembersOf(start.Departed), now));
+        }
+        else if (change.GroupStop is { } stop && !stop.Departed.Contains(Core.Self.Value))
+        {
+            Step(now => Core.Stop(new Generation(stop.Generation), [.. stop.Departed.Select(id => new MemberId(id))], now));
+            if (_world.Mutant.RecoversBeforeStart && Core.Members.Any(member => stop.Departed.Contains(member.Id.Value)))
+            {
+                GroupMember[] gone = [.. Core.Members.Where(member => stop.Departed.Contains(member.Id.Value))];
+                Step(now => Core.Start(Core.Generation.Next, [.. Core.Members.Except(gone)], gone, now));
+            }
+        }
+    }
+
+    /// <summary>A user acts, the timer fires, and once a second the member reports to its daemon.</summary>
+    public void Tick(Daemon daemon)
+    {
+        if (_space.Includes(this))
+        {
+            Step(Users.Act);
+        }
+
+        if (Core.NextTick <= Machine.Clock.Now)
+        {
+            Step(Core.Tick);
+        }
+
+        if (Machine.Clock.Now >= _reportAt)
+        {
+            _reportAt = Machine.Clock.Now + s_reportInterval;
+            Report(daemon);
+        }
+    }
+
+    /// <returns>Whether users lose a lock by this.</returns>
+    public bool End()
+    {
+        if (Core.State == LockSpaceState.Ended)
+        {
+            return false;
+        }
+
+        MasteredAtEnd = [.. LockWorkload.Resources.Select(ResourceName.Create).SelectMany(Core.LocksOn).Select(each => each.Id)];
+        Core.End("its process gives up its locks");
+        Core.Effects.Clear();
+        return Users.HoldsAny;
+    }
+
+    // The product's timeouts, except that resources idle out and trees move within the seconds that a world lasts.
+    private static LockSpaceOptions OptionsOf(World world, ToyLockHolder process)
+    {
+        RandomStream ofAll = world.Stream($"lock space {process.Group}");
+        MovingOptions eager = new() { Period = TimeSpan.FromMilliseconds(300), PeriodsAhead = 1, LeastRate = 1 };
+        return new LockSpaceOptions
+        {
+            Self = process.Id,
+            Policy = process.Group == world.Plan.Groups[0]
+                ? MasteringPolicy.Directory
+                : ofAll.Pick([MasteringPolicy.DirectoryIfAllCan, MasteringPolicy.LowestSlot]),
+            IdleResource = TimeSpan.FromMilliseconds(ofAll.Pick([100, 10_000])),
+            Moving = ofAll.Pick([eager, MovingOptions.Off]),
+            BatchSize = ofAll.Pick([2, 256]),
+            LocksAtHand = ofAll.Pick([0, 16]),
+            Mutations = world.Mutant.Locks,
+        };
+    }
+
+    private static GroupMember[] MembersOf(IEnumerable<GroupMemberInfo> members) =>
+    [
+        .. members.OrderBy(each => each.Slot).Select(each =>
+            new GroupMember(new(each.Member), each.Slot, new(each.Node), each.NodeName, new(each.Incarnation), each.Endpoint)),
+    ];
+
+    private void Report(Daemon daemon)
+    {
+        StalledPeers stalled = Core.FindStalledPeers();
+        LocalMemberReport report = new(
+            Process.Group,
+            Core.Self,
+            "",
+            Reports: true,
+            [.. stalled.Unreachable.Select(peer => peer.Value).Order()],
+            [.. stalled.Awaited.Select(peer => peer.Value).Order()]);
+        daemon.Input(now => daemon.Core.MemberReported(report, now));
+    }
+
+    private void Step(Action<MonotonicTime> input)
+    {
+        if (Core.State == LockSpaceState.Ended)
+        {
+            return;
+        }
+
+        MonotonicTime now = Machine.Clock.Now;
+        if (now < Process.LeaseDeadline && Process.LeaseDeadline > _leaseGiven)
+        {
+            _leaseGiven = Process.LeaseDeadline;
+            Core.SetLease(_leaseGiven, now);
+            CarryOut();
+        }
+
+        input(now);
+        CarryOut();
+    }
+
+    private void CarryOut()
+    {
+        LockSpaceEffects effects = Core.Effects;
+        if (effects.IsEmpty)
+        {
+            return;
+        }
+
+        _space.Observe(this, effects);
+        effects.Messages.ForEach(Send);
+        Generation[] recovered = [.. effects.Recovered];
+        effects.Clear();
+        foreach (Generation generation in recovered)
+        {
+            _world.Trace.Line(Machine.Number, $"{Process.Endpoint} has recovered {generation}");
+            Process.Acknowledge(generation.Value);
+        }
+    }
+
+    private void Send(OutgoingMessage outgoing)
+    {
+        MemberId to = outgoing.To;
+        if (_space.Find(to) is not { Process.Alive: true } peer || !_world.LockLinks.Carries(Machine, peer.Machine))
+        {
+            _disconnected.Add(to);
+            return;
+        }
+
+        if (_disconnected.Remove(to))
+        {
+            _world.After(0, () => Input(now => Core.PeerReset(to, now)));
+        }
+
+        byte[] bytes = LockMessageCodec.Encode(outgoing.Message);
+        _world.Trace.Mix(bytes);
+        _world.Network.Carry(
+            Machine.Number,
+            peer.Machine.Number,
+            () => peer.Input(now => peer.Core.Receive(Core.Self, LockMessageCodec.Decode(bytes), now)));
+    }
+
+    private void Input(Action<MonotonicTime> input) => Process.Receive(() => Step(input));
+}

@@ -1,0 +1,126 @@
+using Cluster.Locks;
+using Cluster.Locks.Mastering;
+using Cluster.Locks.Mastering.Tests.Simulation;
+using Cluster.Membership;
+using Cluster.Membership.Protocol;
+using Cluster.Simulation.Checkers;
+using Cluster.Simulation.Machines;
+using Cluster.Simulation.Worlds;
+using RecordedValue = Cluster.Linearizability.Locks.ValueBlock;
+
+namespace Cluster.Simulation.LockSpaces;
+
+/// <summary>
+/// The promises of one lock space of real cores. No member grants, or reports a grant, without a lease (S2). The
+/// <see cref="LockLedger"/> checks S6 and S8. In it, a departed member keeps its locks until the group starts without it, which
+/// is when <see cref="FenceBeforeRecoverChecker"/> demands that it has stopped: so nothing is given away earlier (S3).
+/// </summary>
+internal sealed class LockSpaceChecker(World world, string group) : Checker(world)
+{
+    private readonly SortedDictionary<MemberId, LockMember> _members = [];
+    private readonly Dictionary<(MemberId From, MemberId To), ulong> _lastSent = [];
+    private readonly List<MemberId> _departing = [];
+    private readonly HashSet<MemberId> _departed = [];
+
+    public override string Rule => "S2";
+
+    public string Group => group;
+
+    public LockLedger Ledger { get; } = new();
+
+    /// <summary>The cluster has recovered, and the users make their last requests.</summary>
+    public bool IsFinishing { get; private set; }
+
+    public int Grants => Ledger.Granted;
+
+    public int BlockingNotices { get; private set; }
+
+    /// <summary>Locks of surviving members whose master departed.</summary>
+    public int RemasteredLocks { get; private set; }
+
+    public void Joined(LockMember member) => _members.Add(member.Core.Self, member);
+
+    public LockMember? Find(MemberId id) => _members.GetValueOrDefault(id);
+
+    /// <summary>False once the group has started without the member. One that is only cut off may still run.</summary>
+    public bool Includes(LockMember member) => !_departed.Contains(member.Core.Self);
+
+    public override void EventSeen(Daemon at, ClusterEvent clusterEvent, bool first)
+    {
+        if (first && clusterEvent.GroupStop is { } stop && stop.Group == group)
+        {
+            _departing.AddRange(stop.Departed.Select(id => new MemberId(id)));
+        }
+        else if (first && clusterEvent.GroupStart?.Group == group)
+        {
+            _departing.ForEach(Ledger.Departed);
+            RemasteredLocks += _departing.Sum(id => Find(id)?.MasteredAtEnd.Count(held => Ledger.Find(held) is not null) ?? 0);
+            _departed.UnionWith(_departing);
+            _departing.Clear();
+        }
+    }
+
+    public void Observe(LockMember member, LockSpaceEffects effects)
+    {
+        foreach ((MemberId to, LockMessage message) in effects.Messages)
+        {
+            // A retransmission needs no lease.
+            if (message.Body is LockMessageBody.Completed { Status: LockStatus.Granted }
+                && message.Sequence > _lastSent.GetValueOrDefault((member.Core.Self, to)))
+            {
+                _lastSent[(member.Core.Self, to)] = message.Sequence;
+                RequireLease(member);
+            }
+        }
+
+        foreach (LockCompletion completion in effects.Completions)
+        {
+            Complete(member, completion);
+        }
+
+        if (Includes(member))
+        {
+            BlockingNotices += effects.BlockingNotices.Count;
+            effects.BlockingNotices.ForEach(Ledger.Noticed);
+        }
+    }
+
+    /// <summary>L2: has the users finish. Returns what still waits, or null when all were served and no lock is left.</summary>
+    public string? Finish()
+    {
+        IsFinishing = true;
+        string[] waiting =
+        [
+            .. _members.Values.Where(Includes)
+                .Where(each => !each.Users.IsDone || each.Core.Counters is not { LocalLocks: 0, MasteredLocks: 0, Deferred: 0 })
+                .Select(each => $"{each.Process.Endpoint} is {each.Core.State} with [{each.Users}]"),
+        ];
+        return waiting.Length == 0 ? null : $"lock requests are not granted: {string.Join("; ", waiting)}";
+    }
+
+    private void Complete(LockMember member, LockCompletion completion)
+    {
+        World.Trace.Mix(completion.Token.Value);
+        World.Trace.Line(
+            member.Process.Machine.Number,
+            $"{group}/{Ledger.Find(completion.Id)?.Resource} {completion.Id}: "
+            + $"{completion.Status} {completion.Mode} {completion.Token}");
+        if (completion.Status == LockStatus.Granted)
+        {
+            RequireLease(member);
+        }
+
+        if (Includes(member))
+        {
+            Ledger.Completed(completion, new RecordedValue("", IsValid: true));
+        }
+    }
+
+    private void RequireLease(LockMember member)
+    {
+        if (member.Process.Machine.Clock.Now >= member.Process.LeaseDeadline || !Includes(member))
+        {
+            Fail($"{member.Process.Endpoint} grants a lock {(Includes(member) ? "without a lease" : "after it has departed")}");
+        }
+    }
+}

@@ -1,0 +1,37 @@
+using Cluster.Locks.Mastering;
+
+namespace Cluster.Simulation;
+
+/// <content>Mutants of the real lock core, and of its seam with the groups.</content>
+internal sealed partial record Mutant
+{
+    public LockSpaceMutations Locks { get; init; }
+
+    /// <summary>The lock core's host starts a generation of its own as soon as a member has departed.</summary>
+    public bool RecoversBeforeStart { get; init; }
+
+    /// <summary>Only the seeds from <see cref="SeedRun.FirstWithLocks"/> on show it.</summary>
+    public bool NeedsLocks => RecoversBeforeStart || Locks != LockSpaceMutations.None;
+
+    private static IEnumerable<Mutant> OfLocks() =>
+    [
+        new("locks-recovered-before-start", "S3", "recovers a lock space when its group stops, before the group has started")
+        {
+            RecoversBeforeStart = true,
+            Rules = ["S8"],
+        },
+        new("lock-granted-without-lease", "S2", "grants locks after the node's lease has expired")
+        {
+            Locks = LockSpaceMutations.IgnoreLease,
+        },
+        new("lock-token-without-generation", "S6", "leaves the group's generation out of fencing tokens")
+        {
+            Locks = LockSpaceMutations.ForgetGenerationInTokens,
+        },
+        new("lock-message-not-repeated", "L2", "never sends a lost lock message again")
+        {
+            Locks = LockSpaceMutations.NeverRetransmit,
+            Symptom = "lock requests are not granted",
+        },
+    ];
+}
