@@ -6,9 +6,9 @@ using Cluster.Membership.Protocol;
 namespace Cluster.Locks.InProcess.Testing;
 
 /// <summary>What a lock manager needs of its daemon, from an <see cref="InMemoryCluster"/>. Users never get one.</summary>
-internal sealed class InMemoryClient(InMemoryCluster cluster, InMemoryNode node, ILease lease) : IMembershipClient
+internal sealed class InMemoryClient(InMemoryCluster cluster, InMemoryNode node) : IMembershipClient
 {
-    public ILease Lease => lease;
+    public ILease Lease => node.Lease;
 
     public MembershipSnapshot Current => cluster.SnapshotAt(node);
 

@@ -16,7 +16,6 @@ public sealed class InMemoryCluster : IAsyncDisposable
     private static readonly SearchValues<char> s_nameCharacters = SearchValues.Create("abcdefghijklmnopqrstuvwxyz0123456789._-");
 
     private readonly List<InMemoryNode> _nodes = [];
-    private readonly Dictionary<string, InMemoryGroup> _groups = [];
 
     // Stands for the position in the replicated log, from which incarnations and members get their numbers.
     private ulong _index;
@@ -24,6 +23,8 @@ public sealed class InMemoryCluster : IAsyncDisposable
 
     /// <summary>Guards the nodes and the groups. No lock manager is called under it.</summary>
     internal Lock Gate { get; } = new();
+
+    internal Dictionary<string, InMemoryGroup> Groups { get; } = [];
 
     internal InMemoryLink Link { get; } = new();
 
@@ -98,9 +99,9 @@ public sealed class InMemoryCluster : IAsyncDisposable
                 throw new MembershipException($"cannot join {options.Group}: node {node.Name} has failed; add another node");
             }
 
-            if (!_groups.TryGetValue(options.Group, out InMemoryGroup? group))
+            if (!Groups.TryGetValue(options.Group, out InMemoryGroup? group))
             {
-                _groups.Add(options.Group, group = new InMemoryGroup(options.Group, Gate));
+                Groups.Add(options.Group, group = new InMemoryGroup(options.Group, Gate));
             }
 
             return group.Join(new MemberId(++_index), node, options);
@@ -112,7 +113,7 @@ public sealed class InMemoryCluster : IAsyncDisposable
     {
         _index++;
         node.State = state;
-        foreach (InMemoryGroup group in _groups.Values)
+        foreach (InMemoryGroup group in Groups.Values)
         {
             group.OnChanged(node);
         }

@@ -12,19 +12,25 @@ namespace Cluster.Locks.InProcess.Testing;
 /// <param name="gate">The cluster's gate, which the cluster holds in its own calls.</param>
 internal sealed class InMemoryGroup(string name, Lock gate)
 {
-    private readonly List<InMemoryMember> _members = [];
     private readonly List<InMemoryMember> _unfenced = [];
     private readonly HashSet<InMemoryMember> _recovering = [];
-    private GroupMember[] _started = [];
-    private Generation _generation;
+    private InMemoryMember[] _started = [];
     private Evidence _evidence;
 
     public string Name => name;
 
+    public List<InMemoryMember> Members { get; } = [];
+
+    public Generation Generation { get; private set; }
+
+    public GroupPhase Phase => _unfenced.Count > 0 || Members.Count == 0 ? GroupPhase.Stopped
+        : _recovering.Count > 0 ? GroupPhase.Starting
+        : GroupPhase.Ready;
+
     /// <exception cref="MembershipException">The members before it require other evidence.</exception>
     public InMemoryMember Join(MemberId id, InMemoryNode node, GroupJoinOptions options)
     {
-        if (_members.Count + _unfenced.Count > 0 && options.RequiredEvidence != _evidence)
+        if (Members.Count + _unfenced.Count > 0 && options.RequiredEvidence != _evidence)
         {
             throw new MembershipException(
                 $"cannot join {name}: it requires {_evidence}, not {options.RequiredEvidence}; give all members the same");
@@ -34,20 +40,26 @@ internal sealed class InMemoryGroup(string name, Lock gate)
         InMemoryMember joined = new(this, new GroupMember(id, FreeSlot(), node.Id, node.Name, node.Incarnation, options.Endpoint)
         {
             KeyFingerprint = options.KeyFingerprint,
+            BootId = options.KernelLockSpace is null ? "" : "boot-1",
         });
-        _members.Add(joined);
-        Stop([], $"a member joins on {node.Name}");
-        StartUnlessUnfenced();
+        Members.Add(joined);
+        Restart($"a member joins on {node.Name}");
         return joined;
+    }
+
+    public void Restart(string reason)
+    {
+        Stop([], reason);
+        StartUnlessUnfenced();
     }
 
     /// <summary>The node was declared down, or fenced.</summary>
     public void OnChanged(InMemoryNode node)
     {
-        InMemoryMember[] failed = [.. _members.Where(member => member.Self.Node == node.Id)];
+        InMemoryMember[] failed = [.. Members.Where(member => member.Self.Node == node.Id)];
         if (failed.Length > 0)
         {
-            _members.RemoveAll(failed.Contains);
+            Members.RemoveAll(failed.Contains);
             _unfenced.AddRange(failed);
             Stop([.. failed.Select(member => member.Id)], $"{node.Name} is down");
         }
@@ -67,7 +79,7 @@ internal sealed class InMemoryGroup(string name, Lock gate)
         lock (gate)
         {
             member.End("this member has left");
-            if (_members.Remove(member))
+            if (Members.Remove(member))
             {
                 Stop([member.Id], $"a member on {member.Self.NodeName} leaves");
                 StartUnlessUnfenced();
@@ -79,7 +91,7 @@ internal sealed class InMemoryGroup(string name, Lock gate)
     {
         lock (gate)
         {
-            if (generation == _generation && _recovering.Remove(member) && _recovering.Count == 0)
+            if (generation == Generation && _recovering.Remove(member) && _recovering.Count == 0)
             {
                 Notify(new GroupChange.Ready(generation));
             }
@@ -88,29 +100,29 @@ internal sealed class InMemoryGroup(string name, Lock gate)
 
     private int FreeSlot()
     {
-        HashSet<int> used = [.. _members.Select(member => member.Self).Concat(_started).Select(member => member.Slot)];
+        HashSet<int> used = [.. Members.Concat(_started).Select(member => member.Self.Slot)];
         return Enumerable.Range(0, used.Count + 1).First(slot => !used.Contains(slot));
     }
 
     private void Stop(MemberId[] departed, string reason)
     {
         _recovering.Clear();
-        Notify(new GroupChange.Stopped(_generation, departed, reason));
+        Notify(new GroupChange.Stopped(Generation, departed, reason));
     }
 
     private void StartUnlessUnfenced()
     {
-        if (_unfenced.Count > 0 || _members.Count == 0)
+        if (_unfenced.Count > 0 || Members.Count == 0)
         {
             return;
         }
 
-        GroupMember[] before = _started;
-        _started = [.. _members.Select(member => member.Self).OrderBy(member => member.Slot)];
-        _generation = _generation.Next;
-        _recovering.UnionWith(_members);
-        Notify(new GroupChange.Started(_generation, _started, [.. before.Except(_started)]));
+        GroupMember[] departed = [.. _started.Select(each => each.Self).Where(was => !Members.Exists(now => now.Id == was.Id))];
+        _started = [.. Members.OrderBy(member => member.Self.Slot)];
+        Generation = Generation.Next;
+        _recovering.UnionWith(Members);
+        Notify(new GroupChange.Started(Generation, [.. _started.Select(member => member.Self)], departed));
     }
 
-    private void Notify(GroupChange change) => _members.ForEach(member => member.Notify(change));
+    private void Notify(GroupChange change) => Members.ForEach(member => member.Notify(change));
 }

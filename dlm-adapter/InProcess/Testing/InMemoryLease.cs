@@ -22,12 +22,14 @@ internal sealed class InMemoryLease : ILease
 
     public MonotonicTime ReadClock() => new(BootTime.Now.Nanoseconds + Volatile.Read(ref _aheadNs));
 
+    public void Advance(TimeSpan span) => Interlocked.Add(ref _aheadNs, span.Ticks * TimeSpan.NanosecondsPerTick);
+
     public void Lapse()
     {
         lock (_gate)
         {
             _hasLapsed = true;
-            Volatile.Write(ref _aheadNs, _aheadNs + Math.Max(0, _deadlineNs - ReadClock().Nanoseconds));
+            Interlocked.Add(ref _aheadNs, Math.Max(0, _deadlineNs - ReadClock().Nanoseconds));
         }
     }
 

@@ -13,7 +13,7 @@ internal sealed class InMemoryMember(InMemoryGroup group, GroupMember self) : IG
 
     public MemberId Id => Self.Id;
 
-    public GroupMember Self { get; } = self;
+    public GroupMember Self { get; set; } = self;
 
     public ChannelReader<GroupChange> Changes => _changes.Reader;
 

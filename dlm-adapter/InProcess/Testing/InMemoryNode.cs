@@ -11,7 +11,6 @@ namespace Cluster.Locks.InProcess.Testing;
 public sealed class InMemoryNode
 {
     private readonly InMemoryCluster _cluster;
-    private readonly InMemoryLease _lease = new();
     private int _joins;
 
     internal InMemoryNode(InMemoryCluster cluster, NodeId id, string name, Incarnation incarnation)
@@ -28,6 +27,8 @@ public sealed class InMemoryNode
     internal NodeId Id { get; }
 
     internal Incarnation Incarnation { get; }
+
+    internal InMemoryLease Lease { get; } = new();
 
     /// <summary>Guarded by the cluster's gate, as is <see cref="Spaces"/>.</summary>
     internal NodeLifeState State { get; set; } = NodeLifeState.Up;
@@ -54,8 +55,8 @@ public sealed class InMemoryNode
         LockSpace? space = null;
         try
         {
-            InMemoryClient client = new(_cluster, this, _lease);
-            space = await LockManager.JoinAsync(client, settings, network, _lease.ReadClock, cancellation).ConfigureAwait(false);
+            InMemoryClient client = new(_cluster, this);
+            space = await LockManager.JoinAsync(client, settings, network, Lease.ReadClock, cancellation).ConfigureAwait(false);
             lock (_cluster.Gate)
             {
                 _cluster.ThrowIfDisposed();
@@ -74,7 +75,7 @@ public sealed class InMemoryNode
     /// Lets the lease run out, as when the node loses quorum for a moment. Its members keep their locks, but
     /// <see cref="HeldLock.IsValid"/> is false, and until <see cref="RenewLease"/> they get no grant and make none.
     /// </summary>
-    public void LapseLease() => _lease.Lapse();
+    public void LapseLease() => Lease.Lapse();
 
     /// <summary>Gives the node its lease back. What waited for that is granted shortly afterwards.</summary>
     /// <exception cref="InvalidOperationException">The node has failed.</exception>
@@ -87,7 +88,7 @@ public sealed class InMemoryNode
                 throw new InvalidOperationException($"cannot renew the lease of node {Name}: it has failed; add another node");
             }
 
-            _lease.Renew();
+            Lease.Renew();
         }
     }
 
@@ -101,7 +102,7 @@ public sealed class InMemoryNode
         {
             if (State == NodeLifeState.Up)
             {
-                _lease.Lapse();
+                Lease.Lapse();
                 _cluster.Link.CutOff(Id);
                 _cluster.Change(this, NodeLifeState.Down);
             }

@@ -11,7 +11,7 @@ namespace Cluster.Locks.InProcess.Tests;
 [Tier(Tier.Full)]
 public sealed class HealthReportTests
 {
-    private readonly FakeCluster _cluster = new();
+    private readonly ScriptedCluster _cluster = new();
     private readonly ConcurrentQueue<MemberReport> _reports = new();
     private Action? _onLeaseRead;
     private Task _quorum = Task.CompletedTask;
@@ -34,7 +34,7 @@ public sealed class HealthReportTests
     [Fact]
     public async Task Reports_go_on_after_the_end_while_a_user_keeps_its_lock_and_while_the_leave_waits()
     {
-        FakeNode node = _cluster.AddNode("n1");
+        ScriptedNode node = _cluster.AddNode("n1");
         LockSpace space = await JoinAsync(node);
         HeldLock held = await space.LockAsync("r", LockMode.EX);
         node.Lease.End();
@@ -80,7 +80,7 @@ public sealed class HealthReportTests
         return Eventually.Holds(() => _reports.Count >= wanted, $"{count} reports {when}");
     }
 
-    private Task<LockSpace> JoinAsync(FakeNode node)
+    private Task<LockSpace> JoinAsync(ScriptedNode node)
     {
         IMembershipClient client = Interceptor.Around<IMembershipClient>(_cluster.Connect(node), (name, _, call) => name switch
         {

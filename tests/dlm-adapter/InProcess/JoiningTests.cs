@@ -11,7 +11,7 @@ public sealed class JoiningTests
     public async Task A_wrong_setting_is_refused_before_it_disturbs_anybody(int weight, int valueBlockSize, int deadlockSeconds)
     {
         await using TestCluster cluster = await TestCluster.StartAsync(1);
-        FakeNode node = cluster.Cluster.AddNode("n2");
+        ScriptedNode node = cluster.Cluster.AddNode("n2");
         LockSpaceSettings wrong = new()
         {
             Name = "s",

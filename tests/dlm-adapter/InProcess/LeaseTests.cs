@@ -18,7 +18,7 @@ public sealed class LeaseTests
         Assert.False(converted.IsCompleted);
         Assert.False(member.Space.Status.LeaseHeld);
         Assert.NotEmpty(member.Space.Status.WaitsFor);
-        member.Node.Lease.Renew(TimeSpan.FromHours(1));
+        member.Node.Lease.Renew();
         await using HeldLock granted = await Eventually.Ends(asked.AsTask(), "the lock after the renewal");
         await Eventually.Ends(converted.AsTask(), "the conversion after the renewal");
         Assert.True(held.IsValid);
@@ -41,7 +41,7 @@ public sealed class LeaseTests
         await Eventually.Holds(() => cluster[0].Space.Status.Counters.MessagesReceived > before, "a message to the frozen master");
         Assert.False(waiter.IsCompleted);
         Assert.False(round.IsCompleted);
-        cluster[0].Node.Lease.Renew(TimeSpan.FromHours(1));
+        cluster[0].Node.Lease.Renew();
         await Eventually.Ends(waiter, "the waiter after the renewal");
         await Eventually.Ends(round, "the other after the renewal");
     }
@@ -62,7 +62,7 @@ public sealed class LeaseTests
         await Assert.ThrowsAsync<LockNotAvailableException>(() => cluster[0].Lock("r", LockMode.CR, LockRequestOptions.NoQueue));
         await Eventually.Holds(() => Received(cluster[1]) > before, "the grant to arrive", cluster.Describe);
         Assert.False(waiter.IsCompleted);
-        cluster[1].Node.Lease.Renew(TimeSpan.FromHours(1));
+        cluster[1].Node.Lease.Renew();
         await Eventually.Ends(waiter, "the waiter after its renewal", cluster.Describe);
 
         static long Received(TestMember member) => member.Space.Status.Counters.MessagesReceived;

@@ -144,7 +144,7 @@ public sealed class QuickLockTests
         cluster[0].Node.Lease.RunOut();
         Assert.False(held.IsValid);
         Assert.False(cluster[0].Space.TryLock(Name, LockMode.PR, out _));
-        cluster[0].Node.Lease.Renew(TimeSpan.FromHours(1));
+        cluster[0].Node.Lease.Renew();
         Assert.True(held.IsValid);
         Assert.True(cluster[0].Space.TryLock(Name, LockMode.PR, out QuickLock second));
         second.Unlock();

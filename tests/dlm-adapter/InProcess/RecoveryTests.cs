@@ -163,8 +163,7 @@ public sealed class RecoveryTests
         await using TestCluster cluster = await TestCluster.StartAsync(1);
         await using HeldLock held = await cluster[0].Lock("r", LockMode.EX);
         cluster[0].Node.FailAcknowledgements(2);
-        cluster.Cluster.Stop("s", "quorum lost");
-        cluster.Cluster.Restart("s");
+        cluster.Cluster.Restart("s", "quorum lost");
         await cluster.UntilReadyAsync();
         Assert.True(held.IsValid);
         Assert.Equal(2, cluster[0].Logger.Count(4117));

@@ -10,7 +10,7 @@ internal sealed class TestCluster : IAsyncDisposable
     {
     }
 
-    public FakeCluster Cluster { get; } = new();
+    public ScriptedCluster Cluster { get; } = new();
 
     public List<TestMember> Members { get; } = [];
 
@@ -31,7 +31,7 @@ internal sealed class TestCluster : IAsyncDisposable
 
     public async Task<TestMember> AddAsync(bool sendsKey = true)
     {
-        FakeNode node = Cluster.AddNode($"n{Members.Count + 1}");
+        ScriptedNode node = Cluster.AddNode($"n{Members.Count + 1}");
         node.SendsKeys = sendsKey;
         TestMember member = await TestMember.JoinAsync(Cluster, node);
         Members.Add(member);

@@ -12,7 +12,7 @@ internal sealed class TestMember : IAsyncDisposable
 {
     private readonly MemberNetwork _network;
 
-    private TestMember(FakeNode node, MemberNetwork network, TcpCut wire, LockSpace space, CapturingLogger logger)
+    private TestMember(ScriptedNode node, MemberNetwork network, TcpCut wire, LockSpace space, CapturingLogger logger)
     {
         Node = node;
         _network = network;
@@ -21,7 +21,7 @@ internal sealed class TestMember : IAsyncDisposable
         Logger = logger;
     }
 
-    public FakeNode Node { get; }
+    public ScriptedNode Node { get; }
 
     public TcpCut Wire { get; }
 
@@ -42,11 +42,11 @@ internal sealed class TestMember : IAsyncDisposable
     /// <summary>When set, new connections over <see cref="Wire"/> lead there.</summary>
     public IPEndPoint? Detour { get; set; }
 
-    public static Task<TestMember> JoinAsync(FakeCluster cluster, string node, string space = "s", int valueBlockSize = 32) =>
+    public static Task<TestMember> JoinAsync(ScriptedCluster cluster, string node, string space = "s", int valueBlockSize = 32) =>
         JoinAsync(cluster, cluster.AddNode(node), space, valueBlockSize);
 
     public static async Task<TestMember> JoinAsync(
-        FakeCluster cluster, FakeNode joined, string space = "s", int valueBlockSize = 32)
+        ScriptedCluster cluster, ScriptedNode joined, string space = "s", int valueBlockSize = 32)
     {
         CapturingLogger logger = new();
         MemberNetwork network = MemberNetwork.Listen(new IPEndPoint(IPAddress.Loopback, 0), joined.Id, logger);
@@ -63,7 +63,7 @@ internal sealed class TestMember : IAsyncDisposable
             cluster.Connect(joined),
             settings,
             network,
-            () => Volatile.Read(ref member)?.ReadClock() ?? joined.Clock.Now,
+            () => Volatile.Read(ref member)?.ReadClock() ?? joined.Now,
             CancellationToken.None);
         Volatile.Write(ref member, new TestMember(joined, network, wire, lockSpace, logger));
         return member;
@@ -88,7 +88,7 @@ internal sealed class TestMember : IAsyncDisposable
     private MonotonicTime ReadClock()
     {
         BeforeInput?.Invoke();
-        return ClockFailure is { } failure ? throw failure : Node.Clock.Now;
+        return ClockFailure is { } failure ? throw failure : Node.Now;
     }
 
     public async ValueTask DisposeAsync()

@@ -120,7 +120,7 @@ public sealed class UnrecordedGrantTests
 
         for (int second = 0; second < 25; second++)
         {
-            cluster[0].Node.Clock.MoveTo(cluster[0].Node.Clock.Now + TimeSpan.FromSeconds(1));
+            cluster[0].Node.Inner.Lease.Advance(TimeSpan.FromSeconds(1));
             int steps = 0;
             cluster[0].BeforeInput = () => Interlocked.Increment(ref steps);
             await Eventually.Holds(() => Volatile.Read(ref steps) > 0, "a tick");
@@ -141,7 +141,7 @@ public sealed class UnrecordedGrantTests
         cluster[0].Node.Lease.RunOut();
         Task<HeldLock> asked = cluster[0].Lock("r", LockMode.EX);
         Assert.False(asked.IsCompleted);
-        cluster[0].Node.Lease.Renew(TimeSpan.FromHours(1));
+        cluster[0].Node.Lease.Renew();
         await Eventually.Ends(asked, "the lock after the renewal");
     }
 

@@ -10,7 +10,7 @@ public sealed class ControlLoopTests : IDisposable
     private static readonly KernelEffect.Answer s_done = new("fs");
     private static readonly KernelEffect.Start s_start = new("fs");
 
-    private readonly FakeCluster _cluster = new();
+    private readonly ScriptedCluster _cluster = new();
     private readonly ControlledNode _one;
     private readonly ControlledNode _two;
 

@@ -16,18 +16,18 @@ internal sealed class ControlledNode : IKernel, ISpaceCompanion, IDisposable
 {
     private readonly TemporaryFolder _folder = new();
     private readonly ConcurrentQueue<object> _calls = [];
-    private readonly FakeCluster _cluster;
+    private readonly ScriptedCluster _cluster;
     private readonly string _address;
     private KernelSurvey _survey = new([], []);
 
-    public ControlledNode(FakeCluster cluster, string name, string address)
+    public ControlledNode(ScriptedCluster cluster, string name, string address)
     {
         (_cluster, _address) = (cluster, address);
         Node = cluster.AddNode(name);
         Loop = Start();
     }
 
-    public FakeNode Node { get; }
+    public ScriptedNode Node { get; }
 
     public ControlLoop Loop { get; private set; }
 

@@ -11,7 +11,7 @@ internal sealed class RangeCluster : IAsyncDisposable
     public const string InProcess = "in-process";
     public const string Lockd = "lockd";
 
-    private readonly List<(ILockSpace Space, FakeNode Node)> _users = [];
+    private readonly List<(ILockSpace Space, ScriptedNode Node)> _users = [];
     private readonly List<IAsyncDisposable> _failed = [];
     private InProcessCluster? _members;
     private LockdCluster? _servers;
@@ -20,7 +20,7 @@ internal sealed class RangeCluster : IAsyncDisposable
 
     public ILockSpace this[int index] => _users[index].Space;
 
-    public FakeNode NodeOf(int index) => _users[index].Node;
+    public ScriptedNode NodeOf(int index) => _users[index].Node;
 
     public static async Task<RangeCluster> StartAsync(string manager, int nodes)
     {

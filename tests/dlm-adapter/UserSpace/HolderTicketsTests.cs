@@ -12,7 +12,7 @@ public sealed class HolderTicketsTests
     [Fact]
     public async Task A_process_is_registered_again_only_after_its_release_is_answered()
     {
-        FakeCluster cluster = new();
+        ScriptedCluster cluster = new();
         await using HolderDaemon daemon = new(cluster.Connect(cluster.AddNode("n1")));
         IGroupMembership group = await daemon.JoinGroupAsync(new GroupJoinOptions("s", "127.0.0.1:1"), CancellationToken.None);
         HolderTickets tickets = new(daemon, group, new CapturingLogger(), CancellationToken.None);

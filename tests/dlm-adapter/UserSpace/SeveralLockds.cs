@@ -13,9 +13,9 @@ internal sealed class SeveralLockds : IAsyncDisposable
     private readonly List<Lockd> _lockds = [];
     private readonly ConcurrentBag<LockdClient> _clients = [];
 
-    public FakeCluster Cluster { get; } = new();
+    public ScriptedCluster Cluster { get; } = new();
 
-    public List<FakeNode> Nodes { get; } = [];
+    public List<ScriptedNode> Nodes { get; } = [];
 
     public CapturingLogger Logger { get; } = new();
 

@@ -8,11 +8,7 @@ internal sealed class TestCluster : IAsyncDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("lockd-");
 
-    private TestCluster()
-    {
-    }
-
-    public FakeCluster Cluster { get; } = new();
+    public ScriptedCluster Cluster { get; } = new();
 
     public List<TestNode> Nodes { get; } = [];
 

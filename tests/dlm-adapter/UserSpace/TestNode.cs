@@ -11,7 +11,7 @@ internal sealed class TestNode : IAsyncDisposable
 {
     private readonly List<LockdClient> _clients = [];
 
-    private TestNode(FakeNode node, Lockd lockd, string socket, CapturingLogger logger, TcpCut wire)
+    private TestNode(ScriptedNode node, Lockd lockd, string socket, CapturingLogger logger, TcpCut wire)
     {
         Node = node;
         Lockd = lockd;
@@ -20,7 +20,7 @@ internal sealed class TestNode : IAsyncDisposable
         Wire = wire;
     }
 
-    public FakeNode Node { get; }
+    public ScriptedNode Node { get; }
 
     public Lockd Lockd { get; }
 
@@ -30,9 +30,10 @@ internal sealed class TestNode : IAsyncDisposable
 
     public TcpCut Wire { get; }
 
-    public static async Task<TestNode> StartAsync(FakeCluster cluster, string name, string folder, params string[] spaces)
+    public static async Task<TestNode> StartAsync(
+        ScriptedCluster cluster, string name, string folder, string[] spaces, Membership.Protocol.Evidence? evidence = null)
     {
-        FakeNode node = cluster.AddNode(name);
+        ScriptedNode node = cluster.AddNode(name);
         CapturingLogger logger = new();
         Lockd? lockd = null;
         TcpCut wire = new(() => lockd?.MemberEndPoint ?? throw new SocketException((int)SocketError.ConnectionRefused));
@@ -45,6 +46,7 @@ internal sealed class TestNode : IAsyncDisposable
             FarewellTimeout = TimeSpan.FromMilliseconds(300), // some clients live on and never give up anything
             MaxQueuedBytes = 1024 * 1024,
         };
+        settings = settings with { RequiredEvidence = evidence ?? settings.RequiredEvidence };
         lockd = await Lockd.StartAsync(cluster.Connect(node), settings, logger, CancellationToken.None);
         return new TestNode(node, lockd, settings.ClientSocket, logger, wire);
     }

@@ -14,24 +14,17 @@ internal sealed class TrackedNode : IAsyncDisposable
     private readonly List<LockdClient> _clients = [];
     private readonly LockdSettings _settings;
 
-    private TrackedNode(TestCluster others, Func<LockdSettings, LockdSettings>? adjust)
+    private TrackedNode(TestCluster others, LockdSettings settings)
     {
         Others = others;
         Node = others.Cluster.AddNode("tracked");
         Daemon = new HolderDaemon(others.Cluster.Connect(Node));
-        LockdSettings settings = new()
-        {
-            ClientSocket = Path.Combine(others.Folder, "tracked.sock"),
-            Listen = new IPEndPoint(IPAddress.Loopback, 0),
-            Spaces = ["s"],
-            FarewellTimeout = TimeSpan.FromMilliseconds(50),
-        };
-        _settings = adjust?.Invoke(settings) ?? settings;
+        _settings = settings;
     }
 
     public TestCluster Others { get; }
 
-    public FakeNode Node { get; }
+    public ScriptedNode Node { get; }
 
     public HolderDaemon Daemon { get; }
 
@@ -43,7 +36,20 @@ internal sealed class TrackedNode : IAsyncDisposable
 
     public static async Task<TrackedNode> StartAsync(Func<LockdSettings, LockdSettings>? adjust = null)
     {
-        TrackedNode node = new(await TestCluster.StartAsync(1), adjust);
+        TestCluster others = new();
+        LockdSettings settings = new()
+        {
+            ClientSocket = Path.Combine(others.Folder, "tracked.sock"),
+            Listen = new IPEndPoint(IPAddress.Loopback, 0),
+            Spaces = ["s"],
+            FarewellTimeout = TimeSpan.FromMilliseconds(50),
+        };
+        settings = adjust?.Invoke(settings) ?? settings;
+
+        // All members of a group require the same evidence.
+        others.Nodes.Add(await TestNode.StartAsync(others.Cluster, "n1", others.Folder, [], settings.RequiredEvidence));
+        await others.UntilReadyAsync();
+        TrackedNode node = new(others, settings);
         await node.StartLockdAsync();
         await Eventually.Holds(() => node.Others.Cluster.IsReady("s", 2), "both members to be ready");
         return node;

@@ -49,16 +49,16 @@ public sealed class DefaultAddressTests
     public void A_wildcard_is_advertised_as_the_address_of_the_node(string listener, string addresses, string advertised) =>
         Assert.Equal(advertised, NodeAddresses.ToAdvertise(IPEndPoint.Parse(listener), Connect(new(), addresses).Current));
 
-    private static FakeClient Connect(FakeCluster cluster, string addresses)
+    private static ScriptedClient Connect(ScriptedCluster cluster, string addresses)
     {
-        FakeNode node = cluster.AddNode("n1");
+        ScriptedNode node = cluster.AddNode("n1");
         node.Addresses = addresses.Split(' ', StringSplitOptions.RemoveEmptyEntries);
         return cluster.Connect(node);
     }
 
     private static async Task<IPAddress> JoinAsync(string addresses, LockSpaceSettings settings)
     {
-        FakeCluster cluster = new();
+        ScriptedCluster cluster = new();
         await using LockSpace space = await LockManager.JoinAsync(Connect(cluster, addresses), settings);
         return IPEndPoint.Parse(Assert.Single(cluster.MembersOf("s")).Endpoint).Address;
     }

@@ -72,24 +72,24 @@ public sealed class EncryptionTests
     [InlineData(true)]
     public async Task What_a_joiner_sends_before_its_start_is_seen_waits_for_that_start(bool isConnected)
     {
-        FakeCluster cluster = new();
-        (FakeNode n1, FakeNode n2) = (cluster.AddNode("n1"), cluster.AddNode("n2"));
+        ScriptedCluster cluster = new();
+        (ScriptedNode n1, ScriptedNode n2) = (cluster.AddNode("n1"), cluster.AddNode("n2"));
         CapturingLogger log = new();
         await using MemberNetwork first = MemberNetwork.Listen(new IPEndPoint(IPAddress.Loopback, 0), n1.Id, log);
         await using MemberNetwork second = MemberNetwork.Listen(new IPEndPoint(IPAddress.Loopback, 0), n2.Id, log);
         await using TcpCut wire = new(() => first.EndPoint);
-        Task<LockSpace> Join(FakeNode node, string name, Func<MonotonicTime> clock) => LockManager.JoinAsync(
+        Task<LockSpace> Join(ScriptedNode node, string name, Func<MonotonicTime> clock) => LockManager.JoinAsync(
             cluster.Connect(node),
             new LockSpaceSettings { Name = name, Logger = log, Advertise = node == n1 ? wire.EndPoint.ToString() : null },
             node == n1 ? first : second,
             clock,
             CancellationToken.None);
 
-        await using LockSpace? other1 = isConnected ? await Join(n1, "other", () => n1.Clock.Now) : null;
-        await using LockSpace? other2 = isConnected ? await Join(n2, "other", () => n2.Clock.Now) : null;
+        await using LockSpace? other1 = isConnected ? await Join(n1, "other", () => n1.Now) : null;
+        await using LockSpace? other2 = isConnected ? await Join(n2, "other", () => n2.Now) : null;
         await Eventually.Holds(() => !isConnected || cluster.IsReady("other", 2), "the other space", log.ToString);
 
-        MonotonicTime now = n1.Clock.Now;
+        MonotonicTime now = n1.Now;
         await using LockSpace present = await Join(n1, "s", () => now);
         await Eventually.Holds(() => cluster.IsReady("s", 1), "the first member", log.ToString);
         n1.HoldBackChanges();

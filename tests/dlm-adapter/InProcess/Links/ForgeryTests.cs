@@ -54,7 +54,7 @@ public sealed class ForgeryTests
     {
         await using TestCluster cluster = await TestCluster.StartAsync(1);
         await cluster.AddAsync(sendsKey: node == 2);
-        FakeNode third = node == 2 ? cluster[1].Node : cluster.Cluster.AddNode("n3");
+        ScriptedNode third = node == 2 ? cluster[1].Node : cluster.Cluster.AddNode("n3");
         third.SendsKeys = false;
         cluster.Members.Add(await TestMember.JoinAsync(cluster.Cluster, third));
         await cluster.UntilReadyAsync();

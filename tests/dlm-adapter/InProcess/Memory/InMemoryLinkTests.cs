@@ -13,16 +13,16 @@ public sealed class InMemoryLinkTests
     [Fact]
     public async Task Members_on_the_link_do_not_connect_to_each_other_and_reach_the_rest_by_TCP()
     {
-        FakeCluster cluster = new();
+        ScriptedCluster cluster = new();
         CapturingLogger log = new();
         InMemoryLink link = new();
         List<MemberNetwork> networks = [];
         Task<LockSpace> JoinAsync(InMemoryLink on)
         {
-            FakeNode node = cluster.AddNode($"n{networks.Count + 1}");
+            ScriptedNode node = cluster.AddNode($"n{networks.Count + 1}");
             networks.Add(MemberNetwork.Listen(new IPEndPoint(IPAddress.Loopback, 0), node.Id, log));
             LockSpaceSettings settings = s_settings with { Link = on, Logger = log };
-            return LockManager.JoinAsync(cluster.Connect(node), settings, networks[^1], () => node.Clock.Now, default);
+            return LockManager.JoinAsync(cluster.Connect(node), settings, networks[^1], () => node.Now, default);
         }
 
         await using LockSpace one = await JoinAsync(link);

@@ -154,7 +154,7 @@ public sealed class RestartTests
         await using RestartingCluster cluster = await RestartingCluster.StartAsync(1);
         HeldLock held = await (await cluster[0].ConnectAsync()).LockAsync("r", LockMode.EX);
         await cluster[0].StopAsync(isKilled: true);
-        FakeNode node = cluster.Cluster.AddNode("old");
+        ScriptedNode node = cluster.Cluster.AddNode("old");
         await using MemberNetwork network =
             MemberNetwork.Listen(new IPEndPoint(IPAddress.Loopback, 0), node.Id, NullLogger.Instance);
         LockSpaceHostOptions options = new()
@@ -188,7 +188,7 @@ public sealed class RestartTests
         await using RestartingCluster cluster = await RestartingCluster.StartAsync(1);
         LockdClient client = await cluster[0].ConnectAsync();
         HeldLock held = await client.LockAsync("r", LockMode.EX);
-        FakeNode node = cluster.Cluster.AddNode("old");
+        ScriptedNode node = cluster.Cluster.AddNode("old");
         await using MemberNetwork network =
             MemberNetwork.Listen(new IPEndPoint(IPAddress.Loopback, 0), node.Id, NullLogger.Instance);
         LockSpaceHostOptions options = new()

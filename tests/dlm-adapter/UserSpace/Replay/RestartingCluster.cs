@@ -10,7 +10,7 @@ internal sealed class RestartingCluster : IAsyncDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("lockd-");
 
-    public FakeCluster Cluster { get; } = new();
+    public ScriptedCluster Cluster { get; } = new();
 
     public List<Node> Nodes { get; } = [];
 
@@ -29,7 +29,7 @@ internal sealed class RestartingCluster : IAsyncDisposable
                 FarewellTimeout = TimeSpan.FromMilliseconds(100),
                 ReplayWindow = TimeSpan.FromMinutes(5),
             };
-            FakeNode machine = cluster.Cluster.AddNode($"n{i}");
+            ScriptedNode machine = cluster.Cluster.AddNode($"n{i}");
             HolderDaemon daemon = new(cluster.Cluster.Connect(machine));
             machine.HasLeftHolders = group => daemon.Waiting.Contains(group);
             cluster.Nodes.Add(new Node(machine, daemon, adjust?.Invoke(settings) ?? settings));
@@ -52,11 +52,11 @@ internal sealed class RestartingCluster : IAsyncDisposable
         _folder.Delete(recursive: true);
     }
 
-    internal sealed class Node(FakeNode machine, HolderDaemon daemon, LockdSettings settings) : IAsyncDisposable
+    internal sealed class Node(ScriptedNode machine, HolderDaemon daemon, LockdSettings settings) : IAsyncDisposable
     {
         private readonly List<LockdClient> _clients = [];
 
-        public FakeNode Machine => machine;
+        public ScriptedNode Machine => machine;
 
         public HolderDaemon Daemon => daemon;
 

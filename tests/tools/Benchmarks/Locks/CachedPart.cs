@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Net;
 using Cluster.Locks;
 using Cluster.Locks.Contract;
-using Cluster.Locks.Tests.Support;
+using Cluster.Locks.InProcess.Testing;
 using Cluster.Locks.UserSpace.Client;
 using Cluster.Locks.UserSpace.Server;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -31,7 +31,7 @@ internal static class CachedPart
 
     public static async Task<CachedReport> RunAsync(LocksOptions options, string folder)
     {
-        FakeCluster cluster = new();
+        await using InMemoryCluster cluster = new();
         LockdSettings settings = new()
         {
             ClientSocket = Path.Combine(folder, "cached.sock"),
@@ -39,7 +39,7 @@ internal static class CachedPart
             Spaces = ["bench"],
         };
         await using Lockd lockd =
-            await Lockd.StartAsync(cluster.Connect(cluster.AddNode("n1")), settings, NullLogger.Instance, default);
+            await Lockd.StartAsync(new InMemoryClient(cluster, cluster.AddNode("n1")), settings, NullLogger.Instance, default);
         LockdClient client = await LockdClient.ConnectAsync(settings.ClientSocket, "bench");
         await using LockCache cache = new(client);
         await MeanNsAsync(cache, LockMode.EX, options.Each * 2); // until it is compiled in full

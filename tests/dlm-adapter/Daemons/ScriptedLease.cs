@@ -1,0 +1,22 @@
+using Cluster.Client;
+using Cluster.Consensus;
+using Cluster.Locks.InProcess.Testing;
+
+namespace Cluster.Locks.Tests.Support;
+
+/// <summary>An <see cref="InMemoryLease"/> that can also be withdrawn before its deadline.</summary>
+internal sealed class ScriptedLease(InMemoryLease inner) : ILease
+{
+    private volatile bool _ended;
+
+    public MonotonicTime Deadline => inner.Deadline;
+
+    public bool IsHeld => !_ended && inner.IsHeld;
+
+    public void RunOut() => inner.Lapse();
+
+    public void Renew() => inner.Renew();
+
+    /// <summary>The node's incarnation is over.</summary>
+    public void End() => _ended = true;
+}
