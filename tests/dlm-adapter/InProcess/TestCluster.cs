@@ -6,6 +6,8 @@ namespace Cluster.Locks.InProcess.Tests;
 /// <summary>A lock space over several members in this process.</summary>
 internal sealed class TestCluster : IAsyncDisposable
 {
+    private int _nodes;
+
     private TestCluster()
     {
     }
@@ -31,7 +33,7 @@ internal sealed class TestCluster : IAsyncDisposable
 
     public async Task<TestMember> AddAsync(bool sendsKey = true)
     {
-        ScriptedNode node = Cluster.AddNode($"n{Members.Count + 1}");
+        ScriptedNode node = Cluster.AddNode($"n{++_nodes}");
         node.SendsKeys = sendsKey;
         TestMember member = await TestMember.JoinAsync(Cluster, node);
         Members.Add(member);
