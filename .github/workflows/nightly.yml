@@ -75,3 +75,4 @@ jobs:
           global-json-file: global.json
       # Each run has a range of a million seeds to itself, and a re-run repeats them.
       - run: ./cluster sim --seeds 5000 --from "$((10 ** 9 + GITHUB_RUN_NUMBER * 10 ** 6))"
+      - run: ./cluster sim --locks --seeds 2000 --from "$((10 ** 9 + GITHUB_RUN_NUMBER * 10 ** 6))"
