@@ -15,8 +15,8 @@ public sealed class DryRunTests
         "unfence n2 --reason test",
         "drain n2 --who ada --wait",
         "nodes add n4 --address 10.0.0.4:7101 --who ada",
-        "nodes remove n3 --who ada",
-        "nodes replace n3 --who ada",
+        "nodes remove n5 --who ada",
+        "nodes replace n5 --who ada",
         "token issue --who ada",
         "leave n1 --who ada",
         "maintenance n2 --who ada",
@@ -27,6 +27,7 @@ public sealed class DryRunTests
     public async Task It_ends_with_what_the_daemon_would_answer(string change)
     {
         await using ApiFixture api = await ApiFixture.StartAsync();
+        api.Cluster.Nodes.Add(FakeCluster.Node(5, "n5", Contract.NodeState.Left) with { Voting = false });
         string before = api.Cluster.Picture();
         var person = new Terminal(api.Address.ToString());
         Assert.Equal(0, await person.RunAsync([.. change.Split(' '), "--dry-run"]));

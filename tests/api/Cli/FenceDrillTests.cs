@@ -12,7 +12,7 @@ public sealed class FenceDrillTests
     [Fact]
     public async Task A_drill_is_followed_to_its_end_and_each_step_is_printed_once()
     {
-        await using ApiFixture api = await ApiFixture.StartAsync();
+        await using ApiFixture api = await ApiFixture.StartAsync(WithDeviceAtLevel2());
         api.Cluster.OnDrillRead = drill =>
         {
             drill.Steps.Add(new DrillEntry { Text = $"step {drill.Steps.Count}" });
@@ -37,7 +37,7 @@ public sealed class FenceDrillTests
     [Fact]
     public async Task A_failed_drill_exits_with_1_and_names_phase_cause_and_remedy()
     {
-        await using ApiFixture api = await ApiFixture.StartAsync();
+        await using ApiFixture api = await ApiFixture.StartAsync(WithDeviceAtLevel2());
         api.Cluster.OnDrillRead = drill =>
             (drill.Result, drill.Phase, drill.Cause, drill.Remedy) =
                 (DrillResult.DrillFailed, DrillPhase.DrillChecking, "why", "how");
@@ -65,7 +65,7 @@ public sealed class FenceDrillTests
     [InlineData("fence n2 --drill --dry-run", 0, "Nothing was changed.")]
     public async Task Nothing_is_submitted(string line, int code, string part)
     {
-        await using ApiFixture api = await ApiFixture.StartAsync();
+        await using ApiFixture api = await ApiFixture.StartAsync(WithDeviceAtLevel2());
         var terminal = new Terminal(api.Address.ToString());
 
         Assert.Equal(code, await terminal.RunAsync(line.Split(' ')));
@@ -91,5 +91,13 @@ public sealed class FenceDrillTests
 
         Assert.Contains("level 1: 2023-11-14", after.Out, StringComparison.Ordinal);
         Assert.Contains("failed while draining: why; how", after.Out, StringComparison.Ordinal);
+    }
+
+    private static FakeCluster WithDeviceAtLevel2()
+    {
+        var cluster = new FakeCluster();
+        FenceDeviceConfig bmc = new() { Name = "bmc-n2", Agent = "ipmi", Level = 2, Targets = new() { Names = { "n2" } } };
+        cluster.Devices.Add(bmc.Name, new(bmc, 17, "ada", 0));
+        return cluster;
     }
 }

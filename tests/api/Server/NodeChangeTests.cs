@@ -92,9 +92,10 @@ public sealed class NodeChangeTests
     public async Task So_are_switches_and_the_removal(string method, string path, string? body)
     {
         await using ApiFixture api = await ApiFixture.StartAsync();
+        api.Cluster.Nodes[1] = api.Cluster.Nodes[1] with { State = Contract.NodeState.Left };
         using HttpResponseMessage read = await api.Client.GetAsync("/v1/nodes/n2");
         string tag = read.Headers.ETag!.Tag;
-        using HttpResponseMessage other = await IfMatchAsync(api, tag);
+        using HttpResponseMessage other = await IfMatchAsync(api, tag, body: """{"who":"Ada","labels":{"rack":"b"}}""");
         using HttpResponseMessage late = await IfMatchAsync(api, tag, method, path, body);
         await ApiFixture.AssertProblemAsync(late, 412, "changed-meanwhile");
         using HttpResponseMessage present = await IfMatchAsync(api, other.Headers.ETag!.Tag, method, path, body);
@@ -150,6 +151,7 @@ public sealed class NodeChangeTests
     public async Task Removing_a_node_needs_its_name_twice_and_somebodys_name()
     {
         await using ApiFixture api = await ApiFixture.StartAsync();
+        api.Cluster.Nodes[2] = api.Cluster.Nodes[2] with { State = Contract.NodeState.Left };
         using HttpResponseMessage unconfirmed = await api.SendAsync(HttpMethod.Delete, "/v1/nodes/n3?who=Ada");
         await ApiFixture.AssertProblemAsync(unconfirmed, 400, "invalid-parameter");
         using HttpResponseMessage nobody = await api.SendAsync(HttpMethod.Delete, "/v1/nodes/n3?confirm=n3");

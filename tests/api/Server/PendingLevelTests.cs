@@ -28,15 +28,15 @@ public sealed class PendingLevelTests
     }
 
     [Theory]
-    [InlineData(FeatureLevels.Understood, """{"who":"Ada","labels":{"rack":"r1"}}""")]
-    [InlineData(FeatureLevels.Baseline, WideLabel)]
-    public async Task The_state_judges_a_write_that_waiting_would_not_help(uint supported, string body)
+    [InlineData(FeatureLevels.Understood, """{"who":"Ada","labels":{"rack":"r1"}}""", HttpStatusCode.OK)]
+    [InlineData(FeatureLevels.Baseline, WideLabel, HttpStatusCode.Conflict)]
+    public async Task The_state_judges_a_write_that_waiting_would_not_help(uint supported, string body, HttpStatusCode status)
     {
         await using ApiFixture api = await StartAsync(supported);
 
         using HttpResponseMessage response = await api.SendAsync(HttpMethod.Patch, "/v1/nodes/n2", body);
 
-        Assert.Equal(HttpStatusCode.OK, response.StatusCode);
+        Assert.Equal(status, response.StatusCode);
         Assert.Single(api.Cluster.Commands);
     }
 

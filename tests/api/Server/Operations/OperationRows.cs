@@ -54,12 +54,23 @@ internal static class OperationRows
 
         Write("POST /v1/nodes", "/v1/nodes", 201, """{"who":"ada","name":"n4","addresses":["10.0.0.4:7101"],"labels":{"rack":"b7"}}""", """{"who":"ada","name":"N 4","addresses":["10.0.0.4:7101"]}"""),
         Write("PATCH /v1/nodes/{name}", "/v1/nodes/n2", 200, """{"who":"ada","labels":{"rack":"b7"}}""", """{"who":"ada","votes":"many"}""", "bad-json"),
-        new("DELETE /v1/nodes/{name}", "/v1/nodes/n3?who=ada&confirm=n3", 200) { BadQuery = "?who=ada&confirm=n2" },
+        new("DELETE /v1/nodes/{name}", "/v1/nodes/n3?who=ada&confirm=n3", 200)
+        {
+            BadQuery = "?who=ada&confirm=n2",
+            Before = cluster =>
+            {
+                cluster.Nodes[2] = cluster.Nodes[2] with { State = NodeState.Left };
+                cluster.Peers[3] = FakeCluster.Link(3, TimeSpan.Zero);
+            },
+        },
         Write("POST /v1/nodes/{name}/drain", "/v1/nodes/n2/drain", 200, """{"who":"ada","on":true}""", "{}"),
         Write("POST /v1/nodes/{name}/maintenance", "/v1/nodes/n2/maintenance", 200, """{"who":"ada","on":true}""", """{"who":" "}"""),
         Write("POST /v1/nodes/{name}/leave", "/v1/nodes/n1/leave", 202, """{"who":"ada"}""", "{}") with { Before = cluster => cluster.Groups.Clear() },
         Write("POST /v1/nodes/{name}/fence", "/v1/nodes/n2/fence", 202, """{"reason":"its disk controller hangs","who":"ada","kind":"reboot"}""", """{"kind":"reboot"}"""),
-        Write("POST /v1/nodes/{name}/fence-drill", "/v1/nodes/n2/fence-drill", 202, """{"level":1,"who":"ada"}""", """{"level":10}"""),
+        Write("POST /v1/nodes/{name}/fence-drill", "/v1/nodes/n2/fence-drill", 202, """{"level":1,"who":"ada"}""", """{"level":10}""") with
+        {
+            Before = cluster => cluster.Replace(cluster.Operations[^1] with { Phase = FenceOperationPhase.Closed }),
+        },
         Write("POST /v1/nodes/{name}/unfence", "/v1/nodes/n2/unfence", 202, """{"reason":"the switch port was replaced"}""", "{}"),
         Write(
             "POST /v1/nodes/{name}/confirm-fenced", "/v1/nodes/n3/confirm-fenced", 200, """{"who":"ada","note":"I pulled its plugs","node":"n3"}""", """{"who":"ada","node":"n2"}""") with

@@ -16,6 +16,7 @@ public sealed class RequiredInputTests
         "POST /v1/join token",
         "PUT /v1/fencing/devices/{name} device.parameters",
         "PUT /v1/fencing/devices/{name} device.targets.names",
+        "PUT /v1/fencing/topology levels.targets.names",
     ];
 
     [Fact]

@@ -13,6 +13,8 @@ internal sealed partial class FakeCluster
     /// <summary>Changes the running drill before each read.</summary>
     public Action<FenceDrill>? OnDrillRead { get; set; }
 
+    private ulong NextDrillId => 70 + (ulong)Drills.Count;
+
     public Task<DrillsView> ReadDrillsAsync(CancellationToken cancellation)
     {
         lock (_gate)
@@ -33,7 +35,7 @@ internal sealed partial class FakeCluster
         DrillDevice bmc = new() { Name = $"bmc-n{open.Node}" };
         FenceDrill drill = new()
         {
-            Id = 70 + (ulong)Drills.Count,
+            Id = NextDrillId,
             Request = open,
             Level = new DrillLevel { Number = Math.Max(open.Level, 1), Devices = { bmc } },
             Steps = { new DrillEntry { Text = $"draining n{open.Node}" } },

@@ -56,21 +56,19 @@ internal sealed partial class FakeCluster
                 Missing = [.. Missing],
                 Plan = Plan,
                 Topology = Topology,
+                FeatureLevel = FeatureLevel,
+                _saved = _saved,
                 _nextId = _nextId,
                 _version = _version,
             };
             copy._operations.AddRange(_operations);
             copy.Tokens.AddRange(Tokens);
+            copy.Drills.AddRange(Drills);
             copy.Settings.Clear();
             copy.Settings.AddRange(Settings);
             foreach ((string name, KnownDevice device) in Devices)
             {
                 copy.Devices.Add(name, device);
-            }
-
-            foreach ((string key, (string Request, ulong Operation) known) in _keys)
-            {
-                copy._keys.Add(key, known);
             }
 
             return copy;

@@ -11,13 +11,12 @@ using FenceKind = Cluster.Api.Contract.FenceKind;
 
 namespace Cluster.Api.Server.Tests.Support;
 
-/// <summary>A cluster of three nodes that does what it is told. Counts what it is asked to change.</summary>
+/// <summary>A cluster of three nodes whose documents the test arranges. Counts what it is asked to change.</summary>
 internal sealed partial class FakeCluster : ICluster
 {
     private readonly Lock _gate = new();
-    private readonly List<FenceOperationDocument> _operations = [];
-    private readonly Dictionary<string, (string Request, ulong Operation)> _keys = [];
     private readonly List<ClusterEvent> _events = [];
+    private List<FenceOperationDocument> _operations = [];
     private TaskCompletionSource _more = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private ulong _nextId = 41;
     private FenceOperationDocument? _once;
@@ -30,6 +29,11 @@ internal sealed partial class FakeCluster : ICluster
     }
 
     public string Name { get; init; } = "test";
+
+    /// <summary>The node that answers.</summary>
+    public string Self { get; set; } = "n1";
+
+    public string Version { get; set; } = "0.1.0";
 
     public List<NodeDocument> Nodes { get; set; }
 
@@ -51,7 +55,7 @@ internal sealed partial class FakeCluster : ICluster
 
     public EventPosition DroppedThrough { get; set; }
 
-    /// <summary>When set, answers instead of the built-in behaviour.</summary>
+    /// <summary>When set, answers instead of the replicated state.</summary>
     public Func<Command, CancellationToken, Task<CommandOutcome>>? OnSubmit { get; set; }
 
     /// <summary>What members of groups answer; it may throw.</summary>
@@ -79,7 +83,7 @@ internal sealed partial class FakeCluster : ICluster
     public List<SettingsView> Settings { get; } =
         [new SettingsView(1, ClusterSettings.Default, new Membership.Protocol.Settings(), "configuration of n1", 1_700_000_000_000)];
 
-    public List<KnownToken> Tokens { get; } = [];
+    public List<KnownToken> Tokens { get; private set; } = [];
 
     /// <summary>The next look at the tokens finds none.</summary>
     public bool HidesTokensOnce { get => _hidesTokens; set => _hidesTokens = value; }
@@ -100,6 +104,8 @@ internal sealed partial class FakeCluster : ICluster
         }
     }
 
+    private NodeNumbers Numbers => new([.. Nodes.Select(node => (new NodeId(node.Id), node.Name))]);
+
     public static NodeDocument Node(uint id, string name, NodeState state, params int[] levels) => new()
     {
         Id = id,
@@ -108,7 +114,6 @@ internal sealed partial class FakeCluster : ICluster
         State = state,
         Incarnation = 10 + id,
         Leader = id == 1,
-        Version = NodeTag.Of(0xab00 + id),
         Evidence = Evidence.None,
         FenceLevels = levels,
         ApiUrl = $"http://127.0.0.1:720{id}",
@@ -185,7 +190,7 @@ internal sealed partial class FakeCluster : ICluster
                 Epoch = 7,
                 Position = (_events.Count == 0 ? DroppedThrough : EventLog.PositionOf(_events[^1])).ToString(),
                 Quorum = quorum,
-                Nodes = [.. Nodes],
+                Nodes = [.. Nodes.ToArray().Select(Versioned)],
                 OpenFenceOperations = open,
                 Groups = [.. Groups],
                 Attention = [],
@@ -327,48 +332,5 @@ internal sealed partial class FakeCluster : ICluster
             _operations.Add(operation);
             return operation;
         }
-    }
-
-    private CommandOutcome Apply(Command command)
-    {
-        if (command.FenceConfirm is { } confirm)
-        {
-            int at = Nodes.FindIndex(node => node.Id == confirm.Node);
-            if (Nodes[at].State != NodeState.Down)
-            {
-                return new CommandOutcome(OutcomeCode.WrongState, 50, 0, $"{Nodes[at].Name} is up");
-            }
-
-            Nodes[at] = Nodes[at] with { State = NodeState.Fenced, Evidence = Evidence.ConfirmedByHuman, ConfirmedBy = confirm.Who };
-            return new CommandOutcome(OutcomeCode.Accepted, 50, 0, "");
-        }
-
-        if (command.NodeLeave is not null)
-        {
-            return new CommandOutcome(OutcomeCode.Accepted, 50, 0, "");
-        }
-
-        if ((ApplyNodes(command) ?? ApplyFencing(command)) is { } outcome)
-        {
-            return outcome;
-        }
-
-        FenceOpen open = command.FenceOpen;
-        string request = $"{open.Node} {open.Kind} {open.Reason}";
-        if (open.IdempotencyKey.Length > 0 && _keys.TryGetValue(open.IdempotencyKey, out (string Request, ulong Operation) earlier))
-        {
-            return earlier.Request == request
-                ? new CommandOutcome(OutcomeCode.Accepted, 50, earlier.Operation, "")
-                : new CommandOutcome(OutcomeCode.Conflict, 50, 0, "the idempotency key was used before for another request");
-        }
-
-        FenceOperationDocument made = AddOperation($"n{open.Node}", FenceOperationPhase.SeekingEvidence);
-        Replace(made with { Reason = open.Reason, Requester = open.Requester });
-        if (open.IdempotencyKey.Length > 0)
-        {
-            _keys[open.IdempotencyKey] = (request, made.Id);
-        }
-
-        return new CommandOutcome(OutcomeCode.Accepted, 50, made.Id, "");
     }
 }
