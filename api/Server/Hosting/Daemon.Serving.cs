@@ -27,7 +27,7 @@ internal sealed partial class Daemon
         ListenSockets sockets,
         LogLevelSwitch levels,
         ILoggerFactory loggers,
-        ServiceNotifier manager,
+        ServiceStatus manager,
         Action<IReadOnlyCollection<string>> serving,
         Task stop,
         CancellationToken hurry)

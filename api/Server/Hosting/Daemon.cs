@@ -116,7 +116,7 @@ internal sealed partial class Daemon : IAsyncDisposable
             }
         }
 
-        using ServiceNotifier manager = ServiceNotifier.Take();
+        using ServiceStatus manager = ServiceStatus.Take();
 
         // Before anything is promised to the others: a port that is taken then costs nothing but this start.
         using ListenSockets sockets = ListenSockets.Open(_configuration.Api);

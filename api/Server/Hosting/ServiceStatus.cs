@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Net.Sockets;
-using System.Text;
+using Cluster.Linux;
 using Cluster.Runtime;
 
 namespace Cluster.Api.Server.Hosting;
@@ -9,56 +9,48 @@ namespace Cluster.Api.Server.Hosting;
 /// Tells the service manager (systemd) how the daemon is, by the protocol of sd_notify(3): datagrams of lines to a Unix socket. Does nothing where no service
 /// manager has asked for it.
 /// </summary>
-internal sealed class ServiceNotifier : IDisposable
+internal sealed class ServiceStatus : IDisposable
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_unsettled = TimeSpan.FromSeconds(1);
 
-    private readonly Socket? _socket;
-    private readonly UnixDomainSocketEndPoint? _manager;
+    private readonly ServiceNotifier? _manager;
 
     /// <summary>Makes one that tells it to a socket.</summary>
     /// <param name="address">A path, or <c>@name</c> for an abstract socket; null or empty: nobody listens.</param>
     /// <param name="watchdog">After which silence the manager ends the daemon; null: never.</param>
-    public ServiceNotifier(string? address, TimeSpan? watchdog)
+    public ServiceStatus(string? address, TimeSpan? watchdog)
     {
-        if (string.IsNullOrEmpty(address))
-        {
-            return;
-        }
-
-        _manager = new UnixDomainSocketEndPoint(address[0] == '@' ? $"\0{address[1..]}" : address);
-        _socket = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified) { SendTimeout = (int)s_patience.TotalMilliseconds };
+        _manager = ServiceNotifier.Open(address, sendTimeoutMs: 1000);
 
         // Half of it, as sd_watchdog_enabled(3) advises: one sign may be late.
-        SignEvery = watchdog / 2;
+        SignEvery = _manager is null ? null : watchdog / 2;
     }
 
     /// <summary>How often the manager wants a sign of life; null: never.</summary>
     public TimeSpan? SignEvery { get; }
 
     /// <summary>Takes what the manager left in the environment, so that programs that the daemon starts don't speak for it.</summary>
-    public static ServiceNotifier Take()
+    public static ServiceStatus Take()
     {
-        string? address = Take("NOTIFY_SOCKET");
+        string? address = Take(ServiceNotifier.AddressVariable);
         string? microseconds = Take("WATCHDOG_USEC");
         string? process = Take("WATCHDOG_PID");
         bool isMeant = process is null || process == Environment.ProcessId.ToString(CultureInfo.InvariantCulture);
-        return new ServiceNotifier(
+        return new ServiceStatus(
             address,
             isMeant && long.TryParse(microseconds, CultureInfo.InvariantCulture, out long limit) && limit > 0 ? TimeSpan.FromMicroseconds(limit) : null);
     }
 
     /// <summary>The daemon serves.</summary>
     /// <param name="status">For people, one line.</param>
-    public void Ready(string status) => Tell($"READY=1\nSTATUS={status}");
+    public void Ready(string status) => Tell("READY=1", status);
 
     /// <summary>The daemon has begun to end.</summary>
     /// <param name="status">For people, one line.</param>
-    public void Stopping(string status) => Tell($"STOPPING=1\nSTATUS={status}");
+    public void Stopping(string status) => Tell("STOPPING=1", status);
 
     /// <summary>The daemon ends in order to be restarted. Not as STOPPING: after a restart in place the unit stays active.</summary>
-    public void Restarting() => Tell("WATCHDOG=1\nSTATUS=restarting");
+    public void Restarting() => Tell("WATCHDOG=1", "restarting");
 
     /// <summary>Gives signs of life for as long as the node gives them.</summary>
     /// <param name="answer">Asks the node; what it says of itself is the status. While it does not answer, no sign is given.</param>
@@ -78,7 +70,7 @@ internal sealed class ServiceNotifier : IDisposable
             {
                 timer.Period = isSettled() || pause < s_unsettled ? pause : s_unsettled;
                 string status = await answer(cancellation).ConfigureAwait(false);
-                Tell($"WATCHDOG=1\nSTATUS={status}");
+                Tell("WATCHDOG=1", status);
             }
             while (await timer.WaitForNextTickAsync(cancellation).ConfigureAwait(false));
         }
@@ -89,7 +81,7 @@ internal sealed class ServiceNotifier : IDisposable
     }
 
     /// <inheritdoc />
-    public void Dispose() => _socket?.Dispose();
+    public void Dispose() => _manager?.Dispose();
 
     private static string? Take(string variable)
     {
@@ -98,11 +90,11 @@ internal sealed class ServiceNotifier : IDisposable
         return value;
     }
 
-    private void Tell(string lines)
+    private void Tell(string state, string status)
     {
         try
         {
-            _socket?.SendTo(Encoding.UTF8.GetBytes(lines), _manager!);
+            _manager?.Notify(state, status);
         }
         catch (SocketException)
         {

@@ -14,7 +14,7 @@ public sealed class ServiceNotifierTests
         using var folder = new TemporaryFolder();
         string address = isAbstract ? $"@cluster-test-{Guid.NewGuid():N}" : folder["notify"];
         using var manager = new FakeServiceManager(address);
-        using var notifier = new ServiceNotifier(address, watchdog: null);
+        using var notifier = new ServiceStatus(address, watchdog: null);
 
         notifier.Ready("all is well");
         notifier.Stopping("good bye");
@@ -28,7 +28,7 @@ public sealed class ServiceNotifierTests
     {
         using var folder = new TemporaryFolder();
         using var manager = new FakeServiceManager(folder["notify"]);
-        using var notifier = new ServiceNotifier(folder["notify"], TimeSpan.FromMilliseconds(20));
+        using var notifier = new ServiceStatus(folder["notify"], TimeSpan.FromMilliseconds(20));
         using var end = new CancellationTokenSource();
         var stuck = new TaskCompletionSource<string>();
         int asked = 0;
@@ -50,7 +50,7 @@ public sealed class ServiceNotifierTests
     {
         using var folder = new TemporaryFolder();
         using var manager = new FakeServiceManager(folder["notify"]);
-        using var notifier = new ServiceNotifier(folder["notify"], TimeSpan.FromHours(1));
+        using var notifier = new ServiceStatus(folder["notify"], TimeSpan.FromHours(1));
         using var end = new CancellationTokenSource();
         int asked = 0;
         Task signs = notifier.GiveSignsAsync(_ => Task.FromResult(++asked == 1 ? "without" : "with"), () => asked > 0, end.Token);
@@ -65,8 +65,8 @@ public sealed class ServiceNotifierTests
     public async Task Without_a_manager_or_with_a_dead_one_nothing_happens()
     {
         using var folder = new TemporaryFolder();
-        using var none = new ServiceNotifier(address: null, TimeSpan.FromMilliseconds(20));
-        using var dead = new ServiceNotifier(folder["nobody"], watchdog: null);
+        using var none = new ServiceStatus(address: null, TimeSpan.FromMilliseconds(20));
+        using var dead = new ServiceStatus(folder["nobody"], watchdog: null);
 
         none.Ready("unheard");
         dead.Ready("unheard");
