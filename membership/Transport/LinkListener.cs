@@ -19,6 +19,7 @@ public sealed class LinkListener : IAsyncDisposable
     private readonly Dictionary<LinkPeer, InboundConnection> _current = [];
     private readonly HashSet<InboundConnection> _all = [];
     private readonly Task _accepting;
+    private long _accepted;
     private int _pending;
     private int _readers;
     private string? _lastError;
@@ -29,7 +30,8 @@ public sealed class LinkListener : IAsyncDisposable
         _socket = socket;
         _receiver = receiver;
         EndPoint = socket.LocalEndPoint!;
-        _accepting = Task.Run(AcceptAsync);
+        _accepting = new AcceptLoop(_socket) { Failed = e => Volatile.Write(ref _lastError, e.Message) }
+            .RunAsync(TakeAsync, _disposal.Token);
     }
 
     /// <summary>Where it listens; a port of 0 is replaced by the real one.</summary>
@@ -214,44 +216,26 @@ public sealed class LinkListener : IAsyncDisposable
         }
     }
 
-    private async Task AcceptAsync()
+    private async Task TakeAsync(Socket socket)
     {
-        long number = 0;
-        while (!_disposal.IsCancellationRequested)
+        if (_options.EvictsPendingHellos && Volatile.Read(ref _pending) >= _options.MaxPendingHellos)
         {
-            try
-            {
-                Socket socket = await _socket.AcceptAsync(_disposal.Token).ConfigureAwait(false);
-                if (_options.EvictsPendingHellos && Volatile.Read(ref _pending) >= _options.MaxPendingHellos)
-                {
-                    await EvictPendingAsync().ConfigureAwait(false);
-                }
-
-                if (Interlocked.Increment(ref _pending) > _options.MaxPendingHellos)
-                {
-                    Interlocked.Decrement(ref _pending);
-                    TurnAway(socket, $"more than {_options.MaxPendingHellos} connections are waiting for their handshake");
-                    continue;
-                }
-
-                var connection = new InboundConnection(this, socket, ++number, _options, _receiver, _disposal.Token);
-                lock (_gate)
-                {
-                    _all.Add(connection);
-                }
-
-                connection.Start();
-            }
-            catch (Exception) when (_disposal.IsCancellationRequested)
-            {
-                return;
-            }
-            catch (Exception e) when (e is SocketException or IOException)
-            {
-                // Out of descriptors, or the other end was gone at once: neither may end the listener.
-                Volatile.Write(ref _lastError, e.Message);
-                await Task.Delay(50).ConfigureAwait(false);
-            }
+            await EvictPendingAsync().ConfigureAwait(false);
         }
+
+        if (Interlocked.Increment(ref _pending) > _options.MaxPendingHellos)
+        {
+            Interlocked.Decrement(ref _pending);
+            TurnAway(socket, $"more than {_options.MaxPendingHellos} connections are waiting for their handshake");
+            return;
+        }
+
+        var connection = new InboundConnection(this, socket, ++_accepted, _options, _receiver, _disposal.Token);
+        lock (_gate)
+        {
+            _all.Add(connection);
+        }
+
+        connection.Start();
     }
 }

@@ -51,7 +51,8 @@ internal sealed class MemberSocketServer : IAsyncDisposable
         _handshake = new MemberHandshake(host);
         _tasks = new OwnedTasks(logger);
         _tasks.Own(resumption.RunAsync(_stop.Token));
-        _accepting = Task.Run(AcceptAsync);
+        _accepting = new AcceptLoop(_listener) { Failed = e => RuntimeLog.ClientFailed(logger, e) }
+            .RunAsync(socket => _tasks.Own(ServeAsync(socket)), _stop.Token);
         _sweeping = SweepAsync();
     }
 
@@ -78,28 +79,6 @@ internal sealed class MemberSocketServer : IAsyncDisposable
         await _tasks.AllAsync().ConfigureAwait(false);
         await _sessions.DisposeAsync().ConfigureAwait(false);
         _stop.Dispose();
-    }
-
-    private async Task AcceptAsync()
-    {
-        while (!_stop.IsCancellationRequested)
-        {
-            try
-            {
-                Socket socket = await _listener.AcceptAsync(_stop.Token).ConfigureAwait(false);
-                _tasks.Own(ServeAsync(socket));
-            }
-            catch (Exception) when (_stop.IsCancellationRequested)
-            {
-                return;
-            }
-            catch (SocketException e)
-            {
-                // Out of descriptors, or the client was gone at once: neither may end the listener.
-                RuntimeLog.ClientFailed(_logger, e);
-                await Task.Delay(50).ConfigureAwait(false);
-            }
-        }
     }
 
     /// <summary>Keeps the sessions free of stays that the cluster has ended.</summary>

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Cluster.Transport;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Runtime.MemberSocket;
@@ -6,50 +7,16 @@ namespace Cluster.Runtime.MemberSocket;
 /// <summary>Keeps tasks until they have ended, and logs what they throw.</summary>
 internal sealed class OwnedTasks(ILogger logger)
 {
-    private readonly Lock _gate = new();
-    private readonly HashSet<Task> _running = [];
+    private readonly RunningTasks _running = new();
 
     /// <summary>How many run.</summary>
-    public int Count
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _running.Count;
-            }
-        }
-    }
+    public int Count => _running.Count;
 
     /// <summary>Keeps a task.</summary>
-    public void Own(Task task)
-    {
-        Task observed = ObserveAsync(task);
-        lock (_gate)
-        {
-            _running.Add(observed);
-        }
-
-        _ = observed.ContinueWith(
-            Forget, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
-    }
+    public void Own(Task task) => _running.Add(ObserveAsync(task));
 
     /// <summary>Ends, without an exception, when all that run now have ended.</summary>
-    public Task AllAsync()
-    {
-        lock (_gate)
-        {
-            return Task.WhenAll([.. _running]);
-        }
-    }
-
-    private void Forget(Task ended)
-    {
-        lock (_gate)
-        {
-            _running.Remove(ended);
-        }
-    }
+    public Task AllAsync() => _running.AllAsync();
 
     private async Task ObserveAsync(Task task)
     {

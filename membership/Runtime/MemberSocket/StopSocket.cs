@@ -26,7 +26,6 @@ internal sealed partial class StopSocket(
         | UnixFileMode.GroupWrite | UnixFileMode.OtherRead | UnixFileMode.OtherWrite;
 
     private static readonly TimeSpan s_requestTimeout = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan s_acceptPause = TimeSpan.FromMilliseconds(50);
 
     /// <summary>Serves until it is stopped. Never fails: without it the node only waits for its holders to exit.</summary>
     public async Task RunAsync(CancellationToken stop)
@@ -41,22 +40,7 @@ internal sealed partial class StopSocket(
                 File.SetUnixFileMode(path, Everybody);
             }
 
-            while (true)
-            {
-                Socket socket = await AcceptAsync(listener, stop).ConfigureAwait(false);
-                if (connections.Count < MaxConnections && HolderAt(socket) is { } holder)
-                {
-                    connections.Own(ServeAsync(socket, holder, stop));
-                }
-                else
-                {
-                    socket.Dispose();
-                }
-            }
-        }
-        catch (OperationCanceledException)
-        {
-            // The wait is over.
+            await new AcceptLoop(listener).RunAsync(Admit, stop).ConfigureAwait(false);
         }
         catch (Exception e) when (e is IOException or SocketException or UnauthorizedAccessException)
         {
@@ -64,25 +48,22 @@ internal sealed partial class StopSocket(
         }
 
         await connections.AllAsync().ConfigureAwait(false);
+
+        void Admit(Socket socket)
+        {
+            if (connections.Count < MaxConnections && HolderAt(socket) is { } holder)
+            {
+                connections.Own(ServeAsync(socket, holder, stop));
+            }
+            else
+            {
+                socket.Dispose();
+            }
+        }
     }
 
     [LoggerMessage(1103, LogLevel.Warning, "Can't listen at {Path}: {Problem}; holders whose lockd is gone must exit")]
     private static partial void LogFailed(ILogger logger, string path, string problem);
-
-    private static async Task<Socket> AcceptAsync(Socket listener, CancellationToken stop)
-    {
-        while (true)
-        {
-            try
-            {
-                return await listener.AcceptAsync(stop).ConfigureAwait(false);
-            }
-            catch (SocketException)
-            {
-                await Task.Delay(s_acceptPause, stop).ConfigureAwait(false); // A lack of descriptors or of memory passes.
-            }
-        }
-    }
 
     // Any other process has nothing to release, and must not take a holder's place.
     private ProcessIdentity? HolderAt(Socket socket)

@@ -15,8 +15,7 @@ internal sealed class SessionListener : IAsyncDisposable
     private readonly SocketLoop _loop;
     private readonly CancellationTokenSource _stopAccepting = new();
     private readonly CancellationTokenSource _stop = new();
-    private readonly Lock _gate = new();
-    private readonly HashSet<Task> _serving = [];
+    private readonly RunningTasks _serving = new();
     private readonly Task _accepting;
 
     public SessionListener(string path, Reception reception, TimeSpan farewellTimeout, ILogger logger)
@@ -26,7 +25,8 @@ internal sealed class SessionListener : IAsyncDisposable
         _logger = logger;
         _listener = SocketFileAt(path).Listen(backlog: 512);
         _loop = new SocketLoop();
-        _accepting = Task.Run(AcceptAsync);
+        _accepting = new AcceptLoop(_listener) { Failed = e => Log.AcceptFailed(logger, e), Pause = TimeSpan.FromSeconds(0.1) }
+            .RunAsync(socket => _serving.Add(Task.Run(() => ServeAsync(socket))), _stopAccepting.Token);
     }
 
     /// <summary>The file of the clients' socket. Its folder's permissions and the umask decide who may connect.</summary>
@@ -53,58 +53,10 @@ internal sealed class SessionListener : IAsyncDisposable
         _listener.Dispose(); // Also deletes the socket's file. From now on the path may be a successor's.
         await _accepting.ConfigureAwait(false);
         _stop.CancelAfter(_farewellTimeout);
-        Task[] serving;
-        lock (_gate)
-        {
-            serving = [.. _serving];
-        }
-
-        await Task.WhenAll(serving).ConfigureAwait(false);
+        await _serving.AllAsync().ConfigureAwait(false);
         _loop.Dispose();
         _stop.Dispose();
         _stopAccepting.Dispose();
-    }
-
-    private async Task AcceptAsync()
-    {
-        while (!_stopAccepting.IsCancellationRequested)
-        {
-            try
-            {
-                Socket socket = await _listener.AcceptAsync(_stopAccepting.Token).ConfigureAwait(false);
-                Own(Task.Run(() => ServeAsync(socket)));
-            }
-            catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
-            {
-                return;
-            }
-            catch (SocketException e)
-            {
-                // Out of descriptors or the like: clients can wait, the sessions that stand must not suffer.
-                Log.AcceptFailed(_logger, e);
-                await Task.Delay(TimeSpan.FromMilliseconds(100)).ConfigureAwait(false);
-            }
-        }
-    }
-
-    private void Own(Task serving)
-    {
-        lock (_gate)
-        {
-            _serving.Add(serving);
-        }
-
-        _ = serving.ContinueWith(
-            done =>
-            {
-                lock (_gate)
-                {
-                    _serving.Remove(done);
-                }
-            },
-            CancellationToken.None,
-            TaskContinuationOptions.ExecuteSynchronously,
-            TaskScheduler.Default);
     }
 
     private async Task ServeAsync(Socket socket)
