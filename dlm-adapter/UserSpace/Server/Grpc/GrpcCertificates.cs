@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Security;
 using System.Runtime.CompilerServices;
-using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Cluster.Transport.Security;
 using Microsoft.Extensions.Logging;
@@ -18,7 +17,7 @@ internal sealed class GrpcCertificates
     private const long VerdictLastsMs = 1000;
     private const long LogPauseMs = 10_000;
 
-    private readonly FilesInUse<Loaded> _files;
+    private readonly ServerCertificate _files;
     private readonly ILogger _logger;
 
     // Building a chain costs more than all the rest of a renewal.
@@ -31,16 +30,8 @@ internal sealed class GrpcCertificates
         _logger = logger;
         try
         {
-            _files = new FilesInUse<Loaded>([files.Authority, files.Certificate, files.Key], Parse, files.Key)
-            {
-                Changed = problem =>
-                {
-                    if (problem is not null)
-                    {
-                        GrpcLog.FilesUnusable(logger, problem);
-                    }
-                },
-            };
+            _files = new ServerCertificate(files.Certificate, files.Key, files.Authority);
+            _files.ReportUnusableTo(problem => GrpcLog.FilesUnusable(logger, problem));
         }
         catch (CertificateException e)
         {
@@ -55,24 +46,13 @@ internal sealed class GrpcCertificates
     public static string Refusal => $"its certificate is missing, expired, of another CA or of another role; {Remedy}";
 
     /// <summary>The handshake of a new connection. A client without a valid certificate does not get as far as HTTP.</summary>
-    public SslServerAuthenticationOptions HandshakeWith(EndPoint? address) => new()
+    public SslServerAuthenticationOptions HandshakeWith(EndPoint? address)
     {
-        ServerCertificateContext = _files.Current.Own,
-        ClientCertificateRequired = true,
-        RemoteCertificateValidationCallback = (_, certificate, _, _) => Admits(certificate as X509Certificate2, address),
-
-        // The handshake builds a chain of its own, and would fetch whatever a stranger's certificate names as its issuer.
-        CertificateChainPolicy = new X509ChainPolicy
-        {
-            TrustMode = X509ChainTrustMode.CustomRootTrust,
-            DisableCertificateDownloads = true,
-            RevocationMode = X509RevocationMode.NoCheck,
-        },
-        EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
-        ApplicationProtocols = [SslApplicationProtocol.Http2],
-        AllowRenegotiation = false,
-        AllowTlsResume = false,
-    };
+        SslServerAuthenticationOptions options = _files.Handshake(
+            SslApplicationProtocol.Http2, (_, certificate, _, _) => Admits(certificate as X509Certificate2, address));
+        options.AllowTlsResume = false;
+        return options;
+    }
 
     /// <summary>The lock client that a certificate proves at the moment, or null.</summary>
     public string? NameOf(X509Certificate2? certificate)
@@ -84,7 +64,7 @@ internal sealed class GrpcCertificates
 
         if (!_verdicts.TryGetValue(certificate, out Verdict? verdict) || Environment.TickCount64 >= verdict.Until)
         {
-            UserName? user = UserName.Of(certificate, _files.Current.Authorities, DateTimeOffset.UtcNow);
+            UserName? user = UserName.Of(certificate, _files.Authorities, DateTimeOffset.UtcNow);
             verdict = new Verdict(user is { Role: Role } ? user.ToString() : null, Environment.TickCount64 + VerdictLastsMs);
             _verdicts.AddOrUpdate(certificate, verdict);
         }
@@ -103,20 +83,6 @@ internal sealed class GrpcCertificates
 
         return isValid;
     }
-
-    private static Loaded Parse(IReadOnlyList<string> texts)
-    {
-        X509Certificate2Collection authorities = [];
-        X509Certificate2Collection chain = [];
-        authorities.ImportFromPem(texts[0]);
-        chain.ImportFromPem(texts[1]);
-        X509Certificate2 own = X509Certificate2.CreateFromPem(texts[1], texts[2]);
-        return authorities.Count > 0
-            ? new Loaded(authorities, SslStreamCertificateContext.Create(own, chain, offline: true))
-            : throw new CertificateException("the CA's file holds no certificate in PEM");
-    }
-
-    private sealed record Loaded(X509Certificate2Collection Authorities, SslStreamCertificateContext Own);
 
     private sealed record Verdict(string? Name, long Until);
 }
