@@ -13,8 +13,7 @@ internal sealed class TrustedServer : IDisposable
 {
     private const int LongestHeadersKb = 32;
 
-    private readonly ConnectionProgress _progress = new();
-    private readonly HttpClient _client;
+    private readonly BoundedHttpClient _client;
     private readonly string _name;
     private readonly int _longestBody;
     private readonly Deadline _deadline;
@@ -31,18 +30,12 @@ internal sealed class TrustedServer : IDisposable
         _name = name;
         _longestBody = longestBody;
         _deadline = new Deadline(deadline);
-        _client = new HttpClient(_progress.Watch(new SocketsHttpHandler
+        var handler = new SocketsHttpHandler
         {
-            AllowAutoRedirect = false,
-            UseProxy = false,
-            UseCookies = false,
             MaxResponseHeadersLength = LongestHeadersKb,
             SslOptions = Handshake(address, trust),
-        }))
-        {
-            BaseAddress = address,
-            Timeout = Timeout.InfiniteTimeSpan,
         };
+        _client = new BoundedHttpClient(handler, address);
     }
 
     /// <summary>What is left of the deadline, never less than zero.</summary>
@@ -63,7 +56,7 @@ internal sealed class TrustedServer : IDisposable
         limit.CancelAfter(remaining);
         try
         {
-            using var response = await _client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, limit.Token).ConfigureAwait(false);
+            using var response = await _client.SendAsync(request, limit.Token).ConfigureAwait(false);
             if ((int)response.StatusCode is >= 300 and < 400)
             {
                 throw new HttpFailure(
@@ -106,25 +99,11 @@ internal sealed class TrustedServer : IDisposable
 
     private async Task<string> ReadAsync(HttpResponseMessage response, CancellationToken cancellation)
     {
-        var stream = await response.Content.ReadAsStreamAsync(cancellation).ConfigureAwait(false);
-        await using (stream.ConfigureAwait(false))
-        {
-            using var body = new MemoryStream();
-            var buffer = new byte[16 * 1024];
-            int count;
-            while ((count = await stream.ReadAsync(buffer, cancellation).ConfigureAwait(false)) > 0)
-            {
-                if (body.Length + count > _longestBody)
-                {
-                    throw new HttpFailure(
-                        FenceFailure.Device, mayPass: false, $"{_name} sent an answer of more than {_longestBody / 1024} KB, which was not read. Check the address.");
-                }
-
-                body.Write(buffer, 0, count);
-            }
-
-            return Encoding.UTF8.GetString(body.GetBuffer(), 0, (int)body.Length);
-        }
+        var body = await BoundedHttpClient.ReadAsync(response.Content, _longestBody, unpacksGzip: false, cancellation)
+            .ConfigureAwait(false) ?? throw new HttpFailure(
+                FenceFailure.Device, mayPass: false,
+                $"{_name} sent an answer of more than {_longestBody / 1024} KB, which was not read. Check the address.");
+        return Encoding.UTF8.GetString(body.AsSpan());
     }
 
     private HttpFailure Told(HttpRequestException error) => error switch
@@ -140,5 +119,5 @@ internal sealed class TrustedServer : IDisposable
 
     private HttpFailure OutOfTime() => new(
         FenceFailure.TimedOut, mayPass: false,
-        $"{_name} did not {(_progress.IsInHandshake ? "finish the TLS handshake" : "answer")} before the deadline. Check its load and the network.");
+        $"{_name} did not {(_client.IsInHandshake ? "finish the TLS handshake" : "answer")} before the deadline. Check its load and the network.");
 }

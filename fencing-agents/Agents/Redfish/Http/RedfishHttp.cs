@@ -1,4 +1,3 @@
-using System.IO.Compression;
 using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
@@ -18,8 +17,7 @@ internal sealed class RedfishHttp : IDisposable
     private const int LongestLink = 2048;
 
     private readonly RedfishOptions _options;
-    private readonly HttpClient _client;
-    private readonly ConnectionProgress _progress = new();
+    private readonly BoundedHttpClient _client;
     private string? _complaint;
     private bool _answered;
 
@@ -28,10 +26,6 @@ internal sealed class RedfishHttp : IDisposable
         _options = options;
         var handler = new SocketsHttpHandler
         {
-            AllowAutoRedirect = false,
-            AutomaticDecompression = DecompressionMethods.None,
-            UseCookies = false,
-            UseProxy = false,
             ActivityHeadersPropagator = null,
             MaxResponseHeadersLength = LargestHeadKilobytes,
             ConnectTimeout = options.AnswerLimit,
@@ -42,7 +36,7 @@ internal sealed class RedfishHttp : IDisposable
             handler.SslOptions.CipherSuitesPolicy = options.HasLegacyCiphers ? CipherSuites.Legacy() : null;
         }
 
-        _client = new HttpClient(_progress.Watch(handler)) { Timeout = Timeout.InfiniteTimeSpan };
+        _client = new BoundedHttpClient(handler);
     }
 
     /// <summary>The path within this service of what a service gave as a link: absolute or not, whatever host it names.</summary>
@@ -117,7 +111,7 @@ internal sealed class RedfishHttp : IDisposable
             message.Content.Headers.ContentType = new MediaTypeHeaderValue("application/json");
         }
 
-        return await _client.SendAsync(message, HttpCompletionOption.ResponseHeadersRead, cancellation).ConfigureAwait(false);
+        return await _client.SendAsync(message, cancellation).ConfigureAwait(false);
     }
 
     private RedfishRequest Redirect(RedfishRequest request, HttpResponseMessage response, int redirections)
@@ -139,26 +133,12 @@ internal sealed class RedfishHttp : IDisposable
 
     private async Task<RedfishAnswer> ReadAsync(HttpResponseMessage response, CancellationToken cancellation)
     {
-        using var kept = new MemoryStream();
-        var raw = await response.Content.ReadAsStreamAsync(cancellation).ConfigureAwait(false);
-
-        // Not asked for, and sent by some all the same. What is counted is what comes out.
-        var stream = response.Content.Headers.ContentEncoding.Contains("gzip", StringComparer.OrdinalIgnoreCase) ? new GZipStream(raw, CompressionMode.Decompress) : raw;
-        await using (stream.ConfigureAwait(false))
-        {
-            var piece = new byte[16 * 1024];
-            for (int read; (read = await stream.ReadAsync(piece, cancellation).ConfigureAwait(false)) > 0;)
-            {
-                if (kept.Length + read > LargestBodyBytes)
-                {
-                    throw new RedfishException(
-                        FenceFailure.Device, Recovery.None, $"{_options.Bmc} sent more than {LargestBodyBytes / 1024} KiB as one answer, which no Redfish resource needs. Check the address, and the BMC.");
-                }
-
-                kept.Write(piece, 0, read);
-            }
-        }
-
+        // Some services send gzip although it was not asked for.
+        var kept = await BoundedHttpClient.ReadAsync(response.Content, LargestBodyBytes, unpacksGzip: true, cancellation)
+            .ConfigureAwait(false) ?? throw new RedfishException(
+                FenceFailure.Device, Recovery.None,
+                $"{_options.Bmc} sent more than {LargestBodyBytes / 1024} KiB as one answer, which no Redfish resource needs. "
+                    + "Check the address, and the BMC.");
         return new RedfishAnswer((int)response.StatusCode, kept.ToArray())
         {
             Location = PathOf(response.Headers.Location?.OriginalString),
@@ -188,11 +168,11 @@ internal sealed class RedfishHttp : IDisposable
     }
 
     private string Silence(RedfishRequest request) =>
-        _progress.IsInHandshake
+        _client.IsInHandshake
             ? $"{_options.Bmc} accepted the connection but did not answer the TLS handshake in time. If it is only slow, raise "
                 + $"answerSeconds (now {_options.AnswerLimit.TotalSeconds:0}) and the device's timeouts; otherwise check the BMC."
             : $"{_options.Bmc} is silent: it did not answer "
-                + $"{(_progress.IsConnecting ? "the request for a connection" : $"{request.Method} {request.Path}")} in time. "
+                + $"{(_client.IsConnecting ? "the request for a connection" : $"{request.Method} {request.Path}")} in time. "
                 + "Check the network to the BMC, and the BMC.";
 
     private RedfishException Unreachable(string why) =>
