@@ -37,6 +37,8 @@ internal sealed class LocalLock : ManagedLock
 
     protected override int ValueBlockSize => _host.ValueBlockSize;
 
+    protected override WaitTimer Timeouts => _host.Timeouts;
+
     protected override void SendRequest(LockMode mode, LockRequestOptions options) =>
         _host.Request(_seat, _name, mode, options.Flags, TermsOf(options, _owner), _above?._seat);
 

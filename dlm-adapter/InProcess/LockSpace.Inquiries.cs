@@ -23,5 +23,5 @@ public sealed partial class LockSpace : ICacheBackend
         new(GlimpseLock.GlimpseAsync(_host, ResourceName.Create(resource), LockGlimpse.CheckTimeout(timeout), cancellation));
 
     Task<FencingToken> ICacheBackend.RenewAsync(HeldLock held, int tokens, TimeSpan timeout, CancellationToken cancellation) =>
-        _host.ReserveTokensAsync(((LocalLock)held).Hosted, tokens, timeout).WaitAsync(cancellation);
+        _host.Inquiries.ReserveTokensAsync(((LocalLock)held).Hosted, tokens, timeout).WaitAsync(cancellation);
 }

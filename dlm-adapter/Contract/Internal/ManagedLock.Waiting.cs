@@ -3,6 +3,8 @@ namespace Cluster.Locks.Contract;
 /// <content>Waiting for an answer, and giving up. Who waits keeps the deadline: it holds whatever becomes of the master.</content>
 internal abstract partial class ManagedLock
 {
+    protected abstract WaitTimer Timeouts { get; }
+
     /// <summary>A manager's shorter way to a lock on a root: true if it has called <see cref="HoldAtOnce"/>.</summary>
     protected virtual bool TryTakeAtOnce(LockMode mode, LockRequestOptions options) => false;
 
@@ -31,15 +33,15 @@ internal abstract partial class ManagedLock
 
     private async ValueTask<HeldLock> WaitForLockOrGiveUpAsync(LockOperation operation, LockWaiter wait, CancellationToken cancellation)
     {
-        await WaitAsync(operation, wait, _options.Timeout, cancellation).ConfigureAwait(false);
+        await WaitAsync(operation, wait, isConversion: false, _options.Timeout, cancellation).ConfigureAwait(false);
         return this;
     }
 
-    private async ValueTask WaitAsync(LockOperation operation, LockWaiter wait, TimeSpan? timeout, CancellationToken cancellation)
+    private async ValueTask WaitAsync(
+        LockOperation operation, LockWaiter wait, bool isConversion, TimeSpan? timeout, CancellationToken cancellation)
     {
-        using CancellationTokenSource? timer = timeout is { } span ? new CancellationTokenSource(span) : null;
-        using CancellationTokenRegistration timed = timer is null ? default : timer.Token.UnsafeRegister(
-            _ => GiveUp(operation, new LockTimeoutException($"{operation.Mode} on '{Resource}' was not granted within {timeout}")), null);
+        using IDisposable? timed = timeout is not { } span ? null : Timeouts.Start(span, isConversion, () =>
+            GiveUp(operation, new LockTimeoutException($"{operation.Mode} on '{Resource}' was not granted within {timeout}")));
         using CancellationTokenRegistration canceled = cancellation.UnsafeRegister(
             _ => GiveUp(operation, new OperationCanceledException(cancellation)), null);
         await wait.End.ConfigureAwait(false);

@@ -139,7 +139,7 @@ internal abstract partial class ManagedLock : HeldLock
 
         SendConvert(mode, change.Flags == options.Flags ? options : options with { Flags = change.Flags }, change.Value);
         LockWaiter? wait = WaitOf(operation);
-        return wait is not null ? WaitAsync(operation, wait, options.Timeout, cancellation)
+        return wait is not null ? WaitAsync(operation, wait, isConversion: true, options.Timeout, cancellation)
             : operation.Error is { } error ? ValueTask.FromException(error)
             : default;
     }

@@ -3,19 +3,17 @@ using Cluster.Consensus;
 namespace Cluster.Locks;
 
 /// <summary>The waits that have a deadline, the earliest first; of equal ones, the one that began first. A binary heap.</summary>
-internal sealed class WaitDeadlines
+internal sealed class WaitDeadlines(LockTableMutations mutations)
 {
     private Entry[] _heap = new Entry[4];
     private int _count;
     private ulong _began;
 
-    public TableLock? Earliest => _count == 0 ? null : _heap[0].Lock;
-
     public MonotonicTime? Next => _count == 0 ? null : _heap[0].Deadline;
 
-    public MonotonicTime DeadlineOf(TableLock waiting) => _heap[waiting.DeadlineAt - 1].Deadline;
+    public MonotonicTime DeadlineOf(TimedWait waiting) => _heap[waiting.DeadlineAt - 1].Deadline;
 
-    public void Add(TableLock waiting, MonotonicTime deadline)
+    public void Add(TimedWait waiting, MonotonicTime deadline)
     {
         if (_count == _heap.Length)
         {
@@ -25,8 +23,26 @@ internal sealed class WaitDeadlines
         Rise(_count++, new Entry(deadline, _began++, waiting));
     }
 
+    /// <summary>Removes and returns the most overdue wait; null when all deadlines are after <paramref name="now"/>.</summary>
+    public TimedWait? TakeOverdue(MonotonicTime now)
+    {
+        if (_count == 0 || _heap[0].Deadline > now)
+        {
+            return null;
+        }
+
+        TimedWait overdue = _heap[0].Wait;
+        Remove(overdue);
+        if (Mutants.IsOn(mutations, LockTableMutations.ConversionsWaitOn) && overdue.IsConversion)
+        {
+            return TakeOverdue(now);
+        }
+
+        return overdue;
+    }
+
     /// <summary>The wait is over; nothing when it has no deadline.</summary>
-    public void Remove(TableLock waiting)
+    public void Remove(TimedWait waiting)
     {
         if (waiting.DeadlineAt == 0)
         {
@@ -88,10 +104,10 @@ internal sealed class WaitDeadlines
     private void Put(int at, Entry entry)
     {
         _heap[at] = entry;
-        entry.Lock.DeadlineAt = at + 1;
+        entry.Wait.DeadlineAt = at + 1;
     }
 
-    private readonly record struct Entry(MonotonicTime Deadline, ulong Began, TableLock Lock)
+    private readonly record struct Entry(MonotonicTime Deadline, ulong Began, TimedWait Wait)
     {
         public bool IsBefore(Entry other) =>
             Deadline < other.Deadline || (Deadline == other.Deadline && Began < other.Began);

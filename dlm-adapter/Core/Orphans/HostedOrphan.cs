@@ -1,6 +1,3 @@
-using Cluster.Locks.Contract;
-using Cluster.Locks.Inspection;
-
 namespace Cluster.Locks.Hosting;
 
 /// <summary>A persistent lock that its user has left behind. Nobody is told of anything.</summary>
@@ -9,7 +6,7 @@ internal sealed class HostedOrphan(int formerProcess) : HostedLock
     /// <summary>The process whose lock it was.</summary>
     public int FormerProcess { get; } = formerProcess;
 
-    internal override LockProcess DescribeProcess() => new() { Id = FormerProcess, Gone = true };
+    public OrphanGrant Grant => new(Resource, Held!.Value.Mode, Held.Value.Token, FormerProcess);
 
     protected internal override void OnGranted(LockGrant held)
     {

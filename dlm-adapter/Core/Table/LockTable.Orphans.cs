@@ -3,9 +3,12 @@ namespace Cluster.Locks;
 /// <content>
 /// Orphans: persistent locks whose owner is gone. They exclude others as before, until somebody adopts them or they are purged.
 /// Nobody tells a new master of them: they go with theirs, unless it hands them over (<see cref="TryCopyTree"/>).
+/// A lock space keeps its orphans with their member instead (<see cref="Hosting.OrphanTable"/>), by the same rules.
 /// </content>
 public sealed partial class LockTable
 {
+    private readonly OrphanRules _orphanRules;
+
     /// <summary>
     /// Whoever used this lock and those below it is gone, though the member lives on (a client of a server). Persistent locks
     /// become orphans, others are given up.
@@ -90,13 +93,7 @@ public sealed partial class LockTable
     // What an orphan only waited for is nobody's wish any more.
     private void Bereave(TableLock left)
     {
-        bool stays = left.IsHeld && left.Is(LockAttributes.Persistent);
-        if (Mutants.IsOn(_options.Mutations, LockTableMutations.OrphansLost))
-        {
-            stays = false;
-        }
-
-        if (!stays)
+        if (!_orphanRules.OutlivesUser(left.IsHeld, left.Is(LockAttributes.Persistent)))
         {
             RemoveWithSubLocks(left);
             return;
@@ -113,23 +110,19 @@ public sealed partial class LockTable
 
     private void AdoptOrphan(ResourceName name, LockId id, LockMode mode, LockFlags flags, uint operation, TableLock? parent)
     {
-        TableLock? found = null;
-        bool hasOrphans = false;
         TableResource? resource = parent is null ? FindRoot(name) : _subResources.Find(parent.Resource!, name);
-        for (TableLock? holder = resource?.Granted.Head; holder is not null && found is null; holder = holder.Next)
+        for (TableLock? holder = resource?.Granted.Head; holder is not null; holder = holder.Next)
         {
-            bool isOrphan = holder.Is(LockAttributes.Orphan);
-            hasOrphans |= isOrphan;
-            found = isOrphan && holder.Granted == mode ? holder : null;
-            if (Mutants.IsOn(_options.Mutations, LockTableMutations.OrphansInAnyMode) && isOrphan)
+            if (holder.Is(LockAttributes.Orphan))
             {
-                found = holder;
+                _gathered.Add(holder);
             }
         }
 
+        TableLock? found = _orphanRules.Choose(_gathered, static orphan => orphan.Granted, mode, out LockStatus status);
+        _gathered.Clear();
         if (found is null)
         {
-            LockStatus status = hasOrphans ? LockStatus.Again : LockStatus.NotFound;
             Completions.Add(new LockCompletion(id, operation, status, LockMode.NL, FencingToken.None));
             return;
         }

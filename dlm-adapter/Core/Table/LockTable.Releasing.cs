@@ -5,7 +5,7 @@ namespace Cluster.Locks;
 /// <content>How waits end that were not granted, and how locks end.</content>
 public sealed partial class LockTable
 {
-    private readonly WaitDeadlines _deadlines = new();
+    private readonly WaitDeadlines _deadlines;
 
     /// <summary>
     /// The earliest deadline of a wait: <see cref="EndOverdueWaits"/> has something to do then. Null without one.
@@ -33,15 +33,8 @@ public sealed partial class LockTable
     /// <summary>Ends all waits whose deadline is not after <see cref="Now"/>, the most overdue first.</summary>
     public void EndOverdueWaits()
     {
-        while (_deadlines.Next <= Now)
+        while (_deadlines.TakeOverdue(Now) is TableLock overdue)
         {
-            TableLock overdue = _deadlines.Earliest!;
-            _deadlines.Remove(overdue);
-            if (Mutants.IsOn(_options.Mutations, LockTableMutations.ConversionsWaitOn) && overdue.IsHeld)
-            {
-                continue;
-            }
-
             EndWait(overdue, LockStatus.TimedOut);
         }
     }

@@ -31,6 +31,8 @@ public sealed partial class LockTable
     {
         _options = options ?? new LockTableOptions();
         _options.Check();
+        _orphanRules = new OrphanRules(_options.Mutations);
+        _deadlines = new WaitDeadlines(_options.Mutations);
     }
 
     /// <summary>Operations that ended, in order.</summary>

@@ -1,9 +1,7 @@
-using Cluster.Locks.Contract;
-
 namespace Cluster.Locks.Hosting;
 
 /// <summary>What the users of one member did. Guarded by the host's gate.</summary>
-internal sealed class HostCounters
+internal sealed class HostCounters(int[] waitBoundsMs)
 {
     public long Held { get; set; }
 
@@ -23,7 +21,7 @@ internal sealed class HostCounters
 
     public long Recoveries { get; set; }
 
-    public LockWaits Waits { get; } = new();
+    public LockWaits Waits { get; } = new(waitBoundsMs);
 
     /// <summary>A request or conversion has completed that was made at <paramref name="askedAt"/>.</summary>
     public void Count(bool isGranted, bool isNew, uint askedAt)
@@ -57,21 +55,4 @@ internal sealed class HostCounters
         Held = 0;
         Waiting = 0;
     }
-
-    public LockSpaceCounters ToStatus(Mastering.LockSpaceCounters core, long refusedByNetwork) => new(
-        Held,
-        Waiting,
-        Requests,
-        Conversions,
-        Granted,
-        Refused,
-        Notices,
-        core.MessagesSent,
-        core.MessagesReceived,
-        MessagesRefused + refusedByNetwork,
-        Recoveries,
-        core.DeadlockSearches,
-        core.Deadlocks,
-        core.TreesGiven,
-        core.TreesTaken);
 }

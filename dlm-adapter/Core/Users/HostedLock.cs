@@ -1,6 +1,3 @@
-using Cluster.Locks.Contract;
-using Cluster.Locks.Inspection;
-
 namespace Cluster.Locks.Hosting;
 
 /// <summary>
@@ -36,9 +33,11 @@ internal abstract class HostedLock
     /// <summary>The process whose orphan it may adopt; 0: any.</summary>
     internal virtual int AdoptsFrom => 0;
 
-    /// <summary>The process behind the lock, for operators. Called without the gate.</summary>
-    internal virtual LockProcess DescribeProcess() =>
-        new() { Id = Environment.ProcessId, Command = AppDomain.CurrentDomain.FriendlyName };
+    /// <summary>Granted, with or without a conversion in flight.</summary>
+    internal bool IsHeld => State is HostedLockState.Held or HostedLockState.Converting;
+
+    /// <summary>Requested, and neither refused nor released since.</summary>
+    internal bool Exists => State is not (HostedLockState.New or HostedLockState.Gone);
 
     /// <summary>A request or conversion was granted.</summary>
     protected internal abstract void OnGranted(LockGrant held);

@@ -1,4 +1,4 @@
-namespace Cluster.Locks.Contract;
+namespace Cluster.Locks;
 
 /// <summary>How a request or conversion ended that was not granted.</summary>
 internal enum LockFailure

@@ -1,10 +1,10 @@
-namespace Cluster.Locks.Contract;
+namespace Cluster.Locks;
 
 /// <summary>What is held after an operation ended.</summary>
 /// <param name="Mode">The mode.</param>
 /// <param name="Token">Its token.</param>
 /// <param name="Demoted">
-/// The mode held before was given up meanwhile, or may have been: <see cref="HeldLock.WasDemoted"/>.
+/// The mode held before was given up meanwhile, or may have been: <c>HeldLock.WasDemoted</c>.
 /// </param>
 internal readonly record struct LockGrant(LockMode Mode, FencingToken Token, bool Demoted)
 {

@@ -1,13 +1,16 @@
 using Cluster.Consensus;
-using Cluster.Locks.Inspection;
 
 namespace Cluster.Locks.Hosting;
 
 /// <summary>How long requests and conversions took to be granted. Guarded by the host's gate.</summary>
-internal sealed class LockWaits
+internal sealed class LockWaits(int[] boundsMs)
 {
-    private readonly long[] _counts = new long[LockWaitTimes.BoundsMs.Count + 1];
-    private long _totalMs;
+    private readonly long[] _counts = new long[boundsMs.Length + 1];
+
+    /// <summary>A count for each bound, and a last one for longer waits.</summary>
+    public IReadOnlyList<long> Counts => _counts;
+
+    public long TotalMs { get; private set; }
 
     /// <summary>When the host's present step began, in milliseconds since nobody cares when. Wraps around after 49 days, which differences survive.</summary>
     public uint Now { get; private set; }
@@ -20,14 +23,12 @@ internal sealed class LockWaits
     {
         uint tookMs = Now - askedAt;
         int at = 0;
-        while (at < _counts.Length - 1 && tookMs > LockWaitTimes.BoundsMs[at])
+        while (at < _counts.Length - 1 && tookMs > boundsMs[at])
         {
             at++;
         }
 
         _counts[at]++;
-        _totalMs += tookMs;
+        TotalMs += tookMs;
     }
-
-    public LockWaitTimes ToReport() => new() { Counts = [.. _counts], TotalMs = _totalMs };
 }

@@ -1,14 +1,12 @@
-using Cluster.Consensus;
-using Cluster.Locks.Contract;
 using Cluster.Locks.Mastering;
 
 namespace Cluster.Locks.Hosting;
 
 /// <summary>
 /// Locks that were granted since the core's latest input, and that the core does not know yet. Most uncontended locks are
-/// released before the next input, and then it never has to. Guarded by the host's gate.
+/// released before the next input, and then it never has to.
 /// </summary>
-internal sealed class UnrecordedGrants(LockSpaceCore core)
+internal sealed class UnrecordedGrants(LockSpaceCore core, UserLocks users)
 {
     // Each request searches them all.
     private const int MaxCount = 32;
@@ -24,10 +22,11 @@ internal sealed class UnrecordedGrants(LockSpaceCore core)
     public bool IsEmpty => _issued == 0;
 
     /// <summary>True when the request is a plain one on a root that this member masters, and that has no other lock.</summary>
-    public bool CanGrant(ResourceName resource, LockMode mode, LockFlags flags, in WaitTerms terms, MonotonicTime now) =>
+    public bool CanGrant(ResourceName resource, LockMode mode, LockFlags flags, in WaitTerms terms) =>
         (flags & ~LockFlags.NoQueue) == 0
+        && !users.IsEnded
         && Count < MaxCount
-        && core.CanGrantAtOnce(resource, now)
+        && core.CanGrantAtOnce(resource, users.Now)
         && LockCompatibility.IsDefined(mode)
         && terms == new WaitTerms(terms.Owner)
         && terms.Owner is null or { Length: > 0 and <= WaitTerms.MaxOwnerLength }
@@ -41,9 +40,11 @@ internal sealed class UnrecordedGrants(LockSpaceCore core)
         _entries[Count++] = new Entry(asked, owner);
         asked.Resource = resource;
         asked.State = HostedLockState.Held;
+        users.Counters.Waiting++;
+        users.Counters.Count(isGranted: true, isNew: true, users.Counters.Waits.Now);
     }
 
-    /// <summary>Forgets a lock; false when it is none of these.</summary>
+    /// <summary>Releases a lock; false when it is none of these.</summary>
     public bool TryRelease(HostedLock held)
     {
         for (int at = Count - 1; at >= 0; at--)
@@ -56,6 +57,8 @@ internal sealed class UnrecordedGrants(LockSpaceCore core)
                 }
 
                 _entries[Count] = default;
+                held.State = HostedLockState.Gone;
+                users.Counters.Release(isHeld: true, isIdle: true);
                 core.CountUnrecorded(held.Resource);
                 return true;
             }
@@ -64,7 +67,7 @@ internal sealed class UnrecordedGrants(LockSpaceCore core)
         return false;
     }
 
-    /// <summary>Gives the core the held locks and the tokens that were used up, and adds the locks to the host's.</summary>
+    /// <summary>Gives the core the held locks and the tokens that were used up, and adds the locks to the member's.</summary>
     public void Record(Dictionary<LockId, HostedLock> locks)
     {
         if (IsEmpty)
@@ -80,12 +83,17 @@ internal sealed class UnrecordedGrants(LockSpaceCore core)
             locks.Add(held.Id, held);
         }
 
-        core.CountTokens(last);
         Clear();
+        if (Mutants.IsOn(users.Mutations, UserLockMutations.UnrecordedTokensReused))
+        {
+            return;
+        }
+
+        core.CountTokens(last);
     }
 
     /// <summary>
-    /// The space ends, perhaps because the core has failed: adds the locks to the host's under numbers that the core never uses.
+    /// The space ends, perhaps because the core has failed: adds the locks to the member's, under unused numbers.
     /// </summary>
     public void HandOver(Dictionary<LockId, HostedLock> locks)
     {
@@ -104,6 +112,11 @@ internal sealed class UnrecordedGrants(LockSpaceCore core)
 
     private bool IsLocked(ResourceName resource)
     {
+        if (Mutants.IsOn(users.Mutations, UserLockMutations.UnrecordedHolderIgnored))
+        {
+            return false;
+        }
+
         for (int at = 0; at < Count; at++)
         {
             if (_entries[at].Lock.Resource == resource)

@@ -24,7 +24,7 @@ internal sealed class GlimpseLock : HostedLock
         {
             host.Request(own, resource, LockMode.NL, LockFlags.Expedite, default);
             await own._answered.Task.WaitAsync(timeout, cancellation).ConfigureAwait(false);
-            result = await host.InquireAsync(own, InquiryTopic.Writers, deadline - host.Now)
+            result = await host.Inquiries.InquireAsync(own, InquiryTopic.Writers, deadline - host.Now)
                 .WaitAsync(cancellation).ConfigureAwait(false);
         }
         catch (TimeoutException)
@@ -56,7 +56,7 @@ internal sealed class GlimpseLock : HostedLock
         [
             .. report.Writers.Select(writer => new GlimpsedWriter(
                 (GlimpseOutcome)(writer.Answer.Outcome - WriterOutcome.Answered),
-                host.NodeOf(writer.Id.Owner),
+                host.Inquiries.NodeOf(writer.Id.Owner),
                 writer.Token,
                 writer.Range ?? LockRange.Whole,
                 writer.Answer.Value.Memory,
@@ -75,7 +75,7 @@ internal sealed class GlimpseLock : HostedLock
         return end == InquiryEnd.MasterTooOld
             ? new NotSupportedException(
                 $"cannot glimpse '{resource}': its master does not answer glimpses; "
-                + $"upgrade {host.DescribeLacking(Abilities.Glimpses)}")
+                + $"upgrade {host.Inquiries.DescribeLacking(Abilities.Glimpses)}")
             : new LockTimeoutException($"cannot glimpse '{resource}': its master did not answer within {timeout}{waits}");
     }
 }

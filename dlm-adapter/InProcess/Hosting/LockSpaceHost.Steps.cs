@@ -1,5 +1,5 @@
+using System.Diagnostics;
 using Cluster.Consensus;
-using Cluster.Locks.Contract;
 using Cluster.Locks.Mastering;
 using Cluster.Membership;
 using Microsoft.Extensions.Logging;
@@ -12,19 +12,29 @@ internal sealed partial class LockSpaceHost
     // With more requests than this under way others soon follow, and share a write with what is sent now.
     private const int FewWaiting = 4;
 
+    // Short against the cores' own times (an acknowledgement waits 20 ms); a renewed lease is seen this much later at most.
+    private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(10);
+
+    private MonotonicTime _leaseGiven = MonotonicTime.DistantPast;
     private bool _broken;
 
-    // What is sent meanwhile goes when no more messages have arrived.
-    private bool _receiving;
+    // Steps under way. Each may go on to use the core, so nothing stays unrecorded within one.
+    private int _steps;
+
+    /// <summary>Read under the gate.</summary>
+    public bool IsEnded => Users.IsEnded;
+
+    /// <summary>The space has ended because this member's settings differ from the others', so joining again is futile.</summary>
+    public bool IsMisconfigured { get; private set; }
 
     /// <summary>
     /// Makes one input to the core and carries out what it wants. Called under the gate; calls made by the reports that this
     /// gives out only make their input, the outer call carries out. A failure ends the space: the core's state cannot be trusted
-    /// any more.
+    /// any more. After the end this does nothing.
     /// </summary>
-    private void Step<TState>(TState state, Action<TState, MonotonicTime> input)
+    public void Step<TState>(TState state, Action<TState, MonotonicTime> input)
     {
-        if (_broken)
+        if (_broken || IsEnded)
         {
             return;
         }
@@ -32,23 +42,25 @@ internal sealed partial class LockSpaceHost
         _steps++;
         try
         {
-            _unrecorded.Record(_locks);
             MonotonicTime now = _options.Clock();
-            _steppedAt = now;
+            Users.BeginStep(now);
             if (!RefreshLease(now))
             {
                 End("the node's incarnation has ended: its lease was withdrawn");
                 return;
             }
 
-            _counters.Waits.Begin(now);
             input(state, now);
-            CarryOut();
-            CarryOutInquiries();
-            if (_core.State == Mastering.LockSpaceState.Ended && !_ended)
+            if (!Users.Reports.IsDelivering)
+            {
+                CarryOut();
+                Inquiries.Deliver();
+            }
+
+            if (Core.State == LockSpaceState.Ended && !IsEnded)
             {
                 IsMisconfigured = true;
-                End(_core.EndReason);
+                End(Core.EndReason);
             }
         }
         catch (Exception e)
@@ -63,6 +75,40 @@ internal sealed partial class LockSpaceHost
         }
     }
 
+    /// <summary>To be called before the core, the list of locks or a lock's number is used outside a step.</summary>
+    public void RecordGrants()
+    {
+        if (!Users.Unrecorded.IsEmpty)
+        {
+            Step(0, static (_, _) => { });
+        }
+    }
+
+    /// <summary>Ends the member: everything held is lost, and its holders are notified before any other member is.</summary>
+    public void End(string reason)
+    {
+        lock (Gate)
+        {
+            if (IsEnded)
+            {
+                return;
+            }
+
+            Loss.TrySignal(reason);
+            Users.End(reason);
+            if (Core.State != LockSpaceState.Ended && !_broken)
+            {
+                Core.End(reason);
+                Core.Effects.Clear(); // only the loss, which is reported already
+            }
+
+            Port.Close();
+            _duties.LeaveIfUnused();
+        }
+
+        LogEnded(Name, Id.Value, reason);
+    }
+
     /// <summary>
     /// Hands a renewed lease to the core. False when the lease that the core has was withdrawn: it has not run out, and yet it is
     /// not held.
@@ -75,7 +121,7 @@ internal sealed partial class LockSpaceHost
             if (deadline > _leaseGiven)
             {
                 _leaseGiven = deadline;
-                _core.SetLease(deadline, now);
+                Core.SetLease(deadline, now);
             }
 
             return true;
@@ -88,208 +134,80 @@ internal sealed partial class LockSpaceHost
 
     private void CarryOut()
     {
-        if (_carryingOut || _core.Effects.IsEmpty)
+        LockSpaceEffects effects = Core.Effects;
+        if (effects.IsEmpty)
         {
             return;
         }
 
-        LockSpaceEffects effects = _core.Effects;
-        _carryingOut = true;
-        try
+        Users.Reports.Deliver();
+        for (int sent = 0; sent < effects.Messages.Count && !IsEnded; sent++)
         {
-            int completions = 0, notices = 0, messages = 0;
-            while (!_ended)
+            Port.Queue(effects.Messages[sent]);
+        }
+
+        Generation? recovered = effects.Recovered.Count > 0 ? effects.Recovered[^1] : null;
+        effects.Clear();
+        if (recovered is { } generation)
+        {
+            Users.Counters.Recoveries++;
+            _duties.Acknowledge(generation);
+            Replay.NotifyRecovered();
+        }
+
+        if (!_receiver.IsReceiving)
+        {
+            Port.Flush(now: Users.Counters.Waiting <= FewWaiting);
+        }
+    }
+
+    private async Task TickAsync(CancellationToken stop)
+    {
+        using PeriodicTimer timer = new(TickInterval);
+        long reportedAt = Stopwatch.GetTimestamp();
+        while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false))
+        {
+            lock (Gate)
             {
-                if (completions < effects.Completions.Count)
+                if (IsEnded)
                 {
-                    Complete(effects.Completions[completions++]);
+                    return;
                 }
-                else if (notices < effects.BlockingNotices.Count)
+
+                Step(this, static (host, now) =>
                 {
-                    Tell(effects.BlockingNotices[notices++]);
-                }
-                else if (messages < effects.Messages.Count)
-                {
-                    OutgoingMessage message = effects.Messages[messages++];
-                    _port.Queue(message);
-                }
-                else
-                {
-                    break;
-                }
+                    host.Observer?.OnTick(now);
+                    if (host.Core.NextTick <= now)
+                    {
+                        host.Core.Tick(now);
+                    }
+                });
+                Port.Flush(now: false); // of messages whose connection ended before it was told that it had caught up
             }
 
-            foreach (Generation generation in effects.Recovered)
+            if (Stopwatch.GetElapsedTime(reportedAt) >= GroupDuties.ReportInterval)
             {
-                _counters.Recoveries++;
-                _recovered.Writer.TryWrite(generation);
-                NotifyRecovered();
-            }
-
-            effects.Clear();
-            if (!_receiving)
-            {
-                _port.Flush(now: _counters.Waiting <= FewWaiting);
+                reportedAt = Stopwatch.GetTimestamp();
+                _duties.ReportHealth();
+                ReportLoad();
             }
         }
-        finally
-        {
-            _carryingOut = false;
-        }
     }
 
-    private void Complete(LockCompletion completion)
+    private void ReportLoad()
     {
-        if (completion.Status == LockStatus.Lost || !_locks.TryGetValue(completion.Id, out HostedLock? asked))
+        int percent = _options.MeasureLoad(); // reads a file, so not under the gate
+        bool wasBusy, isBusy;
+        lock (Gate)
         {
-            NotifyIfRefused(completion);
-            return; // the stay is over, with all locks: Step tells their users
+            wasBusy = Core.IsBusy;
+            Step((Host: this, percent), static (s, now) => s.Host.Core.SetLoad(s.percent, now));
+            isBusy = Core.IsBusy;
         }
 
-        bool isGranted = completion.Status == LockStatus.Granted;
-        bool exists = isGranted || asked.Held is not null;
-        _counters.Count(isGranted, isNew: asked.Held is null, asked.AskedAt);
-        if (!exists)
+        if (isBusy != wasBusy)
         {
-            asked.State = HostedLockState.Gone;
-            _locks.Remove(completion.Id);
-            Detach(asked);
-        }
-        else
-        {
-            ValueContents value = _core.ValueOf(completion.Id, out bool isValid);
-            asked.Held = new LockGrant(completion.Mode, completion.Token, completion.Demoted) { Value = value, IsValueValid = isValid };
-            if (completion.IsRange)
-            {
-                asked.Held = asked.Held.Value with { Range = _core.RangeOf(completion.Id) };
-            }
-
-            asked.State = HostedLockState.Held;
-        }
-
-        Report(asked, completion);
-    }
-
-    private void Report(HostedLock asked, LockCompletion completion)
-    {
-        switch (completion.Status)
-        {
-            case LockStatus.Granted:
-                asked.OnGranted(asked.Held!.Value);
-                break;
-            case LockStatus.Unsupported:
-                string why = $"range locks are not supported by {_core.DescribeLacking(Abilities.Ranges)}; finish the upgrade";
-                asked.OnFailed(LockFailure.Refused, why, held: null);
-                break;
-            default:
-                LockFailure failure = completion.Status switch
-                {
-                    LockStatus.Again => LockFailure.NotAvailable,
-                    LockStatus.Deadlock => LockFailure.Deadlock,
-                    _ => LockFailure.Canceled,
-                };
-                string text = failure == LockFailure.Deadlock ? DescribeDeadlock(completion) : "";
-                asked.OnFailed(failure, text, asked.State == HostedLockState.Held ? asked.Held : null);
-                break;
-        }
-    }
-
-    private string DescribeDeadlock(LockCompletion completion) =>
-        _core.Effects.Deadlocks.Find(d => d.Id == completion.Id && d.Operation == completion.Operation) is { } broken
-            ? DeadlockText.Describe(broken.Cycle, _core.Members)
-            : ""; // two conversions that waited for each other: found when the second came
-
-    private void Tell(BlockingNotice notice)
-    {
-        if (_locks.TryGetValue(notice.Id, out HostedLock? held) && held.State is HostedLockState.Held or HostedLockState.Converting)
-        {
-            _counters.Notices++;
-            held.OnBlocking(notice.BlockedMode);
-        }
-    }
-
-    private void RequestOfCore(
-        HostedLock asked, ResourceName resource, LockMode mode, LockFlags flags, in WaitTerms terms, HostedLock? parent, MonotonicTime now)
-    {
-        if ((flags & OfOrphans) != 0 && (parent is not null || !_options.KeepsOrphans))
-        {
-            string why = parent is null
-                ? "a lock of this process can't outlive it: only clients of lockd have persistent locks"
-                : "a sub-lock ends with its parent";
-            Refuse(asked, LockFailure.Invalid, $"the flags {flags & OfOrphans} are not valid here: {why}");
-            return;
-        }
-
-        if ((flags & LockFlags.Orphan) != 0)
-        {
-            Adopt(asked, resource, mode, flags, now);
-            return;
-        }
-
-        try
-        {
-            asked.Id = _core.Request(resource, mode, flags & ~LockFlags.Persistent, now, terms, ParentOf(parent, resource));
-        }
-        catch (ArgumentException e)
-        {
-            Refuse(asked, LockFailure.Invalid, e.Message);
-            return;
-        }
-
-        asked.Resource = resource;
-        asked.IsPersistent = (flags & LockFlags.Persistent) != 0;
-        asked.State = HostedLockState.Requesting;
-        asked.AskedAt = _counters.Waits.Now;
-        Attach(asked, parent);
-        _counters.Waiting++;
-        _locks.Add(asked.Id, asked);
-    }
-
-    private void ConvertInCore(
-        HostedLock held, LockMode mode, LockFlags flags, in WaitTerms terms, ValueContents value, MonotonicTime now)
-    {
-        LockCallResult result;
-        try
-        {
-            result = _core.Convert(held.Id, mode, flags, now, terms, value);
-        }
-        catch (ArgumentException e)
-        {
-            _counters.Refused++;
-            held.OnFailed(LockFailure.Invalid, e.Message, held.Held);
-            return;
-        }
-
-        if (result == LockCallResult.Accepted)
-        {
-            held.State = HostedLockState.Converting;
-            held.AskedAt = _counters.Waits.Now;
-            _counters.Waiting++;
-            return;
-        }
-
-        if (result != LockCallResult.InvalidArgument)
-        {
-            throw new InvalidOperationException($"lock {held.Id} is held and idle, but its conversion was answered {result}");
-        }
-
-        _counters.Refused++;
-        held.OnFailed(LockFailure.Invalid, $"the flags {flags} or the value block are not valid in a conversion from {held.Held?.Mode} to {mode}", held.Held);
-    }
-
-    private void Unlock(HostedLock held, LockFlags flags, ValueContents value, MonotonicTime now)
-    {
-        _locks.Remove(held.Id);
-        Detach(held);
-
-        // An invalid value block says that its user may have changed it: only who has it can.
-        bool usesValue = held.Held is { Value.IsNone: false };
-        LockCallResult result = usesValue
-            ? _core.Unlock(held.Id, now, flags | LockFlags.ForceUnlock, value)
-            : _core.Unlock(held.Id, now, LockFlags.ForceUnlock);
-        if (result != LockCallResult.Accepted)
-        {
-            throw new InvalidOperationException($"lock {held.Id} was to be given up, but that was answered {result}");
+            LogLoad(Name, Id.Value, isBusy ? "busy" : "idle", percent);
         }
     }
 
@@ -298,4 +216,16 @@ internal sealed partial class LockSpaceHost
         Level = LogLevel.Critical,
         Message = "Lock space {Space}, member {Member}: internal error; the lock space ends for this process")]
     private partial void LogCoreFailed(Exception exception, string space, ulong member);
+
+    [LoggerMessage(
+        EventId = 4112,
+        Level = LogLevel.Information,
+        Message = "Lock space {Space}, member {Member} has ended: {Reason}")]
+    private partial void LogEnded(string space, ulong member, string reason);
+
+    [LoggerMessage(
+        EventId = 4350,
+        Level = LogLevel.Information,
+        Message = "Lock space {Space}, member {Member}: its node counts as {State} for mastering (CPU load {Percent} %)")]
+    private partial void LogLoad(string space, ulong member, string state, int percent);
 }

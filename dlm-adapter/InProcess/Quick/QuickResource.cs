@@ -1,4 +1,3 @@
-using Cluster.Locks.Contract;
 using Cluster.Locks.Hosting;
 using Cluster.Membership;
 

@@ -51,6 +51,8 @@ public sealed partial class LockdClient : ILockSpace
     /// <remarks>A client that holds nothing is not waited for: its session ends (<see cref="Lost"/>), and with it requests that wait.</remarks>
     public CancellationToken LeaveRequested => _leave.Token;
 
+    internal WaitTimer Timeouts { get; } = new(TimeProvider.System);
+
     /// <summary>Connects to the lockd at <paramref name="socketPath"/> and opens a session in <paramref name="space"/>.</summary>
     /// <exception cref="LockdConnectException">lockd is not there, does not answer, or refused.</exception>
     /// <exception cref="OperationCanceledException">Given up.</exception>

@@ -22,6 +22,8 @@ internal sealed partial class RemoteLock(
 
     protected override int ValueBlockSize => client.ValueBlockSize;
 
+    protected override WaitTimer Timeouts => client.Timeouts;
+
     protected override void SendRequest(LockMode mode, LockRequestOptions options) => client.Send(new ClientMessage
     {
         TakeLock = new TakeLock

@@ -55,7 +55,8 @@ public sealed class Lockd : IAsyncDisposable
     public Task Drained => _drained.Task;
 
     /// <summary>True when it has ended because its settings are not those of the other members: a new lockd with the same ones would fare no better.</summary>
-    public bool IsMisconfigured => Hosts.Any(space => space.IsMisconfigured && !space.IsReplayRejected && _settings.Spaces.Contains(space.Name));
+    public bool IsMisconfigured =>
+        Hosts.Any(space => space.IsMisconfigured && !space.Replay.IsReplayRejected && _settings.Spaces.Contains(space.Name));
 
     /// <summary>Where other members reach this one.</summary>
     public IPEndPoint MemberEndPoint => _network.EndPoint;
@@ -270,8 +271,8 @@ public sealed class Lockd : IAsyncDisposable
         };
         options = settings.AdjustMember?.Invoke(options) ?? options;
         LockSpaceHost host = await LockSpaceHost.JoinAsync(membership, _network, options, cancellation).ConfigureAwait(false);
-        host.DescribeUsers = () => _open.Describe(host);
-        host.EndSessions = order => _open.End(host, order, _logger);
+        host.Inspector.DescribeUsers = () => _open.Describe(host);
+        host.Inspector.EndSessions = order => _open.End(host, order, _logger);
         Log.Serving(_logger, space, host.Id.Value, host.Endpoint, settings.ClientSocket);
         return new ServedSpace(host, new HolderTickets(membership, host.GroupMembership, _logger, host.Loss.Token))
         {

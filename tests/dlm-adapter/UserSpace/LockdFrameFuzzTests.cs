@@ -1,5 +1,4 @@
 using System.Reflection;
-using Cluster.Locks.Contract;
 using Cluster.Locks.UserSpace.Protocol;
 using Cluster.Tests.Support.Fuzzing;
 using Cluster.Transport;

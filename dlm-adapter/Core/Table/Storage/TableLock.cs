@@ -6,7 +6,7 @@ namespace Cluster.Locks;
 /// One lock at its master, unless it is packed (<see cref="TableRoot"/>). Pooled: nothing outside <see cref="LockTable"/> may keep a reference. There may
 /// be many of these, so what few of them have stands in <see cref="TableBranch"/>.
 /// </summary>
-internal sealed class TableLock
+internal sealed class TableLock : TimedWait
 {
     public LockId Id;
     public TableResource? Resource;
@@ -21,9 +21,6 @@ internal sealed class TableLock
     public TableLock? NextInBucket;
 
     public uint Operation;
-
-    /// <summary>Its place among the waits that have a deadline, plus one; 0 without one.</summary>
-    public int DeadlineAt;
     public LockFlags Flags;
     public TableLockState State;
     public LockAttributes Attributes;
@@ -44,6 +41,8 @@ internal sealed class TableLock
     public byte Told;
 
     public bool IsHeld => State != TableLockState.Waiting;
+
+    public override bool IsConversion => IsHeld;
 
     public bool HasSubLocks => Branch is { SubLocks: > 0 };
 

@@ -41,7 +41,7 @@ internal sealed partial class NoticeWatch
         }
 
         NoticeWatch watch = new(space, timeout, logger);
-        space.ReportNotices = () => new NoticeDeadlineReport
+        space.Inspector.ReportNotices = () => new NoticeDeadlineReport
         {
             TimeoutMs = watch.TimeoutMs,
             Running = watch._deadlines.Running,
@@ -92,7 +92,8 @@ internal sealed partial class NoticeWatch
 
     private async Task CheckAsync(SessionLock held, ulong check)
     {
-        InquiryResult result = await _space.InquireAsync(held, InquiryTopic.Blocking, CheckTimeout).ConfigureAwait(false);
+        InquiryResult result =
+            await _space.Inquiries.InquireAsync(held, InquiryTopic.Blocking, CheckTimeout).ConfigureAwait(false);
         LockMode? blocked = result.Report?.Blocked;
         lock (_space.Gate)
         {
@@ -110,7 +111,8 @@ internal sealed partial class NoticeWatch
             {
                 _warnAgainAt = _space.Now + WarningPause;
                 LogUnconfirmed(
-                    held.Session.Process.Id, held.Resource.Text, _space.Name, _space.DescribeLacking(Abilities.Glimpses));
+                    held.Session.Process.Id, held.Resource.Text, _space.Name,
+                    _space.Inquiries.DescribeLacking(Abilities.Glimpses));
             }
         }
     }

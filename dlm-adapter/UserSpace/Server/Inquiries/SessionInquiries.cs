@@ -128,7 +128,7 @@ internal sealed class SessionInquiries(Session session, Hello hello)
         if (Interlocked.Increment(ref _open) <= MaxOpen && session.Find(request.Lock) is { } held)
         {
             answer.FirstToken =
-                (await Space.ReserveTokensAsync(held, (int)request.Tokens, ReserveTimeout).ConfigureAwait(false)).Value;
+                (await Space.Inquiries.ReserveTokensAsync(held, (int)request.Tokens, ReserveTimeout).ConfigureAwait(false)).Value;
         }
 
         answer.LeaseLeftMs = (uint)Math.Min(Space.LeaseLeft.TotalMilliseconds, MaxLeaseReported.TotalMilliseconds);

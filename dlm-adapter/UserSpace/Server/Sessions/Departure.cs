@@ -56,7 +56,8 @@ internal sealed class Departure(
                 }
             }
 
-            if (!succession.AwaitsHolders && sessions.TryClose(() => spaces.All(space => space.Host.GetOrphans().Count == 0)))
+            if (!succession.AwaitsHolders
+                && sessions.TryClose(() => spaces.All(space => space.Host.Inspector.GetOrphans().Count == 0)))
             {
                 await Task.Delay(Pause, stop).ConfigureAwait(false); // The last releases, and the value blocks with them, are still on their way to the masters.
                 return true;

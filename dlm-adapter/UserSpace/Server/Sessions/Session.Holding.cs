@@ -1,4 +1,3 @@
-using Cluster.Locks.Contract;
 using Cluster.Locks.UserSpace.Protocol;
 
 namespace Cluster.Locks.UserSpace.Server;

@@ -84,7 +84,7 @@ internal sealed partial class Session
 
     private string? Restore(ReplayedLock[] restored)
     {
-        if (restored.Length > 0 && !Space.TakesReplays)
+        if (restored.Length > 0 && !Space.Replay.TakesReplays)
         {
             return $"lock space '{Space.Name}' has recovered without these locks";
         }
@@ -105,7 +105,7 @@ internal sealed partial class Session
             }
 
             added.Operations = each.Operations - (each.Convert is null ? 0u : 1u);
-            Space.Restore(added, each.Held.ToGrant(), each.Held.ValueSequence, new MemberId(Former!.Member));
+            Space.Replay.Restore(added, each.Held.ToGrant(), each.Held.ValueSequence, new MemberId(Former!.Member));
             _mastered = Replay!.Recovered;
         }
 
@@ -138,7 +138,7 @@ internal sealed partial class Session
 
             if (!isSameSession)
             {
-                Space.RestoreConversion(known, new MemberId(Former!.Member));
+                Space.Replay.RestoreConversion(known, new MemberId(Former!.Member));
             }
 
             if (each.IsCanceled)

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Cluster.Client.Processes;
-using Cluster.Locks.Contract;
 using Cluster.Locks.Hosting;
 using Cluster.Locks.Mastering;
 using Cluster.Locks.UserSpace.Protocol;
@@ -150,11 +149,11 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
 
     private void SendOrphans(ulong request)
     {
-        OrphanView[][] parts = [.. Space.GetOrphans().Chunk(LockdProtocol.MaxOrphans)];
+        OrphanGrant[][] parts = [.. Space.Inspector.GetOrphans().Chunk(LockdProtocol.MaxOrphans)];
         for (int part = 0; part < Math.Max(parts.Length, 1); part++)
         {
             Orphans answer = new() { Request = request, IsLast = part >= parts.Length - 1 };
-            foreach (OrphanView orphan in parts.ElementAtOrDefault(part) ?? [])
+            foreach (OrphanGrant orphan in parts.ElementAtOrDefault(part) ?? [])
             {
                 answer.Locks.Add(new Orphan
                 {

@@ -1,4 +1,3 @@
-using Cluster.Locks.Contract;
 using Cluster.Locks.Hosting;
 using Cluster.Locks.Inspection;
 using Cluster.Locks.UserSpace.Protocol;
@@ -6,7 +5,7 @@ using Cluster.Locks.UserSpace.Protocol;
 namespace Cluster.Locks.UserSpace.Server;
 
 /// <summary>A client's lock in the lock space: passes on what the space says.</summary>
-internal sealed class SessionLock(Session session, ulong number, int adoptsFrom) : HostedLock
+internal sealed class SessionLock(Session session, ulong number, int adoptsFrom) : HostedLock, IClientLock
 {
     // What a client that has lost its connection may have missed. Under the space's gate.
     private ServerMessage? _failure;
@@ -34,7 +33,7 @@ internal sealed class SessionLock(Session session, ulong number, int adoptsFrom)
         Held held = grant.ToWire();
         if (session.Replay is { } replay)
         {
-            held.ValueSequence = grant.Value.IsNone ? 0 : session.Space.ValueSequenceOf(this);
+            held.ValueSequence = grant.Value.IsNone ? 0 : session.Space.Replay.ValueSequenceOf(this);
             held.Seal = replay.Seals.SealOf(Place, held);
         }
 
@@ -61,7 +60,7 @@ internal sealed class SessionLock(Session session, ulong number, int adoptsFrom)
         }
     }
 
-    internal override LockProcess DescribeProcess() => new()
+    public LockProcess DescribeProcess() => new()
     {
         Id = session.Process.Id,
         Command = session.Client.Command,

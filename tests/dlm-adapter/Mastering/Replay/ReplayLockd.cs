@@ -1,4 +1,3 @@
-using Cluster.Locks.Contract;
 using Cluster.Locks.Mastering.Wire;
 using Cluster.Locks.UserSpace.Protocol;
 using Cluster.Membership;

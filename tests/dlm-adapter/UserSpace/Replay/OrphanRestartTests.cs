@@ -63,7 +63,7 @@ public sealed class OrphanRestartTests
         await cluster[0].LeaveOrphanAsync("r");
         await UntilGuardedAsync(cluster, "s");
         Hosting.LockSpaceHost host = cluster[0].Lockd.Hosts.Single();
-        host.OrphansChanged = () => host.End("expelled");
+        host.Users.Orphans.Changed = () => host.End("expelled");
 
         await cluster[0].LeaveOrphanAsync("late");
         await Eventually.Ends(cluster[0].Lockd.Ended, "lockd's end");

@@ -58,7 +58,7 @@ internal sealed class OrphanKeeper(
         _formers = left?.Guards ?? [];
         lock (Host.Gate)
         {
-            Host.OrphansChanged = Wake;
+            Host.Users.Orphans.Changed = Wake;
             terms?.BarChanged = Wake;
             if (left is { Orphans.Length: > 0 })
             {
@@ -84,7 +84,7 @@ internal sealed class OrphanKeeper(
     private void Restore(MemberRecord left)
     {
         string? refusal = terms is null ? "this lockd does not resume sessions in that lock space"
-            : !Host.TakesReplays ? "the lock space has recovered without them"
+            : !Host.Replay.TakesReplays ? "the lock space has recovered without them"
             : terms.RefusalOf(left.Member);
         if (refusal is not null)
         {
@@ -92,7 +92,7 @@ internal sealed class OrphanKeeper(
             return;
         }
 
-        Array.ForEach(left.Orphans, orphan => Host.RestoreOrphan(orphan, new MemberId(left.Member)));
+        Array.ForEach(left.Orphans, orphan => Host.Replay.RestoreOrphan(orphan, new MemberId(left.Member)));
         ReplayLog.OrphansRestored(logger, left.Orphans.Length, Host.Name);
     }
 
@@ -102,7 +102,7 @@ internal sealed class OrphanKeeper(
         while (!Host.Loss.IsLost)
         {
             bool isLast = _isHandedOver;
-            OrphanGrant[]? orphans = terms is { IsBarred: false } ? Host.GetOrphanGrants() : [];
+            OrphanGrant[]? orphans = terms is { IsBarred: false } ? Host.Replay.GetOrphanGrants() : [];
             if (orphans is null)
             {
                 break;
@@ -127,14 +127,14 @@ internal sealed class OrphanKeeper(
             }
         }
 
-        if (Host.IsReplayRejected)
+        if (Host.Replay.IsReplayRejected)
         {
             terms?.SetBarred(true); // Else the next lockd would take the same locks, and end for the same reason.
         }
 
         if (_last is { Guards: [.., var newest] } && !isForGood())
         {
-            if (terms is { IsBarred: false } && Host.OrphansAtEnd is [_, ..] newer)
+            if (terms is { IsBarred: false } && Host.Replay.OrphansAtEnd is [_, ..] newer)
             {
                 Save(newer); // The record may lag, and the guard stands for them too.
             }

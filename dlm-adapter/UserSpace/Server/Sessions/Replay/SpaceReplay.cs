@@ -22,7 +22,7 @@ internal sealed class SpaceReplay
         _isBarred = files.IsBarred(host.Name);
         lock (host.Gate)
         {
-            host.WatchRecoveries(OnRecovered);
+            host.Replay.WatchRecoveries(OnRecovered);
         }
     }
 

@@ -232,7 +232,7 @@ internal sealed class Succession(
     {
         lock (space.Host.Gate)
         {
-            return space.Holders.IsTracking && space.Host.TakesReplays;
+            return space.Holders.IsTracking && space.Host.Replay.TakesReplays;
         }
     }
 

@@ -5,8 +5,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Cluster.Locks.Hosting;
 
-/// <content>The other members' messages. What has arrived together is taken under the gate at once, in its order.</content>
-internal sealed partial class LockSpaceHost : IMemberPortReceiver
+/// <summary>The other members' messages. What has arrived together is taken under the gate at once, in its order.</summary>
+internal sealed partial class MessageReceiver(LockSpaceHost host, ILogger logger) : IMemberPortReceiver, IInboxReader
 {
     // Users wait for the gate too.
     private const int MostAtOnce = 64;
@@ -18,6 +18,21 @@ internal sealed partial class LockSpaceHost : IMemberPortReceiver
     private readonly EarlyMessages _early = new();
     private readonly LogBudget _drops = new(TimeProvider.System);
 
+    /// <summary>What is queued meanwhile is sent when no more messages have arrived.</summary>
+    public bool IsReceiving { get; private set; }
+
+    MemberId IInboxReader.Id => host.Id;
+
+    Lock IInboxReader.Gate => host.Gate;
+
+    void IInboxReader.Take(ReadOnlySpan<ArrivedMessage> messages)
+    {
+        IsReceiving = true;
+        Take(messages);
+        IsReceiving = false;
+        host.Port.Flush(now: true);
+    }
+
     void IMemberPortReceiver.Received(ClaimedSender from, ReadOnlyMemory<byte> message)
     {
         Mastering.LockMessage decoded;
@@ -27,14 +42,14 @@ internal sealed partial class LockSpaceHost : IMemberPortReceiver
         }
         catch (LockMessageFormatException e)
         {
-            lock (_gate)
+            lock (host.Gate)
             {
-                _counters.MessagesRefused++;
+                host.Users.Counters.MessagesRefused++;
             }
 
             if (_drops.TryTake(out string skipped))
             {
-                LogBadMessage(e, Name, from.Member.Value, skipped);
+                LogBadMessage(e, host.Name, from.Member.Value, skipped);
             }
 
             return;
@@ -50,21 +65,18 @@ internal sealed partial class LockSpaceHost : IMemberPortReceiver
 
     void IMemberPortReceiver.CaughtUp()
     {
-        lock (_gate)
+        lock (host.Gate)
         {
             TakeArrived();
-            _port.Flush(now: true);
+            host.Port.Flush(now: true);
         }
     }
 
     void IMemberPortReceiver.Reconnected(MemberId member)
     {
-        lock (_gate)
+        lock (host.Gate)
         {
-            if (!_ended)
-            {
-                Step((Host: this, member), static (s, now) => s.Host._core.PeerReset(s.member, now));
-            }
+            host.Step((host.Core, member), static (s, now) => s.Core.PeerReset(s.member, now));
         }
     }
 
@@ -77,11 +89,11 @@ internal sealed partial class LockSpaceHost : IMemberPortReceiver
             return;
         }
 
-        lock (_gate)
+        lock (host.Gate)
         {
-            _receiving = true;
+            IsReceiving = true;
             Take(CollectionsMarshal.AsSpan(arrived));
-            _receiving = false;
+            IsReceiving = false;
         }
 
         arrived.Clear();
@@ -92,12 +104,12 @@ internal sealed partial class LockSpaceHost : IMemberPortReceiver
     {
         foreach (ref readonly ArrivedMessage arrived in messages)
         {
-            if (_ended)
+            if (host.IsEnded)
             {
                 return;
             }
 
-            SenderCheck check = _port.Check(arrived.Sender);
+            SenderCheck check = host.Port.Check(arrived.Sender);
             if (check != SenderCheck.Matches)
             {
                 SetAside(arrived, check);
@@ -106,22 +118,22 @@ internal sealed partial class LockSpaceHost : IMemberPortReceiver
 
             if (arrived.Message.Body is Mastering.LockMessageBody.Request request)
             {
-                Observer?.OnRequest(request.Resource);
+                host.Observer?.OnRequest(request.Resource);
             }
 
-            Step(
-                (Host: this, From: arrived.Sender.Member, arrived.Message),
-                static (s, now) => s.Host._core.Receive(s.From, s.Message, now));
+            host.Step(
+                (host.Core, From: arrived.Sender.Member, arrived.Message),
+                static (s, now) => s.Core.Receive(s.From, s.Message, now));
         }
     }
 
     private void SetAside(in ArrivedMessage arrived, SenderCheck check)
     {
-        _counters.MessagesRefused += check == SenderCheck.TooEarly ? _early.Keep(arrived) : 1;
+        host.Users.Counters.MessagesRefused += check == SenderCheck.TooEarly ? _early.Keep(arrived) : 1;
         if (check == SenderCheck.Mismatch && _drops.TryTake(out string skipped))
         {
             ClaimedSender sender = arrived.Sender;
-            LogWrongSender(Name, sender.Member.Value, sender.Key is null ? "plain" : "TLS", sender.Node, skipped);
+            LogWrongSender(host.Name, sender.Member.Value, sender.Key is null ? "plain" : "TLS", sender.Node, skipped);
         }
     }
 

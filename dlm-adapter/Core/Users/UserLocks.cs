@@ -1,0 +1,252 @@
+using Cluster.Consensus;
+using Cluster.Locks.Mastering;
+using Cluster.Membership;
+
+namespace Cluster.Locks.Hosting;
+
+/// <summary>
+/// The locks of one member's users, above its <see cref="LockSpaceCore"/>: their states, sub-locks, orphans and unrecorded
+/// grants. The shell calls <see cref="BeginStep"/> before each input to this or the core, and <see cref="LockReports.Deliver"/>
+/// after it. A report may begin another step, which may end the member.
+/// </summary>
+internal sealed class UserLocks
+{
+    private const LockFlags OfOrphans = LockFlags.Persistent | LockFlags.Orphan;
+
+    private readonly LockSpaceCore _core;
+    private readonly Dictionary<LockId, HostedLock> _locks = [];
+
+    public UserLocks(LockSpaceCore core, HostCounters counters, LockTableMutations orphanMutations = default)
+    {
+        _core = core;
+        Counters = counters;
+        Unrecorded = new UnrecordedGrants(core, this);
+        Orphans = new OrphanTable(this, new OrphanRules(orphanMutations));
+        Reports = new LockReports(core, this);
+    }
+
+    /// <summary>Whether users come and go while the member stays, so that their persistent locks can outlive them.</summary>
+    public bool KeepsOrphans { get; init; }
+
+    public UserLockMutations Mutations { get; init; }
+
+    public HostCounters Counters { get; }
+
+    public UnrecordedGrants Unrecorded { get; }
+
+    public OrphanTable Orphans { get; }
+
+    public LockReports Reports { get; }
+
+    /// <summary>The time of the latest step.</summary>
+    public MonotonicTime Now { get; private set; } = MonotonicTime.DistantPast;
+
+    public bool IsEnded { get; private set; }
+
+    /// <summary>Locks, waiting requests and orphans. After the end: the locks that users may still act on.</summary>
+    public int Count => _locks.Count + Unrecorded.Count;
+
+    public HostedLock? Find(LockId id) => _locks.TryGetValue(id, out HostedLock? found) ? found : null;
+
+    public void BeginStep(MonotonicTime now)
+    {
+        Unrecorded.Record(_locks);
+        Now = now;
+        Counters.Waits.Begin(now);
+    }
+
+    public void Request(
+        HostedLock asked, ResourceName resource, LockMode mode, LockFlags flags, in WaitTerms terms, HostedLock? parent)
+    {
+        if ((flags & OfOrphans) != 0 && (parent is not null || !KeepsOrphans))
+        {
+            string why = parent is null
+                ? "a lock of this process can't outlive it: only clients of lockd have persistent locks"
+                : "a sub-lock ends with its parent";
+            Refuse(asked, LockFailure.Invalid, $"the flags {flags & OfOrphans} are not valid here: {why}");
+            return;
+        }
+
+        if ((flags & LockFlags.Orphan) != 0)
+        {
+            Orphans.Adopt(asked, resource, mode, flags);
+            return;
+        }
+
+        try
+        {
+            asked.Id = _core.Request(resource, mode, flags & ~LockFlags.Persistent, Now, terms, ParentOf(parent, resource));
+        }
+        catch (ArgumentException e)
+        {
+            Refuse(asked, LockFailure.Invalid, e.Message);
+            return;
+        }
+
+        asked.Resource = resource;
+        asked.IsPersistent = (flags & LockFlags.Persistent) != 0;
+        asked.State = HostedLockState.Requesting;
+        asked.AskedAt = Counters.Waits.Now;
+        Attach(asked, parent);
+        Counters.Waiting++;
+        _locks.Add(asked.Id, asked);
+    }
+
+    public void Convert(HostedLock held, LockMode mode, LockFlags flags, in WaitTerms terms, ValueContents value)
+    {
+        LockCallResult result;
+        try
+        {
+            result = _core.Convert(held.Id, mode, flags, Now, terms, value);
+        }
+        catch (ArgumentException e)
+        {
+            Counters.Refused++;
+            held.OnFailed(LockFailure.Invalid, e.Message, held.Held);
+            return;
+        }
+
+        if (result == LockCallResult.Accepted)
+        {
+            held.State = HostedLockState.Converting;
+            held.AskedAt = Counters.Waits.Now;
+            Counters.Waiting++;
+            return;
+        }
+
+        if (result != LockCallResult.InvalidArgument)
+        {
+            throw new InvalidOperationException($"lock {held.Id} is held and idle, but its conversion was answered {result}");
+        }
+
+        Counters.Refused++;
+        string why = $"the flags {flags} or the value block are not valid in a conversion from {held.Held?.Mode} to {mode}";
+        held.OnFailed(LockFailure.Invalid, why, held.Held);
+    }
+
+    /// <summary>Cancels the conversion in flight, if any. Its report shows whether that was in time.</summary>
+    public void Cancel(HostedLock held)
+    {
+        if (held.State == HostedLockState.Converting)
+        {
+            _core.Cancel(held.Id, Now);
+        }
+    }
+
+    /// <summary>Releases a lock in any state, its sub-locks first. After the end this needs no step.</summary>
+    public void Release(HostedLock held, LockFlags flags = LockFlags.None, ValueContents value = default)
+    {
+        if (!held.Exists)
+        {
+            return;
+        }
+
+        ReleaseSubLocks(held, flags);
+        bool isIdle = held.State == HostedLockState.Held;
+        Remove(held);
+        if (IsEnded)
+        {
+            return;
+        }
+
+        Counters.Release(isHeld: held.Held is not null, isIdle);
+
+        // Only a user that has the value block can have changed it, so only its release may invalidate it.
+        LockCallResult result = held.Held is { Value.IsNone: false }
+            ? _core.Unlock(held.Id, Now, flags | LockFlags.ForceUnlock, value)
+            : _core.Unlock(held.Id, Now, LockFlags.ForceUnlock);
+        if (result != LockCallResult.Accepted)
+        {
+            throw new InvalidOperationException($"lock {held.Id} was to be given up, but that was answered {result}");
+        }
+    }
+
+    public void ReleaseSubLocks(HostedLock parent, LockFlags flags)
+    {
+        if (parent.SubLocks is { Count: > 0 } below)
+        {
+            foreach (HostedLock each in below.ToArray())
+            {
+                Release(each, flags & LockFlags.IvValBlk);
+                Reports.Deliver(); // the next one may just have been granted
+            }
+        }
+    }
+
+    /// <summary>Turns a lock that was just requested into one that is held. If it is refused later, it gets OnLost.</summary>
+    public void Restore(HostedLock asked, LockGrant held, ulong valueSequence, MemberId former)
+    {
+        _core.Restore(asked.Id, new RestoredLock(former, held.Token)
+        {
+            Value = held.Value,
+            IsValueValid = held.IsValueValid,
+            ValueSequence = valueSequence,
+        });
+        asked.Held = held;
+        asked.State = HostedLockState.Held;
+        Counters.Waiting--;
+        Counters.Held++;
+    }
+
+    /// <summary>Reports every lock as lost. It gives the core no input, because the core may have failed.</summary>
+    public void End(string reason)
+    {
+        IsEnded = true;
+        Orphans.End();
+        Unrecorded.HandOver(_locks);
+        foreach ((LockId id, HostedLock held) in _locks.OrderBy(each => each.Key.Number).ToArray())
+        {
+            held.OnLost(reason);
+            if (held is HostedOrphan || !held.IsHeld)
+            {
+                _locks.Remove(id); // no user acts on it
+            }
+        }
+
+        Counters.Clear();
+    }
+
+    /// <summary>The lock goes on, with another user.</summary>
+    public void TakeOver(HostedLock from, HostedLock to)
+    {
+        to.Id = from.Id;
+        to.Resource = from.Resource;
+        to.State = from.State;
+        to.AskedAt = from.AskedAt;
+        to.Held = from.Held;
+        to.IsPersistent = true;
+        from.State = HostedLockState.Gone;
+        _locks[to.Id] = to;
+    }
+
+    public void Refuse(HostedLock asked, LockFailure failure, string why)
+    {
+        asked.State = HostedLockState.Gone;
+        Counters.Refused++;
+        asked.OnFailed(failure, why, held: null);
+    }
+
+    public void Remove(HostedLock gone)
+    {
+        gone.State = HostedLockState.Gone;
+        _locks.Remove(gone.Id);
+        gone.Parent?.SubLocks!.Remove(gone);
+        gone.Parent = null;
+    }
+
+    private static LockId ParentOf(HostedLock? parent, ResourceName resource) => parent switch
+    {
+        null => default,
+        { IsHeld: true } => parent.Id,
+        _ => throw new ArgumentException($"a lock on {resource} was requested below a lock that is not held"),
+    };
+
+    private static void Attach(HostedLock added, HostedLock? parent)
+    {
+        if (parent is not null)
+        {
+            added.Parent = parent;
+            (parent.SubLocks ??= []).Add(added);
+        }
+    }
+}

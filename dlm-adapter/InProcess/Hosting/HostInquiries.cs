@@ -1,0 +1,84 @@
+using Cluster.Locks.Mastering;
+
+namespace Cluster.Locks.Hosting;
+
+/// <summary>Awaits the core's inquiries: glimpses, tokens for cached locks, and whether a lock still blocks a request.</summary>
+internal sealed class HostInquiries(LockSpaceHost host)
+{
+    private readonly Dictionary<ulong, TaskCompletionSource<InquiryResult>> _inquiries = [];
+
+    /// <summary>Asks the master of a held lock. Never fails; ends with the timeout or the space at the latest.</summary>
+    public async Task<InquiryResult> InquireAsync(HostedLock held, InquiryTopic topic, TimeSpan timeout, int tokens = 0)
+    {
+        TaskCompletionSource<InquiryResult> result = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        lock (host.Gate)
+        {
+            // An unrecorded grant gets its number at the start of the step.
+            host.Step(
+                (host.Core, Open: _inquiries, held, topic, tokens, timeout, result),
+                static (s, now) =>
+                    s.Open.Add(s.Core.Inquire(s.held.Id, s.topic, s.tokens, now + s.timeout, now), s.result));
+        }
+
+        await ((Task)result.Task).WaitAsync(host.Loss.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return result.Task.IsCompleted ? result.Task.Result : new InquiryResult(0, InquiryEnd.LockGone);
+    }
+
+    /// <summary>The first of so many tokens for the users of an exclusive lock; none if they were not reserved in time.</summary>
+    public async Task<FencingToken> ReserveTokensAsync(HostedLock held, int tokens, TimeSpan timeout) => tokens == 0
+        ? FencingToken.None
+        : (await InquireAsync(held, InquiryTopic.Tokens, timeout, tokens).ConfigureAwait(false)).Report?.FirstToken ?? default;
+
+    /// <summary>The node of a member; empty for one that has left.</summary>
+    public string NodeOf(Membership.MemberId member)
+    {
+        lock (host.Gate)
+        {
+            return host.Core.Members.FirstOrDefault(each => each.Id == member)?.NodeName ?? "";
+        }
+    }
+
+    /// <inheritdoc cref="LockSpaceCore.DescribeLacking"/>
+    public string DescribeLacking(Abilities ability)
+    {
+        lock (host.Gate)
+        {
+            return host.Core.DescribeLacking(ability);
+        }
+    }
+
+    // After the other effects: a user must have heard of a grant before it is asked for its value under that grant.
+    public void Deliver()
+    {
+        while (host.Core.InquiryResults.TryDequeue(out InquiryResult result))
+        {
+            _inquiries.Remove(result.Inquiry, out TaskCompletionSource<InquiryResult>? asker);
+            asker!.SetResult(result);
+        }
+
+        while (host.Core.WriterQuestions.TryDequeue(out WriterQuestion question))
+        {
+            AskUser(question);
+        }
+    }
+
+    private void AskUser(WriterQuestion question)
+    {
+        if (host.Users.Find(question.Lock) is { } held and not HostedOrphan)
+        {
+            held.OnGlimpse(Reply);
+        }
+        else
+        {
+            Reply(host.Users.Find(question.Lock) is not null ? new WriterAnswer(WriterOutcome.Failed) : default);
+        }
+
+        void Reply(WriterAnswer answer)
+        {
+            lock (host.Gate)
+            {
+                host.Step((host.Core, question, answer), static (s, now) => s.Core.AnswerGlimpse(s.question, s.answer, now));
+            }
+        }
+    }
+}
