@@ -1,5 +1,6 @@
 using System.Text;
 using Cluster.Membership;
+using Cluster.Protobuf;
 
 namespace Cluster.Locks.Mastering.Wire;
 

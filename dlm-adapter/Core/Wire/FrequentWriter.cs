@@ -1,3 +1,5 @@
+using Cluster.Protobuf;
+
 namespace Cluster.Locks.Mastering.Wire;
 
 /// <summary>

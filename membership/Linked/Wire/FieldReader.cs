@@ -1,8 +1,10 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 
-namespace Cluster.Locks.Mastering.Wire;
+namespace Cluster.Protobuf;
 
 /// <summary>Reads the form of Protocol Buffers piece by piece; false where the bytes end too early or are none of it.</summary>
+[Microsoft.CodeAnalysis.Embedded]
 internal ref struct FieldReader(ReadOnlySpan<byte> message)
 {
     private const int MaxNumberBytes = 10;
@@ -29,6 +31,15 @@ internal ref struct FieldReader(ReadOnlySpan<byte> message)
         return false;
     }
 
+    /// <summary>False also for a number of more than 32 bits.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public bool TryRead(out uint number)
+    {
+        bool isRead = TryRead(out ulong wide);
+        number = (uint)wide;
+        return isRead && wide <= uint.MaxValue;
+    }
+
     public bool TryReadFixed(out ulong number)
     {
         if (!BinaryPrimitives.TryReadUInt64LittleEndian(_rest, out number))
@@ -52,5 +63,14 @@ internal ref struct FieldReader(ReadOnlySpan<byte> message)
         bytes = _rest[..(int)length];
         _rest = _rest[(int)length..];
         return true;
+    }
+
+    /// <summary>Reads bytes or a message as a slice of <paramref name="source"/>, the memory that this reader reads.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public bool TrySlice(ReadOnlyMemory<byte> source, out ReadOnlyMemory<byte> slice)
+    {
+        bool isRead = TryRead(out ReadOnlySpan<byte> bytes);
+        slice = source.Slice(source.Length - _rest.Length - bytes.Length, bytes.Length);
+        return isRead;
     }
 }

@@ -1,10 +1,12 @@
 using System.Buffers.Binary;
 using System.Numerics;
+using System.Runtime.CompilerServices;
 using System.Text;
 
-namespace Cluster.Locks.Mastering.Wire;
+namespace Cluster.Protobuf;
 
 /// <summary>Writes fields in the form of Protocol Buffers, one after the other. As there, a field that is zero or empty is left out.</summary>
+[Microsoft.CodeAnalysis.Embedded]
 internal ref struct FieldWriter(Span<byte> place)
 {
     private const int Fixed64 = 1;
@@ -13,15 +15,18 @@ internal ref struct FieldWriter(Span<byte> place)
     private Span<byte> _rest = place;
 
     /// <summary>How many bytes a number takes as a field.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int LengthOf(int field, ulong value) => value == 0 ? 0 : Bytes(Tag(field, 0)) + Bytes(value);
 
-    /// <summary>How many bytes a token takes as a field.</summary>
+    /// <summary>How many bytes a fixed64 takes as a field.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int LengthOfFixed(int field, ulong value) => value == 0 ? 0 : Bytes(Tag(field, Fixed64)) + sizeof(ulong);
 
     /// <summary>How many bytes a text takes as a field.</summary>
     public static int LengthOf(int field, string text) => text.Length == 0 ? 0 : LengthOfMessage(field, Encoding.UTF8.GetByteCount(text));
 
     /// <summary>How many bytes a message of so many bytes takes as a field. It may be empty.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int LengthOfMessage(int field, int bytes) => Bytes(Tag(field, Delimited)) + Bytes((ulong)bytes) + bytes;
 
     public void Write(int field, ulong value)
@@ -52,6 +57,16 @@ internal ref struct FieldWriter(Span<byte> place)
         }
     }
 
+    public void Write(int field, ReadOnlySpan<byte> bytes)
+    {
+        if (!bytes.IsEmpty)
+        {
+            BeginMessage(field, bytes.Length);
+            bytes.CopyTo(_rest);
+            _rest = _rest[bytes.Length..];
+        }
+    }
+
     /// <summary>What follows, so many bytes, is a message within this one.</summary>
     public void BeginMessage(int field, int bytes)
     {
@@ -61,6 +76,7 @@ internal ref struct FieldWriter(Span<byte> place)
 
     private static ulong Tag(int field, int type) => ((ulong)field << 3) | (uint)type;
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static int Bytes(ulong value) => (BitOperations.Log2(value | 1) / 7) + 1;
 
     private void Put(ulong value)

@@ -1,4 +1,5 @@
 using Cluster.Consensus;
+using Cluster.Protobuf;
 using Cluster.Transport;
 
 namespace Cluster.Runtime.Wire;
@@ -16,8 +17,12 @@ internal sealed class RaftFrame : OutgoingFrame
     {
         _message = message;
         _content = SizeOfContent(message);
-        Length = WireWriter.SizeOf(PeerCodec.FeatureLevel) + WireWriter.SizeOf(message.From.Value) + WireWriter.SizeOf(message.To.Value)
-            + WireWriter.SizeOf(message.Term.Value) + WireWriter.SizeOf(message.Session) + (Number(message.Kind) < 16 ? 1 : 2) + WireWriter.SizeOfDelimited(_content);
+        Length = FieldWriter.LengthOf(PeerEnvelope.FeatureLevelFieldNumber, PeerCodec.FeatureLevel)
+            + FieldWriter.LengthOf(PeerEnvelope.FromFieldNumber, message.From.Value)
+            + FieldWriter.LengthOf(PeerEnvelope.ToFieldNumber, message.To.Value)
+            + FieldWriter.LengthOf(PeerEnvelope.TermFieldNumber, message.Term.Value)
+            + FieldWriter.LengthOf(PeerEnvelope.SessionFieldNumber, message.Session)
+            + FieldWriter.LengthOfMessage(Number(message.Kind), _content);
     }
 
     /// <inheritdoc/>
@@ -29,37 +34,37 @@ internal sealed class RaftFrame : OutgoingFrame
     /// <inheritdoc/>
     public override void Write(Span<byte> body)
     {
-        var writer = new WireWriter(body);
-        writer.Field(PeerEnvelope.FeatureLevelFieldNumber, PeerCodec.FeatureLevel);
-        writer.Field(PeerEnvelope.FromFieldNumber, _message.From.Value);
-        writer.Field(PeerEnvelope.ToFieldNumber, _message.To.Value);
-        writer.Field(PeerEnvelope.TermFieldNumber, _message.Term.Value);
-        writer.Field(PeerEnvelope.SessionFieldNumber, _message.Session);
-        writer.Begin(Number(_message.Kind), _content);
+        var writer = new FieldWriter(body);
+        writer.Write(PeerEnvelope.FeatureLevelFieldNumber, PeerCodec.FeatureLevel);
+        writer.Write(PeerEnvelope.FromFieldNumber, _message.From.Value);
+        writer.Write(PeerEnvelope.ToFieldNumber, _message.To.Value);
+        writer.Write(PeerEnvelope.TermFieldNumber, _message.Term.Value);
+        writer.Write(PeerEnvelope.SessionFieldNumber, _message.Session);
+        writer.BeginMessage(Number(_message.Kind), _content);
         switch (_message.Kind)
         {
             case RaftMessageKind.AppendRequest:
                 WriteAppend(ref writer);
                 break;
             case RaftMessageKind.AppendResponse:
-                writer.Field(AppendAnswer.RejectedFieldNumber, _message.Rejected ? 1u : 0);
-                writer.Field(AppendAnswer.IndexFieldNumber, _message.Index.Value);
-                writer.Field(AppendAnswer.HintIndexFieldNumber, _message.HintIndex.Value);
-                writer.Field(AppendAnswer.HintTermFieldNumber, _message.HintTerm.Value);
+                writer.Write(AppendAnswer.RejectedFieldNumber, _message.Rejected ? 1u : 0);
+                writer.Write(AppendAnswer.IndexFieldNumber, _message.Index.Value);
+                writer.Write(AppendAnswer.HintIndexFieldNumber, _message.HintIndex.Value);
+                writer.Write(AppendAnswer.HintTermFieldNumber, _message.HintTerm.Value);
                 break;
             case RaftMessageKind.Heartbeat:
-                writer.FixedField(Beat.SentAtFieldNumber, _message.SentAt.Nanoseconds);
-                writer.Field(Beat.CommitFieldNumber, _message.Commit.Value);
-                writer.Field(Beat.MatchFieldNumber, _message.Match.Value);
-                writer.Field(Beat.HandoversFieldNumber, _message.Handovers);
-                writer.FixedField(Beat.NewcomerFieldNumber, (long)_message.Context);
+                writer.WriteFixed(Beat.SentAtFieldNumber, (ulong)_message.SentAt.Nanoseconds);
+                writer.Write(Beat.CommitFieldNumber, _message.Commit.Value);
+                writer.Write(Beat.MatchFieldNumber, _message.Match.Value);
+                writer.Write(Beat.HandoversFieldNumber, _message.Handovers);
+                writer.WriteFixed(Beat.NewcomerFieldNumber, _message.Context);
                 break;
             default:
-                writer.FixedField(BeatAnswer.SentAtFieldNumber, _message.SentAt.Nanoseconds);
-                writer.Field(BeatAnswer.ReceivedFieldNumber, _message.Received.Value);
-                writer.Field(BeatAnswer.MatchFieldNumber, _message.Match.Value);
-                writer.FixedField(BeatAnswer.NewcomerFieldNumber, (long)_message.Context);
-                writer.Field(BeatAnswer.PatienceUsFieldNumber, PeerCodec.Microseconds(_message.Patience));
+                writer.WriteFixed(BeatAnswer.SentAtFieldNumber, (ulong)_message.SentAt.Nanoseconds);
+                writer.Write(BeatAnswer.ReceivedFieldNumber, _message.Received.Value);
+                writer.Write(BeatAnswer.MatchFieldNumber, _message.Match.Value);
+                writer.WriteFixed(BeatAnswer.NewcomerFieldNumber, _message.Context);
+                writer.Write(BeatAnswer.PatienceUsFieldNumber, PeerCodec.Microseconds(_message.Patience));
                 break;
         }
     }
@@ -75,16 +80,25 @@ internal sealed class RaftFrame : OutgoingFrame
 
     private static int SizeOfContent(in RaftMessage message) => message.Kind switch
     {
-        RaftMessageKind.AppendRequest => WireWriter.SizeOf(message.Index.Value) + WireWriter.SizeOf(message.LogTerm.Value)
-            + WireWriter.SizeOf(message.Commit.Value) + SizeOfEntries(message.Entries),
-        RaftMessageKind.AppendResponse => (message.Rejected ? 2 : 0) + WireWriter.SizeOf(message.Index.Value)
-            + WireWriter.SizeOf(message.HintIndex.Value) + WireWriter.SizeOf(message.HintTerm.Value),
-        RaftMessageKind.Heartbeat => WireWriter.SizeOfFixed(message.SentAt.Nanoseconds)
-            + WireWriter.SizeOf(message.Commit.Value) + WireWriter.SizeOf(message.Match.Value) + WireWriter.SizeOf(message.Handovers)
-            + WireWriter.SizeOfFixed((long)message.Context),
-        RaftMessageKind.HeartbeatResponse => WireWriter.SizeOfFixed(message.SentAt.Nanoseconds)
-            + WireWriter.SizeOf(message.Received.Value) + WireWriter.SizeOf(message.Match.Value)
-            + WireWriter.SizeOfFixed((long)message.Context) + WireWriter.SizeOf(PeerCodec.Microseconds(message.Patience)),
+        RaftMessageKind.AppendRequest => FieldWriter.LengthOf(Append.PrevIndexFieldNumber, message.Index.Value)
+            + FieldWriter.LengthOf(Append.PrevTermFieldNumber, message.LogTerm.Value)
+            + FieldWriter.LengthOf(Append.CommitFieldNumber, message.Commit.Value)
+            + SizeOfEntries(message.Entries),
+        RaftMessageKind.AppendResponse => FieldWriter.LengthOf(AppendAnswer.RejectedFieldNumber, message.Rejected ? 1u : 0)
+            + FieldWriter.LengthOf(AppendAnswer.IndexFieldNumber, message.Index.Value)
+            + FieldWriter.LengthOf(AppendAnswer.HintIndexFieldNumber, message.HintIndex.Value)
+            + FieldWriter.LengthOf(AppendAnswer.HintTermFieldNumber, message.HintTerm.Value),
+        RaftMessageKind.Heartbeat => FieldWriter.LengthOfFixed(Beat.SentAtFieldNumber, (ulong)message.SentAt.Nanoseconds)
+            + FieldWriter.LengthOf(Beat.CommitFieldNumber, message.Commit.Value)
+            + FieldWriter.LengthOf(Beat.MatchFieldNumber, message.Match.Value)
+            + FieldWriter.LengthOf(Beat.HandoversFieldNumber, message.Handovers)
+            + FieldWriter.LengthOfFixed(Beat.NewcomerFieldNumber, message.Context),
+        RaftMessageKind.HeartbeatResponse =>
+            FieldWriter.LengthOfFixed(BeatAnswer.SentAtFieldNumber, (ulong)message.SentAt.Nanoseconds)
+            + FieldWriter.LengthOf(BeatAnswer.ReceivedFieldNumber, message.Received.Value)
+            + FieldWriter.LengthOf(BeatAnswer.MatchFieldNumber, message.Match.Value)
+            + FieldWriter.LengthOfFixed(BeatAnswer.NewcomerFieldNumber, message.Context)
+            + FieldWriter.LengthOf(BeatAnswer.PatienceUsFieldNumber, PeerCodec.Microseconds(message.Patience)),
         _ => 0,
     };
 
@@ -93,35 +107,30 @@ internal sealed class RaftFrame : OutgoingFrame
         int size = 0;
         foreach (ref readonly LogEntry entry in entries.Span)
         {
-            size += 1 + WireWriter.SizeOfDelimited(SizeOf(entry));
+            size += FieldWriter.LengthOfMessage(Append.EntriesFieldNumber, SizeOf(entry));
         }
 
         return size;
     }
 
-    private static int SizeOf(in LogEntry entry)
-    {
-        int payload = entry.Payload.Length;
-        return WireWriter.SizeOf(entry.Index.Value) + WireWriter.SizeOf(entry.Term.Value) + WireWriter.SizeOf((ulong)entry.Kind)
-            + (payload == 0 ? 0 : 1 + WireWriter.SizeOfDelimited(payload));
-    }
+    private static int SizeOf(in LogEntry entry) =>
+        FieldWriter.LengthOf(Entry.IndexFieldNumber, entry.Index.Value)
+        + FieldWriter.LengthOf(Entry.TermFieldNumber, entry.Term.Value)
+        + FieldWriter.LengthOf(Entry.KindFieldNumber, (ulong)entry.Kind)
+        + (entry.Payload.IsEmpty ? 0 : FieldWriter.LengthOfMessage(Entry.PayloadFieldNumber, entry.Payload.Length));
 
-    private void WriteAppend(ref WireWriter writer)
+    private void WriteAppend(ref FieldWriter writer)
     {
-        writer.Field(Append.PrevIndexFieldNumber, _message.Index.Value);
-        writer.Field(Append.PrevTermFieldNumber, _message.LogTerm.Value);
-        writer.Field(Append.CommitFieldNumber, _message.Commit.Value);
+        writer.Write(Append.PrevIndexFieldNumber, _message.Index.Value);
+        writer.Write(Append.PrevTermFieldNumber, _message.LogTerm.Value);
+        writer.Write(Append.CommitFieldNumber, _message.Commit.Value);
         foreach (ref readonly LogEntry entry in _message.Entries.Span)
         {
-            writer.Begin(Append.EntriesFieldNumber, SizeOf(entry));
-            writer.Field(Entry.IndexFieldNumber, entry.Index.Value);
-            writer.Field(Entry.TermFieldNumber, entry.Term.Value);
-            writer.Field(Entry.KindFieldNumber, (ulong)entry.Kind);
-            if (!entry.Payload.IsEmpty)
-            {
-                writer.Begin(Entry.PayloadFieldNumber, entry.Payload.Length);
-                writer.Bytes(entry.Payload.Span);
-            }
+            writer.BeginMessage(Append.EntriesFieldNumber, SizeOf(entry));
+            writer.Write(Entry.IndexFieldNumber, entry.Index.Value);
+            writer.Write(Entry.TermFieldNumber, entry.Term.Value);
+            writer.Write(Entry.KindFieldNumber, (ulong)entry.Kind);
+            writer.Write(Entry.PayloadFieldNumber, entry.Payload.Span);
         }
     }
 }

@@ -1,4 +1,5 @@
 using Cluster.Consensus;
+using Cluster.Protobuf;
 
 namespace Cluster.Runtime.Wire;
 
@@ -20,258 +21,189 @@ internal static class RaftFrameReader
     public static bool TryRead(ReadOnlyMemory<byte> body, out RaftMessage message)
     {
         message = default;
-        var reader = new WireReader(body);
-        NodeId from = default;
-        NodeId to = default;
-        Term term = default;
-        ulong session = 0;
-        for (uint tag = reader.Tag(); tag != 0; tag = reader.Tag())
+        var fields = new FieldReader(body.Span);
+        uint from = 0, to = 0;
+        ulong term = 0, session = 0;
+        while (!fields.IsAtEnd)
         {
-            if (message.Kind != RaftMessageKind.None)
+            bool isRead = fields.TryRead(out ulong tag) && tag switch
             {
-                // Something after the content: the generated parser may merge or replace.
-                return false;
-            }
+                (PeerEnvelope.FeatureLevelFieldNumber << 3) | Varint => fields.TryRead(out uint _),
+                (PeerEnvelope.FromFieldNumber << 3) | Varint => fields.TryRead(out from),
+                (PeerEnvelope.ToFieldNumber << 3) | Varint => fields.TryRead(out to),
+                (PeerEnvelope.TermFieldNumber << 3) | Varint => fields.TryRead(out term),
+                (PeerEnvelope.SessionFieldNumber << 3) | Varint => fields.TryRead(out session),
 
-            switch (tag)
-            {
-                case (PeerEnvelope.FeatureLevelFieldNumber << 3) | Varint:
-                    reader.Varint32();
-                    break;
-                case (PeerEnvelope.FromFieldNumber << 3) | Varint:
-                    from = new NodeId(reader.Varint32());
-                    break;
-                case (PeerEnvelope.ToFieldNumber << 3) | Varint:
-                    to = new NodeId(reader.Varint32());
-                    break;
-                case (PeerEnvelope.TermFieldNumber << 3) | Varint:
-                    term = new Term(reader.Varint());
-                    break;
-                case (PeerEnvelope.SessionFieldNumber << 3) | Varint:
-                    session = reader.Varint();
-                    break;
-                case (PeerEnvelope.AppendFieldNumber << 3) | Delimited:
-                    message = ReadAppend(reader.Delimited());
-                    break;
-                case (PeerEnvelope.AppendAnswerFieldNumber << 3) | Delimited:
-                    message = ReadAppendAnswer(reader.Delimited());
-                    break;
-                case (PeerEnvelope.BeatFieldNumber << 3) | Delimited:
-                    message = ReadBeat(reader.Delimited());
-                    break;
-                case (PeerEnvelope.BeatAnswerFieldNumber << 3) | Delimited:
-                    message = ReadBeatAnswer(reader.Delimited());
-                    break;
-                default:
-                    return false;
-            }
-
-            if (tag >> 3 >= PeerEnvelope.AppendFieldNumber && message.Kind == RaftMessageKind.None)
+                // The content must be last: the generated parser may merge it with what follows, or replace it.
+                _ => fields.TrySlice(body, out ReadOnlyMemory<byte> content) && fields.IsAtEnd
+                    && TryReadContent(tag, content, out message),
+            };
+            if (!isRead)
             {
                 return false;
             }
         }
 
-        message = message with { From = from, To = to, Term = term, Session = session };
-        return reader.IsPlain && message.Kind != RaftMessageKind.None;
+        message = message with { From = new NodeId(from), To = new NodeId(to), Term = new Term(term), Session = session };
+        return message.Kind != RaftMessageKind.None;
+    }
+
+    private static bool TryReadContent(ulong tag, ReadOnlyMemory<byte> content, out RaftMessage message)
+    {
+        message = tag switch
+        {
+            (PeerEnvelope.AppendFieldNumber << 3) | Delimited => ReadAppend(content),
+            (PeerEnvelope.AppendAnswerFieldNumber << 3) | Delimited => ReadAppendAnswer(content.Span),
+            (PeerEnvelope.BeatFieldNumber << 3) | Delimited => ReadBeat(content.Span),
+            (PeerEnvelope.BeatAnswerFieldNumber << 3) | Delimited => ReadBeatAnswer(content.Span),
+            _ => default,
+        };
+        return message.Kind != RaftMessageKind.None;
     }
 
     private static RaftMessage ReadAppend(ReadOnlyMemory<byte> content)
     {
-        var counter = new WireReader(content);
+        const ulong EntryTag = (Append.EntriesFieldNumber << 3) | Delimited;
+        var fields = new FieldReader(content.Span);
+        ulong prevIndex = 0, prevTerm = 0, commit = 0;
         int count = 0;
-        for (uint tag = counter.Tag(); tag != 0; tag = counter.Tag())
+        while (!fields.IsAtEnd)
         {
-            if (tag == ((Append.EntriesFieldNumber << 3) | Delimited))
+            bool isRead = fields.TryRead(out ulong tag) && tag switch
             {
-                count++;
-                counter.Delimited();
-            }
-            else if ((tag & 7) == Varint)
+                (Append.PrevIndexFieldNumber << 3) | Varint => fields.TryRead(out prevIndex),
+                (Append.PrevTermFieldNumber << 3) | Varint => fields.TryRead(out prevTerm),
+                (Append.CommitFieldNumber << 3) | Varint => fields.TryRead(out commit),
+                EntryTag => fields.TryRead(out ReadOnlySpan<byte> _),
+                _ => false,
+            };
+            if (!isRead)
             {
-                counter.Varint();
+                return default;
             }
-            else
+
+            count += tag == EntryTag ? 1 : 0;
+        }
+
+        var entries = new LogEntry[count];
+        fields = new FieldReader(content.Span);
+        for (int next = 0; next < count;)
+        {
+            bool isRead = fields.TryRead(out ulong tag) && (tag == EntryTag
+                ? fields.TrySlice(content, out ReadOnlyMemory<byte> entry) && TryReadEntry(entry, out entries[next++])
+                : fields.TryRead(out ulong _));
+            if (!isRead)
             {
                 return default;
             }
         }
 
-        var entries = new LogEntry[count];
-        var reader = new WireReader(content);
-        ulong prevIndex = 0;
-        ulong prevTerm = 0;
-        ulong commit = 0;
-        count = 0;
-        for (uint tag = reader.Tag(); tag != 0; tag = reader.Tag())
-        {
-            switch (tag)
-            {
-                case (Append.PrevIndexFieldNumber << 3) | Varint:
-                    prevIndex = reader.Varint();
-                    break;
-                case (Append.PrevTermFieldNumber << 3) | Varint:
-                    prevTerm = reader.Varint();
-                    break;
-                case (Append.CommitFieldNumber << 3) | Varint:
-                    commit = reader.Varint();
-                    break;
-                case (Append.EntriesFieldNumber << 3) | Delimited:
-                    if (!TryReadEntry(reader.Delimited(), out entries[count++]))
-                    {
-                        return default;
-                    }
-
-                    break;
-                default:
-                    return default;
-            }
-        }
-
-        return reader.IsPlain
-            ? RaftMessage.AppendRequest(
-                default, default, default, new LogIndex(prevIndex), new Term(prevTerm), new LogIndex(commit), entries)
-            : default;
+        return RaftMessage.AppendRequest(
+            default, default, default, new LogIndex(prevIndex), new Term(prevTerm), new LogIndex(commit), entries);
     }
 
     private static bool TryReadEntry(ReadOnlyMemory<byte> content, out LogEntry entry)
     {
         entry = default;
-        var reader = new WireReader(content);
-        ulong index = 0;
-        ulong term = 0;
+        var fields = new FieldReader(content.Span);
+        ulong index = 0, term = 0;
         uint kind = 0;
         ReadOnlyMemory<byte> payload = default;
-        for (uint tag = reader.Tag(); tag != 0; tag = reader.Tag())
+        while (!fields.IsAtEnd)
         {
-            switch (tag)
+            bool isRead = fields.TryRead(out ulong tag) && tag switch
             {
-                case (Entry.IndexFieldNumber << 3) | Varint:
-                    index = reader.Varint();
-                    break;
-                case (Entry.TermFieldNumber << 3) | Varint:
-                    term = reader.Varint();
-                    break;
-                case (Entry.KindFieldNumber << 3) | Varint:
-                    kind = reader.Varint32();
-                    break;
-                case (Entry.PayloadFieldNumber << 3) | Delimited:
-                    payload = reader.Delimited();
-                    break;
-                default:
-                    return false;
+                (Entry.IndexFieldNumber << 3) | Varint => fields.TryRead(out index),
+                (Entry.TermFieldNumber << 3) | Varint => fields.TryRead(out term),
+                (Entry.KindFieldNumber << 3) | Varint => fields.TryRead(out kind),
+                (Entry.PayloadFieldNumber << 3) | Delimited => fields.TrySlice(content, out payload),
+                _ => false,
+            };
+            if (!isRead)
+            {
+                return false;
             }
         }
 
         entry = new LogEntry(new LogIndex(index), new Term(term), (EntryKind)kind, payload);
-        return reader.IsPlain && kind is >= (uint)EntryKind.Barrier and <= (uint)EntryKind.Configuration;
+        return kind is >= (uint)EntryKind.Barrier and <= (uint)EntryKind.Configuration;
     }
 
-    private static RaftMessage ReadAppendAnswer(ReadOnlyMemory<byte> content)
+    private static RaftMessage ReadAppendAnswer(ReadOnlySpan<byte> content)
     {
-        var reader = new WireReader(content);
-        ulong rejected = 0;
-        ulong index = 0;
-        ulong hintIndex = 0;
-        ulong hintTerm = 0;
-        for (uint tag = reader.Tag(); tag != 0; tag = reader.Tag())
+        var fields = new FieldReader(content);
+        ulong rejected = 0, index = 0, hintIndex = 0, hintTerm = 0;
+        while (!fields.IsAtEnd)
         {
-            switch (tag)
+            bool isRead = fields.TryRead(out ulong tag) && tag switch
             {
-                case (AppendAnswer.RejectedFieldNumber << 3) | Varint:
-                    rejected = reader.Varint();
-                    break;
-                case (AppendAnswer.IndexFieldNumber << 3) | Varint:
-                    index = reader.Varint();
-                    break;
-                case (AppendAnswer.HintIndexFieldNumber << 3) | Varint:
-                    hintIndex = reader.Varint();
-                    break;
-                case (AppendAnswer.HintTermFieldNumber << 3) | Varint:
-                    hintTerm = reader.Varint();
-                    break;
-                default:
-                    return default;
+                (AppendAnswer.RejectedFieldNumber << 3) | Varint => fields.TryRead(out rejected),
+                (AppendAnswer.IndexFieldNumber << 3) | Varint => fields.TryRead(out index),
+                (AppendAnswer.HintIndexFieldNumber << 3) | Varint => fields.TryRead(out hintIndex),
+                (AppendAnswer.HintTermFieldNumber << 3) | Varint => fields.TryRead(out hintTerm),
+                _ => false,
+            };
+            if (!isRead)
+            {
+                return default;
             }
         }
 
         RaftMessage answer = RaftMessage.AppendResponse(default, default, default, new LogIndex(index));
-        return reader.IsPlain
-            ? answer with { Rejected = rejected != 0, HintIndex = new LogIndex(hintIndex), HintTerm = new Term(hintTerm) }
-            : default;
+        return answer with { Rejected = rejected != 0, HintIndex = new LogIndex(hintIndex), HintTerm = new Term(hintTerm) };
     }
 
-    private static RaftMessage ReadBeat(ReadOnlyMemory<byte> content)
+    private static RaftMessage ReadBeat(ReadOnlySpan<byte> content)
     {
-        var reader = new WireReader(content);
-        long sentAt = 0;
-        ulong commit = 0;
-        ulong match = 0;
+        var fields = new FieldReader(content);
+        ulong sentAt = 0, commit = 0, match = 0, newcomer = 0;
         uint handovers = 0;
-        ulong newcomer = 0;
-        for (uint tag = reader.Tag(); tag != 0; tag = reader.Tag())
+        while (!fields.IsAtEnd)
         {
-            switch (tag)
+            bool isRead = fields.TryRead(out ulong tag) && tag switch
             {
-                case (Beat.SentAtFieldNumber << 3) | Fixed64:
-                    sentAt = reader.Fixed64();
-                    break;
-                case (Beat.CommitFieldNumber << 3) | Varint:
-                    commit = reader.Varint();
-                    break;
-                case (Beat.MatchFieldNumber << 3) | Varint:
-                    match = reader.Varint();
-                    break;
-                case (Beat.HandoversFieldNumber << 3) | Varint:
-                    handovers = reader.Varint32();
-                    break;
-                case (Beat.NewcomerFieldNumber << 3) | Fixed64:
-                    newcomer = (ulong)reader.Fixed64();
-                    break;
-                default:
-                    return default;
+                (Beat.SentAtFieldNumber << 3) | Fixed64 => fields.TryReadFixed(out sentAt),
+                (Beat.CommitFieldNumber << 3) | Varint => fields.TryRead(out commit),
+                (Beat.MatchFieldNumber << 3) | Varint => fields.TryRead(out match),
+                (Beat.HandoversFieldNumber << 3) | Varint => fields.TryRead(out handovers),
+                (Beat.NewcomerFieldNumber << 3) | Fixed64 => fields.TryReadFixed(out newcomer),
+                _ => false,
+            };
+            if (!isRead)
+            {
+                return default;
             }
         }
 
         RaftMessage beat = RaftMessage.Heartbeat(
-            default, default, default, new MonotonicTime(sentAt), new LogIndex(commit), new LogIndex(match));
-        return reader.IsPlain ? beat with { Handovers = handovers, Context = newcomer } : default;
+            default, default, default, new MonotonicTime((long)sentAt), new LogIndex(commit), new LogIndex(match));
+        return beat with { Handovers = handovers, Context = newcomer };
     }
 
-    private static RaftMessage ReadBeatAnswer(ReadOnlyMemory<byte> content)
+    private static RaftMessage ReadBeatAnswer(ReadOnlySpan<byte> content)
     {
-        var reader = new WireReader(content);
-        long sentAt = 0;
-        ulong received = 0;
-        ulong match = 0;
-        ulong newcomer = 0;
+        var fields = new FieldReader(content);
+        ulong sentAt = 0, received = 0, match = 0, newcomer = 0;
         uint patience = 0;
-        for (uint tag = reader.Tag(); tag != 0; tag = reader.Tag())
+        while (!fields.IsAtEnd)
         {
-            switch (tag)
+            bool isRead = fields.TryRead(out ulong tag) && tag switch
             {
-                case (BeatAnswer.SentAtFieldNumber << 3) | Fixed64:
-                    sentAt = reader.Fixed64();
-                    break;
-                case (BeatAnswer.ReceivedFieldNumber << 3) | Varint:
-                    received = reader.Varint();
-                    break;
-                case (BeatAnswer.MatchFieldNumber << 3) | Varint:
-                    match = reader.Varint();
-                    break;
-                case (BeatAnswer.NewcomerFieldNumber << 3) | Fixed64:
-                    newcomer = (ulong)reader.Fixed64();
-                    break;
-                case (BeatAnswer.PatienceUsFieldNumber << 3) | Varint:
-                    patience = reader.Varint32();
-                    break;
-                default:
-                    return default;
+                (BeatAnswer.SentAtFieldNumber << 3) | Fixed64 => fields.TryReadFixed(out sentAt),
+                (BeatAnswer.ReceivedFieldNumber << 3) | Varint => fields.TryRead(out received),
+                (BeatAnswer.MatchFieldNumber << 3) | Varint => fields.TryRead(out match),
+                (BeatAnswer.NewcomerFieldNumber << 3) | Fixed64 => fields.TryReadFixed(out newcomer),
+                (BeatAnswer.PatienceUsFieldNumber << 3) | Varint => fields.TryRead(out patience),
+                _ => false,
+            };
+            if (!isRead)
+            {
+                return default;
             }
         }
 
         RaftMessage answer = RaftMessage.HeartbeatResponse(
-            default, default, default, new MonotonicTime(sentAt), new LogIndex(received), new LogIndex(match));
-        return reader.IsPlain ? answer with { Context = newcomer, Patience = TimeSpan.FromMicroseconds(patience) } : default;
+            default, default, default, new MonotonicTime((long)sentAt), new LogIndex(received), new LogIndex(match));
+        return answer with { Context = newcomer, Patience = TimeSpan.FromMicroseconds(patience) };
     }
 }

@@ -32,20 +32,13 @@ public sealed class RaftFrameTests
     public void It_reads_what_the_generated_code_reads(RaftMessageKind kind)
     {
         var random = new SplitMix64(18);
-        int plain = 0;
         for (int i = 0; i < 1000; i++)
         {
             RaftMessage message = PeerCodecTests.Draw(kind, ref random);
 
-            // Numbers above 2^63 are left to the generated code.
-            if (RaftFrameReader.TryRead(PeerCodec.Encode(message), out RaftMessage read))
-            {
-                plain++;
-                PeerCodecTests.AssertSame(message, read);
-            }
+            Assert.True(RaftFrameReader.TryRead(PeerCodec.Encode(message), out RaftMessage read));
+            PeerCodecTests.AssertSame(message, read);
         }
-
-        Assert.True(plain > 100, $"only {plain} of 1000 messages were read");
     }
 
     [Fact]
@@ -63,6 +56,7 @@ public sealed class RaftFrameTests
             }
 
             bytes = random.Chance(0.2) ? [.. bytes, .. bytes] : bytes;
+            bytes = random.Chance(0.1) ? bytes[..(int)random.Below((ulong)bytes.Length)] : bytes;
             if (RaftFrameReader.TryRead(bytes, out RaftMessage message))
             {
                 read++;
