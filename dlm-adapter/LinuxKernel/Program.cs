@@ -57,18 +57,13 @@ internal static class Program
             "--evidence",
             "The weakest fencing evidence on which a failed node's locks are released; the same on all nodes.",
             ["confirmed-by-human", "self-fenced", "fabric-cut", "observed-off"]);
-        Option<int> joinTimeout = new("--join-timeout")
+        DurationOption joinTimeout = new("--join-timeout")
         {
             Description = "Seconds that a mount waits for quorum and for the fencing of failed members before it fails.",
             DefaultValueFactory = _ => 60,
+            Min = 1,
+            Max = 3600,
         };
-        joinTimeout.Validators.Add(result =>
-        {
-            if (result.Tokens is [{ } token] && !(int.TryParse(token.Value, out int seconds) && seconds is >= 1 and <= 3600))
-            {
-                result.AddError("--join-timeout is 1 to 3600 seconds");
-            }
-        });
         Option<string> logLevel = OneOf(
             "--log-level", "Minimum log level. The log goes to standard error.", ["information", "debug", "warning", "error"]);
         RootCommand root = new("cluster-dlmd: controls the kernel's lock manager for GFS2, OCFS2, lvmlockd and md-cluster.")
@@ -80,7 +75,7 @@ internal static class Program
                 parsed.GetRequiredValue(socket),
                 parsed.GetValue(address),
                 Read<Evidence>(parsed, evidence),
-                TimeSpan.FromSeconds(parsed.GetValue(joinTimeout))),
+                joinTimeout.Read(parsed)),
             Read<LogLevel>(parsed, logLevel)));
         return root;
     }

@@ -25,11 +25,10 @@ internal sealed class DiskCommand(CommonOptions common, CliConsole console)
         DefaultValueFactory = static _ => PillDisk.DefaultSlots,
     };
 
-    private readonly Option<int> _readTimeout = new("--read-timeout")
+    private readonly DurationOption _readTimeout = new("--read-timeout")
     {
         Description = "Seconds that a node may keep running while it can't read a majority of the devices.",
-        DefaultValueFactory = static _ => (int)PillDisk.DefaultReadTimeout.TotalSeconds,
-        HelpName = "SECONDS",
+        DefaultValueFactory = static _ => PillDisk.DefaultReadTimeout.TotalSeconds,
     };
 
     private readonly Option<bool> _force = new("--force") { Description = "Erase the devices even if they are in use as poison-pill devices." };
@@ -57,7 +56,7 @@ internal sealed class DiskCommand(CommonOptions common, CliConsole console)
     private int Init(ParseResult result)
     {
         Guid set = PillDisk.Initialise(
-            result.GetValue(_devices)!, result.GetValue(_cluster)!, result.GetValue(_slots), TimeSpan.FromSeconds(result.GetValue(_readTimeout)), result.GetValue(_force));
+            result.GetValue(_devices)!, result.GetValue(_cluster)!, result.GetValue(_slots), _readTimeout.Read(result), result.GetValue(_force));
         console.Out.WriteLine(result.GetValue(common.Json)
             ? new JsonObject { ["set"] = set.ToString() }.ToJsonString()
             : $"{string.Join(", ", result.GetValue(_devices)!)}: ready for {result.GetValue(_cluster)}, set {set}");

@@ -40,7 +40,7 @@ internal sealed class FenceCommand(CommonOptions common, CliConsole console)
 
     private readonly Option<bool> _wait = new("--wait", "-w") { Description = "Wait for the operation to finish. Exits with 1 unless the node is fenced." };
 
-    private readonly Option<int> _timeout = NodeOptions.Timeout();
+    private readonly DurationOption _timeout = NodeOptions.Timeout();
 
     private readonly FenceDrillCommand _drill = new(console);
 
@@ -132,7 +132,7 @@ internal sealed class FenceCommand(CommonOptions common, CliConsole console)
         }
 
         (operation, text) = await new OperationWait(api, console.Error)
-            .EndAsync(operation, text, TimeSpan.FromSeconds(result.GetValue(_timeout)), cancellation).ConfigureAwait(false);
+            .EndAsync(operation, text, _timeout.Read(result), cancellation).ConfigureAwait(false);
         await console.Out.WriteLineAsync(json ? text : $"{operation.Node}: {operation.Result} (evidence: {Words.Of(operation.Evidence)})").ConfigureAwait(false);
         return operation.Result is "fenced" or "powered-on" or "on-failed" or "confirmed" ? ExitCode.Ok : ExitCode.Refused;
     }

@@ -15,7 +15,14 @@ internal sealed class LogLevelCommand(CommonOptions common, CliConsole console)
     {
         var level = new Argument<string?>("level") { Description = "Minimum log level. Omit to show the current level.", Arity = ArgumentArity.ZeroOrOne };
         level.AcceptOnlyFromAmong([.. s_levels, "info", "warn"]);
-        var minutes = new Option<int?>("--minutes") { Description = "Revert to the configured level after this many minutes. Default: when the daemon restarts.", HelpName = "N" };
+        var minutes = new DurationOption("--minutes")
+        {
+            Description = "Revert to the configured level after this many minutes, or a duration such as 2h. "
+                + "Default: when the daemon restarts.",
+            HelpName = "N",
+            Unit = TimeSpan.FromMinutes(1),
+            IsWhole = true,
+        };
         var command = new Command("log-level", "Show or change the answering node's log level, without a restart. Each node has its own level.") { level, minutes };
         command.SetAction(async (result, cancellation) =>
         {
@@ -24,7 +31,7 @@ internal sealed class LogLevelCommand(CommonOptions common, CliConsole console)
                 ? await api.SendAsync(
                     HttpMethod.Put,
                     Path,
-                    new LogLevelRequest { Level = Enum.Parse<LogThreshold>(s_levels.First(name => name.StartsWith(word, StringComparison.Ordinal)), ignoreCase: true), Minutes = result.GetValue(minutes) },
+                    new LogLevelRequest { Level = Enum.Parse<LogThreshold>(s_levels.First(name => name.StartsWith(word, StringComparison.Ordinal)), ignoreCase: true), Minutes = (int?)result.GetValue(minutes) },
                     ApiJson.Default.LogLevelRequest,
                     ApiJson.Default.LogLevelDocument,
                     cancellation).ConfigureAwait(false)

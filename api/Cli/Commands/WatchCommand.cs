@@ -11,13 +11,12 @@ namespace Cluster.Api.Cli.Commands;
 /// <summary><c>clusterctl watch</c>: the status, drawn anew whenever something happens.</summary>
 internal sealed class WatchCommand(CommonOptions common, CliConsole console)
 {
-    private const double MostSeconds = 3600;
-
-    private readonly Option<double> _interval = new("--interval")
+    private readonly DurationOption _interval = new("--interval")
     {
-        Description = "Maximum time between refreshes, in seconds.",
+        Description = "Maximum time between refreshes.",
         DefaultValueFactory = _ => 2,
-        HelpName = "SECONDS",
+        Min = 0.1,
+        Max = 3600,
     };
 
     private readonly LiveScreen _screen = new(console);
@@ -28,14 +27,6 @@ internal sealed class WatchCommand(CommonOptions common, CliConsole console)
 
     public Command Build()
     {
-        _interval.Validators.Add(result =>
-        {
-            if (result.Tokens.Count > 0
-                && !(double.TryParse(result.Tokens[0].Value, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out double seconds) && seconds is >= 0.1 and <= MostSeconds))
-            {
-                result.AddError($"--interval: '{result.Tokens[0].Value}' is not a valid interval. Give seconds, 0.1 to {MostSeconds}.");
-            }
-        });
         var command = new Command("watch", "Show the status and keep it up to date; stop with Ctrl-C. Without a terminal, print it again on each change.") { _interval };
         command.SetAction(RunAsync);
         return command;
@@ -45,7 +36,7 @@ internal sealed class WatchCommand(CommonOptions common, CliConsole console)
 
     private async Task<int> RunAsync(ParseResult result, CancellationToken cancellation)
     {
-        TimeSpan interval = TimeSpan.FromSeconds(result.GetValue(_interval));
+        TimeSpan interval = _interval.Read(result);
         bool json = result.GetValue(common.Json);
         using ApiClient api = common.Connect(result, console);
         using var changes = new ChangeListener(api);

@@ -12,10 +12,10 @@ internal static class SinceText
     /// <exception cref="CliException">It can't be read.</exception>
     public static DateTime Parse(string text, string option, DateTime now)
     {
-        if (text.Length > 1 && uint.TryParse(text[..^1], NumberStyles.None, CultureInfo.InvariantCulture, out uint count) && Unit(text[^1]) is { } unit)
+        if (DurationText.Parse(text) is { } ago)
         {
             // Longer ago than time reaches back is since ever.
-            return count * unit.TotalDays > (now - DateTime.MinValue).TotalDays ? DateTime.MinValue : now - (count * unit);
+            return ago > now - DateTime.MinValue ? DateTime.MinValue : now - ago;
         }
 
         return DateTime.TryParseExact(
@@ -24,13 +24,4 @@ internal static class SinceText
             : throw new CliException(
                 ExitCode.Usage, $"{option}: '{text}' is neither a duration nor a time. Write how long ago (90s, 30m, 2h, 7d) or a time in UTC (2026-05-01, '2026-05-01 14:30').");
     }
-
-    private static TimeSpan? Unit(char unit) => unit switch
-    {
-        's' => TimeSpan.FromSeconds(1),
-        'm' => TimeSpan.FromMinutes(1),
-        'h' => TimeSpan.FromHours(1),
-        'd' => TimeSpan.FromDays(1),
-        _ => null,
-    };
 }

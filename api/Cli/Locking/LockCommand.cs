@@ -28,10 +28,11 @@ internal sealed class LockCommand(CliConsole console)
     private readonly Option<bool> _shared = new("--shared", "-s") { Description = "The same as --mode PR." };
     private readonly Option<bool> _noWait = new("--no-wait", "-n") { Description = "Fail if the lock is not free." };
 
-    private readonly Option<double?> _timeout = new("--timeout", "-w")
+    private readonly DurationOption _timeout = new("--timeout", "-w")
     {
         Description = "Fail if the lock is not granted within this time. Default: wait without limit.",
-        HelpName = "SECONDS",
+        Max = MaxSeconds,
+        AllowsThousands = true,
     };
 
     private readonly Option<int> _conflictCode = new("--conflict-exit-code", "-E")
@@ -41,10 +42,11 @@ internal sealed class LockCommand(CliConsole console)
         DefaultValueFactory = _ => ExitCode.Refused,
     };
 
-    private readonly Option<double> _killAfter = new("--kill-after")
+    private readonly DurationOption _killAfter = new("--kill-after")
     {
         Description = "Time between SIGTERM and SIGKILL for processes that outlast the command or the lock.",
-        HelpName = "SECONDS",
+        Max = MaxSeconds,
+        AllowsThousands = true,
         DefaultValueFactory = _ => 1,
     };
 
@@ -112,9 +114,9 @@ internal sealed class LockCommand(CliConsole console)
             command)
         {
             Timeout = result.GetValue(_noWait) ? TimeSpan.Zero
-                : timeout is { } seconds ? Duration(_timeout, seconds)
+                : timeout is not null ? _timeout.Read(result)
                 : Timeout.InfiniteTimeSpan,
-            KillAfter = Duration(_killAfter, result.GetValue(_killAfter)),
+            KillAfter = _killAfter.Read(result),
             ConflictExitCode = result.GetValue(_conflictCode),
             InPidNamespace = result.GetValue(_pidNamespace),
             StopsOnDrain = result.GetValue(_stopOnDrain),
@@ -138,12 +140,6 @@ internal sealed class LockCommand(CliConsole console)
 
     private string Choose(string? given, string variable, string otherwise) =>
         given ?? (console.Environment(variable) is { Length: > 0 } set ? set : otherwise);
-
-    private static TimeSpan Duration(Option option, double seconds)
-    {
-        Require(seconds is >= 0 and <= MaxSeconds, $"{option.Name} must be from 0 to {MaxSeconds} seconds.");
-        return TimeSpan.FromSeconds(seconds);
-    }
 
     private static void Require(bool condition, string complaint)
     {

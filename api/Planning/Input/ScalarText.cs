@@ -6,6 +6,8 @@ namespace Cluster.Api.Planning.Input;
 /// <summary>Reads booleans and numbers in the spellings of YAML 1.1 and 1.2, in a file and on the command line alike.</summary>
 public static partial class ScalarText
 {
+    private const double MaxMilliseconds = 30 * TimeSpan.MillisecondsPerDay;
+
     /// <summary><c>true</c>, <c>yes</c>, <c>on</c>, <c>y</c> and their opposites, in any case; null for other text.</summary>
     public static bool? Boolean(string text) => text.ToLowerInvariant() switch
     {
@@ -39,6 +41,14 @@ public static partial class ScalarText
     /// <summary>A <see cref="Number"/> without a fraction, within bounds; null for other text.</summary>
     public static long? Whole(string text, long min, long max) =>
         Number(text) is { } value && double.IsInteger(value) && value >= min && value <= max ? (long)value : null;
+
+    /// <summary>A duration with units, of at most 30 days; null for other text.</summary>
+    public static TimeSpan? Duration(string text) =>
+        DurationText.Parse(text) is { TotalMilliseconds: <= MaxMilliseconds } duration ? duration : null;
+
+    /// <summary>The same for a key that ends in <c>Ms</c>, where a <see cref="Number"/> is milliseconds.</summary>
+    public static TimeSpan? Milliseconds(string text) =>
+        Number(text) is >= 0 and <= MaxMilliseconds and double count ? TimeSpan.FromMilliseconds(count) : Duration(text);
 
     /// <summary>Whether two spellings are one word: <c>ask-operator</c>, <c>ask_operator</c>, <c>AskOperator</c>.</summary>
     public static bool IsSameWord(string one, string other) => Bare(one).Equals(Bare(other), StringComparison.OrdinalIgnoreCase);

@@ -117,10 +117,8 @@ public sealed class YamlMap
     {
         string other = name + Milliseconds;
         _durations.Add(other);
-        TimeSpan? withUnit = Read<TimeSpan>(
-            name,
-            text => DurationText.TryParse(text, out TimeSpan value) ? value : null,
-            "must be a duration with its unit, e.g. 50ms, 1.5s, 2m, of at most 30 days");
+        TimeSpan? withUnit = Read(
+            name, ScalarText.Duration, "must be a duration with its unit, e.g. 50ms, 1.5s, 2m, of at most 30 days");
         if (Scalar(other) is not { } given)
         {
             return withUnit;
@@ -130,7 +128,7 @@ public sealed class YamlMap
         {
             Error(other, $"is the same setting as '{name}' on line {At(name).Line}; keep one");
         }
-        else if (DurationText.TryParseMilliseconds(given, out TimeSpan value))
+        else if (ScalarText.Milliseconds(given) is { } value)
         {
             return value;
         }

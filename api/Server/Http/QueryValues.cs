@@ -29,7 +29,7 @@ internal static class QueryValues
             return TimeSpan.Zero;
         }
 
-        return DurationText.TryParse(text, out TimeSpan value) && value <= max
+        return DurationText.Parse(text) is { } value && value <= max
             ? value
             : throw Problems.InvalidParameter(
                 $"{name}={Problems.Shown(text)} is invalid; use a duration with its unit, from 0s to {max.TotalSeconds}s, e.g. 10s or 500ms.");

@@ -18,29 +18,18 @@ internal sealed class ClientOptions
         DefaultValueFactory = _ => "wait",
     };
 
-    private readonly Option<int> _holderTimeout = Number(
-        "--holder-timeout",
-        "SECONDS",
-        "How long a client process may take to release lost locks before --late-holder applies.",
-        (long)Defaults.Holders.Timeout.TotalSeconds,
-        86_400);
+    private readonly DurationOption _holderTimeout = HolderTimeout();
+    private readonly DurationOption _noticeTimeout = NoticeTimeout();
 
-    private readonly Option<int> _replayWindow = Number(
-        "--replay-window",
-        "SECONDS",
-        "How long a client may take to replay its locks after a broken connection or a restart of lockd; 0 disables replay.",
-        (long)Defaults.ReplayWindow.TotalSeconds,
-        3600,
-        min: 0);
-
-    private readonly Option<int> _noticeTimeout = Number(
-        "--notice-timeout",
-        "SECONDS",
-        "How long a client may keep a request waiting after a blocking notice without reporting progress; then its session is "
-            + "ended and --holder-timeout starts. 0 disables the deadline.",
-        0,
-        86_400,
-        min: 0);
+    private readonly DurationOption _replayWindow = new("--replay-window")
+    {
+        Description = "How long a client may take to replay its locks after a broken connection or a restart of lockd; "
+            + "0 disables replay.",
+        DefaultValueFactory = _ => Defaults.ReplayWindow.TotalSeconds,
+        AllowsZero = true,
+        Min = 0.1,
+        Max = 3600,
+    };
 
     private readonly Option<int> _maxLocks = Number(
         "--max-locks-per-process",
@@ -63,6 +52,24 @@ internal sealed class ClientOptions
         "Maximum size of the unread messages of one session; beyond it the session is ended.",
         Defaults.MaxQueuedBytes / Mib);
 
+    public static DurationOption HolderTimeout() => new("--holder-timeout")
+    {
+        Description = "How long a client process may take to release lost locks before --late-holder applies.",
+        DefaultValueFactory = _ => Defaults.Holders.Timeout.TotalSeconds,
+        Min = 1,
+        Max = TimeSpan.SecondsPerDay,
+    };
+
+    public static DurationOption NoticeTimeout() => new("--notice-timeout")
+    {
+        Description = "How long a client may keep a request waiting after a blocking notice without reporting progress; then its "
+            + "session is ended and --holder-timeout starts. 0 disables the deadline.",
+        DefaultValueFactory = _ => 0,
+        AllowsZero = true,
+        Min = 0.1,
+        Max = TimeSpan.SecondsPerDay,
+    };
+
     public void AddTo(Command command)
     {
         _lateHolder.AcceptOnlyFromAmong("wait", "kill", "fence");
@@ -79,17 +86,16 @@ internal sealed class ClientOptions
     {
         Holders = new HolderPolicy(
             Enum.Parse<LateHolder>(parsed.GetRequiredValue(_lateHolder), ignoreCase: true),
-            TimeSpan.FromSeconds(parsed.GetValue(_holderTimeout))),
-        ReplayWindow = TimeSpan.FromSeconds(parsed.GetValue(_replayWindow)),
-        NoticeTimeout = TimeSpan.FromSeconds(parsed.GetValue(_noticeTimeout)),
+            _holderTimeout.Read(parsed)),
+        ReplayWindow = _replayWindow.Read(parsed),
+        NoticeTimeout = _noticeTimeout.Read(parsed),
         MaxLocksPerProcess = parsed.GetValue(_maxLocks),
         MaxSessionsPerProcess = parsed.GetValue(_maxSessions),
         MaxMemoryBytes = parsed.GetValue(_maxMemory) * Mib,
         MaxQueuedBytes = parsed.GetValue(_maxQueued) * Mib,
     };
 
-    private static Option<int> Number(
-        string name, string unit, string description, long otherwise, int max = int.MaxValue, int min = 1) =>
+    private static Option<int> Number(string name, string unit, string description, long otherwise) =>
         new(name)
         {
             Description = description,
@@ -97,9 +103,9 @@ internal sealed class ClientOptions
             DefaultValueFactory = _ => (int)otherwise,
             CustomParser = result =>
             {
-                if (!int.TryParse(result.Tokens.Single().Value, out int value) || value < min || value > max)
+                if (!int.TryParse(result.Tokens.Single().Value, out int value) || value < 1)
                 {
-                    result.AddError($"{name} is a whole number from {min} to {max}");
+                    result.AddError($"{name} is a whole number from 1 to {int.MaxValue}");
                 }
 
                 return value;

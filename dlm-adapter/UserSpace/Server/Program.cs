@@ -84,18 +84,13 @@ internal static class Program
                 result.AddError($"--value-block-size is a multiple of 8 from 8 to {LockTableOptions.MaxValueBlockSize}");
             }
         });
-        Option<double> deadlockInterval = new("--deadlock-interval")
+        DurationOption deadlockInterval = new("--deadlock-interval")
         {
             Description = "Seconds that a request waits before each deadlock search; 0 disables the search.",
             DefaultValueFactory = _ => 1,
+            Max = TimeSpan.SecondsPerDay,
+            AllowsThousands = true,
         };
-        deadlockInterval.Validators.Add(result =>
-        {
-            if (!(result.GetValueOrDefault<double>() is >= 0 and <= 86_400))
-            {
-                result.AddError("--deadlock-interval is 0 to 86400 seconds");
-            }
-        });
         WordOption<LogLevel> logLevel = new("--log-level", LogLevel.Information, ("info", LogLevel.Information), ("warn", LogLevel.Warning))
         {
             Description = "Minimum log level. The log goes to standard error.",
@@ -123,9 +118,7 @@ internal static class Program
                 Spaces = parsed.GetValue(space) ?? [],
                 RequiredEvidence = evidence.Read(parsed),
                 ValueBlockSize = parsed.GetValue(valueBlockSize),
-                DeadlockInterval = parsed.GetValue(deadlockInterval) is > 0 and double seconds
-                    ? TimeSpan.FromSeconds(seconds)
-                    : Timeout.InfiniteTimeSpan,
+                DeadlockInterval = deadlockInterval.Read(parsed) is { Ticks: > 0 } every ? every : Timeout.InfiniteTimeSpan,
             };
             settings = spaces.Apply(parsed, settings);
             settings = clients.Apply(parsed, settings);

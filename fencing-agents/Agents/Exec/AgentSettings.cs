@@ -48,6 +48,10 @@ internal sealed class AgentSettings
         AgentMetadata.Canonical(name) is "delay" or "power_wait" or "retry_on"
             || name.EndsWith("timeout", StringComparison.Ordinal);
 
+    /// <summary>Whether a parameter is a time in seconds, whatever type the agent's metadata gives.</summary>
+    public static bool IsSeconds(string name, AgentTraits? known) =>
+        Times.Contains(name) || known?.Timeouts.Contains(name) == true;
+
     public bool IsYes(string name) => AgentMetadata.IsYes(this[name]);
 
     public bool Is(string name, string value) => string.Equals(this[name], value, StringComparison.OrdinalIgnoreCase);
@@ -56,18 +60,8 @@ internal sealed class AgentSettings
     public double Seconds(string name, double fallback = 0) =>
         Math.Min(ParseSeconds(this[name] ?? _metadata.Find(name)?.Default) ?? fallback, LongestSeconds);
 
-    private static double? ParseSeconds(string? value)
-    {
-        var text = value?.Trim() ?? "";
-        var (number, unit) = text.EndsWith("ms", StringComparison.Ordinal) ? (text[..^2], 0.001)
-            : text.EndsWith('s') ? (text[..^1], 1)
-            : text.EndsWith('m') ? (text[..^1], 60)
-            : (text, 1);
-        return double.TryParse(number, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var count)
-            && double.IsFinite(count)
-            ? Math.Ceiling(count * unit)
-            : null;
-    }
+    private static double? ParseSeconds(string? value) =>
+        DurationText.Parse(value, DurationText.Second) is { } time ? Math.Ceiling(time.TotalSeconds) : null;
 
     // Null leaves the parameter out.
     private string? Converted(string name, string value, AgentTraits? known)
@@ -81,7 +75,7 @@ internal sealed class AgentSettings
                 : null;
         }
 
-        if (parameter?.Type == FenceParameterType.Duration || Times.Contains(name) || known?.Timeouts.Contains(name) == true)
+        if (parameter?.Type == FenceParameterType.Duration || IsSeconds(name, known))
         {
             return value.Length == 0 ? null : ParseSeconds(value)?.ToString("0", CultureInfo.InvariantCulture) ?? value;
         }

@@ -14,12 +14,14 @@ internal static class ExecDescription
             ? $"{metadata.Summary} (refused: it {why})"
             : metadata.Summary;
         var own = ExecOptions.Parameters.Where(parameter => Applies(parameter, profile));
+        var agents = MetadataTranslation.Parameters(metadata).Select(parameter =>
+            parameter with { TakesUnits = AgentSettings.IsSeconds(AgentMetadata.Canonical(parameter.Name), profile.Traits) });
         return new FenceAgentDescription(
             $"exec:{metadata.Name}",
             summary,
             profile.Kind,
             Actions(profile),
-            [.. own, .. MetadataTranslation.Parameters(metadata)])
+            [.. own, .. agents])
         {
             CanList = metadata.ListAction is not null && profile.Switches && !profile.IsOneMachine,
             UnfencesAtJoin = metadata.On is { } on

@@ -61,7 +61,7 @@ internal sealed record IpmiOptions(
         new("retransmitMs", Required: false, Secret: false, "250",
             "Milliseconds without an answer after which a command is sent again; doubles with each repeat, up to 2000. "
             + "The session set-up waits four times as long.")
-        { Type = FenceParameterType.Integer },
+        { Type = FenceParameterType.Integer, TakesUnits = true },
         new("identity", Required: false, Secret: false, null,
             "GUID or serial number of the machine, as its BMC reports it. A BMC that reports another one is neither read nor switched."),
     ];
@@ -93,7 +93,7 @@ internal sealed record IpmiOptions(
                 _ => [CipherSuite.Suite17, CipherSuite.Suite3],
             },
             read.OneOf("privilege", PrivilegeWords) == "operator" ? Operator : Administrator,
-            TimeSpan.FromMilliseconds(read.Integer("retransmitMs", 250, least: 10, greatest: 5000)),
+            read.Duration("retransmitMs", DurationText.Millisecond, 250, min: 10, max: 5000),
             read.Optional("identity", "") is { Length: > 0 } identity ? [identity] : [])
         {
             BmcKeyReference = read.Optional("bmcKey", ""),

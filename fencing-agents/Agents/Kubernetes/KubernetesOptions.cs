@@ -26,7 +26,8 @@ internal sealed record KubernetesOptions(
         { Type = FenceParameterType.Choice, Choices = EvidenceWords },
         new("cuttingDrivers", Required: false, Secret: false, null,
             "For volumes-detached: the CSI drivers, separated by commas, whose detach ends a running node's access at the storage."),
-        new("pollMs", Required: false, Secret: false, "500", "Polling interval in milliseconds.") { Type = FenceParameterType.Integer },
+        new("pollMs", Required: false, Secret: false, "500", "Polling interval in milliseconds.")
+        { Type = FenceParameterType.Integer, TakesUnits = true },
     ];
 
     public static KubernetesOptions From(FenceDevice device)
@@ -59,7 +60,7 @@ internal sealed record KubernetesOptions(
             token.Length > 0 ? token : null,
             node.Length > 0 ? node : null,
             read.OneOf("evidence", EvidenceWords) == "volumes-detached",
-            TimeSpan.FromMilliseconds(read.Integer("pollMs", 500, least: 50, greatest: 60_000)),
+            read.Duration("pollMs", DurationText.Millisecond, 500, min: 50, max: 60_000),
             DriversOf(device),
             TargetsOf(device));
     }

@@ -19,6 +19,7 @@ internal sealed class PlugInFactory(PlugInProcess process, PlugInCard card) : IF
 
     public async Task<FenceAgentDescription> DescribeAsync(FenceDevice? device, CancellationToken cancellation)
     {
+        device = device is null ? null : PlugInDurations.Simplify(device, Parameters);
         try
         {
             var life = await process.LiveAsync(s_descriptionLimit, cancellation).ConfigureAwait(false);
@@ -47,7 +48,7 @@ internal sealed class PlugInFactory(PlugInProcess process, PlugInCard card) : IF
             throw new FenceConfigurationException($"The plug-in '{card.Word}' is still creating an agent, past its deadline. Report it to its author.");
         }
 
-        var agent = new PlugInAgent(process, card.Word, device, secrets);
+        var agent = new PlugInAgent(process, card.Word, PlugInDurations.Simplify(device, Parameters), secrets);
         var made = agent.MakeAsync();
 
         // The contract has whoever wants an agent wait for it. No longer than this, for others may wait behind: the plug-in is dealt with in the background.

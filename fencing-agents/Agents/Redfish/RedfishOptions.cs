@@ -58,7 +58,8 @@ internal sealed record RedfishOptions(
             "SHA-256 of the BMC's certificate (64 hexadecimal digits, colons allowed); several with commas. CA, name and dates are then not checked."),
         new("certificateName", Required: false, Secret: false, null, "The name that the BMC's certificate carries, where it is not the address."),
         new("answerSeconds", Required: false, Secret: false, "10",
-            "Seconds after which a request, with its TLS handshake, is given up and repeated, 1 to 120.") { Type = FenceParameterType.Integer },
+            "Seconds after which a request, with its TLS handshake, is given up and repeated, 1 to 120.")
+        { Type = FenceParameterType.Integer, TakesUnits = true },
     ];
 
     /// <summary>How the device is called in messages to the operator.</summary>
@@ -89,7 +90,7 @@ internal sealed record RedfishOptions(
             authentication,
             read.Optional("system", ""),
             new SystemIdentity(Uuid(read), read.Optional("serialNumber", ""), read.Optional("hostName", "")),
-            TimeSpan.FromSeconds(read.Integer("answerSeconds", 10, least: 1, greatest: 120)),
+            read.Duration("answerSeconds", DurationText.Second, 10, min: 1, max: 120),
             read.OneOf("ciphers", s_ciphers) == "legacy",
             TargetsOf(device));
     }

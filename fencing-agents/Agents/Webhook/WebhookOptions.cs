@@ -23,10 +23,10 @@ internal sealed record WebhookOptions(
             "What 'off' means there: power, the target's power is off; fabric, it is cut off from shared storage or the network.")
         { Type = FenceParameterType.Choice, Choices = Effects },
         new("pollMs", Required: false, Secret: false, "500", "Interval in milliseconds at which the power state is polled after an order.")
-        { Type = FenceParameterType.Integer },
+        { Type = FenceParameterType.Integer, TakesUnits = true },
         new("requestTimeoutMs", Required: false, Secret: false, "a third of the deadline, from 1000 to 5000",
             "Milliseconds after which an unanswered request is sent again with the same id. An 'on' is not.")
-        { Type = FenceParameterType.Integer },
+        { Type = FenceParameterType.Integer, TakesUnits = true },
     ];
 
     /// <summary>When an unanswered request is sent again; null if that follows from the deadline.</summary>
@@ -43,12 +43,11 @@ internal sealed record WebhookOptions(
             read.Required("secret"),
             ServerTrust.From(read),
             read.OneOf("effect", Effects) == "fabric",
-            TimeSpan.FromMilliseconds(read.Integer("pollMs", 500, least: 50, greatest: 60_000)),
+            read.Duration("pollMs", DurationText.Millisecond, 500, min: 50, max: 60_000),
             TargetsOf(device))
         {
-            RequestTimeout = read.Integer("requestTimeoutMs", 0, least: 100, greatest: 3_600_000) is > 0 and var timeout
-                ? TimeSpan.FromMilliseconds(timeout)
-                : null,
+            RequestTimeout = read.Duration("requestTimeoutMs", DurationText.Millisecond, 0, min: 100, max: 3_600_000)
+                is { Ticks: > 0 } timeout ? timeout : null,
         };
     }
 

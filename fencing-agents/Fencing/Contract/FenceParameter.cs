@@ -22,4 +22,7 @@ public sealed record FenceParameter(string Name, bool Required, bool Secret, str
 
     /// <summary>Whether it is kept for old configurations only.</summary>
     public bool Deprecated { get; init; }
+
+    /// <summary>An integer that counts time, and so may be written with units. Its released type stays.</summary>
+    internal bool TakesUnits { get; init; }
 }

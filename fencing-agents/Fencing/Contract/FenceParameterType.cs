@@ -9,7 +9,10 @@ public enum FenceParameterType
     /// <summary>A whole number.</summary>
     Integer,
 
-    /// <summary>A time in seconds, possibly with a fraction or a unit (<c>ms</c>, <c>s</c>, <c>m</c>).</summary>
+    /// <summary>
+    /// A time in seconds, possibly with a fraction or a unit (<c>ms</c>, <c>s</c>, <c>m</c>). Other durations, such as
+    /// <c>1m30s</c>, reach a plug-in as seconds.
+    /// </summary>
     Duration,
 
     /// <summary>Yes or no: true, false, 1, 0, yes, no, on, off.</summary>

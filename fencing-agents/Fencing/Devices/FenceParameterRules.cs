@@ -83,8 +83,12 @@ internal static class FenceParameterRules
 
     private static string? Complaint(FenceParameter parameter, string value) => parameter.Type switch
     {
-        FenceParameterType.Integer when !long.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out _) => "Write a whole number.",
-        FenceParameterType.Duration when !IsDuration(value) => "Write a time in seconds, or with its unit: 500ms, 20s, 2m.",
+        FenceParameterType.Integer when !long.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out _) =>
+            !parameter.TakesUnits ? "Write a whole number."
+            : IsDuration(value) ? null
+            : $"Write a whole number, or a time with its unit: {DurationText.Examples}.",
+        FenceParameterType.Duration when !IsDuration(value) =>
+            $"Write a time in seconds, or with its unit: {DurationText.Examples}.",
         FenceParameterType.Boolean when !s_booleans.Contains(value, StringComparer.OrdinalIgnoreCase) => "Write true or false.",
         FenceParameterType.Choice when parameter.Choices.Count > 0
             && !parameter.Choices.Contains(value, parameter.IgnoresCase ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal) =>
@@ -92,13 +96,7 @@ internal static class FenceParameterRules
         _ => null,
     };
 
-    private static bool IsDuration(string value)
-    {
-        var number = value.EndsWith("ms", StringComparison.Ordinal) ? value[..^2]
-            : value.EndsWith('s') || value.EndsWith('m') ? value[..^1]
-            : value;
-        return double.TryParse(number, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out _);
-    }
+    private static bool IsDuration(string value) => DurationText.Parse(value, DurationText.Second) < TimeSpan.MaxValue;
 
     private static string Shown(string value) => value.Length <= 80 ? value : value[..80] + "…";
 

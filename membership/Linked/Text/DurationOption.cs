@@ -22,6 +22,9 @@ internal sealed class DurationOption : Option<double?>
 
     public double Max { get; init; } = int.MaxValue;
 
+    /// <summary>Takes zero too, although <see cref="Min"/> is greater.</summary>
+    public bool AllowsZero { get; init; }
+
     /// <summary>Refuses a fraction of the unit, where the receiver can't hold one.</summary>
     public bool IsWhole { get; init; }
 
@@ -31,25 +34,36 @@ internal sealed class DurationOption : Option<double?>
     /// <summary>The duration; zero if the option is absent and has no default.</summary>
     public TimeSpan Read(ParseResult parsed) => Unit * (parsed.GetValue(this) ?? 0);
 
-    private double? Parse(ArgumentResult result)
+    /// <summary>Reads a value by this option's rules.</summary>
+    /// <exception cref="FormatException">It breaks them.</exception>
+    public TimeSpan Read(string text)
     {
-        string text = result.Tokens[^1].Value;
-        string plain = AllowsThousands && double.TryParse(text, CultureInfo.InvariantCulture, out _)
-            ? text.Replace(",", "", StringComparison.Ordinal)
-            : text;
-        TimeSpan? value = DurationText.Parse(plain, Unit, Min, Max);
-        if (value is null || value == TimeSpan.MaxValue)
+        bool isGrouped = AllowsThousands && double.TryParse(text, CultureInfo.InvariantCulture, out _);
+        TimeSpan? read = DurationText.Parse(isGrouped ? text.Replace(",", "", StringComparison.Ordinal) : text, Unit);
+        string unit = DurationText.NameOf(Unit);
+        if (read is not { } value || value == TimeSpan.MaxValue || value / Unit > Max
+            || (value / Unit < Min && !(AllowsZero && value == TimeSpan.Zero)))
         {
-            string rule = Max < int.MaxValue ? DurationText.Rule(Unit, Min, Max)
-                : $"a number of {DurationText.NameOf(Unit)} or a duration with units ({DurationText.Examples})";
-            bool isTooLong = Max >= int.MaxValue && DurationText.Parse(plain, Unit) is not null;
-            result.AddError(isTooLong ? $"{Name}: '{text}' is too long." : $"{Name} must be {rule}, not '{text}'.");
-        }
-        else if (IsWhole && value.Value.Ticks % Unit.Ticks != 0)
-        {
-            result.AddError($"{Name} must be a duration of whole {DurationText.NameOf(Unit)}, not '{text}'.");
+            throw Wrong(Max < int.MaxValue ? (AllowsZero ? "0 or " : "") + DurationText.Rule(Unit, Min, Max)
+                : read is null ? $"a number of {unit} or a duration with units ({DurationText.Examples})"
+                : "a shorter duration");
         }
 
-        return value / Unit;
+        return IsWhole && value.Ticks % Unit.Ticks != 0 ? throw Wrong($"a duration of whole {unit}") : value;
+
+        FormatException Wrong(string rule) => new($"{Name} must be {rule}, not '{text}'.");
+    }
+
+    private double? Parse(ArgumentResult result)
+    {
+        try
+        {
+            return Read(result.Tokens[^1].Value) / Unit;
+        }
+        catch (FormatException error)
+        {
+            result.AddError(error.Message);
+            return null;
+        }
     }
 }

@@ -24,7 +24,7 @@ public sealed class SpaceOptionsTests
     public void The_options_reach_the_settings_and_a_later_override_wins()
     {
         LockdSettings settings = Read(
-            "--allow-space a --allow-space jobs-* --max-spaces 0 --leave-after 7 --weight 3 "
+            "--allow-space a --allow-space jobs-* --max-spaces 0 --leave-after 6s1000ms --weight 3 "
             + "--per-space jobs-*:evidence=lease-expired,weight=0,deadlock-interval=0 "
             + "--per-space jobs-db:evidence=observed-off,value-block-size=64");
         Assert.Equal(["a", "jobs-*"], settings.AllowedSpaces);
@@ -41,7 +41,7 @@ public sealed class SpaceOptionsTests
     public void The_policy_for_holders_differs_by_space()
     {
         LockdSettings settings =
-            Read("--per-space j*:notice-timeout=20,late-holder=kill --per-space jx:notice-timeout=0,holder-timeout=5");
+            Read("--per-space j*:notice-timeout=0m20s,late-holder=kill --per-space jx:notice-timeout=0,holder-timeout=5");
         LockSpaceRules j = LockSpaceRules.Of(settings, "j"), jx = LockSpaceRules.Of(settings, "jx");
         Assert.Equal(
             (TimeSpan.FromSeconds(20), new HolderPolicy(LateHolder.Kill, Defaults.Holders.Timeout)),
@@ -62,7 +62,7 @@ public sealed class SpaceOptionsTests
     [InlineData("--per-space a:value-block-size=12", "multiple of 8")]
     [InlineData("--per-space a:deadlock-interval=NaN", "86400")]
     [InlineData("--per-space a:weight=-1", "0 to 10")]
-    [InlineData("--per-space a:notice-timeout=86401", "0 to 86400")]
+    [InlineData("--per-space a:notice-timeout=86401", "0 or a duration from 0.1 to 86400")]
     [InlineData("--per-space a:holder-timeout=0", "1 to 86400")]
     [InlineData("--per-space a:late-holder=1", "wait, kill or fence")]
     public void What_makes_no_sense_is_refused_with_the_rule(string option, string rule) => Assert.Contains(

@@ -1,15 +1,13 @@
 using System.CommandLine;
-using System.Globalization;
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning.Input;
 
 namespace Cluster.Api.Cli.Commands.Fencing;
 
 /// <summary>The options that say what a fence device is to be. What is not given stays as it is.</summary>
 internal sealed class DeviceOptions
 {
-    private static readonly (string Unit, double Milliseconds)[] s_units = [("ms", 1), ("s", 1000), ("m", 60_000), ("h", 3_600_000)];
-
     private readonly Option<string?> _agent = new("--agent", "-a") { Description = "The fencing plug-in, e.g. ipmi or exec:fence_apc; 'clusterctl device metadata' describes each.", HelpName = "AGENT" };
 
     private readonly Option<string[]> _targets = new("--targets", "-t")
@@ -183,17 +181,8 @@ internal sealed class DeviceOptions
 
     private static long? Time(ParseResult result, Option<string?> option) => result.GetValue(option) is { } text ? Time(text, option.Name) : null;
 
-    private static long Time(string text, string option)
-    {
-        foreach ((string unit, double milliseconds) in s_units)
-        {
-            if (text.EndsWith(unit, StringComparison.Ordinal)
-                && double.TryParse(text[..^unit.Length], NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out double count))
-            {
-                return (long)Math.Ceiling(count * milliseconds);
-            }
-        }
-
-        throw new CliException(ExitCode.Usage, $"{option} {text}: write a time with its unit, e.g. 500ms, 20s, 2m.");
-    }
+    private static long Time(string text, string option) => ScalarText.Duration(text) is { } time
+        ? (long)Math.Ceiling(time.TotalMilliseconds)
+        : throw new CliException(
+            ExitCode.Usage, $"{option} {text}: write a time with its unit, e.g. {DurationText.Examples}, of at most 30 days.");
 }

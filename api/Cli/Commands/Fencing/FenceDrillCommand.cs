@@ -27,16 +27,16 @@ internal sealed class FenceDrillCommand(CliConsole console)
         HelpName = "N",
     };
 
-    public Option<int?> DrainTimeout { get; } = new("--drain-timeout")
+    public DurationOption DrainTimeout { get; } = new("--drain-timeout")
     {
         Description = "With --drill: how long lock managers may take to leave the node. Default: 120.",
-        HelpName = "SECONDS",
+        IsWhole = true,
     };
 
-    public Option<int?> BootTimeout { get; } = new("--boot-timeout")
+    public DurationOption BootTimeout { get; } = new("--boot-timeout")
     {
         Description = "With --drill: how long the node may take to rejoin. Default: 900.",
-        HelpName = "SECONDS",
+        IsWhole = true,
     };
 
     /// <summary>Whether a drill is asked for.</summary>
@@ -57,8 +57,8 @@ internal sealed class FenceDrillCommand(CliConsole console)
     public FenceDrillRequest Request(ParseResult result) => new()
     {
         Level = result.GetValue(Level),
-        DrainTimeoutSeconds = result.GetValue(DrainTimeout),
-        BootTimeoutSeconds = result.GetValue(BootTimeout),
+        DrainTimeoutSeconds = (int?)result.GetValue(DrainTimeout),
+        BootTimeoutSeconds = (int?)result.GetValue(BootTimeout),
     };
 
     public async Task<int> RunAsync(

@@ -23,7 +23,7 @@ internal sealed class LocalFencingOptions
         HelpName = "DEVICE",
     };
 
-    private readonly Option<int?> _timeout = new("--watchdog-timeout") { Description = "The watchdog's timeout. Default: 5.", HelpName = "SECONDS" };
+    private readonly DurationOption _timeout = new("--watchdog-timeout") { Description = "The watchdog's timeout. Default: 5.", IsWhole = true };
 
     private readonly Option<string[]> _pills = new("--poison-pill")
     {
@@ -43,7 +43,7 @@ internal sealed class LocalFencingOptions
     public LocalFencing Read(ParseResult result)
     {
         string? watchdog = result.GetValue(_watchdog);
-        int? timeout = result.GetValue(_timeout);
+        int? timeout = (int?)result.GetValue(_timeout);
         string[] pills = result.GetValue(_pills) ?? [];
         string? fault = watchdog is not null && !watchdog.StartsWith('/') ? $"--watchdog {watchdog} is no absolute path; write one such as /dev/watchdog."
             : watchdog is null && timeout is not null ? "--watchdog-timeout needs --watchdog."

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Globalization;
 using Cluster.Api.Cli.Http;
 
 namespace Cluster.Api.Cli.Commands.Nodes;
@@ -24,22 +23,12 @@ internal static class NodeOptions
 
     public static Option<bool> Yes() => new("--yes", "-y") { Description = "Do not ask for confirmation." };
 
-    public static Option<int> Timeout() => new("--timeout")
+    public static DurationOption Timeout() => new("--timeout")
     {
-        Description = "With --wait: the timeout in seconds.",
+        Description = "With --wait: the timeout.",
         DefaultValueFactory = _ => 120,
-        HelpName = "SECONDS",
-        Validators =
-        {
-            result =>
-            {
-                // What is no number is refused by the parser.
-                if (int.TryParse(result.Tokens is [{ } token] ? token.Value : null, CultureInfo.InvariantCulture, out int seconds) && seconds is < 1 or > LongestWaitSeconds)
-                {
-                    result.AddError($"--timeout is {seconds}. Write 1 to {LongestWaitSeconds} seconds.");
-                }
-            },
-        },
+        Min = 1,
+        Max = LongestWaitSeconds,
     };
 
     /// <summary>Null when none is given: then nothing is said of labels.</summary>

@@ -13,7 +13,7 @@ internal sealed class SwitchCommand(CommonOptions common, CliConsole console)
     public Command Drain()
     {
         Option<bool> wait = new("--wait", "-w") { Description = "Wait until no lock manager on the node is in a group. On timeout, lists the remaining ones and exits with 1." };
-        Option<int> timeout = NodeOptions.Timeout();
+        DurationOption timeout = NodeOptions.Timeout();
         return Build(
             "drain",
             "Ask a node's lock managers to leave their groups, and refuse new joins.",
@@ -61,7 +61,7 @@ internal sealed class SwitchCommand(CommonOptions common, CliConsole console)
         return command;
     }
 
-    private Command Build(string verb, string description, string on, string off, Option<bool>? wait, Option<int>? timeout)
+    private Command Build(string verb, string description, string on, string off, Option<bool>? wait, DurationOption? timeout)
     {
         Argument<string> name = NodeOptions.Name();
         Option<bool> end = new("--end") { Description = "End it: return the node to normal operation." };
@@ -81,7 +81,7 @@ internal sealed class SwitchCommand(CommonOptions common, CliConsole console)
             (_, string text) = await PostAsync(api, node, verb, CommonOptions.Who(result, who, console), begins, cancellation).ConfigureAwait(false);
             if (begins && wait is not null && result.GetValue(wait))
             {
-                await EmptyAsync(api, node, TimeSpan.FromSeconds(result.GetValue(timeout!)), cancellation).ConfigureAwait(false);
+                await EmptyAsync(api, node, timeout!.Read(result), cancellation).ConfigureAwait(false);
             }
 
             await console.Out.WriteLineAsync(result.GetValue(common.Json)

@@ -13,7 +13,12 @@ internal sealed class TokenCommand(CommonOptions common, CliConsole console)
 
     private Command Issue()
     {
-        Option<int?> minutes = new("--minutes") { Description = "Validity in minutes. Default: 60.", HelpName = "N" };
+        DurationOption minutes = new("--minutes")
+        {
+            Description = "Validity in minutes, or a duration such as 12h. Default: 60.",
+            HelpName = "N",
+            Unit = TimeSpan.FromMinutes(1),
+        };
         Option<uint?> uses = new("--uses") { Description = "Number of nodes that may join with the token; 0 for unlimited. Default: 1.", HelpName = "N" };
         Option<string?> role = new("--role") { Description = "Issue an access token with this role: viewer, operator or admin. Omit to issue a join token.", HelpName = "ROLE" };
         role.AcceptOnlyFromAmong("viewer", "operator", "admin");
@@ -26,7 +31,9 @@ internal sealed class TokenCommand(CommonOptions common, CliConsole console)
             var body = new TokenRequest
             {
                 Who = CommonOptions.Who(result, who, console),
-                ValidForSeconds = result.GetValue(minutes) is { } given ? (int)Math.Min(int.MaxValue, given * 60L) : null,
+                ValidForSeconds = result.GetValue(minutes) is null
+                    ? null
+                    : (int)Math.Min(int.MaxValue, Math.Ceiling(minutes.Read(result).TotalSeconds)),
                 Uses = result.GetValue(uses),
                 Role = result.GetValue(role) is { } word ? Enum.Parse<ApiRole>(word, ignoreCase: true) : null,
                 Name = result.GetValue(name),

@@ -42,7 +42,7 @@ internal sealed class PkiCommand(CommonOptions common, CliConsole console)
     private Command Init()
     {
         Option<string> folder = Folder();
-        Option<int> days = Days(CertificateAuthority.DefaultDays);
+        DurationOption days = Days(CertificateAuthority.DefaultDays);
         var command = new Command("init", "Create the cluster's CA: ca.crt goes to every node; store ca.key away from the nodes.")
         {
             _clusterId,
@@ -52,7 +52,7 @@ internal sealed class PkiCommand(CommonOptions common, CliConsole console)
         command.SetAction(result => Done(() =>
         {
             string made = CertificateFolder.CreateAuthority(
-                result.GetRequiredValue(folder), result.GetRequiredValue(_clusterId), result.GetValue(days), DateTimeOffset.UtcNow);
+                result.GetRequiredValue(folder), result.GetRequiredValue(_clusterId), days.Read(result).Days, DateTimeOffset.UtcNow);
             Tell(
                 result,
                 made,
@@ -65,7 +65,7 @@ internal sealed class PkiCommand(CommonOptions common, CliConsole console)
     private Command Issue()
     {
         Option<string> folder = Folder();
-        Option<int> days = Days(CertificateAuthority.DefaultNodeDays);
+        DurationOption days = Days(CertificateAuthority.DefaultNodeDays);
         var command = new Command("issue", "Create a node's certificate and key, with a copy of the CA's certificate next to them.")
         {
             _node,
@@ -81,7 +81,7 @@ internal sealed class PkiCommand(CommonOptions common, CliConsole console)
                 result.GetRequiredValue(folder),
                 result.GetRequiredValue(_node),
                 result.GetValue(_hosts) ?? [],
-                result.GetValue(days),
+                days.Read(result).Days,
                 DateTimeOffset.UtcNow);
             string key = Path.ChangeExtension(made, ".key");
             string authority = Path.Combine(Path.GetDirectoryName(made)!, CertificateFolder.AuthorityCertificate);
@@ -96,7 +96,7 @@ internal sealed class PkiCommand(CommonOptions common, CliConsole console)
     private Command Renew()
     {
         Option<string> folder = Folder();
-        Option<int> days = Days(CertificateAuthority.DefaultNodeDays);
+        DurationOption days = Days(CertificateAuthority.DefaultNodeDays);
         var command = new Command("renew", "Create a new certificate and key with the node and hosts of an existing certificate.") { _file, _ca, folder, days };
         command.SetAction(result => Done(() =>
         {
@@ -108,7 +108,7 @@ internal sealed class PkiCommand(CommonOptions common, CliConsole console)
             }
 
             string made = CertificateFolder.IssueNode(
-                result.GetRequiredValue(_ca), result.GetRequiredValue(folder), name.Node, old.Hosts, result.GetValue(days), DateTimeOffset.UtcNow);
+                result.GetRequiredValue(_ca), result.GetRequiredValue(folder), name.Node, old.Hosts, days.Read(result).Days, DateTimeOffset.UtcNow);
             Tell(result, made, $"Created {made} and {Path.ChangeExtension(made, ".key")}. Move both over the old ones on {name.Node}; no restart is needed.");
         }));
         return command;
@@ -120,7 +120,7 @@ internal sealed class PkiCommand(CommonOptions common, CliConsole console)
         Option<string> role = new("--role") { Description = "The user's role: viewer, operator or admin; or lock, which opens only lockd's gRPC port.", Required = true, HelpName = "ROLE" };
         role.AcceptOnlyFromAmong("viewer", "operator", "admin", "lock");
         Option<string> folder = Folder();
-        Option<int> days = Days(CertificateAuthority.DefaultUserDays);
+        DurationOption days = Days(CertificateAuthority.DefaultUserDays);
         var command = new Command("user", "Create a user's certificate and key for the API over TLS. It is valid until it expires; only replacing the CA revokes it.")
         {
             name, role, _ca, folder, days,
@@ -128,7 +128,7 @@ internal sealed class PkiCommand(CommonOptions common, CliConsole console)
         command.SetAction(result => Done(() =>
         {
             string made = CertificateFolder.IssueUser(
-                result.GetRequiredValue(_ca), result.GetRequiredValue(folder), result.GetRequiredValue(name), result.GetRequiredValue(role), result.GetValue(days), DateTimeOffset.UtcNow);
+                result.GetRequiredValue(_ca), result.GetRequiredValue(folder), result.GetRequiredValue(name), result.GetRequiredValue(role), days.Read(result).Days, DateTimeOffset.UtcNow);
             string use = result.GetRequiredValue(role) == "lock"
                 ? "a gRPC client of a lockd whose --grpc-ca"
                 : $"clusterctl --cert {made}, where api.tls.clients";
@@ -172,9 +172,11 @@ internal sealed class PkiCommand(CommonOptions common, CliConsole console)
         HelpName = "DIR",
     };
 
-    private static Option<int> Days(int otherwise) => new("--days")
+    private static DurationOption Days(int otherwise) => new("--days")
     {
         Description = "Validity in days.",
+        Unit = TimeSpan.FromDays(1),
+        IsWhole = true,
         DefaultValueFactory = _ => otherwise,
         HelpName = "N",
     };

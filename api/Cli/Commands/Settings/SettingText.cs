@@ -41,10 +41,9 @@ internal static class SettingText
         Type type = SettingsKeys.Types[key];
         if (key != SettingsKeys.WithoutUnit(key))
         {
-            TimeSpan duration;
-            return (key == written ? DurationText.TryParseMilliseconds(text, out duration) : DurationText.TryParse(text, out duration))
+            return (key == written ? ScalarText.Milliseconds(text) : ScalarText.Duration(text)) is { } duration
                 ? JsonValue.Create((long)Math.Ceiling(duration.TotalMilliseconds))
-                : throw Wrong("a duration with its unit, e.g. 700ms, 1.5s or 2m");
+                : throw Wrong("a duration with its unit, e.g. 700ms, 1.5s or 2m, of at most 30 days");
         }
 
         return type == typeof(bool?) ? JsonValue.Create(ScalarText.Boolean(text) ?? throw Wrong("true or false"))

@@ -21,7 +21,13 @@ internal static class WorkloadCommand
         Option<string> stopFile = Required<string>("--stop-file", "Stop gracefully once this file exists.");
         Option<int> workers = new("--workers") { DefaultValueFactory = _ => 2, Description = "Loops for each manager." };
         Option<int> counters = new("--counters") { DefaultValueFactory = _ => 4, Description = "Counters for each manager." };
-        Option<int> pauseMs = new("--pause-ms") { DefaultValueFactory = _ => 10, Description = "Pause after an increment." };
+        DurationOption pauseMs = new("--pause-ms")
+        {
+            Description = "Pause after an increment.",
+            HelpName = "MS",
+            DefaultValueFactory = _ => 10,
+            Unit = DurationText.Millisecond,
+        };
         Command command = new("workload", "Take locks through both managers and increment shared counters.")
         {
             node, nodes, membership, lockd, listen, shared, journal, workers, counters, pauseMs, stopFile,
@@ -41,7 +47,7 @@ internal static class WorkloadCommand
                     arguments.GetRequiredValue(journal),
                     arguments.GetValue(workers),
                     arguments.GetValue(counters),
-                    TimeSpan.FromMilliseconds(arguments.GetValue(pauseMs)),
+                    pauseMs.Read(arguments),
                     arguments.GetRequiredValue(stopFile));
                 return await Job.RunAsync(settings, cancellation).ConfigureAwait(false);
             }

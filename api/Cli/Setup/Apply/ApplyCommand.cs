@@ -33,7 +33,7 @@ internal sealed class ApplyCommand(CommonOptions common, CliConsole console)
         Description = "Wait for quorum first, and afterwards until probes show that the nodes can be fenced; else exit with 4.",
     };
 
-    private readonly Option<int> _timeout = NodeOptions.Timeout();
+    private readonly DurationOption _timeout = NodeOptions.Timeout();
     private readonly Option<string?> _who = CommonOptions.WhoOption();
 
     public Command Build()
@@ -53,7 +53,7 @@ internal sealed class ApplyCommand(CommonOptions common, CliConsole console)
         (bool isDry, bool isJson) = (result.GetValue(_dry), result.GetValue(common.Json));
         using ApiClient api = common.Connect(result, console);
         ClusterWait? wait = result.GetValue(_wait)
-            ? new(api, TimeSpan.FromSeconds(result.GetValue(_timeout)), console.Error)
+            ? new(api, _timeout.Read(result), console.Error)
             : null;
         await (wait?.ForQuorumAsync(cancellation) ?? Task.CompletedTask).ConfigureAwait(false);
 

@@ -16,7 +16,6 @@ internal static class ParameterSchemas
 {
     private const int LongestWho = 128;
     private const int LongestPath = 1024;
-    private const string Duration = "^[0-9]+(\\.[0-9]+)?(ms|s|m|h|d)$";
 
     /// <summary>Null when nothing is known of the parameter; a test sees to it that there is none such.</summary>
     public static OpenApiSchema? Of(string operation, string parameter) => parameter switch
@@ -33,7 +32,7 @@ internal static class ParameterSchemas
         "consistency" => Words("local", "linearizable"),
         "kind" => Words("off", "reboot", "on"),
         "only" => Words("used", "contended", "orphaned"),
-        "wait" => new OpenApiSchema { Type = JsonSchemaType.String, Pattern = Duration },
+        "wait" => new OpenApiSchema { Type = JsonSchemaType.String, Pattern = DurationText.Pattern },
         "who" => Text(LongestWho),
         "Idempotency-Key" => new OpenApiSchema { Type = JsonSchemaType.String, MinLength = 1, MaxLength = QueryValues.LongestKey, Pattern = "^[!-~]+$" },
         "confirm" or "node" or "target" => Text(PeerName.LongestName),

@@ -29,20 +29,12 @@ internal sealed class GrpcOptions
         },
     };
 
-    private readonly Option<int> _timeout = new("--grpc-timeout")
+    private readonly DurationOption _timeout = new("--grpc-timeout")
     {
         Description = "How long a client off the node may go without renewing its lease before it loses its locks.",
-        HelpName = "SECONDS",
-        DefaultValueFactory = _ => (int)new GrpcSettings().Timeout.TotalSeconds,
-        CustomParser = result =>
-        {
-            if (!int.TryParse(result.Tokens.Single().Value, out int seconds) || seconds is < 1 or > MaxTimeoutSeconds)
-            {
-                result.AddError($"--grpc-timeout is a whole number from 1 to {MaxTimeoutSeconds}");
-            }
-
-            return seconds;
-        },
+        DefaultValueFactory = _ => new GrpcSettings().Timeout.TotalSeconds,
+        Min = 1,
+        Max = MaxTimeoutSeconds,
     };
 
     public void AddTo(Command command)
@@ -73,7 +65,7 @@ internal sealed class GrpcOptions
             Tls = parsed.GetValue(_ca) is { } ca
                 ? new PeerTlsFiles(ca, parsed.GetRequiredValue(_certificate), parsed.GetRequiredValue(_key))
                 : null,
-            Timeout = TimeSpan.FromSeconds(parsed.GetValue(_timeout)),
+            Timeout = _timeout.Read(parsed),
         };
         return settings is { Socket: null, Listen: null } ? null : settings;
     }

@@ -11,7 +11,6 @@ namespace Cluster.Locks.UserSpace.Server;
 /// <summary>The command line's options for which lock spaces are served, and for how they differ.</summary>
 internal sealed class SpaceOptions
 {
-    private const int SecondsPerDay = 86_400;
     private const string Keys =
         "evidence, value-block-size, deadlock-interval, weight, notice-timeout, late-holder or holder-timeout";
 
@@ -32,13 +31,13 @@ internal sealed class SpaceOptions
         0,
         ServedSpaces.MaxGroups);
 
-    private readonly Option<int> _leaveAfter = Number(
-        "--leave-after",
-        "SECONDS",
-        "How long a lock space that was joined on first use stays joined without a session or lock.",
-        (int)Defaults.LeaveAfter.TotalSeconds,
-        1,
-        SecondsPerDay);
+    private readonly DurationOption _leaveAfter = new("--leave-after")
+    {
+        Description = "How long a lock space that was joined on first use stays joined without a session or lock.",
+        DefaultValueFactory = _ => Defaults.LeaveAfter.TotalSeconds,
+        Min = 1,
+        Max = TimeSpan.SecondsPerDay,
+    };
 
     private readonly Option<int> _weight = Number(
         "--weight",
@@ -75,7 +74,7 @@ internal sealed class SpaceOptions
     {
         AllowedSpaces = parsed.GetValue(_allowed) is { Length: > 0 } allowed ? allowed : settings.AllowedSpaces,
         MaxSpaces = parsed.GetValue(_maxSpaces),
-        LeaveAfter = TimeSpan.FromSeconds(parsed.GetValue(_leaveAfter)),
+        LeaveAfter = _leaveAfter.Read(parsed),
         Weight = parsed.GetValue(_weight),
         Overrides = parsed.GetValue(_overrides) ?? [],
     };
@@ -118,8 +117,8 @@ internal sealed class SpaceOptions
             Weight = WholeNumber(value, 0, LockSpaceOptions.MaxWeight)
                 ?? throw new FormatException($"weight is 0 to {LockSpaceOptions.MaxWeight}"),
         },
-        ["notice-timeout", string value] => before with { NoticeTimeout = SecondsOf("notice-timeout", value, 0) },
-        ["holder-timeout", string value] => before with { HolderTimeout = SecondsOf("holder-timeout", value, 1) },
+        ["notice-timeout", string value] => before with { NoticeTimeout = ClientOptions.NoticeTimeout().Read(value) },
+        ["holder-timeout", string value] => before with { HolderTimeout = ClientOptions.HolderTimeout().Read(value) },
         ["late-holder", string value] => before with
         {
             LateHolder = value is "wait" or "kill" or "fence"
@@ -128,9 +127,6 @@ internal sealed class SpaceOptions
         },
         _ => throw new FormatException($"'{pair}' is not KEY=VALUE with {Keys}"),
     };
-
-    private static TimeSpan SecondsOf(string key, string text, int min) => TimeSpan.FromSeconds(
-        WholeNumber(text, min, SecondsPerDay) ?? throw new FormatException($"{key} is {min} to {SecondsPerDay} seconds"));
 
     private static Evidence EvidenceOf(string word)
     {
@@ -143,10 +139,9 @@ internal sealed class SpaceOptions
     }
 
     private static TimeSpan IntervalOf(string text) =>
-        !double.TryParse(text, CultureInfo.InvariantCulture, out double seconds)
-        || seconds is not (0 or (>= 0.001 and <= SecondsPerDay))
-            ? throw new FormatException($"deadlock-interval is 0, or 0.001 to {SecondsPerDay} seconds")
-            : seconds > 0 ? TimeSpan.FromSeconds(seconds) : Timeout.InfiniteTimeSpan;
+        DurationText.Parse(text, DurationText.Second) == TimeSpan.Zero ? Timeout.InfiniteTimeSpan
+            : DurationText.Parse(text, DurationText.Second, 0.001, TimeSpan.SecondsPerDay) ?? throw new FormatException(
+                $"deadlock-interval is 0, or {DurationText.Rule(DurationText.Second, 0.001, TimeSpan.SecondsPerDay)}");
 
     private static string NoPattern(string text) =>
         $"'{text}' is no pattern; write {SpaceNames.Rule}, with or without '*' at the end";

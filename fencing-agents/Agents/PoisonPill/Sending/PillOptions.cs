@@ -21,6 +21,7 @@ internal sealed record PillOptions(IReadOnlyList<string> Devices, PillAction Act
         new FenceParameter("margin", Required: false, Secret: false, "500", "How many milliseconds to wait beyond the time by which the target must have been stopped.")
         {
             Type = FenceParameterType.Integer,
+            TakesUnits = true,
         },
     ];
 
@@ -35,6 +36,6 @@ internal sealed record PillOptions(IReadOnlyList<string> Devices, PillAction Act
         }
 
         var action = reader.OneOf("action", "reset", "off") == "off" ? PillAction.Off : PillAction.Reset;
-        return new PillOptions(paths, action, TimeSpan.FromMilliseconds(reader.Integer("margin", 500, 0, 600_000)));
+        return new PillOptions(paths, action, reader.Duration("margin", DurationText.Millisecond, 500, min: 0, max: 600_000));
     }
 }

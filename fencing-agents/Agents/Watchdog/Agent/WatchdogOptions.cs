@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Cluster.Fencing.Watchdog;
 
 /// <summary>What a device of agent <c>watchdog</c> sets.</summary>
@@ -7,7 +5,6 @@ namespace Cluster.Fencing.Watchdog;
 internal sealed record WatchdogOptions(TimeSpan Margin)
 {
     private const string MarginName = "margin";
-    private static readonly TimeSpan s_margin = TimeSpan.FromSeconds(1);
 
     public static IReadOnlyList<FenceParameter> Parameters { get; } =
     [
@@ -17,31 +14,6 @@ internal sealed record WatchdogOptions(TimeSpan Margin)
         },
     ];
 
-    public static WatchdogOptions From(FenceDevice device)
-    {
-        var reader = new FenceParameterReader(device);
-        var text = reader.Optional(MarginName, "1s");
-        if (!TryRead(text, out var margin) || margin < TimeSpan.Zero || margin > TimeSpan.FromMinutes(10))
-        {
-            throw reader.Wrong(MarginName, $"is '{text}'. Write a time from 0 to 10m, such as 1s, 500ms or 1.5s.");
-        }
-
-        return new WatchdogOptions(margin);
-    }
-
-    private static bool TryRead(string text, out TimeSpan value)
-    {
-        value = s_margin;
-        var (digits, unit) = text.EndsWith("ms", StringComparison.Ordinal) ? (text[..^2], 0.001)
-            : text.EndsWith('s') ? (text[..^1], 1)
-            : text.EndsWith('m') ? (text[..^1], 60)
-            : (text, 1.0);
-        if (!double.TryParse(digits, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number) || number * unit > TimeSpan.FromDays(1).TotalSeconds)
-        {
-            return false;
-        }
-
-        value = TimeSpan.FromSeconds(number * unit);
-        return true;
-    }
+    public static WatchdogOptions From(FenceDevice device) =>
+        new(new FenceParameterReader(device).Duration(MarginName, DurationText.Second, 1, min: 0, max: 600));
 }
