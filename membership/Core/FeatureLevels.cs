@@ -116,7 +116,7 @@ public static class FeatureLevels
         Command.KindOneofCase.GroupLeave when command.GroupLeave.Holders.Count > 0 => MemberHealth,
         Command.KindOneofCase.NodeRemove when command.NodeRemove.BasedOn != 0 => Preconditions,
         Command.KindOneofCase.TokenIssue when command.TokenIssue.Role != AccessRole.None => Access,
-        Command.KindOneofCase.SettingsChange when UsesFencing(command.SettingsChange.Settings) => Fencing,
+        Command.KindOneofCase.SettingsChange when command.SettingsChange.Settings is { } form => SettingTable.LevelOf(form),
         var kind => NeededBy(kind),
     };
 
@@ -138,8 +138,4 @@ public static class FeatureLevels
         Command.KindOneofCase.NodeRestart or Command.KindOneofCase.NodeResume => Restarts,
         _ => 0,
     };
-
-    private static bool UsesFencing(Settings? settings) =>
-        settings?.Quorum is { TwoNodePriority.Length: > 0 }
-        || (settings?.Fencing is { } fencing && (fencing.AttemptsMax | fencing.WindowMs | fencing.WindowMax | fencing.Tries | fencing.ProbeEveryMs) != 0);
 }

@@ -93,6 +93,12 @@ public sealed record MembershipTiming
     {
         List<string> problems = [];
         TimingRules.Check(this, problems);
+        ClusterSettings settings = ClusterSettings.Default with { Timing = this };
+        foreach (SettingRow row in SettingTable.Timing.Rows)
+        {
+            row.Check(settings, FeatureLevels.Understood, problems);
+        }
+
         if (problems.Count > 0)
         {
             throw new ArgumentException(

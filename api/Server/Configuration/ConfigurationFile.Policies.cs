@@ -13,7 +13,7 @@ namespace Cluster.Api.Server.Configuration;
 /// <content>Timing and fencing.</content>
 internal static partial class ConfigurationFile
 {
-    private static MembershipTiming ReadTiming(YamlMap root)
+    private static MembershipTiming ReadTiming(YamlMap root, List<NodeEntry> nodes)
     {
         YamlNode? node = root.Node("timing");
         if (node is null)
@@ -28,7 +28,8 @@ internal static partial class ConfigurationFile
                 return named;
             }
 
-            root.Error("timing", $"'{word.Value}' is not known; write lan, fast, wan, or a mapping of single settings");
+            string profiles = string.Join(", ", ClusterSettings.Profiles);
+            root.Error("timing", $"'{word.Value}' is not known; write {profiles}, or a mapping of single settings");
             return MembershipTiming.Lan;
         }
 
@@ -37,20 +38,12 @@ internal static partial class ConfigurationFile
         MembershipTiming? profile = Profile(profileWord ?? "lan");
         if (profile is null)
         {
-            map.Error("profile", $"'{profileWord}' is not known; write lan, fast or wan");
+            string others = string.Join(", ", ClusterSettings.Profiles.SkipLast(1));
+            map.Error("profile", $"'{profileWord}' is not known; write {others} or {ClusterSettings.Profiles[^1]}");
             profile = MembershipTiming.Lan;
         }
 
-        MembershipTiming timing = profile with
-        {
-            HeartbeatInterval = map.Duration("heartbeatInterval") ?? profile.HeartbeatInterval,
-            ElectionTimeoutMin = map.Duration("electionTimeoutMin") ?? profile.ElectionTimeoutMin,
-            ElectionTimeoutMax = map.Duration("electionTimeoutMax") ?? profile.ElectionTimeoutMax,
-            Lease = map.Duration("lease") ?? profile.Lease,
-            ClockRateBound = map.Ratio("clockRateBound") ?? profile.ClockRateBound,
-            StallThreshold = map.Duration("stallThreshold") ?? profile.StallThreshold,
-            StartupGrace = map.Duration("startupGrace") ?? profile.StartupGrace,
-        };
+        MembershipTiming timing = ReadRows(map, SettingTable.Timing, new ClusterSettings { Timing = profile }, nodes).Timing;
         map.Close();
         try
         {
@@ -64,64 +57,44 @@ internal static partial class ConfigurationFile
         return timing;
     }
 
-    private static MembershipTiming? Profile(string? word) => word?.ToLowerInvariant() switch
-    {
-        "lan" => MembershipTiming.Lan,
-        "fast" => MembershipTiming.Fast,
-        "wan" => MembershipTiming.Wan,
-        _ => null,
-    };
+    private static MembershipTiming? Profile(string? word) =>
+        string.IsNullOrEmpty(word) ? null : ClusterSettings.TimingOf(word.ToLowerInvariant());
 
-    private static QuorumPolicy ReadQuorum(YamlMap map, IReadOnlyList<NodeEntry> nodes)
+    /// <summary>Reads a section that has settings only.</summary>
+    private static ClusterSettings ReadSection(YamlMap map, SettingSection section, List<NodeEntry> nodes)
     {
-        var defaults = new QuorumPolicy();
-        string? favoured = map.Text("twoNodeFavoured");
-        NodeEntry? found = nodes.FirstOrDefault(node => node.Name == favoured);
-        if (favoured is not null && found is null)
+        ClusterSettings settings = ReadRows(map, section, ClusterSettings.Default, nodes);
+        map.Close();
+        return settings;
+    }
+
+    private static ClusterSettings ReadRows(
+        YamlMap map, SettingSection section, ClusterSettings defaults, List<NodeEntry> nodes) =>
+        section.Rows.Aggregate(defaults, (settings, row) => row.With(settings, row.Kind switch
         {
-            map.Error("twoNodeFavoured", $"'{favoured}' is not among the nodes ({string.Join(", ", nodes.Select(node => node.Name))}); name one of them");
+            SettingKind.Duration when row.IsPositive => Positive(map, row.Name, (TimeSpan)row.Get(defaults)),
+            SettingKind.Duration => map.Duration(row.Name),
+            SettingKind.Count => map.Number(row.Name, 1, int.MaxValue),
+            SettingKind.Ratio => map.Ratio(row.Name),
+            SettingKind.Flag => map.Flag(row.Name, otherwise: false),
+            SettingKind.Word =>
+                map.Word(row.Name, row.Words.OrderBy(each => each.Word, StringComparer.Ordinal).ToDictionary(each => each.Word))
+                    ?.Value,
+            SettingKind.Node => ReadNodeId(map, row.Name, nodes),
+            _ => map.Text(row.Name),
+        } ?? row.Get(defaults)));
+
+    private static NodeId? ReadNodeId(YamlMap map, string key, List<NodeEntry> nodes)
+    {
+        string? name = map.Text(key);
+        NodeEntry? found = nodes.Find(node => node.Name == name);
+        if (name is not null && found is null)
+        {
+            string names = string.Join(", ", nodes.Select(node => node.Name));
+            map.Error(key, $"'{name}' is not among the nodes ({names}); name one of them");
         }
 
-        QuorumPolicy policy = defaults with
-        {
-            VotersWanted = map.Number("votersWanted", 1, 101) ?? defaults.VotersWanted,
-            WaitForAll = map.Flag("waitForAll", defaults.WaitForAll),
-            StartupFencing = map.Word("startupFencing", StartupFencings) ?? defaults.StartupFencing,
-            LastManStanding = map.Flag("lastManStanding", defaults.LastManStanding),
-            LastManStandingWindow = map.Duration("lastManStandingWindow") ?? defaults.LastManStandingWindow,
-            TwoNode = map.Flag("twoNode", defaults.TwoNode),
-            TwoNodeDelay = map.Duration("twoNodeDelay") ?? defaults.TwoNodeDelay,
-            TwoNodePriority = map.Text("twoNodePriority") ?? defaults.TwoNodePriority,
-            TwoNodeFavoured = found is null ? NodeId.None : new NodeId(found.Id),
-            NoQuorum = map.Word("noQuorum", NoQuorumPolicies) ?? defaults.NoQuorum,
-            NoQuorumStopAfter = map.Duration("noQuorumStopAfter") ?? defaults.NoQuorumStopAfter,
-        };
-        map.Close();
-        return policy;
-    }
-
-    private static GroupPolicy ReadGroups(YamlMap map)
-    {
-        var defaults = new GroupPolicy();
-        GroupPolicy policy = defaults with
-        {
-            AckDeadline = map.Duration("ackDeadline") ?? defaults.AckDeadline,
-            LateMember = map.Word("lateMember", LateMembers) ?? defaults.LateMember,
-        };
-        map.Close();
-        return policy;
-    }
-
-    private static HistoryLimits ReadLimits(YamlMap map)
-    {
-        var defaults = new HistoryLimits();
-        HistoryLimits limits = defaults with
-        {
-            EventsRetained = map.Number("eventsRetained", 1, int.MaxValue) ?? defaults.EventsRetained,
-            OperationsRetained = map.Number("operationsRetained", 1, int.MaxValue) ?? defaults.OperationsRetained,
-        };
-        map.Close();
-        return limits;
+        return found is null ? null : new NodeId(found.Id);
     }
 
     /// <summary>What is the same on all nodes must fit together from the start; later, changes are checked by the same rules.</summary>
@@ -179,21 +152,9 @@ internal static partial class ConfigurationFile
 
     private const int DefaultSegmentKib = 16 * 1024;
 
-    private static FencePolicy ReadPolicy(YamlMap map)
+    private static FencePolicy ReadPolicy(YamlMap map, List<NodeEntry> nodes)
     {
-        var defaults = new FencePolicy();
-        FencePolicy policy = defaults with
-        {
-            OnDown = map.Word("onDown", Kinds) ?? defaults.OnDown,
-            AttemptDeadline = Positive(map, "attemptDeadline", defaults.AttemptDeadline),
-            RetryMin = Positive(map, "retryMin", defaults.RetryMin),
-            RetryMax = Positive(map, "retryMax", defaults.RetryMax),
-            AttemptsMax = map.Number("attemptsMax", 1, int.MaxValue) ?? defaults.AttemptsMax,
-            Window = Positive(map, "window", defaults.Window),
-            WindowMax = map.Number("windowMax", 1, int.MaxValue) ?? defaults.WindowMax,
-            Tries = map.Number("tries", 1, int.MaxValue) ?? defaults.Tries,
-            ProbeEvery = Positive(map, "probeEvery", defaults.ProbeEvery),
-        };
+        FencePolicy policy = ReadRows(map, SettingTable.Fencing, ClusterSettings.Default, nodes).Fencing;
         if (policy.RetryMax < policy.RetryMin)
         {
             map.Error("retryMax", "is less than retryMin; make it at least as long");

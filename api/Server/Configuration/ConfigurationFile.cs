@@ -3,7 +3,6 @@ using Cluster.Api.Server.Telemetry;
 using Cluster.Consensus;
 using Cluster.Fencing;
 using Cluster.Membership;
-using Cluster.Membership.Protocol;
 using Cluster.Transport.Security;
 using YamlDotNet.RepresentationModel;
 
@@ -13,30 +12,6 @@ namespace Cluster.Api.Server.Configuration;
 internal static partial class ConfigurationFile
 {
     private const int LongestSocketPath = 107; // sockaddr_un, unix(7)
-
-    private static readonly IReadOnlyDictionary<string, FenceKind> Kinds = new SortedDictionary<string, FenceKind>(StringComparer.Ordinal)
-    {
-        ["off"] = FenceKind.Off,
-        ["reboot"] = FenceKind.Reboot,
-    };
-
-    private static readonly IReadOnlyDictionary<string, StartupFencing> StartupFencings = new SortedDictionary<string, StartupFencing>(StringComparer.Ordinal)
-    {
-        ["ask-operator"] = StartupFencing.AskOperator,
-        ["fence-unseen"] = StartupFencing.FenceUnseen,
-    };
-
-    private static readonly IReadOnlyDictionary<string, NoQuorumPolicy> NoQuorumPolicies = new SortedDictionary<string, NoQuorumPolicy>(StringComparer.Ordinal)
-    {
-        ["freeze"] = NoQuorumPolicy.Freeze,
-        ["stop"] = NoQuorumPolicy.Stop,
-    };
-
-    private static readonly IReadOnlyDictionary<string, LateMember> LateMembers = new SortedDictionary<string, LateMember>(StringComparer.Ordinal)
-    {
-        ["expel"] = LateMember.Expel,
-        ["fence"] = LateMember.Fence,
-    };
 
     private static readonly IReadOnlyDictionary<string, LogLevel> LogLevels = new Dictionary<string, LogLevel>(StringComparer.Ordinal)
     {
@@ -117,18 +92,18 @@ internal static partial class ConfigurationFile
             }
         }
 
-        MembershipTiming timing = ReadTiming(root);
+        MembershipTiming timing = ReadTiming(root, nodes);
         YamlMap fencing = root.Map("fencing");
-        FencePolicy policy = ReadPolicy(fencing);
+        FencePolicy policy = ReadPolicy(fencing, nodes);
         var deviceLines = new Dictionary<string, long>(StringComparer.Ordinal);
         IReadOnlyList<FenceDevice> devices = ReadDevices(fencing, nodes, deviceLines);
         string? plugIns = fencing.FullPath("plugIns", directory);
         IReadOnlyList<string>? identities = fencing.Has("identities") ? fencing.Texts("identities") : null;
         fencing.Close();
         YamlMap quorumMap = root.Map("quorum");
-        QuorumPolicy quorum = ReadQuorum(quorumMap, nodes);
-        GroupPolicy groups = ReadGroups(root.Map("groups"));
-        HistoryLimits limits = ReadLimits(root.Map("limits"));
+        QuorumPolicy quorum = ReadSection(quorumMap, SettingTable.Quorum, nodes).Quorum;
+        GroupPolicy groups = ReadSection(root.Map("groups"), SettingTable.Groups, nodes).Groups;
+        HistoryLimits limits = ReadSection(root.Map("limits"), SettingTable.Limits, nodes).Limits;
         var settings = new FileSettings(
             path,
             new ClusterSettings { Timing = timing, Quorum = quorum, Fencing = policy, Groups = groups, Limits = limits },

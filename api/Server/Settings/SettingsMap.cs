@@ -1,8 +1,9 @@
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using System.Text.Json.Nodes;
 using Cluster.Api.Contract;
 using Cluster.Api.Server.Http;
 using Cluster.Membership;
-using Cluster.Membership.Protocol;
-using FenceKind = Cluster.Membership.Protocol.FenceKind;
 using Form = Cluster.Membership.Protocol.Settings;
 
 namespace Cluster.Api.Server.Settings;
@@ -10,158 +11,55 @@ namespace Cluster.Api.Server.Settings;
 /// <summary>Between the documents of settings and the form that stands in the log, in which 0 means that nothing is said. Pure.</summary>
 internal static class SettingsMap
 {
-    private const double PermilleOfOne = 1000;
+    // Every status has the quorum's settings, which rarely change.
+    private static readonly ConditionalWeakTable<QuorumPolicy, QuorumValues> s_quorums = [];
 
     /// <summary>Every value that is in force.</summary>
-    public static SettingsValues Values(ClusterSettings settings, string profile, NodeNumbers nodes) => new()
-    {
-        Timing = new TimingValues
+    public static SettingsValues Values(ClusterSettings settings, string profile, NodeNumbers nodes) => Build(
+        SettingTable.Sections,
+        profile.Length == 0 ? "lan" : profile,
+        row => row.Get(settings) switch
         {
-            Profile = profile.Length == 0 ? "lan" : profile,
-            HeartbeatIntervalMs = Ms(settings.Timing.HeartbeatInterval),
-            ElectionTimeoutMinMs = Ms(settings.Timing.ElectionTimeoutMin),
-            ElectionTimeoutMaxMs = Ms(settings.Timing.ElectionTimeoutMax),
-            LeaseMs = Ms(settings.Timing.Lease),
-            ClockRateBound = settings.Timing.ClockRateBound,
-            StallThresholdMs = Ms(settings.Timing.StallThreshold),
-            StartupGraceMs = Ms(settings.Timing.StartupGrace),
-        },
-        Quorum = Values(settings.Quorum, nodes),
-        Fencing = new FencingValues
-        {
-            OnDown = Word(settings.Fencing.OnDown),
-            AttemptDeadlineMs = Ms(settings.Fencing.AttemptDeadline),
-            RetryMinMs = Ms(settings.Fencing.RetryMin),
-            RetryMaxMs = Ms(settings.Fencing.RetryMax),
-            AttemptsMax = settings.Fencing.AttemptsMax == 0 ? null : (uint)settings.Fencing.AttemptsMax,
-            WindowMs = Ms(settings.Fencing.Window),
-            WindowMax = (uint)settings.Fencing.WindowMax,
-            Tries = (uint)settings.Fencing.Tries,
-            ProbeEveryMs = Ms(settings.Fencing.ProbeEvery),
-        },
-        Groups = new GroupValues { AckDeadlineMs = Ms(settings.Groups.AckDeadline), LateMember = Word(settings.Groups.LateMember) },
-        Limits = new LimitValues { EventsRetained = (uint)settings.Limits.EventsRetained, OperationsRetained = (uint)settings.Limits.OperationsRetained },
-    };
+            double ratio => ratio,
+            0 or "" => null,
+            var value => ToJson(row, SettingRow.Encode(value), nodes),
+        });
 
     /// <summary>What is in force about quorum.</summary>
-    public static QuorumValues Values(QuorumPolicy quorum, NodeNumbers nodes) => new()
+    public static QuorumValues Values(QuorumPolicy quorum, NodeNumbers nodes)
     {
-        VotersWanted = (uint)quorum.VotersWanted,
-        WaitForAll = quorum.WaitForAll,
-        StartupFencing = Word(quorum.StartupFencing),
-        LastManStanding = quorum.LastManStanding,
-        LastManStandingWindowMs = Ms(quorum.LastManStandingWindow),
-        TwoNode = quorum.TwoNode,
-        TwoNodeDelayMs = Ms(quorum.TwoNodeDelay),
-        TwoNodePriority = Said(quorum.TwoNodePriority),
-        TwoNodeFavoured = nodes.NameOf(quorum.TwoNodeFavoured.Value),
-        NoQuorum = Word(quorum.NoQuorum),
-        NoQuorumStopAfterMs = Ms(quorum.NoQuorumStopAfter),
-    };
+        QuorumValues values = s_quorums.GetValue(
+            quorum, static policy => Values(new ClusterSettings { Quorum = policy }, "", new NodeNumbers([])).Quorum!);
+        return values with { TwoNodeFavoured = nodes.NameOf(quorum.TwoNodeFavoured.Value) };
+    }
 
     /// <summary>What was said.</summary>
-    public static SettingsValues Given(Form form, NodeNumbers nodes) => new()
-    {
-        Timing = form.Timing is not { } t ? null : new TimingValues
-        {
-            Profile = t.Profile.Length == 0 ? null : t.Profile,
-            HeartbeatIntervalMs = Said(t.HeartbeatMs),
-            ElectionTimeoutMinMs = Said(t.ElectionTimeoutMinMs),
-            ElectionTimeoutMaxMs = Said(t.ElectionTimeoutMaxMs),
-            LeaseMs = Said(t.LeaseMs),
-            ClockRateBound = t.ClockRateBoundPermille == 0 ? null : t.ClockRateBoundPermille / PermilleOfOne,
-            StallThresholdMs = Said(t.StallThresholdMs),
-            StartupGraceMs = Said(t.StartupGraceMs),
-        },
-        Quorum = form.Quorum is not { } q ? null : new QuorumValues
-        {
-            VotersWanted = Said(q.VotersWanted),
-            WaitForAll = q.WaitForAll ? true : null,
-            StartupFencing = q.StartupFencing == StartupFencing.Unspecified ? null : Word(q.StartupFencing),
-            LastManStanding = q.LastManStanding ? true : null,
-            LastManStandingWindowMs = Said(q.LastManStandingWindowMs),
-            TwoNode = q.TwoNode ? true : null,
-            TwoNodeDelayMs = Said(q.TwoNodeDelayMs),
-            TwoNodePriority = Said(q.TwoNodePriority),
-            TwoNodeFavoured = q.TwoNodeFavoured == 0 ? null : nodes.NameOf(q.TwoNodeFavoured),
-            NoQuorum = q.NoQuorum == NoQuorumPolicy.Unspecified ? null : Word(q.NoQuorum),
-            NoQuorumStopAfterMs = Said(q.NoQuorumStopAfterMs),
-        },
-        Fencing = form.Fencing is not { } f ? null : new FencingValues
-        {
-            OnDown = f.OnDown == FenceKind.Unspecified ? null : Word(f.OnDown),
-            AttemptDeadlineMs = Said(f.AttemptDeadlineMs),
-            RetryMinMs = Said(f.RetryMinMs),
-            RetryMaxMs = Said(f.RetryMaxMs),
-            AttemptsMax = Said(f.AttemptsMax),
-            WindowMs = Said(f.WindowMs),
-            WindowMax = Said(f.WindowMax),
-            Tries = Said(f.Tries),
-            ProbeEveryMs = Said(f.ProbeEveryMs),
-        },
-        Groups = form.Groups is not { } g ? null : new GroupValues
-        {
-            AckDeadlineMs = Said(g.AckDeadlineMs),
-            LateMember = g.LateMember == LateMember.Unspecified ? null : Word(g.LateMember),
-        },
-        Limits = form.Limits is not { } l ? null : new LimitValues { EventsRetained = Said(l.EventsRetained), OperationsRetained = Said(l.OperationsRetained) },
-    };
+    public static SettingsValues Given(Form form, NodeNumbers nodes) => Build(
+        SettingTable.Sections.Where(section => section.IsIn(form)),
+        form.Timing?.Profile ?? "",
+        row => row.GetStored(form) is { } stored ? ToJson(row, stored, nodes) : null);
 
     /// <summary>The form in which what is said stands in the log.</summary>
     /// <exception cref="ProblemException">A word or a number can't be.</exception>
-    public static Form Form(SettingsValues given, NodeNumbers nodes) => new()
+    public static Form Form(SettingsValues given, NodeNumbers nodes)
     {
-        Timing = given.Timing is not { } t ? null : new TimingSettings
+        JsonNode root = JsonSerializer.SerializeToNode(given, ApiJson.Default.SettingsValues)!;
+        Form form = new();
+        foreach (SettingSection section in SettingTable.Sections.Where(section => root[section.Name] is not null))
         {
-            Profile = t.Profile ?? "",
-            HeartbeatMs = Number(t.HeartbeatIntervalMs, "timing.heartbeatIntervalMs"),
-            ElectionTimeoutMinMs = Number(t.ElectionTimeoutMinMs, "timing.electionTimeoutMinMs"),
-            ElectionTimeoutMaxMs = Number(t.ElectionTimeoutMaxMs, "timing.electionTimeoutMaxMs"),
-            LeaseMs = Number(t.LeaseMs, "timing.leaseMs"),
-            ClockRateBoundPermille = t.ClockRateBound is not { } bound ? 0
-                : bound is >= 1 and <= 2 ? (uint)Math.Ceiling(bound * PermilleOfOne)
-                : throw Problems.InvalidSettings("timing.clockRateBound must be from 1.003 to 2"),
-            StallThresholdMs = Number(t.StallThresholdMs, "timing.stallThresholdMs"),
-            StartupGraceMs = Number(t.StartupGraceMs, "timing.startupGraceMs"),
-        },
-        Quorum = given.Quorum is not { } q ? null : new QuorumSettings
-        {
-            VotersWanted = Number(q.VotersWanted, "quorum.votersWanted"),
-            WaitForAll = q.WaitForAll ?? false,
-            StartupFencing = Word<StartupFencing>(q.StartupFencing, "quorum.startupFencing"),
-            LastManStanding = q.LastManStanding ?? false,
-            LastManStandingWindowMs = Number(q.LastManStandingWindowMs, "quorum.lastManStandingWindowMs"),
-            TwoNode = q.TwoNode ?? false,
-            TwoNodeDelayMs = Number(q.TwoNodeDelayMs, "quorum.twoNodeDelayMs"),
-            TwoNodePriority = q.TwoNodePriority ?? "",
-            TwoNodeFavoured = nodes.NumberOf(q.TwoNodeFavoured ?? "")
-                ?? throw Problems.InvalidSettings($"quorum.twoNodeFavoured: '{Problems.Shown(q.TwoNodeFavoured!)}' is not a node of this cluster"),
-            NoQuorum = Word<NoQuorumPolicy>(q.NoQuorum, "quorum.noQuorum"),
-            NoQuorumStopAfterMs = Number(q.NoQuorumStopAfterMs, "quorum.noQuorumStopAfterMs"),
-        },
-        Fencing = given.Fencing is not { } f ? null : new FencingSettings
-        {
-            OnDown = Word<FenceKind>(f.OnDown, "fencing.onDown"),
-            AttemptDeadlineMs = Number(f.AttemptDeadlineMs, "fencing.attemptDeadlineMs"),
-            RetryMinMs = Number(f.RetryMinMs, "fencing.retryMinMs"),
-            RetryMaxMs = Number(f.RetryMaxMs, "fencing.retryMaxMs"),
-            AttemptsMax = Number(f.AttemptsMax, "fencing.attemptsMax"),
-            WindowMs = Number(f.WindowMs, "fencing.windowMs"),
-            WindowMax = Number(f.WindowMax, "fencing.windowMax"),
-            Tries = Number(f.Tries, "fencing.tries"),
-            ProbeEveryMs = Number(f.ProbeEveryMs, "fencing.probeEveryMs"),
-        },
-        Groups = given.Groups is not { } g ? null : new GroupSettings
-        {
-            AckDeadlineMs = Number(g.AckDeadlineMs, "groups.ackDeadlineMs"),
-            LateMember = Word<LateMember>(g.LateMember, "groups.lateMember"),
-        },
-        Limits = given.Limits is not { } l ? null : new LimitSettings
-        {
-            EventsRetained = Number(l.EventsRetained, "limits.eventsRetained"),
-            OperationsRetained = Number(l.OperationsRetained, "limits.operationsRetained"),
-        },
-    };
+            section.AddTo(form);
+            foreach (SettingRow row in section.Rows)
+            {
+                if (root[section.Name]![row.JsonName] is { } value)
+                {
+                    row.SetStored(form, FromJson(row, value, nodes));
+                }
+            }
+        }
+
+        form.Timing?.Profile = given.Timing?.Profile ?? "";
+        return form;
+    }
 
     public static SettingsDocument Document(SettingsView view, NodeNumbers nodes) => new()
     {
@@ -173,37 +71,51 @@ internal static class SettingsMap
     };
 
     public static string Word<T>(T value)
-        where T : struct, Enum => System.Text.Json.JsonNamingPolicy.KebabCaseLower.ConvertName(value.ToString());
+        where T : struct, Enum => JsonNamingPolicy.KebabCaseLower.ConvertName(value.ToString());
 
-    private static uint Ms(TimeSpan span) => (uint)Math.Ceiling(span.TotalMilliseconds);
-
-    private static uint? Said(uint value) => value == 0 ? null : value;
-
-    private static string? Said(string value) => value.Length == 0 ? null : value;
-
-    /// <summary>0 would mean that nothing is said, so it must not be written.</summary>
-    private static uint Number(uint? value, string key) => value is 0
-        ? throw Problems.InvalidSettings($"{key} is 0; write at least 1, or reset it to its default")
-        : value ?? 0;
-
-    private static T Word<T>(string? word, string key)
-        where T : struct, Enum
+    private static SettingsValues Build(IEnumerable<SettingSection> sections, string profile, Func<SettingRow, JsonNode?> valueOf)
     {
-        if (word is null)
+        JsonObject root = [];
+        foreach (SettingSection section in sections)
         {
-            return default;
+            root[section.Name] = new JsonObject(section.Rows.Select(row => KeyValuePair.Create(row.JsonName, valueOf(row))));
         }
 
-        // The first value of each says that nothing is said.
-        T[] known = [.. Enum.GetValues<T>().Skip(1)];
-        foreach (T value in known)
-        {
-            if (Word(value) == word)
-            {
-                return value;
-            }
-        }
+        root[SettingTable.Timing.Name]?["profile"] = profile.Length == 0 ? null : profile;
+        return root.Deserialize(ApiJson.Default.SettingsValues)!;
+    }
 
-        throw Problems.InvalidSettings($"{key}: '{Problems.Shown(word)}' is not known; write {string.Join(" or ", known.Select(Word))}");
+    private static JsonValue ToJson(SettingRow row, object stored, NodeNumbers nodes) => row.Kind switch
+    {
+        SettingKind.Ratio => JsonValue.Create((double)row.Decode(stored)),
+        SettingKind.Flag => JsonValue.Create((bool)stored),
+        SettingKind.Word => JsonValue.Create(JsonNamingPolicy.KebabCaseLower.ConvertName($"{stored}")),
+        SettingKind.Text => JsonValue.Create((string)stored),
+        SettingKind.Node => JsonValue.Create(nodes.NameOf((uint)stored)),
+        _ => JsonValue.Create((uint)stored),
+    };
+
+    private static object FromJson(SettingRow row, JsonNode value, NodeNumbers nodes)
+    {
+        string key = $"{row.Section.Name}.{row.JsonName}";
+        string text = value.ToString();
+        return row.Kind switch
+        {
+            SettingKind.Ratio => (double)value is >= 1 and <= 2
+                ? SettingRow.Encode((double)value)
+                : throw Problems.InvalidSettings($"{key} must be from 1.003 to 2"),
+            SettingKind.Flag => (bool)value,
+            SettingKind.Word => row.Words.FirstOrDefault(each => each.Word == text).Value
+                ?? throw Wrong($"is not known; write {string.Join(" or ", row.Words.Select(each => each.Word))}"),
+            SettingKind.Text => text,
+            SettingKind.Node => nodes.NumberOf(text) ?? throw Wrong("is not a node of this cluster"),
+
+            // A stored 0 would mean the default.
+            _ => (uint)value > 0 || row.IsZeroUnlessStored
+                ? (uint)value
+                : throw Problems.InvalidSettings($"{key} is 0; write at least 1, or reset it to its default"),
+        };
+
+        ProblemException Wrong(string problem) => Problems.InvalidSettings($"{key}: '{Problems.Shown(text)}' {problem}");
     }
 }

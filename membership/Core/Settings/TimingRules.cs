@@ -9,9 +9,6 @@ internal static class TimingRules
     /// <summary>What is shorter could be a tick of the loop that came late.</summary>
     private static readonly TimeSpan s_leastStall = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>A cluster with a mistyped unit would elect no leader any more, so nobody could correct it.</summary>
-    private static readonly TimeSpan s_longest = TimeSpan.FromMinutes(10);
-
     /// <summary>
     /// What clocks in good order do by themselves: a crystal is off by up to 0.05 %, and the kernel slews a clock by up to another 0.05 % when it is set
     /// by the network. Two differ by up to 1.001 / 0.999; rounded up to what settings can say.
@@ -61,9 +58,6 @@ internal static class TimingRules
             + $"+ 2 × heartbeat interval {Ms(heartbeat)} = {Ms(change)}",
             problems);
         CheckStall(timing, problems);
-        Longest("maximum election timeout", timing.ElectionTimeoutMax, problems);
-        Longest("lease", timing.Lease, problems);
-        Longest("startup grace", timing.StartupGrace, problems);
     }
 
     /// <summary>How long until a node is declared down at most: a leader is found, and then waits for the end of what its predecessor granted.</summary>
@@ -83,9 +77,6 @@ internal static class TimingRules
             $"stall threshold {Ms(timing.StallThreshold)} must be below the minimum election timeout {Ms(timing.ElectionTimeoutMin)}",
             problems);
     }
-
-    private static void Longest(string what, TimeSpan span, List<string> problems) =>
-        Require(span <= s_longest, $"{what} {Ms(span)} must be at most {Ms(s_longest)}", problems);
 
     private static void Require(bool condition, string problem, List<string> problems)
     {
