@@ -38,8 +38,10 @@ consensus:
   engine: built-in            # or dotnext: every node votes; no quorum.twoNode, no quorum.lastManStanding
 
 # Settings at bootstrap; change them later with 'clusterctl settings'.
-timing: lan                   # or fast, or wan
+# timing: lan                 # or fast, or wan; or keys of the daemon's `timing`, e.g. { profile: wan, lease: 5s }
 quorum: {}                    # keys of the daemon's `quorum`, e.g. { lastManStanding: true }
+groups: {}                    # likewise; `fencing` below takes its settings too
+limits: {}
 logLevel: information
 
 # A fence device belongs to a machine. One that switches power or cuts a machine off is used for a pod only while the pod runs on

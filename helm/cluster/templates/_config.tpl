@@ -45,13 +45,22 @@ api:
   socket: /run/cluster-admin/api.sock
 members:
   socket: /run/cluster/members.sock
-timing: {{ $values.timing }}
-{{- with $values.quorum }}
-quorum:
+{{- if kindIs "map" $values.timing }}
+timing: {{ toJson $values.timing }}
+{{- else }}
+timing: {{ default "lan" $values.timing }}
+{{- end }}
+{{- range $section := list "quorum" "groups" "limits" }}
+{{- with get $values $section }}
+{{ $section }}:
   {{- toYaml . | nindent 2 }}
+{{- end }}
 {{- end }}
 fencing:
   onDown: {{ $values.fencing.onDown }}
+  {{- with omit $values.fencing "onDown" "devices" "secretName" "kubernetes" }}
+  {{- toYaml . | nindent 2 }}
+  {{- end }}
   {{- $devices := include "cluster.devices" $root | fromJsonArray }}
   {{- if $values.fencing.kubernetes.enabled }}
     {{- range $number, $node := $values.fencing.kubernetes.nodes }}

@@ -25,7 +25,7 @@ spec:
   {{- with $values.priorityClassName }}
   priorityClassName: {{ . }}
   {{- end }}
-  terminationGracePeriodSeconds: {{ int $values.terminationGracePeriodSeconds }}
+  terminationGracePeriodSeconds: {{ include "cluster.gracePeriodSeconds" $values.terminationGracePeriodSeconds }}
   {{- if $values.sidecars }}
   # The daemon must see whether processes that held locks have ended.
   shareProcessNamespace: true

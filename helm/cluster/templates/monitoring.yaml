@@ -23,7 +23,7 @@ spec:
   endpoints:
     - port: api
       path: /metrics
-      interval: {{ .interval }}
+      interval: {{ include "cluster.scrapeInterval" .interval }}
       scheme: {{ include "cluster.scheme" $ }}
       {{- if ne $.Values.peerTls.mode "plain" }}
       tlsConfig:

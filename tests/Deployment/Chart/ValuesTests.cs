@@ -37,6 +37,18 @@ public sealed class ValuesTests
         Assert.Empty((await ChartRenderer.ManifestsAsync("defaults.yaml")).Of("PrometheusRule"));
     }
 
+    [Fact]
+    public async Task Settings_reach_the_daemon_and_durations_are_converted_for_other_programs()
+    {
+        string text = (await ChartRenderer.ManifestsAsync("settings.yaml")).Text;
+        string[] expected =
+        [
+            "startupGrace", "attemptDeadline: 1m30s", "lateMember: fence", "eventsRetained",
+            "terminationGracePeriodSeconds: 90\n", "interval: 90500ms",
+        ];
+        Assert.All(expected, each => Assert.Contains(each, text, StringComparison.Ordinal));
+    }
+
     /// <summary>A pod that moved would be taken for cut off while it runs elsewhere.</summary>
     [Fact]
     public async Task A_pod_that_is_fenced_by_its_Kubernetes_node_stays_there()

@@ -25,7 +25,10 @@ public sealed class SettingsTableTests
                 Cells(sectionName, setting.Key, (string)setting.Value!["description"]!))).ToDictionary();
 
         Assert.Contains("timing.lease", rows.Keys);
-        Assert.Null(ReferencePage.CheckRows("configuration", (key, cells) => rows.GetValueOrDefault(key, cells)));
+        string page = File.ReadAllText(ReferencePage.PathOf("configuration"));
+        string table = string.Concat(rows.Select(row => $"| `{row.Key}` | {row.Value[0]}".TrimEnd() + $" | {row.Value[1]} |\n"));
+        int start = page.IndexOf("| `timing.profile`", StringComparison.Ordinal);
+        Assert.Null(ReferencePage.Check("configuration", page[..start] + table));
     }
 
     private static string[] Cells(string section, string setting, string description)

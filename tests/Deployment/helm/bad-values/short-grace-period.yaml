@@ -1,0 +1,2 @@
+# refused: terminationGracePeriodSeconds
+terminationGracePeriodSeconds: 14s
