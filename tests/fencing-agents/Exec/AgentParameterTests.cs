@@ -14,6 +14,7 @@ public sealed class AgentParameterTests
     [InlineData("fence_virsh", "ssl=false", "ssl=0")]
     [InlineData("fence_virsh", "power_timeout=2m", "power_timeout=120")]
     [InlineData("fence_virsh", "power_wait=1500ms", "power_wait=2")]
+    [InlineData("fence_virsh", "power_wait=1s500ms", "power_wait=2")]
     [InlineData("fence_virsh", "privlvl=OPERATOR", "privlvl=operator")]
     [InlineData("fence_mpath", "devices=/dev/a, /dev/b", "devices=/dev/a,/dev/b")]
     public async Task A_value_arrives_as_the_agent_reads_it(string file, string given, string expected)
