@@ -99,6 +99,57 @@ public sealed class RaftCheckerTests
     public void A_read_that_misses_what_a_client_was_told_is_caught() =>
         Broken("linearizability", () => _world.History.AnswerRead(_story.Leader, _story.Leader.State.Applied.Next));
 
+    [Fact]
+    public void A_read_that_misses_a_commit_or_is_answered_twice_is_caught()
+    {
+        ReadChecker checker = new(_world);
+        LogIndex last = _world.Checks.Truth.Last;
+        checker.Asked(_story.Leader, 1);
+        checker.Asked(_story.Leader, 2);
+        checker.Answered(_story.Leader, new ReadResult(1, last, IsRefused: false));
+
+        Broken("linearizability", () => checker.Answered(_story.Leader, new ReadResult(1, last, IsRefused: false)));
+        Broken("linearizability", () => checker.Answered(_story.Leader, new ReadResult(2, last - 1, IsRefused: false)));
+    }
+
+    [Fact]
+    public void A_refusal_in_a_term_that_is_not_on_disk_is_caught()
+    {
+        RaftMessage refusal = RaftMessage.VoteResponse(_story.Follower.Id, _story.Leader.Id, new Term(999), granted: false);
+
+        Broken("S7", () => new VoteChecker(_world).Sending(_story.Follower, refusal));
+    }
+
+    [Fact]
+    public void A_leader_that_steps_down_and_leads_the_same_term_again_is_caught()
+    {
+        ReplicatedLogStatus status = _story.Leader.Log.Status;
+        _world.Checks.Leaders.Stepped(_story.Leader, status with { Role = LogRole.Follower });
+
+        Broken("election safety", () => _world.Checks.Leaders.Stepped(_story.Leader, status));
+    }
+
+    [Fact]
+    public void A_ticket_that_is_used_again_or_a_gap_after_a_snapshot_is_caught()
+    {
+        WriteOrderChecker checker = new(_world);
+        SnapshotMeta meta = new(new LogIndex(1), new Term(1), _world.FirstConfiguration, 0, 0);
+        LogWrite write = LogWrite.UseSnapshot(1, meta, meta.Index.Next, replacesLog: false);
+        checker.Writing(_story.Leader, write);
+
+        Broken("S7", () => checker.Writing(_story.Leader, write));
+        Broken("S7", () => checker.Writing(_story.Leader, LogWrite.UseSnapshot(2, meta, meta.Index + 2, replacesLog: false)));
+    }
+
+    [Fact]
+    public void A_committed_change_of_voters_without_a_joint_configuration_is_caught()
+    {
+        byte[] two = ConfigurationCodec.Encode(new ClusterConfiguration(_world.FirstConfiguration.Voters.Take(2)));
+        LogEntry entry = new(new LogIndex(9), new Term(1), EntryKind.Configuration, two);
+
+        Broken("configuration", () => new ConfigurationChecker(_world).Committed(_story.Leader, entry, first: true));
+    }
+
     private static LogEntry Entry(ulong index, ulong term, byte payload = 1) =>
         new(new LogIndex(index), new Term(term), EntryKind.Barrier, new byte[] { payload });
 

@@ -12,6 +12,12 @@ internal static class DurableWord
     /// <exception cref="ViolationException">The disk does not hold what the message tells.</exception>
     public static void Require(Host host, in RaftMessage message)
     {
+        // A pre-vote names the next term, which no node has entered.
+        if (message is not ({ Kind: RaftMessageKind.PreVoteRequest } or { Kind: RaftMessageKind.PreVoteResponse, Granted: true }))
+        {
+            RequireTerm(host, message.Term);
+        }
+
         switch (message.Kind)
         {
             case RaftMessageKind.VoteRequest:
@@ -21,11 +27,10 @@ internal static class DurableWord
                 RequireVote(host, message.Term, message.To);
                 break;
             case RaftMessageKind.AppendResponse when !message.Rejected:
-                RequireTerm(host, message.Term);
+            case RaftMessageKind.SnapshotResponse:
                 RequireEntry(host, message.Index);
                 break;
             case RaftMessageKind.HeartbeatResponse:
-                RequireTerm(host, message.Term);
                 RequireEntry(host, message.Match);
                 break;
         }
@@ -35,7 +40,7 @@ internal static class DurableWord
     {
         if (host.Disk.SyncedLog.HardState.Term < term)
         {
-            throw new ViolationException(Rule, $"{host.Name} answers in {term}, but its disk has {host.Disk.SyncedLog}");
+            throw new ViolationException(Rule, $"{host.Name} sends in {term}, but its disk has {host.Disk.SyncedLog}");
         }
     }
 

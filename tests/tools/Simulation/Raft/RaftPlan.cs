@@ -5,6 +5,11 @@ namespace Cluster.Simulation.Raft;
 /// <summary>What a seed of the consensus world decides before it begins.</summary>
 internal sealed class RaftPlan
 {
+    /// <summary>The seeds from here to <see cref="LastRoughSeed"/> are rough.</summary>
+    public const ulong FirstRoughSeed = 900_000_001;
+
+    private const ulong LastRoughSeed = 999_999_999;
+
     public RaftPlan(ulong seed)
     {
         Seed = seed;
@@ -46,11 +51,30 @@ internal sealed class RaftPlan
         WipesDisks = Class == RaftSeedClass.Swarm && !HasFencers && seed % 10 == 9;
         MaxInflightBytes = random.Pick([400, 8_000, 1024 * 1024]);
         MaxUncommittedBytes = random.Pick([1_000, 20_000, 64 * 1024 * 1024]);
+        if (IsRough)
+        {
+            (Class, HasFencers, WipesDisks, HasWeights) = (RaftSeedClass.Swarm, false, false, true);
+            (Voters, Spares) = random.Pick([(2, 0), (3, 0), (3, 0), (4, 0), (5, 0), (1, 4), (3, 3), (3, 3), (5, 2)]);
+            (HeartbeatMs, FaultsEnd, ChangeGapMs) = (50, SimTime.Seconds(6), Spares > 0 ? 100 : 0);
+            (Clients, ClientGapMs, PayloadBytes, StateBytes) = (3, 30, 12, 500);
+            (MaxInflightAppends, MaxBytesPerAppend, MaxInflightSnapshotBytes, MaxPromotionLag) = (4, 200, 1_000, 1_000);
+            (CompactEvery, StrayParts, DamagedChunks) = (0, 0, 0.05);
+            TrailingEntries = random.Pick([0, 3, 20]);
+            MaxTrailingBytes = random.Pick([0, 1_000, 100_000]);
+            SnapshotChunkBytes = random.Pick([40, 200, 3_000]);
+            JitterMs = random.Pick([2, 8, 30, 80]);
+        }
     }
 
     public ulong Seed { get; }
 
     public RaftSeedClass Class { get; }
+
+    /// <summary>A swarm seed with <see cref="Faults.RoughFaults"/>, whose cluster must also stay stable after them.</summary>
+    public bool IsRough => Seed is >= FirstRoughSeed and <= LastRoughSeed;
+
+    /// <summary>In rough seeds each message is delayed by up to this, also after the faults.</summary>
+    public double JitterMs { get; }
 
     /// <summary>How many hosts vote from the beginning.</summary>
     public int Voters { get; }
@@ -92,6 +116,8 @@ internal sealed class RaftPlan
 
     public int TrailingEntries { get; }
 
+    public long MaxTrailingBytes { get; } = 64 * 1024 * 1024;
+
     public int SnapshotChunkBytes { get; }
 
     public int MaxInflightSnapshotBytes { get; }
@@ -123,6 +149,7 @@ internal sealed class RaftPlan
     public double FenceGapMs { get; }
 
     public override string ToString() =>
-        $"seed {Seed}: consensus, {Class}, {Voters} voters, {Spares} spares, heartbeat {HeartbeatMs} ms, faults until {SimTime.Text(FaultsEnd)}, "
+        $"seed {Seed}: consensus, {(IsRough ? "Rough" : Class)}, {Voters} voters, {Spares} spares, "
+        + $"heartbeat {HeartbeatMs} ms, faults until {SimTime.Text(FaultsEnd)}, "
         + $"{Clients} clients, compact every {CompactEvery}, change every {ChangeGapMs:F0} ms";
 }

@@ -59,6 +59,7 @@ internal sealed partial class RaftProcess
         MaxUncommittedBytes = _world.Plan.MaxUncommittedBytes,
         MaxPromotionLag = _world.Plan.MaxPromotionLag,
         TrailingEntries = _world.Plan.TrailingEntries,
+        MaxTrailingBytes = _world.Plan.MaxTrailingBytes,
         SnapshotChunkBytes = _world.Plan.SnapshotChunkBytes,
         MaxInflightSnapshotBytes = _world.Plan.MaxInflightSnapshotBytes,
         CommitNoticeDelay = TimeSpan.FromMilliseconds(1),

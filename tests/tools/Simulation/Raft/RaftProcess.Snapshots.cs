@@ -15,6 +15,7 @@ internal sealed partial class RaftProcess
     public void Read(Action<LogIndex> answer) => Input(now =>
     {
         _readContext++;
+        _world.Checks.Reads.Asked(this, _readContext);
         if (Log.TryRead(_readContext, now))
         {
             _reads.Add(_readContext, answer);
@@ -22,6 +23,9 @@ internal sealed partial class RaftProcess
 
         Log.Flush(now);
     });
+
+    /// <summary>Takes a snapshot, whether or not one is due or being saved.</summary>
+    public void CompactNow() => Input(TakeSnapshot);
 
     private void ConnectSnapshots()
     {
@@ -34,6 +38,13 @@ internal sealed partial class RaftProcess
     {
         foreach (Snapshot snapshot in effects.SnapshotSaves)
         {
+            if (_world.DrawFailedSave() is long delay)
+            {
+                _world.Trace.Line(Host.Number, $"fails to save the snapshot {snapshot.Meta.Index}");
+                _world.After(delay, () => Input(now => Log.SnapshotNotSaved(snapshot.Meta, now)));
+                continue;
+            }
+
             _world.Trace.Line(Host.Number, $"saves the snapshot {snapshot.Meta.Index}/{snapshot.Meta.Term}, {snapshot.Meta.Bytes} bytes");
             Host.Disk.Save(snapshot);
         }
@@ -44,15 +55,23 @@ internal sealed partial class RaftProcess
         int every = _world.Plan.CompactEvery;
         if (every > 0 && State.Applied.Value >= _compacted.Value + (ulong)every)
         {
-            _compacted = State.Applied;
-            Log.Compact(State.Applied, State.Save(_world.Plan.StateBytes), now);
+            TakeSnapshot(now);
         }
+    }
+
+    private void TakeSnapshot(MonotonicTime now)
+    {
+        _compacted = State.Applied;
+        byte[] state = State.Save(_world.Plan.StateBytes);
+        _world.Checks.Truth.Saved(State.Applied, state);
+        Log.Compact(State.Applied, state, now);
     }
 
     private void AnswerReads(LogEffects effects)
     {
         foreach (ReadResult result in effects.Reads)
         {
+            _world.Checks.Reads.Answered(this, result);
             if (_reads.Remove(result.Context, out Action<LogIndex>? answer) && !result.IsRefused)
             {
                 _waitingReads.Add((result.Index, answer));

@@ -31,6 +31,39 @@ internal sealed class RaftRecovery(RaftWorld world, IReadOnlyList<Client> client
 
         world.Trace.Line(0, $"recovered {SimTime.Text(world.Now - begin)} after the last fault");
         RequireAcknowledged();
+        if (world.Plan.IsRough)
+        {
+            RequireStable();
+        }
+    }
+
+    /// <summary>One leader stays and commits, every member answers a read, and all end with the same log.</summary>
+    private void RequireStable()
+    {
+        world.RunUntil(world.Now + SimTime.Seconds(3));
+        RaftProcess leader = world.LeadingProcess ?? throw new ViolationException("L1", "no leader on a healed network");
+        int elections = world.Checks.Leaders.Count;
+        RaftProcess[] members = [.. leader.Configuration.Members.Select(member => world.HostOf(member)!.Raft!)];
+        int unanswered = members.Length + 1;
+        leader.Propose([Ledger.Request(0, 0, 0)], (_, _) => unanswered--);
+        foreach (RaftProcess member in members)
+        {
+            member.Read(_ => unanswered--);
+        }
+
+        world.RunUntil(world.Now + SimTime.Seconds(2));
+        LogIndex last = world.Checks.Truth.Last;
+        RaftProcess? differing = members.FirstOrDefault(member =>
+            (member.Log.Status.LastIndex, member.Log.Status.CommitIndex, member.State.Applied) != (last, last, last)
+            || !member.Configuration.Equals(leader.Configuration));
+        string? wrong = world.Checks.Leaders.Count != elections ? "another leader was elected"
+            : unanswered > 0 ? $"{unanswered} requests were refused or not answered"
+            : differing is not null ? $"{differing.Host.Name} does not end at {last} with ({leader.Configuration})"
+            : leader.Unsettled;
+        if (wrong is not null)
+        {
+            throw new ViolationException("L1", $"on a healed network, {wrong}");
+        }
     }
 
     private string? Missing()

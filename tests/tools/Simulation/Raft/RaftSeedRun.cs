@@ -50,10 +50,16 @@ internal static class RaftSeedRun
                 }
             }
 
+            if (plan.IsRough)
+            {
+                new Faults.RoughFaults(world).Start();
+            }
+
             new FaultSchedule(world).Start(plan.Class switch
             {
                 RaftSeedClass.Quiet => [],
                 RaftSeedClass.Steady => [new Faults.FollowerTrouble()],
+                _ when plan.IsRough => [],
                 _ => plan.WipesDisks ? [.. s_swarm, new Faults.WipedDisk()] : s_swarm,
             });
             world.RunUntil(plan.FaultsEnd);

@@ -89,12 +89,17 @@ internal sealed class RaftWorld : Site
 
     /// <summary>
     /// How long a message is held up on its way, in milliseconds: in some seeds the request to take over arrives when the leader has given the transfer
-    /// up.
+    /// up. In rough seeds every message has a delay of its own.
     /// </summary>
     public double HoldUp(in RaftMessage message) =>
         Plan.HasLateTransfers && !Healing && message.Kind == RaftMessageKind.TransferRequest && _damage.Chance(0.8)
             ? Plan.HeartbeatMs * _damage.Between(3, 20)
-            : 0;
+            : !Plan.IsRough ? 0
+            : !Healing && _damage.Chance(0.05) ? _damage.Between(5, 400)
+            : _damage.Between(0, Plan.JitterMs);
+
+    /// <summary>After how long the saving of a snapshot fails while the log goes on working; null if it does not.</summary>
+    public long? DrawFailedSave() => Plan.IsRough && !Healing && _damage.Chance(0.1) ? _damage.Ms(0, 200) : null;
 
     /// <summary>A number that no node has had.</summary>
     public NodeId NextId(RaftHost host)

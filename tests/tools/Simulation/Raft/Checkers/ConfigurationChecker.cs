@@ -9,11 +9,30 @@ namespace Cluster.Simulation.Raft.Checkers;
 internal sealed class ConfigurationChecker(RaftWorld world) : RaftChecker(world)
 {
     private readonly Dictionary<(NodeId, int, Term), (LogIndex Index, ClusterConfiguration Configuration)> _last = [];
+    private ClusterConfiguration? _committed;
 
     public override string Rule => "configuration";
 
     /// <summary>How many configurations leaders have put into their logs.</summary>
     public int Changes { get; private set; }
+
+    /// <summary>Each committed change begins where the last one ended, whichever leaders made them.</summary>
+    public override void Committed(RaftProcess at, in LogEntry entry, bool first)
+    {
+        if (!first || entry.Kind != EntryKind.Configuration)
+        {
+            return;
+        }
+
+        Invariant.Check(ConfigurationCodec.TryDecode(entry.Payload.Span, out ClusterConfiguration after), "it can be read");
+        ClusterConfiguration before = _committed ?? World.FirstConfiguration;
+        _committed = after;
+        bool wentAlone = World.Plan.HasFencers && after is { IsJoint: false, Voters.Length: 1 };
+        if (!wentAlone && !Follows(before, after))
+        {
+            Fail($"({after}) is committed at {entry.Index}, but does not follow ({before})");
+        }
+    }
 
     public override void Stepped(RaftProcess process, in ReplicatedLogStatus status)
     {
@@ -60,6 +79,15 @@ internal sealed class ConfigurationChecker(RaftWorld world) : RaftChecker(world)
             Fail($"{process.Host.Name} goes from ({before.Configuration}) to ({now}), whose majorities need not overlap");
         }
     }
+
+    private static bool Follows(ClusterConfiguration before, ClusterConfiguration after) => (before.IsJoint, after.IsJoint) switch
+    {
+        (false, false) => IsHalf(after, before),
+        (false, true) => after.OutgoingVoters.SequenceEqual(before.Voters) && after.OutgoingVotes.SequenceEqual(before.Votes),
+        (true, false) => IsHalf(after, before)
+            && after.Learners.SequenceEqual(before.Learners.Union(before.LearnersNext).Order()),
+        (true, true) => false,
+    };
 
     private static bool IsHalf(ClusterConfiguration final, ClusterConfiguration joint) =>
         final.Voters.SequenceEqual(joint.Voters) && final.Votes.SequenceEqual(joint.Votes);

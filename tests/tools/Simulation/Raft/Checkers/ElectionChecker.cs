@@ -8,6 +8,7 @@ namespace Cluster.Simulation.Raft.Checkers;
 internal sealed class ElectionChecker(RaftWorld world) : RaftChecker(world)
 {
     private readonly SortedDictionary<Term, NodeId> _leaders = [];
+    private readonly HashSet<Term> _ended = [];
     private readonly List<(Term KnownIn, LogIndex Last)> _committedBy = [];
 
     public override string Rule => "election safety";
@@ -38,12 +39,17 @@ internal sealed class ElectionChecker(RaftWorld world) : RaftChecker(world)
     {
         if (!status.IsLeader)
         {
+            if (_leaders.GetValueOrDefault(status.Term) == process.Id)
+            {
+                _ended.Add(status.Term);
+            }
+
             return;
         }
 
         if (_leaders.TryGetValue(status.Term, out NodeId known))
         {
-            if (known != process.Id)
+            if (known != process.Id || _ended.Contains(status.Term))
             {
                 Fail($"{process.Host.Name} leads {status.Term}, which {known} led before");
             }

@@ -10,7 +10,7 @@ internal sealed class MajorityChecker(RaftWorld world, StateMachineChecker truth
 
     public override void Committed(RaftProcess at, in LogEntry entry, bool first)
     {
-        if (!first || !at.Log.Status.IsLeader)
+        if (!first)
         {
             return;
         }

@@ -15,10 +15,12 @@ internal sealed class RaftCheckerSet
         Leaders = new ElectionChecker(world);
         Votes = new VoteChecker(world);
         Configurations = new ConfigurationChecker(world);
+        Reads = new ReadChecker(world);
         _all =
         [
             Leaders,
             new LogMatchingChecker(world),
+            new WriteOrderChecker(world),
             Votes,
             new MajorityChecker(world, Truth),
             Configurations,
@@ -39,6 +41,8 @@ internal sealed class RaftCheckerSet
 
     /// <summary>Which configurations there were.</summary>
     public ConfigurationChecker Configurations { get; }
+
+    public ReadChecker Reads { get; }
 
     public void Writing(RaftProcess by, in LogWrite write)
     {

@@ -13,6 +13,7 @@ internal sealed class StateMachineChecker(RaftWorld world) : RaftChecker(world)
     private readonly Ledger _reference = new();
     private readonly Dictionary<(uint Client, ulong Sequence), LogIndex> _effects = [];
     private readonly Dictionary<(NodeId, int), LogIndex> _shown = [];
+    private readonly HashSet<(LogIndex Index, uint Checksum)> _saved = [];
 
     public override string Rule => "S1";
 
@@ -76,14 +77,21 @@ internal sealed class StateMachineChecker(RaftWorld world) : RaftChecker(world)
         }
 
         (NodeId, int) key = (at.Id, at.Life);
-        if (meta.Index < _shown.GetValueOrDefault(key))
+        if (meta.Index <= _shown.GetValueOrDefault(key))
         {
             Fail($"{at.Host.Name} goes back from {_shown[key]} to a snapshot of {meta.Index}");
         }
 
         _shown[key] = meta.Index;
         RequireState(at, meta.Index);
+        if (!_saved.Contains((meta.Index, Crc32C.Of(snapshot.State.Span))))
+        {
+            Fail($"{at.Host.Name} takes over a snapshot of {meta.Index} with bytes that no node saved there");
+        }
     }
+
+    /// <summary>A state machine hands its state to the engine.</summary>
+    public void Saved(LogIndex index, ReadOnlySpan<byte> state) => _saved.Add((index, Crc32C.Of(state)));
 
     private void RequireState(RaftProcess at, LogIndex index)
     {
