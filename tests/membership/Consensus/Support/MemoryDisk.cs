@@ -15,26 +15,12 @@ internal sealed class MemoryDisk
 
     public IReadOnlyList<LogEntry> Entries => _entries;
 
-    public int Unsynced => _unsynced.Count;
-
-    /// <summary>The position before the first of <see cref="Entries"/>.</summary>
-    public LogIndex Before => _before;
-
-    /// <summary>The snapshot that the log begins with.</summary>
-    public SnapshotMeta? Used => _used;
-
     public LogIndex LastIndex => _before + (ulong)_entries.Count;
 
     public RecoveredLog Recovered => new(HardState, _used is null ? null : File(_used), [.. _entries]);
 
     /// <summary>A snapshot's file is there; survives every crash from now on.</summary>
     public void SaveSnapshot(Snapshot snapshot) => _files[snapshot.Meta] = snapshot;
-
-    /// <summary>True when the disk holds this entry, or a snapshot in its place.</summary>
-    public bool Holds(LogIndex index, Term term) =>
-        index <= _before
-            ? _used is not null && index <= _used.Index
-            : index <= LastIndex && _entries[(int)(index.Value - _before.Value) - 1].Term == term;
 
     public void Write(LogWrite write) => _unsynced.Add(write);
 
