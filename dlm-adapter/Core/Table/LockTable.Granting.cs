@@ -255,7 +255,7 @@ public sealed partial class LockTable
         granted.State = TableLockState.Granted;
         granted.Granted = mode;
         granted.Believed = mode;
-        ForgetNotices(ref granted.Told);
+        ResetNotices(ref granted.Told);
         granted.Set(LockAttributes.Orphan, false);
         granted.Set(LockAttributes.UsesValue, granted.Has(LockFlags.ValBlk));
         granted.Token = IssueToken(granted.Token, isNew: before is null);

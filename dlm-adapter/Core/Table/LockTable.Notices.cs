@@ -69,7 +69,7 @@ public sealed partial class LockTable
     }
 
     // Notices concern the mode that was held, so each grant starts without any.
-    private void ForgetNotices(ref byte told)
+    private void ResetNotices(ref byte told)
     {
         if (Mutants.IsOn(_options.Mutations, LockTableMutations.NoticesOutliveGrants))
         {

@@ -19,6 +19,7 @@ public sealed partial class MutantRemovalTests(BuiltPackages packages)
             .. from file in ProductFiles()
                where Path.GetFileName(file).Contains("Mutation", StringComparison.Ordinal)
                from member in Member().Matches(File.ReadAllText(file))
+               where member.Value != "OrphansLost" // Also the released name of a log event of lockd.
                select member.Value,
         ];
         Assert.True(names.Length > 200, $"only {names.Length} mutants were found in the source");

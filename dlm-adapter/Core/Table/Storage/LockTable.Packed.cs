@@ -71,7 +71,7 @@ public sealed partial class LockTable
         root.Operation = operation;
         root.Flags = flags;
         root.Granted = mode;
-        ForgetNotices(ref root.Told);
+        ResetNotices(ref root.Told);
         root.Token = IssueToken(root.Token, isNew);
         Grants++;
         Completions.Add(new LockCompletion(root.Holder, operation, LockStatus.Granted, mode, root.Token));
