@@ -281,7 +281,11 @@ internal sealed class ApiClient : IDisposable
         {
             if (JsonSerializer.Deserialize(text, ApiJson.Default.ProblemDocument) is { } problem)
             {
-                return new CliException(ExitCode.Refused, $"{problem.Title}: {problem.Detail}") { Document = text };
+                return new CliException(ExitCode.Refused, $"{problem.Title}: {problem.Detail}")
+                {
+                    Document = text,
+                    ProblemType = problem.Type,
+                };
             }
         }
         catch (JsonException)

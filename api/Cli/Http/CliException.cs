@@ -12,6 +12,9 @@ internal sealed class CliException(int code, string message) : Exception(message
     /// <summary>The daemon's document that says it, as it came, when there was one: <c>--json</c> prints it.</summary>
     public string? Document { get; init; }
 
+    /// <summary>The type of that document, if it is a problem.</summary>
+    public string? ProblemType { get; init; }
+
     /// <summary>What went wrong in this program, in the form of the daemon's problems (RFC 9457). It has no HTTP status.</summary>
     public string AsProblem()
     {

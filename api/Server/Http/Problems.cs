@@ -189,6 +189,7 @@ internal static class Problems
             OutcomeCode.Stale => ProblemKinds.Stale,
             OutcomeCode.WouldLoseQuorum => ProblemKinds.WouldLoseQuorum,
             OutcomeCode.NotProvenStopped => ProblemKinds.NotProvenStopped,
+            OutcomeCode.Conflict when StoredText.IsKeyReused(outcome) => ProblemKinds.IdempotencyKeyReused,
             OutcomeCode.Conflict => ProblemKinds.Conflict,
             OutcomeCode.Unsupported => ProblemKinds.Unsupported,
             OutcomeCode.Malformed => ProblemKinds.InvalidBody,

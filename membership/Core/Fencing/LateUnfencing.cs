@@ -64,7 +64,7 @@ internal sealed class LateUnfencing(ClusterState state, SettingsInForce settings
     private void Note(FenceOperation operation, FenceAttempt attempt, MonotonicTime now)
     {
         // No kind of failure says that the order was not taken: a connection may break, or a password be refused, when the agent looks what came of it.
-        bool isInDoubt = attempt.Ended && (!attempt.Succeeded || attempt.Detail == AttemptFailures.JoinedFirst);
+        bool isInDoubt = attempt.Ended && (!attempt.Succeeded || StoredText.HasJoinedFirst(attempt));
         if (Mutants.IsOn(mutations, MembershipMutations.IgnoreLateUnfencing))
         {
             isInDoubt = false;

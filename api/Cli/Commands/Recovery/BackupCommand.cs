@@ -50,7 +50,7 @@ internal sealed class BackupCommand(CommonOptions common, CliConsole console)
         {
             return await BackupFile.StoreAsync(file, target => api.DownloadAsync(path, target, cancellation)).ConfigureAwait(false);
         }
-        catch (CliException error) when (error.Document?.Contains(ProblemTypes.NoQuorum, StringComparison.Ordinal) == true)
+        catch (CliException error) when (error.ProblemType == ProblemTypes.NoQuorum)
         {
             throw new CliException(
                 error.Code, $"No backup was written: {api.Endpoint.Text} has no quorum, so its state may be stale. Use another node, or back up to a separate file with --stale.")

@@ -69,19 +69,8 @@ internal static class FenceDrillEndpoints
             BootTimeoutMs = Milliseconds(body.BootTimeoutSeconds, "bootTimeoutSeconds", DefaultBootSeconds),
             FileLevels = { await DrillReadiness.FileLevelsToDrillAsync(engine, node.Name, cancellation).ConfigureAwait(false) },
         };
-        CommandOutcome outcome;
-        try
-        {
-            outcome = await writer.SubmitAsync($"A fencing drill of {node.Name}", new Command { DrillOpen = open }, cancellation)
-                .ConfigureAwait(false);
-        }
-        catch (ProblemException problem)
-            when (problem.Type == ProblemTypes.Conflict
-                && problem.Message.Contains(ClusterState.KeyReused, StringComparison.Ordinal))
-        {
-            throw new ProblemException(ProblemKinds.IdempotencyKeyReused, problem.Message);
-        }
-
+        CommandOutcome outcome = await writer
+            .SubmitAsync($"A fencing drill of {node.Name}", new Command { DrillOpen = open }, cancellation).ConfigureAwait(false);
         FenceDrillDocument drill = await FindAsync(outcome.Id, writer.After, cancellation).ConfigureAwait(false)
             ?? throw Unknown($"{outcome.Id}");
         return TypedResults.Accepted(drill.Url, drill);

@@ -105,16 +105,7 @@ internal static class NodeEndpoints
     /// <exception cref="ProblemException">It was refused.</exception>
     public static async Task<Accepted<FenceOperationDocument>> OpenAsync(string what, Command command, ClusterWriter writer, CancellationToken cancellation)
     {
-        CommandOutcome outcome;
-        try
-        {
-            outcome = await writer.SubmitAsync(what, command, cancellation).ConfigureAwait(false);
-        }
-        catch (ProblemException problem) when (problem.Type == ProblemTypes.Conflict && problem.Message.Contains(ClusterState.KeyReused, StringComparison.Ordinal))
-        {
-            throw new ProblemException(ProblemKinds.IdempotencyKeyReused, problem.Message);
-        }
-
+        CommandOutcome outcome = await writer.SubmitAsync(what, command, cancellation).ConfigureAwait(false);
         FenceOperationDocument operation = await writer.After.ReadOperationAsync(outcome.Id, cancellation).ConfigureAwait(false)
             ?? throw Problems.UnknownOperation(OperationProjection.Url(outcome.Id));
         return TypedResults.Accepted(operation.Url, operation);
