@@ -3,6 +3,7 @@ using Cluster.Api.Cli.Demo.Gfs2;
 using Cluster.Api.Contract;
 using Cluster.Tests.DevCluster;
 using Cluster.Tests.Support;
+using GroupWaitKinds = Cluster.Membership.GroupWaitKinds;
 
 namespace Cluster.Api.Cli.Demo;
 
@@ -198,7 +199,8 @@ internal sealed partial class Failover(
             ?? throw new DemoFailedException("no surviving node responds");
         foreach (GroupDocument group in document.Groups)
         {
-            if (group.State != GroupState.Stopped || !group.WaitsFor.Any(reason => reason.Contains($"fencing of {victim.Name}", StringComparison.Ordinal)))
+            if (group.State != GroupState.Stopped
+                || group.Waits?.Any(wait => wait.Kind == GroupWaitKinds.Fencing && wait.Node == victim.Name) != true)
             {
                 throw new DemoFailedException($"group {group.Name} is {group.State.ToString().ToLowerInvariant()} and waits for '{string.Join("; ", group.WaitsFor)}'; it must be stopped and wait for fencing");
             }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Cluster.Api.Contract;
 using Spectre.Console;
+using GroupWaitKinds = Cluster.Membership.GroupWaitKinds;
 
 namespace Cluster.Api.Cli.Output;
 
@@ -25,7 +26,7 @@ internal static class GroupsScreen
                 Screen.Text(group.Name),
                 group.Stall is { } stall
                     ? $"[red]stalled ({Words.Of(stall.Cause)})[/]"
-                    : group.WaitsFor.Contains("quorum") ? $"[yellow]{State(group)}[/]"
+                    : WaitsForQuorum(group) ? $"[yellow]{State(group)}[/]"
                     : Screen.Coloured(Words.Of(group.State), group.State == GroupState.Ready && group.WaitsFor.Count == 0, group.State == GroupState.Stopped),
                 Number(group.Generation),
                 Screen.Text(string.Join(' ', group.Members.Select(member => member.Node))),
@@ -81,7 +82,11 @@ internal static class GroupsScreen
     }
 
     private static string State(GroupDocument group) =>
-        group.WaitsFor.Contains("quorum") ? $"unknown (last known: {Words.Of(group.State)})" : Words.Of(group.State);
+        WaitsForQuorum(group) ? $"unknown (last known: {Words.Of(group.State)})" : Words.Of(group.State);
 
     private static string Number(ulong number) => number.ToString(CultureInfo.InvariantCulture);
+
+    /// <summary>A daemon of 0.7.0 or earlier sends the text alone.</summary>
+    internal static bool WaitsForQuorum(GroupDocument group) =>
+        group.Waits?.Any(wait => wait.Kind == GroupWaitKinds.Quorum) ?? group.WaitsFor.Contains("quorum");
 }

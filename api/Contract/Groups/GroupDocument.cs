@@ -41,6 +41,9 @@ public sealed record GroupDocument
     /// <summary>What it waits for: <c>quorum</c>, <c>fencing of n3 (...)</c>, <c>ack of n2</c>. Empty when nothing holds it up.</summary>
     public required IReadOnlyList<string> WaitsFor { get; init; }
 
+    /// <summary>The same waits for programs, each with its kind. Absent from a daemon of 0.7.0 or earlier.</summary>
+    public IReadOnlyList<GroupWaitDocument>? Waits { get; init; }
+
     /// <summary>The hung member, cut link or client process that holds it up, in any state; absent if there is none.</summary>
     public GroupStallDocument? Stall { get; init; }
 }

@@ -123,7 +123,10 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
         ChangedAt = DocumentMap.OptionalTime(record.ChangedAtUnixMs),
     };
 
-    private static GroupDocument Group(GroupRecord record, ClusterNode node, MonotonicTime now) => new()
+    private static GroupDocument Group(GroupRecord record, ClusterNode node, MonotonicTime now) =>
+        Group(record, node, [.. node.WaitsOf(record, now).Select(wait => new GroupWaitDocument(wait.Kind, wait.Text, wait.Node))]);
+
+    private static GroupDocument Group(GroupRecord record, ClusterNode node, GroupWaitDocument[] waits) => new()
     {
         Name = record.Name,
         Url = $"/v1/groups/{record.Name}",
@@ -153,7 +156,8 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
                 departed.Member.Incarnation.Value,
                 departed.Clean)),
         ],
-        WaitsFor = [.. node.WaitsFor(record, now)],
+        WaitsFor = [.. waits.Select(wait => wait.Text)],
+        Waits = waits,
     };
 
     /// <summary>The replicated state knows nothing of the devices in the daemons' files, so it can't judge their targets.</summary>

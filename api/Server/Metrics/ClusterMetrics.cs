@@ -96,10 +96,10 @@ internal sealed class ClusterMetrics
     private IEnumerable<Measurement<T>> Of<T>(Func<ClusterDocument, IEnumerable<Measurement<T>>> measure)
         where T : struct => _document is { } now ? [.. measure(now)] : [];
 
-    private static IEnumerable<Measurement<int>> Waits(ClusterDocument now) => now.Groups.SelectMany(group => GroupWaitKinds.All.Select(what => new Measurement<int>(
-        group.WaitsFor.Any(each => GroupWaitKinds.Is(each, what)) ? 1 : 0,
+    private static IEnumerable<Measurement<int>> Waits(ClusterDocument now) => now.Groups.SelectMany(group => GroupWaitKinds.Measured.Select(what => new Measurement<int>(
+        group.Waits?.Any(each => each.Kind == what) == true ? 1 : 0,
         Group(group),
-        new KeyValuePair<string, object?>("for", what.Replace(' ', '-')))));
+        new KeyValuePair<string, object?>("for", what))));
 
     private static IEnumerable<Measurement<int>> FailedAttempts(ClusterDocument now) => now.OpenFenceOperations.GroupBy(operation => operation.Node).Select(open => new Measurement<int>(
         open.Sum(operation => operation.Attempts.Count(attempt => attempt.State == FenceAttemptState.Failed)), new KeyValuePair<string, object?>("node", open.Key)));

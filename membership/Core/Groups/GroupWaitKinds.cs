@@ -1,16 +1,13 @@
 namespace Cluster.Membership;
 
-/// <summary>
-/// The first words of those texts of <see cref="ClusterNode.WaitsFor"/> that programs match. They are the labels of the metric
-/// <c>cluster_group_waits</c>, so they never change. Other texts have no kind.
-/// </summary>
+/// <summary>The kinds of <see cref="GroupWait"/>. The REST API and the metrics show them, so they never change.</summary>
 public static class GroupWaitKinds
 {
     /// <summary>The node has no quorum.</summary>
     public const string Quorum = "quorum";
 
     /// <summary>Wait-for-all has not seen every node.</summary>
-    public const string AllNodes = "all nodes";
+    public const string AllNodes = "all-nodes";
 
     /// <summary>A departed member's node is not proven stopped.</summary>
     public const string Fencing = "fencing";
@@ -19,14 +16,29 @@ public static class GroupWaitKinds
     public const string Ack = "ack";
 
     /// <summary>A process on a live node may still act on a departed member's locks.</summary>
-    public const string EndOfProcess = "end of process";
+    public const string EndOfProcess = "end-of-process";
 
     /// <summary>An operator decides about a node that has not been seen.</summary>
-    public const string Operator = "an operator";
+    public const string Operator = "an-operator";
 
-    /// <summary>Every kind.</summary>
-    public static IReadOnlyList<string> All { get; } = [Quorum, AllNodes, Fencing, Ack, EndOfProcess, Operator];
+    /// <summary>Commits have stopped.</summary>
+    public const string Commits = "commits";
 
-    /// <summary>Whether a wait is of that kind.</summary>
-    public static bool Is(string wait, string kind) => wait.StartsWith(kind, StringComparison.Ordinal);
+    /// <summary>In two-node mode, the other node is neither back nor recorded as fenced.</summary>
+    public const string TwoNode = "two-node";
+
+    /// <summary>A member's daemon is restarting in place.</summary>
+    public const string Restart = "restart";
+
+    /// <summary>A member is hung or cut off.</summary>
+    public const string Member = "member";
+
+    /// <summary>A late member will be expelled, or its node fenced.</summary>
+    public const string Deadline = "deadline";
+
+    /// <summary>Fencing is postponed, because it would cost the quorum.</summary>
+    public const string Voter = "another-voter";
+
+    /// <summary>The kinds that are labels of the metric <c>cluster_group_waits</c>.</summary>
+    public static IReadOnlyList<string> Measured { get; } = [Quorum, AllNodes, Fencing, Ack, EndOfProcess, Operator];
 }

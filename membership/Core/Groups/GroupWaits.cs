@@ -2,36 +2,28 @@ using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership;
 
-/// <summary>Says in words what a group waits for. The first words are those of <see cref="GroupWaitKinds"/>.</summary>
+/// <summary>What a group waits for, as far as the replicated state shows it.</summary>
 internal static class GroupWaits
 {
-    public static List<string> Of(GroupRecord group, ClusterState state)
+    public static List<GroupWait> Of(GroupRecord group, ClusterState state)
     {
-        List<string> reasons = [];
+        List<GroupWait> reasons = [];
         if (group.Stall is { Cause: not GroupStallCause.Holder } stall)
         {
-            reasons.Add($"a member: {stall.Detail}");
+            reasons.Add(new(GroupWaitKinds.Member, stall.Member.NodeName, stall.Detail));
         }
 
         string? lastNode = null;
         foreach (DepartedMember departed in group.Departed)
         {
-            if (IsExpelled(departed, state) && departed.Holders.Count > 0)
+            if (IsExpelled(departed, state))
             {
-                reasons.Add(
-                    $"end of {GroupBlame.Describe(departed)} (holding locks of member {departed.Member.Id.Value}) or fencing of {departed.Member.NodeName}");
-            }
-            else if (IsExpelled(departed, state))
-            {
-                string cause = departed.Cause.Length > 0 ? departed.Cause : "it did not acknowledge in time";
-                reasons.Add(
-                    $"{GroupWaitKinds.EndOfProcess} {departed.ProcessId} on {departed.Member.NodeName} (member {departed.Member.Id.Value}, expelled: {cause}) "
-                    + $"or fencing of {departed.Member.NodeName}");
+                reasons.Add(new(GroupWaitKinds.EndOfProcess, departed.Member.NodeName, Processes(departed)));
             }
             else if (!departed.Clean && departed.Member.NodeName != lastNode)
             {
                 lastNode = departed.Member.NodeName;
-                reasons.Add(Fencing(departed, group, state));
+                reasons.Add(new(GroupWaitKinds.Fencing, lastNode, Fencing(departed, group, state)));
             }
         }
 
@@ -41,7 +33,7 @@ internal static class GroupWaits
             {
                 if (member.Acknowledged != group.Generation)
                 {
-                    reasons.Add($"{GroupWaitKinds.Ack} of {member.Member.NodeName} (member {member.Member.Id.Value})");
+                    reasons.Add(new(GroupWaitKinds.Ack, member.Member.NodeName, $"member {member.Member.Id.Value}"));
                 }
             }
         }
@@ -55,19 +47,28 @@ internal static class GroupWaits
         && state.FindNode(departed.Member.Node) is { State: NodeLifeState.Up } node
         && node.Incarnation == departed.Member.Incarnation;
 
+    private static string Processes(DepartedMember departed)
+    {
+        GroupMember member = departed.Member;
+        string cause = departed.Cause.Length > 0 ? departed.Cause : "it did not acknowledge in time";
+        return departed.Holders.Count > 0
+            ? $"{GroupBlame.Describe(departed)} (holding locks of member {member.Id.Value})"
+            : $"process {departed.ProcessId} on {member.NodeName} (member {member.Id.Value}, expelled: {cause})";
+    }
+
     private static string Fencing(DepartedMember departed, GroupRecord group, ClusterState state)
     {
-        string what = $"{GroupWaitKinds.Fencing} of {departed.Member.NodeName} (requires at least {Words.Of(group.RequiredEvidence)}";
+        string what = $"requires at least {Words.Of(group.RequiredEvidence)}";
         if (state.FindNode(departed.Member.Node) is { } node && node.Incarnation == departed.Member.Incarnation && state.IsLeftToAnOperator(node))
         {
             string ways = group.RequiredEvidence <= Evidence.ConfirmedByHuman ? "fence it, confirm that it is stopped, or end its maintenance" : "fence it, or end its maintenance";
-            return $"{what}; {node.Name} is in maintenance, so the cluster does not fence it automatically: {ways})";
+            return $"{what}; {node.Name} is in maintenance, so the cluster does not fence it automatically: {ways}";
         }
 
         FenceOperation? operation = state.OpenOperation(departed.Member.Node, departed.Member.Incarnation);
         if (operation is null || operation.Attempts.Count == 0)
         {
-            return operation is null || operation.Hold == HoldCause.None ? $"{what}; no attempt yet)" : Held(what, operation);
+            return operation is null || operation.Hold == HoldCause.None ? $"{what}; no attempt yet" : Held(what, operation);
         }
 
         if (operation.Hold != HoldCause.None)
@@ -77,13 +78,13 @@ internal static class GroupWaits
 
         FenceAttempt last = operation.Attempts[^1];
         return last.Ended
-            ? $"{what}; attempt {last.Number} failed: {last.Failure}: {last.Detail})"
-            : $"{what}; attempt {last.Number} is in progress)";
+            ? $"{what}; attempt {last.Number} failed: {last.Failure}: {last.Detail}"
+            : $"{what}; attempt {last.Number} is in progress";
     }
 
     private static string Held(string what, FenceOperation operation)
     {
         string then = operation.Hold is HoldCause.Window or HoldCause.Attempts ? "; an operator can override that" : "";
-        return $"{what}; operation {operation.Id.Value} is held back ({Words.Of(operation.Hold)}): {operation.HoldDetail}{then})";
+        return $"{what}; operation {operation.Id.Value} is held back ({Words.Of(operation.Hold)}): {operation.HoldDetail}{then}";
     }
 }

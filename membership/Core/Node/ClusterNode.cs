@@ -347,50 +347,54 @@ public sealed partial class ClusterNode
     }
 
     /// <summary>What a group waits for, in words: <c>quorum</c>, <c>fencing of n3 (...)</c>, <c>ack of n2</c>. Empty when it is ready.</summary>
-    public IReadOnlyList<string> WaitsFor(GroupRecord group, MonotonicTime now)
+    public IReadOnlyList<string> WaitsFor(GroupRecord group, MonotonicTime now) =>
+        [.. WaitsOf(group, now).Select(wait => wait.Text)];
+
+    /// <summary>What a group waits for. Empty when it is ready.</summary>
+    public IReadOnlyList<GroupWait> WaitsOf(GroupRecord group, MonotonicTime now)
     {
-        List<string> reasons = [];
+        List<GroupWait> reasons = [];
         if (!IsQuorate(now))
         {
-            reasons.Add(GroupWaitKinds.Quorum);
+            reasons.Add(new(GroupWaitKinds.Quorum));
         }
 
         if (Stall is { CommitsStopped: true } && group.Phase is GroupPhase.Stopped or GroupPhase.Starting)
         {
-            reasons.Add("commits, which have stopped (see clusterctl status)");
+            reasons.Add(new(GroupWaitKinds.Commits));
         }
 
         if (StandoffState(now) is { Length: > 0 } standoff)
         {
-            reasons.Add(standoff);
+            reasons.Add(new(GroupWaitKinds.TwoNode, Detail: standoff));
         }
 
         if (MissingNodes is { Count: > 0 } missing)
         {
-            reasons.Add($"{GroupWaitKinds.AllNodes}: {string.Join(", ", missing)} not seen since the cluster started; start or fence the missing nodes, or assemble the cluster without them");
+            reasons.Add(new(GroupWaitKinds.AllNodes, Detail: string.Join(", ", missing)));
         }
 
         foreach (string name in NodesLeftToAnOperator.Where(name => group.Members.Any(member => member.Member.NodeName == name)))
         {
-            reasons.Add($"{GroupWaitKinds.Operator}: {name} has not been seen since the cluster started; fence it, or start it");
+            reasons.Add(new(GroupWaitKinds.Operator, name));
         }
 
         if (group.Phase == GroupPhase.Starting && State.RestartingIn(group) is { } restarting)
         {
-            reasons.Add($"the restart of clusterd on {restarting.Name}");
+            reasons.Add(new(GroupWaitKinds.Restart, restarting.Name));
         }
 
         reasons.AddRange(GroupWaits.Of(group, State));
         if (_groups.TimeLeft(group, now) is { } left)
         {
-            reasons.Add(left);
+            reasons.Add(new(GroupWaitKinds.Deadline, Detail: left));
         }
 
         foreach (NodeRecord node in State.Nodes)
         {
             if (_supervisor.IsPostponed(node.Id) && group.Departed.Any(departed => !departed.Clean && departed.Member.Node == node.Id))
             {
-                reasons.Add($"another voter: fencing {node.Name} now would leave fewer than {State.VotesNeeded} of {State.VotesTotal} votes up; bring another node back first");
+                reasons.Add(new(GroupWaitKinds.Voter, node.Name, $"{State.VotesNeeded} of {State.VotesTotal}"));
             }
         }
 

@@ -82,6 +82,7 @@ public sealed class SettingsTests
             Members = [new GroupMemberDocument(7, 0, "n1", 11, "x:1", 3), new GroupMemberDocument(8, 1, "n2", 12, "y:1", 2)],
             Departed = [new DepartedMemberDocument(9, 2, "n3", 13, false)],
             WaitsFor = ["ack of n2 (m8)"],
+            Waits = [new("ack", "ack of n2 (m8)", "n2")],
         });
         string group = await OutAsync(api, 0, "groups", "locks");
         foreach (string words in new[] { "waits for ack of n2", "9000 ms to acknowledge; then its node is fenced", "departed, not proven stopped", "observed-off" })

@@ -49,6 +49,7 @@ public sealed class StatusTests
             Members = [new GroupMemberDocument(21, 0, "n1", 11, "127.0.0.1:7301", 4)],
             Departed = [new DepartedMemberDocument(22, 1, "n3", 13, false)],
             WaitsFor = ["fencing of n3 (authentication)"],
+            Waits = [new("fencing", "fencing of n3 (authentication)", "n3")],
         });
         await using ApiFixture api = await ApiFixture.StartAsync(cluster);
         var terminal = new Terminal(api.Address.ToString());

@@ -22,7 +22,7 @@ public sealed class HostileTests(Browser browser)
         FakeCluster cluster = Scenes.FencingFailed();
         cluster.Nodes[1] = cluster.Nodes[1] with { Name = Markup, ApiUrl = "javascript:window.taken=1", Addresses = [Markup], Labels = new Dictionary<string, string> { [Markup] = Markup } };
         cluster.Replace(cluster.Operations[^1] with { Node = Markup, Reason = Markup, Requester = Markup });
-        cluster.Groups[1] = cluster.Groups[1] with { Name = Markup, WaitsFor = [Markup] };
+        cluster.Groups[1] = cluster.Groups[1] with { Name = Markup, WaitsFor = [Markup], Waits = [new("member", Markup)] };
         cluster.OnInspect = LockScenes.Named(Markup);
         cluster.EmitAt(DateTimeOffset.UtcNow, new ClusterEvent { Index = 9500, Ordinal = 1, NodeDown = new NodeDownEvent { Name = Markup, Reason = Markup } });
         await using ApiFixture api = await ApiFixture.StartAsync(cluster, anonymous: ApiRole.Operator);

@@ -40,7 +40,7 @@ public sealed class AdvisorTests
         var cluster = new FakeCluster();
         cluster.Nodes[2] = FakeCluster.Node(3, "n3", NodeState.Down, 1);
         cluster.AddOperation("n3", FenceOperationPhase.SeekingEvidence, Failed("authentication", "the BMC refused the password of admin"));
-        cluster.Groups.Add(Waiting("fencing of n3 (authentication)"));
+        cluster.Groups.Add(Waiting("fencing", "fencing of n3 (authentication)", "n3"));
         IReadOnlyList<AttentionDocument> attention = (await cluster.ReadAsync(default)).Attention;
         Assert.Equal(["n3", "locks"], attention.Select(each => each.Subject));
         Assert.Equal("n3 is down and could not be fenced: authentication failed: the BMC refused the password of admin", attention[0].Problem);
@@ -89,7 +89,7 @@ public sealed class AdvisorTests
         cluster.Nodes[2] = FakeCluster.Node(3, "n3", NodeState.Fenced, 1) with { Maintenance = true, Evidence = Evidence.ConfirmedByHuman, ConfirmedBy = "ann" };
         Assert.Contains("it joins by itself", Assert.Single((await cluster.ReadAsync(default)).Attention).Remedy, StringComparison.Ordinal);
 
-        cluster.Groups.Add(Waiting("fencing of n3 (demands at least observed-off)") with { Departed = [new DepartedMemberDocument(7, 2, "n3", 13, Clean: false)] });
+        cluster.Groups.Add(Waiting("fencing", "fencing of n3 (demands at least observed-off)", "n3") with { Departed = [new DepartedMemberDocument(7, 2, "n3", 13, Clean: false)] });
         AttentionDocument advice = (await cluster.ReadAsync(default)).Attention[0];
         Assert.Contains("its evidence (confirmed-by-human by ann) is weaker than a group requires; it is in maintenance", advice.Problem, StringComparison.Ordinal);
         Assert.Contains("clusterctl maintenance n3 --end", advice.Remedy, StringComparison.Ordinal);
@@ -164,7 +164,7 @@ public sealed class AdvisorTests
         TookMs = 12,
     };
 
-    private static GroupDocument Waiting(string reason) => new()
+    private static GroupDocument Waiting(string kind, string reason, string? node = null) => new()
     {
         Name = "locks",
         Url = "/v1/groups/locks",
@@ -174,5 +174,6 @@ public sealed class AdvisorTests
         Members = [],
         Departed = [],
         WaitsFor = [reason],
+        Waits = [new(kind, reason, node)],
     };
 }

@@ -3,19 +3,20 @@ using Cluster.Api.Contract;
 using Cluster.Api.Server.Metrics;
 using Cluster.Api.Server.Tests.Support;
 using Microsoft.Extensions.Logging.Abstractions;
+using GroupWaitKinds = Cluster.Membership.GroupWaitKinds;
 
 namespace Cluster.Api.Server.Tests;
 
 public sealed class GroupWaitTests
 {
     [Theory]
-    [InlineData("quorum", "quorum", "continues by itself")]
-    [InlineData("all nodes: n3 not seen since the cluster started", "all-nodes", "continues by itself")]
-    [InlineData("fencing of n3 (requires at least observed-off)", "fencing", "proven stopped")]
-    [InlineData("ack of n2 (member 7)", "ack", "are recovering")]
-    [InlineData("end of process 22 on n2 (holding locks of member 7) or fencing of n2", "end-of-process", "kill it")]
-    [InlineData("an operator: n3 has not been seen since the cluster started", "an-operator", "start that node")]
-    public async Task Each_kind_of_wait_has_its_label_and_its_remedy(string wait, string label, string remedy)
+    [InlineData(GroupWaitKinds.Quorum, "quorum", "continues by itself")]
+    [InlineData(GroupWaitKinds.AllNodes, "all-nodes", "continues by itself")]
+    [InlineData(GroupWaitKinds.Fencing, "fencing", "proven stopped")]
+    [InlineData(GroupWaitKinds.Ack, "ack", "are recovering")]
+    [InlineData(GroupWaitKinds.EndOfProcess, "end-of-process", "kill it")]
+    [InlineData(GroupWaitKinds.Operator, "an-operator", "start that node")]
+    public async Task Each_kind_of_wait_has_its_label_and_its_remedy_whatever_its_text(string kind, string label, string remedy)
     {
         var cluster = new FakeCluster();
         cluster.Groups.Add(new GroupDocument
@@ -27,7 +28,8 @@ public sealed class GroupWaitTests
             RequiredEvidence = Evidence.ObservedOff,
             Members = [],
             Departed = [],
-            WaitsFor = [wait],
+            WaitsFor = ["reworded", "ack1 to come back"],
+            Waits = [new(kind, "reworded"), new(GroupWaitKinds.TwoNode, "ack1 to come back")],
         });
         using var meter = new Meter("Waits");
         using var collector = new MetricsCollector(NullLogger<MetricsCollector>.Instance, each => each == meter);

@@ -75,6 +75,7 @@ public sealed class ReadingTests
             State = GroupState.Stopped,
             Departed = [new DepartedMemberDocument(31, 2, "n3", 13, false)],
             WaitsFor = ["fencing of n3 (authentication)"],
+            Waits = [new("fencing", "fencing of n3 (authentication)", "n3")],
         });
         await using ApiFixture api = await ApiFixture.StartAsync(cluster);
         JsonElement group = await api.GetAsync("/v1/groups/locks");

@@ -28,7 +28,7 @@ public sealed class ExpellingTests
         Assert.Equal([$"stop g2 [{_late}]"], _driver.TakeEvents());
         Assert.Equal(GroupPhase.Stopped, Group.Phase);
         Assert.Equal(
-            [$"end of process 22 on n2 (member {_late}, expelled: it did not acknowledge in time) or fencing of n2"], GroupWaits.Of(Group, _driver.State));
+            [$"end of process 22 on n2 (member {_late}, expelled: it did not acknowledge in time) or fencing of n2"], GroupWaits.Of(Group, _driver.State).Select(wait => wait.Text));
     }
 
     [Theory]
@@ -54,7 +54,7 @@ public sealed class ExpellingTests
 
         Assert.Equal(OutcomeCode.NotFound, _driver.LeaveGroup(_late, Evidence.ProcessExited).Code);
         Assert.Equal(GroupPhase.Stopped, Group.Phase);
-        Assert.Contains("fencing of n2 (requires", GroupWaits.Of(Group, _driver.State)[0], StringComparison.Ordinal);
+        Assert.Contains("fencing of n2 (requires", GroupWaits.Of(Group, _driver.State)[0].Text, StringComparison.Ordinal);
         _driver.Confirm(2);
 
         Assert.Contains($"start g3 [{_first}/0] departed [{_late}]", _driver.TakeEvents());

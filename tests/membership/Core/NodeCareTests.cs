@@ -24,7 +24,7 @@ public sealed class NodeCareTests
         Assert.Empty(_driver.State.OpenOperations);
         Assert.Contains(
             "n2 is in maintenance, so the cluster does not fence it automatically: fence it, confirm that it is stopped, or end its maintenance",
-            Assert.Single(GroupWaits.Of(_driver.State.FindGroup("locks")!, _driver.State)),
+            Assert.Single(GroupWaits.Of(_driver.State.FindGroup("locks")!, _driver.State)).Text,
             StringComparison.Ordinal);
     }
 
@@ -246,7 +246,7 @@ public sealed class NodeCareTests
         Assert.True(driver.Node.MayEnd);
     }
 
-    private string WhatTheGroupWaitsFor() => Assert.Single(GroupWaits.Of(_driver.State.FindGroup("locks")!, _driver.State));
+    private string WhatTheGroupWaitsFor() => Assert.Single(GroupWaits.Of(_driver.State.FindGroup("locks")!, _driver.State)).Text;
 
     private CommandOutcome Maintain(uint node, bool maintenance) => _driver.Configure(new NodeConfigure { Node = node, Maintenance = maintenance });
 }

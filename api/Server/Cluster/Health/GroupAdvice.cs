@@ -12,8 +12,8 @@ internal static class GroupAdvice
 
     private static AttentionDocument Waiting(GroupDocument group)
     {
-        // How the fencing goes is in the node's own item.
-        string waits = string.Join(", ", group.WaitsFor.Select(wait => IsFencing(wait) ? wait.Split(" (")[0] : wait));
+        IReadOnlyList<GroupWaitDocument> all = group.Waits ?? [];
+        string waits = string.Join(", ", all.Select(Brief));
         bool isStopped = group.State == GroupState.Stopped;
         string remedy = WaitsFor(GroupWaitKinds.Fencing) ? "the group continues as soon as that node is proven stopped"
             : WaitsFor(GroupWaitKinds.Ack) ? "wait: its members are recovering; if one takes long, read its log"
@@ -28,8 +28,10 @@ internal static class GroupAdvice
             remedy);
         return item.InProgress() with { Severity = isStopped ? AttentionSeverity.Serious : AttentionSeverity.Warning };
 
-        bool WaitsFor(string kind) => group.WaitsFor.Any(wait => GroupWaitKinds.Is(wait, kind));
+        bool WaitsFor(string kind) => all.Any(wait => wait.Kind == kind);
     }
 
-    private static bool IsFencing(string wait) => GroupWaitKinds.Is(wait, GroupWaitKinds.Fencing);
+    // How the fencing goes is in the node's own item.
+    private static string Brief(GroupWaitDocument wait) =>
+        wait.Kind == GroupWaitKinds.Fencing ? $"fencing of {wait.Node}" : wait.Text;
 }

@@ -86,7 +86,7 @@ internal static class Scenes
     {
         FakeCluster cluster = Healthy();
         (cluster.Quorate, cluster.Leader, cluster.LeaseHeld) = (false, null, false);
-        cluster.Groups = [.. cluster.Groups.Select(group => group with { WaitsFor = ["quorum"] })];
+        cluster.Groups = [.. cluster.Groups.Select(group => group with { WaitsFor = ["quorum"], Waits = [new("quorum", "quorum")] })];
         return cluster;
     }
 
@@ -137,6 +137,7 @@ internal static class Scenes
             Members = [.. group.Members.Take(2)],
             Departed = [new DepartedMemberDocument(13, 2, "n3", 13, false)],
             WaitsFor = ["fencing of n3 (observed-off)"],
+            Waits = [new("fencing", "fencing of n3 (observed-off)", "n3")],
         })];
         cluster.EmitAt(at, new ClusterEvent { Index = 8000, Ordinal = 1, NodeDown = new NodeDownEvent { Node = 3, Name = "n3", Incarnation = 13, Reason = Silent, SilentMs = 773 } });
         uint ordinal = 1;

@@ -17,6 +17,7 @@ internal static class LockAnswers
         Members = [new GroupMemberDocument(11, 0, "n1", 1, "127.0.0.1:1", 7), new GroupMemberDocument(12, 1, "n2", 2, "127.0.0.1:2", 6)],
         Departed = [],
         WaitsFor = ["ack of n2"],
+        Waits = [new("ack", "ack of n2", "n2")],
     };
 
     public static string Member(string? waitsFor = null, string? staysFor = null) => JsonSerializer.Serialize(
