@@ -12,6 +12,7 @@ namespace Cluster.Api.Contract;
 [JsonSerializable(typeof(ClusterDocument))]
 [JsonSerializable(typeof(NodeList))]
 [JsonSerializable(typeof(LinkList))]
+[JsonSerializable(typeof(WarningList))]
 [JsonSerializable(typeof(FenceRequest))]
 [JsonSerializable(typeof(ConfirmFencedRequest))]
 [JsonSerializable(typeof(FenceOperationPage))]

@@ -23,4 +23,15 @@ public sealed record AttentionDocument(string Subject, string Problem, string Re
 
     /// <summary>Whether it comes from the last known state, and may be over.</summary>
     public bool Stale { get; init; }
+
+    /// <summary>Makes an item whose problem consists of the headline and the detail.</summary>
+    public static AttentionDocument Of(
+        AttentionSeverity severity, string cause, string subject, string headline, string? detail, string remedy) =>
+        new(subject, string.IsNullOrEmpty(detail) ? headline : $"{headline}: {detail}", remedy)
+        {
+            Cause = cause,
+            Severity = severity,
+            Headline = headline,
+            Detail = string.IsNullOrEmpty(detail) ? null : detail,
+        };
 }

@@ -18,4 +18,7 @@ public sealed partial class NodeRuntime
         LogTrouble = _log.Trouble?.Message,
         CertificateNotAfter = PeerCertificateNotAfter,
     };
+
+    /// <summary>What shows trouble early. It asks the file system of the data folder, which may block.</summary>
+    public MachineReadings ReadMachine() => _metrics.ReadMachine(this);
 }

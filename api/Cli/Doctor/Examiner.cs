@@ -50,7 +50,25 @@ internal sealed class Examiner(ApiClient api, Func<string, ApiClient> connect)
         (LinkList links, _) = await client.GetAsync("/v1/links", ApiJson.Default.LinkList, cancellation).ConfigureAwait(false);
         string metrics = await client.GetTextAsync("/metrics", cancellation).ConfigureAwait(false);
         (SettingsDocument settings, _) = await client.GetAsync("/v1/settings", ApiJson.Default.SettingsDocument, cancellation).ConfigureAwait(false);
-        return new NodeReport(cluster.AnsweredBy, cluster, links.Links, new Metrics(metrics)) { Settings = settings };
+        return new NodeReport(cluster.AnsweredBy, cluster, links.Links, new Metrics(metrics))
+        {
+            Settings = settings,
+            Warnings = await WarningsAsync(client, cancellation).ConfigureAwait(false),
+        };
+    }
+
+    private static async Task<IReadOnlyList<WarningDocument>?> WarningsAsync(ApiClient client, CancellationToken cancellation)
+    {
+        try
+        {
+            var (list, _) = await client.GetAsync("/v1/warnings", ApiJson.Default.WarningList, cancellation).ConfigureAwait(false);
+            return list.Warnings;
+        }
+        catch (CliException error) when (error.Code == ExitCode.Refused)
+        {
+            // A daemon of 0.7.0 or earlier has no such route.
+            return null;
+        }
     }
 
     private async Task<(NodeReport? Report, string Why)> TryAsync(NodeDocument node, string cluster, CancellationToken cancellation)

@@ -11,4 +11,9 @@ internal sealed record NodeReport(string Node, ClusterDocument Cluster, IReadOnl
 {
     /// <summary>Its settings, with those of its file that differ.</summary>
     public SettingsDocument? Settings { get; init; }
+
+    /// <summary>Its warnings; null if it does not serve them.</summary>
+    public IReadOnlyList<WarningDocument>? Warnings { get; init; }
+
+    public bool HasLease => Cluster.Quorum is { Quorate: true, Lease.Held: true };
 }

@@ -4,6 +4,7 @@ using Cluster.Api.Server.Settings;
 using Cluster.Fencing.Driver;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
+using Cluster.Runtime;
 using Cluster.Runtime.Inspection;
 using Protocol = Cluster.Membership.Protocol;
 
@@ -24,6 +25,9 @@ internal interface ICluster : IClusterHistory
     /// <summary>The whole cluster as this node knows it, read at one moment.</summary>
     /// <exception cref="TimeoutException">The node's loop does not answer.</exception>
     Task<ClusterDocument> ReadAsync(CancellationToken cancellation);
+
+    /// <summary>This node's name, what it measures of its machine, and the length of a lease.</summary>
+    Task<(string Node, MachineReadings Readings, TimeSpan Lease)> ReadMachineAsync(CancellationToken cancellation);
 
     /// <summary>Fence operations.</summary>
     Task<IReadOnlyList<FenceOperationDocument>> ReadOperationsAsync(OperationQuery query, CancellationToken cancellation);

@@ -71,6 +71,15 @@ internal sealed partial class RuntimeCluster(
     }
 
     /// <inheritdoc/>
+    public async Task<(string Node, MachineReadings Readings, TimeSpan Lease)> ReadMachineAsync(CancellationToken cancellation)
+    {
+        (string own, TimeSpan lease) = await OnLoopAsync(
+            (node, state, _) => (state.FindNode(self)?.Name ?? self.ToString(), node.Settings.Timing.Lease),
+            cancellation).ConfigureAwait(false);
+        return (own, runtime.ReadMachine(), lease);
+    }
+
+    /// <inheritdoc/>
     public Task<IReadOnlyList<FenceOperationDocument>> ReadOperationsAsync(OperationQuery query, CancellationToken cancellation) =>
         OnLoopAsync<IReadOnlyList<FenceOperationDocument>>(
             (node, state, _) =>

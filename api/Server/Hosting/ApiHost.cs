@@ -90,6 +90,7 @@ internal static class ApiHost
         builder.Services.AddSingleton(fencing ?? FenceEngine.Empty());
         builder.Services.AddSingleton(levels ?? new LogLevelSwitch(LogLevel.Information, TimeProvider.System));
         builder.Services.AddSingleton(clients);
+        builder.Services.AddSingleton(credentials);
         builder.Services.AddSingleton(file ?? Settings.FileSettings.None);
         builder.Services.AddSingleton<CallerReader>();
         builder.Services.AddSingleton(services => new AuditLog(services.GetRequiredService<ILogger<AuditLog>>(), limits, TimeProvider.System));
@@ -129,6 +130,7 @@ internal static class ApiHost
         app.MapNodes();
         app.MapNodeChanges();
         app.MapLinks();
+        app.MapWarnings();
         app.MapLocks();
         app.MapJoining();
         app.MapTokens();

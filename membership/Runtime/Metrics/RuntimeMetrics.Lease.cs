@@ -20,6 +20,10 @@ internal sealed partial class RuntimeMetrics
             null,
             "Fraction of the lease that was left at renewal; 0 when it had expired",
             advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = [0, 0.1, 0.25, 0.5, 0.75, 0.9, 1] });
-        runtime.Lease.Renewed = left => margins.Record(left);
+        runtime.Lease.Renewed = left =>
+        {
+            margins.Record(left);
+            _lateRenewals += left <= LateRenewalMargin ? 1 : 0;
+        };
     }
 }

@@ -1,8 +1,43 @@
+using Cluster.Runtime.Loop;
+
 namespace Cluster.Runtime.Metrics;
 
 /// <content>What the machine gives the daemon: space for its data, and a clock.</content>
 internal sealed partial class RuntimeMetrics
 {
+    // Both are bounds of histogram buckets, which the alerts read.
+    private const double SlowSyncSeconds = 0.1;
+    private const double LateRenewalMargin = 0.25;
+
+    // Each is written by one thread at a time.
+    private long _syncs;
+    private long _slowSyncs;
+    private long _lateRenewals;
+
+    public MachineReadings ReadMachine(NodeRuntime runtime) => new()
+    {
+        DiskBytes = DiskBytes(runtime.DataFolder),
+        Syncs = (Volatile.Read(ref _slowSyncs), Volatile.Read(ref _syncs)),
+        LateRenewals = Volatile.Read(ref _lateRenewals),
+        MaxPause = (runtime.Stalls.Worst(StallPlace.Pulse), runtime.Stalls.Worst(StallPlace.Collector)),
+        IsRealtime = runtime.IsPulseRealtime,
+        HasPlainLinks = runtime.PlainPeerLinks > 0,
+        PeerCertificateNotAfter = runtime.PeerCertificateNotAfter,
+    };
+
+    private static (long Free, long Total) DiskBytes(string folder)
+    {
+        try
+        {
+            var data = new DriveInfo(Path.GetFullPath(folder));
+            return (data.AvailableFreeSpace, data.TotalSize);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return default;
+        }
+    }
+
     private void ObserveMachine(NodeRuntime runtime)
     {
         // Asked at each scrape by path: what is mounted there may change.

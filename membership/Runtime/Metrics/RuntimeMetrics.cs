@@ -40,7 +40,12 @@ internal sealed partial class RuntimeMetrics : IDisposable
 
     public void SnapshotSaved(TimeSpan duration) => _snapshotSaves.Record(duration.TotalSeconds);
 
-    public void LogSynced(TimeSpan duration) => _logSync.Record(duration.TotalSeconds);
+    public void LogSynced(TimeSpan duration)
+    {
+        _logSync.Record(duration.TotalSeconds);
+        _syncs++;
+        _slowSyncs += duration.TotalSeconds > SlowSyncSeconds ? 1 : 0;
+    }
 
     public void Committed(TimeSpan duration) => _commits.Record(duration.TotalSeconds);
 

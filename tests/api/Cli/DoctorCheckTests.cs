@@ -9,18 +9,31 @@ namespace Cluster.Api.Cli.Tests;
 /// <summary>Checks that go by metrics, each with text as a daemon writes it.</summary>
 public sealed class DoctorCheckTests
 {
+    private static readonly DateTimeOffset s_now = new(2026, 5, 1, 10, 0, 0, TimeSpan.Zero);
+
+    [Fact]
+    public async Task Metrics_are_not_judged_where_the_daemon_has_judged()
+    {
+        const string Text = "cluster_clock_rate_ratio 0.9\ncluster_pulse_realtime 0";
+        Examination older = await OfAsync(Text, new FakeCluster { Condition = new() { ClockRate = 0.95 } });
+        Assert.Equal(["clock-rate", "no-realtime"], Judgements.For("clock", older).Select(each => each.Cause));
+
+        Examination newer = await OfAsync(Text);
+        Assert.Empty(Judgements.For("clock", newer with { Reports = [newer.Reports[0] with { Warnings = [] }] }));
+    }
+
     [Theory]
     [InlineData("cluster_clock_rate_ratio 1.019", "")]
-    [InlineData("cluster_clock_rate_ratio 0.97", "warning: the clock of n1 runs at 0.970 of its right rate")]
+    [InlineData("cluster_clock_rate_ratio 0.97", "warning: the clock of n1 runs too slow: its rate is 0.97, and leases rely on it")]
     [InlineData("cluster_clock_rate_ratio NaN", "")]
     [InlineData("""cluster_stall_worst_seconds{where="gc"} 0.349""", "")]
     [InlineData("""cluster_stall_worst_seconds{where="gc"} 0.36""", "warning: n1 was paused for 360 ms once since its start (garbage collection); a lease lasts 700 ms")]
     [InlineData("""cluster_stall_worst_seconds{where="log"} 3""", "")]
     [InlineData("cluster_pulse_realtime 0", "notice: heartbeats of n1 have no real-time priority: a busy machine can delay them")]
-    public async Task Clocks_and_stalls(string metrics, string expected) => Assert.Equal(expected, Told(ClockCheck.Run(await OfAsync(metrics))));
+    public async Task Clocks_and_stalls(string metrics, string expected) => Assert.Equal(expected, Told(Judgements.For("clock", await OfAsync(metrics))));
 
     [Theory]
-    [InlineData("cluster_log_trouble 1", "serious: the log of n1 has no room for its next file, or can't delete old ones")]
+    [InlineData("cluster_log_trouble 1", "serious: n1 can't prepare or delete log files: the daemon's log names the error")]
     [InlineData("cluster_data_filesystem_avail_bytes 5e9\ncluster_data_filesystem_size_bytes 1e11", "warning: 5.0 % of the disk of n1's data folder are free (5.0 GB)")]
     [InlineData("cluster_data_filesystem_avail_bytes 5e10\ncluster_data_filesystem_size_bytes 1e11", "")]
     [InlineData("""
@@ -31,14 +44,15 @@ public sealed class DoctorCheckTests
         cluster_log_sync_duration_seconds_bucket{le="0.1"} 9
         cluster_log_sync_duration_seconds_count 10
         """, "")]
-    public async Task Disks(string metrics, string expected) => Assert.Equal(expected, Told(DiskCheck.Run(await OfAsync(metrics))));
+    public async Task Disks(string metrics, string expected) => Assert.Equal(expected, Told(Judgements.For("disk", await OfAsync(metrics))));
 
     [Theory]
     [InlineData("cluster_peer_certificate_remaining_seconds 8640000", "")]
+    [InlineData("cluster_peer_certificate_remaining_seconds 3e11", "")]
     [InlineData("cluster_peer_certificate_remaining_seconds 864000", "warning: the certificate of n1 expires in 10.0 days")]
     [InlineData("cluster_peer_certificate_remaining_seconds 86400", "serious: the certificate of n1 expires in 1.0 days")]
-    [InlineData("cluster_peer_certificate_remaining_seconds -5", "serious: the certificate of n1 has expired: a link that breaks does not come back")]
-    public async Task Certificates(string metrics, string expected) => Assert.Equal(expected, Told(CertificateCheck.Run(await OfAsync(metrics))));
+    [InlineData("cluster_peer_certificate_remaining_seconds -5", "serious: the certificate of n1 has expired: since 2026-05-01 09:59:55Z, a link that breaks does not come back")]
+    public async Task Certificates(string metrics, string expected) => Assert.Equal(expected, Told(Judgements.For("certificates", await OfAsync(metrics))));
 
     [Theory]
     [InlineData(100, "")]
@@ -47,8 +61,8 @@ public sealed class DoctorCheckTests
     [InlineData(-1, "serious: the certificate of n1's API has expired: callers refuse it")]
     public async Task Certificates_of_the_API(int daysLeft, string expected)
     {
-        long expiry = DateTimeOffset.UtcNow.AddDays(daysLeft).ToUnixTimeSeconds();
-        Assert.Equal(expected, Told(CertificateCheck.Run(await OfAsync($"cluster_api_certificate_expiry_timestamp_seconds {expiry}"))));
+        long expiry = s_now.AddDays(daysLeft).ToUnixTimeSeconds();
+        Assert.Equal(expected, Told(Judgements.For("certificates", await OfAsync($"cluster_api_certificate_expiry_timestamp_seconds {expiry}"))));
     }
 
     [Theory]
@@ -128,6 +142,6 @@ public sealed class DoctorCheckTests
         Simulation = Simulate("n1"),
         Lease = TimeSpan.FromMilliseconds(700),
         SetAsideSince = new Dictionary<string, DateTime>(),
-        Now = DateTime.UtcNow,
+        Now = s_now.UtcDateTime,
     };
 }

@@ -78,6 +78,26 @@ public sealed class DoctorTests
         Assert.Contains("leads to n1 of cluster test", silent[1].GetProperty("what").GetString(), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Warnings_come_from_each_daemon_and_leave_the_cluster_healthy()
+    {
+        await using Trio trio = await Trio.StartAsync();
+        trio.First.Cluster.Readings = new() { HasPlainLinks = true, DiskBytes = (5_000_000_000, 100_000_000_000) };
+        trio.Second.Cluster.Readings = new() { PeerCertificateNotAfter = DateTimeOffset.UtcNow.AddDays(1), LateRenewals = 2 };
+        trio.Third.Cluster.Readings = new() { HasPlainLinks = true };
+        var terminal = new Terminal(trio.First.Address.ToString());
+        Assert.Equal(0, await terminal.RunAsync("status"));
+        Assert.Equal(4, await terminal.RunAsync("doctor"));
+        string[] expected =
+        [
+            "notice   lease         since its start n2 has renewed its lease 2 times",
+            "warning  disk          5.0 % of the disk of n1's data folder are free (5.0 GB)",
+            "serious  certificates  the certificate of n2 expires in 1.0 days",
+            "notice   certificates  links of n1, n3 are neither encrypted nor authenticated",
+        ];
+        Assert.All(expected, line => Assert.Equal(2, terminal.Out.Split(line).Length));
+    }
+
     /// <summary>Three daemons that know each other's addresses.</summary>
     private sealed record Trio(ApiFixture First, ApiFixture Second, ApiFixture Third) : IAsyncDisposable
     {

@@ -26,6 +26,7 @@ public sealed class OpenApiTests
             "/v1/nodes/{name}/confirm-fenced", "/v1/nodes/{name}/drain", "/v1/nodes/{name}/fence", "/v1/nodes/{name}/fence-drill", "/v1/nodes/{name}/fence-plan", "/v1/nodes/{name}/leave", "/v1/nodes/{name}/maintenance",
             "/v1/nodes/{name}/unfence",
             "/v1/quorum", "/v1/quorum/assemble", "/v1/quorum/simulate", "/v1/settings", "/v1/settings/history", "/v1/tokens", "/v1/tokens/{id}",
+            "/v1/warnings",
         ],
         paths);
         foreach (JsonProperty path in document.GetProperty("paths").EnumerateObject())

@@ -18,7 +18,7 @@ internal static class LinksCheck
         HashSet<string> up = [.. examination.Cluster.Nodes.Where(node => node.State == NodeState.Up).Select(node => node.Name)];
         return examination.Reports.SelectMany(report => report.Links
             .Where(link => up.Contains(link.Node) && (report.Node == leader || link.Node == leader))
-            .Where(link => !report.Cluster.Attention.Any(item => item.Subject == link.Node && Judgements.CheckOf(item) == "links"))
+            .Where(link => !report.Cluster.Attention.Any(item => item.Subject == link.Node && Judgements.CheckOf(item.Cause) == "links"))
             .SelectMany(link => Of(report.Node, link, report.Node == leader)));
     }
 

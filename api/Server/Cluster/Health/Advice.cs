@@ -12,15 +12,10 @@ internal static class Advice
     private const int MaxNamed = 3;
 
     public static AttentionDocument Warning(string cause, string subject, string headline, string? detail, string remedy) =>
-        new(subject, string.IsNullOrEmpty(detail) ? headline : $"{headline}: {detail}", remedy)
-        {
-            Cause = cause,
-            Headline = headline,
-            Detail = string.IsNullOrEmpty(detail) ? null : detail,
-        };
+        AttentionDocument.Of(AttentionSeverity.Warning, cause, subject, headline, detail, remedy);
 
     public static AttentionDocument Serious(string cause, string subject, string headline, string? detail, string remedy) =>
-        Warning(cause, subject, headline, detail, remedy) with { Severity = AttentionSeverity.Serious };
+        AttentionDocument.Of(AttentionSeverity.Serious, cause, subject, headline, detail, remedy);
 
     public static AttentionDocument InProgress(this AttentionDocument item) => item with { Transient = true };
 

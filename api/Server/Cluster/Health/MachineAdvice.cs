@@ -1,5 +1,5 @@
-using System.Globalization;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning;
 using Cluster.Fencing.Watchdog;
 using Cluster.Runtime;
 
@@ -8,9 +8,6 @@ namespace Cluster.Api.Server.Cluster;
 /// <summary>What is wrong with the answering node's own machine: watchdog, address, certificate, clock and disk.</summary>
 internal static class MachineAdvice
 {
-    /// <summary>As the alert ClusterClockOff has it.</summary>
-    private const double MaxClockError = 0.02;
-
     private static readonly TimeSpan s_slowSync = TimeSpan.FromMilliseconds(250);
 
     public static IEnumerable<AttentionDocument> Watchdog(ClusterDocument view)
@@ -41,40 +38,14 @@ internal static class MachineAdvice
                 "map the name to the machine's real address in /etc/hosts, or configure that address; then restart clusterd");
         }
 
-        if (condition.CertificateNotAfter is { } end && end.UtcDateTime <= facts.Now)
-        {
-            yield return Advice.Serious(
-                AttentionCauses.CertificateExpired,
-                self,
-                $"the certificate of {self} has expired",
-                string.Create(CultureInfo.InvariantCulture, $"since {end:u}, a link that breaks does not come back"),
-                $"renew it (clusterctl pki renew {self}.crt --ca DIR --out DIR) and move the new files over the old ones");
-        }
-
-        if (condition.LogTrouble is { } trouble)
-        {
-            yield return Advice.Serious(
-                AttentionCauses.LogDisk,
-                self,
-                $"{self} can't prepare or delete log files",
-                trouble,
-                "free space on the disk of its data folder, but delete nothing in that folder; "
-                    + "this clears only with the next write to the log, or for old files with the next snapshot");
-        }
-
         if (ExposedGuard.Describe(facts.Exposure) is var (reason, remedy))
         {
             yield return Advice.Warning(AttentionCauses.Watchdog, self, $"{self} is not ready for self-fencing", reason, remedy);
         }
 
-        if (Math.Abs(condition.ClockRate - 1) > MaxClockError)
+        foreach (AttentionDocument fault in MachineFaults.Of(self, condition, facts.Now))
         {
-            yield return Advice.Warning(
-                AttentionCauses.ClockRate,
-                self,
-                $"the clock of {self} runs too {(condition.ClockRate > 1 ? "fast" : "slow")}",
-                string.Create(CultureInfo.InvariantCulture, $"its rate is {condition.ClockRate:0.00}, and leases rely on it"),
-                "check its time service (chronyc tracking), and limit the slew rate ('maxslewrate 1000' in chrony.conf)");
+            yield return fault;
         }
 
         if (condition.SyncDuration > s_slowSync)

@@ -14,6 +14,8 @@ internal sealed partial class FakeCluster
 
     public NodeCondition Condition { get; set; } = new();
 
+    public MachineReadings Readings { get; set; } = new();
+
     public WatchdogDocument? Watchdog { get; set; }
 
     public string? WaitsToTakePart { get; set; }
@@ -39,6 +41,9 @@ internal sealed partial class FakeCluster
             HeardFor = silentFor + TimeSpan.FromMinutes(5),
         };
     }
+
+    public Task<(string Node, MachineReadings Readings, TimeSpan Lease)> ReadMachineAsync(CancellationToken cancellation) =>
+        Task.FromResult((Self, Readings, TimeSpan.FromMilliseconds(700)));
 
     private LocalFacts Facts() => new()
     {

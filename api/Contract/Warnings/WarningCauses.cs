@@ -1,0 +1,29 @@
+namespace Cluster.Api.Contract;
+
+/// <summary>The values of <see cref="WarningDocument.Cause"/>.</summary>
+public static class WarningCauses
+{
+    /// <summary>The lease was renewed with a quarter of it left, or less.</summary>
+    public const string LateRenewals = "late-renewals";
+
+    /// <summary>The daemon was paused for half a lease, or longer.</summary>
+    public const string Paused = "paused";
+
+    /// <summary>The heartbeat thread has no real-time priority.</summary>
+    public const string NoRealtime = "no-realtime";
+
+    /// <summary>Less than 10 % of the data folder's file system is free.</summary>
+    public const string DiskSpace = "disk-space";
+
+    /// <summary>More than 1 % of the log's syncs took over 100 ms.</summary>
+    public const string SlowWrites = "slow-writes";
+
+    /// <summary>The certificate for peer links expires within 21 days.</summary>
+    public const string PeerCertificate = "peer-certificate";
+
+    /// <summary>The API's certificate expires within 21 days, or has expired.</summary>
+    public const string ApiCertificate = "api-certificate";
+
+    /// <summary>Links to peers are neither encrypted nor authenticated.</summary>
+    public const string PlainLinks = "plain-links";
+}
