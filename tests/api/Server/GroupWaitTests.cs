@@ -9,6 +9,10 @@ namespace Cluster.Api.Server.Tests;
 
 public sealed class GroupWaitTests
 {
+    [Fact]
+    public void A_wait_for_quorum_has_the_text_that_a_released_clusterctl_matches() =>
+        Assert.Equal("quorum", new Membership.GroupWait(GroupWaitKinds.Quorum).Text);
+
     [Theory]
     [InlineData(GroupWaitKinds.Quorum, "quorum", "continues by itself")]
     [InlineData(GroupWaitKinds.AllNodes, "all-nodes", "continues by itself")]
