@@ -61,7 +61,8 @@ internal sealed class Examiner(ApiClient api, Func<string, ApiClient> connect)
     {
         try
         {
-            var (list, _) = await client.GetAsync("/v1/warnings", ApiJson.Default.WarningList, cancellation).ConfigureAwait(false);
+            (WarningList list, _) =
+                await client.GetAsync("/v1/warnings", ApiJson.Default.WarningList, cancellation).ConfigureAwait(false);
             return list.Warnings;
         }
         catch (CliException error) when (error.Code == ExitCode.Refused)

@@ -123,8 +123,8 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
         ChangedAt = DocumentMap.OptionalTime(record.ChangedAtUnixMs),
     };
 
-    private static GroupDocument Group(GroupRecord record, ClusterNode node, MonotonicTime now) =>
-        Group(record, node, [.. node.WaitsOf(record, now).Select(wait => new GroupWaitDocument(wait.Kind, wait.Text, wait.Node))]);
+    private static GroupDocument Group(GroupRecord record, ClusterNode node, MonotonicTime now) => Group(
+        record, node, [.. node.WaitsOf(record, now).Select(wait => new GroupWaitDocument(wait.Kind, wait.Text, wait.Node))]);
 
     private static GroupDocument Group(GroupRecord record, ClusterNode node, GroupWaitDocument[] waits) => new()
     {

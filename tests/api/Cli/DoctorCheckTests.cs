@@ -30,7 +30,8 @@ public sealed class DoctorCheckTests
     [InlineData("""cluster_stall_worst_seconds{where="gc"} 0.36""", "warning: n1 was paused for 360 ms once since its start (garbage collection); a lease lasts 700 ms")]
     [InlineData("""cluster_stall_worst_seconds{where="log"} 3""", "")]
     [InlineData("cluster_pulse_realtime 0", "notice: heartbeats of n1 have no real-time priority: a busy machine can delay them")]
-    public async Task Clocks_and_stalls(string metrics, string expected) => Assert.Equal(expected, Told(Judgements.For("clock", await OfAsync(metrics))));
+    public async Task Clocks_and_stalls(string metrics, string expected) =>
+        Assert.Equal(expected, Told(Judgements.For("clock", await OfAsync(metrics))));
 
     [Theory]
     [InlineData("cluster_log_trouble 1", "serious: n1 can't prepare or delete log files: the daemon's log names the error")]
@@ -44,7 +45,8 @@ public sealed class DoctorCheckTests
         cluster_log_sync_duration_seconds_bucket{le="0.1"} 9
         cluster_log_sync_duration_seconds_count 10
         """, "")]
-    public async Task Disks(string metrics, string expected) => Assert.Equal(expected, Told(Judgements.For("disk", await OfAsync(metrics))));
+    public async Task Disks(string metrics, string expected) =>
+        Assert.Equal(expected, Told(Judgements.For("disk", await OfAsync(metrics))));
 
     [Theory]
     [InlineData("cluster_peer_certificate_remaining_seconds 8640000", "")]
@@ -52,7 +54,8 @@ public sealed class DoctorCheckTests
     [InlineData("cluster_peer_certificate_remaining_seconds 864000", "warning: the certificate of n1 expires in 10.0 days")]
     [InlineData("cluster_peer_certificate_remaining_seconds 86400", "serious: the certificate of n1 expires in 1.0 days")]
     [InlineData("cluster_peer_certificate_remaining_seconds -5", "serious: the certificate of n1 has expired: since 2026-05-01 09:59:55Z, a link that breaks does not come back")]
-    public async Task Certificates(string metrics, string expected) => Assert.Equal(expected, Told(Judgements.For("certificates", await OfAsync(metrics))));
+    public async Task Certificates(string metrics, string expected) =>
+        Assert.Equal(expected, Told(Judgements.For("certificates", await OfAsync(metrics))));
 
     [Theory]
     [InlineData(100, "")]

@@ -50,7 +50,8 @@ public sealed class BlameTests
 
         Assert.Equal(["n2"], Expelled);
         Assert.Equal(GroupPhase.Stopped, Group.Phase);
-        Assert.Contains("expelled: it hung", Assert.Single(GroupWaits.Of(Group, _driver.Node.State)).Text, StringComparison.Ordinal);
+        Assert.Contains(
+            "expelled: it hung", Assert.Single(GroupWaits.Of(Group, _driver.Node.State)).Text, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -28,7 +28,8 @@ public sealed class ExpellingTests
         Assert.Equal([$"stop g2 [{_late}]"], _driver.TakeEvents());
         Assert.Equal(GroupPhase.Stopped, Group.Phase);
         Assert.Equal(
-            [$"end of process 22 on n2 (member {_late}, expelled: it did not acknowledge in time) or fencing of n2"], GroupWaits.Of(Group, _driver.State).Select(wait => wait.Text));
+            [$"end of process 22 on n2 (member {_late}, expelled: it did not acknowledge in time) or fencing of n2"],
+            GroupWaits.Of(Group, _driver.State).Select(wait => wait.Text));
     }
 
     [Theory]

@@ -41,7 +41,9 @@ public class GroupTests
         Assert.Equal(["down n3 i3", "stop g2 [5]", "opened f6 n3 reboot"], _driver.TakeEvents());
         GroupRecord group = _driver.State.FindGroup("locks")!;
         Assert.Equal(GroupPhase.Stopped, group.Phase);
-        Assert.Equal(["fencing of n3 (requires at least confirmed-by-human; no attempt yet)"], GroupWaits.Of(group, _driver.State).Select(wait => wait.Text));
+        Assert.Equal(
+            ["fencing of n3 (requires at least confirmed-by-human; no attempt yet)"],
+            GroupWaits.Of(group, _driver.State).Select(wait => wait.Text));
 
         _driver.Start(6, 1, executor: 1);
         _driver.End(6, 1, succeeded: true, Evidence.ObservedOff);
@@ -171,7 +173,9 @@ public class GroupTests
         _driver.JoinGroup(2, 22);
 
         Assert.Equal(OutcomeCode.Stale, _driver.Ack(1, first).Code);
-        Assert.Equal(["ack of n1 (member 4)", "ack of n2 (member 5)"], GroupWaits.Of(_driver.State.FindGroup("locks")!, _driver.State).Select(wait => wait.Text));
+        Assert.Equal(
+            ["ack of n1 (member 4)", "ack of n2 (member 5)"],
+            GroupWaits.Of(_driver.State.FindGroup("locks")!, _driver.State).Select(wait => wait.Text));
     }
 
     [Theory]
