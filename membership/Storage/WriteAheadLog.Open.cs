@@ -106,13 +106,7 @@ public sealed partial class WriteAheadLog
         try
         {
             byte[] image = replay.Image.Bytes;
-            int unproven = replay.UnprovenFrom;
-            if (Mutants.IsOn(mutations, StorageMutations.EndNotSettled))
-            {
-                unproven = replay.End;
-            }
-
-            file.Write(unproven, image.AsSpan(unproven, replay.End - unproven));
+            RewriteUnproven(file, replay, mutations);
             SegmentPreparer.Zero(file, replay.End, replay.Image.Used);
             SegmentPreparer.Zero(file, Math.Max(file.Length, replay.End), image.Length);
             file.Sync();
@@ -121,5 +115,15 @@ public sealed partial class WriteAheadLog
         {
             throw new LogFailedException("rewriting the end of the log at start", e);
         }
+    }
+
+    private static void RewriteUnproven(IDurableFile file, LogReplay replay, StorageMutations mutations)
+    {
+        if (Mutants.IsOn(mutations, StorageMutations.EndNotSettled))
+        {
+            return;
+        }
+
+        file.Write(replay.UnprovenFrom, replay.Image.Bytes.AsSpan(replay.UnprovenFrom..replay.End));
     }
 }
