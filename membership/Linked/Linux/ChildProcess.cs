@@ -135,7 +135,7 @@ internal sealed class ChildProcess : IDisposable
 
     private void SignalGroup(int signal)
     {
-        if (Libc.kill(-Id, signal) != 0)
+        if (Libc.kill(-Id, signal) != 0 && !_process.HasExited)
         {
             _ = Libc.kill(Id, signal); // It leads no group yet, or there is no launcher.
         }

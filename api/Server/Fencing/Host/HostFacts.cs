@@ -1,6 +1,6 @@
 using System.ComponentModel;
-using System.Diagnostics;
 using Cluster.Fencing.PoisonPill;
+using Cluster.Linux;
 
 namespace Cluster.Api.Server.Fencing;
 
@@ -60,22 +60,12 @@ internal sealed record HostFacts
     internal static async Task<string?> OutputOfAsync(string program, string[] arguments, CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(s_timeout);
-        using var process = new Process { StartInfo = new(program, arguments) { RedirectStandardOutput = true } };
         try
         {
-            process.Start();
-            string output = await process.StandardOutput.ReadToEndAsync(limit.Token).ConfigureAwait(false);
-            await process.WaitForExitAsync(limit.Token).ConfigureAwait(false);
-            return process.ExitCode == 0 ? output : null;
+            return await ChildProcess.RunAsync(new(program, arguments), "", s_timeout, killTree: false, cancellation)
+                .ConfigureAwait(false) is (0, string output, _) ? output : null;
         }
-        catch (OperationCanceledException)
-        {
-            process.Kill();
-            return null;
-        }
-        catch (Win32Exception)
+        catch (Exception error) when (error is OperationCanceledException or Win32Exception)
         {
             return null;
         }
