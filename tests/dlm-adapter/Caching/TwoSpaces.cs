@@ -4,7 +4,8 @@ using Cluster.Locks.Tests.Support;
 namespace Cluster.Locks.UserSpace.Tests;
 
 /// <summary>One lock space on two nodes, through either manager.</summary>
-internal sealed record TwoSpaces(ILockSpace Own, ILockSpace Other, ScriptedNode OwnNode, IAsyncDisposable Nodes) : IAsyncDisposable
+internal sealed record TwoSpaces(ILockSpace Own, ILockSpace Other, ScriptedNode OwnNode, IAsyncDisposable Nodes)
+    : IAsyncDisposable
 {
     public static async Task<TwoSpaces> StartAsync(bool lockd)
     {

@@ -91,7 +91,7 @@ public sealed class FirstUseTests : IAsyncDisposable
     [Fact]
     public async Task Settings_differ_by_space_and_a_mismatch_ends_only_that_space()
     {
-        await _lockds.StartAsync(settings => settings with { Spaces = ["wide"] });
+        await _lockds.StartAsync(settings => settings with { Spaces = ["wide"], RequiredEvidence = Evidence.LeaseExpired });
         Evidence? ofWide = null;
         Lockd lockd = await _lockds.StartAsync(settings => settings with
         {

@@ -24,7 +24,7 @@ public sealed class JoinProbeTests
         await Eventually.Ends(cluster[0].Lock("r", LockMode.NL), "the master's lock");
         ulong generation = cluster[0].Space.Status.Generation;
         ScriptedNode node = cluster.Cluster.AddNode("n3");
-        await using TestMember neighbor = await TestMember.JoinAsync(cluster.Cluster, node, "another space");
+        await using TestMember neighbor = await TestMember.JoinAsync(cluster.Cluster, node, "another-space");
         using Socket socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         if (listener == "silent")
