@@ -84,7 +84,7 @@ public sealed class MutantTests
             mutant.Rules.SequenceEqual(mutant.Promises) ? "" : $" {string.Join(", ", mutant.Rules)}";
     }
 
-    private static SeedResult Catch(string name)
+    internal static SeedResult Catch(string name)
     {
         ulong recorded = MutantSeeds.OfRepository().Seeds.GetValueOrDefault(name, 1UL);
         SeedResult? caught = MutantHunt.Run(Mutant.Find(name)!, recorded, MaxTries, Environment.ProcessorCount);

@@ -10,8 +10,11 @@ internal sealed partial record Mutant
     /// <summary>The lock core's host starts a generation of its own as soon as a member has departed.</summary>
     public bool RecoversBeforeStart { get; init; }
 
+    /// <summary>The lock core's host ignores renewals of the node's lease.</summary>
+    public bool KeepsFirstLease { get; init; }
+
     /// <summary>Only the seeds from <see cref="SeedRun.FirstWithLocks"/> on show it.</summary>
-    public bool NeedsLocks => RecoversBeforeStart || Locks != LockSpaceMutations.None;
+    public bool NeedsLocks => RecoversBeforeStart || KeepsFirstLease || Locks != LockSpaceMutations.None;
 
     private static IEnumerable<Mutant> OfLocks() =>
     [
@@ -28,9 +31,9 @@ internal sealed partial record Mutant
         {
             Locks = LockSpaceMutations.ForgetGenerationInTokens,
         },
-        new("lock-message-not-repeated", "L2", "never sends a lost lock message again")
+        new("lock-lease-not-renewed", "L2", "never hands a renewed lease to the lock core")
         {
-            Locks = LockSpaceMutations.NeverRetransmit,
+            KeepsFirstLease = true,
             Symptom = "lock requests are not granted",
         },
     ];

@@ -1,5 +1,6 @@
 using Cluster.Consensus;
 using Cluster.Locks;
+using Cluster.Locks.Hosting;
 using Cluster.Locks.Mastering;
 using Cluster.Locks.Mastering.Wire;
 using Cluster.Membership;
@@ -20,6 +21,7 @@ internal sealed class LockMember
 
     private readonly World _world;
     private readonly LockSpaceChecker _space;
+    private readonly UserLocks _users;
     private readonly SortedSet<MemberId> _disconnected = [];
     private MonotonicTime _leaseGiven = MonotonicTime.DistantPast;
     private MonotonicTime _reportAt;
@@ -31,7 +33,8 @@ internal sealed class LockMember
         _reportAt = process.Machine.Clock.Now + s_reportInterval;
         Process = process;
         Core = new LockSpaceCore(OptionsOf(world, process));
-        Users = new LockWorkload(Core, _space, world.Stream($"users of {process.Endpoint}"));
+        _users = new UserLocks(Core, new HostCounters([])) { KeepsOrphans = process.Group != world.Plan.Groups[0] };
+        Workload = new LockWorkload(this, _users, _space, world.Stream($"users of {process.Endpoint}"));
         _space.Joined(this);
     }
 
@@ -39,12 +42,16 @@ internal sealed class LockMember
 
     public LockSpaceCore Core { get; }
 
-    public LockWorkload Users { get; }
+    public LockWorkload Workload { get; }
+
+    public bool HoldsLease => Machine.Clock.Now < Process.LeaseDeadline;
 
     /// <summary>The locks that it mastered when it ended.</summary>
     public IReadOnlyList<LockId> MasteredAtEnd { get; private set; } = [];
 
     private Machine Machine => Process.Machine;
+
+    public bool Holds(LockId id) => !_users.IsEnded && _users.Find(id) is { IsHeld: true };
 
     public void Follow(ClusterEvent change)
     {
@@ -66,16 +73,18 @@ internal sealed class LockMember
     /// <summary>A user acts, the timer fires, and once a second the member reports to its daemon.</summary>
     public void Tick(Daemon daemon)
     {
-        if (_space.Includes(this))
+        if (!_users.IsEnded && _space.Includes(this))
         {
-            Step(Users.Act);
+            Workload.Act();
         }
 
-        if (Core.NextTick <= Machine.Clock.Now)
+        Step(now =>
         {
-            Step(Core.Tick);
-        }
-
+            if (Core.NextTick <= now)
+            {
+                Core.Tick(now);
+            }
+        });
         if (Machine.Clock.Now >= _reportAt)
         {
             _reportAt = Machine.Clock.Now + s_reportInterval;
@@ -91,10 +100,35 @@ internal sealed class LockMember
             return false;
         }
 
-        MasteredAtEnd = [.. LockWorkload.Resources.Select(ResourceName.Create).SelectMany(Core.LocksOn).Select(each => each.Id)];
-        Core.End("its process gives up its locks");
+        MasteredAtEnd = [.. LockWorkload.Resources.SelectMany(Core.LocksOn).Select(each => each.Id)];
+        _users.End("its process ends");
+        Core.End("its process ends");
         Core.Effects.Clear();
-        return Users.HoldsAny;
+        return Workload.HoldsAny;
+    }
+
+    /// <summary>Gives the core the node's lease and one input, and carries out the effects.</summary>
+    public void Step(Action<MonotonicTime> input)
+    {
+        if (Core.State == LockSpaceState.Ended)
+        {
+            return;
+        }
+
+        MonotonicTime now = Machine.Clock.Now;
+        _users.BeginStep(now);
+        if (HoldsLease && Process.LeaseDeadline > _leaseGiven)
+        {
+            _leaseGiven = Process.LeaseDeadline;
+            Core.SetLease(_leaseGiven, now);
+            if (_world.Mutant.KeepsFirstLease)
+            {
+                _leaseGiven = MonotonicTime.DistantFuture;
+            }
+        }
+
+        input(now);
+        CarryOut();
     }
 
     // The product's timeouts, except that resources idle out and trees move within the seconds that a world lasts.
@@ -135,25 +169,6 @@ internal sealed class LockMember
         daemon.Input(now => daemon.Core.MemberReported(report, now));
     }
 
-    private void Step(Action<MonotonicTime> input)
-    {
-        if (Core.State == LockSpaceState.Ended)
-        {
-            return;
-        }
-
-        MonotonicTime now = Machine.Clock.Now;
-        if (now < Process.LeaseDeadline && Process.LeaseDeadline > _leaseGiven)
-        {
-            _leaseGiven = Process.LeaseDeadline;
-            Core.SetLease(_leaseGiven, now);
-            CarryOut();
-        }
-
-        input(now);
-        CarryOut();
-    }
-
     private void CarryOut()
     {
         LockSpaceEffects effects = Core.Effects;
@@ -162,7 +177,7 @@ internal sealed class LockMember
             return;
         }
 
-        _space.Observe(this, effects);
+        _users.Reports.Deliver();
         effects.Messages.ForEach(Send);
         Generation[] recovered = [.. effects.Recovered];
         effects.Clear();
@@ -176,6 +191,7 @@ internal sealed class LockMember
     private void Send(OutgoingMessage outgoing)
     {
         MemberId to = outgoing.To;
+        _space.Sending(this, to, outgoing.Message);
         if (_space.Find(to) is not { Process.Alive: true } peer || !_world.LockLinks.Carries(Machine, peer.Machine))
         {
             _disconnected.Add(to);

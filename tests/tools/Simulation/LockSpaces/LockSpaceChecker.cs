@@ -31,6 +31,8 @@ internal sealed class LockSpaceChecker(World world, string group) : Checker(worl
     /// <summary>The cluster has recovered, and the users make their last requests.</summary>
     public bool IsFinishing { get; private set; }
 
+    public IEnumerable<LockMember> Members => _members.Values;
+
     public int Grants => Ledger.Granted;
 
     public int BlockingNotices { get; private set; }
@@ -54,57 +56,30 @@ internal sealed class LockSpaceChecker(World world, string group) : Checker(worl
         else if (first && clusterEvent.GroupStart?.Group == group)
         {
             _departing.ForEach(Ledger.Departed);
-            RemasteredLocks += _departing.Sum(id => Find(id)?.MasteredAtEnd.Count(held => Ledger.Find(held) is not null) ?? 0);
+            RemasteredLocks += _departing.SelectMany(id => Find(id)?.MasteredAtEnd ?? [])
+                .Count(held => Find(held.Owner)?.Holds(held) == true);
             _departed.UnionWith(_departing);
             _departing.Clear();
         }
     }
 
-    public void Observe(LockMember member, LockSpaceEffects effects)
+    public void Sending(LockMember member, MemberId to, LockMessage message)
     {
-        foreach ((MemberId to, LockMessage message) in effects.Messages)
+        // A retransmission needs no lease.
+        if (message.Body is LockMessageBody.Completed { Status: LockStatus.Granted }
+            && message.Sequence > _lastSent.GetValueOrDefault((member.Core.Self, to)))
         {
-            // A retransmission needs no lease.
-            if (message.Body is LockMessageBody.Completed { Status: LockStatus.Granted }
-                && message.Sequence > _lastSent.GetValueOrDefault((member.Core.Self, to)))
-            {
-                _lastSent[(member.Core.Self, to)] = message.Sequence;
-                RequireLease(member);
-            }
-        }
-
-        foreach (LockCompletion completion in effects.Completions)
-        {
-            Complete(member, completion);
-        }
-
-        if (Includes(member))
-        {
-            BlockingNotices += effects.BlockingNotices.Count;
-            effects.BlockingNotices.ForEach(Ledger.Noticed);
+            _lastSent[(member.Core.Self, to)] = message.Sequence;
+            RequireLease(member);
         }
     }
 
-    /// <summary>L2: has the users finish. Returns what still waits, or null when all were served and no lock is left.</summary>
-    public string? Finish()
-    {
-        IsFinishing = true;
-        string[] waiting =
-        [
-            .. _members.Values.Where(Includes)
-                .Where(each => !each.Users.IsDone || each.Core.Counters is not { LocalLocks: 0, MasteredLocks: 0, Deferred: 0 })
-                .Select(each => $"{each.Process.Endpoint} is {each.Core.State} with [{each.Users}]"),
-        ];
-        return waiting.Length == 0 ? null : $"lock requests are not granted: {string.Join("; ", waiting)}";
-    }
-
-    private void Complete(LockMember member, LockCompletion completion)
+    public void Completed(LockMember member, UserLock entry, LockCompletion completion)
     {
         World.Trace.Mix(completion.Token.Value);
         World.Trace.Line(
             member.Process.Machine.Number,
-            $"{group}/{Ledger.Find(completion.Id)?.Resource} {completion.Id}: "
-            + $"{completion.Status} {completion.Mode} {completion.Token}");
+            $"{group}/{entry.Resource} {entry.Id}: {completion.Status} {completion.Mode} {completion.Token}");
         if (completion.Status == LockStatus.Granted)
         {
             RequireLease(member);
@@ -116,9 +91,32 @@ internal sealed class LockSpaceChecker(World world, string group) : Checker(worl
         }
     }
 
+    public void Noticed(LockMember member, BlockingNotice notice)
+    {
+        if (Includes(member))
+        {
+            BlockingNotices++;
+            Ledger.Noticed(notice);
+        }
+    }
+
+    /// <summary>L2: has the users finish. Returns what still waits, or null when all were served and no lock is left.</summary>
+    public string? Finish()
+    {
+        IsFinishing = true;
+        string[] waiting =
+        [
+            .. Members.Where(Includes)
+                .Where(each => !each.Workload.IsDone
+                    || each.Core.Counters is not { LocalLocks: 0, MasteredLocks: 0, Deferred: 0 })
+                .Select(each => $"{each.Process.Endpoint} is {each.Core.State} with [{each.Workload}]"),
+        ];
+        return waiting.Length == 0 ? null : $"lock requests are not granted: {string.Join("; ", waiting)}";
+    }
+
     private void RequireLease(LockMember member)
     {
-        if (member.Process.Machine.Clock.Now >= member.Process.LeaseDeadline || !Includes(member))
+        if (!member.HoldsLease || !Includes(member))
         {
             Fail($"{member.Process.Endpoint} grants a lock {(Includes(member) ? "without a lease" : "after it has departed")}");
         }

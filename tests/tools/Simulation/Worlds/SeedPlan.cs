@@ -30,10 +30,11 @@ internal sealed class SeedPlan
             92 => SeedClass.MemberSwarm,
             76 => SeedClass.Restarts,
 
-            // Real lock managers meet their own faults more often.
+            // Real lock managers meet their own faults more often. Hundreds of nodes without one would only cost time.
             _ when HasLocks && seed % 8 == 1 => SeedClass.MemberSwarm,
             _ when HasLocks && seed % 16 == 3 => SeedClass.MemberFaults,
             _ when HasLocks && seed % 32 == 11 => SeedClass.Restarts,
+            _ when HasLocks && Class == SeedClass.Many => SeedClass.Swarm,
             _ => Class,
         };
 
