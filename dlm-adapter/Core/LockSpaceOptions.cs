@@ -1,4 +1,3 @@
-using System.Text;
 using Cluster.Membership;
 
 namespace Cluster.Locks.Mastering;
@@ -6,10 +5,6 @@ namespace Cluster.Locks.Mastering;
 /// <summary>The settings of one member of one lock space.</summary>
 public sealed record LockSpaceOptions
 {
-    // Numbers, and not printed: a record that compares or prints an enum keeps its names in a NativeAOT program.
-    private readonly int _mutations;
-    private readonly int _rangeMutations;
-
     /// <summary>This member's stay in the group.</summary>
     public required MemberId Self { get; init; }
 
@@ -82,10 +77,10 @@ public sealed record LockSpaceOptions
     public bool NotifiesHolders { get; init; } = true;
 
     /// <summary>Deliberate faults, for canaries only.</summary>
-    public LockSpaceMutations Mutations { get => (LockSpaceMutations)_mutations; init => _mutations = (int)value; }
+    public LockSpaceMutations Mutations { get; init; }
 
     /// <summary>Deliberate faults in range locks, for tests only.</summary>
-    public RangeMutations RangeMutations { get => (RangeMutations)_rangeMutations; init => _rangeMutations = (int)value; }
+    public RangeMutations RangeMutations { get; init; }
 
     /// <exception cref="ArgumentException">An option is out of its bounds.</exception>
     internal static void Check(LockSpaceOptions options)
@@ -127,17 +122,5 @@ public sealed record LockSpaceOptions
         }
 
         WaitTerms.CheckInterval(options.DeadlockInterval);
-    }
-
-    private bool PrintMembers(StringBuilder builder)
-    {
-        string text = $"Self = {Self}, Policy = {Policy}, Weight = {Weight}, Abilities = {Abilities}, Moving = {Moving}, "
-            + $"IdleResource = {IdleResource}, RetransmitAfter = {RetransmitAfter}, "
-            + $"AcknowledgeAfter = {AcknowledgeAfter}, MaxEarlyMessages = {MaxEarlyMessages}, "
-            + $"MaxUnacknowledged = {MaxUnacknowledged}, LocksAtHand = {LocksAtHand}, BatchSize = {BatchSize}, "
-            + $"ValueBlockSize = {ValueBlockSize}, DeadlockInterval = {DeadlockInterval}, "
-            + $"JoinsFamilies = {JoinsFamilies}, NotifiesHolders = {NotifiesHolders}";
-        builder.Append(text);
-        return true;
     }
 }

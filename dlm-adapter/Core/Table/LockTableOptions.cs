@@ -1,14 +1,8 @@
-using System.Text;
-
 namespace Cluster.Locks;
 
 /// <summary>What is fixed for all locks of one lock space. All its members must have the same.</summary>
 public sealed record LockTableOptions
 {
-    // Numbers, and not printed: a record that compares or prints an enum keeps its names in a NativeAOT program.
-    private readonly int _mutations;
-    private readonly int _rangeMutations;
-
     /// <summary>The largest value block, in bytes.</summary>
     public const int MaxValueBlockSize = 256;
 
@@ -25,10 +19,10 @@ public sealed record LockTableOptions
     public bool JoinsFamilies { get; init; }
 
     /// <summary>Deliberate mistakes, for canaries only.</summary>
-    public LockTableMutations Mutations { get => (LockTableMutations)_mutations; init => _mutations = (int)value; }
+    public LockTableMutations Mutations { get; init; }
 
     /// <summary>Deliberate faults in range locks, for tests only.</summary>
-    public RangeMutations RangeMutations { get => (RangeMutations)_rangeMutations; init => _rangeMutations = (int)value; }
+    public RangeMutations RangeMutations { get; init; }
 
     internal void Check()
     {
@@ -47,13 +41,5 @@ public sealed record LockTableOptions
         {
             throw new ArgumentException($"MaxLocks is {MaxLocks}, but it must be at least 1");
         }
-    }
-
-    private bool PrintMembers(StringBuilder builder)
-    {
-        string text = $"ValueBlockSize = {ValueBlockSize}, MaxDepth = {MaxDepth}, MaxLocks = {MaxLocks}, "
-            + $"JoinsFamilies = {JoinsFamilies}";
-        builder.Append(text);
-        return true;
     }
 }
