@@ -31,7 +31,7 @@ internal sealed class FenceSupervisor(
     private FenceGovernor? _governor;
 
     /// <summary>Takes orders before they are committed: only for the mistake that does so.</summary>
-    public List<FenceOrder>? Ahead { get; init; }
+    public List<FenceOrder>? Ahead { get; set; }
 
     private FenceGovernor Governor => _governor ??= new FenceGovernor(self, options, settings, state, log, guard, standoff);
 

@@ -101,10 +101,12 @@ public sealed partial class ClusterNode
         QuorumGuard guard = new(duties, _settings, State);
         _supervisor = new FenceSupervisor(
             options.Self, options, _settings, State, duties, _grantor, _assembly, _standoff, planner, guard, _lateUnfencing,
-            _lateSwitchOffs)
+            _lateSwitchOffs);
+        if (Mutants.IsOn(options.Mutations, MembershipMutations.ActBeforeCommit))
         {
-            Ahead = Effects.FenceOrders,
-        };
+            _supervisor.Ahead = Effects.FenceOrders;
+        }
+
         _features = new FeatureSteward(options, _settings, State, duties, _grantor);
         _groups = new GroupSupervisor(
             State, _grantor, new MemberPenalties(options.Self, State, _settings, duties, options.Mutations), options.Mutations);
