@@ -49,7 +49,11 @@ public sealed class StallTests
     public async Task No_lease_is_lost_while_the_garbage_collector_runs_again_and_again()
     {
         await using TestCluster cluster = await StartAsync();
-        await DropRealTimePriorityAsync();
+        if (cluster[1].Runtime.IsPulseRealtime)
+        {
+            await DropRealTimePriorityAsync();
+        }
+
         byte[][] live = [.. Enumerable.Range(0, 20_000).Select(_ => new byte[1000])];
         int collections = GC.CollectionCount(2);
         Watch watch = await Watched(cluster, watching =>
