@@ -61,9 +61,6 @@ public sealed partial class ClusterState
     /// </summary>
     public int VotesNeeded => _voters.VotesNeeded;
 
-    /// <summary>What the votes of nodes that are up count together.</summary>
-    public int VotesUp => _voters.VotesUp;
-
     /// <summary>
     /// A majority where every node has one vote: what counts before <see cref="FeatureLevels.Membership"/>. See
     /// <see cref="VotesNeeded"/>.
@@ -116,9 +113,6 @@ public sealed partial class ClusterState
 
     /// <summary>What members report of the ways to fence a node, ordered by device and reporter.</summary>
     public IEnumerable<PathRecord> PathsTo(NodeId target) => _devices.PathsTo(target);
-
-    /// <summary>What one member has last reported of one path; null for nothing that counts any more.</summary>
-    public PathRecord? FindPath(string device, NodeId target, NodeId reporter) => _devices.FindPath(device, target, reporter);
 
     /// <summary>All groups, ordered by name.</summary>
     public IReadOnlyCollection<GroupRecord> Groups => _groups.All;

@@ -49,9 +49,6 @@ internal static class AgentCatalog
     .SelectMany(row => row.Names.Split(' ').Select(name => KeyValuePair.Create(Prefix + name, row.Traits)))
     .ToFrozenDictionary(StringComparer.Ordinal);
 
-    /// <summary>The names of all classified agents.</summary>
-    public static IReadOnlyCollection<string> Names => Agents.Keys;
-
     /// <summary>
     /// The traits of a program, by its file name, the file that it links to and the name in its metadata; null if none is known.
     /// If the names disagree, the one that promises least counts.

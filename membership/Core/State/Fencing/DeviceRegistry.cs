@@ -27,8 +27,6 @@ internal sealed class DeviceRegistry
 
     public IEnumerable<PathRecord> PathsTo(NodeId target) => _paths.About(target);
 
-    public PathRecord? FindPath(string device, NodeId target, NodeId reporter) => _paths.Find(device, target, reporter);
-
     public CommandOutcome Configure(DeviceConfigure change)
     {
         if (change.Device is not { } device || change.Who.Length == 0)

@@ -12,8 +12,6 @@ internal sealed class VoterTable(StateContext context, NodeTable nodes)
 
     public int VotesNeeded => (VotesTotal / 2) + 1;
 
-    public int VotesUp => VotesWhere(node => nodes.Find(node)?.State == NodeLifeState.Up);
-
     public int Majority => (nodes.All.Count / 2) + 1;
 
     public int VotesOf(NodeId node) => Configuration.VotesOf(node);
