@@ -71,21 +71,6 @@ public sealed class PowerSwitch(string nodeFolder)
     /// <summary>Kills the node's processes at this instant: <see cref="Off"/> asks the script, which takes a while.</summary>
     public void Kill() => Signal(Libc.SIGKILL);
 
-    /// <summary>Kills one program of the node at this instant; its boot script starts it again, as an init system would.</summary>
-    /// <returns>False when it does not run.</returns>
-    public bool KillProgram(string name)
-    {
-        foreach (int process in ProcessesOf(Group, name))
-        {
-            return Libc.kill(process, Libc.SIGKILL) == 0;
-        }
-
-        return false;
-    }
-
-    /// <summary>Whether any process lives that belongs to a boot's <see cref="Group"/>: read off the processes themselves.</summary>
-    public static bool IsAlive(int group) => ProcessesOf(group, name: null).Any();
-
     /// <summary>Hangs the machine: every process of the node stops where it is.</summary>
     public void Hang() => Signal(Libc.SIGSTOP);
 
@@ -109,19 +94,6 @@ public sealed class PowerSwitch(string nodeFolder)
         if (Libc.kill(-Group, signal) != 0 && !(mayBeOff && Marshal.GetLastPInvokeError() == Libc.ESRCH))
         {
             throw new InvalidOperationException($"no process of the node in {nodeFolder} could be signalled: errno {Marshal.GetLastPInvokeError()}");
-        }
-    }
-
-    /// <summary>The living processes of a group, all of them or those of one program; zombies are dead.</summary>
-    private static IEnumerable<int> ProcessesOf(int group, string? name)
-    {
-        foreach (string folder in Directory.EnumerateDirectories("/proc").Where(path => char.IsAsciiDigit(Path.GetFileName(path)[0])))
-        {
-            if (ProcessStat.TryRead(folder) is { State: not ('Z' or 'X') } stat
-                && stat.Group == group && (name is null || stat.Name == name))
-            {
-                yield return int.Parse(Path.GetFileName(folder), CultureInfo.InvariantCulture);
-            }
         }
     }
 

@@ -100,7 +100,7 @@ internal sealed class FenceRound(RunningCluster cluster, Random random)
             {
                 if (_lost.TryGetValue(node.Name, out Lost? lost) && node.Incarnation == lost.Incarnation && node.Evidence == Evidence.ObservedOff)
                 {
-                    Promise.Kept(!PowerSwitch.IsAlive(lost.Group), $"life {lost.Incarnation} of {node.Name} counts as observed off, and its processes live: {Story}");
+                    Promise.Kept(!NodeProcesses.IsAlive(lost.Group), $"life {lost.Incarnation} of {node.Name} counts as observed off, and its processes live: {Story}");
                 }
             }
 

@@ -31,7 +31,7 @@ internal sealed class Handover(Guest holder, GuestLock[] held, GuestLock[] waite
     public Task AfterPowerOffAsync() => Task.WhenAll(waiters.Select(async waiter =>
     {
         await waiter.GrantedAsync(Cancellation);
-        Promise.Kept(!PowerSwitch.IsAlive(_holderProcesses), $"{waiter} was granted while {holder.Name} had power");
+        Promise.Kept(!NodeProcesses.IsAlive(_holderProcesses), $"{waiter} was granted while {holder.Name} had power");
         await waiter.KillAsync(Cancellation);
     }));
 

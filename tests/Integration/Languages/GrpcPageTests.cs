@@ -5,6 +5,7 @@ using Cluster.Consensus;
 using Cluster.Locks;
 using Cluster.Locks.Contract;
 using Cluster.Locks.UserSpace.Client;
+using Cluster.Tests.DevCluster;
 using Cluster.Tests.Support;
 
 namespace Cluster.Integration.Tests.Languages;
