@@ -185,15 +185,5 @@ internal sealed class NodeCertificates
         ExitCode.Refused,
         $"The server is not the cluster that was to be joined: {why}. Nothing was written. Check --server, and where the token or certificate came from.");
 
-    private static string Read(string path)
-    {
-        try
-        {
-            return BoundedFile.ReadText(path, FileLimit.Certificate);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            throw new CertificateException($"{path} can't be read: {error.Message}", error);
-        }
-    }
+    private static string Read(string path) => CertificateFolder.ReadText(path);
 }

@@ -59,15 +59,5 @@ internal sealed record JoinMaterial(string? AuthorityFile, string? AuthorityKeyF
         return authority.Sign(requestPem, node, hosts, CertificateAuthority.DefaultNodeDays, DateTimeOffset.UtcNow);
     }
 
-    private static string Read(string path)
-    {
-        try
-        {
-            return BoundedFile.ReadText(path, FileLimit.Certificate);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            throw new CertificateException($"{path} can't be read: {e.Message}", e);
-        }
-    }
+    private static string Read(string path) => CertificateFolder.ReadText(path);
 }

@@ -14,19 +14,21 @@ public sealed partial class LockTable
 
     /// <summary>A waiter is removed; a converter falls back to the mode it holds. Either completes as Canceled.</summary>
     /// <returns>NotFound, or Busy when <paramref name="operation"/> is not what the lock waits for.</returns>
-    public LockCallResult Cancel(LockId id, uint operation)
+    public LockCallResult Cancel(LockId id, uint operation) => EndWaitOf(id, operation, LockStatus.Canceled);
+
+    private LockCallResult EndWaitOf(LockId id, uint operation, LockStatus status)
     {
-        if (FindOwned(id) is not { } canceled)
+        if (FindOwned(id) is not { } waiter)
         {
             return LockCallResult.NotFound;
         }
 
-        if (canceled.State == TableLockState.Granted || canceled.Operation != operation)
+        if (waiter.State == TableLockState.Granted || waiter.Operation != operation)
         {
             return LockCallResult.Busy;
         }
 
-        EndWait(canceled, LockStatus.Canceled);
+        EndWait(waiter, status);
         return LockCallResult.Accepted;
     }
 

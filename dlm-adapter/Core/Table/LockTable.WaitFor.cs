@@ -47,21 +47,7 @@ public sealed partial class LockTable
     /// to the mode it holds.
     /// </summary>
     /// <returns>NotFound, or Busy when <paramref name="operation"/> is not what the lock waits for.</returns>
-    public LockCallResult BreakDeadlock(LockId id, uint operation)
-    {
-        if (FindOwned(id) is not { } victim)
-        {
-            return LockCallResult.NotFound;
-        }
-
-        if (victim.State == TableLockState.Granted || victim.Operation != operation)
-        {
-            return LockCallResult.Busy;
-        }
-
-        EndWait(victim, LockStatus.Deadlock);
-        return LockCallResult.Accepted;
-    }
+    public LockCallResult BreakDeadlock(LockId id, uint operation) => EndWaitOf(id, operation, LockStatus.Deadlock);
 
     /// <summary>The locks on a resource that is below no other: granted, converting, waiting, each in the order of its queue.</summary>
     public List<(LockId Id, TableLockView View)> LocksOn(ResourceName name)

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Cluster.Client;
 using Cluster.Locks.Hosting;
 using Cluster.Locks.Inspection;
+using Cluster.Locks.LinuxKernel.Kernel;
 using Cluster.Locks.Mastering;
 
 namespace Cluster.Locks.LinuxKernel.Posix;
@@ -26,17 +27,8 @@ internal sealed class PosixInspector(PosixHost host, ILease lease)
         };
     }
 
-    private static LockProcess Describe(int process)
-    {
-        try
-        {
-            return new LockProcess { Id = process, Command = File.ReadAllText($"/proc/{process}/comm").TrimEnd('\n') };
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return new LockProcess { Id = process };
-        }
-    }
+    private static LockProcess Describe(int process) =>
+        new() { Id = process, Command = ProcFs.TryRead($"/proc/{process}/comm")?.TrimEnd('\n') };
 
     private LockMemberReport ReportMember(uint space)
     {

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Cluster.Locks.Inspection;
+using Cluster.Locks.LinuxKernel.Kernel;
 
 namespace Cluster.Locks.LinuxKernel.Reporting;
 
@@ -147,17 +148,7 @@ internal sealed class SpaceInspector(string space, string root, Func<SpaceStatus
         return new LockProcessReport { Processes = other is null ? found : found.Concat(other.Processes).ToDictionary() };
     }
 
-    private string? CommandOf(int process)
-    {
-        try
-        {
-            return File.ReadAllText(Path.Combine(root, $"proc/{process}/comm")).TrimEnd('\n');
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
-    }
+    private string? CommandOf(int process) => ProcFs.TryRead(Path.Combine(root, $"proc/{process}/comm"))?.TrimEnd('\n');
 
     private T? AskPosix<T>(LockQuestion asked, JsonTypeInfo<T> kind)
         where T : class => posix?.Invoke(asked.ToText()) is { } answer ? JsonSerializer.Deserialize(answer, kind) : null;

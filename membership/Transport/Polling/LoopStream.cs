@@ -119,15 +119,7 @@ public sealed class LoopStream : Stream
         if (disposing)
         {
             Loop.Remove(Key, _socket);
-            try
-            {
-                _socket.Shutdown(SocketShutdown.Both); // The peer sees the end even if a forked child shares the socket.
-            }
-            catch (Exception e) when (e is SocketException or ObjectDisposedException)
-            {
-                // It is over already.
-            }
-
+            LinkSocket.ShutDown(_socket); // The peer sees the end even if a forked child shares the socket.
             _socket.Dispose();
             _readable.Set(runsWaiter: false);
         }

@@ -48,18 +48,9 @@ public static class CertificateFolder
     {
         using CertificateAuthority authority = OpenAuthority(authorityFolder);
         using X509Certificate2 issued = authority.Issue(node, hosts, days, now);
-        string certificate = Path.Combine(folder, node + ".crt");
-        string key = Path.Combine(folder, node + ".key");
-        string copy = Path.Combine(folder, AuthorityCertificate);
         string authorityPem = authority.Certificate.ExportCertificatePem() + "\n";
-        Write(folder, () =>
-        {
-            RefuseExisting(key, certificate);
-            PutAuthority(copy, authorityPem);
-            WriteNew(key, KeyOf(issued), Private);
-            WriteNew(certificate, issued.ExportCertificatePem() + "\n", Public);
-        });
-        return certificate;
+        WriteNode(folder, node, KeyOf(issued), issued.ExportCertificatePem() + "\n", authorityPem);
+        return Path.Combine(folder, node + ".crt");
     }
 
     /// <summary>Issues the certificate of somebody who uses the API by the CA in one folder into another, which is made when missing.</summary>
@@ -152,7 +143,9 @@ public static class CertificateFolder
         return key.ExportPkcs8PrivateKeyPem() + "\n";
     }
 
-    private static string ReadText(string path)
+    /// <summary>Reads a PEM file with certificates or a key.</summary>
+    /// <exception cref="CertificateException">It can't be read.</exception>
+    public static string ReadText(string path)
     {
         try
         {

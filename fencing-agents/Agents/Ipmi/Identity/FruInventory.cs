@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Text;
+using Cluster.Fencing.Ipmi.Rmcp;
 
 namespace Cluster.Fencing.Ipmi.Identity;
 
@@ -29,7 +30,7 @@ internal static class FruInventory
     public static IReadOnlyList<int> AreaOffsets(ReadOnlySpan<byte> header)
     {
         var offsets = new List<int>();
-        if (header.Length >= HeaderLength && header[0] == Version && Sum(header[..HeaderLength]) == 0)
+        if (header.Length >= HeaderLength && header[0] == Version && IpmiMessage.Checksum(header[..HeaderLength]) == 0)
         {
             foreach (var area in Areas)
             {
@@ -55,7 +56,7 @@ internal static class FruInventory
     /// <param name="area">Its bytes.</param>
     public static string? Serial(ReadOnlySpan<byte> header, int offset, ReadOnlySpan<byte> area)
     {
-        if (AreaLength(area) is 0 || AreaLength(area) != area.Length || Sum(area) != 0)
+        if (AreaLength(area) is 0 || AreaLength(area) != area.Length || IpmiMessage.Checksum(area) != 0)
         {
             return null;
         }
@@ -133,16 +134,5 @@ internal static class FruInventory
         }
 
         return text.ToString().Trim();
-    }
-
-    private static byte Sum(ReadOnlySpan<byte> bytes)
-    {
-        var sum = 0;
-        foreach (var value in bytes)
-        {
-            sum += value;
-        }
-
-        return (byte)sum;
     }
 }

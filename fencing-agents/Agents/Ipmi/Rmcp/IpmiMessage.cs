@@ -44,7 +44,7 @@ internal static class IpmiMessage
     }
 
     // Two's complement: the bytes and their checksum add up to zero.
-    private static byte Checksum(ReadOnlySpan<byte> bytes)
+    internal static byte Checksum(ReadOnlySpan<byte> bytes)
     {
         var sum = 0;
         foreach (var value in bytes)
