@@ -19,7 +19,8 @@ internal static class DeadlockText
             LockBlocker blocker = edge.Blocker!.Value;
             string how = blocker.Behind == default
                 ? $"held in {blocker.Mode} by"
-                : $"queued behind lock {blocker.Behind.Number} of member {blocker.Behind.Owner.Value}, which is blocked by the {blocker.Mode} of";
+                : $"queued behind lock {blocker.Behind.Number} of member {blocker.Behind.Owner.Value}, "
+                    + $"which is blocked by the {blocker.Mode} of";
             text.Append(i == 0 ? " waits" : ", which waits")
                 .Append($" for {edge.Wanted} on '{edge.Resource}', {how} {NameOf(next, members)}");
         }
@@ -31,6 +32,8 @@ internal static class DeadlockText
     {
         string who = edge.Owner is null ? $"lock {edge.Waiter.Number}" : $"'{edge.Owner}'";
         string? node = members.FirstOrDefault(member => member.Id == edge.Waiter.Owner)?.NodeName;
-        return node is null ? $"{who} of member {edge.Waiter.Owner.Value}" : $"{who} of member {edge.Waiter.Owner.Value} on {node}";
+        return node is null
+            ? $"{who} of member {edge.Waiter.Owner.Value}"
+            : $"{who} of member {edge.Waiter.Owner.Value} on {node}";
     }
 }

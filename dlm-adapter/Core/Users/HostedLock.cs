@@ -52,7 +52,8 @@ internal abstract class HostedLock
     protected internal abstract void OnBlocking(LockMode mode);
 
     /// <summary>A glimpse wants its value. To be answered once, perhaps later; by default it has none.</summary>
-    protected internal virtual void OnGlimpse(Action<Mastering.WriterAnswer> reply) => reply(new(Mastering.WriterOutcome.Answered));
+    protected internal virtual void OnGlimpse(Action<Mastering.WriterAnswer> reply) =>
+        reply(new(Mastering.WriterOutcome.Answered));
 
     /// <summary>The space has ended with this lock in it. The last report.</summary>
     protected internal abstract void OnLost(string reason);

@@ -18,7 +18,9 @@ internal readonly record struct LockGrant(LockMode Mode, FencingToken Token, boo
         init => _valueOrRange = value ?? (_valueOrRange is RangeTerms ? null : _valueOrRange);
     }
 
-    /// <summary>The value block as the holder knows it; none when the newest grant was without <see cref="LockFlags.ValBlk"/>.</summary>
+    /// <summary>
+    /// The value block as the holder knows it; none when the newest grant was without <see cref="LockFlags.ValBlk"/>.
+    /// </summary>
     public ValueContents Value
     {
         get => _valueOrRange is ValueContents contents ? contents : default;

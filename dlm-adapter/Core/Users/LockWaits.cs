@@ -12,10 +12,15 @@ internal sealed class LockWaits(int[] boundsMs)
 
     public long TotalMs { get; private set; }
 
-    /// <summary>When the host's present step began, in milliseconds since nobody cares when. Wraps around after 49 days, which differences survive.</summary>
+    /// <summary>
+    /// When the host's present step began, in milliseconds since nobody cares when. Wraps around after 49 days, which
+    /// differences survive.
+    /// </summary>
     public uint Now { get; private set; }
 
-    /// <summary>A step begins. Its time is good enough for all in it: to ask the clock for each lock would cost more than the lock.</summary>
+    /// <summary>
+    /// A step begins. Its time is good enough for all in it: to ask the clock for each lock would cost more than the lock.
+    /// </summary>
     public void Begin(MonotonicTime now) => Now = (uint)(now.Nanoseconds / 1_000_000);
 
     /// <summary>One was granted that was made at a time.</summary>

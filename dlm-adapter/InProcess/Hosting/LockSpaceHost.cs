@@ -120,7 +120,8 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
     public static async Task<LockSpaceHost> JoinAsync(
         IMembershipClient membership, MemberNetwork network, LockSpaceHostOptions options, CancellationToken cancellation)
     {
-        // A core knows what it can't work with. Found after the join, that would hold up everybody: the others wait for a new member.
+        // A core knows what it can't work with. Found after the join, that would hold up everybody:
+        // the others wait for a new member.
         _ = new LockSpaceCore(OptionsOfCore(options, new MemberId(1)));
         LockSpaceHost? host = null;
         string endpoint = options.Advertise ?? NodeAddresses.ToAdvertise(network.EndPoint, membership.Current);

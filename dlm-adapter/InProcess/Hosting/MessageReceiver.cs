@@ -140,8 +140,8 @@ internal sealed partial class MessageReceiver(LockSpaceHost host, ILogger logger
     [LoggerMessage(
         EventId = 4104,
         Level = LogLevel.Warning,
-        Message = "Lock space {Space}: dropped a message in the name of member {From} from a {Protocol} connection of node {Node} "
-            + "that is not proven to be that member's{Skipped}")]
+        Message = "Lock space {Space}: dropped a message in the name of member {From} from a {Protocol} connection "
+            + "of node {Node} that is not proven to be that member's{Skipped}")]
     private partial void LogWrongSender(string space, ulong from, string protocol, uint node, string skipped);
 
     [LoggerMessage(
