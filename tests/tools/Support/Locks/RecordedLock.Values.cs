@@ -35,8 +35,8 @@ public sealed partial class RecordedLock
     // What a conversion down writes: what was set, or what was there before.
     private (string? Given, bool Invalidates) Leaving(LockMode mode, LockFlags flags)
     {
-        bool writes = ValueBlockRules.OnGrant(_held.Mode, mode) == ValueTransfer.Written;
-        bool uses = _isSet || (flags.HasFlag(LockFlags.ValBlk) && (UsesValue || !writes));
+        bool reads = ValueBlockRules.OnGrant(_held.Mode, mode) == ValueTransfer.Returned;
+        bool uses = _isSet || (flags.HasFlag(LockFlags.ValBlk) && (UsesValue || reads));
         return !uses ? (null, false) : (Text(_held.ValueBlock), UsesValue && !_held.IsValueValid);
     }
 }
