@@ -18,6 +18,7 @@ public sealed class SeedTests
     [InlineData(81063958)] // The same, among seven nodes.
     [InlineData(81072282)] // A founder that missed the bootstrap loses its vote, to be brought in with an empty log.
     [InlineData(81077888)] // A fenced voter that is to get more votes answers, and is then switched off to be removed.
+    [InlineData(SeedRun.FirstWithLocks + 36)] // An order that has timed out switches one of two off while neither is a member.
     public void What_is_rare_and_allowed_is_no_violation(ulong seed)
     {
         SeedResult result = SeedRun.Run(seed, Mutant.None);

@@ -237,7 +237,10 @@ internal sealed class SimulatedPower(World world)
             {
                 bool isLate = attempt.Order.Operation.Value == 0 || !IsWanted(attempt.Order);
                 reached.SwitchOff(bmc, why, IsWanted(attempt.Order));
-                if (world.Plan.Quorum.TwoNode && (attempt.HasExecutorRebooted || (isLate && attempt.OutlivesTargetAtNonMember)))
+                bool strands = attempt.HasExecutorRebooted
+                    || (isLate && attempt.OutlivesTargetAtNonMember)
+                    || (world.Healing && after > deadline && attempt.IsGivenUpByNonMember);
+                if (world.Plan.Quorum.TwoNode && strands)
                 {
                     // One of two nodes that has booted, or is no member, waits for its peer, so an operator must act.
                     world.After(SimTime.Seconds(3), () => reached.PowerOn("by hand"));
