@@ -21,6 +21,7 @@ internal sealed class LockSpaceChecker(World world, string group) : Checker(worl
     private readonly Dictionary<(MemberId From, MemberId To), ulong> _lastSent = [];
     private readonly List<MemberId> _departing = [];
     private readonly HashSet<MemberId> _departed = [];
+    private readonly HashSet<ulong> _downIncarnations = [];
 
     public override string Rule => "S2";
 
@@ -49,7 +50,11 @@ internal sealed class LockSpaceChecker(World world, string group) : Checker(worl
 
     public override void EventSeen(Daemon at, ClusterEvent clusterEvent, bool first)
     {
-        if (first && clusterEvent.GroupStop is { } stop && stop.Group == group)
+        if (clusterEvent.NodeDown is { } down)
+        {
+            _downIncarnations.Add(down.Incarnation);
+        }
+        else if (first && clusterEvent.GroupStop is { } stop && stop.Group == group)
         {
             _departing.AddRange(stop.Departed.Select(id => new MemberId(id)));
         }
@@ -119,6 +124,11 @@ internal sealed class LockSpaceChecker(World world, string group) : Checker(worl
         if (!member.HoldsLease || !Includes(member))
         {
             Fail($"{member.Process.Endpoint} grants a lock {(Includes(member) ? "without a lease" : "after it has departed")}");
+        }
+
+        if (_downIncarnations.Contains(member.Process.Incarnation.Value))
+        {
+            Fail($"{member.Process.Endpoint} grants a lock although {member.Process.Incarnation} of its node is down");
         }
     }
 }
