@@ -20,19 +20,26 @@ public static class ConfigurationCodec
     }
 
     /// <summary>The configuration that the bytes stand for.</summary>
+    /// <exception cref="InvalidProtocolBufferException">They are none.</exception>
+    public static ClusterConfiguration Decode(ReadOnlySpan<byte> bytes)
+    {
+        ConfigurationRecord record = ConfigurationRecord.Parser.ParseFrom(bytes);
+        return new ClusterConfiguration(
+            Nodes(record.Voters),
+            Nodes(record.OutgoingVoters),
+            Nodes(record.Learners),
+            Nodes(record.LearnersNext),
+            VotesOf(record.Voters, record.Votes),
+            VotesOf(record.OutgoingVoters, record.OutgoingVotes));
+    }
+
+    /// <summary>The configuration that the bytes stand for.</summary>
     /// <returns>False when they are none, or one whose sets contradict each other.</returns>
     public static bool TryDecode(ReadOnlySpan<byte> bytes, out ClusterConfiguration configuration)
     {
         try
         {
-            ConfigurationRecord record = ConfigurationRecord.Parser.ParseFrom(bytes);
-            configuration = new ClusterConfiguration(
-                Nodes(record.Voters),
-                Nodes(record.OutgoingVoters),
-                Nodes(record.Learners),
-                Nodes(record.LearnersNext),
-                VotesOf(record.Voters, record.Votes),
-                VotesOf(record.OutgoingVoters, record.OutgoingVotes));
+            configuration = Decode(bytes);
             return true;
         }
         catch (Exception e) when (e is InvalidProtocolBufferException or ArgumentException)

@@ -175,7 +175,7 @@ internal static class SnapshotFile
             return new SnapshotMeta(
                 new LogIndex(record.Index),
                 new Term(record.Term),
-                ConfigurationBytes.Read(record.Configuration),
+                ConfigurationCodec.Decode(record.Configuration.Span),
                 (long)record.Bytes,
                 record.Checksum);
         }
@@ -203,7 +203,7 @@ internal static class SnapshotFile
     {
         Index = meta.Index.Value,
         Term = meta.Term.Value,
-        Configuration = ConfigurationBytes.Of(meta.Configuration),
+        Configuration = ByteString.CopyFrom(ConfigurationCodec.Encode(meta.Configuration)),
         Bytes = (ulong)meta.Bytes,
         Checksum = meta.Checksum,
         ChunkBytes = ChunkBytes,

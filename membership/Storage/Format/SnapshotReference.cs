@@ -14,7 +14,8 @@ internal sealed record SnapshotReference(
 
     /// <summary>A reference to <paramref name="meta"/>.</summary>
     public static SnapshotReference To(SnapshotMeta meta, LogIndex keepFrom, bool replacesLog) => new(
-        meta.Index, meta.Term, meta.Bytes, meta.Checksum, ConfigurationBytes.CheckOf(meta.Configuration), keepFrom, replacesLog);
+        meta.Index, meta.Term, meta.Bytes, meta.Checksum,
+        Crc32C.Of(ConfigurationCodec.Encode(meta.Configuration)), keepFrom, replacesLog);
 
     /// <summary>True when <paramref name="meta"/> is what is meant.</summary>
     public bool Means(SnapshotMeta meta) => To(meta, KeepFrom, ReplacesLog) == this;
