@@ -5,10 +5,10 @@ namespace Cluster.Consensus;
 
 /// <summary>
 /// A view on consecutive entries. The array behind it is never written again where the view reaches, so a range stays valid for
-/// ever, on any thread, and passing it on copies no entry.
+/// ever, on any thread, and passing it on copies no entry. Two ranges are equal when they view the same place.
 /// </summary>
 [CollectionBuilder(typeof(EntryRange), nameof(Of))]
-public readonly struct EntryRange : IReadOnlyList<LogEntry>, IEquatable<EntryRange>
+public readonly record struct EntryRange : IReadOnlyList<LogEntry>
 {
     /// <summary>No entries.</summary>
     public static readonly EntryRange Empty;
@@ -44,12 +44,6 @@ public readonly struct EntryRange : IReadOnlyList<LogEntry>, IEquatable<EntryRan
     /// <summary>Views a whole array, which must not be written any more.</summary>
     public static implicit operator EntryRange(LogEntry[] entries) => new(entries, 0, entries.Length);
 
-    /// <summary>True when both view the same place; equal entries elsewhere do not count.</summary>
-    public static bool operator ==(EntryRange left, EntryRange right) => left.Equals(right);
-
-    /// <summary>The opposite.</summary>
-    public static bool operator !=(EntryRange left, EntryRange right) => !left.Equals(right);
-
     /// <summary>A part of the range.</summary>
     public EntryRange Slice(int start, int count)
     {
@@ -59,16 +53,8 @@ public readonly struct EntryRange : IReadOnlyList<LogEntry>, IEquatable<EntryRan
     }
 
     /// <summary>Walks over the entries without allocating.</summary>
-    public Enumerator GetEnumerator() => new(this);
-
-    /// <inheritdoc/>
-    public bool Equals(EntryRange other) => _entries == other._entries && _start == other._start && Count == other.Count;
-
-    /// <inheritdoc/>
-    public override bool Equals(object? obj) => obj is EntryRange other && Equals(other);
-
-    /// <inheritdoc/>
-    public override int GetHashCode() => (_start * 397) ^ Count;
+    public ArraySegment<LogEntry>.Enumerator GetEnumerator() =>
+        new ArraySegment<LogEntry>(_entries ?? [], _start, Count).GetEnumerator();
 
     /// <inheritdoc/>
     public override string ToString() => IsEmpty ? "no entries" : $"{this[0].Index}..{this[Count - 1].Index}";
@@ -76,26 +62,4 @@ public readonly struct EntryRange : IReadOnlyList<LogEntry>, IEquatable<EntryRan
     IEnumerator<LogEntry> IEnumerable<LogEntry>.GetEnumerator() => GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
-
-    /// <summary>Walks over a range.</summary>
-    public struct Enumerator(EntryRange range) : IEnumerator<LogEntry>
-    {
-        private int _at = -1;
-
-        /// <inheritdoc/>
-        public readonly LogEntry Current => range[_at];
-
-        readonly object IEnumerator.Current => Current;
-
-        /// <inheritdoc/>
-        public bool MoveNext() => ++_at < range.Count;
-
-        /// <inheritdoc/>
-        public void Reset() => _at = -1;
-
-        /// <inheritdoc/>
-        public readonly void Dispose()
-        {
-        }
-    }
 }
