@@ -29,9 +29,6 @@ public sealed partial class ClusterState
     /// <summary>The tokens, ordered by their names.</summary>
     public IReadOnlyCollection<TokenRecord> Tokens => _tokens.All;
 
-    /// <summary>Finds a token.</summary>
-    public TokenRecord? FindToken(string id) => _tokens.Find(id);
-
     /// <summary>The last mark of the archive; null while there is none. Read it only.</summary>
     public ArchiveMark? Archive => _archive.Mark;
 
@@ -60,12 +57,6 @@ public sealed partial class ClusterState
     /// How many votes must agree: more than half. While a change is under way, a majority of the voters before it must agree too.
     /// </summary>
     public int VotesNeeded => _voters.VotesNeeded;
-
-    /// <summary>
-    /// A majority where every node has one vote: what counts before <see cref="FeatureLevels.Membership"/>. See
-    /// <see cref="VotesNeeded"/>.
-    /// </summary>
-    public int Majority => _voters.Majority;
 
     /// <summary>What a node's vote counts now; 0 for one that has none.</summary>
     public int VotesOf(NodeId node) => _voters.VotesOf(node);
@@ -150,18 +141,12 @@ public sealed partial class ClusterState
     /// <inheritdoc cref="FenceHolds.IsFull"/>
     internal bool IsFull(int begun) => _holds.IsFull(begun);
 
-    /// <inheritdoc cref="FenceHolds.IsGoverned"/>
-    internal static bool IsGoverned(FenceOperation operation) => FenceHolds.IsGoverned(operation);
-
     /// <inheritdoc cref="ReadinessTable.CanCarryOut"/>
     internal bool? CanCarryOut(NodeRecord member, FenceLevel level, NodeId target) =>
         _devices.Readiness.CanCarryOut(member, level, target);
 
     /// <inheritdoc cref="TrustTable.LacksUnfencing"/>
     internal bool LacksUnfencing(NodeRecord node, DeviceKey device) => _devices.Trust.LacksUnfencing(node, device);
-
-    /// <inheritdoc cref="GroupTable.IsGroupName"/>
-    internal static bool IsGroupName(string name) => GroupTable.IsGroupName(name);
 
     /// <inheritdoc cref="GroupTable.UnprovenMembers"/>
     internal IEnumerable<(GroupRecord Group, MemberId Member, int ProcessId, ulong ProcessStart)> UnprovenMembers(

@@ -50,12 +50,7 @@ internal sealed class RequestHistory
             pieces.Add([]);
             pieces.Add(new SavedProposer { Node = node.Value }.ToByteArray());
             pieces.AddRange(_filter.OutcomesOf(node));
-            int length = 0;
-            for (int at = head; at < pieces.Count; at++)
-            {
-                length += pieces[at].Length;
-            }
-
+            int length = pieces.Skip(head).Sum(piece => piece.Length);
             pieces[head] = SavedElement.Head(SavedState.ProposersFieldNumber, length);
         }
 

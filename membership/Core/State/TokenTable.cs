@@ -123,18 +123,9 @@ internal sealed class TokenTable(StateContext context)
 
     private void DropUselessTokens()
     {
-        List<string> useless = [];
-        foreach (TokenRecord token in _tokens.Values)
+        foreach (TokenRecord token in _tokens.Values.Where(token => token.WhyUseless(context.AtUnixMs) is not null).ToArray())
         {
-            if (token.WhyUseless(context.AtUnixMs) is not null)
-            {
-                useless.Add(token.Id);
-            }
-        }
-
-        foreach (string id in useless)
-        {
-            _tokens.Remove(id);
+            _tokens.Remove(token.Id);
         }
     }
 }

@@ -19,7 +19,7 @@ internal sealed partial class TwoNodeStandoff
             }
 
             FenceOperation? operation = state.OpenOperation(_peer, _life);
-            return operation is null ? node.State == NodeLifeState.Up : ClusterState.IsGoverned(operation);
+            return operation is null ? node.State == NodeLifeState.Up : FenceHolds.IsGoverned(operation);
         }
     }
 
@@ -41,7 +41,7 @@ internal sealed partial class TwoNodeStandoff
             return $"operation {operation!.Id.Value} is held back: {operation.HoldDetail}";
         }
 
-        bool isGoverned = operation is null || ClusterState.IsGoverned(operation);
+        bool isGoverned = operation is null || FenceHolds.IsGoverned(operation);
         return isGoverned && _window.IsFull(now)
             ? $"the limit on automatic fencing within {state.Settings.Values.Fencing.Window.TotalSeconds:0.###} s is reached"
             : "";

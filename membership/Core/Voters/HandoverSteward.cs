@@ -167,14 +167,6 @@ internal sealed class HandoverSteward(
     }
 
     /// <summary>The members that are neither this leader nor the candidate.</summary>
-    private IEnumerable<NodeRecord> Others()
-    {
-        foreach (NodeRecord node in state.Nodes)
-        {
-            if (node.State == NodeLifeState.Up && node.Id != self && node.Id != _candidate)
-            {
-                yield return node;
-            }
-        }
-    }
+    private IEnumerable<NodeRecord> Others() =>
+        state.Nodes.Where(node => node.State == NodeLifeState.Up && node.Id != self && node.Id != _candidate);
 }

@@ -34,7 +34,7 @@ public sealed class KernelClientTests : IDisposable
     public void Every_lock_space_has_a_group_name_that_never_changes(string lockSpace, string prefix, string group)
     {
         Assert.Equal(group, GroupJoinOptions.KernelGroupName(lockSpace, prefix));
-        Assert.True(ClusterState.IsGroupName(group));
+        Assert.True(GroupTable.IsGroupName(group));
     }
 
     [Fact]

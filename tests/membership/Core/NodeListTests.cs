@@ -208,7 +208,7 @@ public sealed class NodeListTests
         Assert.True(_driver.Add(4, token: "t").Accepted);
         Assert.True(_driver.Add(4, token: "t").Accepted);
         Assert.Equal(OutcomeCode.Conflict, _driver.Add(2, "x", token: "t").Code);
-        Assert.Equal(1U, _driver.State.FindToken("t")!.Used);
+        Assert.Equal(1U, _driver.State.Tokens.Single(each => each.Id == "t").Used);
         Assert.True(_driver.Add(5, token: "t").Accepted);
         CommandOutcome third = _driver.Add(6, token: "t");
 
@@ -240,7 +240,7 @@ public sealed class NodeListTests
         Assert.Equal(OutcomeCode.WrongState, added.Code);
         Assert.Contains("is for using the API", added.Detail, StringComparison.Ordinal);
         Assert.Equal(OutcomeCode.Conflict, _driver.Issue("ada").Code);
-        Assert.Equal(AccessRole.Admin, _driver.Copy().FindToken("ada")!.Role);
+        Assert.Equal(AccessRole.Admin, _driver.Copy().Tokens.Single(each => each.Id == "ada").Role);
     }
 
     [Theory]
@@ -256,10 +256,10 @@ public sealed class NodeListTests
 
         // The first request once more must not undo the withdrawal.
         Assert.True(_driver.Issue("ada", role: role).Accepted);
-        Assert.True(_driver.State.FindToken("ada")!.IsRevoked);
+        Assert.True(_driver.State.Tokens.Single(each => each.Id == "ada").IsRevoked);
 
         Assert.Equal(isRenewed, _driver.Issue("ada", secret: 2, role: role).Accepted);
-        TokenRecord token = _driver.Copy().FindToken("ada")!;
+        TokenRecord token = _driver.Copy().Tokens.Single(each => each.Id == "ada");
         Assert.Equal((!isRenewed, isRenewed ? 2 : 1), (token.IsRevoked, (int)token.SecretSha256.Span[0]));
     }
 
@@ -283,7 +283,7 @@ public sealed class NodeListTests
         Assert.Equal(OutcomeCode.Conflict, _driver.Issue("more").Code);
         _driver.AtUnixMs = 11;
         Assert.True(_driver.Issue("more").Accepted);
-        Assert.Null(_driver.State.FindToken("t50"));
+        Assert.DoesNotContain(_driver.State.Tokens, each => each.Id == "t50");
     }
 
     private static Label Label(string key, string value) => new() { Key = key, Value = value };

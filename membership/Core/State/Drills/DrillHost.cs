@@ -7,10 +7,11 @@ namespace Cluster.Membership;
 /// Connects fencing drills to the tables. The rules are <see cref="DrillOpening"/> and <see cref="DrillRun"/>, which read the
 /// whole state.
 /// </summary>
-internal sealed class DrillHost(StateContext context, NodeTable nodes, FenceLedger ledger, TrustTable trust) : IDrillHost
+internal sealed class DrillHost(StateContext context, NodeTable nodes, FenceLedger ledger, TrustTable trust)
 {
     public DrillBook Book { get; } = new();
 
+    /// <summary>Wall clock of the entry that is being applied, for people.</summary>
     public long NowUnixMs => context.AtUnixMs;
 
     public void SetDraining(NodeRecord node, bool isDraining, string who)
@@ -22,6 +23,7 @@ internal sealed class DrillHost(StateContext context, NodeTable nodes, FenceLedg
         }
     }
 
+    /// <summary>Opens an operation that reboots the node. A log entry opens one at most.</summary>
     public FenceOperation OpenReboot(NodeRecord node, string reason, string who)
     {
         FenceOperation operation = ledger.Open(node, FenceKind.Reboot, reason, who, "");
@@ -29,6 +31,7 @@ internal sealed class DrillHost(StateContext context, NodeTable nodes, FenceLedg
         return operation;
     }
 
+    /// <summary>Records these devices as <see cref="DeviceStanding.StandingDisproved"/> for the node.</summary>
     public void Distrust(NodeRecord node, IEnumerable<DeviceKey> devices) => trust.TakeNotes(
     [
         .. devices.Select(device => new DeviceNote

@@ -8,7 +8,7 @@ namespace Cluster.Membership;
 /// can carry on. What takes a clock or hearing comes from <see cref="DrillSteward"/> as a <see cref="DrillStep"/>.
 /// </summary>
 /// <remarks>The fence operation is an ordinary one. The drill only narrows it to one level until that has a result.</remarks>
-internal sealed class DrillRun(FenceDrill drill, NodeRecord node, ClusterState state, IDrillHost host)
+internal sealed class DrillRun(FenceDrill drill, NodeRecord node, ClusterState state, DrillHost host)
 {
     private FenceOperation? Operation => state.FindOperation(new OperationId(drill.Operation));
 

@@ -211,15 +211,7 @@ internal sealed class FenceLedger(StateContext context, SettingsTable settings)
             return;
         }
 
-        List<ulong> oldest = [];
-        foreach (FenceOperation operation in _operations.Values)
-        {
-            if (operation.Phase == FencePhase.Closed && oldest.Count < surplus)
-            {
-                oldest.Add(operation.Id.Value);
-            }
-        }
-
+        List<ulong> oldest = [.. All.Where(each => each.Phase == FencePhase.Closed).Take(surplus).Select(each => each.Id.Value)];
         foreach (ulong id in oldest)
         {
             _operations.Remove(id);

@@ -79,22 +79,9 @@ internal static class ReadinessRules
     /// <summary>The members that are up and have reported anything about the target, by number. With a thousand members that is a handful.</summary>
     private static List<NodeRecord> Reporters(NodeRecord target, Func<NodeId, NodeRecord?> find, FencePaths paths)
     {
-        SortedSet<NodeId> numbers = [];
-        foreach (PathRecord path in paths.About(target.Id))
-        {
-            numbers.Add(path.Reporter);
-        }
-
-        List<NodeRecord> reporters = [];
-        foreach (NodeId number in numbers)
-        {
-            if (number != target.Id && find(number) is { State: NodeLifeState.Up } reporter)
-            {
-                reporters.Add(reporter);
-            }
-        }
-
-        return reporters;
+        SortedSet<NodeId> numbers = [.. paths.About(target.Id).Select(path => path.Reporter)];
+        numbers.Remove(target.Id);
+        return [.. numbers.Select(find).OfType<NodeRecord>().Where(reporter => reporter.State == NodeLifeState.Up)];
     }
 
     private static bool IsPassive(FenceLevel level, NodeRecord target, FencePaths paths) =>

@@ -79,16 +79,7 @@ internal sealed class ReadinessTable(StateContext context, NodeTable nodes, Fenc
         }
     }
 
-    private int CountUp()
-    {
-        int up = 0;
-        foreach (NodeRecord node in nodes.All)
-        {
-            up += node.State == NodeLifeState.Up ? 1 : 0;
-        }
-
-        return up;
-    }
+    private int CountUp() => nodes.All.Count(node => node.State == NodeLifeState.Up);
 
     private void ForgetReadinessOfTheRemoved()
     {

@@ -32,11 +32,7 @@ internal static class SavedOperations
             WindowWaived = operation.IsWindowWaived,
             ClosedIndex = operation.ClosedIndex.Value,
         };
-        foreach (FenceAttempt attempt in operation.AttemptList)
-        {
-            saved.Attempts.Add(Of(attempt));
-        }
-
+        saved.Attempts.AddRange(operation.AttemptList.Select(Of));
         return saved;
     }
 
@@ -63,11 +59,7 @@ internal static class SavedOperations
             IsWindowWaived = saved.WindowWaived,
             ClosedIndex = new LogIndex(saved.ClosedIndex),
         };
-        foreach (SavedAttempt attempt in saved.Attempts)
-        {
-            operation.AttemptList.Add(ToAttempt(attempt));
-        }
-
+        operation.AttemptList.AddRange(saved.Attempts.Select(ToAttempt));
         return operation;
     }
 

@@ -38,16 +38,6 @@ internal sealed class TargetMatcher(TargetSelector selector)
     public static Regex Compile(string pattern) =>
         new($@"\A(?:{pattern})\z", RegexOptions.NonBacktracking | RegexOptions.CultureInvariant);
 
-    private bool HasAll(NodeRecord node)
-    {
-        foreach (Label label in selector.Labels)
-        {
-            if (!node.LabelMap.TryGetValue(label.Key, out string? value) || value != label.Value)
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
+    private bool HasAll(NodeRecord node) =>
+        selector.Labels.All(label => node.LabelMap.TryGetValue(label.Key, out string? value) && value == label.Value);
 }

@@ -134,11 +134,7 @@ internal sealed class GroupGenerations(StateContext context, GroupTable groups)
 
         group.Phase = GroupPhase.Stopped;
         GroupStopEvent stop = new() { Group = group.Name, Generation = group.Generation.Value, Reason = reason };
-        foreach (MemberId id in departed)
-        {
-            stop.Departed.Add(id.Value);
-        }
-
+        stop.Departed.AddRange(departed.Select(id => id.Value));
         context.Emit(new ClusterEvent { GroupStop = stop });
     }
 
@@ -179,22 +175,10 @@ internal sealed class GroupGenerations(StateContext context, GroupTable groups)
         group.Phase = GroupPhase.Starting;
         group.Kind = GroupKinds.OfMembers(group);
         GroupStartEvent start = new() { Group = group.Name, Generation = group.Generation.Value };
-        List<GroupMember> bySlot = [];
-        foreach (GroupMemberRecord record in group.MemberMap.Values)
-        {
-            bySlot.Add(record.Member);
-        }
-
+        List<GroupMember> bySlot = [.. group.MemberMap.Values.Select(record => record.Member)];
         bySlot.Sort(static (left, right) => left.Slot.CompareTo(right.Slot));
-        foreach (GroupMember member in bySlot)
-        {
-            start.Members.Add(SavedForms.Of(member));
-        }
-
-        foreach (DepartedMember departed in group.DepartedMap.Values)
-        {
-            start.Departed.Add(SavedForms.Of(departed.Member));
-        }
+        start.Members.AddRange(bySlot.Select(SavedForms.Of));
+        start.Departed.AddRange(group.DepartedMap.Values.Select(departed => SavedForms.Of(departed.Member)));
 
         // A controller that was away must still learn which members failed, or its kernel would not replay their journals. So a
         // kernel-held group repeats them until all members have acknowledged a generation.

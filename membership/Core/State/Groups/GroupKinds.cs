@@ -11,7 +11,7 @@ public static class GroupKinds
 
     /// <summary>Whether a join may name this kind.</summary>
     public static bool IsWellFormed(string kind, bool isRequired) =>
-        kind.Length == 0 ? !isRequired : ClusterState.IsGroupName(kind);
+        kind.Length == 0 ? !isRequired : GroupTable.IsGroupName(kind);
 
     internal static string OfMembers(GroupRecord group) =>
         group.Members.FirstOrDefault(member => member.Kind.Length > 0)?.Kind ?? "";

@@ -14,32 +14,14 @@ internal sealed class GroupTable(StateContext context, NodeTable nodes)
 
     public GroupRecord? Find(string name) => _groups.GetValueOrDefault(name);
 
-    public static bool IsGroupName(string name)
-    {
-        foreach (char c in name)
-        {
-            if (c is not ((>= 'a' and <= 'z') or (>= '0' and <= '9') or '.' or '_' or '-'))
-            {
-                return false;
-            }
-        }
-
-        return name.Length is > 0 and <= NameLimit;
-    }
+    public static bool IsGroupName(string name) =>
+        name.Length is > 0 and <= NameLimit
+        && name.All(c => c is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '.' or '_' or '-');
 
     public static int LowestFreeSlot(GroupRecord group)
     {
-        SortedSet<int> taken = [];
-        foreach (GroupMemberRecord record in group.MemberMap.Values)
-        {
-            taken.Add(record.Member.Slot);
-        }
-
-        foreach (DepartedMember departed in group.DepartedMap.Values)
-        {
-            taken.Add(departed.Member.Slot);
-        }
-
+        SortedSet<int> taken = [.. group.MemberMap.Values.Select(record => record.Member.Slot)];
+        taken.UnionWith(group.DepartedMap.Values.Select(departed => departed.Member.Slot));
         int slot = 0;
         while (taken.Contains(slot))
         {

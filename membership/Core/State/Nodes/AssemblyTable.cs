@@ -25,15 +25,8 @@ internal sealed class AssemblyTable(StateContext context, NodeTable nodes)
     /// </summary>
     public CommandOutcome Assemble(ClusterAssemble assemble)
     {
-        SortedSet<ulong> up = [];
-        foreach (NodeRecord node in nodes.All)
-        {
-            if (node.State == NodeLifeState.Up)
-            {
-                up.Add(node.Incarnation.Value);
-            }
-        }
-
+        SortedSet<ulong> up =
+            [.. nodes.All.Where(node => node.State == NodeLifeState.Up).Select(node => node.Incarnation.Value)];
         if (context.FeatureLevel >= FeatureLevels.Fencing && assemble.Who.Length > 0 && assemble.Incarnations.Count == 0)
         {
             // Nobody is a member who could be named. Which incarnations belong together is found when the first of them join.

@@ -128,4 +128,13 @@ public sealed class NodeRecord
     /// <summary>A clone can share a serial number with its original, so every known identity must still be there.</summary>
     internal bool IsSameMachine(NodeJoin join) =>
         Identities.All(known => join.Identities.Contains(known, StringComparer.OrdinalIgnoreCase));
+
+    internal void SetLabels(IEnumerable<Label> labels)
+    {
+        LabelMap.Clear();
+        foreach (Label label in labels)
+        {
+            LabelMap[label.Key] = label.Value;
+        }
+    }
 }

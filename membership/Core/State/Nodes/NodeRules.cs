@@ -51,18 +51,8 @@ public static class NodeRules
         level >= FeatureLevels.WideNames ? $"{NameRule} (after an optional prefix such as example.org/)" : NameRule;
 
     /// <summary>Whether a text can name a token or a label.</summary>
-    public static bool IsName(string name)
-    {
-        foreach (char c in name)
-        {
-            if (!char.IsAsciiLetterOrDigit(c) && c is not ('.' or '_' or '-'))
-            {
-                return false;
-            }
-        }
-
-        return name.Length is > 0 and <= MaxName;
-    }
+    public static bool IsName(string name) =>
+        name.Length is > 0 and <= MaxName && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-');
 
     /// <summary>What is wrong with addresses; null when nothing is.</summary>
     public static string? Fault(IReadOnlyList<string> addresses)

@@ -54,21 +54,7 @@ internal sealed class NodeTable
             $"no node has the number {node}; "
             + $"the configured nodes are {string.Join(", ", _nodes.Values.Select(each => each.Name))}");
 
-    public NodeId FirstFreeNumber()
-    {
-        uint highest = 0;
-        foreach (NodeId id in _nodes.Keys)
-        {
-            highest = Math.Max(highest, id.Value);
-        }
-
-        foreach (NodeId id in _removed)
-        {
-            highest = Math.Max(highest, id.Value);
-        }
-
-        return new NodeId(highest + 1);
-    }
+    public NodeId FirstFreeNumber() => new(Ids.Concat(_removed).Select(id => id.Value).DefaultIfEmpty().Max() + 1);
 
     public void Add(NodeId id, NodeAdd add)
     {
@@ -78,7 +64,7 @@ internal sealed class NodeTable
             Votes = (int)Math.Max(add.Votes, 1),
             IsArbiter = add.IsArbiter,
         };
-        SetLabels(node, add.Labels);
+        node.SetLabels(add.Labels);
         _nodes.Add(id, node);
         PeersVersion++;
         NodeAddedEvent added = new()
@@ -120,7 +106,7 @@ internal sealed class NodeTable
         node.IsArbiter = change.HasArbiter ? change.Arbiter : node.IsArbiter;
         if (change.SetLabels)
         {
-            SetLabels(node, change.Labels);
+            node.SetLabels(change.Labels);
         }
 
         if (!before.Equals(SavedForms.Of(node)))
@@ -164,15 +150,6 @@ internal sealed class NodeTable
         PeersVersion++;
     }
 
-    private static void SetLabels(NodeRecord node, IEnumerable<Label> labels)
-    {
-        node.LabelMap.Clear();
-        foreach (Label label in labels)
-        {
-            node.LabelMap[label.Key] = label.Value;
-        }
-    }
-
     /// <summary>
     /// The snapshot's list takes the place of every other. A node keeps its record where it keeps its number and name, and what
     /// this node's own configuration says of its addresses.
@@ -191,10 +168,7 @@ internal sealed class NodeTable
         }
 
         _removed.Clear();
-        foreach (uint removed in saved.RemovedNodes)
-        {
-            _removed.Add(new NodeId(removed));
-        }
+        _removed.UnionWith(saved.RemovedNodes.Select(number => new NodeId(number)));
     }
 
     /// <summary>
@@ -234,27 +208,7 @@ internal sealed class NodeTable
         }
     }
 
-    private static bool IsWaitedFor(uint node, SavedState saved)
-    {
-        foreach (SavedOperation operation in saved.Operations)
-        {
-            if (operation.Node == node && operation.Phase != SavedFencePhase.FenceClosed)
-            {
-                return true;
-            }
-        }
-
-        foreach (SavedGroup group in saved.Groups)
-        {
-            foreach (SavedDeparted departed in group.Departed)
-            {
-                if (departed.Member.Node == node && !departed.Clean)
-                {
-                    return true;
-                }
-            }
-        }
-
-        return false;
-    }
+    private static bool IsWaitedFor(uint node, SavedState saved) =>
+        saved.Operations.Any(operation => operation.Node == node && operation.Phase != SavedFencePhase.FenceClosed)
+        || saved.Groups.SelectMany(group => group.Departed).Any(departed => departed.Member.Node == node && !departed.Clean);
 }

@@ -12,6 +12,7 @@ internal sealed class VoterTable(StateContext context, NodeTable nodes)
 
     public int VotesNeeded => (VotesTotal / 2) + 1;
 
+    /// <summary>With one vote for each node: what counts before <see cref="FeatureLevels.Membership"/>.</summary>
     public int Majority => (nodes.All.Count / 2) + 1;
 
     public int VotesOf(NodeId node) => Configuration.VotesOf(node);

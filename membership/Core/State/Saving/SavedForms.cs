@@ -11,39 +11,7 @@ namespace Cluster.Membership;
 /// </summary>
 internal static class SavedForms
 {
-    public static SavedNode Of(NodeRecord node)
-    {
-        SavedNode saved = OfLife(node);
-        saved.Addresses.AddRange(node.ReplicatedAddresses);
-        saved.Votes = node.Votes == 1 ? 0 : (uint)node.Votes;
-        saved.IsArbiter = node.IsArbiter;
-        saved.Maintenance = node.IsMaintained;
-        saved.Draining = node.IsDraining;
-        saved.Labels.AddRange(Labels(node));
-        saved.IsFounder = node.IsFounder;
-        saved.Identities.AddRange(node.Identities);
-        saved.DeviceTrust.AddRange(node.DeviceTrust);
-        saved.Successor = node.Successor;
-        saved.HasCopy = node.HasCopy;
-        saved.Resumptions = node.Resumptions;
-        saved.RestartIndex = node.RestartIndex;
-        saved.RestartGraceMs = (uint)node.RestartGrace.TotalMilliseconds;
-        saved.ConfirmedFrom = node.ConfirmedFrom;
-        saved.AwaitsUnfencing = node.AwaitsUnfencing;
-        saved.SelfFencingMs = (uint)node.SelfFencing.TotalMilliseconds;
-        return saved;
-    }
-
-    /// <summary>By key.</summary>
-    public static IEnumerable<Label> Labels(NodeRecord node)
-    {
-        foreach ((string key, string value) in node.LabelMap)
-        {
-            yield return new Label { Key = key, Value = value };
-        }
-    }
-
-    private static SavedNode OfLife(NodeRecord node) => new()
+    public static SavedNode Of(NodeRecord node) => new()
     {
         Id = node.Id.Value,
         Name = node.Name,
@@ -57,7 +25,28 @@ internal static class SavedForms
         ConfirmedBy = node.ConfirmedBy,
         ChangedAtUnixMs = node.ChangedAtUnixMs,
         FeatureLevel = node.FeatureLevel,
+        Addresses = { node.ReplicatedAddresses },
+        Votes = node.Votes == 1 ? 0 : (uint)node.Votes,
+        IsArbiter = node.IsArbiter,
+        Maintenance = node.IsMaintained,
+        Draining = node.IsDraining,
+        Labels = { Labels(node) },
+        IsFounder = node.IsFounder,
+        Identities = { node.Identities },
+        DeviceTrust = { node.DeviceTrust },
+        Successor = node.Successor,
+        HasCopy = node.HasCopy,
+        Resumptions = node.Resumptions,
+        RestartIndex = node.RestartIndex,
+        RestartGraceMs = (uint)node.RestartGrace.TotalMilliseconds,
+        ConfirmedFrom = node.ConfirmedFrom,
+        AwaitsUnfencing = node.AwaitsUnfencing,
+        SelfFencingMs = (uint)node.SelfFencing.TotalMilliseconds,
     };
+
+    /// <summary>By key.</summary>
+    public static IEnumerable<Label> Labels(NodeRecord node) =>
+        node.LabelMap.Select(label => new Label { Key = label.Key, Value = label.Value });
 
     public static void Restore(SavedNode saved, NodeRecord node)
     {
@@ -87,11 +76,7 @@ internal static class SavedForms
         node.ConfirmedFrom = saved.ConfirmedFrom;
         node.AwaitsUnfencing = saved.AwaitsUnfencing;
         node.SelfFencing = TimeSpan.FromMilliseconds(saved.SelfFencingMs);
-        node.LabelMap.Clear();
-        foreach (Label label in saved.Labels)
-        {
-            node.LabelMap[label.Key] = label.Value;
-        }
+        node.SetLabels(saved.Labels);
     }
 
     public static SavedVoters Of(ClusterConfiguration configuration)
@@ -112,16 +97,8 @@ internal static class SavedForms
         votes: VotesOf(saved.Voters, saved.Votes),
         outgoingVotes: VotesOf(saved.Outgoing, saved.OutgoingVotes));
 
-    private static SortedDictionary<NodeId, int> VotesOf(RepeatedField<uint> voters, RepeatedField<uint> votes)
-    {
-        SortedDictionary<NodeId, int> all = [];
-        for (int i = 0; i < voters.Count; i++)
-        {
-            all.Add(new NodeId(voters[i]), (int)votes[i]);
-        }
-
-        return all;
-    }
+    private static Dictionary<NodeId, int> VotesOf(RepeatedField<uint> voters, RepeatedField<uint> votes) =>
+        voters.Index().ToDictionary(voter => new NodeId(voter.Item), voter => (int)votes[voter.Index]);
 
     public static SavedToken Of(TokenRecord token) => new()
     {
