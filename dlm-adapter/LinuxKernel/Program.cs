@@ -5,7 +5,6 @@ using System.Runtime.InteropServices;
 using Cluster.Client;
 using Cluster.Membership.Protocol;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Console;
 
 namespace Cluster.Locks.LinuxKernel;
 
@@ -101,22 +100,7 @@ internal static class Program
 
     private static async Task<int> RunAsync(DaemonSettings settings, LogLevel logLevel)
     {
-        using ILoggerFactory loggers = LoggerFactory.Create(builder => builder
-            .SetMinimumLevel(logLevel)
-            .AddSimpleConsole(console =>
-            {
-                console.SingleLine = true;
-                console.TimestampFormat = "yyyy-MM-ddTHH:mm:ss.fffZ ";
-                console.UseUtcTimestamp = true;
-                console.ColorBehavior = LoggerColorBehavior.Disabled;
-            })
-            .AddConsole(console =>
-            {
-                console.LogToStandardErrorThreshold = LogLevel.Trace;
-
-                // The log may be on the file system that waits for this program.
-                console.QueueFullMode = ConsoleLoggerQueueFullMode.DropWrite;
-            }));
+        using ILoggerFactory loggers = ConsoleLog.Create(logLevel);
         ILogger logger = loggers.CreateLogger(Log.Category);
         CancellationTokenSource signal = new(); // Not disposed: a signal may come at any time.
         void Stop(PosixSignalContext context)

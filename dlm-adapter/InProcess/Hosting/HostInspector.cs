@@ -98,13 +98,7 @@ internal sealed partial class HostInspector(LockSpaceHost host, MemberNetwork ne
             return new LockMemberReport
             {
                 Manager = policy == MasteringPolicy.Directory ? "in-process" : "lockd",
-                State = status.State switch
-                {
-                    Contract.LockSpaceState.Stopped => "stopped",
-                    Contract.LockSpaceState.Recovering => "recovering",
-                    Contract.LockSpaceState.Granting => "granting",
-                    _ => "ended",
-                },
+                State = status.State.ToString().ToLowerInvariant(),
                 WaitsFor = status.WaitsFor.Length == 0 ? null : status.WaitsFor,
                 LeaseHeld = status.LeaseHeld,
                 Generation = status.Generation,

@@ -5,17 +5,7 @@ namespace Cluster.Locks.LinuxKernel.Kernel;
 /// <summary>Reads files of the kernel that can vanish at any moment.</summary>
 internal static class ProcFs
 {
-    public static string? TryRead(string path)
-    {
-        try
-        {
-            return File.ReadAllText(path);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
-    }
+    public static string? TryRead(string path) => OrNull(() => File.ReadAllText(path));
 
     /// <summary>
     /// The id of a process of root that runs this program, or null. Any user or container can give a process any name, so one
@@ -42,27 +32,21 @@ internal static class ProcFs
             .Any(thread => TryRead($"{thread}/stack")?.Contains($" {function}", StringComparison.Ordinal) == true);
     }
 
-    private static string TargetOf(string link)
-    {
-        try
-        {
-            return new FileInfo(link).LinkTarget ?? "";
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return "";
-        }
-    }
+    private static string TargetOf(string link) => OrNull(() => new FileInfo(link).LinkTarget) ?? "";
 
-    private static string[] Numbered(string folder)
+    private static IEnumerable<string> Numbered(string folder) =>
+        OrNull(() => Directory.GetFileSystemEntries(folder))?.Where(path => char.IsAsciiDigit(Path.GetFileName(path)[0])) ?? [];
+
+    private static T? OrNull<T>(Func<T?> read)
+        where T : class
     {
         try
         {
-            return [.. Directory.GetFileSystemEntries(folder).Where(path => char.IsAsciiDigit(Path.GetFileName(path)[0]))];
+            return read();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return [];
+            return null;
         }
     }
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Globalization;
 using Cluster.Client;
 
 namespace Cluster.Locks.UserSpace.Server;
@@ -10,13 +11,13 @@ internal sealed class ClientOptions
 
     private static readonly LockdSettings Defaults = new() { ClientSocket = "", Listen = new(0, 0), Spaces = [] };
 
-    private readonly Option<string> _lateHolder = new("--late-holder")
+    private readonly Option<string> _lateHolder = new Option<string>("--late-holder")
     {
         Description = "What clusterd does about a client process that has lost its locks and has not released them within "
             + "--holder-timeout: wait for it, kill it, or fence this node.",
         HelpName = "POLICY",
         DefaultValueFactory = _ => "wait",
-    };
+    }.AcceptOnlyFromAmong("wait", "kill", "fence");
 
     private readonly DurationOption _holderTimeout = HolderTimeout();
     private readonly DurationOption _noticeTimeout = NoticeTimeout();
@@ -52,6 +53,9 @@ internal sealed class ClientOptions
         "Maximum size of the unread messages of one session; beyond it the session is ended.",
         Defaults.MaxQueuedBytes / Mib);
 
+    public Option[] All =>
+        [_lateHolder, _holderTimeout, _maxLocks, _maxSessions, _maxMemory, _maxQueued, _replayWindow, _noticeTimeout];
+
     public static DurationOption HolderTimeout() => new("--holder-timeout")
     {
         Description = "How long a client process may take to release lost locks before --late-holder applies.",
@@ -70,18 +74,6 @@ internal sealed class ClientOptions
         Max = TimeSpan.SecondsPerDay,
     };
 
-    public void AddTo(Command command)
-    {
-        _lateHolder.AcceptOnlyFromAmong("wait", "kill", "fence");
-        foreach (Option option in (Option[])[_lateHolder, _holderTimeout, _maxLocks, _maxSessions, _maxMemory, _maxQueued])
-        {
-            command.Options.Add(option);
-        }
-
-        command.Options.Add(_replayWindow);
-        command.Options.Add(_noticeTimeout);
-    }
-
     public LockdSettings Apply(ParseResult parsed, LockdSettings settings) => settings with
     {
         Holders = new HolderPolicy(
@@ -96,19 +88,5 @@ internal sealed class ClientOptions
     };
 
     private static Option<int> Number(string name, string unit, string description, long otherwise) =>
-        new(name)
-        {
-            Description = description,
-            HelpName = unit,
-            DefaultValueFactory = _ => (int)otherwise,
-            CustomParser = result =>
-            {
-                if (!int.TryParse(result.Tokens.Single().Value, out int value) || value < 1)
-                {
-                    result.AddError($"{name} is a whole number from 1 to {int.MaxValue}");
-                }
-
-                return value;
-            },
-        };
+        SpaceOptions.Number(name, unit, description, (int)otherwise, 1, int.MaxValue, NumberStyles.Integer);
 }

@@ -7,7 +7,6 @@ using Cluster.Client.Processes;
 using Cluster.Linux;
 using Cluster.Membership.Protocol;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Console;
 
 namespace Cluster.Locks.UserSpace.Server;
 
@@ -100,9 +99,8 @@ internal static class Program
             membershipSocket, clientSocket, listen, advertise, space, evidence, valueBlockSize, deadlockInterval, logLevel,
         };
         SpaceOptions spaces = new();
-        spaces.AddTo(root);
         ClientOptions clients = new();
-        clients.AddTo(root);
+        Array.ForEach([.. spaces.All, .. clients.All], root.Options.Add);
         GrpcOptions grpc = new();
         grpc.AddTo(root);
         root.SetAction(async (parsed, cancellation) =>
@@ -131,22 +129,7 @@ internal static class Program
     private static async Task<int> RunAsync(
         string membershipSocket, LockdSettings settings, LogLevel logLevel, CancellationToken cancellation)
     {
-        using ILoggerFactory loggers = LoggerFactory.Create(builder => builder
-            .SetMinimumLevel(logLevel)
-            .AddSimpleConsole(console =>
-            {
-                console.SingleLine = true;
-                console.TimestampFormat = "yyyy-MM-ddTHH:mm:ss.fffZ ";
-                console.UseUtcTimestamp = true;
-                console.ColorBehavior = LoggerColorBehavior.Disabled;
-            })
-            .AddConsole(console =>
-            {
-                console.LogToStandardErrorThreshold = LogLevel.Trace;
-
-                // No lock waits for a journal that hangs.
-                console.QueueFullMode = ConsoleLoggerQueueFullMode.DropWrite;
-            }));
+        using ILoggerFactory loggers = ConsoleLog.Create(logLevel);
         ILogger logger = loggers.CreateLogger("lockd");
         if (!ProcessIdentity.IsProcOwn)
         {

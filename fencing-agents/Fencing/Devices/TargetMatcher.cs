@@ -22,18 +22,8 @@ internal sealed class TargetMatcher
 
     public bool Names(FenceNode node) => Names(node.Name) || (_device.TargetLabels.Count > 0 && BearsLabels(node));
 
-    private bool BearsLabels(FenceNode node)
-    {
-        foreach (var (key, value) in _device.TargetLabels)
-        {
-            if (!node.Labels.TryGetValue(key, out var present) || !string.Equals(present, value, StringComparison.Ordinal))
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
+    private bool BearsLabels(FenceNode node) =>
+        _device.TargetLabels.All(label => node.Labels.TryGetValue(label.Key, out var present) && present == label.Value);
 
     private static Regex Pattern(FenceDevice device)
     {

@@ -29,7 +29,7 @@ public sealed class IntervalTreeTests
                 list.RemoveAt(at);
             }
 
-            maxDepth = Math.Max(maxDepth, tree.Depth);
+            maxDepth = Math.Max(maxDepth, DepthOf(tree.Root));
             LockRange asked = RandomRange();
             Assert.Equal(LastBefore(list, asked.First), tree.LastBefore(asked.First));
             Assert.Equal(FirstAfter(list, asked.Last), tree.FirstAfter(asked.Last));
@@ -39,7 +39,7 @@ public sealed class IntervalTreeTests
             }
         }
 
-        Assert.Equal((true, 1), (tree.IsEmpty, tree.Depth));
+        Assert.Equal((true, 1), (tree.IsEmpty, DepthOf(tree.Root)));
         Assert.InRange(maxDepth, 3, 4);
 
         LockRange RandomRange()
@@ -65,7 +65,7 @@ public sealed class IntervalTreeTests
             }
         }
 
-        Assert.InRange(tree.Depth, 3, 4);
+        Assert.InRange(DepthOf(tree.Root), 3, 4);
         Assert.True(window.SequenceEqual(Overlapping(tree, LockRange.Whole)));
     }
 
@@ -88,4 +88,6 @@ public sealed class IntervalTreeTests
             yield return found;
         }
     }
+
+    private static int DepthOf(IntervalNode node) => node.IsLeaf ? 1 : 1 + DepthOf(node.Slots[0].Child);
 }

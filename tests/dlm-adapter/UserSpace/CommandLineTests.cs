@@ -60,7 +60,7 @@ public sealed class CommandLineTests
     {
         System.CommandLine.RootCommand root = [];
         Server.ClientOptions options = new();
-        options.AddTo(root);
+        Array.ForEach(options.All, root.Options.Add);
         Server.LockdSettings defaults = new() { ClientSocket = "/c", Listen = new(System.Net.IPAddress.Loopback, 0), Spaces = ["a"] };
         Assert.Equal(defaults, options.Apply(root.Parse(""), defaults));
         Assert.Equal(

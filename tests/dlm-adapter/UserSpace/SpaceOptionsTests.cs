@@ -73,7 +73,7 @@ public sealed class SpaceOptionsTests
     {
         RootCommand root = [];
         SpaceOptions options = new();
-        options.AddTo(root);
+        Array.ForEach(options.All, root.Options.Add);
         return options.Apply(root.Parse(line), Defaults);
     }
 }

@@ -15,20 +15,7 @@ internal sealed class IntervalTree
 
     public bool IsEmpty => _root.Slots.IsEmpty;
 
-    /// <summary>The number of levels.</summary>
-    public int Depth
-    {
-        get
-        {
-            int depth = 1;
-            for (IntervalNode node = _root; !node.IsLeaf; node = node.Slots[0].Child)
-            {
-                depth++;
-            }
-
-            return depth;
-        }
-    }
+    public IntervalNode Root => _root;
 
     public void Add(RangeEntry added)
     {

@@ -55,7 +55,7 @@ internal sealed class SpaceOptions
         CustomParser = ParseOverrides,
     };
 
-    public void AddTo(Command command)
+    public SpaceOptions()
     {
         _allowed.Validators.Add(result =>
         {
@@ -64,11 +64,9 @@ internal sealed class SpaceOptions
                 result.AddError($"--allow-space: {NoPattern(token.Value)}");
             }
         });
-        foreach (Option option in (Option[])[_allowed, _maxSpaces, _leaveAfter, _weight, _overrides])
-        {
-            command.Options.Add(option);
-        }
     }
+
+    public Option[] All => [_allowed, _maxSpaces, _leaveAfter, _weight, _overrides];
 
     public LockdSettings Apply(ParseResult parsed, LockdSettings settings) => settings with
     {
@@ -146,25 +144,27 @@ internal sealed class SpaceOptions
     private static string NoPattern(string text) =>
         $"'{text}' is no pattern; write {SpaceNames.Rule}, with or without '*' at the end";
 
-    private static int? WholeNumber(string text, int min, int max) =>
-        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int value) && value >= min && value <= max
+    private static int? WholeNumber(string text, int min, int max, NumberStyles style = NumberStyles.None) =>
+        int.TryParse(text, style, CultureInfo.InvariantCulture, out int value) && value >= min && value <= max
             ? value
             : null;
 
-    private static Option<int> Number(string name, string unit, string description, int otherwise, int min, int max) => new(name)
-    {
-        Description = description,
-        HelpName = unit,
-        DefaultValueFactory = _ => otherwise,
-        CustomParser = result =>
+    public static Option<int> Number(
+        string name, string unit, string description, int otherwise, int min, int max, NumberStyles style = NumberStyles.None) =>
+        new(name)
         {
-            int? value = WholeNumber(result.Tokens.Single().Value, min, max);
-            if (value is null)
+            Description = description,
+            HelpName = unit,
+            DefaultValueFactory = _ => otherwise,
+            CustomParser = result =>
             {
-                result.AddError($"{name} is a whole number from {min} to {max}");
-            }
+                int? value = WholeNumber(result.Tokens.Single().Value, min, max, style);
+                if (value is null)
+                {
+                    result.AddError($"{name} is a whole number from {min} to {max}");
+                }
 
-            return value ?? otherwise;
-        },
-    };
+                return value ?? otherwise;
+            },
+        };
 }

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace Cluster.Fencing.Exec.External;
 
 /// <summary>
@@ -11,13 +9,13 @@ internal sealed class StonithRun(StonithOptions options, ISecretSource secrets, 
     // Where cluster-glue keeps the helpers that its plug-ins call.
     private const string SearchPath = "/usr/share/cluster-glue:/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/sbin:/usr/local/bin";
 
-    private readonly long _started = Stopwatch.GetTimestamp();
+    private readonly Deadline _deadline = new(deadline);
     private SecretCleaner _cleaner = new([]);
 
     public string Plugin => options.PluginName;
 
     /// <summary>What is left of the deadline, never less than zero.</summary>
-    public TimeSpan Remaining => TimeSpan.FromTicks(Math.Max(0, (deadline - Stopwatch.GetElapsedTime(_started)).Ticks));
+    public TimeSpan Remaining => _deadline.Remaining;
 
     /// <summary>Resolves every secret once, to find a bad reference when the configuration is read.</summary>
     public static void Check(StonithOptions options, ISecretSource secrets) => Environment(options, secrets, out _);
@@ -45,7 +43,7 @@ internal sealed class StonithRun(StonithOptions options, ISecretSource secrets, 
     }
 
     /// <summary>Waits, but not past the deadline.</summary>
-    public Task PauseAsync(TimeSpan wanted) => Task.Delay(wanted < Remaining ? wanted : Remaining, cancellation);
+    public Task PauseAsync(TimeSpan wanted) => Task.Delay(_deadline.AtMost(wanted), cancellation);
 
     /// <summary>The failure that an answer amounts to.</summary>
     public FenceResult Failed(string verb, AgentAnswer answer) =>

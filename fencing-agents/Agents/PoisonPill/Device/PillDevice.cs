@@ -24,7 +24,9 @@ internal sealed class PillDevice : IDisposable
     {
         try
         {
-            var superblock = Read(device);
+            var superblock = FindSuperblock(device) ?? throw new PoisonPillException(
+                $"{device.Path} holds no poison-pill format, or a damaged one; "
+                + "'clusterctl disk init' initialises it, and erases what is on it");
             if (cluster is not null && superblock.Cluster != cluster)
             {
                 throw new PoisonPillException(
@@ -121,7 +123,8 @@ internal sealed class PillDevice : IDisposable
 
     public void Dispose() => _device.Dispose();
 
-    private static Superblock Read(IBlockDevice device)
+    /// <summary>The first sound copy; null if there is none.</summary>
+    public static Superblock? FindSuperblock(IBlockDevice device)
     {
         var block = new byte[DiskLayout.BlockBytes];
         for (var copy = 0; copy < DiskLayout.Superblocks && copy < device.Blocks; copy++)
@@ -133,6 +136,6 @@ internal sealed class PillDevice : IDisposable
             }
         }
 
-        throw new PoisonPillException($"{device.Path} holds no poison-pill format, or a damaged one; 'clusterctl disk init' initialises it, and erases what is on it");
+        return null;
     }
 }

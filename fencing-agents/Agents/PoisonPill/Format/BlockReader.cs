@@ -22,32 +22,18 @@ internal ref struct BlockReader
         return block.StartsWith(magic) && BinaryPrimitives.ReadUInt32LittleEndian(block[^sizeof(uint)..]) == BlockWriter.Crc(block[..^sizeof(uint)]);
     }
 
-    public uint Number()
-    {
-        var value = BinaryPrimitives.ReadUInt32LittleEndian(_block[_at..]);
-        _at += sizeof(uint);
-        return value;
-    }
+    public uint Number() => BinaryPrimitives.ReadUInt32LittleEndian(Take(sizeof(uint)));
 
-    public ulong LongNumber()
-    {
-        var value = BinaryPrimitives.ReadUInt64LittleEndian(_block[_at..]);
-        _at += sizeof(ulong);
-        return value;
-    }
+    public ulong LongNumber() => BinaryPrimitives.ReadUInt64LittleEndian(Take(sizeof(ulong)));
 
-    public Guid Id()
-    {
-        var value = new Guid(_block.Slice(_at, 16), bigEndian: true);
-        _at += 16;
-        return value;
-    }
+    public Guid Id() => new(Take(16), bigEndian: true);
 
-    public string Text()
+    public string Text() => Encoding.UTF8.GetString(Take(Take(1)[0]));
+
+    private ReadOnlySpan<byte> Take(int bytes)
     {
-        var bytes = _block[_at];
-        var value = Encoding.UTF8.GetString(_block.Slice(_at + 1, bytes));
-        _at += 1 + bytes;
-        return value;
+        var taken = _block.Slice(_at, bytes);
+        _at += bytes;
+        return taken;
     }
 }

@@ -27,7 +27,7 @@ public static class PillDisk
             foreach (var path in paths)
             {
                 devices.Add(DirectDevice.Open(path));
-                if (!force && Of(devices[^1]) is { } former)
+                if (!force && PillDevice.FindSuperblock(devices[^1])?.Cluster is { } former)
                 {
                     throw new PoisonPillException(
                         $"{path} is a poison-pill device of the cluster '{former}' already; use --force to erase it, when none of its nodes runs");
@@ -112,21 +112,6 @@ public static class PillDisk
         }
 
         return results;
-    }
-
-    private static string? Of(IBlockDevice device)
-    {
-        var block = new byte[DiskLayout.BlockBytes];
-        for (var copy = 0; copy < DiskLayout.Superblocks && copy < device.Blocks; copy++)
-        {
-            device.Read(copy, block);
-            if (Superblock.Decode(block, device.Path) is { } found)
-            {
-                return found.Cluster;
-            }
-        }
-
-        return null;
     }
 
     private static void Check(IReadOnlyList<string> paths, string cluster, int slots, TimeSpan readTimeout)
