@@ -1,4 +1,5 @@
 using System.Globalization;
+using Cluster.Linux;
 
 namespace Cluster.Locks.Hosting;
 
@@ -61,15 +62,5 @@ internal sealed class NodeLoad(Func<string?> readTotals, TimeProvider time)
         return (used, all);
     }
 
-    private static string? ReadProc()
-    {
-        try
-        {
-            return File.ReadLines("/proc/stat").FirstOrDefault();
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
-    }
+    private static string? ReadProc() => BestEffort.Read(() => File.ReadLines("/proc/stat").FirstOrDefault());
 }

@@ -119,7 +119,7 @@ internal static class ConfigFs
     // Port and protocol are busy whenever a mount is being tried, so they are written only if they differ.
     private static void Set(string path, string value)
     {
-        if (ProcFs.TryRead(path)?.TrimEnd('\n') != value)
+        if (BestEffort.ReadText(path)?.TrimEnd('\n') != value)
         {
             Check(KernelCalls.Write(path, value), $"write {value} to {path}");
         }

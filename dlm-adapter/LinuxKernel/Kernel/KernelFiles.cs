@@ -20,7 +20,7 @@ internal sealed class KernelFiles : IKernel
             Directory.Exists(top) ? Directory.GetDirectories(top) : [],
             each => Path.GetFileName(each).Split(':', 2) is [_, string name] && name == space);
         return folder is null ? Gfs2State.None
-            : ProcFs.TryRead($"{folder}/withdraw")?.Trim() == "0" ? Gfs2State.Healthy
+            : BestEffort.ReadText($"{folder}/withdraw")?.Trim() == "0" ? Gfs2State.Healthy
             : Gfs2State.Withdrawn;
     }
 
@@ -60,9 +60,9 @@ internal sealed class KernelFiles : IKernel
 
     // The first flag of recover_status is set when all members have replied.
     public bool HasReachedPeers(Effect.CheckPeers check) =>
-        ProcFs.TryRead($"{Spaces}/{check.Space}/recover_status")?.Trim() is not (null or "0")
+        BestEffort.ReadText($"{Spaces}/{check.Space}/recover_status")?.Trim() is not (null or "0")
         || (check.OrConnectedTo is { } addresses
-            && TcpTable.AreConnected(ProcFs.TryRead("/proc/net/tcp") + ProcFs.TryRead("/proc/net/tcp6"), addresses));
+            && TcpTable.AreConnected(BestEffort.ReadText("/proc/net/tcp") + BestEffort.ReadText("/proc/net/tcp6"), addresses));
 
     public KernelSurvey Survey()
     {

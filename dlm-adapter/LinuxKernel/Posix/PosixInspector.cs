@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Text.Json;
 using Cluster.Client;
+using Cluster.Linux;
 using Cluster.Locks.Hosting;
 using Cluster.Locks.Inspection;
-using Cluster.Locks.LinuxKernel.Kernel;
 using Cluster.Locks.Mastering;
 
 namespace Cluster.Locks.LinuxKernel.Posix;
@@ -28,7 +28,7 @@ internal sealed class PosixInspector(PosixHost host, ILease lease)
     }
 
     private static LockProcess Describe(int process) =>
-        new() { Id = process, Command = ProcFs.TryRead($"/proc/{process}/comm")?.TrimEnd('\n') };
+        new() { Id = process, Command = BestEffort.ReadText($"/proc/{process}/comm")?.TrimEnd('\n') };
 
     private LockMemberReport ReportMember(uint space)
     {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Cluster.Linux;
 
 namespace Cluster.Locks.LinuxKernel.Reporting;
 
@@ -33,14 +34,7 @@ internal static class KernelRecovery
 
     private static int? Read(string folder, string name, NumberStyles style)
     {
-        try
-        {
-            string text = File.ReadAllText(Path.Combine(folder, name));
-            return int.TryParse(text, style, CultureInfo.InvariantCulture, out int value) ? value : null;
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
+        string? text = BestEffort.ReadText(Path.Combine(folder, name));
+        return int.TryParse(text, style, CultureInfo.InvariantCulture, out int value) ? value : null;
     }
 }

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Cluster.Linux;
 using Cluster.Locks.Inspection;
-using Cluster.Locks.LinuxKernel.Kernel;
 
 namespace Cluster.Locks.LinuxKernel.Reporting;
 
@@ -148,7 +148,7 @@ internal sealed class SpaceInspector(string space, string root, Func<SpaceStatus
         return new LockProcessReport { Processes = other is null ? found : found.Concat(other.Processes).ToDictionary() };
     }
 
-    private string? CommandOf(int process) => ProcFs.TryRead(Path.Combine(root, $"proc/{process}/comm"))?.TrimEnd('\n');
+    private string? CommandOf(int process) => BestEffort.ReadText(Path.Combine(root, $"proc/{process}/comm"))?.TrimEnd('\n');
 
     private T? AskPosix<T>(LockQuestion asked, JsonTypeInfo<T> kind)
         where T : class => posix?.Invoke(asked.ToText()) is { } answer ? JsonSerializer.Deserialize(answer, kind) : null;

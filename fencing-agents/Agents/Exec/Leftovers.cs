@@ -110,15 +110,5 @@ internal sealed class Leftovers
     }
 
     // Null for one that is gone or another user's.
-    private static byte[]? Environ(string folder)
-    {
-        try
-        {
-            return File.ReadAllBytes(Path.Combine(folder, "environ"));
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
-    }
+    private static byte[]? Environ(string folder) => BestEffort.Read(() => File.ReadAllBytes(Path.Combine(folder, "environ")));
 }

@@ -1,5 +1,6 @@
 using Cluster.Client;
 using Cluster.Client.Processes;
+using Cluster.Linux;
 
 namespace Cluster.Locks.UserSpace.Server;
 
@@ -41,17 +42,10 @@ internal sealed class ClientProcess(ProcessIdentity identity, string? remoteName
 
     public void CountLocks(int change) => Interlocked.Add(ref _locks, change);
 
-    private string? ReadCommand()
+    private string? ReadCommand() => BestEffort.Read(() =>
     {
-        try
-        {
-            // A process chooses this name itself, and it ends up on an operator's terminal.
-            string name = File.ReadAllText($"/proc/{Identity.Id}/comm").TrimEnd('\n');
-            return Identity.HasEnded() ? null : string.Concat(name.Select(each => char.IsControl(each) ? '?' : each));
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
-    }
+        // A process chooses this name itself, and it ends up on an operator's terminal.
+        string name = File.ReadAllText($"/proc/{Identity.Id}/comm").TrimEnd('\n');
+        return Identity.HasEnded() ? null : string.Concat(name.Select(each => char.IsControl(each) ? '?' : each));
+    });
 }

@@ -1,3 +1,5 @@
+using Cluster.Linux;
+
 namespace Cluster.Fencing.Exec.External;
 
 /// <summary>Finds the devices of cluster-glue plug-ins that could not fence, or would fence the wrong machine.</summary>
@@ -61,17 +63,10 @@ internal static class StonithRefusals
     }
 
     // In cluster-glue 1.0.12. A corrected copy is accepted.
-    private static bool CallsUndefinedOff(string script)
+    private static bool CallsUndefinedOff(string script) => BestEffort.Read(() =>
     {
-        try
-        {
-            var text = BoundedFile.ReadText(script, new FileLimit("a plug-in's script", 1024 * 1024));
-            return text.Contains("drac_poweroff", StringComparison.Ordinal)
-                && !text.Contains("drac_poweroff(", StringComparison.Ordinal);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            return false;
-        }
-    }
+        var text = BoundedFile.ReadText(script, new FileLimit("a plug-in's script", 1024 * 1024));
+        return text.Contains("drac_poweroff", StringComparison.Ordinal)
+            && !text.Contains("drac_poweroff(", StringComparison.Ordinal);
+    });
 }

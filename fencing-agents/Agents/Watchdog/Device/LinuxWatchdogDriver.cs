@@ -130,17 +130,7 @@ internal sealed class LinuxWatchdogDriver : IWatchdogDriver
 
     public void Dispose() => _device.Dispose();
 
-    private static string? ReadText(string path)
-    {
-        try
-        {
-            return File.ReadAllText(path).Trim();
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
-    }
+    private static string? ReadText(string path) => BestEffort.ReadText(path)?.Trim();
 
     private static IOException Failure(string call) => new($"{call}: {Marshal.GetLastPInvokeErrorMessage()}");
 

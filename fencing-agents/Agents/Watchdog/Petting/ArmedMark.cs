@@ -16,35 +16,18 @@ public sealed class ArmedMark(string path, string bootId)
     /// <param name="incarnation">What the watchdog guards.</param>
     /// <param name="settings">Describes the guard; the next daemon must have the same.</param>
     /// <returns>False if it can't be written.</returns>
-    public bool HandOver(ulong incarnation, string settings)
-    {
-        try
-        {
-            File.WriteAllLines(HandOverPath, [bootId, settings, $"{incarnation}"]);
-            return true;
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            return false;
-        }
-    }
+    public bool HandOver(ulong incarnation, string settings) =>
+        BestEffort.Change(() => File.WriteAllLines(HandOverPath, [bootId, settings, $"{incarnation}"]));
 
     /// <summary>Uses up what <see cref="HandOver"/> left. To be called before the watchdog is opened.</summary>
     /// <returns>The incarnation that the watchdog guards; 0 if none was handed over on this boot with these settings.</returns>
-    public ulong TakeOver(string settings)
+    public ulong TakeOver(string settings) => BestEffort.Read(() =>
     {
-        try
-        {
-            string[] lines = File.Exists(HandOverPath) ? BoundedFile.ReadLines(HandOverPath, FileLimit.Record) : [];
-            File.Delete(HandOverPath);
-            return lines is [var boot, var guard, var number] && (boot, guard) == (bootId, settings)
-                && ulong.TryParse(number, out var incarnation) ? incarnation : 0;
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            return 0;
-        }
-    }
+        string[] lines = File.Exists(HandOverPath) ? BoundedFile.ReadLines(HandOverPath, FileLimit.Record) : [];
+        File.Delete(HandOverPath);
+        return lines is [var boot, var guard, var number] && (boot, guard) == (bootId, settings)
+            && ulong.TryParse(number, out var incarnation) ? incarnation : 0;
+    });
 
     /// <summary>Leaves the mark. To be called before the watchdog is opened.</summary>
     /// <exception cref="WatchdogException">A former clusterd left one in this boot, or it can't be written.</exception>
@@ -69,15 +52,6 @@ public sealed class ArmedMark(string path, string bootId)
     }
 
     /// <summary>Takes it away. To be called after the watchdog was disarmed.</summary>
-    public void Remove()
-    {
-        try
-        {
-            File.Delete(path);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            // It stays, and the next clusterd says so; better than one that pets what it must not.
-        }
-    }
+    /// <remarks>If it stays, the next clusterd says so; better than one that pets what it must not.</remarks>
+    public void Remove() => BestEffort.Change(() => File.Delete(path));
 }
