@@ -7,4 +7,4 @@ namespace Cluster.Tests.DevCluster;
 /// <param name="Description">Its name in reports.</param>
 /// <param name="StartAsync">Starts one for a node. It must start the process before its first await.</param>
 public sealed record BmcModel(
-    string Agent, string Description, Func<IPEndPoint, NodeDefinition, BmcTrouble, Task<ITlsBmcProcess>> StartAsync);
+    string Agent, string Description, Func<IPEndPoint, NodeDefinition, BmcTrouble, Task<BmcProcess>> StartAsync);

@@ -5,18 +5,9 @@ using System.Net;
 namespace Cluster.Tests.DevCluster;
 
 /// <summary>Our own BMC simulator as a process, for machines without <c>ipmi_sim</c>.</summary>
-public sealed class BmcSimulatorProcess : IAsyncDisposable
+public sealed class BmcSimulatorProcess(Process started) : BmcProcess(started)
 {
     private static readonly TimeSpan s_startLimit = TimeSpan.FromSeconds(20);
-    private readonly Process _process;
-
-    private BmcSimulatorProcess(Process process)
-    {
-        _process = process;
-    }
-
-    /// <summary>The process's id.</summary>
-    public int ProcessId => _process.Id;
 
     /// <summary>Starts it and returns when it listens.</summary>
     /// <exception cref="InvalidOperationException">It did not say that it is ready; the message holds what it said.</exception>
@@ -61,17 +52,5 @@ public sealed class BmcSimulatorProcess : IAsyncDisposable
         }
 
         return bmc;
-    }
-
-    /// <inheritdoc/>
-    public async ValueTask DisposeAsync()
-    {
-        if (!_process.HasExited)
-        {
-            _process.Kill();
-            await _process.WaitForExitAsync().ConfigureAwait(false);
-        }
-
-        _process.Dispose();
     }
 }

@@ -3,11 +3,8 @@ namespace Cluster.Tests.DevCluster;
 /// <summary>Network namespaces for a <see cref="LocalCluster"/>: one for each node, and one for all BMCs.</summary>
 public interface INodeNetwork
 {
-    /// <summary>The path by which a node's namespace is entered.</summary>
-    string NamespaceOf(int node);
-
-    /// <summary>A node's address on each network.</summary>
-    IReadOnlyList<string> AddressesOf(int node);
+    /// <summary>The nodes, each with its namespace and its address on each network.</summary>
+    IReadOnlyList<NodeDefinition> NodesOf(LocalClusterOptions options);
 
     /// <summary>The address of a node's BMC.</summary>
     string BmcAddressOf(int node);

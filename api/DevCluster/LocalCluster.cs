@@ -26,8 +26,7 @@ public sealed class LocalCluster : IAsyncDisposable
 
     private static readonly ConcurrentDictionary<LocalCluster, bool> s_running = new();
 
-    private readonly List<IAsyncDisposable> _bmcs = [];
-    private readonly List<int> _bmcProcesses = [];
+    private readonly List<BmcProcess> _bmcs = [];
 
     private LocalCluster(LocalClusterOptions options, IReadOnlyList<NodeDefinition> nodes)
     {
@@ -57,13 +56,12 @@ public sealed class LocalCluster : IAsyncDisposable
     public string BmcKind { get; private set; } = "";
 
     /// <summary>The numbers of the processes that play the BMCs.</summary>
-    public IReadOnlyList<int> BmcProcesses => _bmcProcesses;
+    public IReadOnlyList<int> BmcProcesses => [.. _bmcs.Select(bmc => bmc.ProcessId)];
 
     /// <summary>Starts BMCs and switches the founders on. Does not wait for the cluster to form.</summary>
     public static async Task<LocalCluster> StartAsync(LocalClusterOptions options, CancellationToken cancellation)
     {
-        LocalCluster cluster = new(
-            options, options.Machines?.Nodes ?? (options.Network is null ? OnLoopback(options) : InNamespaces(options, options.Network)));
+        LocalCluster cluster = new(options, options.Machines?.Nodes ?? options.Network?.NodesOf(options) ?? OnLoopback(options));
         s_running.TryAdd(cluster, true);
         try
         {
@@ -146,17 +144,7 @@ public sealed class LocalCluster : IAsyncDisposable
         ];
     }
 
-    /// <summary>Each node has all ports for itself.</summary>
-    private static List<NodeDefinition> InNamespaces(LocalClusterOptions options, INodeNetwork network) =>
-    [
-        .. Enumerable.Range(1, options.NodeCount).Select(id => new NodeDefinition(id, NameOf(id), Path.Combine(options.Folder, NameOf(id)), 7100, 7200, 7300, 7400)
-        {
-            NamespacePath = network.NamespaceOf(id),
-            Hosts = network.AddressesOf(id),
-        }),
-    ];
-
-    private static string NameOf(int id) => $"n{id}";
+    internal static string NameOf(int id) => $"n{id}";
 
     private async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellation)
     {
@@ -219,10 +207,7 @@ public sealed class LocalCluster : IAsyncDisposable
         if (Options.BmcProtocol is { } model)
         {
             BmcKind = model.Description;
-            ITlsBmcProcess other = await AmongBmcs(() => model.StartAsync(at, node, Options.BmcTrouble)).ConfigureAwait(false);
-            _bmcs.Add(other);
-            _bmcProcesses.Add(other.ProcessId);
-            return new BmcPlace(at, other.Fingerprint);
+            return await AddBmcAsync(at, () => model.StartAsync(at, node, Options.BmcTrouble)).ConfigureAwait(false);
         }
 
         if (IpmiSimProcess.Installed && Options.BmcTrouble is not (BmcTrouble.StaysOn or BmcTrouble.Slow))
@@ -237,10 +222,7 @@ public sealed class LocalCluster : IAsyncDisposable
                 Port = at.Port,
             };
             options = Options.WithIdentities ? options with { Guid = node.SystemGuid.ToString("N") } : options;
-            IpmiSimProcess bmc = await AmongBmcs(() => IpmiSimProcess.StartAsync(options)).ConfigureAwait(false);
-            _bmcs.Add(bmc);
-            _bmcProcesses.Add(bmc.ProcessId);
-            return new BmcPlace(at, "");
+            return await AddBmcAsync(at, () => IpmiSimProcess.StartAsync(options)).ConfigureAwait(false);
         }
 
         BmcKind = IpmiSimProcess.Installed ? "the built-in simulator" : "the built-in simulator (for ipmi_sim, install the package openipmi)";
@@ -251,15 +233,16 @@ public sealed class LocalCluster : IAsyncDisposable
         ? new IPEndPoint(IPAddress.Loopback, FreePorts.Take())
         : new IPEndPoint(IPAddress.Parse(Options.Network.BmcAddressOf(node.Id)), IpmiPort);
 
-    private async Task<BmcPlace> StartOwnBmcAsync(NodeDefinition node, IPEndPoint at, BmcTrouble trouble)
-    {
-        BmcSimulatorProcess own = await AmongBmcs(() => BmcSimulatorProcess.StartAsync(
-            at, BmcUser, BmcPassword, node.Power.CommandLine, node.Folder, trouble, Options.WithIdentities ? node.SystemGuid : null)).ConfigureAwait(false);
-        _bmcs.Add(own);
-        _bmcProcesses.Add(own.ProcessId);
-        return new BmcPlace(at, "");
-    }
+    private Task<BmcPlace> StartOwnBmcAsync(NodeDefinition node, IPEndPoint at, BmcTrouble trouble) =>
+        AddBmcAsync(at, () => BmcSimulatorProcess.StartAsync(
+            at, BmcUser, BmcPassword, node.Power.CommandLine, node.Folder, trouble, Options.WithIdentities ? node.SystemGuid : null));
 
     /// <summary>Starts a process where the BMCs live; what <paramref name="start"/> does before its first await is done there.</summary>
-    private Task<T> AmongBmcs<T>(Func<Task<T>> start) => Options.Network is { } network ? network.AmongBmcs(start) : start();
+    private async Task<BmcPlace> AddBmcAsync<T>(IPEndPoint at, Func<Task<T>> start)
+        where T : BmcProcess
+    {
+        T bmc = await (Options.Network is { } network ? network.AmongBmcs(start) : start()).ConfigureAwait(false);
+        _bmcs.Add(bmc);
+        return new BmcPlace(at, bmc.Fingerprint);
+    }
 }

@@ -1,7 +1,7 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
 using Cluster.Linux;
+using Cluster.Tests.Support;
 
 namespace Cluster.Tests.DevCluster;
 
@@ -74,22 +74,10 @@ public sealed class PowerSwitch(string nodeFolder)
     /// <summary>Hangs the machine: every process of the node stops where it is.</summary>
     public void Hang() => Signal(Libc.SIGSTOP);
 
-    /// <summary>Lets a hung machine go on.</summary>
-    public void Resume() => Signal(Libc.SIGCONT);
-
-    /// <summary>Lets a machine go on that may have been switched off, or be just booting, meanwhile.</summary>
-    public void TryResume()
-    {
-        if (File.Exists(Path.Combine(nodeFolder, "pgid")))
-        {
-            Signal(Libc.SIGCONT, mayBeOff: true);
-        }
-    }
-
     /// <summary>Asks every process of the node to end in good order; does nothing when none is left.</summary>
     public void Shutdown() => Signal(Libc.SIGTERM, mayBeOff: true);
 
-    private void Signal(int signal, bool mayBeOff = false)
+    internal void Signal(int signal, bool mayBeOff = false)
     {
         if (Libc.kill(-Group, signal) != 0 && !(mayBeOff && Marshal.GetLastPInvokeError() == Libc.ESRCH))
         {
@@ -97,13 +85,5 @@ public sealed class PowerSwitch(string nodeFolder)
         }
     }
 
-    private string Run(params string[] arguments)
-    {
-        using Process process = Process.Start(new ProcessStartInfo(CommandLine, arguments) { RedirectStandardOutput = true })!;
-        string output = process.StandardOutput.ReadToEnd();
-        process.WaitForExit();
-        return process.ExitCode == 0
-            ? output
-            : throw new InvalidOperationException($"{CommandLine} {string.Join(' ', arguments)} exited with {process.ExitCode}: {output}");
-    }
+    private string Run(params string[] arguments) => SystemCommand.Run(CommandLine, arguments);
 }

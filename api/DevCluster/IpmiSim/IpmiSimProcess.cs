@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using Cluster.Tests.DevCluster;
 
 namespace Cluster.Tests.Support;
 
@@ -8,7 +9,7 @@ namespace Cluster.Tests.Support;
 /// A BMC: Debian's <c>ipmi_sim</c> (package openipmi) with a configuration of its own in a temporary folder. It knows
 /// cipher suite 3, not 17.
 /// </summary>
-public sealed class IpmiSimProcess : IAsyncDisposable
+public sealed class IpmiSimProcess : BmcProcess
 {
     private const int Attempts = 5;
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(10);
@@ -16,21 +17,17 @@ public sealed class IpmiSimProcess : IAsyncDisposable
     // Get Channel Authentication Capabilities, which a BMC answers without a session.
     private static readonly byte[] Probe = Convert.FromHexString("0600FF07" + "0000000000000000" + "0009" + "2018C8810038" + "8E04B5");
 
-    private readonly Process _process;
     private readonly TemporaryFolder _folder;
 
     private IpmiSimProcess(Process process, TemporaryFolder folder, int port)
+        : base(process)
     {
-        _process = process;
         _folder = folder;
         Port = port;
     }
 
     /// <summary>Its UDP port.</summary>
     public int Port { get; }
-
-    /// <summary>The process's id.</summary>
-    public int ProcessId => _process.Id;
 
     /// <summary>Whether its own state file says that the power is on; means nothing with a power switch of the caller's.</summary>
     public bool PowerIsOn => File.ReadAllText(_folder["power"]).Trim() == "1";
@@ -52,7 +49,7 @@ public sealed class IpmiSimProcess : IAsyncDisposable
             WriteConfiguration(folder, options, port);
             var process = Start(program, folder);
             var bmc = new IpmiSimProcess(process, folder, port);
-            if (await bmc.AnswersAsync(options.Address).ConfigureAwait(false))
+            if (await bmc.AnswersAsync(process, options.Address).ConfigureAwait(false))
             {
                 return bmc;
             }
@@ -67,15 +64,9 @@ public sealed class IpmiSimProcess : IAsyncDisposable
     }
 
     /// <summary>Stops it; its files go with it. What its power switch started goes on.</summary>
-    public async ValueTask DisposeAsync()
+    public override async ValueTask DisposeAsync()
     {
-        if (!_process.HasExited)
-        {
-            _process.Kill();
-            await _process.WaitForExitAsync().ConfigureAwait(false);
-        }
-
-        _process.Dispose();
+        await base.DisposeAsync().ConfigureAwait(false);
         _folder.Dispose();
     }
 
@@ -138,12 +129,12 @@ public sealed class IpmiSimProcess : IAsyncDisposable
             """);
     }
 
-    private async Task<bool> AnswersAsync(string address)
+    private async Task<bool> AnswersAsync(Process process, string address)
     {
         using var socket = new UdpClient();
         socket.Connect(IPAddress.Parse(address), Port);
         var started = Stopwatch.GetTimestamp();
-        while (!_process.HasExited && Stopwatch.GetElapsedTime(started) < StartLimit)
+        while (!process.HasExited && Stopwatch.GetElapsedTime(started) < StartLimit)
         {
             using var patience = new CancellationTokenSource(TimeSpan.FromMilliseconds(100));
             try

@@ -18,6 +18,18 @@ public static class NodeProcesses
         return false;
     }
 
+    /// <summary>Lets a hung machine go on.</summary>
+    public static void Resume(this PowerSwitch power) => power.Signal(Libc.SIGCONT);
+
+    /// <summary>Lets a machine go on that may have been switched off, or be just booting, meanwhile.</summary>
+    public static void TryResume(this PowerSwitch power)
+    {
+        if (File.Exists(Path.Combine(Path.GetDirectoryName(power.CommandLine)!, "pgid")))
+        {
+            power.Signal(Libc.SIGCONT, mayBeOff: true);
+        }
+    }
+
     /// <summary>Whether any process of a boot's <see cref="PowerSwitch.Group"/> lives.</summary>
     public static bool IsAlive(int group) => ProcessesOf(group, name: null).Any();
 

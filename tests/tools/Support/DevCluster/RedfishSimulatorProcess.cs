@@ -5,23 +5,11 @@ using System.Net;
 namespace Cluster.Tests.DevCluster;
 
 /// <summary>Our Redfish simulator as a process.</summary>
-public sealed class RedfishSimulatorProcess : ITlsBmcProcess
+public sealed class RedfishSimulatorProcess(Process started) : BmcProcess(started)
 {
     private const string Ready = "ready ";
 
     private static readonly TimeSpan s_startLimit = TimeSpan.FromSeconds(30);
-    private readonly Process _process;
-
-    private RedfishSimulatorProcess(Process process)
-    {
-        _process = process;
-    }
-
-    /// <summary>The process's id.</summary>
-    public int ProcessId => _process.Id;
-
-    /// <summary>The SHA-256 of its certificate.</summary>
-    public string Fingerprint { get; private set; } = "";
 
     /// <summary>Starts it and returns when it listens.</summary>
     /// <exception cref="InvalidOperationException">It did not say that it is ready; the message holds what it said.</exception>
@@ -61,17 +49,5 @@ public sealed class RedfishSimulatorProcess : ITlsBmcProcess
 
         bmc.Fingerprint = line[Ready.Length..];
         return bmc;
-    }
-
-    /// <inheritdoc/>
-    public async ValueTask DisposeAsync()
-    {
-        if (!_process.HasExited)
-        {
-            _process.Kill();
-            await _process.WaitForExitAsync().ConfigureAwait(false);
-        }
-
-        _process.Dispose();
     }
 }

@@ -75,9 +75,16 @@ public sealed class NamespaceNetwork : INodeNetwork, IDisposable
     /// <summary>The address of a node's BMC.</summary>
     public static string BmcAddress(int node) => Address(FirstBmcHost + node, Management);
 
-    string INodeNetwork.NamespaceOf(int node) => Node(node).Path;
-
-    IReadOnlyList<string> INodeNetwork.AddressesOf(int node) => [.. Enumerable.Range(0, Networks).Select(each => Address(node, each))];
+    /// <summary>Each node has all ports for itself.</summary>
+    IReadOnlyList<NodeDefinition> INodeNetwork.NodesOf(LocalClusterOptions options) =>
+    [
+        .. Enumerable.Range(1, options.NodeCount).Select(id => new NodeDefinition(
+            id, LocalCluster.NameOf(id), Path.Combine(options.Folder, LocalCluster.NameOf(id)), 7100, 7200, 7300, 7400)
+        {
+            NamespacePath = Node(id).Path,
+            Hosts = [.. Enumerable.Range(0, Networks).Select(each => Address(id, each))],
+        }),
+    ];
 
     string INodeNetwork.BmcAddressOf(int node) => BmcAddress(node);
 
