@@ -58,6 +58,19 @@ internal sealed class CommonOptions
         return candidates.FirstOrDefault(each => !string.IsNullOrWhiteSpace(each));
     }
 
+    /// <summary>Prints the API's document with <c>--json</c>, and otherwise draws the screen.</summary>
+    public void Show(ParseResult result, CliConsole console, string json, Action screen)
+    {
+        if (result.GetValue(Json))
+        {
+            console.Out.WriteLine(json);
+        }
+        else
+        {
+            screen();
+        }
+    }
+
     public void AddTo(RootCommand root)
     {
         root.Add(EndpointOption);

@@ -141,15 +141,7 @@ internal sealed class FenceCommand(CommonOptions common, CliConsole console)
     {
         (FencePlanDocument plan, string text) = await api.GetAsync(
             $"/v1/nodes/{Uri.EscapeDataString(node)}/fence-plan?kind={result.GetValue(_kind)}", ApiJson.Default.FencePlanDocument, cancellation).ConfigureAwait(false);
-        if (result.GetValue(common.Json))
-        {
-            await console.Out.WriteLineAsync(text).ConfigureAwait(false);
-        }
-        else
-        {
-            PlanScreen.Write(console.Rich(), plan);
-        }
-
+        common.Show(result, console, text, () => PlanScreen.Write(console.Rich(), plan));
         return plan.Possible ? ExitCode.Ok : ExitCode.Refused;
     }
 }

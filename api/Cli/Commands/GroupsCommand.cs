@@ -15,35 +15,21 @@ internal sealed class GroupsCommand(CommonOptions common, CliConsole console)
         command.SetAction(async (result, cancellation) =>
         {
             using ApiClient api = common.Connect(result, console);
-            bool json = result.GetValue(common.Json);
-            string text;
             if (result.GetValue(name) is { } one)
             {
-                (GroupDocument group, text) = await api.GetAsync(
+                (GroupDocument group, string text) = await api.GetAsync(
                     $"/v1/groups/{Uri.EscapeDataString(one)}", ApiJson.Default.GroupDocument, cancellation).ConfigureAwait(false);
-                Write(json, () => GroupsScreen.Write(console.Rich(), group));
+                common.Show(result, console, text, () => GroupsScreen.Write(console.Rich(), group));
             }
             else
             {
-                (GroupList list, text) = await api.GetListAsync("/v1/groups", ApiJson.Default.GroupList, cancellation).ConfigureAwait(false);
-                Write(json, () => GroupsScreen.Write(console.Rich(), list.Groups));
-            }
-
-            if (json)
-            {
-                await console.Out.WriteLineAsync(text).ConfigureAwait(false);
+                (GroupList list, string text) = await api.GetListAsync(
+                    "/v1/groups", ApiJson.Default.GroupList, cancellation).ConfigureAwait(false);
+                common.Show(result, console, text, () => GroupsScreen.Write(console.Rich(), list.Groups));
             }
 
             return ExitCode.Ok;
         });
         return command;
-    }
-
-    private static void Write(bool json, Action screen)
-    {
-        if (!json)
-        {
-            screen();
-        }
     }
 }

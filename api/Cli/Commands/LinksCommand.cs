@@ -15,15 +15,7 @@ internal sealed class LinksCommand(CommonOptions common, CliConsole console)
         {
             using ApiClient api = common.Connect(result, console);
             (LinkList list, string text) = await api.GetAsync("/v1/links", ApiJson.Default.LinkList, cancellation).ConfigureAwait(false);
-            if (result.GetValue(common.Json))
-            {
-                await console.Out.WriteLineAsync(text).ConfigureAwait(false);
-            }
-            else
-            {
-                LinksScreen.Write(console.Rich(), list.Links);
-            }
-
+            common.Show(result, console, text, () => LinksScreen.Write(console.Rich(), list.Links));
             return ExitCode.Ok;
         });
         return command;

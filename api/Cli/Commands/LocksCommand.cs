@@ -45,10 +45,16 @@ internal sealed class LocksCommand(CommonOptions common, CliConsole console)
     private async Task<int> RunAsync(ParseResult result, CancellationToken cancellation)
     {
         using ApiClient api = common.Connect(result, console);
-        bool json = result.GetValue(common.Json);
         string path = result.GetValue(_space) is { } space ? $"/v1/locks/{Uri.EscapeDataString(space)}" : "/v1/locks";
 
-        Task ShowAsync<T>(string at, JsonTypeInfo<T> kind, Action<T> screen) => this.ShowAsync(api, at, kind, json ? null : screen, isWhole: !at.Contains("/resources", StringComparison.Ordinal), cancellation);
+        async Task ShowAsync<T>(string at, JsonTypeInfo<T> kind, Action<T> screen)
+        {
+            // Of resources there may be millions: they are shown a page at a time.
+            (T document, string text) = at.Contains("/resources", StringComparison.Ordinal)
+                ? await api.GetAsync(at, kind, cancellation).ConfigureAwait(false)
+                : await api.GetListAsync(at, kind, cancellation).ConfigureAwait(false);
+            common.Show(result, console, text, () => screen(document));
+        }
 
         if (path == "/v1/locks")
         {
@@ -68,22 +74,6 @@ internal sealed class LocksCommand(CommonOptions common, CliConsole console)
         }
 
         return ExitCode.Ok;
-    }
-
-    /// <summary>Of resources there may be millions: they are shown a page at a time.</summary>
-    private async Task ShowAsync<T>(ApiClient api, string path, JsonTypeInfo<T> kind, Action<T>? screen, bool isWhole, CancellationToken cancellation)
-    {
-        (T document, string text) = isWhole
-            ? await api.GetListAsync(path, kind, cancellation).ConfigureAwait(false)
-            : await api.GetAsync(path, kind, cancellation).ConfigureAwait(false);
-        if (screen is null)
-        {
-            await console.Out.WriteLineAsync(text).ConfigureAwait(false);
-        }
-        else
-        {
-            screen(document);
-        }
     }
 
     private string? QueryOf(ParseResult result)

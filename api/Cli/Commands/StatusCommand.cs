@@ -34,15 +34,7 @@ internal sealed class StatusCommand(CommonOptions common, CliConsole console)
         using ApiClient api = common.Connect(result, console);
         (ClusterDocument cluster, string text) =
             await api.GetAsync("/v1/cluster", ApiJson.Default.ClusterDocument, cancellation).ConfigureAwait(false);
-        if (result.GetValue(common.Json))
-        {
-            await console.Out.WriteLineAsync(text).ConfigureAwait(false);
-        }
-        else
-        {
-            StatusScreen.Write(console.Rich(), cluster);
-        }
-
+        common.Show(result, console, text, () => StatusScreen.Write(console.Rich(), cluster));
         string[] ignored = result.GetValue(_ignore) ?? [];
         bool isIgnored = cluster.Attention.Count > 0 && cluster.Attention.All(item => item.Cause is { } cause && ignored.Contains(cause));
         return cluster.Healthy || isIgnored ? ExitCode.Ok : ExitCode.NotHealthy;

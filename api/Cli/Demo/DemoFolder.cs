@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using System.Diagnostics;
 using Cluster.Api.Cli.Http;
 using Cluster.Tests.DevCluster;
 using Cluster.Tests.Support;
@@ -80,8 +79,7 @@ internal static class DemoFolder
         try
         {
             ExecutableFile.Write(script, "#!/bin/sh\n");
-            using Process probe = Process.Start(script);
-            probe.WaitForExit();
+            SystemCommand.Run(script, []);
             File.Delete(script);
             return true;
         }

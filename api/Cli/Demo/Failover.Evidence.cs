@@ -1,4 +1,4 @@
-using System.Text.Json;
+using Cluster.Api.Cli.Output;
 using Cluster.Api.Contract;
 using Cluster.Tests.DevCluster;
 
@@ -39,7 +39,7 @@ internal sealed partial class Failover
 
     private void Fenced(CloudEvent at, NodeFencedData fenced, bool isVictim)
     {
-        string evidence = Word(fenced.Evidence);
+        string evidence = Words.Of(fenced.Evidence);
         if (!isVictim)
         {
             Timeline.Add("leaderObservedOff", at.Time, $"{fenced.Node} observed off: evidence {evidence}");
@@ -132,10 +132,8 @@ internal sealed partial class Failover
 
     private static string Word(FenceAttemptAction action) => action.ToString().ToLowerInvariant();
 
-    private static string Word(Evidence evidence) => JsonNamingPolicy.KebabCaseLower.ConvertName(evidence.ToString());
-
     private static string Outcome(FenceAttemptEndedData ended) =>
         !ended.Succeeded ? $"failed: {ended.Failure}"
         : ended.Evidence == Api.Contract.Evidence.None ? "succeeded"
-        : $"succeeded with evidence {Word(ended.Evidence)}";
+        : $"succeeded with evidence {Words.Of(ended.Evidence)}";
 }

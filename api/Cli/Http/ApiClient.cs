@@ -38,12 +38,8 @@ internal sealed class ApiClient : IDisposable
     public bool IsDry { get; init; }
 
     /// <summary>Reads a document, and its text as it came.</summary>
-    public async Task<(T Document, string Text)> GetAsync<T>(string path, JsonTypeInfo<T> type, CancellationToken cancellation)
-    {
-        using var request = new HttpRequestMessage(HttpMethod.Get, path);
-        string text = await SendAsync(request, cancellation).ConfigureAwait(false);
-        return (Read(text, type), text);
-    }
+    public Task<(T Document, string Text)> GetAsync<T>(string path, JsonTypeInfo<T> type, CancellationToken cancellation) =>
+        CallAsync(HttpMethod.Get, path, type, cancellation);
 
     /// <summary>Reads a whole list, page by page. Its text is one document, as if it had come at once.</summary>
     public async Task<(T Document, string Text)> GetListAsync<T>(string path, JsonTypeInfo<T> type, CancellationToken cancellation)
@@ -96,12 +92,8 @@ internal sealed class ApiClient : IDisposable
     }
 
     /// <summary>Posts without a body.</summary>
-    public async Task<(T Document, string Text)> PostAsync<T>(string path, JsonTypeInfo<T> type, CancellationToken cancellation)
-    {
-        using var request = new HttpRequestMessage(HttpMethod.Post, path);
-        string text = await SendAsync(request, cancellation).ConfigureAwait(false);
-        return (Read(text, type), text);
-    }
+    public Task<(T Document, string Text)> PostAsync<T>(string path, JsonTypeInfo<T> type, CancellationToken cancellation) =>
+        CallAsync(HttpMethod.Post, path, type, cancellation);
 
     /// <summary>Sends a document by any method; with <paramref name="ifMatch"/> only if that version is in force.</summary>
     public async Task<(TAnswer Document, string Text)> SendAsync<TBody, TAnswer>(
@@ -127,12 +119,8 @@ internal sealed class ApiClient : IDisposable
         return (Read(text, answerType), text);
     }
 
-    public async Task<(T Document, string Text)> DeleteAsync<T>(string path, JsonTypeInfo<T> type, CancellationToken cancellation)
-    {
-        using var request = new HttpRequestMessage(HttpMethod.Delete, path);
-        string text = await SendAsync(request, cancellation).ConfigureAwait(false);
-        return (Read(text, type), text);
-    }
+    public Task<(T Document, string Text)> DeleteAsync<T>(string path, JsonTypeInfo<T> type, CancellationToken cancellation) =>
+        CallAsync(HttpMethod.Delete, path, type, cancellation);
 
     /// <summary>Reads what may be long, as it comes. It ends when nothing has come for as long as any other answer may take.</summary>
     public async Task DownloadAsync(string path, Stream target, CancellationToken cancellation)
@@ -154,6 +142,14 @@ internal sealed class ApiClient : IDisposable
             await target.WriteAsync(buffer.AsMemory(0, read), cancellation).ConfigureAwait(false);
             limit.CancelAfter(Deadline);
         }
+    }
+
+    private async Task<(T Document, string Text)> CallAsync<T>(
+        HttpMethod method, string path, JsonTypeInfo<T> type, CancellationToken cancellation)
+    {
+        using var request = new HttpRequestMessage(method, path);
+        string text = await SendAsync(request, cancellation).ConfigureAwait(false);
+        return (Read(text, type), text);
     }
 
     private async Task<int> ReadSomeAsync(Stream source, byte[] buffer, CancellationToken cancellation)

@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json;
 using Cluster.Fencing.PoisonPill;
 
@@ -7,34 +6,19 @@ namespace Cluster.Api.Cli.Output;
 /// <summary>What stands on a poison-pill device, for programs.</summary>
 internal static class PillJson
 {
-    public static string Of(PillDiskReport report)
+    public static string Of(PillDiskReport report) => JsonLine.Of(json =>
     {
-        using var stream = new MemoryStream();
-        using (var json = new Utf8JsonWriter(stream))
-        {
-            json.WriteStartObject();
-            json.WriteString("device", report.Path);
-            json.WriteString("cluster", report.Cluster);
-            json.WriteString("set", report.Set);
-            json.WriteNumber("index", report.Index);
-            json.WriteNumber("count", report.Count);
-            json.WriteNumber("readTimeoutMs", (long)report.ReadTimeout.TotalMilliseconds);
-            json.WriteStartArray("slots");
-            foreach (PillSlotReport slot in report.Slots)
-            {
-                Write(json, slot);
-            }
-
-            json.WriteEndArray();
-            json.WriteEndObject();
-        }
-
-        return Encoding.UTF8.GetString(stream.ToArray());
-    }
+        json.WriteString("device", report.Path);
+        json.WriteString("cluster", report.Cluster);
+        json.WriteString("set", report.Set);
+        json.WriteNumber("index", report.Index);
+        json.WriteNumber("count", report.Count);
+        json.WriteNumber("readTimeoutMs", (long)report.ReadTimeout.TotalMilliseconds);
+        JsonLine.WriteArray(json, "slots", report.Slots, Write);
+    });
 
     private static void Write(Utf8JsonWriter json, PillSlotReport slot)
     {
-        json.WriteStartObject();
         json.WriteNumber("slot", slot.Slot);
         json.WriteBoolean("damaged", slot.OwnerDamaged);
         json.WriteString("node", slot.Node);
@@ -47,7 +31,6 @@ internal static class PillJson
         json.WriteNumber("life", slot.For);
         json.WriteNumber("sequence", slot.Sequence);
         json.WriteString("sender", slot.Sender);
-        json.WriteEndObject();
         json.WriteEndObject();
     }
 }

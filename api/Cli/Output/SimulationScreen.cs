@@ -51,7 +51,7 @@ internal static class SimulationScreen
         foreach (string remark in answer.Remarks)
         {
             console.WriteLine();
-            console.MarkupLine($"[yellow]{Text(remark)}[/]");
+            console.MarkupLine($"[yellow]{Screen.Text(remark)}[/]");
         }
     }
 
@@ -117,15 +117,15 @@ internal static class SimulationScreen
         nodes.Count == 0 ? "" : $"; the locks of {string.Join(", ", nodes)} wait for manual confirmation";
 
     private static void Line(IAnsiConsole console, string what, string text, bool isMarkup = false) =>
-        console.MarkupLine($"  {what,-26}{(isMarkup ? text : Text(text))}");
+        console.MarkupLine($"  {what,-26}{(isMarkup ? text : Screen.Text(text))}");
 
     private static void Lines(IAnsiConsole console, string head, IReadOnlyList<string> lines)
     {
         console.WriteLine();
-        console.MarkupLine($"[bold]{Text(head)}[/]");
+        console.MarkupLine($"[bold]{Screen.Text(head)}[/]");
         foreach (string line in lines.Take(MostLines))
         {
-            console.MarkupLine($"  {Text(line)}");
+            console.MarkupLine($"  {Screen.Text(line)}");
         }
 
         if (lines.Count > MostLines)
@@ -135,6 +135,4 @@ internal static class SimulationScreen
     }
 
     private static string Count(int count, string what) => string.Create(CultureInfo.InvariantCulture, $"{count} {what}{(count == 1 ? "" : "s")}");
-
-    private static string Text(string text) => Markup.Escape(Words.Safe(text));
 }

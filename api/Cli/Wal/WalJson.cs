@@ -1,5 +1,5 @@
-using System.Text;
 using System.Text.Json;
+using Cluster.Api.Cli.Output;
 using Cluster.Consensus;
 using Cluster.Storage;
 
@@ -9,7 +9,7 @@ namespace Cluster.Api.Cli.Wal;
 internal static class WalJson
 {
     /// <summary>A whole report on one line.</summary>
-    public static string Of(WalReport report) => Write(json =>
+    public static string Of(WalReport report) => JsonLine.Of(json =>
     {
         json.WriteString("directory", report.Directory);
         json.WriteBoolean("sound", report.IsSound);
@@ -22,13 +22,13 @@ internal static class WalJson
         json.WriteNumber("votedFor", report.HardState.VotedFor.Value);
         json.WriteNumber("firstIndex", report.FirstIndex.Value);
         json.WriteNumber("lastIndex", report.LastIndex.Value);
-        WriteArray(json, "segments", report.Segments, Write);
-        WriteArray(json, "snapshots", report.Snapshots, Write);
-        WriteArray(json, "findings", report.Findings, Write);
+        JsonLine.WriteArray(json, "segments", report.Segments, Write);
+        JsonLine.WriteArray(json, "snapshots", report.Snapshots, Write);
+        JsonLine.WriteArray(json, "findings", report.Findings, Write);
     });
 
     /// <summary>One record on one line.</summary>
-    public static string Of(WalRecord record) => Write(json =>
+    public static string Of(WalRecord record) => JsonLine.Of(json =>
     {
         json.WriteString("file", Path.GetFileName(record.File));
         json.WriteNumber("offset", record.Offset);
@@ -86,7 +86,7 @@ internal static class WalJson
         json.WriteNumber("lastIndex", segment.LastIndex.Value);
         json.WriteNumber("firstTerm", segment.FirstTerm.Value);
         json.WriteNumber("lastTerm", segment.LastTerm.Value);
-        WriteArray(json, "votes", segment.Votes, static (json, vote) =>
+        JsonLine.WriteArray(json, "votes", segment.Votes, static (json, vote) =>
         {
             json.WriteNumber("term", vote.Term.Value);
             json.WriteNumber("votedFor", vote.VotedFor.Value);
@@ -132,31 +132,5 @@ internal static class WalJson
         }
 
         json.WriteEndArray();
-    }
-
-    private static void WriteArray<T>(Utf8JsonWriter json, string name, IEnumerable<T> items, Action<Utf8JsonWriter, T> write)
-    {
-        json.WriteStartArray(name);
-        foreach (T item in items)
-        {
-            json.WriteStartObject();
-            write(json, item);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-    }
-
-    private static string Write(Action<Utf8JsonWriter> write)
-    {
-        using var stream = new MemoryStream();
-        using (var json = new Utf8JsonWriter(stream))
-        {
-            json.WriteStartObject();
-            write(json);
-            json.WriteEndObject();
-        }
-
-        return Encoding.UTF8.GetString(stream.ToArray());
     }
 }

@@ -136,7 +136,7 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
         Generation = record.Generation.Value,
         RequiredEvidence = DocumentMap.Of(record.RequiredEvidence),
         AckDeadlineMs = (long)(record.AckDeadline ?? node.Settings.Groups.AckDeadline).TotalMilliseconds,
-        LateMember = SettingsMap.Word(record.LateMember == LateMember.Unspecified ? node.Settings.Groups.LateMember : record.LateMember),
+        LateMember = Advice.Word(record.LateMember == LateMember.Unspecified ? node.Settings.Groups.LateMember : record.LateMember),
         Members =
         [
             .. record.Members.OrderBy(member => member.Member.Slot).Select(member => new GroupMemberDocument(

@@ -70,9 +70,6 @@ internal static class SettingsMap
         Given = Given(view.Given, nodes),
     };
 
-    public static string Word<T>(T value)
-        where T : struct, Enum => JsonNamingPolicy.KebabCaseLower.ConvertName(value.ToString());
-
     private static SettingsValues Build(IEnumerable<SettingSection> sections, string profile, Func<SettingRow, JsonNode?> valueOf)
     {
         JsonObject root = [];

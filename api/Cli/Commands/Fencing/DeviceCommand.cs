@@ -48,7 +48,7 @@ internal sealed class DeviceCommand(CommonOptions common, CliConsole console)
                 ApiJson.Default.FenceDeviceRequest,
                 ApiJson.Default.FenceDeviceChange,
                 cancellation).ConfigureAwait(false);
-            await ShowAsync(result, text, () => FencingScreen.Write(console.Rich(), change)).ConfigureAwait(false);
+            common.Show(result, console, text, () => FencingScreen.Write(console.Rich(), change));
             return ExitCode.Ok;
         });
         return command;
@@ -79,7 +79,7 @@ internal sealed class DeviceCommand(CommonOptions common, CliConsole console)
                 console, device, $"If a node that only {device} can fence fails, its locks will wait for an operator.", TypedConfirmation.IsWaived(result, yes), cancellation, "the device's name").ConfigureAwait(false);
             (FenceDeviceRemoval removal, string text) = await api.DeleteAsync(
                 $"{Path}/{Uri.EscapeDataString(device)}?who={Uri.EscapeDataString(by)}", ApiJson.Default.FenceDeviceRemoval, cancellation).ConfigureAwait(false);
-            await ShowAsync(result, text, () => console.Out.WriteLine($"Removed fence device {removal.Name}.")).ConfigureAwait(false);
+            common.Show(result, console, text, () => console.Out.WriteLine($"Removed fence device {removal.Name}."));
             return ExitCode.Ok;
         });
         return command;
@@ -92,7 +92,7 @@ internal sealed class DeviceCommand(CommonOptions common, CliConsole console)
         {
             using ApiClient api = common.Connect(result, console);
             (FenceDeviceList list, string text) = await api.GetListAsync(Path, ApiJson.Default.FenceDeviceList, cancellation).ConfigureAwait(false);
-            await ShowAsync(result, text, () => FencingScreen.Write(console.Rich(), list)).ConfigureAwait(false);
+            common.Show(result, console, text, () => FencingScreen.Write(console.Rich(), list));
             return ExitCode.Ok;
         });
         return command;
@@ -107,7 +107,7 @@ internal sealed class DeviceCommand(CommonOptions common, CliConsole console)
             using ApiClient api = common.Connect(result, console);
             (FenceDeviceDocument device, string text) = await api.GetAsync(
                 $"{Path}/{Uri.EscapeDataString(result.GetRequiredValue(name))}", ApiJson.Default.FenceDeviceDocument, cancellation).ConfigureAwait(false);
-            await ShowAsync(result, text, () => FencingScreen.Write(console.Rich(), device)).ConfigureAwait(false);
+            common.Show(result, console, text, () => FencingScreen.Write(console.Rich(), device));
             return ExitCode.Ok;
         });
         return command;
@@ -125,7 +125,7 @@ internal sealed class DeviceCommand(CommonOptions common, CliConsole console)
             string query = result.GetValue(target) is { } node ? $"?target={Uri.EscapeDataString(node)}" : "";
             (FenceProbeDocument probe, string text) = await api.PostAsync(
                 $"{Path}/{Uri.EscapeDataString(result.GetRequiredValue(name))}/probe{query}", ApiJson.Default.FenceProbeDocument, cancellation).ConfigureAwait(false);
-            await ShowAsync(result, text, () => FencingScreen.Write(console.Rich(), probe)).ConfigureAwait(false);
+            common.Show(result, console, text, () => FencingScreen.Write(console.Rich(), probe));
             return probe.Paths.Count > 0 && probe.Paths.All(path => path.Sound) ? ExitCode.Ok : ExitCode.Refused;
         });
         return command;
@@ -141,7 +141,7 @@ internal sealed class DeviceCommand(CommonOptions common, CliConsole console)
             api.Deadline = s_deviceDeadline;
             (FenceTargetListDocument list, string text) = await api.GetAsync(
                 $"{Path}/{Uri.EscapeDataString(result.GetRequiredValue(name))}/targets", ApiJson.Default.FenceTargetListDocument, cancellation).ConfigureAwait(false);
-            await ShowAsync(result, text, () => FencingScreen.Write(console.Rich(), list)).ConfigureAwait(false);
+            common.Show(result, console, text, () => FencingScreen.Write(console.Rich(), list));
             return ExitCode.Ok;
         });
         return command;
@@ -164,29 +164,17 @@ internal sealed class DeviceCommand(CommonOptions common, CliConsole console)
             {
                 (FenceAgentDocument about, text) = await api.GetAsync(
                     $"/v1/fencing/agents/{Uri.EscapeDataString(one)}", ApiJson.Default.FenceAgentDocument, cancellation).ConfigureAwait(false);
-                await ShowAsync(result, text, () => FencingScreen.Write(console.Rich(), about)).ConfigureAwait(false);
+                common.Show(result, console, text, () => FencingScreen.Write(console.Rich(), about));
             }
             else
             {
                 (FenceAgentList list, text) = await api.GetAsync("/v1/fencing/agents", ApiJson.Default.FenceAgentList, cancellation).ConfigureAwait(false);
-                await ShowAsync(result, text, () => FencingScreen.Write(console.Rich(), list)).ConfigureAwait(false);
+                common.Show(result, console, text, () => FencingScreen.Write(console.Rich(), list));
             }
 
             return ExitCode.Ok;
         });
         return command;
-    }
-
-    private async Task ShowAsync(ParseResult result, string text, Action screen)
-    {
-        if (result.GetValue(common.Json))
-        {
-            await console.Out.WriteLineAsync(text).ConfigureAwait(false);
-        }
-        else
-        {
-            screen();
-        }
     }
 
     private static Argument<string> Name() => new("device") { Description = "The device's name.", HelpName = "DEVICE" };

@@ -26,15 +26,7 @@ internal sealed class FenceHistoryCommand(CommonOptions common, CliConsole conso
                 + (result.GetValue(before) is { } last ? string.Create(CultureInfo.InvariantCulture, $"&after={last}") : "")
                 + (result.GetValue(open) ? "&open=true" : "");
             (FenceOperationPage page, string text) = await api.GetAsync(path, ApiJson.Default.FenceOperationPage, cancellation).ConfigureAwait(false);
-            if (result.GetValue(common.Json))
-            {
-                await console.Out.WriteLineAsync(text).ConfigureAwait(false);
-            }
-            else
-            {
-                HistoryScreen.Write(console.Rich(), page);
-            }
-
+            common.Show(result, console, text, () => HistoryScreen.Write(console.Rich(), page));
             return ExitCode.Ok;
         });
         return command;

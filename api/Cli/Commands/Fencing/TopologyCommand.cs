@@ -25,7 +25,7 @@ internal sealed class TopologyCommand(CommonOptions common, CliConsole console)
         {
             using ApiClient api = common.Connect(result, console);
             (FenceTopologyDocument topology, string text) = await api.GetAsync(Path, ApiJson.Default.FenceTopologyDocument, cancellation).ConfigureAwait(false);
-            await ShowAsync(result, topology, text).ConfigureAwait(false);
+            common.Show(result, console, text, () => FencingScreen.Write(console.Rich(), topology));
             return ExitCode.Ok;
         });
         return command;
@@ -80,7 +80,7 @@ internal sealed class TopologyCommand(CommonOptions common, CliConsole console)
         };
         (FenceTopologyDocument after, string text) = await api.SendAsync(
             HttpMethod.Put, Path, body, ApiJson.Default.FenceTopologyRequest, ApiJson.Default.FenceTopologyDocument, cancellation).ConfigureAwait(false);
-        await ShowAsync(result, after, text).ConfigureAwait(false);
+        common.Show(result, console, text, () => FencingScreen.Write(console.Rich(), after));
         return ExitCode.Ok;
     }
 
@@ -111,18 +111,6 @@ internal sealed class TopologyCommand(CommonOptions common, CliConsole console)
     private static int Level(string text) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int level) && level is >= 1 and <= 9
         ? level
         : throw new CliException(ExitCode.Usage, $"'{text}' is not a level. Write 1 to 9, as in 1=bmc-n1 2=pdu-a,pdu-b.");
-
-    private async Task ShowAsync(ParseResult result, FenceTopologyDocument topology, string text)
-    {
-        if (result.GetValue(common.Json))
-        {
-            await console.Out.WriteLineAsync(text).ConfigureAwait(false);
-        }
-        else
-        {
-            FencingScreen.Write(console.Rich(), topology);
-        }
-    }
 
     private static Argument<string> Targets() => new("targets")
     {

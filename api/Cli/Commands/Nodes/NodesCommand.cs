@@ -23,15 +23,7 @@ internal sealed class NodesCommand(CommonOptions common, CliConsole console)
         {
             using ApiClient api = common.Connect(result, console);
             (NodeList list, string text) = await api.GetListAsync("/v1/nodes", ApiJson.Default.NodeList, cancellation).ConfigureAwait(false);
-            if (result.GetValue(common.Json))
-            {
-                await console.Out.WriteLineAsync(text).ConfigureAwait(false);
-            }
-            else
-            {
-                NodesScreen.Write(console.Rich(), list.Nodes);
-            }
-
+            common.Show(result, console, text, () => NodesScreen.Write(console.Rich(), list.Nodes));
             return ExitCode.Ok;
         });
         return command;
@@ -46,15 +38,7 @@ internal sealed class NodesCommand(CommonOptions common, CliConsole console)
             using ApiClient api = common.Connect(result, console);
             (NodeDocument node, string text) = await api.GetAsync(
                 PathOf(result.GetRequiredValue(name)), ApiJson.Default.NodeDocument, cancellation).ConfigureAwait(false);
-            if (result.GetValue(common.Json))
-            {
-                await console.Out.WriteLineAsync(text).ConfigureAwait(false);
-            }
-            else
-            {
-                NodesScreen.Write(console.Rich(), node);
-            }
-
+            common.Show(result, console, text, () => NodesScreen.Write(console.Rich(), node));
             return ExitCode.Ok;
         });
         return command;

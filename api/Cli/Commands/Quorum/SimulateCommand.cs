@@ -80,15 +80,7 @@ internal sealed class SimulateCommand(CommonOptions common, CliConsole console)
         (QuorumSimulationDocument answer, string text) = request.Nodes is null
             ? await AskAsync(result, request, cancellation).ConfigureAwait(false)
             : Answer(request);
-        if (result.GetValue(common.Json))
-        {
-            await console.Out.WriteLineAsync(text).ConfigureAwait(false);
-        }
-        else
-        {
-            SimulationScreen.Write(console.Rich(), answer);
-        }
-
+        common.Show(result, console, text, () => SimulationScreen.Write(console.Rich(), answer));
         return ExitCode.Ok;
     }
 

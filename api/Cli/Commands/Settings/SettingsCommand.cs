@@ -26,15 +26,7 @@ internal sealed class SettingsCommand(CommonOptions common, CliConsole console)
         {
             using ApiClient api = common.Connect(result, console);
             (SettingsDocument settings, string text) = await api.GetAsync("/v1/settings", ApiJson.Default.SettingsDocument, cancellation).ConfigureAwait(false);
-            if (result.GetValue(common.Json))
-            {
-                await console.Out.WriteLineAsync(text).ConfigureAwait(false);
-            }
-            else
-            {
-                SettingsScreen.Write(console.Rich(), settings);
-            }
-
+            common.Show(result, console, text, () => SettingsScreen.Write(console.Rich(), settings));
             return ExitCode.Ok;
         });
         return command;
@@ -82,15 +74,7 @@ internal sealed class SettingsCommand(CommonOptions common, CliConsole console)
                 ApiJson.Default.SettingsChangeRequest,
                 ApiJson.Default.SettingsChangeDocument,
                 cancellation).ConfigureAwait(false);
-            if (result.GetValue(common.Json))
-            {
-                await console.Out.WriteLineAsync(text).ConfigureAwait(false);
-            }
-            else
-            {
-                SettingsScreen.Write(console.Rich(), change);
-            }
-
+            common.Show(result, console, text, () => SettingsScreen.Write(console.Rich(), change));
             return ExitCode.Ok;
         });
         return command;

@@ -3,6 +3,7 @@ using System.Globalization;
 using Cluster.Api.Archive.Reading;
 using Cluster.Api.Archive.Records;
 using Cluster.Api.Contract;
+using Cluster.Api.Server.Cluster;
 using Cluster.Api.Server.History;
 using Microsoft.AspNetCore.Http.HttpResults;
 
@@ -17,7 +18,7 @@ internal static class HistoryEndpoints
     public const int MostRows = 10_000;
 
     /// <summary>The words for evidence.</summary>
-    public static readonly string[] EvidenceWords = [.. Enum.GetValues<Evidence>().Where(each => each != Evidence.None).Select(Word)];
+    public static readonly string[] EvidenceWords = [.. Enum.GetValues<Evidence>().Where(each => each != Evidence.None).Select(Advice.Word)];
 
     public static void MapHistory(this IEndpointRouteBuilder routes)
     {
@@ -95,6 +96,4 @@ internal static class HistoryEndpoints
     private static DateTime? Time(string? text, string name) => text is null ? null
         : DateTime.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal, out DateTime time) ? time
         : throw Problems.InvalidParameter($"{name}={Problems.Shown(text)} is not a time; use the form 2026-05-01T14:30:00Z.");
-
-    private static string Word(Evidence evidence) => System.Text.Json.JsonNamingPolicy.KebabCaseLower.ConvertName(evidence.ToString());
 }
