@@ -1,5 +1,4 @@
 using System.Net.Sockets;
-using System.Runtime.InteropServices;
 using Cluster.Linux;
 
 namespace Cluster.Locks.UserSpace.Client;

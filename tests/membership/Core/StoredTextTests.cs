@@ -1,4 +1,3 @@
-using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership.Tests;
 

@@ -1,5 +1,4 @@
 using System.Net.Sockets;
-using Cluster.Tests.Support;
 
 namespace Cluster.Transport.Tests;
 

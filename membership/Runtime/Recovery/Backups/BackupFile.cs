@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text.Json;
 using Cluster.Linux;
-using Cluster.Runtime;
 
 namespace Cluster.Recovery;
 
