@@ -1,6 +1,7 @@
 using System.Globalization;
 using Cluster.Client;
 using Cluster.Client.Processes;
+using Cluster.Linux;
 using Cluster.Membership;
 
 namespace Cluster.Runtime.Processes;
@@ -54,17 +55,9 @@ internal sealed record Holder(MemberId Member, ProcessIdentity Process, uint Use
     /// Whether the daemon may kill it. The member only claims that it is its client, so this goes no further than the processes
     /// that could be: those of its user or its group. A member that runs as root could kill any itself.
     /// </summary>
-    public bool MayBeKilled()
-    {
-        try
-        {
-            return Process.Id != Environment.ProcessId && MayBeKilled(File.ReadAllLines($"/proc/{Process.Id}/status"));
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return false;
-        }
-    }
+    public bool MayBeKilled() =>
+        Process.Id != Environment.ProcessId
+        && BestEffort.Read(() => MayBeKilled(File.ReadAllLines($"/proc/{Process.Id}/status")));
 
     /// <summary>Decides by the lines of /proc/PID/status (proc(5)).</summary>
     internal bool MayBeKilled(string[] status)

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Cluster.Client;
 using Cluster.Client.Processes;
+using Cluster.Linux;
 using Cluster.Membership;
 
 namespace Cluster.Runtime.Processes;
@@ -44,18 +45,12 @@ internal sealed class HolderFiles(string dataDirectory, string bootId)
     }
 
     /// <summary>Records that its timeout has begun; <see cref="Write"/> undoes that.</summary>
-    public void MarkEvicted(Holder holder)
+    public void MarkEvicted(Holder holder) => BestEffort.Change(() =>
     {
-        try
-        {
-            using FileStream file = File.Open(PathOf(holder), FileMode.Open, FileAccess.Write);
-            file.SetLength(1);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // The next daemon then only waits for it.
-        }
-    }
+        // If this fails, the next daemon only waits for it.
+        using FileStream file = File.Open(PathOf(holder), FileMode.Open, FileAccess.Write);
+        file.SetLength(1);
+    });
 
     public bool IsEvicted(Holder holder) => new FileInfo(PathOf(holder)) is { Exists: true, Length: > 0 };
 

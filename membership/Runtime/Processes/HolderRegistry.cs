@@ -1,5 +1,6 @@
 using Cluster.Client;
 using Cluster.Client.Processes;
+using Cluster.Linux;
 using Cluster.Membership;
 using Cluster.Runtime.MemberSocket;
 using Microsoft.Extensions.Logging;
@@ -271,14 +272,8 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
             _members.Remove(holder.Member);
         }
 
-        try
-        {
-            _files.Delete(holder);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // A file too many only makes the daemon's next start wait for that process.
-        }
+        // A file too many only makes the daemon's next start wait for that process.
+        BestEffort.Change(() => _files.Delete(holder));
     }
 
     private void Evict(Entry entry)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Cluster.Client.Processes;
+using Cluster.Linux;
 
 namespace Cluster.Runtime.Processes;
 
@@ -38,29 +39,12 @@ internal static class PidNamespace
     // NSpid (proc(5)): its number in each namespace, from the reader's down to its own.
     private static int[] NumbersOf(int id)
     {
-        try
-        {
-            string? line = File.ReadLines(PathOf(id, "status"))
-                .FirstOrDefault(each => each.StartsWith("NSpid:", StringComparison.Ordinal));
-            return [.. (line ?? "").Split('\t').Skip(1).Select(number => int.Parse(number, CultureInfo.InvariantCulture))];
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return [];
-        }
+        string? line = BestEffort.Read(() => File.ReadLines(PathOf(id, "status"))
+            .FirstOrDefault(each => each.StartsWith("NSpid:", StringComparison.Ordinal)));
+        return [.. (line ?? "").Split('\t').Skip(1).Select(number => int.Parse(number, CultureInfo.InvariantCulture))];
     }
 
-    private static string? NamespaceOf(int id)
-    {
-        try
-        {
-            return new FileInfo(PathOf(id, "ns/pid")).LinkTarget;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
-    }
+    private static string? NamespaceOf(int id) => BestEffort.Read(() => new FileInfo(PathOf(id, "ns/pid")).LinkTarget);
 
     private static string PathOf(int id, string file) => string.Create(CultureInfo.InvariantCulture, $"/proc/{id}/{file}");
 }

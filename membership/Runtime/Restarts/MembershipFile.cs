@@ -157,19 +157,12 @@ internal sealed partial class MembershipFile(string dataDirectory, string bootId
         }
     }
 
-    private KeptNode? Read()
+    private KeptNode? Read() => BestEffort.Read(() =>
     {
-        try
-        {
-            using FileStream? file = File.Exists(_path) ? BoundedFile.Open(_path, s_limit) : null;
-            return file is null ? null : KeptNode.Parser.ParseFrom(file);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // A power cut may leave anything in a file that was not synced.
-            return null;
-        }
-    }
+        // A power cut may leave anything in a file that was not synced; the parser then throws an IOException.
+        using FileStream? file = File.Exists(_path) ? BoundedFile.Open(_path, s_limit) : null;
+        return file is null ? null : KeptNode.Parser.ParseFrom(file);
+    });
 
     private string? Save()
     {
@@ -192,15 +185,6 @@ internal sealed partial class MembershipFile(string dataDirectory, string bootId
         }
     }
 
-    private void TryDelete()
-    {
-        try
-        {
-            File.Delete(_path);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // An outdated file is safe: a member that it lacks stays in its group until its process has ended.
-        }
-    }
+    // An outdated file is safe: a member that it lacks stays in its group until its process has ended.
+    private void TryDelete() => BestEffort.Change(() => File.Delete(_path));
 }

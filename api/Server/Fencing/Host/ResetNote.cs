@@ -29,34 +29,19 @@ internal sealed record ResetNote(int Process, string Start, WatchdogConfiguratio
     /// <returns>Null if there is none.</returns>
     public static ResetNote? Read(string path)
     {
-        try
-        {
-            return File.ReadAllLines(path) is [var process, var start, var device, var timeout, var exposure]
-                && int.TryParse(process, CultureInfo.InvariantCulture, out int id)
-                && int.TryParse(timeout, CultureInfo.InvariantCulture, out int seconds)
-                && Enum.TryParse(exposure, out WatchdogExposure found)
-                    ? new ResetNote(id, start, new WatchdogConfiguration(device, TimeSpan.FromSeconds(seconds)), found)
-                    : null;
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
+        return BestEffort.Read(() => File.ReadAllLines(path)) is [var process, var start, var device, var timeout, var exposure]
+            && int.TryParse(process, CultureInfo.InvariantCulture, out int id)
+            && int.TryParse(timeout, CultureInfo.InvariantCulture, out int seconds)
+            && Enum.TryParse(exposure, out WatchdogExposure found)
+                ? new ResetNote(id, start, new WatchdogConfiguration(device, TimeSpan.FromSeconds(seconds)), found)
+                : null;
     }
 
     /// <returns>False if it can't be written.</returns>
     public bool TryWrite(string path)
     {
-        try
-        {
-            string[] lines = [$"{Process}", Start, Watchdog.Device, $"{(int)Watchdog.Timeout.TotalSeconds}", $"{Exposure}"];
-            AtomicFile.Write(path, string.Join('\n', lines) + '\n', Durability.Unsynced);
-            return true;
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            return false;
-        }
+        string[] lines = [$"{Process}", Start, Watchdog.Device, $"{(int)Watchdog.Timeout.TotalSeconds}", $"{Exposure}"];
+        return BestEffort.Change(() => AtomicFile.Write(path, string.Join('\n', lines) + '\n', Durability.Unsynced));
     }
 
     private static string StartOf(int process)
