@@ -9,7 +9,8 @@ set -euo pipefail
 without_mutants() {
   awk -v source="$PWD/$1" '
     function refuse(why) { print source "(" NR "): error: " why >"/dev/stderr"; failed = 1; exit 1 }
-    BEGIN { print "#line 1 \"" source "\"" }
+    # Under obj/ a file counts as generated, which turns nullable annotations off.
+    BEGIN { print "#nullable enable\n#line 1 \"" source "\"" }
     { match($0, /^ */); depth = RLENGTH; text = substr($0, depth + 1) }
     part == "condition" {
       if (depth == own && text == "{") part = "body"

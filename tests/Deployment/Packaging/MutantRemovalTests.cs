@@ -64,7 +64,7 @@ public sealed partial class MutantRemovalTests(BuiltPackages packages)
 
         Assert.Equal("Rule.cs", result.Output.Trim());
         Assert.Equal(
-            [$"#line 1 \"{source["Rule.cs"]}\"", "Before();", .. mutant.Select(_ => ""), "After();"],
+            ["#nullable enable", $"#line 1 \"{source["Rule.cs"]}\"", "Before();", .. mutant.Select(_ => ""), "After();"],
             File.ReadAllLines(copies["Rule.cs"]));
     }
 
