@@ -9,6 +9,15 @@ namespace Cluster.Runtime.Tests;
 [Tier(Tier.Full)]
 public sealed class HungDiskTests
 {
+    // With two disks hung no leader can be elected, so the first one must outlast a pause of this process on a busy machine.
+    private static readonly MembershipTiming s_timing = TestCluster.Timing with
+    {
+        ElectionTimeoutMin = TimeSpan.FromSeconds(2),
+        ElectionTimeoutMax = TimeSpan.FromSeconds(3),
+        Lease = TimeSpan.FromSeconds(8),
+        StallThreshold = TimeSpan.FromSeconds(1.8),
+    };
+
     [Sample]
     [Theory]
     [InlineData(ConsensusEngine.BuiltIn)]
@@ -50,7 +59,7 @@ public sealed class HungDiskTests
         var disks = cluster.Nodes.ToDictionary(node => node, _ => new ManualResetEventSlim(true));
         foreach ((TestNode node, ManualResetEventSlim disk) in disks)
         {
-            node.Options = node.Options with { WithEachSync = () => disk.Wait(TimeSpan.FromMinutes(2)) };
+            node.Options = node.Options with { Timing = s_timing, WithEachSync = () => disk.Wait(TimeSpan.FromMinutes(2)) };
         }
 
         try
@@ -72,9 +81,10 @@ public sealed class HungDiskTests
     {
         foreach (TestNode node in cluster.Nodes)
         {
-            await Eventually.Gives(
-                async () => isExpected(await node.Runtime.ReadAsync((core, _) => core.Stall, default)) ? node : null,
-                $"{node.Name} to report the stall");
+            await Eventually.Holds(
+                async () => isExpected(await node.Runtime.ReadAsync((core, _) => core.Stall, default)),
+                $"{node.Name} to report the stall",
+                () => string.Join('\n', node.Log.Lines.TakeLast(20)));
         }
     }
 }
