@@ -19,7 +19,7 @@ public sealed class MemberLimitTests
             ["ClientMessageBytes"] = MemberFrames.MaxClientBytes,
             ["DaemonMessageBytes"] = MemberFrames.MaxServerBytes,
             ["HelloTimeoutMs"] = Read(typeof(MemberHandshake), "s_helloPatience"),
-            ["GroupNameChars"] = Read(typeof(ClusterState), "NameLimit"),
+            ["GroupNameChars"] = Read(typeof(GroupTable), "NameLimit"),
             ["EndpointChars"] = Read(typeof(MemberRequests), "MaxEndpointLength"),
             ["FingerprintChars"] = Read(typeof(MemberRequests), "MaxFingerprintLength"),
             ["AdmissionChars"] = Read(typeof(MemberRequests), "MaxAdmissionLength"),
