@@ -14,7 +14,7 @@ public sealed class HungDiskTests
     {
         ElectionTimeoutMin = TimeSpan.FromSeconds(2),
         ElectionTimeoutMax = TimeSpan.FromSeconds(3),
-        Lease = TimeSpan.FromSeconds(8),
+        Lease = TimeSpan.FromSeconds(6),
         StallThreshold = TimeSpan.FromSeconds(1.8),
     };
 
