@@ -94,8 +94,11 @@ public static class FeatureLevels
     /// <summary>A group may be held by the kernel. Came with the same release.</summary>
     public const uint KernelGroups = EarnedEvidence;
 
+    /// <summary>A node whose lease has expired is suspect for <see cref="MembershipTiming.Tolerance"/> (L5).</summary>
+    public const uint Tolerance = 12;
+
     /// <summary>The highest level that this build understands.</summary>
-    public const uint Understood = EarnedEvidence;
+    public const uint Understood = Tolerance;
 
     /// <summary>What every release understands. A new cluster goes there before its first lease, and waits for no node.</summary>
     public const uint Baseline = Renewal;

@@ -72,6 +72,11 @@ public sealed record MembershipTiming
     /// <summary>After the start of the process: how long nodes never heard since are not taken for dead.</summary>
     public TimeSpan StartupGrace { get; init; } = TimeSpan.FromSeconds(10);
 
+    /// <summary>
+    /// How long a running node may be silent without being declared down (L5). With zero, only its lease is waited for.
+    /// </summary>
+    public TimeSpan Tolerance { get; init; }
+
     /// <summary>How long the leader waits, by its own clock, for a lease to end by the holder's.</summary>
     public TimeSpan LeaseBound => TimeSpan.FromTicks((long)(Lease.Ticks * ClockRateBound));
 

@@ -52,6 +52,9 @@ public sealed record TimingValues
 
     /// <summary>After a start: how long nodes that have not been seen yet are not presumed dead.</summary>
     public uint? StartupGraceMs { get; init; }
+
+    /// <summary>How long a running node may be silent without being declared down. With 0, only its lease is waited for.</summary>
+    public uint? ToleranceMs { get; init; }
 }
 
 /// <summary>Who votes, and what is done when votes are missing.</summary>

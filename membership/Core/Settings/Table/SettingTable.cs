@@ -66,6 +66,9 @@ public static class SettingTable
         s_timing.Row("startupGrace", "startup grace",
             v => v.StartupGrace, (v, x) => v with { StartupGrace = x }, f => f.StartupGraceMs, (f, x) => f.StartupGraceMs = x)
             with { Max = MaxTimingMs },
+        s_timing.Row("tolerance", "tolerance",
+            v => v.Tolerance, (v, x) => v with { Tolerance = x }, f => f.ToleranceMs, (f, x) => f.ToleranceMs = x)
+            with { Max = MaxTimingMs, Level = FeatureLevels.Tolerance, IsZeroUnlessStored = true },
 
         s_quorum.Row("votersWanted", "voters wanted",
             v => v.VotersWanted, (v, x) => v with { VotersWanted = x }, f => f.VotersWanted, (f, x) => f.VotersWanted = x)

@@ -108,6 +108,21 @@ public sealed class NodeRecord
     /// <summary>How often a restarted daemon has taken over this incarnation.</summary>
     public uint Resumptions { get; internal set; }
 
+    /// <summary>Whether its lease has expired and the cluster waits for it. A suspect node is still up (L5).</summary>
+    public bool IsSuspect => State == NodeLifeState.Up && SuspectIndex != 0;
+
+    /// <summary>The log index at which it became suspect, which identifies that suspicion; 0 for none.</summary>
+    public ulong SuspectIndex { get; internal set; }
+
+    /// <summary>While <see cref="IsSuspect"/>: when it was last heard, in Unix milliseconds, for people.</summary>
+    public long SilentSinceUnixMs { get; internal set; }
+
+    /// <summary>Silences that it survived in any incarnation, oldest first. Shared: do not change the elements.</summary>
+    public IReadOnlyList<NearMiss> NearMisses { get; internal set; } = [];
+
+    /// <summary>What shows that the suspect node has stopped, and so ends the wait; empty for nothing. It is no evidence.</summary>
+    internal string SignOfDeath { get; set; } = "";
+
     /// <summary>The log index at which the restart was announced; 0 for none.</summary>
     internal ulong RestartIndex { get; set; }
 
