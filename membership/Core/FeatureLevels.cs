@@ -139,6 +139,7 @@ public static class FeatureLevels
         Command.KindOneofCase.DeviceReport or Command.KindOneofCase.NodeCopied => EarnedEvidence,
         Command.KindOneofCase.GroupReport => MemberHealth,
         Command.KindOneofCase.NodeRestart or Command.KindOneofCase.NodeResume => Restarts,
+        Command.KindOneofCase.NodeSuspect or Command.KindOneofCase.NodeReturn => Tolerance,
         _ => 0,
     };
 }

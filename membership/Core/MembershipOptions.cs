@@ -87,6 +87,9 @@ public sealed record MembershipOptions
 
     /// <inheritdoc cref="Mutations"/>
     public KernelMutations KernelMutations { get; init; }
+
+    /// <inheritdoc cref="Mutations"/>
+    public ToleranceMutations ToleranceMutations { get; init; }
 }
 
 /// <summary>A node as configured.</summary>

@@ -1,4 +1,5 @@
 using Cluster.Consensus;
+using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership;
 
@@ -11,7 +12,7 @@ internal sealed class Contacts
     private readonly NodeMap<Contact> _contacts = new();
     private readonly NodeMap<(Incarnation Life, MonotonicTime At)> _heard = new();
     private readonly NodeMap<MonotonicTime> _begun = new();
-    private readonly NodeMap<Incarnation> _vouched = new();
+    private readonly NodeMap<(Incarnation Life, MonotonicTime At)> _vouched = new();
 
     public Contact Of(NodeId node)
     {
@@ -47,15 +48,17 @@ internal sealed class Contacts
     /// <summary>
     /// A leader that this process hears says, in an entry of the term that it leads, that it has heard this life of a node in that term.
     /// </summary>
-    public void Vouch(NodeId node, Incarnation incarnation) => _vouched[node] = incarnation;
+    public void Vouch(NodeId node, Incarnation incarnation, MonotonicTime now) => _vouched[node] = (incarnation, now);
 
     /// <summary>
-    /// Whether this life of a node is known to have spoken since this process started: to this process, or to a leader that this process heard. The leader of a
-    /// term is one process that ran from hearing the node to being heard here, so the cluster was not wholly down in between, and whoever is silent now is not
-    /// merely slow to start. As it asked for a lease it has read of its own join, too.
+    /// When this incarnation was last known to have spoken, to this process or to a leader that this process heard; null for
+    /// never. The leader of a term is one process that ran from hearing the node to being heard here, so the cluster was not
+    /// wholly down in between, and the node is not merely slow to start. As it asked for a lease, it has read its own join too.
     /// </summary>
-    public bool HasSpoken(NodeId node, Incarnation incarnation) =>
-        HeardAt(node, incarnation) is not null || (_vouched.TryGetValue(node, out Incarnation vouched) && vouched == incarnation);
+    public MonotonicTime? SpokeAt(NodeId node, Incarnation incarnation) =>
+        _vouched.TryGetValue(node, out (Incarnation Life, MonotonicTime At) vouched) && vouched.Life == incarnation
+            ? MonotonicTime.Max(vouched.At, HeardAt(node, incarnation) ?? vouched.At)
+            : HeardAt(node, incarnation);
 
     /// <summary>
     /// This process was stalled: the silence it sees may be its own. Everybody counts as just heard, and answers of probes are void; what was
@@ -93,5 +96,19 @@ internal sealed class Contacts
 
         /// <summary>The newest announcement of a restart, by log index, and when this leader first saw it.</summary>
         public (ulong Index, MonotonicTime SeenAt) Restart { get; set; }
+
+        /// <summary>Like <see cref="LastHeard"/>, but moved by nothing else than a request.</summary>
+        public MonotonicTime AskedAt { get; private set; } = MonotonicTime.DistantPast;
+
+        /// <summary>Its last sign of life: a request, or an answer to another member.</summary>
+        public MonotonicTime AliveAt { get; set; } = MonotonicTime.DistantPast;
+
+        /// <summary>What the node gave as the cause of a silence that is not recorded yet.</summary>
+        public SilenceCause Cause { get; set; }
+
+        public SuspicionReporter? Reporter { get; set; }
+
+        public void Asked(SilenceCause cause, MonotonicTime now) =>
+            (LastHeard, AskedAt, AliveAt, Cause) = (now, now, now, cause == SilenceCause.Unknown ? Cause : cause);
     }
 }

@@ -7,6 +7,7 @@ namespace Cluster.Membership;
 /// <summary>
 /// The leader's failure detector. A member is declared down when its lease is over by its own clock for certain, it has been silent as long, and no
 /// other member has reached it meanwhile (a broken link to the leader is not a dead node).
+/// Until its <see cref="SilenceAllowance"/> is used up too, it is only suspect (L5).
 /// </summary>
 internal sealed class Detector(
     NodeId self,
@@ -17,8 +18,7 @@ internal sealed class Detector(
     Contacts contacts,
     LeaseGrantor grantor,
     FormerLeases former,
-    Assembly assembly,
-    MonotonicTime processStart)
+    Allowances allowances)
 {
     private const int LooksPerHeartbeat = 10;
 
@@ -26,6 +26,8 @@ internal sealed class Detector(
     private const int BeatsOfSilence = 2;
 
     private static readonly TimeSpan s_proposeAgain = TimeSpan.FromSeconds(1);
+    private readonly NodeMap<Silence> _silences = new();
+    private MonotonicTime? _countedUntil;
     private MonotonicTime _lookAgainAt = MonotonicTime.DistantPast;
     private ulong _probe;
 
@@ -33,15 +35,19 @@ internal sealed class Detector(
     public bool IsAllHeard { get; private set; }
 
     /// <param name="now">The time.</param>
+    /// <param name="leaderSpokeAt">When this node last had a heartbeat from a leader.</param>
     /// <param name="wallClockMs">For people.</param>
     /// <param name="ownLife">This process's life as a member. A life of this node that is not it belonged to a daemon that is gone, and is watched like
     /// any other: nobody else would, while this node leads.</param>
     /// <param name="messages">Takes the probes.</param>
-    public void Tick(MonotonicTime now, long wallClockMs, Incarnation ownLife, List<PeerMessage> messages)
+    public void Tick(
+        MonotonicTime now, MonotonicTime leaderSpokeAt, long wallClockMs, Incarnation ownLife, List<PeerMessage> messages)
     {
+        allowances.WatchQuorum(leaderSpokeAt, now);
         if (!grantor.MayGrant(now))
         {
             IsAllHeard = false;
+            _countedUntil = null;
             return;
         }
 
@@ -52,6 +58,8 @@ internal sealed class Detector(
 
         // Not with every message: with a thousand members there are tens of thousands a second, and each look is at all members. Looking later is always safe.
         _lookAgainAt = now + (settings.Timing.HeartbeatInterval / LooksPerHeartbeat);
+        TimeSpan passed = now - (_countedUntil ?? now);
+        _countedUntil = now;
         bool allHeard = true;
         foreach (NodeRecord node in state.Nodes)
         {
@@ -62,8 +70,15 @@ internal sealed class Detector(
 
             if (node.State == NodeLifeState.Up && node.Incarnation != ownLife)
             {
-                Watch(node, now, wallClockMs, messages);
+                Watch(node, passed, now, wallClockMs, messages);
                 allHeard &= now - contacts.Of(node.Id).LastHeard < settings.Timing.LeaseRenewal + (BeatsOfSilence * settings.Timing.HeartbeatInterval);
+            }
+            else if (node.IsSuspect)
+            {
+                // This leader was elected before its return was committed.
+                Contacts.Contact own = contacts.Of(self);
+                own.Asked(SilenceCause.Unknown, now);
+                ReporterOf(node, own).NoticeReturn(node, own, now, wallClockMs);
             }
         }
 
@@ -75,11 +90,36 @@ internal sealed class Detector(
     {
         if (state.FindNode(answer.Target) is { } node && node.Incarnation == answer.Incarnation)
         {
-            contacts.Of(node.Id).ReachedByOthers = now;
+            Contacts.Contact contact = contacts.Of(node.Id);
+            (contact.ReachedByOthers, contact.AliveAt) = (now, now);
         }
     }
 
-    private void Watch(NodeRecord node, MonotonicTime now, long wallClockMs, List<PeerMessage> messages)
+    /// <summary>Keeps the leader's count, in case this node succeeds it.</summary>
+    public void Receive(ProbeRequest probe, MonotonicTime now)
+    {
+        if (probe.From == log.Status.Leader && probe.Count is { } count
+            && state.FindNode(probe.Target) is { } node && node.Incarnation == count.Incarnation)
+        {
+            SilenceOf(node).Learn(count, AllowanceOf(node), now);
+        }
+    }
+
+    /// <summary>This process was stalled, and that time counts against no other node.</summary>
+    public void Forgive(MonotonicTime now)
+    {
+        contacts.Forgive(now);
+        _countedUntil = null;
+    }
+
+    /// <inheritdoc cref="ClusterNode.AllowanceOf"/>
+    public SilenceAllowance AllowanceOf(NodeRecord node) =>
+        _countedUntil is not null && node.Id != self
+        && _silences.TryGetValue(node.Id, out Silence? silence) && silence.Incarnation == node.Incarnation
+            ? silence.Allowance
+            : SilenceAllowance.Of(node, state, settings.Timing.Tolerance);
+
+    private void Watch(NodeRecord node, TimeSpan passed, MonotonicTime now, long wallClockMs, List<PeerMessage> messages)
     {
         Contacts.Contact contact = contacts.Of(node.Id);
         MonotonicTime tenure = log.Status.LeaderSince;
@@ -94,6 +134,14 @@ internal sealed class Detector(
             bound = settings.Timing.Lease / 2;
         }
 
+        Silence silence = SilenceOf(node);
+        SuspicionReporter reporter = ReporterOf(node, contact);
+        if (silence.Count(node, log.Status, contact.AliveAt, passed, now) is { } ended)
+        {
+            reporter.Survived(node, ended, silence.Allowance);
+        }
+
+        (silence.Allowance, bool isUsedUp) = allowances.Judge(node, silence, now);
         MonotonicTime leaseOver = LeaseOver(contact, tenure, bound);
         FenceOperation? wanted = state.OpenOperation(node.Id, node.Incarnation);
         if (wanted is not null)
@@ -106,14 +154,12 @@ internal sealed class Detector(
             return;
         }
 
-        if (IsWithinGrace(node, contact, now))
+        if (contact.Condemned != node.Incarnation)
         {
-            return;
+            reporter.NoticeReturn(node, contact, now, wallClockMs);
         }
 
-        // The end of an incarnation that has a successor fences no node, so only its lease is waited for.
-        bool isFenced = node.Successor is null;
-        if (isFenced && (!(assembly.IsComplete || assembly.IsEverybodyThere) || assembly.IsLeftToAnOperator(node)))
+        if (silence.Allowance.Kind == AllowanceKind.ColdStart)
         {
             return;
         }
@@ -124,51 +170,52 @@ internal sealed class Detector(
             heard = contact.LastHeard;
         }
 
-        MonotonicTime knownSince = MonotonicTime.Max(processStart, contacts.BegunAt(node.Id));
-        if (isFenced && !contacts.HasSpoken(node.Id, node.Incarnation) && now < knownSince + settings.Timing.StartupGrace)
-        {
-            // The whole cluster may be starting, each node at its own pace; or this one still reads the log up to its own join. Before it has, it is in no
-            // group: nobody waits for what it holds.
-            return;
-        }
-
-        TimeSpan silence = now - heard;
-        if (silence > settings.Timing.Lease / 2)
+        // After a stall of this process, a silence that it has long observed needs only one more round of probes.
+        bool isObserved = silence.Tolerance > TimeSpan.Zero && silence.Counted > 2 * bound;
+        if (isObserved || now - heard > settings.Timing.Lease / 2)
         {
             Probe(node, contact, now, messages);
         }
 
-        if (silence > bound && now > leaseOver && now - contact.ReachedByOthers > settings.Timing.LeaseBound)
+        if (now <= leaseOver || now - heard <= (isObserved ? SilenceAllowance.MarginOf(settings.Timing) : bound))
         {
-            Declare(node, contact, $"silent for {Silence(node, now).TotalMilliseconds:0} ms, no other member reaches it", now, wallClockMs);
+            return;
+        }
+
+        if (isUsedUp && now - contact.ReachedByOthers > settings.Timing.LeaseBound)
+        {
+            string reason = $"silent for {Unheard(node, now).TotalMilliseconds:0} ms, {Finding(node, silence.Allowance)}";
+            Declare(node, contact, reason, now, wallClockMs);
+        }
+        else
+        {
+            reporter.Suspect(node, silence, now, wallClockMs);
         }
     }
 
-    /// <summary>Declaring later is always safe. A new leader counts the grace from the beginning, as it does a lease.</summary>
-    private bool IsWithinGrace(NodeRecord node, Contacts.Contact contact, MonotonicTime now)
+    private static string Finding(NodeRecord node, SilenceAllowance allowance) => allowance.Kind switch
     {
-        if (!node.IsRestarting)
+        AllowanceKind.Stopped when node.Confirmation is { } confirmation => $"and {confirmation.Who} confirms that it is stopped",
+        AllowanceKind.Stopped when node.IsReportedStopped => $"and {node.SignOfDeath}",
+        AllowanceKind.Flapping => "and it keeps falling silent",
+        _ => "no other member reaches it",
+    };
+
+    private Silence SilenceOf(NodeRecord node) =>
+        _silences.TryGetValue(node.Id, out Silence? silence) && silence.Incarnation == node.Incarnation
+            ? silence
+            : _silences[node.Id] = new Silence(node.Incarnation, settings, options);
+
+    private SuspicionReporter ReporterOf(NodeRecord node, Contacts.Contact contact)
+    {
+        if (contact.Reporter is null)
         {
-            return false;
+            TimeSpan gap = log.Status.LeaderSince - (contacts.HeardAt(node.Id, node.Incarnation) ?? MonotonicTime.DistantPast);
+            bool wasElection = !node.IsSuspect && gap > TimeSpan.Zero && gap < allowances.LongestElection;
+            contact.Reporter = new SuspicionReporter(self, settings, state, log, wasElection ? gap : TimeSpan.Zero);
         }
 
-        if (contact.Restart.Index != node.RestartIndex)
-        {
-            contact.Restart = (node.RestartIndex, now);
-        }
-
-        bool isWithin = now <= contact.Restart.SeenAt + node.RestartGrace;
-        if (Mutants.IsOn(options.RestartMutations, RestartMutations.IgnoreGrace))
-        {
-            isWithin = false;
-        }
-
-        if (Mutants.IsOn(options.RestartMutations, RestartMutations.WaitWithoutLimit))
-        {
-            isWithin = true;
-        }
-
-        return isWithin;
+        return contact.Reporter;
     }
 
     /// <summary>
@@ -192,7 +239,7 @@ internal sealed class Detector(
     }
 
     /// <summary>How long nothing was heard of a node, for people; since the election when this process never heard it.</summary>
-    private TimeSpan Silence(NodeRecord node, MonotonicTime now) =>
+    private TimeSpan Unheard(NodeRecord node, MonotonicTime now) =>
         now - (contacts.HeardAt(node.Id, node.Incarnation) ?? log.Status.LeaderSince);
 
     private void Probe(NodeRecord target, Contacts.Contact contact, MonotonicTime now, List<PeerMessage> messages)
@@ -207,13 +254,17 @@ internal sealed class Detector(
             return;
         }
 
-        contact.ProbeAgainAt = now + settings.Timing.HeartbeatInterval;
+        // Maintenance can last for days.
+        Silence silence = SilenceOf(target);
+        MembershipTiming timing = settings.Timing;
+        contact.ProbeAgainAt = now + (silence.Allowance.Length is null ? timing.Lease / 3 : timing.HeartbeatInterval);
         _probe++;
+        SilenceCount? count = state.FeatureLevel >= FeatureLevels.Tolerance ? silence.ToCount() : null;
         foreach (NodeRecord prober in state.Nodes)
         {
             if (prober.State == NodeLifeState.Up && prober.Id != self && prober.Id != target.Id)
             {
-                messages.Add(new ProbeRequest(self, prober.Id, target.Id, _probe));
+                messages.Add(new ProbeRequest(self, prober.Id, target.Id, _probe) { Count = count });
             }
         }
     }
@@ -238,7 +289,7 @@ internal sealed class Detector(
                 Node = node.Id.Value,
                 Incarnation = node.Incarnation.Value,
                 Reason = reason,
-                SilentMs = (long)Silence(node, now).TotalMilliseconds,
+                SilentMs = (long)Unheard(node, now).TotalMilliseconds,
                 FenceKind = settings.Fencing.OnDown,
             },
         };

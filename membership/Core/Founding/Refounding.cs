@@ -67,6 +67,7 @@ public static class Refounding
         List<string> unproven = [];
         foreach (SavedNode node in saved.Nodes)
         {
+            (node.SuspectIndex, node.SilentSinceUnixMs, node.Confirmation) = (0, 0, null);
             if (node.Id == plan.Survivor.Value)
             {
                 continue;

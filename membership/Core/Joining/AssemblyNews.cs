@@ -17,8 +17,9 @@ internal sealed class AssemblyNews(ClusterState state, DutyLog log, ReadBarriers
     private Term _term;
     private bool _isProven;
     private ulong? _read;
+    private MonotonicTime _appliedAt;
 
-    public void Applied(ClusterAssemble assemble, Term term)
+    public void Applied(ClusterAssemble assemble, Term term, MonotonicTime now)
     {
         ReplicatedLogStatus status = log.Status;
         if (term != status.Term || status.Leader.IsNone)
@@ -26,6 +27,7 @@ internal sealed class AssemblyNews(ClusterState state, DutyLog log, ReadBarriers
             return;
         }
 
+        _appliedAt = now;
         if (_isProven || status.IsLeader)
         {
             Heed(assemble);
@@ -88,7 +90,7 @@ internal sealed class AssemblyNews(ClusterState state, DutyLog log, ReadBarriers
         {
             if (node.State == NodeLifeState.Up && assemble.Incarnations.Contains(node.Incarnation.Value))
             {
-                contacts.Vouch(node.Id, node.Incarnation);
+                contacts.Vouch(node.Id, node.Incarnation, _appliedAt);
             }
         }
     }

@@ -53,7 +53,8 @@ internal sealed class LeaseGrantor(
             isCondemned = false;
         }
 
-        return !isCondemned && state.OpenOperation(node.Id, incarnation) is null;
+        // A false confirmation must be void in the log first, or the next leader could still take it as evidence.
+        return !isCondemned && node.Confirmation is null && state.OpenOperation(node.Id, incarnation) is null;
     }
 
     public void Receive(LeaseRequest request, Incarnation own, MonotonicTime now, List<PeerMessage> messages)
@@ -66,7 +67,7 @@ internal sealed class LeaseGrantor(
         }
 
         Contacts.Contact contact = contacts.Of(node.Id);
-        contact.LastHeard = now;
+        contact.Asked(request.Cause, now);
         if (request.Term == log.Status.Term)
         {
             // One of an earlier term may have been under way while the whole cluster was down, and its sender with it.

@@ -1,11 +1,14 @@
 using Cluster.Consensus;
+using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership;
 
 /// <summary>A member's side of the lease: asks for it again and again and keeps its end, by this machine's clock.</summary>
-internal sealed class LeaseHolder(NodeId self, SettingsInForce settings, DutyLog log, MembershipMutations mutations)
+internal sealed class LeaseHolder(
+    NodeId self, SettingsInForce settings, ClusterState state, DutyLog log, MembershipMutations mutations)
 {
     private MonotonicTime _askedAt = MonotonicTime.DistantPast;
+    private (TimeSpan Sum, MonotonicTime Until) _stalls = (TimeSpan.Zero, MonotonicTime.DistantPast);
 
     /// <summary>When the lease ends.</summary>
     public MonotonicTime Deadline { get; private set; } = MonotonicTime.DistantPast;
@@ -15,6 +18,11 @@ internal sealed class LeaseHolder(NodeId self, SettingsInForce settings, DutyLog
     /// been granted.
     /// </summary>
     public MonotonicTime GrantedAsOf { get; private set; } = MonotonicTime.DistantPast;
+
+    private TimeSpan StalledSinceGrant => GrantedAsOf < _stalls.Until ? _stalls.Sum : TimeSpan.Zero;
+
+    /// <summary>This process did not run for <paramref name="gap"/>.</summary>
+    public void Stalled(TimeSpan gap, MonotonicTime now) => _stalls = (StalledSinceGrant + gap, now);
 
     /// <summary>A new life begins without a lease.</summary>
     public void Reset() => (Deadline, GrantedAsOf) = (MonotonicTime.DistantPast, MonotonicTime.DistantPast);
@@ -39,7 +47,7 @@ internal sealed class LeaseHolder(NodeId self, SettingsInForce settings, DutyLog
         else if (!status.Leader.IsNone && IsTimeToAsk(now, isAnswering: leaderSpokeAt == now))
         {
             _askedAt = now;
-            messages.Add(new LeaseRequest(self, status.Leader, incarnation, now, status.Term));
+            messages.Add(new LeaseRequest(self, status.Leader, incarnation, now, status.Term) { Cause = WhyLate(own, now) });
         }
     }
 
@@ -58,6 +66,22 @@ internal sealed class LeaseHolder(NodeId self, SettingsInForce settings, DutyLog
             Deadline = MonotonicTime.Max(Deadline, from + lease);
             GrantedAsOf = MonotonicTime.Max(GrantedAsOf, grant.Stamp);
         }
+    }
+
+    private SilenceCause WhyLate(NodeRecord own, MonotonicTime now)
+    {
+        TimeSpan age = now - GrantedAsOf;
+        if (state.FeatureLevel < FeatureLevels.Tolerance || age <= settings.Timing.Lease / 2)
+        {
+            return SilenceCause.Unknown;
+        }
+
+        if (GrantedAsOf == MonotonicTime.DistantPast)
+        {
+            return own is { Resumptions: > 0, IsRestarting: false } ? SilenceCause.Crash : SilenceCause.Unknown;
+        }
+
+        return StalledSinceGrant >= age / 2 ? SilenceCause.Pause : SilenceCause.Network;
     }
 
     /// <summary>

@@ -1,4 +1,5 @@
 using Cluster.Consensus;
+using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership;
 
@@ -14,7 +15,11 @@ public abstract record MembershipMessage(NodeId From, NodeId To) : PeerMessage(F
 /// <param name="Stamp">The sender's own clock.</param>
 /// <param name="Term">The term in which the sender heard the leader that it asks: it was sent after that leader was elected. Zero from builds that do not say it.</param>
 public sealed record LeaseRequest(NodeId From, NodeId To, Incarnation Incarnation, MonotonicTime Stamp, Term Term)
-    : MembershipMessage(From, To);
+    : MembershipMessage(From, To)
+{
+    /// <summary>Why the sender has not renewed its lease in time, as far as it knows. From feature level 12 on.</summary>
+    public SilenceCause Cause { get; init; }
+}
 
 /// <summary>The leader grants: the lease ends at <paramref name="Stamp"/> + <paramref name="Duration"/> by the holder's own clock.</summary>
 /// <param name="From">The leader.</param>
@@ -35,7 +40,11 @@ public sealed record LeaseGrant(
     TimeSpan Duration = default) : MembershipMessage(From, To);
 
 /// <summary>The leader asks another member whether it can reach a silent node.</summary>
-public sealed record ProbeRequest(NodeId From, NodeId To, NodeId Target, ulong Probe) : MembershipMessage(From, To);
+public sealed record ProbeRequest(NodeId From, NodeId To, NodeId Target, ulong Probe) : MembershipMessage(From, To)
+{
+    /// <summary>What the leader has counted against the target. From feature level 12 on.</summary>
+    public SilenceCount? Count { get; init; }
+}
 
 /// <summary>A prober asks the silent node for a sign of life, on behalf of <paramref name="Origin"/>.</summary>
 public sealed record Ping(NodeId From, NodeId To, NodeId Origin, ulong Probe) : MembershipMessage(From, To);

@@ -42,7 +42,7 @@ public sealed partial class ClusterNode
         _stop.Tick(now, _isMember || IsResuming, KnowsOfQuorum(now), Effects);
         TickOrders(now);
         _copies.Tick(now, _wallClockMs, Incarnation);
-        _detector.Tick(now, _wallClockMs, Incarnation, Effects.Messages);
+        _detector.Tick(now, _leaderSpokeAt, _wallClockMs, Incarnation, Effects.Messages);
         _supervisor.Tick(now, _wallClockMs, Incarnation);
         _unfencer.Tick(now, _wallClockMs, Incarnation);
         _drills.Tick(now, _wallClockMs, Incarnation);
@@ -165,7 +165,7 @@ public sealed partial class ClusterNode
         }
         else if (outcome.Accepted && command.KindCase == Command.KindOneofCase.ClusterAssemble)
         {
-            _assemblyNews.Applied(command.ClusterAssemble, entry.Term);
+            _assemblyNews.Applied(command.ClusterAssemble, entry.Term, now);
         }
 
         if (command.Proposer == _options.Self.Value && command.Request != 0)

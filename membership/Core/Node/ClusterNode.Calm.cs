@@ -63,7 +63,7 @@ public sealed partial class ClusterNode
         }
 
         _holder.Tick(now, _leaderSpokeAt, Incarnation, _grantor, Own, Effects.Messages);
-        _detector.Tick(now, _wallClockMs, Incarnation, Effects.Messages);
+        _detector.Tick(now, _leaderSpokeAt, _wallClockMs, Incarnation, Effects.Messages);
         return IsInTouch(now);
     }
 
@@ -103,6 +103,6 @@ public sealed partial class ClusterNode
             }
         }
 
-        return true;
+        return !State.Nodes.Any(static node => node.IsSuspect && !node.IsMaintained);
     }
 }

@@ -37,6 +37,12 @@ public sealed partial class ClusterNode
     /// <summary>On the leader: the voters, by name, that have come back with an empty data folder and have yet to be brought in anew; their votes count for nothing.</summary>
     public IReadOnlyList<string> VotersWithoutLog => [.. State.Voters.Where(Log.HasLostLog).Select(id => State.FindNode(id)?.Name ?? id.ToString())];
 
+    /// <summary>
+    /// How long a node that is up may be silent, and why (L5). Only the leader knows of the graces after a start or a loss of
+    /// quorum, and of flapping; other nodes report what follows from the replicated state.
+    /// </summary>
+    public SilenceAllowance AllowanceOf(NodeRecord node) => _detector.AllowanceOf(node);
+
     /// <summary>In two-node mode: what this node waits for to go on without its silent peer, in words; empty while it has quorum.</summary>
     public string StandoffState(MonotonicTime now) => _standoff.Describe(now, Incarnation);
 

@@ -70,6 +70,7 @@ public sealed partial class ClusterNode
             Engine = log.Traits,
             RestartMutations = options.RestartMutations,
             KernelMutations = options.KernelMutations,
+            ToleranceMutations = options.ToleranceMutations,
         };
         _settings = new SettingsInForce(options, State);
         if (SettingsRules.Validate(_settings.Configured) is { Count: > 0 } problems)
@@ -91,8 +92,9 @@ public sealed partial class ClusterNode
         _assembly = new Assembly(options, _settings, State, duties, _contacts, _rules, () => Incarnation);
         _assemblyNews = new AssemblyNews(State, duties, _reads, _contacts, _assembly);
         _grantor = new LeaseGrantor(options.Self, _settings, State, duties, _contacts, _assembly, options.Mutations);
-        _holder = new LeaseHolder(options.Self, _settings, duties, options.Mutations);
-        _detector = new Detector(options.Self, options, _settings, State, duties, _contacts, _grantor, _formerLeases, _assembly, now);
+        _holder = new LeaseHolder(options.Self, _settings, State, duties, options.Mutations);
+        Allowances allowances = new(options, _settings, State, duties, _contacts, _assembly, now);
+        _detector = new Detector(options.Self, options, _settings, State, duties, _contacts, _grantor, _formerLeases, allowances);
         TargetLevels levels = new(options, _settings, State);
         AttemptPlanner planner = new(options.Self, options, _settings, State, _contacts, levels, _grantor);
         _lateUnfencing = new LateUnfencing(State, _settings, planner, options.Mutations);
@@ -413,7 +415,8 @@ public sealed partial class ClusterNode
             return;
         }
 
-        _contacts.Forgive(now);
+        _detector.Forgive(now);
+        _holder.Stalled(gap, now);
         _standoff.Forgive(now);
         _listener.Forgive(now);
         _stalls.Forgive(now);
@@ -443,6 +446,7 @@ public sealed partial class ClusterNode
 
                 break;
             case ProbeRequest probe:
+                _detector.Receive(probe, now);
                 Effects.Messages.Add(new Ping(_options.Self, probe.Target, probe.From, probe.Probe));
                 break;
             case Ping ping:

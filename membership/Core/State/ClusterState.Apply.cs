@@ -81,6 +81,8 @@ public sealed partial class ClusterState
         // Older builds may be members, and refuse what they do not know. This one does so in the same words.
         var kind when FeatureLevels.NeededBy(kind) > FeatureLevel => Unknown(),
         Command.KindOneofCase.NodeJoin => _nodeJoins.Join(command.NodeJoin),
+        Command.KindOneofCase.NodeSuspect => _suspicions.Suspect(command.NodeSuspect),
+        Command.KindOneofCase.NodeReturn => _suspicions.Return(command.NodeReturn),
         Command.KindOneofCase.NodeDown => _nodeDepartures.Down(command.NodeDown),
         Command.KindOneofCase.NodeLeave => _nodeDepartures.Leave(command.NodeLeave),
         Command.KindOneofCase.NodeGuard => _watchdogs.Guard(command.NodeGuard),

@@ -46,6 +46,7 @@ public sealed partial class ClusterState
     private readonly NodeDepartures _nodeDepartures;
     private readonly NodeListChanges _nodeList;
     private readonly NodeRestarts _restarts;
+    private readonly NodeSuspicions _suspicions;
     private readonly DrillHost _drills;
 
     /// <summary>Makes the state before the first command.</summary>
@@ -89,7 +90,9 @@ public sealed partial class ClusterState
         FenceDisproof disproof = new(_context, _ledger, _devices.Trust, _succession);
         _nodeJoins = new NodeJoins(
             _context, _nodes, _ledger, _groups, _features, _watchdogs, lifecycle, _unfencing, _succession, disproof);
-        _nodeDepartures = new NodeDepartures(_context, _nodes, _ledger, _groups, _quorum, _generations, lifecycle, _nodeJoins);
+        _nodeDepartures = new NodeDepartures(
+            _context, _nodes, _ledger, _groups, _quorum, _generations, lifecycle, _nodeJoins, _fenceRequests);
+        _suspicions = new NodeSuspicions(_context, _nodes);
         _nodeList = new NodeListChanges(_context, _settings, _tokens, _nodes, _voters, _ledger, _devices.Trust, _groups);
         _restarts = new NodeRestarts(
             _context, _settings, _nodes, _voters, _assembly, _ledger, _groups, _features, _quorum, _attempts, _succession);
@@ -104,4 +107,11 @@ public sealed partial class ClusterState
 
     /// <summary>Canaries for the simulator; never set in production.</summary>
     internal KernelMutations KernelMutations { get => _context.KernelMutations; init => _context.KernelMutations = value; }
+
+    /// <summary>Canaries for the simulator; never set in production.</summary>
+    internal ToleranceMutations ToleranceMutations
+    {
+        get => _context.ToleranceMutations;
+        init => _context.ToleranceMutations = value;
+    }
 }

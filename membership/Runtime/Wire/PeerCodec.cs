@@ -1,6 +1,7 @@
 using Cluster.Consensus;
 using Cluster.Membership;
 using Google.Protobuf;
+using SilenceCause = Cluster.Membership.Protocol.SilenceCause;
 
 namespace Cluster.Runtime.Wire;
 
@@ -42,7 +43,12 @@ internal static partial class PeerCodec
         {
             case LeaseRequest ask:
                 envelope.Term = ask.Term.Value;
-                envelope.LeaseAsk = new LeaseAsk { Incarnation = ask.Incarnation.Value, Stamp = ask.Stamp.Nanoseconds };
+                envelope.LeaseAsk = new LeaseAsk
+                {
+                    Incarnation = ask.Incarnation.Value,
+                    Stamp = ask.Stamp.Nanoseconds,
+                    Cause = (uint)ask.Cause,
+                };
                 break;
             case LeaseGrant grant:
                 envelope.LeaseGiven = new LeaseGiven
@@ -54,7 +60,16 @@ internal static partial class PeerCodec
                 };
                 break;
             case ProbeRequest ask:
-                envelope.ProbeAsk = new ProbeAsk { Target = ask.Target.Value, Probe = ask.Probe };
+                SilenceCount count = ask.Count.GetValueOrDefault();
+                envelope.ProbeAsk = new ProbeAsk
+                {
+                    Target = ask.Target.Value,
+                    Probe = ask.Probe,
+                    Incarnation = count.Incarnation.Value,
+                    SuspectIndex = count.SuspectIndex,
+                    SilentMs = count.SilentMs,
+                    DebtPermille = count.DebtPermille,
+                };
                 break;
             case Ping ping:
                 envelope.PingAsk = new PingAsk { Origin = ping.Origin.Value, Probe = ping.Probe };
@@ -85,7 +100,14 @@ internal static partial class PeerCodec
     private static MembershipMessage? MembershipFrom(PeerEnvelope envelope, NodeId from, NodeId to) => envelope.KindCase switch
     {
         PeerEnvelope.KindOneofCase.LeaseAsk => new LeaseRequest(
-            from, to, new Incarnation(envelope.LeaseAsk.Incarnation), new MonotonicTime(envelope.LeaseAsk.Stamp), new Term(envelope.Term)),
+            from,
+            to,
+            new Incarnation(envelope.LeaseAsk.Incarnation),
+            new MonotonicTime(envelope.LeaseAsk.Stamp),
+            new Term(envelope.Term))
+        {
+            Cause = (SilenceCause)envelope.LeaseAsk.Cause,
+        },
         PeerEnvelope.KindOneofCase.LeaseGiven => new LeaseGrant(
             from,
             to,
@@ -94,7 +116,12 @@ internal static partial class PeerCodec
             new Incarnation(envelope.LeaseGiven.GrantorIncarnation),
             DurationOf(envelope.LeaseGiven.DurationUs)),
         PeerEnvelope.KindOneofCase.ProbeAsk => new ProbeRequest(
-            from, to, new NodeId(envelope.ProbeAsk.Target), envelope.ProbeAsk.Probe),
+            from, to, new NodeId(envelope.ProbeAsk.Target), envelope.ProbeAsk.Probe)
+        {
+            Count = envelope.ProbeAsk is { Incarnation: not 0 } ask
+                ? new SilenceCount(new Incarnation(ask.Incarnation), ask.SuspectIndex, ask.SilentMs, ask.DebtPermille)
+                : null,
+        },
         PeerEnvelope.KindOneofCase.PingAsk => new Ping(from, to, new NodeId(envelope.PingAsk.Origin), envelope.PingAsk.Probe),
         PeerEnvelope.KindOneofCase.PingAnswer => new Pong(
             from,

@@ -154,6 +154,13 @@ internal sealed class FenceRequests(
             return context.Accepted();
         }
 
+        if (node.IsSuspect)
+        {
+            // It may have been granted a lease a moment ago. The leader's NodeDown completes this, and a return voids it.
+            node.Confirmation = confirm.Clone();
+            return context.Accepted();
+        }
+
         if (node.State != NodeLifeState.Down)
         {
             return context.Refused(

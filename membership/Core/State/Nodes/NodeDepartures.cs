@@ -12,7 +12,8 @@ internal sealed class NodeDepartures(
     QuorumRules quorum,
     GroupGenerations generations,
     NodeLifecycle lifecycle,
-    NodeJoins nodeJoins)
+    NodeJoins nodeJoins,
+    FenceRequests fenceRequests)
 {
     public CommandOutcome Down(NodeDown down)
     {
@@ -27,6 +28,7 @@ internal sealed class NodeDepartures(
         }
 
         NodeJoin? successor = node.Successor;
+        FenceConfirm? confirmation = node.Confirmation;
         lifecycle.MarkDown(node, successor is null ? down.Reason : "its machine has rebooted", down.SilentMs);
         if (Mutants.IsOn(context.RestartMutations, RestartMutations.GraceEndIsEvidence) && node.RestartIndex != 0)
         {
@@ -39,7 +41,13 @@ internal sealed class NodeDepartures(
             return joined;
         }
 
-        if (ledger.OpenOperation(node.Id, node.Incarnation) is not null)
+        if (confirmation is not null)
+        {
+            fenceRequests.Confirm(confirmation);
+        }
+
+        bool isProven = confirmation is not null && !groups.AnybodyWaitsFor(node);
+        if (isProven || ledger.OpenOperation(node.Id, node.Incarnation) is not null)
         {
             return context.Accepted();
         }

@@ -48,6 +48,7 @@ internal sealed class NodeLifecycle(StateContext context, NodeTable nodes, Fence
     public void MarkLeft(NodeRecord node)
     {
         node.State = NodeLifeState.Left;
+        node.ClearSuspicion();
         node.Successor = null;
         node.AwaitsUnfencing = false;
         ledger.SupersedeUnfencing(node);
@@ -63,6 +64,7 @@ internal sealed class NodeLifecycle(StateContext context, NodeTable nodes, Fence
     {
         Invariant.Check(node.State == NodeLifeState.Up, "only a node that is up goes down");
         node.State = NodeLifeState.Down;
+        node.ClearSuspicion();
         node.Successor = null;
         node.DownReason = reason;
         node.ChangedAtUnixMs = context.AtUnixMs;

@@ -123,6 +123,11 @@ public sealed class NodeRecord
     /// <summary>What shows that the suspect node has stopped, and so ends the wait; empty for nothing. It is no evidence.</summary>
     internal string SignOfDeath { get; set; } = "";
 
+    /// <summary>An operator's confirmation of the suspect node. It becomes evidence once the node is down (S2).</summary>
+    internal FenceConfirm? Confirmation { get; set; }
+
+    internal bool IsReportedStopped => IsSuspect && (SignOfDeath.Length > 0 || Confirmation is not null);
+
     /// <summary>The log index at which the restart was announced; 0 for none.</summary>
     internal ulong RestartIndex { get; set; }
 
@@ -152,4 +157,6 @@ public sealed class NodeRecord
             LabelMap[label.Key] = label.Value;
         }
     }
+
+    internal void ClearSuspicion() => (SuspectIndex, SilentSinceUnixMs, SignOfDeath, Confirmation) = (0, 0, "", null);
 }

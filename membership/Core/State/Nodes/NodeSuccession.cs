@@ -42,6 +42,12 @@ internal sealed class NodeSuccession(
         }
 
         bool rebooted = node.HasRebooted(join);
+        if (rebooted && node is { IsSuspect: true, IsRestarting: false, SignOfDeath: "" })
+        {
+            // The wait ends even if a group demands more evidence than this join gives.
+            node.SignOfDeath = "its machine has rebooted";
+        }
+
         foreach ((GroupRecord group, MemberId member, _, _) in groups.UnprovenMembers(node.Id, node.Incarnation))
         {
             if (group.IsKernelHeld && kernel.RefuseWhileKernelRuns(node, group, rebooted) is { } held)

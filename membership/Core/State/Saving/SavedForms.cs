@@ -37,6 +37,10 @@ internal static class SavedForms
         Successor = node.Successor,
         HasCopy = node.HasCopy,
         Resumptions = node.Resumptions,
+        SuspectIndex = node.SuspectIndex,
+        SilentSinceUnixMs = node.SilentSinceUnixMs,
+        NearMisses = { node.NearMisses },
+        Confirmation = node.Confirmation,
         RestartIndex = node.RestartIndex,
         RestartGraceMs = (uint)node.RestartGrace.TotalMilliseconds,
         ConfirmedFrom = node.ConfirmedFrom,
@@ -71,6 +75,10 @@ internal static class SavedForms
         node.Successor = saved.Successor;
         node.HasCopy = saved.HasCopy;
         node.Resumptions = saved.Resumptions;
+        node.SuspectIndex = saved.SuspectIndex;
+        node.SilentSinceUnixMs = saved.SilentSinceUnixMs;
+        node.NearMisses = [.. saved.NearMisses];
+        node.Confirmation = saved.Confirmation;
         node.RestartIndex = saved.RestartIndex;
         node.RestartGrace = TimeSpan.FromMilliseconds(saved.RestartGraceMs);
         node.ConfirmedFrom = saved.ConfirmedFrom;

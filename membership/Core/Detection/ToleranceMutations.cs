@@ -1,0 +1,30 @@
+namespace Cluster.Membership;
+
+/// <summary>Deliberate mistakes about the tolerance, like <see cref="MembershipMutations"/>. Never set in production.</summary>
+[Flags]
+public enum ToleranceMutations : long
+{
+    /// <summary>None.</summary>
+    None = 0,
+
+    /// <summary>Declare a node down as soon as its lease has expired (breaks L5).</summary>
+    IgnoreTolerance = 1L << 0,
+
+    /// <summary>Count the time without quorum against a silent node (breaks L5).</summary>
+    CountWithoutQuorum = 1L << 1,
+
+    /// <summary>Give latecomers no grace when quorum is regained (breaks L5).</summary>
+    RushLatecomers = 1L << 2,
+
+    /// <summary>Give a node in maintenance only the tolerance (breaks L5).</summary>
+    RushMaintenance = 1L << 3,
+
+    /// <summary>Give a flapping node the whole tolerance each time (breaks L2).</summary>
+    TolerateFlapping = 1L << 4,
+
+    /// <summary>Hold former silences against a node for ever (breaks L5).</summary>
+    NeverRepayDebt = 1L << 5,
+
+    /// <summary>Leave a node suspect when it is heard again (breaks L4).</summary>
+    NeverEndSuspicion = 1L << 6,
+}
