@@ -80,7 +80,8 @@ internal sealed class DrillSteward(
     {
         DrillPhase.DrillDraining => TimeSpan.FromMilliseconds(drill.Request.DrainTimeoutMs),
         DrillPhase.DrillFencing => (2 * (AttemptSpan(drill, node) + (4 * settings.Timing.LeaseBound))) + s_margin,
-        DrillPhase.DrillChecking => settings.Timing.StartupGrace + (4 * settings.Timing.LeaseBound) + s_margin,
+        DrillPhase.DrillChecking =>
+            settings.Timing.StartupGrace + settings.Timing.Tolerance + (4 * settings.Timing.LeaseBound) + s_margin,
         _ => TimeSpan.FromMilliseconds(drill.Request.BootTimeoutMs),
     };
 

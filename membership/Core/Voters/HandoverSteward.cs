@@ -111,7 +111,7 @@ internal sealed class HandoverSteward(
     /// <summary>A voter that is well, that this leader hears, and that reaches all who are cut off.</summary>
     private bool IsCandidate(NodeId voter, MonotonicTime now) =>
         voter != self
-        && state.FindNode(voter) is { State: NodeLifeState.Up, IsDraining: false, IsMaintained: false }
+        && state.FindNode(voter) is { State: NodeLifeState.Up, IsDraining: false, IsMaintained: false, IsSuspect: false }
         && now - contacts.Of(voter).LastHeard <= settings.Timing.Lease / 2
         && _cutOff.TrueForAll(node => node.Id != voter && Reaches(voter, node.Id, now));
 
@@ -166,7 +166,8 @@ internal sealed class HandoverSteward(
         _candidate = NodeId.None;
     }
 
-    /// <summary>The members that are neither this leader nor the candidate.</summary>
+    /// <summary>The members other than this leader, the candidate, and suspect ones that no member reaches.</summary>
     private IEnumerable<NodeRecord> Others() =>
-        state.Nodes.Where(node => node.State == NodeLifeState.Up && node.Id != self && node.Id != _candidate);
+        state.Nodes.Where(node => node.State == NodeLifeState.Up && node.Id != self && node.Id != _candidate
+            && (!node.IsSuspect || _cutOff.Contains(node)));
 }

@@ -24,6 +24,11 @@ internal static class DrillRules
             return (OutcomeCode.WrongState, $"{missing.Name} is not up; a drill needs every node, so bring it back or remove it");
         }
 
+        if (state.Nodes.FirstOrDefault(each => each.IsSuspect) is { } suspect)
+        {
+            return (OutcomeCode.WrongState, $"{suspect.Name} is suspect; a drill needs every node, so wait until it is back");
+        }
+
         if (state.OpenOperations.FirstOrDefault() is { } open)
         {
             return (OutcomeCode.Conflict, $"fence operation {open.Id.Value} for {open.NodeName} is open; wait until it ends");

@@ -20,7 +20,7 @@ internal sealed class ReadinessTable(StateContext context, NodeTable nodes, Fenc
         List<NodeRecord> broken = [];
         foreach (NodeRecord node in nodes.All)
         {
-            if (node.State == NodeLifeState.Up && node != target)
+            if (node is { State: NodeLifeState.Up, IsSuspect: false } && node != target)
             {
                 bool? can = CanCarryOut(node, level, target.Id);
                 List<NodeRecord> rank = can is null ? untold : can.Value ? sound : broken;

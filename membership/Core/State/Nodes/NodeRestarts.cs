@@ -52,7 +52,8 @@ internal sealed class NodeRestarts(
             return new($"clusterd is restarting on {restarting.Name}; wait for that", IsTemporary: true);
         }
 
-        if (voters.Configuration.IsDecidedBy(voter => Array.Exists(others, other => other.Id == voter && !other.IsRestarting)))
+        bool Votes(NodeId voter) => Array.Exists(others, other => other.Id == voter && !other.IsRestarting && !other.IsSuspect);
+        if (voters.Configuration.IsDecidedBy(Votes))
         {
             return null;
         }

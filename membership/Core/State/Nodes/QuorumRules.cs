@@ -9,7 +9,7 @@ internal sealed class QuorumRules(
     /// <inheritdoc cref="ClusterState.WouldLeaveNoQuorum"/>
     public bool WouldLeaveNoQuorum(NodeRecord leaving)
     {
-        bool Stays(NodeId voter) => nodes.Find(voter) is { } node && IsThereWithout(leaving, node);
+        bool Stays(NodeId voter) => VotesWithout(leaving, voter);
         bool givesVoteUp = leaving.IsDraining || settings.Values.Quorum.TwoNode;
         return voters.Configuration.IsVoter(leaving.Id)
             && !voters.Configuration.IsDecidedBy(Stays)
@@ -30,11 +30,15 @@ internal sealed class QuorumRules(
 
         return voters.Configuration.IsVoter(target.Id)
             && !IsOneOfTwo(target)
-            && !voters.Configuration.IsDecidedBy(voter => nodes.Find(voter) is { } node && IsThereWithout(target, node));
+            && !voters.Configuration.IsDecidedBy(voter => VotesWithout(target, voter));
     }
 
     public bool IsThereWithout(NodeRecord gone, NodeRecord node) =>
         node != gone && node.State == NodeLifeState.Up && ledger.OpenOperation(node.Id, node.Incarnation) is null;
+
+    /// <summary>A suspect node may be dead, so its vote is not counted on.</summary>
+    private bool VotesWithout(NodeRecord gone, NodeId voter) =>
+        nodes.Find(voter) is { IsSuspect: false } node && IsThereWithout(gone, node);
 
     /// <summary>
     /// In two-node mode the other one goes on alone. Its daemon is there, or this could not have been committed, even if its
