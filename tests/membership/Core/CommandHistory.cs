@@ -56,6 +56,11 @@ internal sealed partial class CommandHistory(ulong seed, uint level = FeatureLev
             return OfTrust(node, life, state);
         }
 
+        if (state.FeatureLevel >= FeatureLevels.Tolerance && _random.Chance(0.06))
+        {
+            return OfSuspicion(node, life);
+        }
+
         switch (Below(14))
         {
             case 0 or 1:
@@ -103,6 +108,17 @@ internal sealed partial class CommandHistory(ulong seed, uint level = FeatureLev
                     },
                 };
         }
+    }
+
+    private Command OfSuspicion(NodeRecord node, ulong incarnation)
+    {
+        NearMiss miss = new() { SilentMs = 800 + Below(5000), AllowedMs = 6000, Cause = (SilenceCause)Below(4) };
+        return Below(4) switch
+        {
+            0 when node.IsSuspect => new Command { FenceConfirm = new FenceConfirm { Node = node.Id.Value, Who = "ann" } },
+            0 or 1 => new Command { NodeSuspect = new() { Node = node.Id.Value, Incarnation = incarnation, SilentMs = 800 } },
+            _ => new Command { NodeReturn = new() { Node = node.Id.Value, Incarnation = incarnation, NearMiss = miss } },
+        };
     }
 
     private static uint NextAfter(NodeId node, ClusterState state) =>

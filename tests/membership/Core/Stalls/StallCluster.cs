@@ -4,7 +4,7 @@ using Cluster.Membership.Protocol;
 namespace Cluster.Membership.Tests;
 
 /// <summary>
-/// Whole nodes on the built-in engine, under one clock. Datagrams always pass; what goes by TCP passes as the test decides. A
+/// Whole nodes on the built-in engine, under one clock. Datagrams pass unless a link is cut; TCP as the test decides. A
 /// message or a write takes one step.
 /// </summary>
 internal sealed class StallCluster
@@ -13,7 +13,11 @@ internal sealed class StallCluster
     private readonly List<Machine> _machines = [];
     private List<(Machine To, Action Arrive)> _underWay = [];
 
-    public StallCluster(int size = 3, MembershipTiming? timing = null, uint featureLevel = FeatureLevels.Understood)
+    public StallCluster(
+        int size = 3,
+        MembershipTiming? timing = null,
+        uint featureLevel = FeatureLevels.Understood,
+        ToleranceMutations mutations = default)
     {
         timing ??= MembershipTiming.Lan;
         NodeId[] ids = [.. Enumerable.Range(1, size).Select(number => new NodeId((uint)number))];
@@ -36,6 +40,7 @@ internal sealed class StallCluster
                 BootId = $"boot-{id.Value}",
                 Timing = timing,
                 FeatureLevel = featureLevel,
+                ToleranceMutations = mutations,
             };
             _machines.Add(new Machine(id, new ClusterNode(options, new RaftNode(raft, RecoveredLog.Empty, Now), Now, 0)));
         }
@@ -57,6 +62,9 @@ internal sealed class StallCluster
 
     /// <summary>Whether a TCP message with so many bytes of payload is lost between two nodes.</summary>
     public Func<Machine, Machine, int, bool> Drops { get; set; } = (_, _, _) => false;
+
+    /// <summary>Whether everything from one node to another is lost.</summary>
+    public Func<Machine, Machine, bool> IsCut { get; set; } = (_, _) => false;
 
     /// <summary>The running nodes that had no lease at some step since the cluster formed.</summary>
     public HashSet<NodeId> WithoutLease { get; } = [];
@@ -145,7 +153,7 @@ internal sealed class StallCluster
     private void Send(Machine from, NodeId target, int? tcpBytes, Action<ClusterNode> receive)
     {
         Machine to = _machines[(int)target.Value - 1];
-        if (tcpBytes is not { } bytes || !Drops(from, to, bytes))
+        if (!from.IsCutOff && !to.IsCutOff && !IsCut(from, to) && (tcpBytes is not { } bytes || !Drops(from, to, bytes)))
         {
             _underWay.Add((to, () => receive(to.Node)));
         }
@@ -160,6 +168,8 @@ internal sealed class StallCluster
         public ClusterNode Node => node;
 
         public bool IsRunning { get; set; } = true;
+
+        public bool IsCutOff { get; set; }
 
         /// <summary>False: it sends none of them, like a daemon of an earlier release.</summary>
         public bool KnowsStallMessages { get; set; } = true;
