@@ -96,6 +96,8 @@ fencing:
   # attemptsMax: 20           # after this many failed attempts an operation waits for an operator; default: no limit
   window: 10m                 # within this period, at most ...
   windowMax: 10               # ... this many nodes are fenced automatically; the next one waits
+  rebootsMax: 3               # a node that fails again after this many reboots in a row is left off
+  stableAfter: 30m            # a node that stays a member for this long starts a new count
   tries: 1                    # tries for an action within one attempt, unless the device sets it
   probeEvery: 60s             # the interval at which each member probes each fence path to a node
   # plugIns: /etc/cluster/plugins  # third-party fencing plug-ins, a folder each (docs/developing/plug-ins.md)

@@ -134,6 +134,7 @@ public static class FeatureLevels
         Command.KindOneofCase.DeviceConfigure or Command.KindOneofCase.DeviceRemove or Command.KindOneofCase.TopologyConfigure
             or Command.KindOneofCase.PathReport or Command.KindOneofCase.FenceOverride or Command.KindOneofCase.FenceHold
             or Command.KindOneofCase.FenceWindowPassed or Command.KindOneofCase.NodeGuard => Fencing,
+        Command.KindOneofCase.NodeStable => Tolerance,
         Command.KindOneofCase.ArchiveMark => Archive,
         Command.KindOneofCase.DrillOpen or Command.KindOneofCase.DrillStep => EarnedEvidence,
         Command.KindOneofCase.DeviceReport or Command.KindOneofCase.NodeCopied => EarnedEvidence,

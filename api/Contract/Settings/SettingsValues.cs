@@ -120,6 +120,12 @@ public sealed record FencingValues
     /// <summary>How many automatic fence operations may start within the window; the next one waits for it to pass, or for an operator.</summary>
     public uint? WindowMax { get; init; }
 
+    /// <summary>How many times in a row the cluster reboots one node; after its next failure, the node is left off.</summary>
+    public uint? RebootsMax { get; init; }
+
+    /// <summary>How long a node must stay a member until its earlier reboots no longer count.</summary>
+    public uint? StableAfterMs { get; init; }
+
     /// <summary>Number of tries for an action within one attempt, unless the device sets it.</summary>
     public uint? Tries { get; init; }
 

@@ -156,7 +156,7 @@ internal sealed class FenceGovernor(
         }
 
         // What this node did by its own intent, and is about to record, has begun to act already.
-        int begun = state.FencesInWindow.Count + (standoff.IsAboutToCount ? 1 : 0);
+        int begun = state.FencesAgainst(operation.Node) + (standoff.IsAboutToCount ? 1 : 0);
         if (FenceHolds.IsGoverned(operation) && state.IsFull(begun))
         {
             return (HoldCause.Window, $"{begun} operations started within {policy.Window.TotalSeconds:0.###} s, which is the limit for automatic fencing");

@@ -36,9 +36,15 @@ public sealed record FencePolicy
 
     /// <summary>
     /// How many operations that the cluster opened by itself begin to act within <see cref="Window"/>; the next one waits for the window to pass, or for an operator. By
-    /// default enough for every ordinary failure of a small cluster, and an end to storms and loops.
+    /// default enough for every ordinary failure of a small cluster, and an end to storms.
     /// </summary>
     public int WindowMax { get; init; } = 10;
+
+    /// <summary>How many times in a row the cluster reboots one node. After its next failure the node is left off.</summary>
+    public int RebootsMax { get; init; } = 3;
+
+    /// <summary>How long an incarnation must last until the reboots before it no longer count.</summary>
+    public TimeSpan StableAfter { get; init; } = TimeSpan.FromMinutes(30);
 
     /// <summary>How often an action is tried within one attempt, where the device does not say.</summary>
     public int Tries { get; init; } = 1;

@@ -48,9 +48,5 @@ internal sealed class FenceWindow(ClusterState state)
     }
 
     /// <summary>Whether as many operations as may have begun to act within the window that ends now.</summary>
-    public bool IsFull(MonotonicTime now)
-    {
-        ulong passed = PassedThrough(now);
-        return state.IsFull(_since.Keys.Count(index => index > passed));
-    }
+    public bool IsFull(NodeId target, MonotonicTime now) => state.IsFull(state.FencesAgainst(target, PassedThrough(now)));
 }

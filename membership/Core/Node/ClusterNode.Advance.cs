@@ -45,6 +45,7 @@ public sealed partial class ClusterNode
         _detector.Tick(now, _leaderSpokeAt, _wallClockMs, Incarnation, Effects.Messages);
         _supervisor.Tick(now, _wallClockMs, Incarnation);
         _unfencer.Tick(now, _wallClockMs, Incarnation);
+        _stability.Tick(now, _wallClockMs);
         _drills.Tick(now, _wallClockMs, Incarnation);
         _features.Tick(now, _wallClockMs);
         _assembly.Tick(now, _wallClockMs, _grantor);

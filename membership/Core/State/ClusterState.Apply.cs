@@ -112,6 +112,7 @@ public sealed partial class ClusterState
         Command.KindOneofCase.FenceOverride => _holds.Override(command.FenceOverride),
         Command.KindOneofCase.FenceHold => _holds.Hold(command.FenceHold),
         Command.KindOneofCase.FenceWindowPassed => _holds.PassWindow(command.FenceWindowPassed),
+        Command.KindOneofCase.NodeStable => _loops.MarkStable(command.NodeStable),
         Command.KindOneofCase.DeviceReport => _devices.Trust.Report(command.DeviceReport),
         Command.KindOneofCase.NodeCopied => _succession.NoteCopy(command.NodeCopied),
         Command.KindOneofCase.ArchiveMark => _archive.Advance(command.ArchiveMark),

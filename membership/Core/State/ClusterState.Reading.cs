@@ -135,8 +135,8 @@ public sealed partial class ClusterState
     /// <inheritdoc cref="AssemblyTable.IsSinceAssembly"/>
     internal bool IsSinceAssembly(NodeId node, Incarnation incarnation) => _assembly.IsSinceAssembly(node, incarnation);
 
-    /// <inheritdoc cref="FenceHolds.IsWindowFull"/>
-    internal bool IsWindowFull => _holds.IsWindowFull;
+    /// <inheritdoc cref="FenceHolds.CountAgainst"/>
+    internal int FencesAgainst(NodeId target, ulong passedThrough = 0) => _holds.CountAgainst(target, passedThrough);
 
     /// <inheritdoc cref="FenceHolds.IsFull"/>
     internal bool IsFull(int begun) => _holds.IsFull(begun);

@@ -32,6 +32,7 @@ public sealed partial class ClusterState
 
     private readonly FeatureGate _features;
     private readonly QuorumRules _quorum;
+    private readonly RebootLoops _loops;
     private readonly WatchdogRules _watchdogs;
     private readonly SettingsChanges _settingsChanges;
     private readonly GroupGenerations _generations;
@@ -69,12 +70,13 @@ public sealed partial class ClusterState
         _assembly = new AssemblyTable(_context, _nodes);
         _ledger = new FenceLedger(_context, _settings);
         _keys = new FenceKeys(_settings);
-        _holds = new FenceHolds(_context, _settings, _ledger);
+        _holds = new FenceHolds(_context, _settings, _nodes, _ledger);
         _devices = new DeviceRegistry(_context, _nodes);
         _groups = new GroupTable(_context, _nodes);
 
         _features = new FeatureGate(_context, _requests, _nodes);
         _quorum = new QuorumRules(_context, _settings, _nodes, _voters, _ledger);
+        _loops = new RebootLoops(_context, _settings, _nodes, _quorum);
         _watchdogs = new WatchdogRules(_context, _settings, _nodes);
         _settingsChanges = new SettingsChanges(_context, _settings, _nodes, _ledger, _keys, _watchdogs);
         _generations = new GroupGenerations(_context, _groups);
@@ -84,7 +86,7 @@ public sealed partial class ClusterState
         NodeLifecycle lifecycle = new(_context, _nodes, _ledger, _generations);
         _unfencing = new UnfencingRules(_context, _nodes, _ledger, _keys, _devices.Trust, _devices.Topology);
         _fenceRequests = new FenceRequests(_context, _nodes, _voters, _ledger, _keys, _groups, _quorum, lifecycle, _unfencing);
-        _attempts = new FenceAttempts(_context, _nodes, _ledger, _holds, _devices.Trust, _groups, lifecycle, _unfencing);
+        _attempts = new FenceAttempts(_context, _nodes, _ledger, _holds, _loops, _devices.Trust, _groups, lifecycle, _unfencing);
         _upkeep = new FencingUpkeep(_context, _nodes, _devices, _unfencing);
         _succession = new NodeSuccession(_context, _nodes, _ledger, _groups, kernel, lifecycle);
         FenceDisproof disproof = new(_context, _ledger, _devices.Trust, _succession);

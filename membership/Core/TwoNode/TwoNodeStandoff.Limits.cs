@@ -42,7 +42,7 @@ internal sealed partial class TwoNodeStandoff
         }
 
         bool isGoverned = operation is null || FenceHolds.IsGoverned(operation);
-        return isGoverned && _window.IsFull(now)
+        return isGoverned && _window.IsFull(peer.Id, now)
             ? $"the limit on automatic fencing within {state.Settings.Values.Fencing.Window.TotalSeconds:0.###} s is reached"
             : "";
     }

@@ -165,10 +165,10 @@ public sealed class FencePlanner(ClusterState state, ClusterSettings settings, N
                 : $"operation {open.Id.Value} for {target.Name} is held back ({Words.Of(open.Hold)}): {open.HoldDetail}");
         }
 
-        if (state.IsWindowFull)
+        if (state.IsFull(state.FencesAgainst(target.Id)))
         {
             obstacles.Add(
-                $"{state.FencesInWindow.Count} nodes were fenced within {SettingsForms.Ms(settings.Fencing.Window)}, which is the limit: automatic fencing "
+                $"{state.FencesAgainst(target.Id)} nodes were fenced within {SettingsForms.Ms(settings.Fencing.Window)}, which is the limit: automatic fencing "
                 + "waits, but an operator's request does not");
         }
 

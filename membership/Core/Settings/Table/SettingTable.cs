@@ -134,6 +134,12 @@ public static class SettingTable
         s_fencing.Row("probeEvery", "time between probes of a fencing path",
             v => v.ProbeEvery, (v, x) => v with { ProbeEvery = x }, f => f.ProbeEveryMs, (f, x) => f.ProbeEveryMs = x)
             with { IsPositive = true, Min = 1000, Max = DayMs, Level = FeatureLevels.Fencing },
+        s_fencing.Row("rebootsMax", "automatic reboots of one node in a row",
+            v => v.RebootsMax, (v, x) => v with { RebootsMax = x }, f => f.RebootsMax, (f, x) => f.RebootsMax = x)
+            with { Min = 1, Max = 100_000, Level = FeatureLevels.Tolerance },
+        s_fencing.Row("stableAfter", "time after which a rebooted node counts as stable",
+            v => v.StableAfter, (v, x) => v with { StableAfter = x }, f => f.StableAfterMs, (f, x) => f.StableAfterMs = x)
+            with { IsPositive = true, Min = 1000, Max = DayMs, Level = FeatureLevels.Tolerance },
 
         s_groups.Row("ackDeadline", "acknowledgement deadline",
             v => v.AckDeadline, (v, x) => v with { AckDeadline = x }, f => f.AckDeadlineMs, (f, x) => f.AckDeadlineMs = x)

@@ -9,6 +9,7 @@ internal sealed class FenceAttempts(
     NodeTable nodes,
     FenceLedger ledger,
     FenceHolds holds,
+    RebootLoops loops,
     TrustTable trust,
     GroupTable groups,
     NodeLifecycle lifecycle,
@@ -142,6 +143,7 @@ internal sealed class FenceAttempts(
             return;
         }
 
+        loops.Count(operation);
         if (operation.Kind == FenceKind.Reboot)
         {
             operation.Phase = FencePhase.SwitchingOn;

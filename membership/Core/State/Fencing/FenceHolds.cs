@@ -1,17 +1,40 @@
+using Cluster.Consensus;
 using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership;
 
 /// <summary>Operations that are held back: the governor's window and holds, and operators' overrides.</summary>
-internal sealed class FenceHolds(StateContext context, SettingsTable settings, FenceLedger ledger)
+internal sealed class FenceHolds(StateContext context, SettingsTable settings, NodeTable nodes, FenceLedger ledger)
 {
     private readonly SortedSet<ulong> _fencesInWindow = [];
 
     /// <inheritdoc cref="ClusterState.FencesInWindow"/>
     public IReadOnlyCollection<ulong> FencesInWindow => _fencesInWindow;
 
-    /// <summary>Whether no more operations may begin to act within the window.</summary>
-    public bool IsWindowFull => IsFull(_fencesInWindow.Count);
+    /// <summary>
+    /// How many operations in the window count against one more on a node: all on that node, and one for each other node. Its
+    /// own do not count against the operation that ends its reboot loop.
+    /// </summary>
+    /// <param name="target">The node.</param>
+    /// <param name="passedThrough">Operations that began at or before this log index are left out.</param>
+    public int CountAgainst(NodeId target, ulong passedThrough = 0)
+    {
+        int count = _fencesInWindow.Count(index => index > passedThrough);
+        foreach (NodeRecord node in nodes.All.Where(each => each.FencesInWindow.Count > 0))
+        {
+            int own = node.FencesInWindow.Count(index => index > passedThrough);
+            if (node.Id != target)
+            {
+                count -= Math.Max(own - 1, 0);
+            }
+            else if (node.FencesInARow == settings.Values.Fencing.RebootsMax && own <= node.FencesInARow)
+            {
+                count -= own;
+            }
+        }
+
+        return count;
+    }
 
     /// <summary>Whether so many are as many as may begin to act within a window.</summary>
     public bool IsFull(int begun)
@@ -109,11 +132,18 @@ internal sealed class FenceHolds(StateContext context, SettingsTable settings, F
         return context.Accepted(operation.Id.Value);
     }
 
-    public CommandOutcome PassWindow(FenceWindowPassed passed) =>
-        _fencesInWindow.RemoveWhere(index => index <= passed.Through) > 0
+    public CommandOutcome PassWindow(FenceWindowPassed passed)
+    {
+        foreach (NodeRecord node in nodes.All)
+        {
+            node.FencesInWindow = [.. node.FencesInWindow.Where(index => index > passed.Through)];
+        }
+
+        return _fencesInWindow.RemoveWhere(index => index <= passed.Through) > 0
             ? context.Accepted()
             : context.Refused(
                 OutcomeCode.Stale, $"no operation that began at or before index {passed.Through} is still in the window");
+    }
 
     /// <summary>
     /// Why an attempt to switch off may not begin; null when it may. The leader does not ask for what may not be; a leader that
@@ -139,7 +169,7 @@ internal sealed class FenceHolds(StateContext context, SettingsTable settings, F
                 $"operation {operation.Id.Value} is held back ({Words.Of(operation.Hold)}): {operation.HoldDetail}");
         }
 
-        return IsGoverned(operation) && IsWindowFull
+        return IsGoverned(operation) && IsFull(CountAgainst(operation.Node))
             ? context.Refused(
                 OutcomeCode.WrongState,
                 $"operation {operation.Id.Value} must wait: {_fencesInWindow.Count} operations have begun within the window")
@@ -151,6 +181,11 @@ internal sealed class FenceHolds(StateContext context, SettingsTable settings, F
         if (context.FeatureLevel >= FeatureLevels.Fencing && IsGoverned(operation))
         {
             _fencesInWindow.Add(context.Index.Value);
+            if (context.FeatureLevel >= FeatureLevels.Tolerance)
+            {
+                NodeRecord target = nodes[operation.Node];
+                target.FencesInWindow = [.. target.FencesInWindow, context.Index.Value];
+            }
         }
     }
 

@@ -113,6 +113,12 @@ internal sealed class FenceRequests(
 
             operation = ledger.Open(node, open.Kind, open.Reason, open.Requester, open.IdempotencyKey);
         }
+        else if (open is { Kind: FenceKind.Reboot, Requester: not FenceOperation.ByCluster }
+            && operation.Requester == FenceOperation.ByCluster)
+        {
+            // The operator asks for the power-on too, so this operation must not leave the node off.
+            RebootLoops.Clear(node);
+        }
 
         operation.IsAskedFor = true;
         ledger.SupersedeUnfencing(node);

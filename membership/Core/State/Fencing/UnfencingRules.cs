@@ -101,6 +101,11 @@ internal sealed class UnfencingRules(
         }
         else if (succeeded)
         {
+            if (operation.IsAskedFor)
+            {
+                RebootLoops.Clear(node);
+            }
+
             trust.NoteUnfenced(node, operation, isUnread);
             node.AwaitsUnfencing = trust.LacksAnyUnfencing(node);
             ledger.Close(operation, node.State == NodeLifeState.Up ? "unfenced" : "powered-on");

@@ -64,6 +64,12 @@ internal sealed class NodeJoins(
             return refusal;
         }
 
+        if (node.IsLeftOff)
+        {
+            // The cluster did not switch it on, so an operator has.
+            RebootLoops.Clear(node);
+        }
+
         lifecycle.MarkUp(node, join, understands);
         ledger.ClosePowerOns(node);
         unfencing.Begin(node);

@@ -99,6 +99,18 @@ public sealed class NodeRecord
     /// <summary>Whether another boot asked to join while this incarnation kept renewing its lease: a copy of the machine exists.</summary>
     public bool HasCopy { get; internal set; }
 
+    /// <summary>How many of its incarnations in a row the cluster has fenced by itself, in order to reboot it.</summary>
+    public int FencesInARow { get; internal set; }
+
+    /// <summary>Whether it has failed again after <see cref="FencePolicy.RebootsMax"/> reboots in a row.</summary>
+    public bool IsInRebootLoop { get; internal set; }
+
+    /// <summary>Whether the cluster has ended its reboot loop by not switching it on again.</summary>
+    public bool IsLeftOff { get; internal set; }
+
+    /// <summary>Which of <see cref="ClusterState.FencesInWindow"/> had this node as their target.</summary>
+    internal IReadOnlyList<ulong> FencesInWindow { get; set; } = [];
+
     /// <summary>Whether its daemon has announced a restart, and the next daemon has not had a lease yet.</summary>
     public bool IsRestarting => State == NodeLifeState.Up && RestartIndex != 0;
 

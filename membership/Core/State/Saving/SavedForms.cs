@@ -36,6 +36,10 @@ internal static class SavedForms
         DeviceTrust = { node.DeviceTrust },
         Successor = node.Successor,
         HasCopy = node.HasCopy,
+        FencesInARow = (uint)node.FencesInARow,
+        IsInRebootLoop = node.IsInRebootLoop,
+        IsLeftOff = node.IsLeftOff,
+        FencesInWindow = { node.FencesInWindow },
         Resumptions = node.Resumptions,
         SuspectIndex = node.SuspectIndex,
         SilentSinceUnixMs = node.SilentSinceUnixMs,
@@ -74,6 +78,10 @@ internal static class SavedForms
         node.DeviceTrust = [.. saved.DeviceTrust];
         node.Successor = saved.Successor;
         node.HasCopy = saved.HasCopy;
+        node.FencesInARow = (int)saved.FencesInARow;
+        node.IsInRebootLoop = saved.IsInRebootLoop;
+        node.IsLeftOff = saved.IsLeftOff;
+        node.FencesInWindow = [.. saved.FencesInWindow];
         node.Resumptions = saved.Resumptions;
         node.SuspectIndex = saved.SuspectIndex;
         node.SilentSinceUnixMs = saved.SilentSinceUnixMs;

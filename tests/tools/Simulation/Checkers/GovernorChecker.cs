@@ -22,10 +22,12 @@ internal sealed class GovernorChecker(World world) : Checker(world)
     private readonly SortedSet<ulong> _held = [];
     private readonly SortedSet<ulong> _waived = [];
     private readonly SortedSet<ulong> _recorded = [];
-    private readonly List<(ulong Index, long At)> _begun = [];
+    private readonly List<(ulong Index, long At, uint Node)> _begun = [];
     private readonly List<(ulong Index, int Max, TimeSpan Window)> _limits = [(0, s_defaults.WindowMax, s_defaults.Window)];
     private readonly List<(ulong Index, int Max)> _attemptLimits = [(0, s_defaults.AttemptsMax)];
     private readonly SortedDictionary<ulong, (int Count, ulong Newest, long KnownMs)> _failures = [];
+    private readonly List<uint> _fenced = [];
+    private int _rebootsMax = s_defaults.RebootsMax;
     private ulong _governedFrom = ulong.MaxValue;
 
     public override string Rule => "governor";
@@ -65,7 +67,8 @@ internal sealed class GovernorChecker(World world) : Checker(world)
 
         if (operation is null || (operation is { IsAskedFor: false, Attempts.Count: 0 } && !_waived.Contains(operation.Id.Value)))
         {
-            RequireRoom($"{executor.Machine.Name}'s own attempt {order.Attempt} on {order.Target}", state.AppliedIndex.Value);
+            string what = $"{executor.Machine.Name}'s own attempt {order.Attempt} on {order.Target}";
+            RequireRoom(what, state.AppliedIndex.Value, target.Id.Value);
         }
     }
 
@@ -78,6 +81,9 @@ internal sealed class GovernorChecker(World world) : Checker(world)
 
         switch (clusterEvent.KindCase)
         {
+            case ClusterEvent.KindOneofCase.NodeFenced:
+                _fenced.Add(clusterEvent.NodeFenced.Node);
+                break;
             case ClusterEvent.KindOneofCase.FenceHeldBack:
                 _held.Add(clusterEvent.FenceHeldBack.Operation);
                 break;
@@ -93,6 +99,7 @@ internal sealed class GovernorChecker(World world) : Checker(world)
             case ClusterEvent.KindOneofCase.SettingsChanged:
                 FencingSettings fencing = clusterEvent.SettingsChanged.Settings.Fencing ?? new FencingSettings();
                 int max = fencing.WindowMax == 0 ? s_defaults.WindowMax : (int)fencing.WindowMax;
+                _rebootsMax = fencing.RebootsMax == 0 ? s_defaults.RebootsMax : (int)fencing.RebootsMax;
                 _attemptLimits.Add((clusterEvent.Index, (int)fencing.AttemptsMax));
                 _limits.Add((clusterEvent.Index, max, fencing.WindowMs == 0 ? s_defaults.Window : TimeSpan.FromMilliseconds(fencing.WindowMs)));
                 break;
@@ -139,10 +146,10 @@ internal sealed class GovernorChecker(World world) : Checker(world)
 
         if (!_recorded.Contains(index))
         {
-            RequireRoom($"f{started.Operation}", index);
+            RequireRoom($"f{started.Operation}", index, started.Node);
         }
 
-        _begun.Add((index, World.Now));
+        _begun.Add((index, World.Now, started.Node));
     }
 
     /// <summary>
@@ -165,12 +172,17 @@ internal sealed class GovernorChecker(World world) : Checker(world)
         }
     }
 
-    private void RequireRoom(string what, ulong known)
+    private void RequireRoom(string what, ulong known, uint target)
     {
         // The clock of the leader, or of the one that is alone, decides, and it may be as fast as clocks get.
         (_, int max, TimeSpan within) = _limits.Last(limit => limit.Index <= known);
         long window = (long)(SimTime.Of(within) / SimClock.FastestRate);
-        int recent = _begun.Count(begun => begun.Index <= known && World.Now - begun.At < window);
+        uint[] nodes = [.. _begun.Where(each => each.Index <= known && World.Now - each.At < window).Select(each => each.Node)];
+
+        // Another node counts once. The target's own operations do not count against the one that may end its reboot loop.
+        int own = nodes.Count(node => node == target);
+        bool mayEndLoop = own <= _rebootsMax && _fenced.Count(node => node == target) >= _rebootsMax;
+        int recent = new SortedSet<uint>(nodes.Where(node => node != target)).Count + (mayEndLoop ? 0 : own);
         if (recent >= max)
         {
             Fail($"{what} is operation number {recent + 1} that began within {within.TotalSeconds:F1} s; {max} may");
