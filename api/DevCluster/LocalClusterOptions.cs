@@ -62,6 +62,9 @@ public sealed record LocalClusterOptions
     /// <summary>The timing profile: lan or fast.</summary>
     public string Timing { get; init; } = "lan";
 
+    /// <summary>The value of <c>timing.tolerance</c>; null for the profile's default.</summary>
+    public TimeSpan? Tolerance { get; init; }
+
     /// <summary>The machines on which the nodes run; null for process groups on this one.</summary>
     internal INodeMachines? Machines { get; init; }
 }

@@ -81,7 +81,7 @@ internal static class NodeFiles
         yaml.AppendLine($"  anonymous: {options.AnonymousRole}");
         yaml.AppendLine("members:");
         yaml.AppendLine("  socket: ./run/members.sock");
-        yaml.AppendLine($"timing: {options.Timing}");
+        yaml.AppendLine($"timing: {Timing(options)}");
         yaml.AppendLine("fencing:");
         yaml.AppendLine($"  onDown: {options.OnDown}");
         yaml.AppendLine($"  attemptDeadline: {options.AttemptDeadline}");
@@ -102,6 +102,14 @@ internal static class NodeFiles
 
         yaml.Append(options.MoreConfiguration);
         WriteFile(Path.Combine(node.Folder, "clusterd.yaml"), yaml.ToString(), Private);
+    }
+
+    private static string Timing(LocalClusterOptions options)
+    {
+        string keys = options.Timing.StartsWith('{') ? options.Timing.Trim('{', '}', ' ') : $"profile: {options.Timing}";
+        return options.Tolerance is { } tolerance
+            ? $"{{ {keys}, tolerance: {(long)tolerance.TotalMilliseconds}ms }}"
+            : options.Timing;
     }
 
     private static void WriteDevice(StringBuilder yaml, string name, NodeDefinition target, int level, BmcPlace place, BmcModel? model)

@@ -58,7 +58,7 @@ public class FenceDrillTests
     private static Task<ClusterDocument> ReadyAsync(RunningCluster cluster, int members) => cluster.UntilAsync(
         "the cluster is at its newest feature level, with all lock servers",
         cluster.Nodes,
-        seen => seen is { Quorum.SettingsVersion: > 0, FeatureLevel: >= 11 }
+        seen => seen is { Quorum.SettingsVersion: > 0, FeatureLevel: Membership.FeatureLevels.Understood }
             && seen.Nodes.Any(node => node.Leader)
             && seen.Groups.Where(group => group.State == GroupState.Ready).Sum(group => group.Members.Count) == members);
 

@@ -22,9 +22,13 @@ internal sealed class RunningCluster : IAsyncDisposable
 
     public IReadOnlyList<NodeDefinition> Nodes => Cluster.Nodes;
 
+    /// <summary>What tests start from. Most are about what follows a verdict, and need not wait for a tolerance.</summary>
+    public static LocalClusterOptions OptionsIn(string folder) =>
+        new() { Folder = folder, WithLockd = false, Tolerance = TimeSpan.Zero };
+
     public static async Task<RunningCluster> StartAsync(Func<LocalClusterOptions, LocalClusterOptions>? change = null)
     {
-        LocalClusterOptions options = new() { Folder = Directory.CreateTempSubdirectory("cluster-it-").FullName, WithLockd = false };
+        LocalClusterOptions options = OptionsIn(Directory.CreateTempSubdirectory("cluster-it-").FullName);
         RunningCluster running = await LaunchAsync(change?.Invoke(options) ?? options);
         try
         {

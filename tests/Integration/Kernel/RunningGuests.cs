@@ -46,6 +46,7 @@ internal sealed class RunningGuests : IAsyncDisposable
                 SharedDisks = 6,
                 SharedDiskMiB = 512,
                 OnDown = "off",
+                Tolerance = TimeSpan.Zero,
                 WithDaemons = withDaemons,
 
                 // An emulated guest needs long to start a daemon that is not compiled ahead of time.

@@ -39,7 +39,8 @@ internal sealed class NamespacedCluster : IAsyncDisposable
         try
         {
             network.Apply(cuts ?? LinkCuts.None);
-            LocalClusterOptions options = new() { Folder = NamespaceLeftovers.MakeFolder(), WithLockd = false, NodeCount = nodes, Network = network };
+            LocalClusterOptions options =
+                RunningCluster.OptionsIn(NamespaceLeftovers.MakeFolder()) with { NodeCount = nodes, Network = network };
             return new NamespacedCluster(network, await RunningCluster.LaunchAsync(change?.Invoke(options) ?? options), tell);
         }
         catch

@@ -10,7 +10,8 @@ internal sealed class ServerCluster(ServerRoom room)
     /// <summary>Twice the times of <c>wan</c>, because three emulated machines may share two CPUs.</summary>
     private const string Timing = "--set timing.profile=wan --set timing.heartbeatInterval=400ms --set timing.lease=8s "
         + "--set timing.electionTimeoutMin=3s --set timing.electionTimeoutMax=5s --set timing.stallThreshold=1200ms "
-        + "--set timing.startupGrace=5m --set quorum.lastManStandingWindow=20s --set fencing.attemptDeadline=90s";
+        + "--set timing.startupGrace=5m --set quorum.lastManStandingWindow=20s --set fencing.attemptDeadline=90s "
+        + "--set timing.tolerance=0s";
 
     public ServerRoom Room => room;
 

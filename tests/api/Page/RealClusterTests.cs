@@ -12,7 +12,8 @@ public sealed class RealClusterTests(Browser browser)
         string folder = Directory.CreateTempSubdirectory("cluster-page-").FullName;
         try
         {
-            await using LocalCluster cluster = await LocalCluster.StartAsync(new LocalClusterOptions { Folder = folder, WithLockd = false }, TestContext.Current.CancellationToken);
+            LocalClusterOptions options = new() { Folder = folder, WithLockd = false, Tolerance = TimeSpan.Zero };
+            await using LocalCluster cluster = await LocalCluster.StartAsync(options, TestContext.Current.CancellationToken);
             await using OpenPage page = await OpenAsync(cluster.Nodes[0]);
             await page.SeesHeadingAsync("Everything is in order.");
             cluster.Nodes[2].Power.Hang();

@@ -20,7 +20,7 @@ public sealed class ArchiveDaemonTests
             LogLevel = "information",
             Environment = new Dictionary<string, string> { ["ARCHIVE_PASSWORD"] = Password },
             Extra = $$"""
-                timing: wan
+                timing: { profile: wan, tolerance: 0s }
                 archive: { connection: "{{server.Connection}}", password: "env:ARCHIVE_PASSWORD" }
                 """,
         };
@@ -64,6 +64,7 @@ public sealed class ArchiveDaemonTests
         await using PostgresServer server = await PostgresServer.StartAsync();
         await server.StopAsync();
         await using var nodes = new ProcessNodes(3) { Extra = $$"""
+            timing: { tolerance: 0s }
             limits: { eventsRetained: 1000 }
             archive: { connection: "{{server.Connection}}" }
             """ };

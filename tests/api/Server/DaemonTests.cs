@@ -332,7 +332,7 @@ public sealed class DaemonTests
                 {{_list}}
                 dataDirectory: ./{{name}}
                 peerTls: plain
-                timing: {{(_list.Contains('\n', StringComparison.Ordinal) ? "wan" : "lan")}}
+                timing: { tolerance: 0s, profile: {{(_list.Contains('\n', StringComparison.Ordinal) ? "wan" : "lan")}} }
                 api: { listen: "127.0.0.1:0", anonymous: admin, socket: ./{{name}}.sock }
                 members: { socket: ./{{name}}-m.sock }
                 logLevel: critical

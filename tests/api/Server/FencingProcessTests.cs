@@ -21,7 +21,7 @@ public sealed class FencingProcessTests : IDisposable
         Assert.SkipUnless(IpmiSimProcess.Installed, Programs.Missing("ipmi_sim"));
         await using IpmiSimProcess bmc = await IpmiSimProcess.StartAsync(new IpmiSimOptions { User = "fencer", Password = BmcSecret });
         string agent = WriteAgent();
-        await using var nodes = new ProcessNodes(3) { LogLevel = "trace", Extra = "timing: wan" };
+        await using var nodes = new ProcessNodes(3) { LogLevel = "trace", Extra = ProcessNodes.WanWithoutTolerance };
         File.WriteAllText(Path.Combine(nodes.Folder, "bmc.secret"), BmcSecret + "\n");
         File.WriteAllText(Path.Combine(nodes.Folder, "agent.secret"), AgentSecret + "\n");
         foreach (string file in new[] { "bmc.secret", "agent.secret" })

@@ -49,7 +49,7 @@ public sealed class FencingSecretsTests : IDisposable
         await using var nodes = new ProcessNodes(3)
         {
             LogLevel = "trace",
-            Extra = "timing: wan",
+            Extra = ProcessNodes.WanWithoutTolerance,
             ExtraOf = at => $"fencing: {{ onDown: off, identities: [\"{(at == 2 ? Machine : $"4c4c4544-0034-5910-8051-b4c04f38000{at}")}\"] }}",
         };
         foreach ((string name, string secret) in new[] { ("hook", HookSecret), ("redfish", RedfishSecret), ("token", TokenSecret), ("plug-in", PlugInSecret) })

@@ -82,7 +82,7 @@ public sealed class ScheduledNodeTests : IAsyncLifetime
         var nodes = new ProcessNodes(3)
         {
             Extra = $$"""
-                timing: { lease: 1500ms }
+                timing: { lease: 1500ms, tolerance: 0s }
                 fencing:
                   onDown: "off"
                   probeEvery: 1s

@@ -20,7 +20,7 @@ public sealed class SwappedBmcTests
         await using IpmiSimProcess three = await IpmiSimProcess.StartAsync(new IpmiSimOptions { Guid = Digits(GuidOfN3) });
         await using var nodes = new ProcessNodes(3)
         {
-            Extra = "timing: wan",
+            Extra = ProcessNodes.WanWithoutTolerance,
             ExtraOf = at => at switch { 1 => $"fencing: {{ identities: [{GuidOfN2}] }}", 2 => $"fencing: {{ identities: [{GuidOfN3}] }}", _ => "" },
         };
         File.WriteAllText(Path.Combine(nodes.Folder, "bmc.secret"), "s3cret");

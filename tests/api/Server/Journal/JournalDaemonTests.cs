@@ -15,7 +15,12 @@ public sealed partial class JournalDaemonTests
     public async Task Every_node_logs_each_step_once_and_a_restarted_one_repeats_no_history()
     {
         Dictionary<string, string> boot = new() { [Daemon.BootIdVariable] = "first" };
-        await using var nodes = new ProcessNodes(3) { LogLevel = "information", Extra = "timing: wan", Environment = boot };
+        await using var nodes = new ProcessNodes(3)
+        {
+            LogLevel = "information",
+            Extra = ProcessNodes.WanWithoutTolerance,
+            Environment = boot,
+        };
         await nodes.StartAsync(0, 1, 2);
         int victim = ProcessNodes.Leader(await nodes.AllUpAsync(0));
         (int holder, int third) = ((victim + 1) % 3, (victim + 2) % 3);

@@ -7,6 +7,9 @@ namespace Cluster.Api.Server.Tests.Support;
 /// <summary>A cluster of real <c>clusterd</c> processes without fence devices, asked over their Unix sockets.</summary>
 internal sealed class ProcessNodes : IAsyncDisposable
 {
+    /// <summary>For tests of what follows a verdict: a lease that outlasts a busy machine, and no wait beyond it.</summary>
+    public const string WanWithoutTolerance = "timing: { profile: wan, tolerance: 0s }";
+
     private readonly string _folder = Directory.CreateTempSubdirectory("clusterd-").FullName;
     private readonly string _list;
     private readonly ClusterdProcess?[] _processes;

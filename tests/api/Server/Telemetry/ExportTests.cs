@@ -19,7 +19,10 @@ public sealed class ExportTests
         {
             LogLevel = "information",
             Environment = new Dictionary<string, string> { ["COLLECTOR_SECRET"] = "Bearer s3cret" },
-            Extra = $$"""telemetry: { endpoint: "{{collector.Address}}", authorization: "env:COLLECTOR_SECRET" }""",
+            Extra = $$"""
+                timing: { tolerance: 0s }
+                telemetry: { endpoint: "{{collector.Address}}", authorization: "env:COLLECTOR_SECRET" }
+                """,
         };
         await nodes.StartAsync(0, 1, 2);
         int leader = ProcessNodes.Leader(await nodes.AllUpAsync(0));

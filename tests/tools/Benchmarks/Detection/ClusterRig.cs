@@ -42,6 +42,7 @@ internal sealed class ClusterRig : IDetectionRig
                     Folder = folder,
                     WithLockd = false,
                     Timing = profile,
+                    Tolerance = TimeSpan.Zero,
                     Network = network,
 
                     // It kills more nodes than the governor would let be fenced by themselves.

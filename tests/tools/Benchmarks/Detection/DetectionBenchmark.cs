@@ -118,8 +118,9 @@ internal static class DetectionBenchmark
             + "full load a busy loop of usual priority runs for each core";
         yield return "a time runs from just before SIGKILL of the node to the event at the last survivor, by one clock of this machine; the kill comes at a random moment; then the node comes back and all is waited for";
         yield return "cluster: a subscriber of server-sent events on each survivor's Unix socket; TLS on, real syncs, fencing by simulated BMCs (not part of the time)";
+        yield return "cluster has tolerance 0, so only the lease is waited for; 'bench disturbance' measures the defaults";
         yield return "cluster runs as root: its heartbeat thread asks for real-time scheduling (SCHED_RR, lowest priority); "
-            + "its other threads have normal priority, and its memory is not locked";
+            + "its other threads have normal priority, and it asks for locked memory";
         if (corosync is not null)
         {
             yield return $"corosync {corosync}: knet without encryption, its defaults otherwise; it runs as root too, and asks "

@@ -103,6 +103,7 @@ internal static class ProcessesPart
         WithLockd = false,
         PlainLinks = true,
         Timing = nodes > Probe ? "wan" : "lan",
+        Tolerance = TimeSpan.Zero,
         BmcTrouble = BmcTrouble.Unreachable,
     };
 }

@@ -121,6 +121,7 @@ public sealed class GuestCluster : IAsyncDisposable
         Folder = options.Folder,
         NodeCount = options.Kernels.Count,
         Timing = options.Timing,
+        Tolerance = options.Tolerance,
         OnDown = options.OnDown,
         BmcTrouble = options.BmcTrouble,
         Engine = options.Engine,

@@ -28,6 +28,9 @@ public sealed record GuestClusterOptions
     /// <summary>The value of <c>timing</c> in the daemons' configuration.</summary>
     public string Timing { get; init; } = ProgramPaths.AreNative ? RelaxedTiming : DevelopmentTiming;
 
+    /// <inheritdoc cref="LocalClusterOptions.Tolerance"/>
+    public TimeSpan? Tolerance { get; init; }
+
     /// <inheritdoc cref="LocalClusterOptions.OnDown"/>
     public string OnDown { get; init; } = "reboot";
 
