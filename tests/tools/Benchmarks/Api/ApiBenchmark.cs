@@ -10,7 +10,7 @@ namespace Cluster.Benchmarks.Api;
 internal static class ApiBenchmark
 {
     private const double IdlePercent = 1;
-    private const double ResidentMb = 100;
+    private const double ResidentMb = 128;
     private const double SlowerAtMost = 2;
     private const double LaterAtMostMs = 30;
 

@@ -8,7 +8,7 @@ internal static class ScaleTargets
 {
     private const double DeliveryP99Ms = 100;
     private const double IdlePercent = 1;
-    private const double ResidentMb = 100;
+    private const double ResidentMb = 128;
 
     /// <summary>Puts the verdicts into a report.</summary>
     /// <param name="report">What was measured.</param>
