@@ -44,6 +44,9 @@ public sealed record LocalClusterOptions
     /// <summary>How long one fence attempt may take, as the configuration writes it.</summary>
     public string AttemptDeadline { get; init; } = "20s";
 
+    /// <summary>False lifts the limits on fences and reboots, for runs in which nodes fail again and again.</summary>
+    public bool WithFenceLimits { get; init; } = true;
+
     /// <summary>What is done to a node that was declared down: reboot or off.</summary>
     public string OnDown { get; init; } = "reboot";
 

@@ -85,6 +85,7 @@ internal static class NodeFiles
         yaml.AppendLine("fencing:");
         yaml.AppendLine($"  onDown: {options.OnDown}");
         yaml.AppendLine($"  attemptDeadline: {options.AttemptDeadline}");
+        yaml.Append(options.WithFenceLimits ? "" : "  windowMax: 100000\n  rebootsMax: 100000\n");
         if (options.WithIdentities)
         {
             yaml.AppendLine($"  identities: [{node.SystemGuid}]");

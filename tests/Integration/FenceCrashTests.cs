@@ -33,7 +33,7 @@ public class FenceCrashTests(ITestOutputHelper output)
             Engine = engine,
             NodeCount = 5,
             BmcTrouble = BmcTrouble.Slow,
-            MoreConfiguration = "  windowMax: 100000\n",
+            WithFenceLimits = false,
         });
         List<FenceRound> rounds = [];
         long end = Environment.TickCount64 + (long)duration.TotalMilliseconds;

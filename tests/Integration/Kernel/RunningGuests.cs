@@ -47,6 +47,7 @@ internal sealed class RunningGuests : IAsyncDisposable
                 SharedDiskMiB = 512,
                 OnDown = "off",
                 Tolerance = TimeSpan.Zero,
+                MoreConfiguration = "  rebootsMax: 100000\n",
                 WithDaemons = withDaemons,
 
                 // An emulated guest needs long to start a daemon that is not compiled ahead of time.

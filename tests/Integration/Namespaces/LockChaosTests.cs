@@ -45,7 +45,6 @@ public class LockChaosTests(ITestOutputHelper output)
                 Engine = engine,
                 WithLockd = true,
                 WithWorkload = true,
-                MoreConfiguration = "  windowMax: 100000\n", // otherwise the governor holds back what happens far too often here
             });
         await AllAtWorkAsync(cluster);
         await cluster.Running.Cluster.ProbeBmcsAsync(TestContext.Current.CancellationToken);

@@ -39,8 +39,14 @@ internal sealed class NamespacedCluster : IAsyncDisposable
         try
         {
             network.Apply(cuts ?? LinkCuts.None);
-            LocalClusterOptions options =
-                RunningCluster.OptionsIn(NamespaceLeftovers.MakeFolder()) with { NodeCount = nodes, Network = network };
+            LocalClusterOptions options = RunningCluster.OptionsIn(NamespaceLeftovers.MakeFolder()) with
+            {
+                NodeCount = nodes,
+                Network = network,
+
+                // Lifting them needs the newest feature level, for which a bootstrap under cuts would wait.
+                WithFenceLimits = cuts is not null,
+            };
             return new NamespacedCluster(network, await RunningCluster.LaunchAsync(change?.Invoke(options) ?? options), tell);
         }
         catch

@@ -11,7 +11,7 @@ internal sealed class ServerCluster(ServerRoom room)
     private const string Timing = "--set timing.profile=wan --set timing.heartbeatInterval=400ms --set timing.lease=8s "
         + "--set timing.electionTimeoutMin=3s --set timing.electionTimeoutMax=5s --set timing.stallThreshold=1200ms "
         + "--set timing.startupGrace=5m --set quorum.lastManStandingWindow=20s --set fencing.attemptDeadline=90s "
-        + "--set timing.tolerance=0s";
+        + "--set timing.tolerance=0s --set fencing.rebootsMax=100000";
 
     public ServerRoom Room => room;
 

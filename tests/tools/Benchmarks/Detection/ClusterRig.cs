@@ -46,7 +46,7 @@ internal sealed class ClusterRig : IDetectionRig
                     Network = network,
 
                     // It kills more nodes than the governor would let be fenced by themselves.
-                    MoreConfiguration = "  windowMax: 100000\n",
+                    WithFenceLimits = false,
                 },
                 cancellation));
             await rig.SettledAsync(cancellation);
