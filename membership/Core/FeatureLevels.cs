@@ -138,6 +138,7 @@ public static class FeatureLevels
         Command.KindOneofCase.ArchiveMark => Archive,
         Command.KindOneofCase.DrillOpen or Command.KindOneofCase.DrillStep => EarnedEvidence,
         Command.KindOneofCase.DeviceReport or Command.KindOneofCase.NodeCopied => EarnedEvidence,
+        Command.KindOneofCase.StopSign => Tolerance,
         Command.KindOneofCase.GroupReport => MemberHealth,
         Command.KindOneofCase.NodeRestart or Command.KindOneofCase.NodeResume => Restarts,
         Command.KindOneofCase.NodeSuspect or Command.KindOneofCase.NodeReturn => Tolerance,

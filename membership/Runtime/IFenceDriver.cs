@@ -16,4 +16,11 @@ public interface IFenceDriver
     /// </param>
     /// <returns>Success only with evidence (switching off) or an observed effect (switching on).</returns>
     Task<AttemptOutcome> ExecuteAsync(FenceOrder order, CancellationToken cancellation);
+
+    /// <summary>Asks the devices of one level about a silent node. It switches nothing, and yields to any attempt.</summary>
+    /// <param name="question">What to ask, and within which time.</param>
+    /// <param name="cancellation">Signalled when the answer is no longer wanted.</param>
+    /// <returns>One answer for each device of the level, or none at all.</returns>
+    Task<IReadOnlyList<DeviceAnswer>> AskAsync(PowerQuestion question, CancellationToken cancellation) =>
+        Task.FromResult<IReadOnlyList<DeviceAnswer>>([]);
 }

@@ -82,7 +82,10 @@ public sealed partial class NodeRuntime : IAsyncDisposable
             _snapshots = new SnapshotThread(_log.Snapshots, SnapshotSaved, SnapshotNotSaved, e => Fail("the snapshots on disk", e), _logger);
             _holders = new HolderRegistry(new HolderFiles(options.DataDirectory, NodeFactory.BootIdOf(options)), FenceSelfAsync, _logger);
             _exits = new ExitProver(member => Inbox.Post(new MemberExitedCall(member)), _logger, _holders);
-            _fences = new FenceRunner(driver, Report, _logger);
+            _fences = new FenceRunner(driver, Report, _logger)
+            {
+                Answered = (question, answers) => Inbox.Post(new PowerAnsweredCall(question.Id, answers)),
+            };
             _links = new PeerLinks(options, nonce, Inbox, _stalls, _logger);
             _timings = new TimingStore(options.DataDirectory, stored => Inbox.Post(new TimingStoredCall(stored)), _logger);
             _effects = new EffectCarrier(_logThread, _snapshots, _board, _links, _feed, _lease, _fences, _exits, _timings, _logger);

@@ -150,6 +150,9 @@ internal static partial class RuntimeLog
     [LoggerMessage(1032, LogLevel.Warning, "Fence operation {Operation}, attempt {Attempt} on {Target} was cancelled: this node is no longer its executor")]
     public static partial void FenceCancelled(ILogger logger, ulong operation, uint attempt, string target);
 
+    [LoggerMessage(1038, LogLevel.Warning, "Asking the fence devices of level {Level} about {Target} failed with {Error}")]
+    public static partial void QuestionFailed(ILogger logger, int level, string target, string error);
+
     [LoggerMessage(1040, LogLevel.Information, "Process {Process} joined group {Group} as member {Member}")]
     public static partial void MemberJoined(ILogger logger, int process, string group, ulong member);
 

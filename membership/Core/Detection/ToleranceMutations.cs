@@ -27,4 +27,13 @@ public enum ToleranceMutations : long
 
     /// <summary>Leave a node suspect when it is heard again (breaks L4).</summary>
     NeverEndSuspicion = 1L << 6,
+
+    /// <summary>End the wait on an "off" that its device has not earned (breaks L5).</summary>
+    EndWaitOnUnearnedOff = 1L << 16,
+
+    /// <summary>End the wait when one of a level's power devices reads off (breaks L5).</summary>
+    EndWaitOnOneSupply = 1L << 17,
+
+    /// <summary>End the wait on an "off" that may stand for a paused machine (breaks L5).</summary>
+    EndWaitOnAmbiguousOff = 1L << 18,
 }

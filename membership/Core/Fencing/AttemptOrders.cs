@@ -97,6 +97,7 @@ internal sealed class AttemptOrders(MembershipOptions options, SettingsInForce s
                 {
                     Devices = attempt.Devices,
                     Guard = GuardOf(operation),
+                    Sign = StopSigns.For(operation, state) is { } sign && sign.Level == attempt.Level ? sign : null,
                 });
             }
         }

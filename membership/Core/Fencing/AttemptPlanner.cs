@@ -64,9 +64,10 @@ internal sealed class AttemptPlanner(
     public FenceAttemptStart? Next(FenceOperation operation, IReadOnlyList<FenceLevel> usable, MonotonicTime now, Incarnation ownLife)
     {
         bool on = operation.Phase == FencePhase.SwitchingOn;
+        StopSign? sign = StopSigns.For(operation, state);
         FenceLevel level = on && operation.Kind != FenceKind.On
             ? LevelThatSucceeded(operation, usable)
-            : usable[TurnOf(operation) % usable.Count];
+            : usable[(FirstPlace(operation, usable, sign) + TurnOf(operation)) % usable.Count];
         NodeRecord? member = ChooseExecutor(operation, level, usable.Count, now, ownLife);
         if (member is null && (ownLife != Incarnation.None || operation.Node == self))
         {
@@ -88,10 +89,26 @@ internal sealed class AttemptPlanner(
         {
             start.Devices.AddRange(level.Devices);
             start.DeadlineMs = (uint)Math.Ceiling(levels.DeadlineOf(level, action).TotalMilliseconds);
-            start.DelayMs = operation.Attempts.Count == 0 && !on ? levels.DrawDelayMs(level, operation.NodeName) : 0;
+
+            // A delay decides a fence race, in which a stopped node takes no part.
+            start.DelayMs = operation.Attempts.Count == 0 && !on && sign is null
+                ? levels.DrawDelayMs(level, operation.NodeName)
+                : 0;
         }
 
         return start;
+    }
+
+    /// <summary>
+    /// An operation begins at the level that showed its target stopped. Earlier levels would only wait: for a crash kernel
+    /// of a machine that is off, or for a BMC that has no power.
+    /// </summary>
+    private int FirstPlace(FenceOperation operation, IReadOnlyList<FenceLevel> usable, StopSign? sign)
+    {
+        int? first = operation.Attempts.Count > 0 && state.FindNode(operation.Node)?.StopSign is not null
+            ? operation.Attempts[0].Level
+            : sign?.Level;
+        return Math.Max(0, usable.ToList().FindIndex(level => level.Number == first));
     }
 
     /// <summary>What was switched off is switched on: the same devices, all of them, even if the topology has changed since.</summary>
@@ -134,6 +151,12 @@ internal sealed class AttemptPlanner(
         {
             // Letting itself in does a node no harm; nobody is stopped by what itself says.
             return on && IsAlive(target, now, ownLife) ? target : null;
+        }
+
+        if (operation.Attempts.Count == 0 && candidates.Find(node => node.Id.Value == target.StopSign?.Reporter) is { } reporter)
+        {
+            // It has just reached the devices.
+            return reporter;
         }
 
         bool isSound = state.CanCarryOut(candidates[0], level, target.Id) == true;

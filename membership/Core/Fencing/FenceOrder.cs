@@ -23,4 +23,7 @@ public sealed record FenceOrder(
 
     /// <summary>What is known of the life that is to be stopped; null when nothing is (switching on).</summary>
     public TargetGuard? Guard { get; init; }
+
+    /// <summary>What this level's devices showed while the target was suspect; null if nothing.</summary>
+    public StopSign? Sign { get; init; }
 }

@@ -68,6 +68,7 @@ public static class Refounding
         foreach (SavedNode node in saved.Nodes)
         {
             (node.SuspectIndex, node.SilentSinceUnixMs, node.Confirmation) = (0, 0, null);
+            (node.SignOfDeath, node.StopSign) = ("", null);
             if (node.Id == plan.Survivor.Value)
             {
                 continue;

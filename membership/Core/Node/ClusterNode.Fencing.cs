@@ -14,6 +14,14 @@ public sealed partial class ClusterNode
         Advance(now);
     }
 
+    /// <summary>Reports what each device of a level answered to a <see cref="PowerQuestion"/>; empty if that failed.</summary>
+    public void PowerAnswered(ulong id, IReadOnlyList<DeviceAnswer> answers, MonotonicTime now)
+    {
+        Begin(now);
+        _inquiry.Answered(id, answers, SubmitInternal);
+        Advance(now);
+    }
+
     /// <summary>To be called just before a device is asked for a node's power state. Changes nothing.</summary>
     /// <returns>Null if there is no such node.</returns>
     public ReadingStart? BeginReading(DeviceKey device, string target) => _witness.Begin(device, target);
@@ -54,6 +62,7 @@ public sealed partial class ClusterNode
         int given = Effects.FenceOrders.Count;
         _orders.Tick(now, Incarnation, Effects, SubmitInternal);
         _standoff.Tick(now, _wallClockMs, Incarnation, Effects);
+        _inquiry.Tick(now, _isMember && IsQuorate(now), Effects);
         for (int i = given; i < Effects.FenceOrders.Count; i++)
         {
             _evidence.Ordered(Effects.FenceOrders[i], now);

@@ -40,6 +40,7 @@ public sealed partial class ClusterNode
     private readonly Compactor _compactor;
     private readonly Listener _listener;
     private readonly DeviceWitness _witness;
+    private readonly PowerInquiry _inquiry;
     private readonly EvidenceJudge _evidence;
     private readonly Unfencer _unfencer;
     private readonly StabilityWatch _stability;
@@ -98,6 +99,9 @@ public sealed partial class ClusterNode
         _detector = new Detector(options.Self, options, _settings, State, duties, _contacts, _grantor, _formerLeases, allowances);
         TargetLevels levels = new(options, _settings, State);
         AttemptPlanner planner = new(options.Self, options, _settings, State, _contacts, levels, _grantor);
+        _listener = new Listener(options.Self, _settings, State);
+        _witness = new DeviceWitness(State, _listener, options.Mutations);
+        _inquiry = new PowerInquiry(options, State, duties, levels, _witness);
         _lateUnfencing = new LateUnfencing(State, _settings, planner, options.Mutations);
         _lateSwitchOffs = new LateSwitchOffs(State, planner);
         _standoff = new TwoNodeStandoff(options, _settings, State, duties, new TwoNodeLog(log), _grantor, _holder, _contacts, _formerLeases, levels);
@@ -122,8 +126,6 @@ public sealed partial class ClusterNode
         _restart = new RestartAnnouncer(options.Self, _settings, State, duties, _holder);
         _guard = new GuardTeller(options, State);
         _orders = new AttemptOrders(options, _settings, State, _grantor, _holder, planner);
-        _listener = new Listener(options.Self, _settings, State);
-        _witness = new DeviceWitness(State, _listener, options.Mutations);
         _evidence = new EvidenceJudge(State, _settings, _witness, _listener, options.Mutations, ReportAttempt);
         _unfencer = new Unfencer(options.Self, State, duties, _grantor, planner);
         _stability = new StabilityWatch(options.Self, State, duties, _grantor);

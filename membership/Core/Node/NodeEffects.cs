@@ -53,6 +53,12 @@ public sealed class NodeEffects
     /// <summary>Orders of before that are not this node's to carry out any more.</summary>
     public List<(OperationId Operation, uint Attempt)> FenceCancels { get; } = [];
 
+    /// <summary>Read-only questions to the fence devices of silent nodes.</summary>
+    public List<PowerQuestion> PowerQuestions { get; } = [];
+
+    /// <summary>The ids of questions whose answers are no longer wanted.</summary>
+    public List<ulong> PowerQuestionCancels { get; } = [];
+
     /// <summary>Ends that the shell is asked to prove before this node can join.</summary>
     public List<ExitQuestion> ExitQuestions { get; } = [];
 
@@ -89,6 +95,7 @@ public sealed class NodeEffects
     /// </summary>
     public bool HasNews =>
         Events.Count + Outcomes.Count + Reads.Count + FenceOrders.Count + FenceCancels.Count + ExitQuestions.Count > 0
+        || PowerQuestions.Count + PowerQuestionCancels.Count > 0
         || Restored is not null
         || EventsDroppedThrough is not null
         || IncarnationEnded is not null
@@ -109,6 +116,8 @@ public sealed class NodeEffects
         Reads.Clear();
         FenceOrders.Clear();
         FenceCancels.Clear();
+        PowerQuestions.Clear();
+        PowerQuestionCancels.Clear();
         SnapshotSaves.Clear();
         StateTooLarge = null;
         Restored = null;

@@ -114,6 +114,7 @@ public sealed partial class ClusterState
         Command.KindOneofCase.FenceWindowPassed => _holds.PassWindow(command.FenceWindowPassed),
         Command.KindOneofCase.NodeStable => _loops.MarkStable(command.NodeStable),
         Command.KindOneofCase.DeviceReport => _devices.Trust.Report(command.DeviceReport),
+        Command.KindOneofCase.StopSign => _signs.Record(command.StopSign),
         Command.KindOneofCase.NodeCopied => _succession.NoteCopy(command.NodeCopied),
         Command.KindOneofCase.ArchiveMark => _archive.Advance(command.ArchiveMark),
         Command.KindOneofCase.DrillOpen => _drills.Open(command.DrillOpen, this),

@@ -42,6 +42,7 @@ public sealed partial class ClusterState
     private readonly FenceRequests _fenceRequests;
     private readonly FenceAttempts _attempts;
     private readonly FencingUpkeep _upkeep;
+    private readonly StopSigns _signs;
     private readonly NodeSuccession _succession;
     private readonly NodeJoins _nodeJoins;
     private readonly NodeDepartures _nodeDepartures;
@@ -88,6 +89,7 @@ public sealed partial class ClusterState
         _fenceRequests = new FenceRequests(_context, _nodes, _voters, _ledger, _keys, _groups, _quorum, lifecycle, _unfencing);
         _attempts = new FenceAttempts(_context, _nodes, _ledger, _holds, _loops, _devices.Trust, _groups, lifecycle, _unfencing);
         _upkeep = new FencingUpkeep(_context, _nodes, _devices, _unfencing);
+        _signs = new StopSigns(_context, _nodes, _devices.Topology);
         _succession = new NodeSuccession(_context, _nodes, _ledger, _groups, kernel, lifecycle);
         FenceDisproof disproof = new(_context, _ledger, _devices.Trust, _succession);
         _nodeJoins = new NodeJoins(

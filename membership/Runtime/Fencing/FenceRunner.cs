@@ -20,10 +20,20 @@ internal sealed class FenceRunner(IFenceDriver driver, Action<FenceOrder, Attemp
 
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _stop = new();
-    private readonly Dictionary<(OperationId, uint), Run> _running = [];
+    private readonly Dictionary<RunKey, Run> _running = [];
+
+    /// <summary>Takes the answers to a question.</summary>
+    public Action<PowerQuestion, IReadOnlyList<DeviceAnswer>>? Answered { get; init; }
 
     /// <summary>Begins an attempt on the thread pool.</summary>
-    public void Start(FenceOrder order)
+    public void Start(FenceOrder order) => Start(new RunKey(order.Operation, order.Attempt), over => RunAsync(order, over));
+
+    /// <summary>Begins a question on the thread pool. The core cancels it when its deadline has passed.</summary>
+    public void Ask(PowerQuestion question) => Start(new RunKey(default, 0, question.Id), over => AskAsync(question, over));
+
+    public void CancelQuestion(ulong id) => Cancel(new RunKey(default, 0, id));
+
+    private void Start(RunKey key, Func<CancellationToken, Task> run)
     {
         lock (_gate)
         {
@@ -33,10 +43,10 @@ internal sealed class FenceRunner(IFenceDriver driver, Action<FenceOrder, Attemp
             }
 
             CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
-            Task task = Task.Run(() => RunAsync(order, over.Token));
-            _running.Add((order.Operation, order.Attempt), new Run(task, over));
+            Task task = Task.Run(() => run(over.Token));
+            _running.Add(key, new Run(task, over));
             _ = task.ContinueWith(
-                _ => Ended(order), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
+                _ => Ended(key), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
         }
     }
 
@@ -44,11 +54,13 @@ internal sealed class FenceRunner(IFenceDriver driver, Action<FenceOrder, Attemp
     /// The ledger holds the end of this attempt already (a human's word came first, another executor took over): an agent that still works on it
     /// must not switch anything any more. Does nothing when none does.
     /// </summary>
-    public void Cancel(OperationId operation, uint attempt)
+    public void Cancel(OperationId operation, uint attempt) => Cancel(new RunKey(operation, attempt));
+
+    private void Cancel(RunKey key)
     {
         lock (_gate)
         {
-            if (_running.TryGetValue((operation, attempt), out Run? run))
+            if (_running.TryGetValue(key, out Run? run))
             {
                 _ = run.Over.CancelAsync();
             }
@@ -81,14 +93,36 @@ internal sealed class FenceRunner(IFenceDriver driver, Action<FenceOrder, Attemp
         _stop.Dispose();
     }
 
-    private void Ended(FenceOrder order)
+    private void Ended(RunKey key)
     {
         lock (_gate)
         {
-            if (_running.Remove((order.Operation, order.Attempt), out Run? run))
+            if (_running.Remove(key, out Run? run))
             {
                 run.Over.Dispose();
             }
+        }
+    }
+
+    private async Task AskAsync(PowerQuestion question, CancellationToken over)
+    {
+        IReadOnlyList<DeviceAnswer> answers = [];
+        try
+        {
+            answers = await driver.AskAsync(question, over).WaitAsync(over).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is OperationCanceledException or RuntimeStoppedException)
+        {
+            // The answer is no longer wanted.
+        }
+        catch (Exception e)
+        {
+            RuntimeLog.QuestionFailed(logger, question.Level, question.Target, e.GetType().Name);
+        }
+
+        if (!over.IsCancellationRequested)
+        {
+            Answered?.Invoke(question, answers);
         }
     }
 
@@ -139,6 +173,8 @@ internal sealed class FenceRunner(IFenceDriver driver, Action<FenceOrder, Attemp
         !outcome.Succeeded ? $"failed ({outcome.Failure})"
         : outcome.Evidence == Evidence.None ? "succeeded"
         : $"succeeded ({Words.Of(outcome.Evidence)})";
+
+    private readonly record struct RunKey(OperationId Operation, uint Attempt, ulong Question = 0);
 
     private sealed record Run(Task Task, CancellationTokenSource Over);
 }

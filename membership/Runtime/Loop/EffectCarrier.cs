@@ -72,6 +72,11 @@ internal sealed class EffectCarrier(
         links.Flush();
         CarryOutLog(effects);
         Publish(loop.Node, effects, now);
+        foreach (PowerQuestion question in effects.PowerQuestions)
+        {
+            fences.Ask(question);
+        }
+
         CancelFences(effects);
         foreach (FenceOrder order in effects.FenceOrders)
         {
@@ -252,6 +257,11 @@ internal sealed class EffectCarrier(
             {
                 fences.Cancel(new OperationId(ended.Operation), ended.Attempt);
             }
+        }
+
+        foreach (ulong question in effects.PowerQuestionCancels)
+        {
+            fences.CancelQuestion(question);
         }
 
         foreach ((OperationId operation, uint attempt) in effects.FenceCancels)

@@ -150,6 +150,12 @@ internal sealed class AttemptFinishedCall(FenceOrder order, AttemptOutcome outco
         loop.Node.AttemptFinished(order.Operation, order.Attempt, outcome, now);
 }
 
+/// <summary>What fence devices answered about a silent node.</summary>
+internal sealed class PowerAnsweredCall(ulong id, IReadOnlyList<DeviceAnswer> answers) : NodeCall
+{
+    public override void Run(NodeLoop loop, MonotonicTime now) => loop.Node.PowerAnswered(id, answers, now);
+}
+
 /// <summary>A reading of a fence device.</summary>
 internal sealed class DeviceReadCall(ReadingStart start, bool isOn, bool isProbe) : NodeCall
 {

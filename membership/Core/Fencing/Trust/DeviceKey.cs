@@ -13,4 +13,9 @@ public readonly record struct DeviceKey(string Name, bool IsOfFile, ulong Versio
     internal static DeviceKey Of(DeviceNote note) => new(note.Device, note.IsOfFile, note.Version);
 
     internal static DeviceKey Of(FenceDeviceRecord device) => new(device.Name, IsOfFile: false, device.Version);
+
+    /// <summary>The device that a sign names.</summary>
+    public static DeviceKey Of(SignDevice device) => new(device.Name, device.IsOfFile, device.Version);
+
+    internal SignDevice ToSign() => new() { Name = Name, IsOfFile = IsOfFile, Version = Version };
 }

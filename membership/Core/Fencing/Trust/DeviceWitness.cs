@@ -16,7 +16,7 @@ internal sealed class DeviceWitness(ClusterState state, Listener listener, Membe
     private static readonly TimeSpan s_holdUp = TimeSpan.FromMilliseconds(250);
 
     private readonly List<DeviceNote> _notes = [];
-    private readonly List<(ReadingStart Start, MonotonicTime At)> _offReadings = [];
+    private readonly List<(ReadingStart Start, MonotonicTime At, DeviceStanding IfHeard)> _offReadings = [];
     private readonly Dictionary<(uint Node, string Device), ulong> _doubtedAt = [];
     private List<DeviceNote> _sent = [];
     private ulong _request;
@@ -35,6 +35,7 @@ internal sealed class DeviceWitness(ClusterState state, Listener listener, Membe
             MustBeOn: node.State == NodeLifeState.Up && !state.LacksUnfencing(node, device))
         {
             Doubts = _doubts,
+            WasSuspect = node.IsSuspect,
         };
 
     /// <summary>A probe read "on" for every supply, or "off" for at least one.</summary>
@@ -45,7 +46,7 @@ internal sealed class DeviceWitness(ClusterState state, Listener listener, Membe
             return;
         }
 
-        // A node that has just lost its power is a member until its lease ends. Only one that answers contradicts the device.
+        // A node that has just lost its power is still a member. Only one that answers contradicts the device.
         bool isListening = _offReadings.Exists(each => IsSamePath(each.Start, start));
         if (Mutants.IsOn(mutations, MembershipMutations.IgnoreOffWhileRunning) && !isOn)
         {
@@ -54,11 +55,33 @@ internal sealed class DeviceWitness(ClusterState state, Listener listener, Membe
 
         if (isOn)
         {
-            Note(start, DeviceStanding.StandingSeenOn, hasLease: IsMember(start));
+            Note(start, DeviceStanding.StandingSeenOn, hasLease: IsMember(start) && !state.FindNode(start.Target)!.IsSuspect);
         }
         else if (!isListening)
         {
-            _offReadings.Add((start, now));
+            _offReadings.Add((start, now, DeviceStanding.StandingOffWhileRunning));
+        }
+    }
+
+    /// <summary>
+    /// A silence has ended. If the node is still a member although its devices reported it off, they are disproved once it
+    /// answers. Its return alone does not show that: the message may have left just before the power failed.
+    /// </summary>
+    public void Verify(StopSign? sign, MonotonicTime now)
+    {
+        if (sign is not { IsCrash: false })
+        {
+            return;
+        }
+
+        foreach (SignDevice device in sign.Devices)
+        {
+            ReadingStart start = new(
+                DeviceKey.Of(device), new(sign.Node), new(sign.Incarnation), state.AppliedIndex, MustBeOn: true);
+            if (IsMember(start))
+            {
+                _offReadings.Add((start, now, DeviceStanding.StandingDisproved));
+            }
         }
     }
 
@@ -141,7 +164,7 @@ internal sealed class DeviceWitness(ClusterState state, Listener listener, Membe
     {
         for (int i = _offReadings.Count - 1; i >= 0; i--)
         {
-            (ReadingStart start, MonotonicTime at) = _offReadings[i];
+            (ReadingStart start, MonotonicTime at, DeviceStanding ifHeard) = _offReadings[i];
             if (state.FindNode(start.Target)?.Incarnation != start.Incarnation || listener.IsSilent(start.Target, at, now))
             {
                 _offReadings.RemoveAt(i);
@@ -149,7 +172,7 @@ internal sealed class DeviceWitness(ClusterState state, Listener listener, Membe
             else if (listener.RanAfter(start.Target, at + s_holdUp))
             {
                 _offReadings.RemoveAt(i);
-                Contradict(start);
+                Contradict(start, ifHeard);
             }
             else
             {
@@ -180,11 +203,11 @@ internal sealed class DeviceWitness(ClusterState state, Listener listener, Membe
         one.Target == other.Target && one.Device == other.Device;
 
     /// <summary>A fabric device rightly reports "off" for a running node once the cluster has had it cut off.</summary>
-    private void Contradict(ReadingStart start)
+    private void Contradict(ReadingStart start, DeviceStanding standing)
     {
         if (IsMember(start))
         {
-            Note(start with { AsOf = state.AppliedIndex.Next }, DeviceStanding.StandingOffWhileRunning, hasLease: true);
+            Note(start with { AsOf = state.AppliedIndex.Next }, standing, hasLease: true);
         }
     }
 

@@ -23,6 +23,7 @@ internal sealed class NodeLifecycle(StateContext context, NodeTable nodes, Fence
         node.SelfFencing = context.FeatureLevel >= FeatureLevels.Fencing
             ? TimeSpan.FromMilliseconds(join.SelfFencingMs)
             : TimeSpan.Zero;
+        node.StopSign = null;
         node.DownReason = "";
         node.Evidence = Evidence.None;
         node.ConfirmedBy = "";

@@ -96,6 +96,9 @@ public sealed class NodeRecord
     /// <summary>What each fence device has shown about this node (S9). Shared: do not change the elements.</summary>
     public IReadOnlyList<DeviceTrust> DeviceTrust { get; internal set; } = [];
 
+    /// <summary>What its devices showed while it was suspect; kept for the fence operation. Shared: do not change it.</summary>
+    public StopSign? StopSign { get; internal set; }
+
     /// <summary>Whether another boot asked to join while this incarnation kept renewing its lease: a copy of the machine exists.</summary>
     public bool HasCopy { get; internal set; }
 

@@ -59,6 +59,7 @@ internal sealed class NodeSuspicions(StateContext context, NodeTable nodes)
         if (node.IsSuspect)
         {
             node.ClearSuspicion();
+            node.StopSign = null;
             context.Emit(new ClusterEvent
             {
                 NodeReturned = new NodeReturnedEvent

@@ -34,6 +34,8 @@ internal static class SavedForms
         IsFounder = node.IsFounder,
         Identities = { node.Identities },
         DeviceTrust = { node.DeviceTrust },
+        StopSign = node.StopSign,
+        SignOfDeath = node.SignOfDeath,
         Successor = node.Successor,
         HasCopy = node.HasCopy,
         FencesInARow = (uint)node.FencesInARow,
@@ -76,6 +78,8 @@ internal static class SavedForms
         node.IsFounder = saved.IsFounder;
         node.Identities = [.. saved.Identities];
         node.DeviceTrust = [.. saved.DeviceTrust];
+        node.StopSign = saved.StopSign;
+        node.SignOfDeath = saved.SignOfDeath;
         node.Successor = saved.Successor;
         node.HasCopy = saved.HasCopy;
         node.FencesInARow = (int)saved.FencesInARow;

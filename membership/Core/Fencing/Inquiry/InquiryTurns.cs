@@ -1,0 +1,36 @@
+using Cluster.Consensus;
+
+namespace Cluster.Membership;
+
+/// <summary>
+/// Decides which member asks about a suspect node in which round. Each member derives that from the replicated state and its own
+/// clock. A few members take turns, so one that has failed or can't reach the device costs one round and no message.
+/// </summary>
+internal static class InquiryTurns
+{
+    /// <summary>After this many rounds they become slow: a node in maintenance may be suspect for days.</summary>
+    private const int FastRounds = 30;
+
+    private const int SlowRoundSeconds = 10;
+    private const int MaxAskers = 3;
+
+    /// <summary>The round, from 0, after a node has been suspect for so long. A fast round lasts one second.</summary>
+    public static long RoundAfter(TimeSpan suspected)
+    {
+        long seconds = (long)suspected.TotalSeconds;
+        return seconds < FastRounds ? seconds : FastRounds + ((seconds - FastRounds) / SlowRoundSeconds);
+    }
+
+    /// <returns><see cref="NodeId.None"/> if no member can ask.</returns>
+    public static NodeId Asker(ClusterState state, NodeRecord target, FenceLevel level, NodeId leader, long round)
+    {
+        List<NodeRecord> present =
+            [.. state.ExecutorsFor(target, level, leader).Where(node => !node.IsRestarting).Take(MaxAskers)];
+        List<NodeRecord> able = present.FindAll(node => state.CanCarryOut(node, level, target.Id) != false);
+        List<NodeRecord> askers = able.Count > 0 ? able : present;
+
+        // A member listens for one crash kernel at a time, so nodes that fail together start with different members.
+        int earlier = state.Nodes.Count(node => node.IsSuspect && node.SuspectIndex < target.SuspectIndex);
+        return askers.Count == 0 ? NodeId.None : askers[(int)((round + earlier) % askers.Count)].Id;
+    }
+}

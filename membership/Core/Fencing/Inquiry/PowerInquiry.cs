@@ -1,0 +1,168 @@
+using Cluster.Consensus;
+using Cluster.Membership.Protocol;
+
+namespace Cluster.Membership;
+
+/// <summary>
+/// Asks the fence devices of suspect nodes whether these have stopped, so that a dead node does not cost the tolerance (L5).
+/// A question belongs to one silence of one incarnation, and is cancelled with it.
+/// </summary>
+internal sealed class PowerInquiry(
+    MembershipOptions options, ClusterState state, DutyLog log, TargetLevels levels, DeviceWitness witness)
+{
+    private static readonly TimeSpan s_reportGrace = TimeSpan.FromSeconds(2);
+
+    private readonly SignJudge _judge = new(options, state, witness);
+    private readonly List<Watch> _watches = [];
+    private LogIndex _scanned;
+    private NodeId _silentPeer;
+    private Watch? _ofPeer;
+    private ulong _lastQuestion;
+
+    /// <summary>In two-node mode, where no suspicion can be committed: the peer while it is silent, otherwise none.</summary>
+    public NodeId SilentPeer
+    {
+        get => _silentPeer;
+        set => (_silentPeer, _ofPeer) = (value, value == _silentPeer ? _ofPeer : null);
+    }
+
+    /// <summary>What shows that <see cref="SilentPeer"/> has stopped; null if nothing does.</summary>
+    public StopSign? PeerSign => _ofPeer is { } watch && Subject(watch) is { } node && watch.Sign is { } sign
+        && StopSigns.IsCurrent(sign, node, state.Topology) ? sign : null;
+
+    /// <param name="now">The time.</param>
+    /// <param name="hasLease">Whether this node holds its lease. Without one, the suspicions that it knows may be over.</param>
+    /// <param name="effects">Takes questions and their cancellations.</param>
+    public void Tick(MonotonicTime now, bool hasLease, NodeEffects effects)
+    {
+        Notice(now);
+        for (int i = _watches.Count - 1; i >= 0; i--)
+        {
+            Watch watch = _watches[i];
+            NodeRecord? node = Subject(watch);
+            bool isOpen = node is not null && (watch == _ofPeer ? PeerSign is null : node.SignOfDeath.Length == 0);
+            Cancel(watch, isOpen ? now : MonotonicTime.DistantFuture, effects.PowerQuestionCancels);
+            if (node is null)
+            {
+                _watches.RemoveAt(i);
+                witness.Verify(watch.Sign, now);
+                continue;
+            }
+
+            long round = InquiryTurns.RoundAfter(now - watch.Since);
+            if (round > watch.Round && (hasLease || watch == _ofPeer))
+            {
+                watch.Round = round;
+                Ask(watch, node, isOpen ? levels.Of(node.Id) : [], now, effects.PowerQuestions);
+            }
+        }
+    }
+
+    /// <summary>The devices have answered. An answer to a cancelled question is ignored.</summary>
+    public void Answered(ulong id, IReadOnlyList<DeviceAnswer> answers, Func<Command, ulong> submit)
+    {
+        foreach (Watch watch in _watches)
+        {
+            if (watch.Questions.Find(each => each.Id == id) is not { } question)
+            {
+                continue;
+            }
+
+            watch.Questions.Remove(question);
+            if (Subject(watch) is { } node
+                && levels.Of(node.Id).FirstOrDefault(each => each.Number == question.Level) is { } level
+                && _judge.Judge(node, level, answers) is { } sign)
+            {
+                watch.Sign = sign;
+                if (watch != _ofPeer)
+                {
+                    submit(new Command { StopSign = sign });
+                }
+            }
+        }
+    }
+
+    private static void Cancel(Watch watch, MonotonicTime expiredBy, List<ulong> cancels)
+    {
+        for (int i = watch.Questions.Count - 1; i >= 0; i--)
+        {
+            if (watch.Questions[i].Expires <= expiredBy)
+            {
+                cancels.Add(watch.Questions[i].Id);
+                watch.Questions.RemoveAt(i);
+            }
+        }
+    }
+
+    private void Notice(MonotonicTime now)
+    {
+        if (!_silentPeer.IsNone && state.FindNode(_silentPeer) is { } peer && _ofPeer?.Incarnation != peer.Incarnation)
+        {
+            _ofPeer = new Watch(peer, suspectIndex: 0, now);
+            _watches.Add(_ofPeer);
+        }
+
+        if (_scanned == state.AppliedIndex)
+        {
+            return;
+        }
+
+        _scanned = state.AppliedIndex;
+        foreach (NodeRecord node in state.Nodes)
+        {
+            if (node.IsSuspect && node.Id != options.Self && !IsKnown(node))
+            {
+                _watches.Add(new Watch(node, node.SuspectIndex, now));
+            }
+        }
+    }
+
+    private bool IsKnown(NodeRecord node) =>
+        _watches.Exists(watch => watch.Node == node.Id && watch.SuspectIndex == node.SuspectIndex);
+
+    /// <summary>The silent node; null once this silence is over.</summary>
+    private NodeRecord? Subject(Watch watch) =>
+        state.FindNode(watch.Node) is { } node
+        && node.Incarnation == watch.Incarnation
+        && (watch == _ofPeer || (node.IsSuspect && node.SuspectIndex == watch.SuspectIndex))
+            ? node
+            : null;
+
+    /// <summary>All levels are asked at once: a BMC may have lost its power together with the machine.</summary>
+    private void Ask(
+        Watch watch, NodeRecord node, IReadOnlyList<FenceLevel> asked, MonotonicTime now, List<PowerQuestion> questions)
+    {
+        foreach (FenceLevel level in asked)
+        {
+            if (!watch.Questions.Exists(each => each.Level == level.Number)
+                && (watch == _ofPeer
+                    || InquiryTurns.Asker(state, node, level, log.Status.Leader, watch.Round) == options.Self))
+            {
+                TimeSpan deadline = levels.DeadlineOf(level, AttemptAction.SwitchOff);
+                watch.Questions.Add(new Question(++_lastQuestion, level.Number, now + deadline + s_reportGrace));
+                questions.Add(new PowerQuestion(_lastQuestion, node.Name, level.Number, level.Devices, deadline));
+            }
+        }
+    }
+
+    private sealed record Question(ulong Id, int Level, MonotonicTime Expires);
+
+    /// <summary>One silence of one incarnation.</summary>
+    private sealed class Watch(NodeRecord node, ulong suspectIndex, MonotonicTime since)
+    {
+        public NodeId Node { get; } = node.Id;
+
+        public Incarnation Incarnation { get; } = node.Incarnation;
+
+        public ulong SuspectIndex { get; } = suspectIndex;
+
+        public MonotonicTime Since { get; } = since;
+
+        public long Round { get; set; } = -1;
+
+        public List<Question> Questions { get; } = [];
+
+        /// <summary>What this node has found out.</summary>
+        public StopSign? Sign { get; set; }
+    }
+}
