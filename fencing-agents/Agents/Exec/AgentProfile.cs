@@ -44,6 +44,9 @@ internal sealed class AgentProfile
     /// <summary>Whether its <c>off</c> acts on the target, and is read back by <c>status</c>.</summary>
     public bool Switches => Kind is FenceAgentKind.Power or FenceAgentKind.Fabric;
 
+    /// <summary>What follows from its "off" before an order.</summary>
+    public AlreadyOff AlreadyOff => ResumeGuard.Declared(Options.Source) ?? Traits.AlreadyOff;
+
     /// <summary>Whether the target's plugs reach the agent.</summary>
     public bool TakesPlugs => Metadata.PlugParameter is not null || Traits.NodeNameIsPlug;
 

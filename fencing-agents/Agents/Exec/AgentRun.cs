@@ -108,6 +108,7 @@ internal sealed class AgentRun(
         return FenceResult.Done(anyOn ? PowerState.On : PowerState.Off, $"{Agent} reports {Target} {state}.") with
         {
             HasSupplyOff = anyOn && anyOff,
+            CannotResume = !anyOn && request.ChecksResume && await IsShownStoppedAsync().ConfigureAwait(false),
         };
     }
 
@@ -144,6 +145,20 @@ internal sealed class AgentRun(
         plugs.Any(plug => plug.AsSpan().IndexOfAny('\n', '\r', '\0') >= 0)
             ? throw new FenceConfigurationException($"Fence device '{options.Device}': a plug's name contains a line break. Remove it.")
             : plugs;
+
+    // The output is only matched and never shown, because it may quote a session's token. Any other form proves nothing.
+    private async Task<bool> IsShownStoppedAsync()
+    {
+        if (profile.Traits.VerboseState is not var (label, stopped) || Plugs is not [var plug])
+        {
+            return false;
+        }
+
+        var answer = await CallAsync("status", plug, Remaining, [new("verbose", "1")]).ConfigureAwait(false);
+        return AnswerReader.Power(answer) == PowerState.Off
+            && answer.Error.Split(label) is [_, .. { Length: > 0 } states]
+            && Array.TrueForAll(states, state => state.StartsWith(stopped, StringComparison.Ordinal));
+    }
 
     private async Task<FenceResult?> NotListedAsync(string? plug)
     {

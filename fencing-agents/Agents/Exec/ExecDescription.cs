@@ -28,6 +28,7 @@ internal static class ExecDescription
                 && (profile.Kind == FenceAgentKind.Fabric || (on.Automatic && profile.Switches)),
             OnRunsOnTarget = profile.Switches && metadata.On is { OnTarget: true },
             OffMustFinish = profile.Switches && !(profile.Kind == FenceAgentKind.Power && profile.Traits.ReadsPower),
+            AlreadyOff = profile.AlreadyOff,
             IsPassive = profile.Kind == FenceAgentKind.SelfFencing && !profile.Switches,
             OffTime = AgentTiming.Of(profile, FenceAction.Off, mostPlugs),
             OnTime = AgentTiming.Of(profile, FenceAction.On, mostPlugs),
@@ -76,6 +77,7 @@ internal static class ExecDescription
         { Secret: true } => false,
         { Name: "plug" or "hostMap" } => profile.TakesPlugs,
         { Name: "allowMissingAsOff" } => profile.Metadata.Find("missing_as_off") is not null || profile.Traits.TakesMissingForOff,
+        { Name: "alreadyOff" } => profile.Kind == FenceAgentKind.Power,
         _ => true,
     };
 }

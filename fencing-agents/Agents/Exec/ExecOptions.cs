@@ -24,7 +24,8 @@ internal sealed record ExecOptions(
     private const string FamilyPrefix = "fence_";
 
     // Not handed on to the agent. Agents write their names in lower case, so that none of theirs is meant.
-    private static readonly string[] Own = ["agent", "plug", "hostMap", "orderRetries", "allowMissingAsOff", "agentKind"];
+    private static readonly string[] Own =
+        ["agent", "plug", "hostMap", "orderRetries", "allowMissingAsOff", "agentKind", "alreadyOff"];
 
     private static readonly string[] Kinds = ["power", "fabric", "veto"];
 
@@ -52,6 +53,7 @@ internal sealed record ExecOptions(
         new("agentKind", Required: false, Secret: false, "from the list of known agents, else from the agent's actions",
             "What the agent's off does: power switches the node off, fabric cuts it off, veto only decides whether its level proceeds.")
         { Type = FenceParameterType.Choice, Choices = Kinds },
+        ResumeGuard.Parameter with { Default = "from the list of known agents, else wait" },
         new("password", Required: false, Secret: true, null, "Reference to the password, for agents that take one."),
         new("passwd", Required: false, Secret: true, null, "The older name of password."),
     ];
@@ -110,6 +112,7 @@ internal sealed record ExecOptions(
             }
         }
 
+        ResumeGuard.Check(read);
         ListedPlugs.Exclude(device, read, "plug", "hostMap");
         var plug = read.Optional("plug", "");
         CheckLine(read, "plug", plug);

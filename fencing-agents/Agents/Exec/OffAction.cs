@@ -11,6 +11,7 @@ internal sealed class OffAction(AgentRun run)
 
     // Whether an order may have acted and then failed.
     private bool _inDoubt;
+    private bool _hasActed;
 
     public async Task<FenceResult> RunAsync()
     {
@@ -68,6 +69,7 @@ internal sealed class OffAction(AgentRun run)
     {
         var answer = AgentAnswer.Worst(await run.OrderAsync("off").ConfigureAwait(false));
         _inDoubt |= AnswerReader.IsUnfinished(answer);
+        _hasActed |= answer.ExitCode == 0 && !AnswerReader.SaysAlreadyOff(answer);
         return answer;
     }
 
@@ -85,6 +87,12 @@ internal sealed class OffAction(AgentRun run)
             var detail = $"{run.Agent} failed to switch {run.Target} off and then found it already off, which proves nothing. "
                 + "Check the node, and confirm by hand that it is stopped.";
             return FenceResult.Failed(FenceFailure.Device, detail) with { IsOffUnfinished = true };
+        }
+
+        if (run.Profile.Kind == FenceAgentKind.Power && ResumeGuard.MayResume(run.Profile.AlreadyOff) && !_hasActed)
+        {
+            // The machine may have been suspended since it read on, for example during the agent's delay.
+            return ResumeGuard.Refusal(run.Target);
         }
 
         var order = $"{run.Agent} was ordered to switch {run.Target} off and then reported it";

@@ -64,6 +64,7 @@ internal sealed record IpmiOptions(
         { Type = FenceParameterType.Integer, TakesUnits = true },
         new("identity", Required: false, Secret: false, null,
             "GUID or serial number of the machine, as its BMC reports it. A BMC that reports another one is neither read nor switched."),
+        ResumeGuard.Parameter,
     ];
 
     public static IpmiOptions From(FenceDevice device)
@@ -75,6 +76,7 @@ internal sealed record IpmiOptions(
         }
 
         var read = new FenceParameterReader(device);
+        ResumeGuard.Check(read);
         var user = Encoding.UTF8.GetBytes(read.Required("user"));
         if (user.Length > LongestUser)
         {

@@ -32,6 +32,7 @@ public sealed class RedfishAgentFactory : IFenceAgentFactory, IServiceAddressing
             Parameters)
         {
             CanList = true,
+            AlreadyOff = ResumeGuard.Declared(device) ?? AlreadyOff.Trust,
             SwitchedByTarget = device is null ? null : RedfishOptions.TargetsOf(device).SwitchedByTarget(ServiceOf(device)),
         });
     }

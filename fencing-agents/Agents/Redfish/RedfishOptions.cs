@@ -60,6 +60,7 @@ internal sealed record RedfishOptions(
         new("answerSeconds", Required: false, Secret: false, "10",
             "Seconds after which a request, with its TLS handshake, is given up and repeated, 1 to 120.")
         { Type = FenceParameterType.Integer, TakesUnits = true },
+        ResumeGuard.Parameter,
     ];
 
     /// <summary>How the device is called in messages to the operator.</summary>
@@ -71,6 +72,7 @@ internal sealed record RedfishOptions(
     public static RedfishOptions From(FenceDevice device)
     {
         var read = new FenceParameterReader(device);
+        ResumeGuard.Check(read);
         var plain = read.OneOf("tls", s_tls) == Plain;
         var address = Host(read);
         var port = read.Integer("port", plain ? 80 : 443, least: 1, greatest: 65535);

@@ -80,7 +80,8 @@ internal sealed class ProbeWitness(
         }
 
         bool isOn = answer is { Power: PowerState.On, HasSupplyOff: false };
-        if (answer.Power != PowerState.Unknown)
+        bool mayBeSuspended = !isOn && start.WasSuspect && ResumeGuard.MayResume(about.AlreadyOff);
+        if (answer.Power != PowerState.Unknown && !mayBeSuspended)
         {
             runtime.DeviceProbed(start with { IsFabric = about.Kind == FenceAgentKind.Fabric }, isOn);
 

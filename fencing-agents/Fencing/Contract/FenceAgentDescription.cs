@@ -28,6 +28,12 @@ public sealed record FenceAgentDescription(
     /// </summary>
     public bool OffMustFinish { get; init; }
 
+    /// <summary>
+    /// What follows when the described device reads off before an order. An agent that reports a paused or suspended machine as
+    /// off must not leave this at <see cref="AlreadyOff.Trust"/>.
+    /// </summary>
+    public AlreadyOff AlreadyOff { get; init; }
+
     /// <summary>How long <see cref="FenceAction.Off"/> takes at the described device; null if the agent does not know.</summary>
     public FenceActionTime? OffTime { get; init; }
 

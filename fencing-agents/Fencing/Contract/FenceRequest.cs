@@ -14,4 +14,7 @@ public sealed record FenceRequest(string Target, FenceAction Action, TimeSpan De
 
     /// <summary>What is known of the target's machine. Where the device says that it is another one's, nothing is read or switched (<see cref="FenceFailure.WrongTarget"/>).</summary>
     public KnownMachine Machine { get; init; } = KnownMachine.None;
+
+    /// <summary>Whether a reading of "off" is to find out <see cref="FenceResult.CannotResume"/>, if the agent can.</summary>
+    internal bool ChecksResume { get; init; }
 }

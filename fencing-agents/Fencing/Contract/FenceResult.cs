@@ -28,6 +28,9 @@ public sealed record FenceResult(
     /// </summary>
     public bool IsOffUnfinished { get; init; }
 
+    /// <summary>Set with <see cref="PowerState.Off"/> if the device showed that the machine is not merely suspended.</summary>
+    internal bool CannotResume { get; init; }
+
     /// <summary>The target was observed to be off.</summary>
     public static FenceResult ObservedOff(string detail) =>
         new(true, FenceEvidence.ObservedOff, PowerState.Off, FenceFailure.None, detail);

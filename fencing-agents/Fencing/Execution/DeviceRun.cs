@@ -82,7 +82,8 @@ internal static class DeviceRun
         limit.CancelAfter(request.Deadline + s_grace);
         try
         {
-            return await SupplyReading.ExecuteAsync(device.Agent!, request, limit.Token).ConfigureAwait(false);
+            var rule = device.Description is { Kind: FenceAgentKind.Power } about ? about.AlreadyOff : AlreadyOff.Trust;
+            return await ResumeGuard.ExecuteAsync(device.Agent!, request, rule, limit.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {

@@ -60,7 +60,7 @@ public sealed class ProtocolTests
             UnfencesAtJoin = true,
             OnRunsOnTarget = true,
             AcceptsOtherParameters = true,
-            OffMustFinish = true, IsPassive = true,
+            OffMustFinish = true, IsPassive = true, AlreadyOff = AlreadyOff.Cycle,
             OffTime = new FenceActionTime(TimeSpan.FromSeconds(22), TimeSpan.FromSeconds(31), "a delay"),
             OnTime = new FenceActionTime(TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(3), "a wait"),
             SwitchedByTarget = new Dictionary<string, IReadOnlyList<string>> { ["n1"] = ["A1"] },

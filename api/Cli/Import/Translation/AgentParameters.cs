@@ -16,7 +16,7 @@ internal sealed partial class AgentParameters
 
     // The agent 'exec' would take these for its own.
     private static readonly string[] s_reserved =
-        ["agent", "hostMap", "orderRetries", "allowMissingAsOff", "agentKind", "option"];
+        ["agent", "hostMap", "orderRetries", "allowMissingAsOff", "agentKind", "alreadyOff", "option"];
 
     private readonly StonithDevice _device;
     private readonly Notes _notes;

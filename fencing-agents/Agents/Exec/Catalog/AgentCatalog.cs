@@ -8,29 +8,33 @@ internal static class AgentCatalog
     private const string Prefix = "fence_";
     private const string UsePower = "Use an agent that switches the node's power";
 
-    private static readonly AgentTraits Power = new(FenceAgentKind.Power) { ReadsPower = true };
+    private static readonly AgentTraits Power = new(FenceAgentKind.Power) { ReadsPower = true, AlreadyOff = AlreadyOff.Trust };
 
-    // These report "off" for more than a machine without power: any SNMP answer but "on", or a VM that is
-    // suspended or changing state.
+    // These report "off" for more than a machine without power, such as any SNMP answer but "on".
     private static readonly AgentTraits LoosePower = new(FenceAgentKind.Power);
+
+    // These report "off" for a machine that is paused, suspended or saved by its hypervisor, or asleep (amt).
+    private static readonly AgentTraits Resumable = LoosePower with { AlreadyOff = AlreadyOff.Confirm };
 
     private static readonly AgentTraits Fabric = new(FenceAgentKind.Fabric);
     private static readonly AgentTraits Reservation = Fabric with { Selectors = ["key"], Lists = ["devices"] };
 
     private static readonly FrozenDictionary<string, AgentTraits> Agents = new (string Names, AgentTraits Traits)[]
     {
-        ("amt amt_ws drac drac5 idrac ilo ilo2 ilo3 ilo3_ssh ilo4 ilo4_ssh ilo5 ilo5_ssh ilo_mp ilo_ssh imm", Power),
+        ("amt_ws drac drac5 idrac ilo ilo2 ilo3 ilo3_ssh ilo4 ilo4_ssh ilo5 ilo5_ssh ilo_mp ilo_ssh imm", Power),
         ("ipmilan ipmilanplus ironic redfish rsa rsb bladecenter hds_cb hpblade ilo_moonshot", Power),
         ("apc cdu cyberpower_ssh eaton_snmp eaton_ssh netio raritan raritan_px3 shelly_gen2 wti", Power),
         ("aliyun aws azure_arm docker ecloud gce hetzner_cloud ibm_powervs ibm_vpc kubevirt openstack xenapi", Power),
         ("powerman", Power with { UsesPlug = true }),
-        ("pve", Power with { HostParameters = ["pve_node", "pve_node_auto", "node_name"] }),
+        ("pve", Resumable with { HostParameters = ["pve_node", "pve_node_auto", "node_name"] }),
         ("apc_snmp emerson eps epsr2 ibmblade intelmodular ipdu lindypdu tripplite_snmp alom cisco_ucs", LoosePower),
-        ("ibmz ldom lpar nutanix_ahv ovm rhevm skalar vbox virsh vmware_rest vmware_soap vmware_vcloud", LoosePower),
-        ("vmware", LoosePower with { UsesPlug = true }),
-        ("virt xvm", LoosePower with { Selectors = ["domain"], Timeouts = ["timeout"] }),
+        ("ldom rhevm", LoosePower),
+        ("amt ibmz lpar nutanix_ahv ovm skalar vbox virsh vmware_soap vmware_vcloud", Resumable),
+        ("vmware_rest", Resumable with { VerboseState = ("'power_state': ", "'POWERED_OFF'") }),
+        ("vmware", Resumable with { UsesPlug = true }),
+        ("virt xvm", Resumable with { Selectors = ["domain"], Timeouts = ["timeout"] }),
         ("zvm zvmip", LoosePower with { TakesMissingForOff = true }),
-        ("dummy", LoosePower with { Selectors = ["status_file"] }),
+        ("dummy", LoosePower with { Selectors = ["status_file"], AlreadyOff = AlreadyOff.Trust }),
         ("aws_vpc_net brocade cisco_mds ifmib sanbox2", Fabric),
         ("mpath", Reservation),
         ("scsi", Reservation with { NodeNameIsPlug = true }),
@@ -61,6 +65,7 @@ internal static class AgentCatalog
             .OfType<AgentTraits>()
             .OrderBy(
                 traits => traits.Refusal is not null ? 0 : traits.Kind != FenceAgentKind.Power ? 1 : traits.ReadsPower ? 3 : 2)
+            .ThenByDescending(traits => traits.AlreadyOff)
             .FirstOrDefault();
     }
 

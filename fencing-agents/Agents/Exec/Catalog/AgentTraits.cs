@@ -13,6 +13,15 @@ internal sealed record AgentTraits(FenceAgentKind Kind)
     /// <summary>Whether its "off" is a power state that the device reports, and not just anything other than "running".</summary>
     public bool ReadsPower { get; init; }
 
+    /// <summary>What follows from its "off" before an order, unless the device overrides that.</summary>
+    public AlreadyOff AlreadyOff { get; init; } = AlreadyOff.Wait;
+
+    /// <summary>
+    /// How its verbose <c>status</c> shows the hypervisor's own state: the text before each state, and the state of a machine
+    /// that can't resume. Null if it does not.
+    /// </summary>
+    public (string Label, string Stopped)? VerboseState { get; init; }
+
     /// <summary>Whether it reports an unknown machine as off, whatever <c>missing_as_off</c> is set to.</summary>
     public bool TakesMissingForOff { get; init; }
 

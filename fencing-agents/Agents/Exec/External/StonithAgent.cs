@@ -113,7 +113,9 @@ internal sealed class StonithAgent(StonithOptions options, ISecretSource secrets
 
     private Task<FenceResult> LookAsync(StonithRun run, FenceRequest request, CancellationToken cancellation) => run.Remaining <= TimeSpan.Zero
         ? Task.FromResult(FenceResult.Failed(FenceFailure.TimedOut, "No time was left to read the target's power state."))
-        : verifier!.ExecuteAsync(new FenceRequest(request.Target, FenceAction.Status, run.Remaining), cancellation);
+        : verifier!.ExecuteAsync(
+            new FenceRequest(request.Target, FenceAction.Status, run.Remaining) { ChecksResume = request.ChecksResume },
+            cancellation);
 
     private async Task<FenceResult> SwitchAsync(StonithRun run, FenceRequest request, PowerState wanted, CancellationToken cancellation)
     {

@@ -37,14 +37,15 @@ public sealed class StonithAgentFactory : IFenceAgentFactory
         }
 
         var executable = StonithOptions.FindExecutable(new FenceParameterReader(device));
-        await RefuseAsync(device, cancellation).ConfigureAwait(false);
+        var verifier = await CheckAsync(device, cancellation).ConfigureAwait(false);
         var options = new StonithOptions(device.Name, executable, new Dictionary<string, string>(), [], null);
         var own = await OwnParametersAsync(options, cancellation).ConfigureAwait(false);
         var name = await AskAsync(options, "getinfo-devname", cancellation).ConfigureAwait(false);
-        return Description(
+        var about = Description(
             $"{AgentType}:{options.PluginName}",
             name.ExitCode == 0 ? new SecretCleaner([]).OneLine(name.Output) : "",
             own.Select(parameter => MetadataTranslation.Translate(parameter, own)));
+        return about with { AlreadyOff = verifier?.AlreadyOff ?? AlreadyOff.Wait };
     }
 
     /// <inheritdoc />
@@ -73,11 +74,12 @@ public sealed class StonithAgentFactory : IFenceAgentFactory
             ? FenceConfigurationException.Of(finding.WithParameter($"verify.{name}"))
             : error;
 
-    private async Task RefuseAsync(FenceDevice device, CancellationToken cancellation)
+    /// <returns>The verifying agent; null if there is none.</returns>
+    private async Task<AgentProfile?> CheckAsync(FenceDevice device, CancellationToken cancellation)
     {
         if (!ExecAgentFactory.HasTargets(device))
         {
-            return;
+            return null;
         }
 
         StonithOptions options;
@@ -88,7 +90,7 @@ public sealed class StonithAgentFactory : IFenceAgentFactory
         catch (FenceConfigurationException)
         {
             // Create reports it.
-            return;
+            return null;
         }
 
         if (options.Refusal is { } refusal)
@@ -98,10 +100,9 @@ public sealed class StonithAgentFactory : IFenceAgentFactory
 
         try
         {
-            if (options.Verifier is { } verifier)
-            {
-                await _verifiers.ProfileAsync(verifier, isObserver: true, cancellation).ConfigureAwait(false);
-            }
+            return options.Verifier is { } verifier
+                ? await _verifiers.ProfileAsync(verifier, isObserver: true, cancellation).ConfigureAwait(false)
+                : null;
         }
         catch (FenceConfigurationException error)
         {
