@@ -50,6 +50,8 @@ internal sealed partial class FenceDriver(FenceEngine engine, FenceMeters meters
         {
             Devices = order.Devices,
             SelfFencing = Of(order.Guard),
+            SkipsDelay = order.Sign is not null,
+            HeardCrash = engine.HeardCrash(order),
             IsAfterCut = action == FenceAction.On && (_mayStillRun is not { } ask || await ask(order.Operation, cancellation).ConfigureAwait(false)),
         };
         string devices = string.Join(", ", engine.DevicesOf(attempt));
@@ -83,6 +85,11 @@ internal sealed partial class FenceDriver(FenceEngine engine, FenceMeters meters
     internal static SelfFencing? Of(TargetGuard? guard) => guard is null
         ? null
         : new SelfFencing(guard.Life.Value, guard.SelfFencing, guard.LeaseBound, guard.ClockRateBound);
+
+    /// <inheritdoc/>
+    /// <remarks>The engine may lag behind a change of a device. The core then discards the answer by its version.</remarks>
+    public Task<IReadOnlyList<DeviceAnswer>> AskAsync(PowerQuestion question, CancellationToken cancellation) =>
+        engine.AskAsync(question, cancellation);
 
     internal static Evidence Of(FenceEvidence evidence) => evidence switch
     {

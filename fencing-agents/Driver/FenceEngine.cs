@@ -13,6 +13,7 @@ internal sealed class FenceEngine : IAsyncDisposable
     private readonly Lock _knowing = new();
     private readonly DeviceSource _ofFile;
     private readonly DeviceSource _ofCluster;
+    private readonly DeviceInquiry _inquiry = new();
     private volatile FencingView? _view;
 
     public FenceEngine(FenceAgentRegistry registry, ISecretSource secrets, FenceDeviceSet fileDevices, ProberOptions? probing = null, TimeProvider? time = null)
@@ -71,7 +72,8 @@ internal sealed class FenceEngine : IAsyncDisposable
         var deadline = new Deadline(left.Deadline);
         FenceLevelResult? refused = trust is null ? null : await trust.RunAsync(source, left, devices, cancellation).ConfigureAwait(false);
         left = left with { Deadline = deadline.Passed ? TimeSpan.FromTicks(1) : deadline.Remaining };
-        FenceLevelResult level = refused ?? await source.Executor.ExecuteLevelAsync(left, cancellation).ConfigureAwait(false);
+        FenceLevelResult level =
+            refused ?? await _inquiry.ExecuteAsync(source, left, devices, cancellation).ConfigureAwait(false);
         foreach ((string name, FenceResult result) in level.ByDevice)
         {
             if (result is { Succeeded: false, Failure: not FenceFailure.NeedsHuman } && source.Devices.Find(name) is { } device)
@@ -85,6 +87,20 @@ internal sealed class FenceEngine : IAsyncDisposable
         return trust is null
             ? (whole, [])
             : (whole, await trust.UsesAfterAsync(source, refused is null ? level : null, cancellation).ConfigureAwait(false));
+    }
+
+    /// <inheritdoc cref="IFenceDriver.AskAsync"/>
+    public Task<IReadOnlyList<DeviceAnswer>> AskAsync(PowerQuestion question, CancellationToken cancellation) =>
+        question.Devices.Count > 0
+            ? _inquiry.AskAsync(_ofCluster, question, question.Devices, cancellation)
+            : _inquiry.AskAsync(_ofFile, question, _ofFile.Executor.DeviceNames(question.Target, question.Level), cancellation);
+
+    /// <summary>The devices that have received the notice of the target's crash kernel, and are still configured alike.</summary>
+    public IReadOnlyList<string> HeardCrash(FenceOrder order)
+    {
+        DeviceSource source = order.Devices.Count > 0 ? _ofCluster : _ofFile;
+        IEnumerable<DeviceKey> heard = order.Sign is { IsCrash: true } sign ? sign.Devices.Select(DeviceKey.Of) : [];
+        return [.. heard.Where(key => source.KeyOf(key.Name, order.Target) == key).Select(key => key.Name)];
     }
 
     /// <summary>From now on probes are compared with what the cluster knows of their targets. Before the first probe.</summary>

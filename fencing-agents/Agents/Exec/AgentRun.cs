@@ -14,7 +14,7 @@ internal sealed class AgentRun(
     private static readonly string?[] Device = [null];
 
     private SecretCleaner _cleaner = new([]);
-    private bool _delayed;
+    private bool _delayed = request.SkipsDelay;
 
     public AgentProfile Profile => profile;
 

@@ -17,4 +17,7 @@ public sealed record FenceRequest(string Target, FenceAction Action, TimeSpan De
 
     /// <summary>Whether a reading of "off" is to find out <see cref="FenceResult.CannotResume"/>, if the agent can.</summary>
     internal bool ChecksResume { get; init; }
+
+    /// <summary>Whether the target is known to have stopped, so that an agent's delay against a fence race is useless.</summary>
+    internal bool SkipsDelay { get; init; }
 }

@@ -22,4 +22,10 @@ public sealed record FenceAttempt(string Target, int Level, FenceAction Action, 
 
     /// <summary>By device, what is known of the target's machine; see <see cref="FenceRequest.Machine"/>.</summary>
     public IReadOnlyDictionary<string, KnownMachine> Machines { get; init; } = ReadOnlyDictionary<string, KnownMachine>.Empty;
+
+    /// <inheritdoc cref="FenceRequest.SkipsDelay"/>
+    internal bool SkipsDelay { get; init; }
+
+    /// <summary>The passive devices that have already received the notice of the target's crash kernel.</summary>
+    internal IReadOnlyList<string> HeardCrash { get; init; } = [];
 }

@@ -138,6 +138,12 @@ public sealed class FenceExecutor(FenceDeviceSet devices)
             return FenceResult.Failed(FenceFailure.Configuration, trouble);
         }
 
+        if (attempt.Action == FenceAction.Off && attempt.HeardCrash.Contains(device.Device.Name))
+        {
+            // The next notice comes 10 s later by default, and not at all if the dump is written by then.
+            return FenceResult.SelfFenced($"The crash kernel of {attempt.Target} sent its message while the node was suspect.");
+        }
+
         var started = Stopwatch.GetTimestamp();
         var time = device.Device.TimeFor(attempt.Action, attempt.Deadline);
         if (!await device.Gate.EnterAsync(time, DeviceRun.ProbeGrace, cancellation).ConfigureAwait(false))
@@ -171,6 +177,7 @@ public sealed class FenceExecutor(FenceDeviceSet devices)
         {
             Plugs = plugs,
             SelfFencing = attempt.SelfFencing,
+            SkipsDelay = attempt.SkipsDelay,
             Machine = attempt.Machines.GetValueOrDefault(device.Device.Name, KnownMachine.None),
         };
         return await DeviceRun.ExecuteAsync(device, request, cancellation).ConfigureAwait(false);
