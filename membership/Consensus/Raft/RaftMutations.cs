@@ -111,4 +111,7 @@ public enum RaftMutations : long
 
     /// <summary>A voter that comes back with an empty log goes on as the voter it was, its votes and copies forgotten.</summary>
     CountsLostLogs = 1L << 32,
+
+    /// <summary>Breaks L1: every election has one election timeout, so voters whose syncs take longer elect no leader.</summary>
+    NeverBacksOff = 1L << 33,
 }

@@ -54,12 +54,18 @@ public sealed partial class RaftNode
                 break;
         }
 
+        if (IsHardStateDurable && _backoff.Synced(_now) && _leader.IsNone)
+        {
+            BackOff();
+        }
+
         FlushProposals();
     }
 
     private void WriteHardState()
     {
         _hardStateTicket = ++_lastTicket;
+        _backoff.Written(_now);
         Effects.Writes.Add(LogWrite.SaveHardState(_hardStateTicket, new HardState(_term, _votedFor, _standoff)));
     }
 

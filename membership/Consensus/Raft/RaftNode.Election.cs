@@ -7,10 +7,12 @@ public sealed partial class RaftNode
 {
     // What this voter promised before is forgotten.
     private readonly MonotonicTime _rememberedSince;
+    private readonly ElectionBackoff _backoff;
 
     // Until when this voter has promised to help nobody to be elected.
     private MonotonicTime _quietUntil;
     private MonotonicTime _electionDue;
+    private TimeSpan _extraWait;
     private MonotonicTime _askAgainAt;
     private MonotonicTime _askedForVotesAt;
     private bool _hasAskedForVotes;
@@ -72,8 +74,22 @@ public sealed partial class RaftNode
 
     // While it has promised more than its patience of now, it does not stand either; the random part comes on top, or several whose long
     // promise ends at once would stand together.
-    private void ResetElectionTimer() => _electionDue = MonotonicTime.Max(_quietUntil, _now + _options.ElectionTimeoutMin)
-        + _random.Between(TimeSpan.Zero, _options.ElectionTimeoutMax - _options.ElectionTimeoutMin);
+    private void ResetElectionTimer()
+    {
+        _extraWait = TimeSpan.Zero;
+        _electionDue = MonotonicTime.Max(_quietUntil, _now + _options.ElectionTimeoutMin)
+            + _random.Between(TimeSpan.Zero, _options.ElectionTimeoutMax - _options.ElectionTimeoutMin);
+    }
+
+    /// <summary>Gives the election of this term time to end. Hearing a leader restores the ordinary timeout.</summary>
+    private void BackOff()
+    {
+        _extraWait = _backoff.Extra(_options.ElectionTimeoutMax);
+        if (Mutants.IsOn(_options.Mutations, RaftMutations.NeverBacksOff))
+        {
+            _extraWait = TimeSpan.Zero;
+        }
+    }
 
     /// <summary>
     /// After a majority's pre-vote a refusal means that another stands too and the votes are split. There is no leader to be
@@ -90,13 +106,13 @@ public sealed partial class RaftNode
 
     private void TickElection()
     {
-        if (_role == LogRole.Candidate && !_hasAskedForVotes)
+        if (_role == LogRole.Candidate ? !_hasAskedForVotes : _leader.IsNone && !IsHardStateDurable)
         {
-            // The candidate's own disk is slow: another term would need another write behind this one, for ever.
+            // This node's own disk is slow: another term would need another write behind this one, for ever.
             return;
         }
 
-        if (_now >= _electionDue)
+        if (_now >= _electionDue + _extraWait)
         {
             Stand();
         }

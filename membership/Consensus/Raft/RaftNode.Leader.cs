@@ -11,6 +11,10 @@ public sealed partial class RaftNode
     private long _uncommittedBytes;
     private MonotonicTime _noticeDue = MonotonicTime.DistantFuture;
 
+    // When a majority's answer last arrived. By the stamps alone, a leader whose votes or round trips take longer than an
+    // election timeout would step down at once. Its promise still counts from the stamps (RaftNode.Patience.cs).
+    private MonotonicTime _answeredAt;
+
     // Of the peers that came in during this term of leadership; those it began with have session 0.
     private ulong _lastSession;
 
@@ -55,6 +59,9 @@ public sealed partial class RaftNode
         _role = LogRole.Leader;
         _leader = _self;
         _leaderSince = _now;
+
+        // The first answers may take as long as the votes did.
+        _answeredAt = _now + (_now - _askedForVotesAt);
         _uncommittedBytes = 0;
         for (LogIndex i = _commit.Next; i <= _log.LastIndex; i = i.Next)
         {
@@ -100,7 +107,7 @@ public sealed partial class RaftNode
 
     private void TickLeader()
     {
-        bool hasLostQuorum = _now > ConfirmedAt() + _options.ElectionTimeoutMax;
+        bool hasLostQuorum = _now > MonotonicTime.Max(ConfirmedAt(), _answeredAt) + _options.ElectionTimeoutMax;
         if (Mutants.IsOn(_options.Mutations, RaftMutations.LeadsWithoutQuorum))
         {
             hasLostQuorum = false;
@@ -181,7 +188,13 @@ public sealed partial class RaftNode
             stamp = _now;
         }
 
+        MonotonicTime confirmed = ConfirmedAt();
         bool isNews = progress.Echoed(stamp);
+        if (stamp > confirmed && ConfirmedAt() > confirmed)
+        {
+            _answeredAt = _now;
+        }
+
         progress.Outgoing?.ReceiverSpoke(stamp);
         Promised(peer, stamp, response.Patience);
         AnswerReads();

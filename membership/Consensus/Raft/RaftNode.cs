@@ -52,6 +52,7 @@ public sealed partial class RaftNode : IReplicatedLog
         _abstention = options.NewcomerPatience;
         _votePatience = Patience;
         _random = new SplitMix64(options.Seed);
+        _backoff = new ElectionBackoff(options.Seed);
         _log = new RaftLog(recovered);
         _term = recovered.HardState.Term;
         _standoff = recovered.HardState.Standoff;
@@ -195,6 +196,7 @@ public sealed partial class RaftNode : IReplicatedLog
         Invariant.Check(term > _term, "terms only grow");
         BecomeFollower(NodeId.None);
         _term = term;
+        _backoff.TermBegan();
         _votedFor = _isNewcomer ? NewcomersMark : votedFor;
 
         // What this node was about to say in the old term is of no use to anybody now.
@@ -249,6 +251,7 @@ public sealed partial class RaftNode : IReplicatedLog
         Deliver();
         if (_commit > before)
         {
+            _backoff.Committed();
             ConfigurationCommitted(before);
             ForgetStandoffIfOver();
         }
