@@ -31,4 +31,7 @@ internal enum DotNextMutations
 
     /// <summary>A voter that has answered a heartbeat votes as soon as DotNext's own timer lets it.</summary>
     VotesWithinPromise = 128,
+
+    /// <summary>Every election has one election timeout, however slow the disks are.</summary>
+    NeverWaitsLonger = 256,
 }

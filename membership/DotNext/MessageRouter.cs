@@ -23,6 +23,10 @@ internal static class MessageRouter
                 // Kept from DotNext, which would take the candidate's term, or encourage a rival in a term that has begun.
                 replica.Elections.Answer(message, isGranted: false);
                 break;
+            case RaftMessageKind.VoteRequest when message.Term == replica.Log.Term && !replica.Log.VotedFor.IsNone:
+                // The vote is cast. DotNext would write it again for each repeated request.
+                replica.Elections.Answer(message, isGranted: replica.Log.VotedFor == message.From);
+                break;
             case RaftMessageKind.PreVoteRequest or RaftMessageKind.VoteRequest or RaftMessageKind.Heartbeat:
             case RaftMessageKind.AppendRequest when Follower.IsWellFormed(message):
                 if (replica.Requests.Count < MaxWaitingRequests)

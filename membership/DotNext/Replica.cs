@@ -99,6 +99,7 @@ internal sealed class Replica
 
     public void Enqueue(in RaftMessage request)
     {
+        Elections.GiveWayTo(request);
         Requests.Enqueue(request);
         Gate.Ask(Errands.Drive);
     }

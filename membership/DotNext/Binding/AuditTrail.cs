@@ -75,6 +75,13 @@ internal sealed class AuditTrail : StockLog, IPersistentState
         }
 
         await synced.WaitAsync(token).ConfigureAwait(false);
+        Task collected;
+        using (_replica.Gate.Enter())
+        {
+            collected = _replica.Elections.CollectVotes();
+        }
+
+        await collected.WaitAsync(token).ConfigureAwait(false);
         return (long)term.Value;
     }
 

@@ -40,6 +40,7 @@ internal sealed class Driver(Replica replica, Action<Exception> failed) : IAsync
             stopped = (_stopped ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
             replica.EndTenure();
             replica.Log.Abandon();
+            replica.Elections.StopCollecting();
             replica.Gate.Ask(Errands.Drive);
         }
 

@@ -55,16 +55,11 @@ internal sealed class EngineMember : IRaftClusterMember, IDisposable
         return new() { Term = term, Value = isGranted ? PreVoteResult.Accepted : PreVoteResult.RejectedByFollower };
     }
 
-    public async Task<Result<bool>> VoteAsync(long term, long lastLogIndex, long lastLogTerm, CancellationToken token)
+    public Task<Result<bool>> VoteAsync(long term, long lastLogIndex, long lastLogTerm, CancellationToken token)
     {
-        Task<bool> answer;
-        using (_replica.Gate.Enter())
-        {
-            answer = _replica.Elections.AskForVote(
-                Node, new Term((ulong)term), new LogIndex((ulong)lastLogIndex), new Term((ulong)lastLogTerm));
-        }
-
-        return new() { Term = term, Value = await answer.WaitAsync(token).ConfigureAwait(false) };
+        using Gate.Scope scope = _replica.Gate.Enter();
+        bool isGranted = _replica.Elections.HasVoteOf(Node, new Term((ulong)term));
+        return Task.FromResult(new Result<bool> { Term = term, Value = isGranted });
     }
 
     async Task<Result<ReplicationStatus>> IRaftClusterMember.AppendEntriesAsync<TEntry, TList>(

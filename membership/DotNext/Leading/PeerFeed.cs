@@ -29,7 +29,7 @@ internal sealed class PeerFeed
     public PeerFeed(Replica replica, Tenure tenure, NodeId id)
     {
         (_replica, _tenure, Id) = (replica, tenure, id);
-        _memberAt = replica.Now;
+        (_memberAt, AnsweredAt) = (replica.Now, tenure.FirstAnswersAt);
         Disk = new PeerDisk(replica, tenure, this);
         Restart();
     }
@@ -47,11 +47,14 @@ internal sealed class PeerFeed
     /// <summary>When the newest heartbeat that it answered was sent.</summary>
     public MonotonicTime HeardAt { get; private set; } = MonotonicTime.DistantPast;
 
+    /// <summary>When that answer arrived, or the first is expected. No promise rests on it.</summary>
+    public MonotonicTime AnsweredAt { get; private set; }
+
     public MonotonicTime PromisedUntil { get; private set; } = MonotonicTime.DistantPast;
 
     public bool IsVoter => Log.Configuration.IsVoter(Id);
 
-    public bool IsAnswering => Now < MonotonicTime.Max(HeardAt, _since) + Options.ElectionTimeoutMax;
+    public bool IsAnswering => Now < MonotonicTime.Max(AnsweredAt, _since) + Options.ElectionTimeoutMax;
 
     public bool IsOver =>
         !Log.Configuration.IsMember(Id) && Now > _memberAt + (TimeoutsAfterRemoval * Options.ElectionTimeoutMax);
@@ -151,6 +154,7 @@ internal sealed class PeerFeed
         switch (answer.Kind)
         {
             case RaftMessageKind.HeartbeatResponse when answer.SentAt >= _since && answer.SentAt <= Now:
+                AnsweredAt = answer.SentAt > HeardAt ? Now : AnsweredAt;
                 HeardAt = MonotonicTime.Max(HeardAt, answer.SentAt);
                 PromisedUntil = MonotonicTime.Max(PromisedUntil, answer.SentAt + _tenure.Counted(answer.Patience));
                 Disk.Answered(answer.Context);

@@ -28,6 +28,7 @@ internal sealed class Tenure
         _replica = replica;
         Term = Log.Term;
         Since = replica.Now;
+        FirstAnswersAt = Since + replica.Elections.SinceAsked;
         Barrier = Log.Entries.LastIndex;
         Decided = Log.Commit;
         FollowConfiguration();
@@ -36,6 +37,9 @@ internal sealed class Tenure
     public Term Term { get; }
 
     public MonotonicTime Since { get; }
+
+    /// <summary>When the first answers arrive, if they take as long as the votes did.</summary>
+    public MonotonicTime FirstAnswersAt { get; }
 
     /// <summary>The empty entry with which DotNext began the term.</summary>
     public LogIndex Barrier { get; }
@@ -165,7 +169,7 @@ internal sealed class Tenure
         }
 
         // DotNext steps down by itself without a majority, unless its rounds have stopped.
-        if (_replica.Now > MonotonicTime.Max(ConfirmedAt(), Since) + (2 * _replica.Options.ElectionTimeoutMax))
+        if (_replica.Now > OfMajority(_replica.Now, static peer => peer.AnsweredAt) + (2 * _replica.Options.ElectionTimeoutMax))
         {
             _replica.StepDown();
         }

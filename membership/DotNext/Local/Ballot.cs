@@ -18,12 +18,18 @@ internal sealed class Ballot(Replica replica, Term term, bool mayStand, Monotoni
 
     public Term Term => term;
 
+    public MonotonicTime BeganAt { get; } = replica.Now;
+
+    public MonotonicTime Deadline { get; set; } = deadline;
+
     public bool IsOpen { get; private set; } = mayStand;
 
     /// <summary>A majority has granted, and the deadline has not passed.</summary>
-    public bool IsWon => _mayStand && replica.Now < deadline && replica.Log.Configuration.IsDecidedBy(_granted.Contains);
+    public bool IsWon => _mayStand && replica.Now < Deadline && replica.Log.Configuration.IsDecidedBy(_granted.Contains);
 
     public bool HasAsked(NodeId voter) => _asked.ContainsKey(voter);
+
+    public bool HasGranted(NodeId voter) => _mayStand && _granted.Contains(voter);
 
     /// <summary>Whether this node's log ends where that of a rival's request does.</summary>
     public bool AsksWithLogOf(in RaftMessage rival) =>
@@ -40,6 +46,7 @@ internal sealed class Ballot(Replica replica, Term term, bool mayStand, Monotoni
         }
         else if (IsOpen)
         {
+            _askedAt = replica.Now;
             _requests.Add(request);
             replica.Log.Send(request);
         }
@@ -67,19 +74,19 @@ internal sealed class Ballot(Replica replica, Term term, bool mayStand, Monotoni
 
     public void Tick()
     {
-        if (IsOpen && replica.Now >= deadline)
+        if (IsOpen && replica.Now >= Deadline)
         {
             Close();
         }
     }
 
-    /// <summary>Asks those again who have not granted, twice a heartbeat interval.</summary>
+    /// <summary>Asks those again whose answer is missing, twice a heartbeat interval.</summary>
     public void Repeat()
     {
         if (IsOpen && replica.Now >= _askedAt + (replica.Options.HeartbeatInterval / 2))
         {
             _askedAt = replica.Now;
-            _requests.FindAll(request => !_granted.Contains(request.To)).ForEach(request => replica.Log.Send(request));
+            _requests.FindAll(request => !_asked[request.To].Task.IsCompleted).ForEach(request => replica.Log.Send(request));
         }
     }
 

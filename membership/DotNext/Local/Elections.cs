@@ -23,6 +23,9 @@ internal sealed class Elections
     private readonly Replica _replica;
     private MonotonicTime _quietUntil;
     private MonotonicTime _standsFrom = MonotonicTime.DistantPast;
+    private MonotonicTime _backsOffUntil = MonotonicTime.DistantPast;
+    private MonotonicTime _askedAt = MonotonicTime.DistantFuture;
+    private TimeSpan _preVoteExtra;
     private Term _highestHeard;
     private Ballot? _preVote;
     private Ballot? _vote;
@@ -45,6 +48,23 @@ internal sealed class Elections
     public LogRole Role =>
         _vote is { IsOpen: true } ? LogRole.Candidate : _preVote is { IsOpen: true } ? LogRole.PreCandidate : LogRole.Follower;
 
+    /// <summary>How long ago this node asked for votes.</summary>
+    public TimeSpan SinceAsked => _replica.Now - MonotonicTime.Min(_askedAt, _replica.Now);
+
+    private TimeSpan Extra
+    {
+        get
+        {
+            TimeSpan extra = _replica.Log.Backoff.Extra(_replica.Options.ElectionTimeoutMax);
+            if (Mutants.IsOn(_replica.Mutations, DotNextMutations.NeverWaitsLonger))
+            {
+                extra = TimeSpan.Zero;
+            }
+
+            return extra;
+        }
+    }
+
     // DotNext ignores the term in a refused pre-vote, so the only node with a full log could be refused for ever.
     private Term NextTerm => (_highestHeard > _replica.Log.Term ? _highestHeard : _replica.Log.Term).Next;
 
@@ -57,6 +77,7 @@ internal sealed class Elections
     /// <returns>For how long.</returns>
     public TimeSpan Promise()
     {
+        (_backsOffUntil, _preVoteExtra) = (MonotonicTime.DistantPast, TimeSpan.Zero);
         KeepQuiet(_replica.Now + _replica.Options.ElectionTimeoutMin);
         if (Mutants.IsOn(_replica.Mutations, DotNextMutations.VotesWithinPromise))
         {
@@ -86,9 +107,42 @@ internal sealed class Elections
         _replica.Log.SaveHardState(term, _replica.Self);
         _vote?.Close();
 
-        // DotNext ends the election after its own timeout, counted from the sync of this vote.
+        // The deadline counts from the sync of this vote.
         _vote = new Ballot(_replica, term, MayStand, MonotonicTime.DistantFuture);
         return term;
+    }
+
+    /// <summary>
+    /// Asks for the votes, before DotNext starts its own timeout, which is fixed and too short for slow disks. DotNext then
+    /// counts the answers (<see cref="HasVoteOf"/>). It holds its lock meanwhile, so see <see cref="GiveWayTo"/>.
+    /// </summary>
+    public Task CollectVotes()
+    {
+        (Ballot vote, RaftLog log, RaftOptions options) = (_vote!, _replica.Log.Entries, _replica.Options);
+        _askedAt = _replica.Now;
+        vote.Deadline = _askedAt + ((options.ElectionTimeoutMin + options.ElectionTimeoutMax) / 2) + Extra;
+        return Task.WhenAll(_replica.Log.Configuration.Voters.Select(
+            voter => vote.Ask(RaftMessage.VoteRequest(_replica.Self, voter, vote.Term, log.LastIndex, log.LastTerm))));
+    }
+
+    /// <summary>Stops collecting votes for a request that DotNext must see: that of a leader, or of a later candidate.</summary>
+    public void GiveWayTo(in RaftMessage request)
+    {
+        if (request.Kind != RaftMessageKind.PreVoteRequest && request.Term >= _vote?.Term)
+        {
+            StopCollecting();
+        }
+    }
+
+    public void StopCollecting() => _vote?.Close();
+
+    /// <summary>Term and vote are on disk. Another node's election is given time to end.</summary>
+    public void Synced()
+    {
+        if (_replica.Log.VotedFor != _replica.Self && _replica.Follower.Leader.IsNone)
+        {
+            _backsOffUntil = _replica.Now + Extra;
+        }
     }
 
     /// <summary>DotNext has other members: its next pre-vote may begin with a voter that the last one did not ask.</summary>
@@ -104,16 +158,16 @@ internal sealed class Elections
         {
             _preVote?.Close();
             _vote?.Close();
-            _preVote = new Ballot(_replica, NextTerm, MayStand, _replica.Now + _replica.Options.ElectionTimeoutMin);
+            bool mayStand = MayStand && _replica.Log.IsHardStateDurable && _replica.Now >= _backsOffUntil;
+            _preVote = new Ballot(
+                _replica, NextTerm, mayStand, _replica.Now + _replica.Options.ElectionTimeoutMin + _preVoteExtra);
             _replica.Gate.Ask(Errands.News);
         }
 
         return _preVote.Ask(RaftMessage.PreVoteRequest(_replica.Self, voter, _preVote.Term, lastIndex, lastTerm));
     }
 
-    public Task<bool> AskForVote(NodeId voter, Term term, LogIndex lastIndex, Term lastTerm) => _vote?.Term == term
-        ? _vote.Ask(RaftMessage.VoteRequest(_replica.Self, voter, term, lastIndex, lastTerm))
-        : Task.FromResult(false);
+    public bool HasVoteOf(NodeId voter, Term term) => _vote?.Term == term && _vote.HasGranted(voter);
 
     public void Receive(in RaftMessage answer)
     {
@@ -124,6 +178,12 @@ internal sealed class Elections
             if (answer.Term == ballot?.Term)
             {
                 ballot.Take(answer.From, isGranted: true);
+                if (isPreVote && _replica.Now >= ballot.Deadline && ballot.Term > _replica.Log.Term)
+                {
+                    // The round trip is longer than the ballot was.
+                    _preVoteExtra = MonotonicTime.Min(_replica.Now, ballot.Deadline + _replica.Options.ElectionTimeoutMax)
+                        - ballot.BeganAt;
+                }
             }
 
             return;
@@ -174,6 +234,7 @@ internal sealed class Elections
         // shorter, waiting for this node's next timeout would double the time without a leader.
         _preVote?.Repeat();
         _preVote?.Tick();
+        _vote?.Repeat();
         _vote?.Tick();
         if (_vote is not null && (_vote.Term < _replica.Log.Term || !_replica.Follower.Leader.IsNone))
         {

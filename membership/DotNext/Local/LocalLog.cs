@@ -19,6 +19,7 @@ internal sealed class LocalLog
     public LocalLog(Replica replica, RecoveredLog recovered)
     {
         _replica = replica;
+        Backoff = new ElectionBackoff(replica.Options.Seed);
         Entries = new RaftLog(recovered);
         (Term, VotedFor, _) = recovered.HardState;
         Invariant.Check(Term >= Entries.LastTerm, "a term is on disk before an entry of it");
@@ -34,6 +35,10 @@ internal sealed class LocalLog
     }
 
     public RaftLog Entries { get; }
+
+    public ElectionBackoff Backoff { get; }
+
+    public bool IsHardStateDurable => _hardStateTicket <= _persistedTicket;
 
     public ConfigurationHistory Configurations { get; }
 
@@ -58,8 +63,10 @@ internal sealed class LocalLog
         if (term > Term)
         {
             _replica.EndTenure();
+            Backoff.TermBegan();
         }
 
+        Backoff.Written(_replica.Now);
         Term = term;
         VotedFor = IsNewcomer && term > Term.Zero ? s_newcomerMark : votedFor;
         _hardStateTicket = Write(LogWrite.SaveHardState(NextTicket(), new HardState(Term, VotedFor)));
@@ -112,6 +119,7 @@ internal sealed class LocalLog
         while (Commit < index)
         {
             Commit = Commit.Next;
+            Backoff.Committed();
             _replica.Outbox.Committed.Add(Entries[Commit]);
             _replica.Gate.Ask(Errands.News);
         }
@@ -145,8 +153,9 @@ internal sealed class LocalLog
         _persistedTicket = Math.Max(_persistedTicket, ticket);
         Entries.Persisted(ticket);
         _held.Release(ticket, _replica.Outbox.Messages);
-        if (_hardStateTicket <= ticket)
+        if (IsHardStateDurable && Backoff.Synced(_replica.Now))
         {
+            _replica.Elections.Synced();
             _hardStateSynced?.TrySetResult();
             _hardStateSynced = null;
         }

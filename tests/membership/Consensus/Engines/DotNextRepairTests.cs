@@ -209,6 +209,41 @@ public sealed class DotNextRepairTests
         Assert.Equal((LogRole.PreCandidate, Term.Zero), (node.Log.Status.Role, node.Log.Status.Term));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_candidate_waits_for_a_voter_that_syncs_as_slowly_as_itself(bool isRepaired)
+    {
+        await using ScriptedPeers node = new(3, Unless(isRepaired, DotNextMutations.NeverWaitsLonger), s_short);
+        node.Peers = message => message.Kind == RaftMessageKind.VoteRequest ? null : Agree(message);
+        node.IsDiskStalled = true;
+        node.Pass(s_short);
+        await node.UntilAsync("a candidate", () => node.Log.Status.Role == LogRole.Candidate);
+        node.Pass(10 * s_short);
+        node.IsDiskStalled = false;
+        RaftMessage request = await node.SentAsync(message => message.Kind == RaftMessageKind.VoteRequest);
+
+        node.Pass(10 * s_short);
+        node.Step();
+        node.Receive(Agree(request)!.Value);
+
+        await node.UntilAsync("the election's end", () => node.Log.Status.IsLeader || node.Log.Status.Term > request.Term);
+        Assert.Equal(isRepaired, node.Log.Status.IsLeader);
+    }
+
+    [Fact]
+    public async Task A_candidate_that_waits_for_votes_follows_the_winner()
+    {
+        await using ScriptedPeers node = new(3, DotNextMutations.None, s_short);
+        node.Peers = message => message.Kind == RaftMessageKind.PreVoteRequest ? Agree(message) : null;
+        node.Pass(s_short);
+        RaftMessage request = await node.SentAsync(message => message.Kind == RaftMessageKind.VoteRequest);
+
+        node.Receive(RaftMessage.Heartbeat(s_two, Self, request.Term, node.Now, default, default));
+
+        await node.UntilAsync("the winner to be followed", () => node.Log.Status.Leader == s_two);
+    }
+
     [Fact]
     public async Task A_leader_commits_nothing_before_its_own_disk_has_it()
     {

@@ -13,6 +13,7 @@ internal sealed class LiveCluster : IAsyncDisposable
     private readonly Lock _gate = new();
     private readonly SemaphoreSlim _work = new(0);
     private readonly Queue<RaftMessage> _network = new();
+    private readonly Queue<(RaftMessage Message, MonotonicTime At)> _arriving = new();
     private readonly Dictionary<LogIndex, Term> _committed = [];
     private readonly Dictionary<Term, (MonotonicTime Since, MonotonicTime Until)> _leases = [];
     private readonly Task _running;
@@ -30,6 +31,9 @@ internal sealed class LiveCluster : IAsyncDisposable
     }
 
     public LiveNode[] Nodes { get; }
+
+    /// <summary>How long a message takes, each way.</summary>
+    public TimeSpan Delay { get; set; }
 
     /// <summary>The connected node that leads the greatest term, and has committed in it. Inside <see cref="Look"/>.</summary>
     public LiveNode? Leader => Nodes
@@ -142,8 +146,14 @@ internal sealed class LiveCluster : IAsyncDisposable
 
     private bool Step()
     {
-        while (_network.TryDequeue(out RaftMessage message))
+        while (_network.TryDequeue(out RaftMessage sent))
         {
+            _arriving.Enqueue((sent, BootTime.Now + Delay));
+        }
+
+        while (_arriving.TryPeek(out var next) && next.At <= BootTime.Now)
+        {
+            RaftMessage message = _arriving.Dequeue().Message;
             (LiveNode from, LiveNode to) = (Nodes[message.From.Value - 1], Nodes[message.To.Value - 1]);
             if (!from.IsCutOff && to is { IsRunning: true, IsCutOff: false })
             {

@@ -14,6 +14,7 @@ internal sealed class LiveNode(ConsensusEngine kind, RaftOptions options, Action
     private HardState _hardState;
     private Snapshot? _snapshot;
     private IReplicatedLog? _log;
+    private (int Writes, MonotonicTime EndsAt) _sync;
 
     public NodeId Id => options.Self;
 
@@ -26,6 +27,8 @@ internal sealed class LiveNode(ConsensusEngine kind, RaftOptions options, Action
 
     /// <summary>Its writes wait.</summary>
     public bool IsDiskStalled { get; set; }
+
+    public TimeSpan SyncDuration { get; set; }
 
     /// <summary>One byte a command.</summary>
     public List<byte> State { get; private set; } = [];
@@ -49,6 +52,7 @@ internal sealed class LiveNode(ConsensusEngine kind, RaftOptions options, Action
     public ValueTask Crash(bool losesDisk = false)
     {
         _unsynced.Clear();
+        _sync = default;
         if (losesDisk)
         {
             (_hardState, _snapshot) = (default, null);
@@ -90,11 +94,13 @@ internal sealed class LiveNode(ConsensusEngine kind, RaftOptions options, Action
             Log.SnapshotSaved(snapshot.Meta, BootTime.Now);
         }
 
-        if (!IsDiskStalled && _unsynced.Count > 0)
+        _sync = _sync.Writes > 0 ? _sync : (_unsynced.Count, BootTime.Now + SyncDuration);
+        if (!IsDiskStalled && _sync.Writes > 0 && BootTime.Now >= _sync.EndsAt)
         {
-            ulong ticket = _unsynced[^1].Ticket;
-            _unsynced.ForEach(Write);
-            _unsynced.Clear();
+            ulong ticket = _unsynced[_sync.Writes - 1].Ticket;
+            _unsynced[.._sync.Writes].ForEach(Write);
+            _unsynced.RemoveRange(0, _sync.Writes);
+            _sync = default;
             Log.Persisted(ticket, BootTime.Now);
         }
     }
