@@ -16,6 +16,12 @@ public sealed record NodeSnapshot(NodeId Id, string Name, Incarnation Incarnatio
     /// <summary>What its vote counts while it votes; see <see cref="QuorumSnapshot"/> for who does.</summary>
     public int Votes { get; init; } = 1;
 
+    /// <summary>
+    /// Its lease has expired, and the cluster waits for it to return (L5). It is still up and keeps all that it holds, so give
+    /// nothing of it away. Always false if the cluster has no tolerance.
+    /// </summary>
+    public bool IsSuspect { get; init; }
+
     /// <summary>It votes and holds no lock manager.</summary>
     public bool IsArbiter { get; init; }
 

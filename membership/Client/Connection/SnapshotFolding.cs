@@ -21,6 +21,8 @@ internal static class SnapshotFolding
             Kind.NodeDown => snapshot.Live(e.NodeDown.Node, e.NodeDown.Name, e.NodeDown.Incarnation, NodeLifeState.Down),
             Kind.NodeLeft => snapshot.Live(e.NodeLeft.Node, e.NodeLeft.Name, e.NodeLeft.Incarnation, NodeLifeState.Left),
             Kind.NodeFenced => snapshot.Live(e.NodeFenced.Node, e.NodeFenced.Name, e.NodeFenced.Incarnation, NodeLifeState.Fenced),
+            Kind.NodeSuspected => snapshot.Suspect(e.NodeSuspected.Node, isSuspect: true),
+            Kind.NodeReturned => snapshot.Suspect(e.NodeReturned.Node, isSuspect: false),
             Kind.NodeAdded => snapshot.Put(Added(e.NodeAdded)),
             Kind.NodeChanged => snapshot.Put(Changed(snapshot, e.NodeChanged)),
             Kind.NodeRemoved => snapshot with { Nodes = [.. snapshot.Nodes.Where(node => node.Id.Value != e.NodeRemoved.Node)] },
@@ -47,8 +49,11 @@ internal static class SnapshotFolding
         }
 
         known ??= new NodeSnapshot(new NodeId(number), name, Incarnation.None, NodeLifeState.Absent);
-        return snapshot.Put(known with { Name = name, Incarnation = new Incarnation(incarnation), State = state });
+        return snapshot.Put(known with { Name = name, Incarnation = new(incarnation), State = state, IsSuspect = false });
     }
+
+    private static MembershipSnapshot Suspect(this MembershipSnapshot snapshot, uint number, bool isSuspect) =>
+        snapshot.Find(new NodeId(number)) is { } known ? snapshot.Put(known with { IsSuspect = isSuspect }) : snapshot;
 
     private static NodeSnapshot Added(NodeAddedEvent added) =>
         new(new NodeId(added.Node), added.Name, Incarnation.None, NodeLifeState.Absent)

@@ -66,6 +66,7 @@ internal static class ProtocolMapping
         IsArbiter = node.IsArbiter,
         IsMaintained = node.Maintenance,
         IsDraining = node.Draining,
+        IsSuspect = node.Suspect,
         Labels = ToLabels(node.Labels),
     };
 

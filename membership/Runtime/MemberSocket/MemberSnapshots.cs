@@ -64,6 +64,7 @@ internal static class MemberSnapshots
             IsArbiter = node.IsArbiter,
             Maintenance = node.IsMaintained,
             Draining = node.IsDraining,
+            Suspect = node.IsSuspect,
         };
         told.Addresses.AddRange(node.Addresses);
         told.Labels.AddRange(node.Labels.Select(label => new Label { Key = label.Key, Value = label.Value }));

@@ -76,6 +76,7 @@ public sealed class FoldingTests
         {
             words.Append($" [{node.Id.Value} {node.Name} {node.Incarnation.Value} {node.State} {string.Join(',', node.Addresses)} v{node.Votes}"
                 + $"{(node.IsArbiter ? " arbiter" : "")}{(node.IsMaintained ? " maintained" : "")}{(node.IsDraining ? " draining" : "")}"
+                + (node.IsSuspect ? " suspect" : "")
                 + $" {string.Join(',', node.Labels.Select(label => $"{label.Key}={label.Value}"))}]");
         }
 
