@@ -15,6 +15,11 @@ internal sealed class PausedTrees(
 
     public void OnPause(MemberId from, LockMessageBody.Pause pause)
     {
+        if (!view.HoldsLease(view.Now))
+        {
+            return; // It could serve neither as the tree's master nor as its directory, so the move is to be given up.
+        }
+
         if (routes.Find(pause.Resource) is { } route)
         {
             Pause(route);

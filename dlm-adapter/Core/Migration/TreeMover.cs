@@ -15,6 +15,7 @@ namespace Cluster.Locks.Mastering;
 /// </list>
 /// <para>
 /// A user that does not answer in time holds up all others, so the old master gives up then and tells them that it stays.
+/// After step 2 it can't give up, so the directory member must answer in step 1 too, and a member without a lease does not.
 /// </para>
 /// <para>
 /// When the group stops meanwhile, nobody can say who got how far. So whoever knows of the move and not of its end tells all members in the next
@@ -74,16 +75,17 @@ internal sealed class TreeMover(
         _copied.Clear();
         bool isSmall = table.TryCopyTree(root, view.Options.Moving.MostLocks, _copied);
         Route route = routes.Use(root);
-        if (!isSmall || route.LookupUnderWay || route.Keepers > 0)
+        var move = new TreeMove(to, view.Now + view.Options.Moving.Patience);
+        move.Members.Add(to);
+        move.Members.Add(directory.MemberFor(root));
+        move.Members.UnionWith(_copied.Select(held => held.Id.Owner));
+        move.Members.Remove(view.Self);
+        if (!isSmall || route.LookupUnderWay || route.Keepers > 0 || move.Members.Any(IsSilent))
         {
             routes.ListIfIdle(route);
             return;
         }
 
-        var move = new TreeMove(to, view.Now + view.Options.Moving.Patience);
-        move.Members.Add(to);
-        move.Members.UnionWith(_copied.Select(held => held.Id.Owner));
-        move.Members.Remove(view.Self);
         _moves.Add(root, move);
         route.Master = view.Self;
         pausedTrees.Pause(route);
@@ -94,6 +96,9 @@ internal sealed class TreeMover(
             SendTree(root, move);
         }
     }
+
+    // Each attempt would pause the tree's users until it is given up.
+    private bool IsSilent(MemberId member) => view.Now - channel.SilentSince(member) > 2 * view.Options.Moving.Period;
 
     private void AskMembers(ResourceName root, TreeMove move)
     {

@@ -88,6 +88,42 @@ public sealed class MovingTests
         Assert.Equal(1, space[1].Counters.MasteredResources);
     }
 
+    [Theory]
+    [InlineData(false, 2)]
+    [InlineData(true, 20)]
+    public void A_tree_in_use_stays_while_its_directory_member_has_no_lease(bool isReached, int maxAttempts)
+    {
+        LockSpaceDriver space = new LockSpaceDriver(MasteringPolicy.Directory, 1, 2, 3).Started();
+        string r = space.NameFor(3);
+        Lock(space, 1, r, LockMode.NL);
+        Lock(space, 2, r, LockMode.NL);
+        space.Now += TimeSpan.FromHours(1);
+        Array.ForEach<ulong>([1, 2], Renew);
+        long attempts = 0;
+
+        for (int period = 0; period < 20; period++)
+        {
+            LockId[] asked = [.. Enumerable.Range(0, 20).Select(_ => space.Request(2, r, LockMode.CR))];
+            Deliver();
+            Assert.All(asked, id => Assert.True(space.IsGranted(id)));
+            Array.ForEach(asked, id => space.Unlock(id));
+            space.Tick(Period);
+            Deliver();
+            attempts += space[1].Counters.TreesMoving;
+            space.Tick(space.Options.Moving.Patience);
+        }
+
+        Assert.InRange(attempts, 0, maxAttempts);
+        Renew(3);
+        UseUntilItBegins(space, 2, resource: r);
+        space.DeliverAll();
+        Assert.Equal(1, space[2].Counters.TreesTaken);
+
+        void Renew(ulong member) => space.Do(member, core => core.SetLease(space.Now + TimeSpan.FromHours(1), space.Now));
+
+        void Deliver() => space.DeliverAll((from, to) => isReached || (from != 3 && to != 3));
+    }
+
     [Fact]
     public void Between_two_equal_users_and_with_moves_switched_off_a_tree_stays()
     {
