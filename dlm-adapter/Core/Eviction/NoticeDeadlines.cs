@@ -17,6 +17,7 @@ public sealed class NoticeDeadlines<TLock>(TimeSpan timeout, Func<TLock, Fencing
     private readonly Dictionary<TLock, Entry> _byLock = [];
     private readonly List<Entry> _entries = [];
     private MonotonicTime _now = MonotonicTime.DistantPast;
+    private MonotonicTime _tickedAt;
     private ulong _lastCheck;
 
     /// <summary>The locks whose deadline runs, as of the last tick.</summary>
@@ -61,10 +62,20 @@ public sealed class NoticeDeadlines<TLock>(TimeSpan timeout, Func<TLock, Fencing
         }
     }
 
+    /// <summary>Holders may be waiting for a node without a lease: the time since the last tick is not theirs (L5).</summary>
+    public void Excuse(MonotonicTime now)
+    {
+        foreach (Entry entry in _entries.Where(each => each.IsRunning))
+        {
+            entry.Due = MonotonicTime.Min(entry.Due + (now - _tickedAt), now + timeout);
+        }
+    }
+
     /// <summary>Adds the locks about which the master is to be asked; each answer goes to <see cref="OnChecked"/>.</summary>
     public void Tick(MonotonicTime now, List<(TLock Lock, ulong Check)> due)
     {
         Advance(now);
+        _tickedAt = now;
         _entries.RemoveAll(entry => entry.Grant != grantOf(entry.Lock) && _byLock.Remove(entry.Lock));
         Running = _entries.Count(entry => entry.IsRunning);
         foreach (Entry entry in _entries)

@@ -38,7 +38,15 @@ public sealed class RemoteLease(TimeSpan timeout, RemoteLeaseMutations mutations
     /// <summary>The longest promise.</summary>
     public static readonly TimeSpan MaxLength = TimeSpan.FromSeconds(2);
 
+    // A longer gap between two observations is a pause of this process.
+    private static readonly TimeSpan MaxGap = TimeSpan.FromSeconds(1);
+
+    // TCP doubles its pause between retransmissions up to this (TCP_RTO_MAX).
+    private static readonly TimeSpan MaxBackoff = TimeSpan.FromMinutes(2);
+
     private MonotonicTime? _heardAt;
+    private MonotonicTime? _observedAt;
+    private TimeSpan _excused;
 
     /// <summary>Nothing more is promised.</summary>
     public bool IsStopped { get; private set; }
@@ -62,6 +70,7 @@ public sealed class RemoteLease(TimeSpan timeout, RemoteLeaseMutations mutations
         }
 
         _heardAt = _heardAt is null ? null : now;
+        _excused = TimeSpan.Zero;
         MonotonicTime end = MonotonicTime.Min(nodeDeadline, now + MaxLength);
         if (Mutants.IsOn(mutations, RemoteLeaseMutations.OutlastNodeLease))
         {
@@ -88,11 +97,26 @@ public sealed class RemoteLease(TimeSpan timeout, RemoteLeaseMutations mutations
         return length;
     }
 
+    /// <summary>
+    /// To be called several times a second, and before <see cref="Renew"/> and <see cref="Advance"/>. While the node is paused or
+    /// has no lease, the client may not reach it, and TCP can take as long again to resume. Neither counts as silence (L5).
+    /// That only keeps the locks longer, and extends no promise.
+    /// </summary>
+    public void Observe(MonotonicTime now, MonotonicTime nodeDeadline)
+    {
+        TimeSpan gap = now - (_observedAt ?? now);
+        _observedAt = now;
+        if (_heardAt is not null && (gap > MaxGap || nodeDeadline <= now))
+        {
+            _excused += gap;
+        }
+    }
+
     /// <summary>Stops the session if its client has been silent for too long.</summary>
     /// <returns>When to call again, unless it has stopped.</returns>
     public MonotonicTime Advance(MonotonicTime now)
     {
-        MonotonicTime due = (_heardAt ?? now) + timeout;
+        MonotonicTime due = (_heardAt ?? now) + timeout + _excused + (_excused < MaxBackoff ? _excused : MaxBackoff);
         IsStopped |= now >= due;
         return due;
     }

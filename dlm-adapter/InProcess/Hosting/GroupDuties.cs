@@ -1,5 +1,6 @@
 using System.Threading.Channels;
 using Cluster.Client;
+using Cluster.Consensus;
 using Cluster.Membership;
 using Microsoft.Extensions.Logging;
 
@@ -24,7 +25,11 @@ internal sealed class GroupDuties(LockSpaceHost host, IMembershipClient membersh
     private readonly TaskCompletionSource _unused = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _outOfGroup = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task _loops = Task.CompletedTask;
+    private volatile NodeId[] _suspects = [];
     private int _disposed;
+
+    /// <summary>The nodes that are suspect.</summary>
+    public NodeId[] Suspects => _suspects;
 
     public void Start(Func<CancellationToken, Task> timer)
     {
@@ -169,6 +174,7 @@ internal sealed class GroupDuties(LockSpaceHost host, IMembershipClient membersh
         {
             await foreach (MembershipSnapshot seen in membership.SnapshotsAsync(stop).ConfigureAwait(false))
             {
+                _suspects = [.. seen.Nodes.Where(node => node.IsSuspect).Select(node => node.Id)];
                 bool isDrained = seen.Find(seen.Self) is { IsDraining: true };
                 if (isDrained != host.Leave.IsRequested)
                 {

@@ -99,6 +99,9 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
     /// <summary>True while this node may act on what it holds.</summary>
     public bool IsLeaseHeld => _lease.IsHeld;
 
+    /// <summary>Whether a member of the lock space is on a suspect node. Read under the gate.</summary>
+    public bool HasSuspect => Array.Exists(_duties.Suspects, node => Core.Members.Any(member => member.Node == node));
+
     /// <summary>How long the node's lease still runs; zero if it does not, or the space has ended.</summary>
     public TimeSpan LeaseLeft =>
         _lease.Deadline - Now is { Ticks: > 0 } left && _lease.IsHeld && !Loss.IsLost ? left : TimeSpan.Zero;

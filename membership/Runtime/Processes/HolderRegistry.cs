@@ -296,7 +296,7 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
         Holder holder = entry.Holder;
         for (TimeSpan pause = holder.Policy.Timeout; ; pause = s_actAgain)
         {
-            await Task.Delay(pause, Time, _stop.Token).ConfigureAwait(false);
+            await RunningTime.DelayAsync(pause, Time, _stop.Token).ConfigureAwait(false);
             lock (_gate)
             {
                 // A process that let go and holds something again has another entry.

@@ -81,6 +81,20 @@ public sealed class NoticeDeadlinesTests
         Assert.Equal(seconds, SecondsUntilCheck());
     }
 
+    [Fact]
+    public void An_excused_deadline_stands_still_and_does_not_begin_again()
+    {
+        _deadlines.Tick(_now += TimeSpan.FromSeconds(1), _due);
+        for (int second = 0; second < 30; second++)
+        {
+            _deadlines.Excuse(_now += TimeSpan.FromSeconds(1));
+            _deadlines.Tick(_now, _due);
+        }
+
+        Assert.Empty(_due);
+        Assert.Equal(9, SecondsUntilCheck());
+    }
+
     private NoticeDeadlines<string> Noticed(DeadlineMutations mutations)
     {
         NoticeDeadlines<string> deadlines = new(TimeSpan.FromSeconds(10), _ => _grant) { Mutations = mutations };

@@ -12,12 +12,12 @@ internal sealed class ScriptedClient(ScriptedCluster cluster, ScriptedNode node)
 
     public MembershipSnapshot Current => cluster.SnapshotAt(node);
 
-    /// <summary>Lock managers follow the snapshots only to notice a drain, so nothing else brings a new one.</summary>
+    /// <summary>Lock managers follow the snapshots only for drains and suspicions, so nothing else brings one.</summary>
     public async IAsyncEnumerable<MembershipSnapshot> SnapshotsAsync([EnumeratorCancellation] CancellationToken cancellation)
     {
         while (true)
         {
-            Task next = node.DrainingChanges;
+            Task next = node.SnapshotChanges;
             yield return Current;
             await next.WaitAsync(cancellation);
         }

@@ -9,7 +9,7 @@ namespace Cluster.Locks.Tests.Support;
 internal sealed class ScriptedNode(InMemoryNode inner)
 {
     private volatile TaskCompletionSource? _release;
-    private TaskCompletionSource _drainingChanges = NewSignal();
+    private TaskCompletionSource _snapshotChanges = NewSignal();
     private int _acknowledgementsToFail;
 
     public InMemoryNode Inner => inner;
@@ -35,12 +35,15 @@ internal sealed class ScriptedNode(InMemoryNode inner)
 
     public bool IsDraining { get; private set; }
 
-    /// <summary>Completes at the next change of <see cref="IsDraining"/>.</summary>
-    public Task DrainingChanges => Volatile.Read(ref _drainingChanges).Task;
+    public bool IsSuspect { get; private set; }
+
+    /// <summary>Completes at the next change of <see cref="IsDraining"/>, or of a suspicion.</summary>
+    public Task SnapshotChanges => Volatile.Read(ref _snapshotChanges).Task;
 
     public Task ChangesReleased => _release?.Task ?? Task.CompletedTask;
 
-    public NodeSnapshot Snapshot => new(Id, Name, Incarnation, inner.State) { IsDraining = IsDraining, Addresses = Addresses };
+    public NodeSnapshot Snapshot =>
+        new(Id, Name, Incarnation, inner.State) { IsDraining = IsDraining, IsSuspect = IsSuspect, Addresses = Addresses };
 
     /// <summary>Its members read no group change until <see cref="ReleaseChanges"/>, as behind a slow daemon.</summary>
     public void HoldBackChanges() => _release = NewSignal();
@@ -56,7 +59,14 @@ internal sealed class ScriptedNode(InMemoryNode inner)
     public void Drain(bool isDraining)
     {
         IsDraining = isDraining;
-        Interlocked.Exchange(ref _drainingChanges, NewSignal()).SetResult();
+        Interlocked.Exchange(ref _snapshotChanges, NewSignal()).SetResult();
+    }
+
+    /// <summary>This node learns that another is suspect, or has returned.</summary>
+    public void Suspect(ScriptedNode other, bool isSuspect)
+    {
+        other.IsSuspect = isSuspect;
+        Interlocked.Exchange(ref _snapshotChanges, NewSignal()).SetResult();
     }
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);

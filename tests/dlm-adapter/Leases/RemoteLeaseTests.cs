@@ -64,6 +64,24 @@ public sealed class RemoteLeaseTests
         Assert.True(_lease.MayRelease(At(2)));
     }
 
+    [Theory]
+    [InlineData(250, 0, 70_000)] // cut off
+    [InlineData(30_000, 31_000, 70_000)] // paused, and its lease is back before lockd looks
+    [InlineData(250, 31_000, 10_000)]
+    public void Thirty_seconds_of_silence_count_only_while_the_node_runs_with_a_lease(int stepMs, int nodeDeadlineMs, int dueMs)
+    {
+        _lease.Grant(At(0));
+        for (int now = 0; now <= 30_000; now += stepMs)
+        {
+            _lease.Observe(At(now), At(nodeDeadlineMs));
+        }
+
+        Assert.Equal((At(dueMs), dueMs < 30_000), (_lease.Advance(At(30_000)), _lease.IsStopped));
+        Assert.Equal(MonotonicTime.DistantPast, _lease.Promised);
+        _lease.Renew(At(30_000), At(31_000));
+        Assert.Null(_lease.Renew(At(40_000), At(41_000)));
+    }
+
     private static MonotonicTime At(int milliseconds) => new(milliseconds * 1_000_000L);
 
     private static void Simulate(int seeds)

@@ -20,7 +20,8 @@ public sealed class HolderFencePolicyTests
         ConcurrentQueue<MemberId> asked = [];
         FakeTimeProvider time = new();
         await using HolderRegistry registry = new(new(folder.Path, "boot"), FenceAsync, NullLogger.Instance) { Time = time };
-        Assert.Null(registry.Add(new Holder(member, process, 0, 0, new HolderPolicy(LateHolder.Fence, TimeSpan.FromHours(1)))));
+        DateTimeOffset start = time.GetUtcNow();
+        Assert.Null(registry.Add(new Holder(member, process, 0, 0, new HolderPolicy(LateHolder.Fence, TimeSpan.FromSeconds(9)))));
 
         Assert.True(registry.TryEvict(member, process, user: 0));
 
@@ -33,6 +34,9 @@ public sealed class HolderFencePolicyTests
             "the policy to end");
         Assert.Equal([member, member, member], asked.ToArray());
         Assert.Equal([process.Id], registry.Living(member));
+
+        // To the daemon each of these hours was a pause of its machine, which counts as one second.
+        Assert.True(time.GetUtcNow() - start >= TimeSpan.FromHours(9 + 5 + 5));
 
         Task<bool> FenceAsync(MemberId meant, string reason, CancellationToken cancellation)
         {

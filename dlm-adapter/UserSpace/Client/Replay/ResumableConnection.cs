@@ -162,13 +162,20 @@ internal sealed class ResumableConnection
         TimeSpan window = TimeSpan.FromMilliseconds(Math.Min(_windowMs, int.MaxValue));
         window = _options.ReplayWindow is { } own && own < window ? own : window;
         using CancellationTokenSource deadline = CancellationTokenSource.CreateLinkedTokenSource(_givenUp.Token);
-        deadline.CancelAfter(window);
+        Task<string?> resuming = RetryAsync(ledger, window, deadline.Token);
+        await Task.WhenAny(resuming, RunningTime.DelayAsync(window, TimeProvider.System, deadline.Token)).ConfigureAwait(false);
+        await deadline.CancelAsync().ConfigureAwait(false);
+        return await resuming.ConfigureAwait(false);
+    }
+
+    private async Task<string?> RetryAsync(ReplayLedger ledger, TimeSpan window, CancellationToken deadline)
+    {
         string problem = "lockd did not answer";
         for (TimeSpan pause = FirstPause; !deadline.IsCancellationRequested; pause = pause < LongestPause ? pause * 2 : pause)
         {
             try
             {
-                Refused? refusal = await TryResumeAsync(ledger, deadline.Token).ConfigureAwait(false);
+                Refused? refusal = await TryResumeAsync(ledger, deadline).ConfigureAwait(false);
                 if (refusal is null or { IsFinal: true })
                 {
                     return refusal is null ? null : $"lockd refused the replay: {refusal.Reason}";
@@ -186,7 +193,7 @@ internal sealed class ResumableConnection
                 return "clusterd is stopping";
             }
 
-            await Task.Delay(pause, deadline.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(pause, deadline).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         return $"the session was not resumed within {window.TotalSeconds:0.#} s: {problem}";

@@ -82,6 +82,11 @@ internal sealed partial class NoticeWatch
             await Task.Delay(TickInterval).ConfigureAwait(false);
             lock (_space.Gate)
             {
+                if (_deadlines.Running > 0 && (!_space.IsLeaseHeld || _space.HasSuspect))
+                {
+                    _deadlines.Excuse(_space.Now);
+                }
+
                 _deadlines.Tick(_space.Now, due);
             }
 

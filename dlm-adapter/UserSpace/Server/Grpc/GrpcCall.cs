@@ -1,5 +1,3 @@
-using Cluster.Locks.Hosting;
-
 namespace Cluster.Locks.UserSpace.Server;
 
 /// <summary>A call and the session that it opens, which may outlast it.</summary>
@@ -16,9 +14,6 @@ internal sealed class GrpcCall(GrpcCaller caller, string spaceName, CallLink lin
     public CallLink Link => link;
 
     public LeasedLink? Lease => lease;
-
-    /// <summary>The member whose node's lease bounds <see cref="Lease"/>; set before the client learns of its session.</summary>
-    public LockSpaceHost? Space { get; set; }
 
     /// <summary>Its session's identity, once that is known.</summary>
     public (ulong Member, ulong Scope, ulong Number)? Session { get; set; }

@@ -60,7 +60,7 @@ internal sealed class GrpcCalls(
 
         if (call.Caller.RemoteName is { } name)
         {
-            call.Space = admission.CheckSession(call.SpaceName, welcome);
+            call.Lease!.Space = admission.CheckSession(call.SpaceName, welcome);
             GrpcLog.RemoteSession(logger, welcome.Session, call.SpaceName, name);
         }
 

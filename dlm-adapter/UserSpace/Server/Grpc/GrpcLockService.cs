@@ -122,8 +122,7 @@ internal sealed class GrpcLockService(GrpcCalls calls, Func<HttpContext, GrpcCal
             throw Error(StatusCode.FailedPrecondition, "a client on the Unix socket has no lease; use Renew only by TCP");
         }
 
-        return calls.Find(caller, request.Welcome) is { Lease: { } link, Space: { } space }
-            && link.Renew(space.LeaseDeadline) is { } lease
+        return calls.Find(caller, request.Welcome)?.Lease?.Renew() is { } lease
             ? Task.FromResult(lease)
             : throw Error(StatusCode.NotFound, $"session {request.Welcome.Session} has ended, and its locks are lost");
     }

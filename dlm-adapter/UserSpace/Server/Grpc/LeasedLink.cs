@@ -1,5 +1,6 @@
 using Cluster.Client;
 using Cluster.Consensus;
+using Cluster.Locks.Hosting;
 using Cluster.Locks.Leases;
 using Cluster.Locks.UserSpace.Protocol;
 using Microsoft.Extensions.Logging;
@@ -18,6 +19,7 @@ internal sealed class LeasedLink(IClientLink inner, string client, TimeSpan time
 {
     // Timers count whole milliseconds.
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan ObserveInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly Lock _gate = new();
     private readonly RemoteLease _lease = new(timeout);
@@ -26,12 +28,20 @@ internal sealed class LeasedLink(IClientLink inner, string client, TimeSpan time
 
     public bool IsFaulted => inner.IsFaulted;
 
+    /// <summary>The member whose node's lease bounds this one; set before the client learns of its session.</summary>
+    public LockSpaceHost? Space { get; set; }
+
+    private MonotonicTime NodeDeadline => Space?.LeaseDeadline ?? MonotonicTime.DistantPast;
+
     /// <summary>Null if the session has ended.</summary>
-    public Lease? Renew(MonotonicTime nodeDeadline)
+    public Lease? Renew()
     {
+        MonotonicTime nodeDeadline = NodeDeadline;
         lock (_gate)
         {
-            return _lease.Renew(BootTime.Now, nodeDeadline) is { } length
+            MonotonicTime now = BootTime.Now;
+            _lease.Observe(now, nodeDeadline);
+            return _lease.Renew(now, nodeDeadline) is { } length
                 ? new Lease { ValidMs = (uint)length.TotalMilliseconds, TimeoutMs = (uint)timeout.TotalMilliseconds }
                 : null;
         }
@@ -153,10 +163,12 @@ internal sealed class LeasedLink(IClientLink inner, string client, TimeSpan time
 
     private TimeSpan? UntilStopped()
     {
+        MonotonicTime nodeDeadline = NodeDeadline;
         lock (_gate)
         {
             MonotonicTime now = BootTime.Now;
-            MonotonicTime due = _lease.Advance(now);
+            _lease.Observe(now, nodeDeadline);
+            MonotonicTime due = MonotonicTime.Min(_lease.Advance(now), now + ObserveInterval);
             return _lease.IsStopped ? null : due - now;
         }
     }

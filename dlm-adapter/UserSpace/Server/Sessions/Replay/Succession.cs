@@ -175,7 +175,7 @@ internal sealed class Succession(
 
     private async Task TakeUpAsync(bool areInherited, CancellationToken stop)
     {
-        long forgetAtMs = Environment.TickCount64 + (long)(settings.ReplayWindow + settings.FarewellTimeout).TotalMilliseconds;
+        Task window = RunningTime.DelayAsync(settings.ReplayWindow + settings.FarewellTimeout, TimeProvider.System, stop);
         HashSet<string> reported = [];
         while (!stop.IsCancellationRequested && Left() is { Length: > 0 } all)
         {
@@ -192,7 +192,7 @@ internal sealed class Succession(
                 }
                 else if (await OrphanGuard.TryReleaseAsync(left.Guards, membership, stop).ConfigureAwait(false))
                 {
-                    bool isLate = !isOver && Environment.TickCount64 >= forgetAtMs;
+                    bool isLate = !isOver && window.IsCompletedSuccessfully;
                     if (isLate && areInherited)
                     {
                         _forgotten.Add(left.Space);
