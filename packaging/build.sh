@@ -68,7 +68,7 @@ ln -s ../lib/clusterd/clusterctl "$tree/usr/bin/clusterctl"
 ln -s ../lib/clusterd/clusterd "$tree/usr/sbin/clusterd"
 ln -s ../lib/clusterd/lockd "$tree/usr/sbin/lockd"
 ln -s ../lib/clusterd/cluster-dlmd "$tree/usr/sbin/cluster-dlmd"
-install -t "$tree/usr/lib/clusterd" packaging/kernel/dlm-helper
+install -t "$tree/usr/lib/clusterd" packaging/kernel/dlm-helper packaging/systemd/restart-after-crash
 install -D -m 644 -t "$tree/usr/lib/udev/rules.d" packaging/kernel/*.rules
 packaging/kernel/libcmap.sh "$tree/usr/lib/clusterd/cmap"
 find "$tree/usr/lib/clusterd/cmap" -type f -exec chmod a-x {} +

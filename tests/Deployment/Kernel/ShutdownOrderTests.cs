@@ -40,9 +40,10 @@ public sealed class ShutdownOrderTests
     public async Task A_crash_releases_nothing_and_the_next_stop_does(string unit)
     {
         await using Container machine = await BootAsync();
+        string crashed = await machine.ShowAsync(unit, "InvocationID");
 
         await machine.RunAsync($"systemctl kill --signal=KILL {unit}");
-        await machine.UntilAsync($"systemctl show --property=NRestarts {unit} | grep -x NRestarts=1; "
+        await machine.UntilAsync($"systemctl show --property=InvocationID {unit} | grep -v {crashed}; "
             + $"systemctl is-active {unit}; test -z \"$(systemctl list-jobs --no-legend)\"");
 
         Assert.Equal("", await machine.RunAsync("cat /run/mock/log"));
@@ -105,7 +106,7 @@ public sealed class ShutdownOrderTests
                 mkdir -p /etc/systemd/system/service.d /run/mock
                 cd /etc/systemd/system
                 cp /mnt/packaging/systemd/cluster*.service .
-                cp /mnt/packaging/kernel/dlm-helper /usr/lib/clusterd/
+                cp /mnt/packaging/kernel/dlm-helper /mnt/packaging/systemd/restart-after-crash /usr/lib/clusterd/
                 echo cluster:x:900: >>/etc/group
                 /mnt/tests/Deployment/Kernel/machine.sh /run/mock
                 printf '[Service]\nNotifyAccess=all\nEnvironment=CLUSTER_ROOT=/run/mock PATH=/run/mock/bin:/usr/bin\n' \

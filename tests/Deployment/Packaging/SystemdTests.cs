@@ -82,14 +82,16 @@ public sealed partial class SystemdTests(BuiltPackages packages)
         await machine.WriteAsync("/etc/systemd/system/clusterd.service.d/soon.conf", "[Service]\nWatchdogSec=4s");
         await machine.RunAsync("systemctl daemon-reload; systemctl start clusterd lockd");
         await ServesAsync(machine);
-        await machine.RunAsync("sleep 6");
-        Assert.Equal("0", await machine.ShowAsync("clusterd", "NRestarts"));
+        const string Invocation = "systemctl show --value --property=InvocationID";
+        string daemon = await machine.RunAsync($"{Invocation} clusterd"), lockd = await machine.RunAsync($"{Invocation} lockd");
+        Assert.Equal(daemon, await machine.RunAsync($"sleep 12; {Invocation} clusterd"));
 
         await machine.RunAsync("systemctl kill --kill-who=main --signal=STOP clusterd");
 
-        await machine.UntilAsync("systemctl show --property=NRestarts clusterd | grep -x NRestarts=1");
+        await machine.UntilAsync($"{Invocation} clusterd | grep -v {daemon}");
         await machine.UntilAsync("journalctl --unit=clusterd | grep \"Failed with result 'watchdog'\"");
         await ServesAsync(machine);
+        Assert.Equal(lockd, await machine.RunAsync($"{Invocation} lockd"));
     }
 
     [Fact]
