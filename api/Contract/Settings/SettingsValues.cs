@@ -91,7 +91,7 @@ public sealed record QuorumValues
     /// <summary>What lock managers do without quorum: <c>freeze</c> or <c>stop</c>.</summary>
     public string? NoQuorum { get; init; }
 
-    /// <summary>With <c>stop</c>: how long without quorum until they release everything.</summary>
+    /// <summary>With <c>stop</c>: how long without quorum until they release everything; at least the tolerance.</summary>
     public uint? NoQuorumStopAfterMs { get; init; }
 }
 

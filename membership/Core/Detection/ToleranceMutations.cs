@@ -36,4 +36,10 @@ public enum ToleranceMutations : long
 
     /// <summary>End the wait on an "off" that may stand for a paused machine (breaks L5).</summary>
     EndWaitOnAmbiguousOff = 1L << 18,
+
+    /// <summary>Let a group's deadlines ignore the tolerance, and run while a member's node is suspect (breaks L5).</summary>
+    CountWhileSuspect = 1L << 32,
+
+    /// <summary>End local members for lack of quorum before the tolerance has passed (breaks L5).</summary>
+    StopWithinTolerance = 1L << 33,
 }

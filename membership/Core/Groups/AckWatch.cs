@@ -18,6 +18,15 @@ internal sealed class AckWatch(MemberPenalties penalties, MembershipMutations mu
 
     public void Forget(GroupRecord group) => _waits.Remove(group.Name);
 
+    public void Postpone(GroupRecord group, TimeSpan span)
+    {
+        if (_waits.TryGetValue(group.Name, out Wait? wait))
+        {
+            wait.Since += span;
+            Array.ForEach([.. wait.LastWaited.Keys], member => wait.LastWaited[member] += span);
+        }
+    }
+
     public void Tick(GroupRecord group, MonotonicTime now, long wallClockMs)
     {
         if (!_waits.TryGetValue(group.Name, out Wait? wait) || wait.Generation != group.Generation)
@@ -106,7 +115,7 @@ internal sealed class AckWatch(MemberPenalties penalties, MembershipMutations mu
     {
         public Generation Generation => generation;
 
-        public MonotonicTime Since => since;
+        public MonotonicTime Since { get; set; } = since;
 
         public SortedDictionary<MemberId, MonotonicTime> LastWaited { get; } = [];
 

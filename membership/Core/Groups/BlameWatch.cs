@@ -15,6 +15,15 @@ internal sealed class BlameWatch(MemberPenalties penalties)
 
     public void Forget(GroupRecord group) => _waits.Remove(group.Name);
 
+    public void Postpone(GroupRecord group, TimeSpan span)
+    {
+        if (_waits.TryGetValue(group.Name, out Wait? wait))
+        {
+            wait.Since += span;
+            Array.ForEach([.. wait.HungSince.Keys], member => wait.HungSince[member] += span);
+        }
+    }
+
     public void Tick(GroupRecord group, GroupStall stall, MonotonicTime now, long wallClockMs)
     {
         MemberId blamed = stall.Member.Id;
@@ -73,7 +82,7 @@ internal sealed class BlameWatch(MemberPenalties penalties)
     {
         public MemberId Blamed => blamed;
 
-        public MonotonicTime Since => since;
+        public MonotonicTime Since { get; set; } = since;
 
         public SortedDictionary<MemberId, MonotonicTime> HungSince => hungSince;
 

@@ -8,11 +8,16 @@ namespace Cluster.Membership;
 /// that was stalled, and one that could not commit what the members sent, count from zero (L3). So it does for a group
 /// with a member whose daemon has restarted: that member could neither hear of a generation nor acknowledge it.
 /// </summary>
+/// <remarks>
+/// While a member's node is suspect, the group's deadlines stand still (L5). They do not begin again, or a node that pauses now
+/// and then would keep a hung member in its group for ever.
+/// </remarks>
 internal sealed class GroupSupervisor(
     ClusterState state, LeaseGrantor grantor, MemberPenalties penalties, MembershipMutations mutations)
 {
     private readonly BlameWatch _blame = new(penalties);
     private readonly AckWatch _acks = new(penalties, mutations);
+    private MonotonicTime _tickedAt;
 
     /// <summary>A new term begins, or this process was stalled.</summary>
     public void Reset()
@@ -23,6 +28,9 @@ internal sealed class GroupSupervisor(
 
     public void Tick(MonotonicTime now, long wallClockMs, LogStall? logStall)
     {
+        TimeSpan elapsed = now - _tickedAt;
+        _tickedAt = now;
+
         // Leases go on while commits do not. A penalty proposed then would take effect once the log advances again, right
         // behind the acknowledgements that it missed.
         bool canCommit = logStall is not { CommitsStopped: true };
@@ -51,7 +59,8 @@ internal sealed class GroupSupervisor(
                 stall = null;
             }
 
-            bool isExcused = (stall is not null || group.Phase == GroupPhase.Starting) && state.RestartingIn(group) is not null;
+            bool isHeldUp = stall is not null || group.Phase == GroupPhase.Starting;
+            bool isExcused = isHeldUp && state.RestartingIn(group) is not null;
             if (Mutants.IsOn(state.RestartMutations, RestartMutations.CountDuringRestart))
             {
                 isExcused = false;
@@ -61,6 +70,19 @@ internal sealed class GroupSupervisor(
             {
                 _acks.Forget(group);
                 _blame.Forget(group);
+                continue;
+            }
+
+            bool standsStill = isHeldUp && state.HasSuspect(group);
+            if (Mutants.IsOn(state.ToleranceMutations, ToleranceMutations.CountWhileSuspect))
+            {
+                standsStill = false;
+            }
+
+            if (standsStill)
+            {
+                _acks.Postpone(group, elapsed);
+                _blame.Postpone(group, elapsed);
                 continue;
             }
 
@@ -84,5 +106,6 @@ internal sealed class GroupSupervisor(
     }
 
     /// <summary>On the leader: which members pay for holding up a group, and when; null when none does.</summary>
-    public string? TimeLeft(GroupRecord group, MonotonicTime now) => _blame.TimeLeft(group, now) ?? _acks.TimeLeft(group, now);
+    public string? TimeLeft(GroupRecord group, MonotonicTime now) =>
+        state.HasSuspect(group) ? null : _blame.TimeLeft(group, now) ?? _acks.TimeLeft(group, now);
 }

@@ -16,6 +16,7 @@ public sealed record GroupWait(string Kind, string? Node = null, string Detail =
             + "start or fence the missing nodes, or assemble the cluster without them",
         GroupWaitKinds.Operator => $"an operator: {Node} has not been seen since the cluster started; fence it, or start it",
         GroupWaitKinds.Restart => $"the restart of clusterd on {Node}",
+        GroupWaitKinds.Suspect => $"suspect node {Node} to return or to be declared down",
         GroupWaitKinds.Member => $"a member: {Detail}",
         GroupWaitKinds.EndOfProcess => $"end of {Detail} or fencing of {Node}",
         GroupWaitKinds.Fencing => $"fencing of {Node} ({Detail})",

@@ -30,6 +30,9 @@ public static class GroupWaitKinds
     /// <summary>A member's daemon is restarting in place.</summary>
     public const string Restart = "restart";
 
+    /// <summary>A member's node is suspect. The next generation waits for it, and so do the locks that involve it.</summary>
+    public const string Suspect = "suspect";
+
     /// <summary>A member is hung or cut off.</summary>
     public const string Member = "member";
 

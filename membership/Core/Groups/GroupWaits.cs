@@ -8,6 +8,14 @@ internal static class GroupWaits
     public static List<GroupWait> Of(GroupRecord group, ClusterState state)
     {
         List<GroupWait> reasons = [];
+        foreach (NodeRecord node in state.Nodes)
+        {
+            if (node.IsSuspect && group.Members.Any(each => each.Member.Node == node.Id))
+            {
+                reasons.Add(new(GroupWaitKinds.Suspect, node.Name));
+            }
+        }
+
         if (group.Stall is { Cause: not GroupStallCause.Holder } stall)
         {
             reasons.Add(new(GroupWaitKinds.Member, stall.Member.NodeName, stall.Detail));

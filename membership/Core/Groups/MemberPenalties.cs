@@ -25,11 +25,19 @@ internal sealed class MemberPenalties(
         return isApplied;
     }
 
-    /// <summary>Never so short that a member of a dead node is taken for a late one: its node is declared down first.</summary>
+    /// <summary>
+    /// Never so short that a member of a silent node is taken for a late one: its node returns or is declared down first, also
+    /// where no suspicion can be committed (L5).
+    /// </summary>
     public TimeSpan DeadlineOf(GroupRecord group)
     {
         TimeSpan given = group.AckDeadline ?? settings.Values.Groups.AckDeadline;
-        TimeSpan least = 2 * TimingRules.Detection(settings.Timing);
+        TimeSpan least = settings.Timing.Tolerance + (2 * TimingRules.Detection(settings.Timing));
+        if (Mutants.IsOn(state.ToleranceMutations, ToleranceMutations.CountWhileSuspect))
+        {
+            least -= settings.Timing.Tolerance;
+        }
+
         if (least < s_minWithReports && group.Members.Any(member => member.Health is not null))
         {
             least = s_minWithReports;

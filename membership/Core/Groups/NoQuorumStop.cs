@@ -8,7 +8,7 @@ namespace Cluster.Membership;
 /// Ends local stays in groups when this node has known of no quorum for so long as the settings say. Until then, and with <see cref="NoQuorumPolicy.Freeze"/>
 /// for ever, lock managers keep what they hold and grant nothing. A process that was stalled counts anew: it could not hear the quorum that there may be (L3).
 /// </summary>
-internal sealed class NoQuorumStop(SettingsInForce settings, MembershipMutations mutations)
+internal sealed class NoQuorumStop(SettingsInForce settings, MembershipOptions options)
 {
     private MonotonicTime? _since;
 
@@ -19,7 +19,7 @@ internal sealed class NoQuorumStop(SettingsInForce settings, MembershipMutations
 
     public void Tick(MonotonicTime now, bool isMember, bool knowsOfQuorum, NodeEffects effects)
     {
-        if (Mutants.IsOn(mutations, MembershipMutations.IgnoreNoQuorum))
+        if (Mutants.IsOn(options.Mutations, MembershipMutations.IgnoreNoQuorum))
         {
             knowsOfQuorum = true;
         }
@@ -33,12 +33,21 @@ internal sealed class NoQuorumStop(SettingsInForce settings, MembershipMutations
 
         _since ??= now;
         QuorumPolicy policy = settings.Values.Quorum;
-        if (policy.NoQuorum == NoQuorumPolicy.Stop && !IsStopped && now - _since.Value > policy.NoQuorumStopAfter)
+
+        // Maintenance does not extend this: a node that is cut off would never learn of its end.
+        TimeSpan limit = new(Math.Max(policy.NoQuorumStopAfter.Ticks, settings.Timing.Tolerance.Ticks));
+        if (Mutants.IsOn(options.ToleranceMutations, ToleranceMutations.StopWithinTolerance))
+        {
+            limit = policy.NoQuorumStopAfter;
+        }
+
+        if (policy.NoQuorum == NoQuorumPolicy.Stop && !IsStopped && now - _since.Value > limit)
         {
             IsStopped = true;
             effects.StaysEnded = string.Create(
                 CultureInfo.InvariantCulture,
-                $"this node has had no quorum for {policy.NoQuorumStopAfter.TotalSeconds:0.#} s; release everything, and join again when quorum is back");
+                $"this node has had no quorum for {limit.TotalSeconds:0.#} s; ")
+                + "release everything, and join again when quorum is back";
         }
     }
 }

@@ -133,7 +133,7 @@ public sealed partial class ClusterNode
         _drills = new DrillSteward(options.Self, _settings, State, duties, _contacts, _grantor);
         _stalls = new LogStallWatch(options.Self, _settings, State, duties, options.Mutations);
         _compactor = new Compactor(options.Compaction, options.Nonce, State, duties);
-        _stop = new NoQuorumStop(_settings, options.Mutations);
+        _stop = new NoQuorumStop(_settings, options);
         _timekeeper = new Timekeeper(options.StoredTiming ?? StoredTiming.Configured(options.Timing), State, _settings, duties, now);
         _lastSeen = now;
 
@@ -295,7 +295,13 @@ public sealed partial class ClusterNode
 
     /// <summary>Whether a request may be brought to the leader now; until then it waits here.</summary>
     private bool MayGo(Command command) =>
-        IsUnfencedFor(command) && !_rules.HoldsBack(command, hadLease: LeaseDeadline != MonotonicTime.DistantPast);
+        IsUnfencedFor(command)
+        && !AwaitsSuspect(command.GroupJoin)
+        && !_rules.HoldsBack(command, hadLease: LeaseDeadline != MonotonicTime.DistantPast);
+
+    /// <summary>A kernel grants nothing in a stopped group, so a new mount does not stop one that can't start again.</summary>
+    private bool AwaitsSuspect(GroupJoin? join) =>
+        join is { Adopts: false } && State.FindGroup(join.Group) is { IsKernelHeld: true } group && State.HasSuspect(group);
 
     /// <summary>A group is joined only once the devices that cut this node off have unfenced it.</summary>
     private bool IsUnfencedFor(Command command)

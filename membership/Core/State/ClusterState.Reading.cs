@@ -159,6 +159,9 @@ public sealed partial class ClusterState
     /// <inheritdoc cref="GroupTable.RestartingIn"/>
     internal NodeRecord? RestartingIn(GroupRecord group) => _groups.RestartingIn(group);
 
+    /// <inheritdoc cref="GroupTable.HasSuspect"/>
+    internal bool HasSuspect(GroupRecord group) => _groups.HasSuspect(group);
+
     /// <inheritdoc cref="FeatureGate.CanReach"/>
     internal bool CanReach(uint level) => _features.CanReach(level);
 

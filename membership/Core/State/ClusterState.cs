@@ -96,7 +96,7 @@ public sealed partial class ClusterState
             _context, _nodes, _ledger, _groups, _features, _watchdogs, lifecycle, _unfencing, _succession, disproof);
         _nodeDepartures = new NodeDepartures(
             _context, _nodes, _ledger, _groups, _quorum, _generations, lifecycle, _nodeJoins, _fenceRequests);
-        _suspicions = new NodeSuspicions(_context, _nodes);
+        _suspicions = new NodeSuspicions(_context, _nodes, _generations);
         _nodeList = new NodeListChanges(_context, _settings, _tokens, _nodes, _voters, _ledger, _devices.Trust, _groups);
         _restarts = new NodeRestarts(
             _context, _settings, _nodes, _voters, _assembly, _ledger, _groups, _features, _quorum, _attempts, _succession);

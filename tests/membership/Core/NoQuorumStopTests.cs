@@ -88,9 +88,25 @@ public sealed class NoQuorumStopTests
         Assert.Empty(driver.StaysEnded);
     }
 
-    private static NodeDriver Follower(NoQuorumPolicy policy)
+    [Theory]
+    [InlineData(ToleranceMutations.None, 0)]
+    [InlineData(ToleranceMutations.StopWithinTolerance, 1)]
+    public void Nothing_is_ended_within_the_tolerance(ToleranceMutations mutant, int ended)
     {
-        NodeDriver driver = new(leads: false, quorum: new QuorumPolicy { NoQuorum = policy, NoQuorumStopAfter = s_after });
+        NodeDriver driver = Follower(NoQuorumPolicy.Stop, new() { Tolerance = TimeSpan.FromSeconds(30) }, mutant);
+        driver.Log.Follow(NodeId.None);
+
+        driver.Run(driver.Timing.Tolerance);
+        Assert.Equal(ended, driver.StaysEnded.Count);
+        driver.Run(2 * driver.Timing.Lease);
+
+        Assert.Single(driver.StaysEnded);
+    }
+
+    private static NodeDriver Follower(NoQuorumPolicy policy, MembershipTiming? timing = null, ToleranceMutations mutant = 0)
+    {
+        QuorumPolicy quorum = new() { NoQuorum = policy, NoQuorumStopAfter = s_after };
+        NodeDriver driver = new(timing, leads: false, quorum: quorum, mutations: mutant);
         driver.Log.Follow(new NodeId(2));
         driver.Run(TimeSpan.FromMilliseconds(20));
         driver.Commit(Command.Parser.ParseFrom(driver.Forwarded.Last().Data.Span));

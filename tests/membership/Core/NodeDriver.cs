@@ -18,7 +18,8 @@ internal sealed class NodeDriver
         IReadOnlyList<NodeId>? arbiters = null,
         TimeSpan selfFencing = default,
         bool canBeFenced = false,
-        long startedAtUnixMs = 0)
+        long startedAtUnixMs = 0,
+        ToleranceMutations mutations = default)
     {
         prepare?.Invoke(Log);
         Timing = timing ?? new MembershipTiming { StartupGrace = TimeSpan.Zero };
@@ -29,6 +30,7 @@ internal sealed class NodeDriver
                 Name = self > 3 ? $"n{self}" : "",
                 Nodes = [new(new(1), "n1"), new(new(2), "n2"), new(new(3), "n3")],
                 Nonce = 42,
+                ToleranceMutations = mutations,
                 BootId = "boot-1",
                 SelfFencing = selfFencing,
                 FeatureLevel = selfFencing > TimeSpan.Zero ? FeatureLevels.Fencing : FeatureLevels.Understood,

@@ -138,9 +138,19 @@ internal sealed class GroupGenerations(StateContext context, GroupTable groups)
         context.Emit(new ClusterEvent { GroupStop = stop });
     }
 
+    /// <summary>A suspect node has returned.</summary>
+    public void StartWaiting()
+    {
+        foreach (GroupRecord group in groups.All)
+        {
+            TryStart(group);
+        }
+    }
+
     public void TryStart(GroupRecord group)
     {
-        if (group.Phase != GroupPhase.Stopped)
+        // A recovery would wait for the suspect node and grant nothing, whereas a stopped group serves its last generation.
+        if (group.Phase != GroupPhase.Stopped || (group.Generation != Generation.Zero && groups.HasSuspect(group)))
         {
             return;
         }

@@ -86,18 +86,10 @@ internal sealed class GroupTable(StateContext context, NodeTable nodes)
         All.Any(group => group.IsKernelHeld && group.Members.Any(each => each.Member.Incarnation == node.Incarnation));
 
     /// <summary>The first node with a member of a group whose daemon is restarting; null if there is none.</summary>
-    public NodeRecord? RestartingIn(GroupRecord group)
-    {
-        foreach (GroupMemberRecord record in group.MemberMap.Values)
-        {
-            if (nodes.Find(record.Member.Node) is { IsRestarting: true } node)
-            {
-                return node;
-            }
-        }
+    public NodeRecord? RestartingIn(GroupRecord group) => FindNodeIn(group, static node => node.IsRestarting);
 
-        return null;
-    }
+    /// <summary>Whether a member of the group is on a suspect node.</summary>
+    public bool HasSuspect(GroupRecord group) => FindNodeIn(group, static node => node.IsSuspect) is not null;
 
     /// <summary>
     /// A group of a name that the state does not know. It may have been there before the cluster was recovered or restored, so
@@ -139,5 +131,18 @@ internal sealed class GroupTable(StateContext context, NodeTable nodes)
         {
             _groups.Add(group.Name, SavedForms.ToGroup(group));
         }
+    }
+
+    private NodeRecord? FindNodeIn(GroupRecord group, Predicate<NodeRecord> fits)
+    {
+        foreach (GroupMemberRecord record in group.MemberMap.Values)
+        {
+            if (nodes.Find(record.Member.Node) is { } node && fits(node))
+            {
+                return node;
+            }
+        }
+
+        return null;
     }
 }

@@ -4,7 +4,7 @@ using Cluster.Membership.Protocol;
 namespace Cluster.Membership;
 
 /// <summary>Begins and ends suspicions, and keeps near misses. A suspect node stays up, and no group stops.</summary>
-internal sealed class NodeSuspicions(StateContext context, NodeTable nodes)
+internal sealed class NodeSuspicions(StateContext context, NodeTable nodes, GroupGenerations generations)
 {
     /// <summary>How many near misses are kept for a node.</summary>
     public const int MaxNearMisses = 16;
@@ -70,6 +70,7 @@ internal sealed class NodeSuspicions(StateContext context, NodeTable nodes)
                     NearMiss = miss,
                 },
             });
+            generations.StartWaiting();
         }
 
         return context.Accepted();
