@@ -51,13 +51,13 @@ public sealed class FileSystemPageTests(SharedServers servers)
 
     private static string OnDisk(string text, string disk) => text.With("/dev/sdb", ServerFiles.SharedDiskPrefix + disk);
 
-    private static string[] Lines(int block, string disk) => OnDisk(ManualPage.Commands(Page)[block], disk).Split('\n');
+    internal static string[] Lines(int block, string disk) => OnDisk(ManualPage.Commands(Page)[block], disk).Split('\n');
 
-    private static Task<string[]> OnBothAsync(ServerCluster cluster, string commands) =>
+    internal static Task<string[]> OnBothAsync(ServerCluster cluster, string commands) =>
         Task.WhenAll(cluster.N1.RunAsync(commands), cluster.N2.RunAsync(commands));
 
     /// <summary>Takes the lines that install, format and mount.</summary>
-    private static async Task MountAsync(ServerCluster cluster, string[] lines)
+    internal static async Task MountAsync(ServerCluster cluster, string[] lines)
     {
         await OnBothAsync(cluster, ManualPage.Commands(Page)[0] + lines[0]);
         await cluster.N1.RunAsync(lines[1], answer: "y");
@@ -68,6 +68,6 @@ public sealed class FileSystemPageTests(SharedServers servers)
     }
 
     /// <summary>A stop of the unit takes the node out of all lock spaces.</summary>
-    private static async Task StopAsync(ServerCluster cluster) =>
+    internal static async Task StopAsync(ServerCluster cluster) =>
         Assert.All(await OnBothAsync(cluster, "systemctl disable --now cluster-dlmd; ls /sys/kernel/dlm"), Assert.Empty);
 }
