@@ -6,6 +6,9 @@ public sealed record LinkOptions
     /// <summary>Who this end is.</summary>
     public required LinkIdentity Identity { get; init; }
 
+    /// <summary>Resolves the host names of endpoints.</summary>
+    public NameCache Names { get; init; } = NameCache.Shared;
+
     /// <summary>The greatest frame, in bytes; the same on all ends.</summary>
     public int MaxFrameBytes { get; init; } = 16 * 1024 * 1024;
 
@@ -39,7 +42,7 @@ public sealed record LinkOptions
     /// </summary>
     public TimeSpan MinBackoff { get; init; } = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>The longest pause between attempts.</summary>
+    /// <summary>The longest pause between attempts. For a minute after a loss, the network is tried every 100 ms.</summary>
     public TimeSpan MaxBackoff { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>The most connections of a listener whose hello is still to come; more are closed at once.</summary>

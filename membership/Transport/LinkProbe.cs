@@ -17,8 +17,7 @@ public static class LinkProbe
     public static async Task<ulong> SessionAtAsync(
         LinkIdentity identity, uint remote, EndPoint endPoint, CancellationToken cancellation)
     {
-        using Socket socket = LinkSocket.For(endPoint);
-        await socket.ConnectAsync(endPoint, cancellation).ConfigureAwait(false);
+        using Socket socket = await new Dialer(endPoint, NameCache.Shared).ConnectAsync(cancellation).ConfigureAwait(false);
         using var stream = new NetworkStream(socket);
         var hello = new LinkHello(identity, remote, LinkPriority.Bulk) { Kind = HelloKind.Probe };
         return await hello.SendAsync(new FrameConnection(stream, LinkHello.MaxBytes), cancellation).ConfigureAwait(false);

@@ -8,9 +8,12 @@ namespace Cluster.Transport;
 internal static class LinkSocket
 {
     private const int TcpInfo = 11;
-    private const int TcpInfoBytes = 60;
+    private const int TcpInfoBytes = 148;
+    private const int RetransmitsOffset = 2;
+    private const int ProbesOffset = 3;
     private const int UnackedOffset = 24;
     private const int LastAckOffset = 56;
+    private const int NotSentOffset = 144;
     private const int TcpQuickAck = 12;
     private const int TcpUserTimeout = 18;
 
@@ -24,7 +27,7 @@ internal static class LinkSocket
     };
 
     /// <summary>Closes both, whatever an upgraded stream has to say about someone who is gone.</summary>
-    public static async ValueTask CloseAsync(Stream? stream, Socket socket)
+    public static async ValueTask CloseAsync(Stream? stream, Socket? socket)
     {
         try
         {
@@ -39,7 +42,7 @@ internal static class LinkSocket
         }
         finally
         {
-            socket.Dispose();
+            socket?.Dispose();
         }
     }
 
@@ -82,22 +85,21 @@ internal static class LinkSocket
     public static TimeSpan? Unacknowledged(Socket socket)
     {
         Span<byte> info = stackalloc byte[TcpInfoBytes];
-        try
-        {
-            if (!OperatingSystem.IsLinux()
-                || socket.ProtocolType != ProtocolType.Tcp
-                || socket.GetRawSocketOption((int)SocketOptionLevel.Tcp, TcpInfo, info) < TcpInfoBytes
-                || MemoryMarshal.Read<uint>(info[UnackedOffset..]) == 0)
-            {
-                return null;
-            }
-        }
-        catch (Exception e) when (e is SocketException or ObjectDisposedException)
-        {
-            return null;
-        }
+        return TryReadInfo(socket, info) && MemoryMarshal.Read<uint>(info[UnackedOffset..]) != 0
+            ? TimeSpan.FromMilliseconds(MemoryMarshal.Read<uint>(info[LastAckOffset..]))
+            : null;
+    }
 
-        return TimeSpan.FromMilliseconds(MemoryMarshal.Read<uint>(info[LastAckOffset..]));
+    /// <summary>
+    /// Whether the kernel holds data that is not acknowledged, and whether it has timed out on it twice in a row. Data that could
+    /// not leave at all, for lack of a route, shows as unanswered probes.
+    /// </summary>
+    public static (bool HasData, bool IsBackingOff) SendState(Socket socket)
+    {
+        Span<byte> info = stackalloc byte[TcpInfoBytes];
+        bool hasData = TryReadInfo(socket, info)
+            && (MemoryMarshal.Read<uint>(info[UnackedOffset..]) | MemoryMarshal.Read<uint>(info[NotSentOffset..])) != 0;
+        return (hasData, hasData && Math.Max(info[RetransmitsOffset], info[ProbesOffset]) >= 2);
     }
 
     /// <summary>Ends both directions: a read under way returns. The socket is still to be closed.</summary>
@@ -110,6 +112,21 @@ internal static class LinkSocket
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
             // It is over already.
+        }
+    }
+
+    // Fields that the kernel does not have stay 0.
+    private static bool TryReadInfo(Socket socket, Span<byte> info)
+    {
+        try
+        {
+            return OperatingSystem.IsLinux()
+                && socket.ProtocolType == ProtocolType.Tcp
+                && socket.GetRawSocketOption((int)SocketOptionLevel.Tcp, TcpInfo, info) > LastAckOffset;
+        }
+        catch (Exception e) when (e is SocketException or ObjectDisposedException)
+        {
+            return false;
         }
     }
 }

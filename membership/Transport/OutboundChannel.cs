@@ -17,10 +17,13 @@ internal sealed class OutboundChannel : IAsyncDisposable
     private readonly LinkPriority _priority;
     private readonly Action<LinkStatus>? _changed;
     private readonly SendQueue _queue;
+    private readonly Dialer _dialer;
+    private readonly RetransmitWatch _retransmits;
     private readonly CancellationTokenSource _disposal = new();
     private readonly Task _loop;
     private FrameSender? _sender;
     private Socket? _socket;
+    private Socket? _replacement;
     private IPEndPoint? _remoteEndPoint;
     private IPEndPoint? _localEndPoint;
     private ulong _remoteSession;
@@ -38,6 +41,8 @@ internal sealed class OutboundChannel : IAsyncDisposable
         _priority = priority;
         _changed = changed;
         _queue = new SendQueue(options);
+        _dialer = new Dialer(endPoint, options.Names);
+        _retransmits = new RetransmitWatch(_dialer, _queue, options.ConnectTimeout);
         _loop = Task.Run(RunAsync);
     }
 
@@ -83,6 +88,7 @@ internal sealed class OutboundChannel : IAsyncDisposable
         }
 
         bool added = _queue.Add(frame, out bool overflowed);
+        _retransmits.Arm();
         if (overflowed)
         {
             // A queue may also fill up while the connection works. Only one that stands still is given up, or a burst
@@ -114,6 +120,7 @@ internal sealed class OutboundChannel : IAsyncDisposable
 
         await _disposal.CancelAsync().ConfigureAwait(false);
         await _loop.ConfigureAwait(false);
+        _replacement?.Dispose();
         _disposal.Dispose();
     }
 
@@ -124,9 +131,14 @@ internal sealed class OutboundChannel : IAsyncDisposable
         while (!disposal.IsCancellationRequested)
         {
             long acceptedAt = long.MaxValue;
+            TimeSpan pause = TimeSpan.Zero;
             try
             {
-                await _queue.WaitAsync(disposal).ConfigureAwait(false);
+                if (_replacement is null)
+                {
+                    await _queue.WaitAsync(disposal).ConfigureAwait(false);
+                }
+
                 FrameConnection connection = await ConnectAsync(disposal).ConfigureAwait(false);
                 acceptedAt = Environment.TickCount64;
                 await SendAsync(connection, disposal).ConfigureAwait(false);
@@ -140,32 +152,32 @@ internal sealed class OutboundChannel : IAsyncDisposable
                 // A connection that was accepted but did not last is a failure like any other.
                 bool lasted = Environment.TickCount64 - acceptedAt > _options.MaxBackoff.TotalMilliseconds;
                 failures = lasted ? 1 : e is LinkRefusedException ? MostFailures : Math.Min(failures + 1, MostFailures);
+                pause = PauseAfter(e, Backoff(_options, failures));
                 Volatile.Write(ref _lastError, Explain(e));
                 Volatile.Write(ref _failure, LinkFailure.Of(e));
                 Report();
             }
 
-            try
-            {
-                await Task.Delay(Backoff(_options, failures), disposal).ConfigureAwait(false);
-            }
-            catch (OperationCanceledException)
-            {
-                return;
-            }
+            await Task.Delay(pause, disposal).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
+
+    // Backing off spares a peer that rejects or drops connections. One that is not reached has no work with them.
+    private TimeSpan PauseAfter(Exception failure, TimeSpan backoff) =>
+        _replacement is not null || (_dialer.IsEager && failure is TimeoutException) ? TimeSpan.Zero
+        : _dialer.IsEager && failure is SocketException && backoff > Dialer.Interval ? Dialer.Interval
+        : backoff;
 
     private async Task<FrameConnection> ConnectAsync(CancellationToken disposal)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(disposal);
         deadline.CancelAfter(_options.ConnectTimeout);
-        Socket socket = LinkSocket.For(_endPoint);
+        Socket? socket = Interlocked.Exchange(ref _replacement, null);
         Stream? stream = null;
         (string step, TimeSpan limit) = ("connecting", _options.ConnectTimeout);
         try
         {
-            await socket.ConnectAsync(_endPoint, deadline.Token).ConfigureAwait(false);
+            socket ??= await _dialer.ConnectAsync(deadline.Token).ConfigureAwait(false);
             limit = _options.GreetingTimeout;
             deadline.CancelAfter(limit);
             LinkSocket.Configure(socket, _options);
@@ -221,6 +233,7 @@ internal sealed class OutboundChannel : IAsyncDisposable
         Volatile.Write(ref _failure, null);
         Report();
         Task watch = WatchAsync(connection, life);
+        Task<Socket?> replacement = _retransmits.RunAsync(_socket!, life);
         try
         {
             while (true)
@@ -243,6 +256,8 @@ internal sealed class OutboundChannel : IAsyncDisposable
             Volatile.Write(ref _sender, null);
             life.End("closed by this end");
             await watch.ConfigureAwait(false);
+            _replacement = await replacement.ConfigureAwait(false);
+            _dialer.ConnectionLost();
             await life.Ended.ConfigureAwait(false);
             await sender.CloseAsync().ConfigureAwait(false);
         }

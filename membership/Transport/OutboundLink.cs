@@ -13,6 +13,7 @@ public sealed class OutboundLink : IAsyncDisposable
     private readonly LinkOptions _options;
     private readonly OutboundChannel _bulk;
     private readonly OutboundChannel _urgent;
+    private readonly IDisposable? _name;
 
     /// <summary>Makes a link; nothing is connected before the first frame.</summary>
     /// <param name="options">Settings.</param>
@@ -26,6 +27,7 @@ public sealed class OutboundLink : IAsyncDisposable
         ArgumentOutOfRangeException.ThrowIfZero(remote);
         _options = options;
         Remote = remote;
+        _name = endPoint is DnsEndPoint name ? options.Names.Keep(() => [name.Host]) : null;
         _bulk = new OutboundChannel(options, remote, endPoint, LinkPriority.Bulk, changed);
         _urgent = new OutboundChannel(options, remote, endPoint, LinkPriority.Urgent, changed);
     }
@@ -88,6 +90,7 @@ public sealed class OutboundLink : IAsyncDisposable
     /// <summary>Closes both connections; what waits is dropped.</summary>
     public async ValueTask DisposeAsync()
     {
+        _name?.Dispose();
         await _bulk.DisposeAsync().ConfigureAwait(false);
         await _urgent.DisposeAsync().ConfigureAwait(false);
     }

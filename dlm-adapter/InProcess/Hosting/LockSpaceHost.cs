@@ -129,6 +129,7 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
         LockSpaceHost? host = null;
         string endpoint = options.Advertise ?? NodeAddresses.ToAdvertise(network.EndPoint, membership.Current);
         network.Attach(options.Link, endpoint);
+        await NodeAddresses.WarmAsync(membership, network, endpoint, cancellation).ConfigureAwait(false);
         GroupJoinOptions join = new(options.Name, endpoint, options.RequiredEvidence)
         {
             Kind = options.Kind,

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.InteropServices;
 
 namespace Cluster.Transport.Tests;
 
@@ -9,6 +10,10 @@ namespace Cluster.Transport.Tests;
 /// </summary>
 internal sealed class Relay : IAsyncDisposable
 {
+    private const int SolSocket = 1;
+    private const int AttachFilter = 26;
+    private const int DetachFilter = 27;
+
     private readonly EndPoint _to;
     private readonly Socket _listening = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
     private readonly CancellationTokenSource _end = new();
@@ -33,6 +38,26 @@ internal sealed class Relay : IAsyncDisposable
             _pairs.ForEach(pair => pair.Listener.Dispose());
         }
     }
+
+    /// <summary>Has the kernel drop the dialer's packets, by a socket filter of one instruction: return 0 (socket(7)).</summary>
+    public void DropPackets()
+    {
+        long[] code = GC.AllocateArray<long>(1, pinned: true);
+        code[0] = 0x06;
+        long[] program = [code.Length, Marshal.UnsafeAddrOfPinnedArrayElement(code, 0)];
+        lock (_gate)
+        {
+            foreach (Socket socket in _pairs.Select(pair => pair.Dialer).Append(_listening))
+            {
+                socket.SetRawSocketOption(SolSocket, AttachFilter, MemoryMarshal.AsBytes(program.AsSpan()));
+            }
+        }
+
+        GC.KeepAlive(code);
+    }
+
+    /// <summary>Lets new connections through again. The old ones stay silent, as in an endless back-off.</summary>
+    public void AcceptAgain() => _listening.SetRawSocketOption(SolSocket, DetachFilter, new byte[sizeof(int)]);
 
     public async ValueTask DisposeAsync()
     {

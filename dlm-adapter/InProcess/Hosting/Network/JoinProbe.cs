@@ -55,10 +55,8 @@ internal sealed record JoinProbe(LinkAddress Joiner, ulong Session)
         try
         {
             EndPoint endPoint = Joiner.ToEndPoint();
-
-            // Not every name lookup can be cancelled.
             ulong session = await LinkProbe.SessionAtAsync(self, Joiner.Node.Value, endPoint, deadline.Token)
-                .WaitAsync(deadline.Token).ConfigureAwait(false);
+                .ConfigureAwait(false);
             return session == Session ? null : "another lock manager answers there";
         }
         catch (OperationCanceledException)

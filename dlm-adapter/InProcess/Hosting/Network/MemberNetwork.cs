@@ -46,6 +46,7 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
     private readonly Lock _gate = new();
     private readonly Dictionary<LinkAddress, SharedLink> _links = [];
     private readonly List<Task> _closing = [];
+    private IDisposable? _names;
     private long _refused;
     private long _ownScope;
     private bool _disposed;
@@ -124,6 +125,10 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
         Inbox = link?.Open(new LinkAddress(new NodeId(Identity.Node), endpoint));
     }
 
+    /// <summary>Keeps these host names resolved from now on.</summary>
+    public void KeepNames(Func<IEnumerable<string>> hosts) =>
+        Interlocked.Exchange(ref _names, _options.Names.Keep(hosts))?.Dispose();
+
     /// <summary>Gives a member of this process its way to the others. Frames for it are dropped until then.</summary>
     public MemberPort Open(MemberId self, IMemberPortReceiver receiver)
     {
@@ -151,6 +156,7 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
     public async ValueTask DisposeAsync()
     {
         Inbox?.Close();
+        _names?.Dispose();
         List<Task> closing;
         lock (_gate)
         {

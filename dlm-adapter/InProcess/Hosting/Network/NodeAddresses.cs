@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Cluster.Client;
+using Cluster.Transport;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Locks.Hosting;
@@ -8,7 +9,11 @@ namespace Cluster.Locks.Hosting;
 /// <summary>Derives a lock manager's address from its node's peer addresses, which the other nodes are known to reach.</summary>
 internal static partial class NodeAddresses
 {
-    private static readonly TimeSpan s_lookupTimeout = TimeSpan.FromSeconds(5);
+    // glibc waits 5 s for each silent name server, and asks up to three.
+    private static readonly TimeSpan s_lookupTimeout = TimeSpan.FromSeconds(15);
+
+    // Short, because the clients of a restarted lockd wait for its join. The lookups go on.
+    private static readonly TimeSpan s_warmTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>The default: the first of the node's addresses that this process can bind, else loopback.</summary>
     public static async Task<IPAddress> ToListenAtAsync(
@@ -59,6 +64,25 @@ internal static partial class NodeAddresses
         return new IPEndPoint(IPAddress.Loopback, listener.Port).ToString();
     }
 
+    /// <summary>
+    /// Where lock managers advertise names, resolves those of all nodes before the join and keeps them fresh. Otherwise the first
+    /// lookups would hold up the group's recovery, and the probe of a later joiner.
+    /// </summary>
+    public static Task WarmAsync(IMembershipClient membership, MemberNetwork network, string own, CancellationToken cancellation)
+    {
+        if (network.Inbox is not null || LinkAddress.TryParse(own) is not DnsEndPoint)
+        {
+            return Task.CompletedTask;
+        }
+
+        network.KeepNames(() => Names().Select(name => name.Host));
+        Task resolved = Task.WhenAll(Names().Select(name => ResolveAsync(name, cancellation)));
+        return Task.WhenAny(resolved, Task.Delay(s_warmTimeout, cancellation));
+
+        IEnumerable<DnsEndPoint> Names() =>
+            membership.Current.Nodes.SelectMany(node => node.Addresses).Select(LinkAddress.TryParse).OfType<DnsEndPoint>();
+    }
+
     private static IEnumerable<EndPoint> Own(MembershipSnapshot cluster) =>
         (cluster.Find(cluster.Self)?.Addresses ?? [])
             .Select(LinkAddress.TryParse)
@@ -76,7 +100,7 @@ internal static partial class NodeAddresses
 
         try
         {
-            return await Dns.GetHostAddressesAsync(((DnsEndPoint)endPoint).Host, cancellation)
+            return await NameCache.Shared.ResolveAsync(((DnsEndPoint)endPoint).Host, cancellation)
                 .WaitAsync(s_lookupTimeout, cancellation).ConfigureAwait(false);
         }
         catch (Exception e) when (e is SocketException or TimeoutException or ArgumentException)

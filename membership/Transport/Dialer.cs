@@ -1,0 +1,141 @@
+using System.Net;
+using System.Net.Sockets;
+
+namespace Cluster.Transport;
+
+/// <summary>
+/// Makes connections to one endpoint. The kernel repeats a lost SYN only after a second, so further attempts run beside the
+/// first: one to each address of a name, and while the dialer is eager a new one every <see cref="Interval"/>.
+/// </summary>
+internal sealed class Dialer(EndPoint endPoint, NameCache names)
+{
+    /// <summary>Between attempts, and so about how long it takes to notice that a network is back.</summary>
+    public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
+
+    private const long EagerMs = 60_000;
+
+    // Bounds the packets and descriptors of a process that has lost hundreds of peers at once.
+    private const int MaxEagerDials = 128;
+
+    private static int s_eagerDials;
+
+    private long _eagerUntilMs = Environment.TickCount64 + EagerMs;
+
+    /// <summary>True for a minute after the start or the loss of a connection, while the peer may still be a member.</summary>
+    public bool IsEager => Environment.TickCount64 < _eagerUntilMs;
+
+    public void ConnectionLost() => _eagerUntilMs = Environment.TickCount64 + EagerMs;
+
+    /// <exception cref="SocketException">The name has no address yet, or every address has failed.</exception>
+    public async Task<Socket> ConnectAsync(CancellationToken deadline)
+    {
+        if (endPoint is DnsEndPoint name)
+        {
+            try
+            {
+                await names.ResolveAsync(name.Host, deadline).ConfigureAwait(false);
+            }
+            catch (OperationCanceledException)
+            {
+                throw new SocketException((int)SocketError.TryAgain);
+            }
+        }
+
+        List<Attempt> attempts = [];
+        int eager = IsEager ? 1 : 0;
+        try
+        {
+            bool repeats = Interlocked.Add(ref s_eagerDials, eager) <= MaxEagerDials && eager > 0;
+            return await RaceAsync(attempts, repeats, deadline).ConfigureAwait(false);
+        }
+        finally
+        {
+            Interlocked.Add(ref s_eagerDials, -eager);
+            attempts.ForEach(attempt => attempt.Dispose());
+        }
+    }
+
+    private async Task<Socket> RaceAsync(List<Attempt> attempts, bool repeats, CancellationToken deadline)
+    {
+        HashSet<EndPoint> tried = [];
+        Task due = Task.CompletedTask;
+        Attempt? repeated = null;
+        SocketException? failure = null;
+        for (int turn = 0; ;)
+        {
+            deadline.ThrowIfCancellationRequested();
+            if (due.IsCompleted || attempts.Count == 0)
+            {
+                // Read each time: a lookup may have ended meanwhile.
+                if (Array.Find(Targets(), tried.Add) is { } untried)
+                {
+                    attempts.Add(new Attempt(untried, deadline));
+                }
+                else if (attempts.Count == 0)
+                {
+                    throw failure ?? new SocketException((int)SocketError.HostNotFound);
+                }
+                else if (repeats)
+                {
+                    // The first attempts stay, for a round trip that is longer than the interval.
+                    EndPoint target = attempts[turn++ % attempts.Count].Target;
+                    repeated?.Dispose();
+                    attempts.RemoveAll(attempt => attempt == repeated);
+                    attempts.Add(repeated = new Attempt(target, deadline));
+                }
+
+                due = Task.Delay(Interval, deadline);
+            }
+
+            await Task.WhenAny([due, .. attempts.Select(attempt => attempt.Failure)]).ConfigureAwait(false);
+            while (attempts.Find(attempt => attempt.Failure.IsCompleted) is { } ended)
+            {
+                failure = await ended.Failure.ConfigureAwait(false);
+                if (failure is null)
+                {
+                    attempts.Remove(ended);
+                    return ended.Socket!;
+                }
+
+                attempts.FindAll(attempt => attempt.Target == ended.Target).ForEach(attempt => attempt.Dispose());
+                attempts.RemoveAll(attempt => attempt.Target == ended.Target);
+            }
+        }
+    }
+
+    private EndPoint[] Targets() => endPoint is not DnsEndPoint name ? [endPoint]
+        : IPAddress.TryParse(name.Host, out IPAddress? literal) ? [new IPEndPoint(literal, name.Port)]
+        : [.. names.Known(name.Host).Select(address => new IPEndPoint(address, name.Port))];
+
+    private sealed class Attempt : IDisposable
+    {
+        public Attempt(EndPoint target, CancellationToken deadline)
+        {
+            Target = target;
+            Failure = ConnectAsync(deadline);
+        }
+
+        public EndPoint Target { get; }
+
+        public Socket? Socket { get; private set; }
+
+        /// <summary>Gives null once it is connected.</summary>
+        public Task<SocketException?> Failure { get; }
+
+        public void Dispose() => Socket?.Dispose();
+
+        private async Task<SocketException?> ConnectAsync(CancellationToken deadline)
+        {
+            try
+            {
+                Socket = LinkSocket.For(Target);
+                await Socket.ConnectAsync(Target, deadline).ConfigureAwait(false);
+                return null;
+            }
+            catch (Exception e) when (e is SocketException or OperationCanceledException or ObjectDisposedException)
+            {
+                return e as SocketException ?? new SocketException((int)SocketError.OperationAborted);
+            }
+        }
+    }
+}
