@@ -38,7 +38,7 @@ internal sealed class PeerLinkNews(NodeId self, ILogger logger)
             {
                 peer.Pulse.SetPath(path.Number, remote, status.LocalEndPoint);
                 path.Link.TrySend(PeerCodec.Encode(self, peer.Node.Id, peer.Pulse.Offer), LinkPriority.Urgent);
-                if (peer.Paths.Count > 1)
+                if (peer.Paths.Count > 1 || path.IsKeptConnected)
                 {
                     // Where traffic may move to at any time.
                     path.Connect(LinkPriority.Bulk);
@@ -49,6 +49,12 @@ internal sealed class PeerLinkNews(NodeId self, ILogger logger)
                 // Pulses may be all that is said, and they need nothing of it; but votes will.
                 path.Connect(LinkPriority.Urgent);
             }
+        }
+        else if (status is { IsConnected: false, QueuedFrames: 0 } && path.IsKeptConnected
+            && path.Link.IsConnected(LinkPriority.Urgent))
+        {
+            // A new leader's first commit will need it. A peer that is gone is dialled by the urgent connection alone.
+            path.Connect(LinkPriority.Bulk);
         }
 
         Tell(peer, path, status);

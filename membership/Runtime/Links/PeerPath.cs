@@ -45,6 +45,9 @@ internal sealed class PeerPath : IAsyncDisposable
 
     public OutboundLink Link { get; }
 
+    /// <summary>Whether both connections are to stand before they are needed.</summary>
+    public bool IsKeptConnected => Volatile.Read(ref _isKeptConnected) != 0;
+
     /// <summary>Whether a message may be queued for the urgent connection.</summary>
     public bool MayQueueUrgent() => _connected || Interlocked.Increment(ref _queuedWhileDown) <= MaxQueuedWhileDown;
 
@@ -54,9 +57,10 @@ internal sealed class PeerPath : IAsyncDisposable
     /// <summary>Once is enough: a connection that was tried is tried again whenever it ends (<see cref="PeerLinkNews"/>).</summary>
     public void KeepConnected()
     {
-        if (Interlocked.Exchange(ref _isKeptConnected, 1) == 0 && !_connected)
+        if (Interlocked.Exchange(ref _isKeptConnected, 1) == 0)
         {
             Connect(LinkPriority.Urgent);
+            Connect(LinkPriority.Bulk);
         }
     }
 

@@ -4,37 +4,44 @@ using Cluster.Membership;
 namespace Cluster.Runtime.Links;
 
 /// <summary>
-/// Connects a voter to the other voters. Followers need these links only for an election, but whether they work should be known
-/// before there is one. An idle connection wakes no thread. On the loop's thread.
+/// Connects every node with every voter, both ways, so that an election, a new leader's first commit, its leases and its probes
+/// need no new connection. An idle connection wakes no thread. On the loop's thread.
 /// </summary>
 internal sealed class VoterLinks(NodeId self, Action<NodeId> keepConnected)
 {
-    private LogIndex _applied;
+    // With fewer voters, other nodes are linked in their place: a leader needs members that can probe for it.
+    private const int MinHubs = 3;
+
+    private Epoch _epoch;
+    private ClusterConfiguration? _configuration;
 
     /// <summary>
-    /// Waits for the join, because a log that is being replayed names former voters. A voter that is not up is not dialled for
+    /// Waits for the join, because a log that is being replayed names former voters. A node that is not up is not dialled for
     /// the first time, since failing attempts cost CPU time.
     /// </summary>
-    public void Observe(ClusterNode node)
+    public void Observe(ClusterNode node, bool havePeersChanged)
     {
         ClusterState state = node.State;
-        if (node.Incarnation == Incarnation.None || state.AppliedIndex == _applied)
+        _configuration = havePeersChanged ? null : _configuration;
+        if (node.Incarnation == Incarnation.None
+            || (_epoch == state.Epoch && ReferenceEquals(_configuration, state.Configuration)))
         {
             return;
         }
 
-        _applied = state.AppliedIndex;
-        if (!state.Configuration.IsVoter(self))
+        (_epoch, _configuration) = (state.Epoch, state.Configuration);
+        NodeId[] up = [.. state.Nodes.Where(each => each.State == NodeLifeState.Up).Select(each => each.Id)];
+        foreach (NodeId peer in PeersOf(self, up, state.Configuration))
         {
-            return;
+            keepConnected(peer);
         }
+    }
 
-        foreach (NodeId voter in state.Voters)
-        {
-            if (voter != self && state.FindNode(voter)?.State == NodeLifeState.Up)
-            {
-                keepConnected(voter);
-            }
-        }
+    /// <summary>The nodes that one node stays connected to.</summary>
+    public static IEnumerable<NodeId> PeersOf(NodeId node, NodeId[] up, ClusterConfiguration configuration)
+    {
+        int missing = MinHubs - configuration.Voters.Length;
+        NodeId[] hubs = [.. up.Where(configuration.IsVoter), .. up.Where(id => !configuration.IsVoter(id)).Order().Take(missing)];
+        return (hubs.Contains(node) ? up : hubs).Where(peer => peer != node);
     }
 }

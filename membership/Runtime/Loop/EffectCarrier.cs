@@ -177,7 +177,7 @@ internal sealed class EffectCarrier(
             links.Update([.. node.State.Nodes.Select(PeerOf)]);
         }
 
-        _voters.Observe(node);
+        _voters.Observe(node, effects.PeersChanged);
         PublishLease(node, now, effects.IncarnationEnded, effects.StaysEnded);
         PublishStatus(node, now, effects.Events.Count > 0 || effects.Restored is not null);
         if (effects.IncarnationEnded is not null && node.HasLeft)

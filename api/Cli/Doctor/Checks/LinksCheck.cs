@@ -3,7 +3,7 @@ using Cluster.Api.Contract;
 namespace Cluster.Api.Cli.Doctor.Checks;
 
 /// <summary>
-/// Ways between the leader and the other nodes that are up. Followers have little to say to each other, and connect only when they do: a way between them that does not stand means nothing.
+/// Ways between the leader and the other nodes that are up. Only these carry heartbeats.
 /// </summary>
 internal static class LinksCheck
 {
