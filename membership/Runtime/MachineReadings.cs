@@ -1,3 +1,5 @@
+using Cluster.Transport;
+
 namespace Cluster.Runtime;
 
 /// <summary>What shows trouble before it affects a node. Counts are since its start. The default has nothing wrong.</summary>
@@ -23,4 +25,13 @@ public sealed record MachineReadings
 
     /// <summary>When its certificate for peer links expires; null on plain links.</summary>
     public DateTimeOffset? PeerCertificateNotAfter { get; init; }
+
+    /// <summary>The host names of nodes and fence devices.</summary>
+    public IReadOnlyList<NameStatus> Names { get; init; } = [];
+
+    /// <summary>The fence devices whose agents look a host name up by themselves.</summary>
+    public IReadOnlyList<string> UncachedDevices { get; init; } = [];
+
+    /// <summary>The voters whose answers take too long for a leader to grant leases on them.</summary>
+    public IReadOnlyList<string> DistantVoters { get; init; } = [];
 }

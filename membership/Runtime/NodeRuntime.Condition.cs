@@ -20,5 +20,5 @@ public sealed partial class NodeRuntime
     };
 
     /// <summary>What shows trouble early. It asks the file system of the data folder, which may block.</summary>
-    public MachineReadings ReadMachine() => _metrics.ReadMachine(this);
+    public MachineReadings ReadMachine() => _metrics.ReadMachine(this) with { Names = _links.Names.Status };
 }

@@ -56,6 +56,9 @@ public sealed record NodeRuntimeOptions
     /// </summary>
     public PeerTlsFiles? PeerTls { get; init; }
 
+    /// <summary>Resolves the nodes' host names. Its addresses are kept in the data folder.</summary>
+    public NameCache Names { get; init; } = NameCache.Shared;
+
     /// <summary>
     /// Timing of lease, detector and elections. In force until the cluster has settings (<see cref="ClusterState.Settings"/>), like the next four.
     /// </summary>

@@ -22,9 +22,9 @@ internal static class Judgements
     {
         AttentionCauses.ConnectionRefused or AttentionCauses.NameNotResolved or AttentionCauses.LinkDown
             or AttentionCauses.LinkTls or AttentionCauses.LinkRejected or AttentionCauses.ListensOnLoopback
-            or AttentionCauses.NotHeard => "links",
+            or AttentionCauses.NotHeard or WarningCauses.NameLookup or WarningCauses.RoundTrip => "links",
         AttentionCauses.NoFenceDevice or AttentionCauses.FenceNotProbed or AttentionCauses.FenceDegraded
-            or AttentionCauses.FenceNotReady => "fencing",
+            or AttentionCauses.FenceNotReady or WarningCauses.DeviceName => "fencing",
         WarningCauses.LateRenewals => "lease",
         AttentionCauses.ClockRate or WarningCauses.Paused or WarningCauses.NoRealtime => "clock",
         AttentionCauses.SlowDisk or AttentionCauses.LogDisk or WarningCauses.DiskSpace or WarningCauses.SlowWrites => "disk",

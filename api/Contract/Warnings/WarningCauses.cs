@@ -26,4 +26,13 @@ public static class WarningCauses
 
     /// <summary>Links to peers are neither encrypted nor authenticated.</summary>
     public const string PlainLinks = "plain-links";
+
+    /// <summary>The lookup of a node's or fence device's host name fails, or takes over a second.</summary>
+    public const string NameLookup = "name-lookup";
+
+    /// <summary>A fence device has a host name that its agent looks up at each action.</summary>
+    public const string DeviceName = "device-name";
+
+    /// <summary>The round trip to a voter is too long for the timing.</summary>
+    public const string RoundTrip = "round-trip";
 }

@@ -37,7 +37,7 @@ public static class MachineWarnings
             Certificate(WarningCauses.ApiCertificate, node, $"{node}'s API", apiCertificateNotAfter - now),
             readings.HasPlainLinks ? PlainLinks(node) : null,
         ];
-        return [.. all.OfType<WarningDocument>()];
+        return [.. all.OfType<WarningDocument>(), .. NetworkWarnings.Of(node, readings)];
     }
 
     /// <summary>One warning for several nodes; null if the cause has figures of each node.</summary>

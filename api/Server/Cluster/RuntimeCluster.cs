@@ -73,10 +73,15 @@ internal sealed partial class RuntimeCluster(
     /// <inheritdoc/>
     public async Task<(string Node, MachineReadings Readings, TimeSpan Lease)> ReadMachineAsync(CancellationToken cancellation)
     {
-        (string own, TimeSpan lease) = await OnLoopAsync(
-            (node, state, _) => (state.FindNode(self)?.Name ?? self.ToString(), node.Settings.Timing.Lease),
+        (string own, MembershipTiming timing, IReadOnlyList<NodeId> voters) = await OnLoopAsync(
+            (node, state, _) => (state.FindNode(self)?.Name ?? self.ToString(), node.Settings.Timing, state.Voters),
             cancellation).ConfigureAwait(false);
-        return (own, runtime.ReadMachine(), lease);
+        MachineReadings readings = runtime.ReadMachine() with
+        {
+            UncachedDevices = DeviceHosts.Uncached(fencing),
+            DistantVoters = Planning.NetworkWarnings.Distant(runtime.Peers.Where(peer => voters.Contains(peer.Node)), timing),
+        };
+        return (own, readings, timing.Lease);
     }
 
     /// <inheritdoc/>

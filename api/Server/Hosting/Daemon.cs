@@ -120,6 +120,7 @@ internal sealed partial class Daemon : IAsyncDisposable
 
         // Before anything is promised to the others: a port that is taken then costs nothing but this start.
         using ListenSockets sockets = ListenSockets.Open(_configuration.Api);
+        using IDisposable names = DeviceHosts.Keep(_fencing);
         using var meters = new FenceMeters(_fencing);
         var driver = new FenceDriver(_fencing, meters, loggers.CreateLogger(FenceDriver.LogCategory)) { Cluster = _configuration.Cluster };
         string? bootId = Environment.GetEnvironmentVariable(BootIdVariable) is { Length: > 0 } given ? given : null;

@@ -84,12 +84,13 @@ internal sealed class BoundedHttpClient : IDisposable
     private async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellation)
     {
         _stage = Stage.Connecting;
+        var addresses = await AgentNames.ResolveAsync(context.DnsEndPoint.Host, cancellation).ConfigureAwait(false);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(ConnectLimit);
         Socket? socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
-            await socket.ConnectAsync(context.DnsEndPoint, limit.Token).ConfigureAwait(false);
+            await socket.ConnectAsync(addresses, context.DnsEndPoint.Port, limit.Token).ConfigureAwait(false);
             _stage = Stage.Handshake;
             var stream = new NetworkStream(socket, ownsSocket: true);
             socket = null;

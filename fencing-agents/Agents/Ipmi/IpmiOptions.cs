@@ -30,7 +30,7 @@ internal sealed record IpmiOptions(
     public string? Trouble { get; init; }
 
     /// <summary>Finds the addresses of a host name.</summary>
-    public Func<string, CancellationToken, Task<IPAddress[]>> Resolve { get; init; } = Dns.GetHostAddressesAsync;
+    public Func<string, CancellationToken, Task<IPAddress[]>> Resolve { get; init; } = AgentNames.ResolveAsync;
 
     /// <summary>How long a message of the session set-up waits at first: one second by default.</summary>
     public TimeSpan SetupTimeout => Retransmit * 4;

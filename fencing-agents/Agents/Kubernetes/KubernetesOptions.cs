@@ -7,13 +7,15 @@ internal sealed record KubernetesOptions(
     string Device, Uri Server, ServerTrust Trust, string TokenFile, string? TokenReference, string? Node, bool ProvesByVolumes, TimeSpan Poll,
     IReadOnlyList<string> CuttingDrivers, TargetMap Targets)
 {
+    public const string DefaultServer = "https://kubernetes.default.svc";
+
     private const string AccountFolder = "/var/run/secrets/kubernetes.io/serviceaccount";
 
     private static readonly string[] EvidenceWords = ["human", "volumes-detached"];
 
     public static readonly IReadOnlyList<FenceParameter> Parameters =
     [
-        new("server", Required: false, Secret: false, "https://kubernetes.default.svc", "Address of the API server, https."),
+        new("server", Required: false, Secret: false, DefaultServer, "Address of the API server, https."),
         new("tokenFile", Required: false, Secret: false, $"{AccountFolder}/token",
             "File with the service account's token. Read for each action, because tokens are renewed."),
         new("token", Required: false, Secret: true, null, "Reference to a token, in place of tokenFile."),
@@ -54,7 +56,7 @@ internal sealed record KubernetesOptions(
 
         return new KubernetesOptions(
             device.Name,
-            Address(read, read.Optional("server", "https://kubernetes.default.svc")),
+            Address(read, read.Optional("server", DefaultServer)),
             trust is { Fingerprints.Count: 0, AuthorityFile: null } ? trust with { AuthorityFile = $"{AccountFolder}/ca.crt" } : trust,
             tokenFile.Length > 0 ? tokenFile : $"{AccountFolder}/token",
             token.Length > 0 ? token : null,

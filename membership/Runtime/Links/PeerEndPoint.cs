@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Cluster.Transport;
 
 namespace Cluster.Runtime.Links;
 
@@ -14,16 +15,12 @@ internal static class PeerEndPoint
 
     /// <summary>Only an address can be listened at; a name is looked up.</summary>
     /// <exception cref="IOException">The name can't be resolved.</exception>
-    public static IPEndPoint ToListenAt(PeerAddress address)
+    public static IPEndPoint ToListenAt(PeerAddress address, NameCache names, bool awaitsLookup = false)
     {
-        if (IPAddress.TryParse(address.Host, out IPAddress? ip))
-        {
-            return new IPEndPoint(ip, address.Port);
-        }
-
         try
         {
-            return new IPEndPoint(Dns.GetHostAddresses(address.Host)[0], address.Port);
+            Task<IPAddress[]> found = names.ResolveAsync(address.Host, awaitsLookup, CancellationToken.None);
+            return new IPEndPoint(found.GetAwaiter().GetResult()[0], address.Port);
         }
         catch (SocketException e)
         {

@@ -33,6 +33,8 @@ internal sealed class PeerLinks : IAsyncDisposable
     private readonly LoopbackCheck _loopback;
     private readonly NodePeer _own;
     private readonly string _peersFile;
+    private readonly AddressFile _addresses;
+    private readonly IDisposable _ownNames;
     private TimeSpan _heartbeat;
 
     /// <summary>Listens, and prepares the links; they connect with the first message.</summary>
@@ -62,6 +64,7 @@ internal sealed class PeerLinks : IAsyncDisposable
                 FeatureLevel = options.FeatureLevel,
                 Addresses = [.. _own.Addresses.Select(address => address.ToString())],
             },
+            Names = options.Names,
             MaxQueuedFrames = 4096,
             MaxBackoff = TimeSpan.FromMilliseconds(200),
             ReaderThreads = MaxReaderThreads,
@@ -73,12 +76,17 @@ internal sealed class PeerLinks : IAsyncDisposable
         _pulse = new PulseHub(options.Self.Value, _credentials is not null, _receiver, _heartbeat);
         _listeners = new PeerListeners(_options, _receiver, _pulse, _background, problem => RuntimeLog.NoPulse(logger, problem));
         _peersFile = PeersFile.Of(options.DataDirectory);
+        _addresses = new AddressFile(options.DataDirectory, Names);
+        _addresses.Load();
         _table.Update(PeersFile.Merge(options.Nodes, KnownPeers()));
         Listen();
         _pulse.Start();
+        _ownNames = Names.Keep(() => _own.Addresses.Select(address => address.Host));
+        Names.Changed += FollowNames;
+        FollowNames(this, EventArgs.Empty);
 
         // Not waited for: name lookups may be slow, and delay neither the start nor the end.
-        _loopback = new LoopbackCheck(Dns.GetHostAddressesAsync, logger);
+        _loopback = new LoopbackCheck(host => Names.ResolveAsync(host, CancellationToken.None), logger);
         _ = _loopback.RunAsync(_own.Addresses[0], _listeners.EndPoints, _table.All.Select(static peer => peer.Node));
         if (_credentials is null)
         {
@@ -122,6 +130,9 @@ internal sealed class PeerLinks : IAsyncDisposable
     {
         set => _receiver.Aside = value;
     }
+
+    /// <summary>The addresses of host names.</summary>
+    public NameCache Names => _options.Names;
 
     /// <summary>This node.</summary>
     public NodeId Self => _own.Id;
@@ -274,6 +285,8 @@ internal sealed class PeerLinks : IAsyncDisposable
     /// <summary>Closes everything; nothing reaches the inbox after it.</summary>
     public async ValueTask DisposeAsync()
     {
+        Names.Changed -= FollowNames;
+        _ownNames.Dispose();
         _pulse.Dispose();
         await _background.DisposeAsync().ConfigureAwait(false);
         await _listeners.DisposeAsync().ConfigureAwait(false);
@@ -309,6 +322,12 @@ internal sealed class PeerLinks : IAsyncDisposable
             }
         }
     }
+
+    private void FollowNames(object? sender, EventArgs e) => _background.Run("saving the addresses of host names", async () =>
+    {
+        await _listeners.FollowNamesAsync(NotListening).ConfigureAwait(false);
+        _addresses.Save();
+    });
 
     private void NotListening(PeerAddress address, string problem) => RuntimeLog.NotListening(_logger, address.ToString(), problem);
 

@@ -30,7 +30,7 @@ internal sealed class PeerListeners(LinkOptions options, ILinkReceiver receiver,
     /// <exception cref="IOException">It can't.</exception>
     public void Add(PeerAddress address)
     {
-        var listener = LinkListener.Start(options, PeerEndPoint.ToListenAt(address), receiver);
+        LinkListener listener = Start(address);
         Volatile.Write(ref _entries, [.. _entries, new Entry(address, listener)]);
         if (pulse.Listen((IPEndPoint)listener.EndPoint) is { } problem)
         {
@@ -55,7 +55,7 @@ internal sealed class PeerListeners(LinkOptions options, ILinkReceiver receiver,
         await DisposeAsync(over).ConfigureAwait(false);
         foreach (PeerAddress address in addresses)
         {
-            if (Array.Exists(_entries, entry => entry.Address == address))
+            if (Array.Exists(_entries, entry => entry.Address == address && !HasMoved(entry)))
             {
                 continue;
             }
@@ -72,6 +72,11 @@ internal sealed class PeerListeners(LinkOptions options, ILinkReceiver receiver,
             }
         }
     }
+
+    /// <summary>Listens at the new address, too, of a name that has moved. Peers may still know the former one.</summary>
+    public Task FollowNamesAsync(Action<PeerAddress, string> failed) => Array.Exists(_entries, HasMoved)
+        ? UpdateAsync([.. _wanted.Union(_entries.Select(entry => entry.Address))], failed)
+        : Task.CompletedTask;
 
     /// <summary>Has all connections asked about again.</summary>
     public async Task ReconsiderAsync()
@@ -91,6 +96,23 @@ internal sealed class PeerListeners(LinkOptions options, ILinkReceiver receiver,
         }
 
         await DisposeAsync(_entries).ConfigureAwait(false);
+    }
+
+    private bool HasMoved(Entry entry) => options.Names.Known(entry.Address.Host) is { Length: > 0 } known
+        && !known.Contains(((IPEndPoint)entry.Listener.EndPoint).Address);
+
+    private LinkListener Start(PeerAddress address)
+    {
+        IPEndPoint known = PeerEndPoint.ToListenAt(address, options.Names);
+        try
+        {
+            return LinkListener.Start(options, known, receiver);
+        }
+        catch (IOException e) when (e.InnerException is SocketException { SocketErrorCode: SocketError.AddressNotAvailable })
+        {
+            // A pod has a new address after each start.
+            return LinkListener.Start(options, PeerEndPoint.ToListenAt(address, options.Names, awaitsLookup: true), receiver);
+        }
     }
 
     private static Task DisposeAsync(IEnumerable<Entry> entries) =>

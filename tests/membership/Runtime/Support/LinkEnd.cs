@@ -2,6 +2,7 @@ using Cluster.Consensus;
 using Cluster.Membership;
 using Cluster.Runtime.Links;
 using Cluster.Runtime.Loop;
+using Cluster.Transport;
 using Cluster.Transport.Security;
 
 namespace Cluster.Runtime.Tests.Support;
@@ -12,7 +13,7 @@ internal sealed class LinkEnd : IAsyncDisposable
     private readonly NodeId _self;
     private ulong _probe;
 
-    public LinkEnd(string root, NodePeer self, IEnumerable<NodePeer> others, PeerTlsFiles? tls = null)
+    public LinkEnd(string root, NodePeer self, IEnumerable<NodePeer> others, PeerTlsFiles? tls = null, NameCache? names = null)
     {
         _self = self.Id;
         string data = Path.Combine(root, self.Name);
@@ -25,6 +26,7 @@ internal sealed class LinkEnd : IAsyncDisposable
             DataDirectory = data,
             MemberSocketPath = "unused",
             PeerTls = tls,
+            Names = names ?? NameCache.Shared,
         };
         Links = new PeerLinks(options, (ulong)Random.Shared.NextInt64(), new Inbox(), new StallBoard(), Log);
     }
