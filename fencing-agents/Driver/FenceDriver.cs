@@ -46,7 +46,7 @@ internal sealed partial class FenceDriver(FenceEngine engine, FenceMeters meters
         }
 
         FenceAction action = order.Action == AttemptAction.SwitchOn ? FenceAction.On : FenceAction.Off;
-        var attempt = new FenceAttempt(order.Target, order.Level, action, order.Deadline)
+        var attempt = new FenceAttempt(order.Target, order.Level, action, engine.DeadlineOf(order))
         {
             Devices = order.Devices,
             SelfFencing = Of(order.Guard),
@@ -84,7 +84,10 @@ internal sealed partial class FenceDriver(FenceEngine engine, FenceMeters meters
 
     internal static SelfFencing? Of(TargetGuard? guard) => guard is null
         ? null
-        : new SelfFencing(guard.Life.Value, guard.SelfFencing, guard.LeaseBound, guard.ClockRateBound);
+        : new SelfFencing(guard.Life.Value, guard.SelfFencing, guard.LeaseBound, guard.ClockRateBound)
+        {
+            LeaseExpiredFor = guard.LeaseExpiredFor,
+        };
 
     /// <inheritdoc/>
     /// <remarks>The engine may lag behind a change of a device. The core then discards the answer by its version.</remarks>

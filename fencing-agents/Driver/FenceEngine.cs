@@ -142,7 +142,8 @@ internal sealed class FenceEngine : IAsyncDisposable
         ClusterDevices.Apply(
             view.Devices.Select(device => Named(ReplicatedDevice.Of(device.Config, device.Version, view.Tries), usedFor)));
         FenceNode[] nodes = [.. view.Targets.Select(target => MachineName.Without(target.Node))];
-        FilePaths.Know(view.Self, nodes, view.Members, view.ProbeEvery, granted: (_, _) => view.AttemptDeadline);
+        FilePaths.Know(view.Self, nodes, view.Members, view.ProbeEvery, granted: (device, target) =>
+            DeadlineOf(view, FileDevices.Devices.FirstOrDefault(each => each.Name == device)?.Agent, target));
         ClusterPaths.Know(view.Self, nodes, view.Members, view.ProbeEvery, usedFor, (device, target) => GrantedFor(view, device, target));
     }
 
@@ -217,8 +218,23 @@ internal sealed class FenceEngine : IAsyncDisposable
     internal static TimeSpan GrantedFor(FencingView view, string device, string target)
     {
         IReadOnlyList<string> together = view.FindTarget(target)?.Levels.FirstOrDefault(level => level.Devices.Contains(device))?.Devices ?? [device];
-        return together.Max(name => view.FindDevice(name) is { Config: { HasOffTimeoutMs: true } config } ? TimeSpan.FromMilliseconds(config.OffTimeoutMs) : view.AttemptDeadline);
+        return together.Max(name => view.FindDevice(name) is { Config: { HasOffTimeoutMs: true } config }
+            ? TimeSpan.FromMilliseconds(config.OffTimeoutMs)
+            : DeadlineOf(view, view.FindDevice(name)?.Config.Agent, target));
     }
+
+    /// <summary>An order's deadline, without the time for a watchdog if its level of the file waits for none.</summary>
+    internal TimeSpan DeadlineOf(FenceOrder order) =>
+        order.Devices.Count == 0 && _view is { } view && order.Deadline > view.AttemptDeadline
+        && view.FindTarget(order.Target)?.ExtraDeadline > TimeSpan.Zero
+        && !FileDevices.For(order.Target, order.Level).Any(device => SelfFencingDeadline.AppliesTo(device.Agent))
+            ? view.AttemptDeadline
+            : order.Deadline;
+
+    private static TimeSpan DeadlineOf(FencingView view, string? agent, string target) =>
+        SelfFencingDeadline.AppliesTo(agent) && view.FindTarget(target) is { } known
+            ? view.AttemptDeadline + known.ExtraDeadline
+            : view.AttemptDeadline;
 
     public async ValueTask DisposeAsync()
     {

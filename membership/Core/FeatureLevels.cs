@@ -136,6 +136,7 @@ public static class FeatureLevels
             or Command.KindOneofCase.FenceWindowPassed or Command.KindOneofCase.NodeGuard => Fencing,
         Command.KindOneofCase.NodeStable => Tolerance,
         Command.KindOneofCase.ArchiveMark => Archive,
+        Command.KindOneofCase.GuardExtend => Tolerance,
         Command.KindOneofCase.DrillOpen or Command.KindOneofCase.DrillStep => EarnedEvidence,
         Command.KindOneofCase.DeviceReport or Command.KindOneofCase.NodeCopied => EarnedEvidence,
         Command.KindOneofCase.StopSign => Tolerance,

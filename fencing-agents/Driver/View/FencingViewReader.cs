@@ -54,6 +54,7 @@ internal static class FencingViewReader
             [.. state.PathsTo(record.Id).Select(path => Path(path, state))])
         {
             Trust = record.DeviceTrust,
+            ExtraDeadline = SelfFencingDeadline.ExtraFor(record, settings.Timing),
         };
     }
 

@@ -22,6 +22,9 @@ public sealed record KnownTarget(
 {
     /// <summary>What each device has shown about it.</summary>
     public IReadOnlyList<DeviceTrust> Trust { get; init; } = [];
+
+    /// <inheritdoc cref="SelfFencingDeadline.ExtraFor"/>
+    public TimeSpan ExtraDeadline { get; init; }
 }
 
 /// <summary>What a member reported of a way to a node.</summary>

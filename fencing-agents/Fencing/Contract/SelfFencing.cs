@@ -10,4 +10,11 @@ namespace Cluster.Fencing;
 /// </param>
 /// <param name="LeaseBound">For how long, by any clock within <paramref name="ClockRateBound"/>, a lease may last that was granted just before this action was decided.</param>
 /// <param name="ClockRateBound">The greatest ratio between the rates of two clocks, from 1 on.</param>
-public sealed record SelfFencing(ulong Life, TimeSpan Guard, TimeSpan LeaseBound, double ClockRateBound);
+public sealed record SelfFencing(ulong Life, TimeSpan Guard, TimeSpan LeaseBound, double ClockRateBound)
+{
+    /// <summary>
+    /// For how long, by a clock within the bound, the target's last lease had already been over when this action was decided.
+    /// Zero if that is not known. An agent that ignores it only waits longer than it must.
+    /// </summary>
+    public TimeSpan LeaseExpiredFor { get; init; }
+}

@@ -148,7 +148,7 @@ internal sealed class Detector(
         {
             if (now > leaseOver)
             {
-                Declare(node, contact, $"to be fenced: {wanted.Reason}", now, wallClockMs);
+                Declare(node, contact, $"to be fenced: {wanted.Reason}", leaseOver, now, wallClockMs);
             }
 
             return;
@@ -185,7 +185,7 @@ internal sealed class Detector(
         if (isUsedUp && now - contact.ReachedByOthers > settings.Timing.LeaseBound)
         {
             string reason = $"silent for {Unheard(node, now).TotalMilliseconds:0} ms, {Finding(node, silence.Allowance)}";
-            Declare(node, contact, reason, now, wallClockMs);
+            Declare(node, contact, reason, leaseOver, now, wallClockMs);
         }
         else
         {
@@ -273,7 +273,8 @@ internal sealed class Detector(
     /// Proposed by the leader itself and never forwarded: the arithmetic above holds for its own tenure only. From here on it grants nothing to this
     /// life; a successor grants nothing before it has applied everything this leader left (<see cref="LeaseGrantor.MayGrant"/>).
     /// </summary>
-    private void Declare(NodeRecord node, Contacts.Contact contact, string reason, MonotonicTime now, long wallClockMs)
+    private void Declare(
+        NodeRecord node, Contacts.Contact contact, string reason, MonotonicTime leaseOver, MonotonicTime now, long wallClockMs)
     {
         if (contact.Condemned == node.Incarnation && now < contact.ProposeAgainAt)
         {
@@ -291,6 +292,9 @@ internal sealed class Detector(
                 Reason = reason,
                 SilentMs = (long)Unheard(node, now).TotalMilliseconds,
                 FenceKind = settings.Fencing.OnDown,
+                LeaseExpiredMs = settings.Timing.Tolerance > TimeSpan.Zero && state.FeatureLevel >= FeatureLevels.Tolerance
+                    ? (uint)Math.Min((now - leaseOver).TotalMilliseconds, uint.MaxValue)
+                    : 0,
             },
         };
         if (log.TryPropose(command.ToByteArray(), now, out _))

@@ -116,7 +116,10 @@ internal sealed class AttemptOrders(MembershipOptions options, SettingsInForce s
 
         // A lease that was granted while leases were longer counts with the length that it had.
         TimeSpan bound = settings.Timing.LeaseBound > state.LongestLeaseBound ? settings.Timing.LeaseBound : state.LongestLeaseBound;
-        return new TargetGuard(node.Incarnation, node.SelfFencing, bound, settings.Timing.ClockRateBound);
+        return new TargetGuard(node.Incarnation, node.SelfFencing, bound, settings.Timing.ClockRateBound)
+        {
+            LeaseExpiredFor = node.LeaseExpiredFor,
+        };
     }
 
     /// <summary>Whether the cluster counts on this process to carry out an attempt now.</summary>

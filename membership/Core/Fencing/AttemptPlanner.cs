@@ -88,7 +88,7 @@ internal sealed class AttemptPlanner(
         if (state.FeatureLevel >= FeatureLevels.Fencing)
         {
             start.Devices.AddRange(level.Devices);
-            start.DeadlineMs = (uint)Math.Ceiling(levels.DeadlineOf(level, action).TotalMilliseconds);
+            start.DeadlineMs = (uint)Math.Ceiling(levels.DeadlineOf(level, action, operation.Node).TotalMilliseconds);
 
             // A delay decides a fence race, in which a stopped node takes no part.
             start.DelayMs = operation.Attempts.Count == 0 && !on && sign is null

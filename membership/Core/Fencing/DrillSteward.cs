@@ -87,9 +87,9 @@ internal sealed class DrillSteward(
 
     private TimeSpan AttemptSpan(FenceDrill drill, NodeRecord node)
     {
-        TimeSpan ordinary = settings.Fencing.AttemptDeadline;
+        TimeSpan ordinary = settings.Fencing.AttemptDeadline + SelfFencingDeadline.ExtraFor(node, settings.Timing);
         return state.Topology.LevelsOf(node).FirstOrDefault(each => each.Number == drill.Level.Number) is { } level
-            ? state.Topology.DeadlineOf(level, AttemptAction.SwitchOff, ordinary)
+            ? state.Topology.DeadlineOf(level, AttemptAction.SwitchOff, node, settings.Values)
                 + TimeSpan.FromMilliseconds(state.Topology.DelayOf(level, node.Name).MostMs)
             : ordinary;
     }

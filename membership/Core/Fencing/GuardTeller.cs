@@ -20,7 +20,7 @@ internal sealed class GuardTeller(MembershipOptions options, ClusterState state)
     public void Tick(MonotonicTime now, NodeRecord? own, Func<Command, ulong> submit)
     {
         uint guard = (uint)Math.Ceiling(Guard.TotalMilliseconds);
-        if (own is null || state.FeatureLevel < FeatureLevels.Fencing || now < _sayAgainAt || own.SelfFencing.TotalMilliseconds == guard)
+        if (own is null || state.FeatureLevel < FeatureLevels.Fencing || now < _sayAgainAt || own.BaseGuard.TotalMilliseconds == guard)
         {
             return;
         }

@@ -30,7 +30,8 @@ internal sealed class TargetLevels(MembershipOptions options, SettingsInForce se
     }
 
     /// <summary>How long the devices of a level may take together.</summary>
-    public TimeSpan DeadlineOf(FenceLevel level, AttemptAction action) => state.Topology.DeadlineOf(level, action, settings.Fencing.AttemptDeadline);
+    public TimeSpan DeadlineOf(FenceLevel level, AttemptAction action, NodeId target) =>
+        state.Topology.DeadlineOf(level, action, state.FindNode(target), settings.Values);
 
     /// <summary>What is waited before the first device of an operation acts: its base, and a random part up to its greatest, which keeps two that see each other fail from acting at once.</summary>
     public uint DrawDelayMs(FenceLevel level, string target)

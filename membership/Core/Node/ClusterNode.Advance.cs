@@ -65,6 +65,7 @@ public sealed partial class ClusterNode
         _handovers.Tick(now, Incarnation, Effects.Messages);
         _settingsSteward.Tick(now, _wallClockMs);
         _guard.Tick(now, _isMember ? Own : null, SubmitInternal);
+        _extender.Tick(_isMember ? Own : null, SubmitInternal);
         if (!_isMember && !_hasLeft && !IsResuming)
         {
             _joiner.Tick(now, Effects.ExitQuestions, SubmitInternal);
@@ -191,6 +192,7 @@ public sealed partial class ClusterNode
 
         _resumer.Answered(request, outcome);
         _restart.Answered(request, outcome, now);
+        _extender.Answered(request, now);
         _witness.Answered(request);
         _stalls.RequestDecided();
         _members.Answered(request);

@@ -36,6 +36,7 @@ public sealed partial class ClusterNode
     private readonly Resumer _resumer;
     private readonly RestartAnnouncer _restart;
     private readonly GuardTeller _guard;
+    private readonly GuardExtender _extender;
     private readonly AttemptOrders _orders;
     private readonly Compactor _compactor;
     private readonly Listener _listener;
@@ -125,6 +126,7 @@ public sealed partial class ClusterNode
         _resumer = new Resumer(options, State, duties, now);
         _restart = new RestartAnnouncer(options.Self, _settings, State, duties, _holder);
         _guard = new GuardTeller(options, State);
+        _extender = new GuardExtender(State, _holder, IsGuarded);
         _orders = new AttemptOrders(options, _settings, State, _grantor, _holder, planner);
         _evidence = new EvidenceJudge(State, _settings, _witness, _listener, options.Mutations, ReportAttempt);
         _unfencer = new Unfencer(options.Self, State, duties, _grantor, planner);

@@ -86,6 +86,7 @@ public sealed partial class ClusterState
         Command.KindOneofCase.NodeDown => _nodeDepartures.Down(command.NodeDown),
         Command.KindOneofCase.NodeLeave => _nodeDepartures.Leave(command.NodeLeave),
         Command.KindOneofCase.NodeGuard => _watchdogs.Guard(command.NodeGuard),
+        Command.KindOneofCase.GuardExtend => _watchdogs.Extend(command.GuardExtend),
         Command.KindOneofCase.NodeRestart => _restarts.Announce(command.NodeRestart),
         Command.KindOneofCase.NodeResume => _restarts.Resume(command.NodeResume),
         Command.KindOneofCase.NodeAdd => _nodeList.Add(command.NodeAdd),

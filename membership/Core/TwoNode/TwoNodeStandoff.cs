@@ -284,7 +284,7 @@ internal sealed partial class TwoNodeStandoff(
         }
 
         _level = levels[_failures % levels.Count];
-        _deadline = targetLevels.DeadlineOf(_level, AttemptAction.SwitchOff);
+        _deadline = targetLevels.DeadlineOf(_level, AttemptAction.SwitchOff, _peer);
         _durableAt = now;
         _orderedAt = now;
         _mayActUntil = now + _deadline;

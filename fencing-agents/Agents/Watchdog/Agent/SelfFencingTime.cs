@@ -13,9 +13,13 @@ namespace Cluster.Fencing.Watchdog;
 /// <para><b>How long the others wait.</b> Let the attempt be committed when the executor's clock shows c, and let the executor begin at e ≥ c. A fence attempt is committed only when the
 /// target is down; from its <c>NodeDown</c> on no leader grants its life a lease (a condemned life is granted nothing, and a later leader has applied the entry before it grants at
 /// all). So its last lease was granted before c, and lasts, by any clock whose rate differs by no more than the factor ρ, at most L ρ from then: D is before c + L ρ by the executor's
-/// clock. (It is over before c already, as S2 has it: <c>NodeDown</c> is proposed only then. The wait does not rest on that.) G of the target's clock is at most G ρ of the
+/// clock. (It is over before c already, as S2 has it: <c>NodeDown</c> is proposed only then.) G of the target's clock is at most G ρ of the
 /// executor's. So the machine is reset before c + L ρ + G ρ ≤ e + L ρ + G ρ, and whoever waits from e on for
 /// <c>L ρ + G ρ + margin</c> by its own clock (<see cref="Wait"/>) tells the truth when it says that the target has been stopped.</para>
+/// <para><b>With a tolerance</b> W is longer, and <see cref="TimeoutTuner"/> keeps the promise true while it changes. The leader
+/// also records in <c>NodeDown</c> for how long, S, the lease had been over by its clock, from the moment that S2 proves. No
+/// lease follows that proposal, so at least S / ρ of G has passed on the target, and at most G ρ - S remains for the
+/// executor.</para>
 /// <para>The margin is for what no clock shows: drivers that count in coarse steps, and the moment between the watchdog's bite and the last instruction of the processor.</para>
 /// <para>An executor that is stopped, or suspended, while it waits only waits longer.</para>
 /// </remarks>
@@ -29,8 +33,11 @@ public static class SelfFencingTime
     /// <summary>For how long the others wait, from the beginning of an attempt on, before they take the target for stopped.</summary>
     /// <param name="target">What is known of the target.</param>
     /// <param name="margin">Added at the end.</param>
-    public static TimeSpan Wait(SelfFencing target, TimeSpan margin) =>
-        target.LeaseBound + TimeSpan.FromTicks((long)Math.Ceiling(Covering(target.Guard, Guard).Ticks * target.ClockRateBound)) + margin;
+    public static TimeSpan Wait(SelfFencing target, TimeSpan margin)
+    {
+        var guard = (long)Math.Ceiling(Covering(target.Guard, Guard).Ticks * target.ClockRateBound);
+        return target.LeaseBound + TimeSpan.FromTicks(Math.Max(0, guard - target.LeaseExpiredFor.Ticks)) + margin;
+    }
 
     /// <summary>A guard that covers the pet on close, from what a node of any release announced.</summary>
     /// <param name="announced">What the node announced.</param>

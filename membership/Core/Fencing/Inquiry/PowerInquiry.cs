@@ -138,7 +138,7 @@ internal sealed class PowerInquiry(
                 && (watch == _ofPeer
                     || InquiryTurns.Asker(state, node, level, log.Status.Leader, watch.Round) == options.Self))
             {
-                TimeSpan deadline = levels.DeadlineOf(level, AttemptAction.SwitchOff);
+                TimeSpan deadline = levels.DeadlineOf(level, AttemptAction.SwitchOff, NodeId.None);
                 watch.Questions.Add(new Question(++_lastQuestion, level.Number, now + deadline + s_reportGrace));
                 questions.Add(new PowerQuestion(_lastQuestion, node.Name, level.Number, level.Devices, deadline));
             }

@@ -98,7 +98,7 @@ public sealed class FencePlanner(ClusterState state, ClusterSettings settings, N
             executor,
             TimeSpan.FromMilliseconds(leastMs),
             TimeSpan.FromMilliseconds(mostMs),
-            state.Topology.DeadlineOf(level, action, settings.Fencing.AttemptDeadline),
+            state.Topology.DeadlineOf(level, action, target, settings),
             executor is null ? null : state.CanCarryOut(executor, level, target.Id));
     }
 

@@ -53,9 +53,12 @@ public sealed class FenceTopology
     /// <summary>The devices that must let this node in, when it joins, before it may hold anything; by name.</summary>
     public IReadOnlyList<string> UnfencingOf(NodeRecord node) => PlanOf(node).Unfencing;
 
-    /// <summary>How long the devices of a level may take together: they work at the same time. One that says nothing of it takes <paramref name="ordinary"/>.</summary>
-    internal TimeSpan DeadlineOf(FenceLevel level, AttemptAction action, TimeSpan ordinary)
+    /// <summary>How long the devices of a level may take together: they work at the same time. One that says nothing of it takes the attempt deadline.</summary>
+    internal TimeSpan DeadlineOf(FenceLevel level, AttemptAction action, NodeRecord? target, ClusterSettings settings)
     {
+        TimeSpan ordinary = settings.Fencing.AttemptDeadline;
+        TimeSpan extended = action == AttemptAction.SwitchOn ? ordinary
+            : ordinary + SelfFencingDeadline.ExtraFor(target, settings.Timing);
         TimeSpan longest = TimeSpan.Zero;
         foreach (string name in level.Devices)
         {
@@ -63,11 +66,14 @@ public sealed class FenceTopology
             uint? own = action == AttemptAction.SwitchOn
                 ? device is { HasOnTimeoutMs: true } ? device.OnTimeoutMs : null
                 : device is { HasOffTimeoutMs: true } ? device.OffTimeoutMs : null;
-            TimeSpan deadline = own is { } given ? TimeSpan.FromMilliseconds(given) : ordinary;
+            TimeSpan deadline = own is { } given ? TimeSpan.FromMilliseconds(given)
+                : SelfFencingDeadline.AppliesTo(device?.Agent) ? extended
+                : ordinary;
             longest = deadline > longest ? deadline : longest;
         }
 
-        return longest == TimeSpan.Zero ? ordinary : longest;
+        // Only the executor knows the devices of its own file, and it shortens this if none of them waits for a watchdog.
+        return longest == TimeSpan.Zero ? extended : longest;
     }
 
     /// <summary>Between what and what lies the delay before the first device of a level acts on a target, milliseconds.</summary>

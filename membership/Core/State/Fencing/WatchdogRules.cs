@@ -18,7 +18,25 @@ internal sealed class WatchdogRules(StateContext context, SettingsTable settings
             return context.Refused(OutcomeCode.Stale, $"incarnation {guard.Incarnation} of {node.Name} is no longer up");
         }
 
-        node.SelfFencing = TimeSpan.FromMilliseconds(guard.SelfFencingMs);
+        node.BaseGuard = TimeSpan.FromMilliseconds(guard.SelfFencingMs);
+        return context.Accepted();
+    }
+
+    /// <summary>Only the daemon that holds the timer changes the promise, and only before a wait for it can have begun.</summary>
+    public CommandOutcome Extend(GuardExtend extend)
+    {
+        if (nodes.Find(new NodeId(extend.Node)) is not { } node)
+        {
+            return nodes.RefuseUnknown(extend.Node);
+        }
+
+        if (!nodes.IsStillUp(node.Id, new Incarnation(extend.Incarnation)) || node.Resumptions != extend.Resumptions)
+        {
+            return context.Refused(
+                OutcomeCode.Stale, $"this daemon no longer runs incarnation {extend.Incarnation} of {node.Name}");
+        }
+
+        node.ExtendedGuard = TimeSpan.FromMilliseconds(extend.GuardMs);
         return context.Accepted();
     }
 

@@ -27,6 +27,11 @@ internal sealed class NodeDepartures(
             return context.Refused(OutcomeCode.Stale, $"incarnation {down.Incarnation} of {node.Name} is no longer up");
         }
 
+        if (context.FeatureLevel >= FeatureLevels.Tolerance)
+        {
+            node.LeaseExpiredFor = TimeSpan.FromMilliseconds(down.LeaseExpiredMs);
+        }
+
         NodeJoin? successor = node.Successor;
         FenceConfirm? confirmation = node.Confirmation;
         lifecycle.MarkDown(node, successor is null ? down.Reason : "its machine has rebooted", down.SilentMs);

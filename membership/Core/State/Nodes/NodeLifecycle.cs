@@ -20,7 +20,8 @@ internal sealed class NodeLifecycle(StateContext context, NodeTable nodes, Fence
         node.BootId = join.BootId;
         node.ApiUrl = join.ApiUrl;
         node.FeatureLevel = understands;
-        node.SelfFencing = context.FeatureLevel >= FeatureLevels.Fencing
+        node.LeaseExpiredFor = TimeSpan.Zero;
+        node.BaseGuard = context.FeatureLevel >= FeatureLevels.Fencing
             ? TimeSpan.FromMilliseconds(join.SelfFencingMs)
             : TimeSpan.Zero;
         node.StopSign = null;

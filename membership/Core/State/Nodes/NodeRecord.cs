@@ -70,7 +70,16 @@ public sealed class NodeRecord
     /// Within which time of its own clock, after the end of its last lease, the machine of that life has been stopped by its own armed watchdog, as it said itself; zero: nothing
     /// promises that.
     /// </summary>
-    public TimeSpan SelfFencing { get; internal set; }
+    public TimeSpan SelfFencing => BaseGuard > TimeSpan.Zero && ExtendedGuard > BaseGuard ? ExtendedGuard : BaseGuard;
+
+    /// <summary>What it promised for its configured watchdog timeout; zero also with poison pills.</summary>
+    internal TimeSpan BaseGuard { get; set; }
+
+    /// <summary>The same for the timeout that it has under a tolerance. Like the timer, it outlasts an incarnation.</summary>
+    internal TimeSpan ExtendedGuard { get; set; }
+
+    /// <summary>For how long its last lease had been over when it was declared down; zero if that is not known.</summary>
+    internal TimeSpan LeaseExpiredFor { get; set; }
 
     /// <summary>Why it was declared down; empty while up.</summary>
     public string DownReason { get; internal set; } = "";

@@ -51,7 +51,9 @@ internal static class SavedForms
         RestartGraceMs = (uint)node.RestartGrace.TotalMilliseconds,
         ConfirmedFrom = node.ConfirmedFrom,
         AwaitsUnfencing = node.AwaitsUnfencing,
-        SelfFencingMs = (uint)node.SelfFencing.TotalMilliseconds,
+        SelfFencingMs = (uint)node.BaseGuard.TotalMilliseconds,
+        ExtendedGuardMs = (uint)node.ExtendedGuard.TotalMilliseconds,
+        LeaseExpiredMs = (uint)node.LeaseExpiredFor.TotalMilliseconds,
     };
 
     /// <summary>By key.</summary>
@@ -95,7 +97,9 @@ internal static class SavedForms
         node.RestartGrace = TimeSpan.FromMilliseconds(saved.RestartGraceMs);
         node.ConfirmedFrom = saved.ConfirmedFrom;
         node.AwaitsUnfencing = saved.AwaitsUnfencing;
-        node.SelfFencing = TimeSpan.FromMilliseconds(saved.SelfFencingMs);
+        node.BaseGuard = TimeSpan.FromMilliseconds(saved.SelfFencingMs);
+        node.ExtendedGuard = TimeSpan.FromMilliseconds(saved.ExtendedGuardMs);
+        node.LeaseExpiredFor = TimeSpan.FromMilliseconds(saved.LeaseExpiredMs);
         node.SetLabels(saved.Labels);
     }
 
