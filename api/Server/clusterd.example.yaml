@@ -133,7 +133,7 @@ hooks:
 # With it, `kill -9` of clusterd resets the machine; with a watchdog alone, so does the loss of the cluster's quorum.
 # watchdog:
 #   device: /dev/watchdog
-#   timeout: 5s               # whole seconds
+#   timeout: 8s               # whole seconds; omit it to get 5s, or more if timing.tolerance needs it
 
 # Shared block devices, initialized by 'clusterctl disk init', on which other nodes write this node's poison pill. Requires `watchdog`.
 # poisonPill:

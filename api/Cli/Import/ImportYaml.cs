@@ -37,7 +37,8 @@ internal static class ImportYaml
 
         if (cluster.Watchdog is var (device, timeout))
         {
-            lines.Add($"watchdog: {{ device: {Scalar(device)}, timeout: {Scalar(timeout)} }}");
+            string chosen = timeout is { } given ? $", timeout: {Scalar(given)}" : "";
+            lines.Add($"watchdog: {{ device: {Scalar(device)}{chosen} }}");
         }
 
         lines.AddRange(cluster.PillDevices.Count > 0 ? [$"poisonPill: {{ devices: {Sequence(cluster.PillDevices)} }}"] : []);

@@ -67,6 +67,7 @@ internal sealed partial class RuntimeCluster(
             Condition = runtime.Condition,
             Watchdog = guard?.Document(),
             Exposure = guard?.Exposure ?? default,
+            WatchdogShortfall = guard?.Shortfall,
         });
     }
 

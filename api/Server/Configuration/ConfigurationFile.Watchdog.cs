@@ -25,7 +25,8 @@ internal static partial class ConfigurationFile
 
         YamlMap map = root.Map("watchdog");
         string device = map.Text("device") ?? DefaultWatchdog;
-        TimeSpan timeout = map.Duration("timeout") ?? DefaultWatchdogTimeout;
+        TimeSpan? given = map.Duration("timeout");
+        TimeSpan timeout = given ?? DefaultWatchdogTimeout;
         map.Close();
         if (!device.StartsWith('/'))
         {
@@ -45,7 +46,7 @@ internal static partial class ConfigurationFile
                 + "whose devices decide which one survives, or leave the watchdog out");
         }
 
-        return new WatchdogConfiguration(device, timeout);
+        return new WatchdogConfiguration(device, timeout) { FollowsTolerance = given is null };
     }
 
     private static PoisonPillConfiguration? ReadPoisonPill(YamlMap root, bool hasWatchdog)

@@ -25,14 +25,17 @@ internal sealed partial class NodeGuard : IDisposable
     private readonly string _settings;
     private readonly GuardHost _host;
     private readonly ExposureWatch _exposure;
+    private readonly GuardPromise _promise;
+    private readonly TimeSpan _configuredTimeout;
 
     // The incarnation that the former daemon handed over with the armed watchdog; 0 for none.
     private readonly ulong _takenOver;
 
     private NodeGuard(
         WatchdogKeeper keeper, PillWatcher? pills, ArmedMark mark, GuardHost host, ExposureWatch exposure, string settings,
-        ulong takenOver)
+        ulong takenOver, GuardPromise promise, TimeSpan configuredTimeout)
     {
+        (_promise, _configuredTimeout) = (promise, configuredTimeout);
         (_mark, _host, _exposure, _settings, _takenOver) = (mark, host, exposure, settings, takenOver);
         _keeper = keeper;
         _pills = pills;
@@ -44,7 +47,11 @@ internal sealed partial class NodeGuard : IDisposable
     /// What the node promises the others when it joins. A node that looks for poison pills is petted without a lease, so who waits for its lease to end proves nothing: it promises
     /// nothing here, and says on the devices how it is guarded.
     /// </summary>
-    public TimeSpan Promise => _pills is null ? ExposedGuard.Announce(_exposure.Current, _keeper.Guard) : TimeSpan.Zero;
+    public TimeSpan Promise =>
+        _pills is null ? ExposedGuard.Announce(_exposure.Current, SelfFencingTime.Guard(_configuredTimeout)) : TimeSpan.Zero;
+
+    /// <inheritdoc cref="GuardPromise.Shortfall"/>
+    public WatchdogShortfall? Shortfall => _promise.Shortfall;
 
     /// <summary>Why the node is not ready for self-fencing.</summary>
     public WatchdogExposure Exposure => _exposure.Current;
@@ -88,14 +95,16 @@ internal sealed partial class NodeGuard : IDisposable
             }
 
             var mark = new ArmedMark(Path.Combine(configuration.DataDirectory, MarkName), bootId ?? ReadBootId());
-            ulong takenOver = mark.TakeOver(Describe(configuration));
+            ulong takenOver = mark.TakeOver(Describe(configuration), out TimeSpan? tuned);
             WatchdogExposure? inherited = takenOver == 0 ? null : host.Note?.Exposure ?? WatchdogExposure.None;
             IWatchdogDevice device = inherited is { } former
-                ? TakeOver(watchdog, means, host, former)
+                ? TakeOver(watchdog with { Timeout = tuned ?? watchdog.Timeout }, means, host, former)
                 : Open(watchdog, means, mark, host);
+            var tuner = new TimeoutTuner(watchdog.Timeout, watchdog.FollowsTolerance, device.Timeout);
             var keeper = new WatchdogKeeper(device, mark, pills, Clock, loggers.CreateLogger<WatchdogKeeper>())
             {
                 Machine = host,
+                Tuner = tuner,
             };
             if (takenOver != 0)
             {
@@ -107,9 +116,11 @@ internal sealed partial class NodeGuard : IDisposable
             keeper.Start();
             var exposure = new ExposureWatch(host, means.ExamineEvery, loggers.CreateLogger<WatchdogKeeper>());
             exposure.Begin(inherited);
-            pills?.Announce(ExposedGuard.Announce(exposure.Current, PillTime.Guard(watchdog.Timeout)));
+            var promise = new GuardPromise(watchdog, keeper, tuner, pills, host, exposure);
+            promise.Write();
             pills?.Start();
-            return new NodeGuard(keeper, pills, mark, host, exposure, Describe(configuration), takenOver);
+            return new NodeGuard(
+                keeper, pills, mark, host, exposure, Describe(configuration), takenOver, promise, watchdog.Timeout);
         }
         catch (Exception error) when (error is WatchdogException or PoisonPillException)
         {
@@ -124,9 +135,10 @@ internal sealed partial class NodeGuard : IDisposable
         bool isLost = _takenOver != 0 && runtime.Vitals.Life.Value != _takenOver;
         _keeper.Follow(() => isLost ? Of(runtime.Vitals) with { LostLife = true } : Of(runtime.Vitals));
         _pills?.Follow(() => runtime.Vitals.Life.Value);
-        _exposure.Follow((exposure, cancellation) =>
+        _promise.Follow(runtime);
+        _exposure.Follow((_, cancellation) =>
         {
-            _pills?.Announce(ExposedGuard.Announce(exposure, PillTime.Guard(_keeper.Status.Timeout)));
+            _promise.Write();
             return runtime.AnnounceSelfFencingAsync(Promise, cancellation);
         });
     }
@@ -160,6 +172,7 @@ internal sealed partial class NodeGuard : IDisposable
     public void Stop(bool inOrder)
     {
         _exposure.Stop();
+        _promise.Stop();
         _pills?.Stop(inOrder);
         _keeper.Stop(inOrder);
     }
@@ -169,8 +182,10 @@ internal sealed partial class NodeGuard : IDisposable
     public bool HandOver(NodeRuntime runtime)
     {
         _exposure.Stop();
+        _promise.Stop();
         _host.Claim(_exposure.Current);
-        return _keeper.HandOver(Thread.Sleep) && _mark.HandOver(runtime.Vitals.Life.Value, _settings);
+        return _keeper.HandOver(Thread.Sleep) && _mark.HandOver(
+            runtime.Vitals.Life.Value, _settings, _keeper.Status.Timeout == _configuredTimeout ? null : _keeper.Status.Timeout);
     }
 
     /// <summary>The node could not be started. That held nothing, unless it was to resume an incarnation.</summary>
@@ -197,6 +212,7 @@ internal sealed partial class NodeGuard : IDisposable
         WatchdogConfiguration watchdog, GuardMeans means, GuardHost host, WatchdogExposure exposure)
     {
         // First, because members hold their locks even if this fails.
+        host.Timeout = watchdog.Timeout;
         host.Claim(exposure);
         return means.TakeOverWatchdog(watchdog.Device, watchdog.Timeout);
     }

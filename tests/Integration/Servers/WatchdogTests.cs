@@ -15,7 +15,9 @@ public sealed class WatchdogTests(SharedServers servers)
     /// The timeout lets systemd reach the end of a shutdown before the reset. The others then wait for under 70 s, which is less
     /// than the 90 s that systemd gives the last processes.
     /// </summary>
-    private static string Sections => ManualBlock.In("yaml").First(block => block.Page == Page).Code.With("5s", "15s");
+    private static string Sections => Defaults.With("/dev/watchdog }", "/dev/watchdog, timeout: 15s }");
+
+    private static string Defaults => ManualBlock.In("yaml").First(block => block.Page == Page).Code;
 
     [Fact]
     public Task A_holder_that_outlives_the_units_in_a_reboot_stops_writing_before_the_next_holder_starts() => servers.RunAsync(

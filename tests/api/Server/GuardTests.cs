@@ -21,7 +21,9 @@ public sealed class GuardTests : IDisposable
     [Fact]
     public void The_files_keys_are_read_and_without_a_section_there_is_none()
     {
-        Assert.Equal(new WatchdogConfiguration("/dev/watchdog", TimeSpan.FromSeconds(5)), Parse("watchdog: {}").Watchdog);
+        Assert.Equal(
+            new WatchdogConfiguration("/dev/watchdog", TimeSpan.FromSeconds(5)) { FollowsTolerance = true },
+            Parse("watchdog: {}").Watchdog);
         Assert.Equal(new WatchdogConfiguration("/dev/watchdog1", TimeSpan.FromSeconds(8)), Parse("watchdog: { device: /dev/watchdog1, timeout: 8s }").Watchdog);
         Assert.Equal((null, null), (Parse("").Watchdog, Parse("").PoisonPill));
         Assert.Equal(["/dev/a", "/dev/b", "/dev/c"], Parse("watchdog: {}\npoisonPill: { devices: [/dev/a, /dev/b, /dev/c] }").PoisonPill!.Devices);

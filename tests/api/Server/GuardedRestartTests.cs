@@ -13,6 +13,7 @@ public sealed class GuardedRestartTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
     private readonly int _peer = FreePorts.Take();
+    private readonly int _api = FreePorts.Take();
     private readonly CountingWatchdog _device = new();
     private readonly FakeGuardHost _machine;
 
@@ -79,6 +80,28 @@ public sealed class GuardedRestartTests : IDisposable
     }
 
     [Fact]
+    public async Task A_default_timeout_follows_the_tolerance_and_is_handed_over_as_it_is()
+    {
+        await using Daemon first = Create(timeout: null);
+        Task<bool> running = await StartAsync(first, new TaskCompletionSource().Task);
+        await Eventually.Holds(() => _device.Timeout == TimeSpan.FromSeconds(12), "a timeout that covers tolerance and lease");
+        await UntilStatusHasAsync("\"selfFencingMs\":36001");
+        await UntilRestartIsPossibleAsync();
+        first.AskForRestart();
+        await Eventually.Ends(running, "the first daemon to end");
+
+        var stop = new TaskCompletionSource();
+        await using Daemon second = Create("5s");
+        running = await StartAsync(second, stop.Task);
+        await UntilStatusHasAsync("\"selfFencingMs\":15001");
+        await UntilStatusHasAsync("set it to 12s");
+
+        stop.SetResult();
+        Assert.True(await Eventually.Ends(running, "the second daemon to end"));
+        Assert.Equal((TimeSpan.FromSeconds(5), 0, false), (_device.Timeout, _machine.Stops, File.Exists(_machine.NotePath)));
+    }
+
+    [Fact]
     public async Task Dry_runs_wait_for_each_other()
     {
         var stop = new TaskCompletionSource();
@@ -113,22 +136,31 @@ public sealed class GuardedRestartTests : IDisposable
     private Task UntilRestartIsPossibleAsync() =>
         Eventually.Holds(async () => await AskAsync(isDry: true) is null, "a dry run to pass");
 
-    private Daemon Create()
+    private async Task UntilStatusHasAsync(string text)
     {
-        Configure("5s");
-        return Daemon.Create(ConfigurationFile.Load(_folder["n1.yaml"]), _machine.Means((_, _) => _device));
+        using var http = new HttpClient();
+        var status = new Uri($"http://127.0.0.1:{_api}/v1/cluster");
+        await Eventually.Holds(
+            async () => (await http.GetStringAsync(status)).Contains(text, StringComparison.Ordinal), text);
     }
 
-    private void Configure(string timeout) => File.WriteAllText(_folder["n1.yaml"], $$"""
+    private Daemon Create(string? timeout = "5s")
+    {
+        Configure(timeout);
+        return Daemon.Create(ConfigurationFile.Load(_folder["n1.yaml"]), _machine.Means((_, expected) =>
+            expected == _device.Timeout ? _device : throw new WatchdogException("another program has changed its timeout")));
+    }
+
+    private void Configure(string? timeout) => File.WriteAllText(_folder["n1.yaml"], $$"""
         cluster: demo
         node: n1
         nodes: [ { id: 1, name: n1, address: "127.0.0.1:{{_peer}}" } ]
         dataDirectory: ./data
         peerTls: plain
-        api: { listen: "127.0.0.1:0", socket: ./api.sock }
+        api: { listen: "127.0.0.1:{{_api}}", socket: ./api.sock }
         members: { socket: ./members.sock }
-        timing: { profile: lan, lease: 4s }
-        watchdog: { device: /nonexistent/watchdog, timeout: {{timeout}} }
+        timing: { profile: lan, lease: 4s, tolerance: 6s }
+        watchdog: { device: /nonexistent/watchdog{{(timeout is null ? "" : ", timeout: " + timeout)}} }
         logLevel: critical
         """);
 
@@ -144,13 +176,15 @@ public sealed class GuardedRestartTests : IDisposable
 
         public string Identity => "counting";
 
-        public TimeSpan Timeout => TimeSpan.FromSeconds(5);
+        public TimeSpan Timeout { get; private set; } = TimeSpan.FromSeconds(5);
 
         public bool CanDisarm => true;
 
         public bool? ResetTheMachineLast => null;
 
         public void Pet() => Interlocked.Increment(ref _pets);
+
+        public void SetTimeout(TimeSpan timeout) => Timeout = timeout;
 
         public void Disarm() => IsDisarmed = true;
 

@@ -19,6 +19,9 @@ internal sealed class FakeDisk(string path, int blocks = 40)
     /// <summary>How many more writes go through before the writer is cut off in the middle of one; null for all.</summary>
     public int? WritesLeft { get; set; }
 
+    /// <summary>Runs just before a write, as whatever may happen while the writer is stopped there.</summary>
+    public Action? BeforeWrite { get; set; }
+
     /// <summary>Writes so far.</summary>
     public int Writes { get; private set; }
 
@@ -76,6 +79,7 @@ internal sealed class FakeDisk(string path, int blocks = 40)
 
     private void Write(long block, ReadOnlySpan<byte> source)
     {
+        BeforeWrite?.Invoke();
         AwaitTurn();
         lock (_gate)
         {

@@ -7,7 +7,10 @@ internal sealed class FakeWatchdog(TimeSpan timeout, Func<TimeSpan> clock) : IWa
 
     public string Identity => "fake";
 
-    public TimeSpan Timeout => timeout;
+    public TimeSpan Timeout { get; private set; } = timeout;
+
+    /// <summary>What it makes of a timeout that is asked for.</summary>
+    public Func<TimeSpan, TimeSpan> Grants { get; set; } = static asked => asked;
 
     public bool CanDisarm { get; set; } = true;
 
@@ -32,7 +35,7 @@ internal sealed class FakeWatchdog(TimeSpan timeout, Func<TimeSpan> clock) : IWa
     public Action? BeforePet { get; set; }
 
     /// <summary>When the machine is reset if nobody pets any more; null when it never is.</summary>
-    public TimeSpan? ResetsAt => Disarmed ? null : _pettedAt + timeout;
+    public TimeSpan? ResetsAt => Disarmed ? null : _pettedAt + Timeout;
 
     /// <summary>Whether the machine has been reset.</summary>
     public bool HasReset => clock() >= ResetsAt;
@@ -50,6 +53,13 @@ internal sealed class FakeWatchdog(TimeSpan timeout, Func<TimeSpan> clock) : IWa
             Pets++;
             _pettedAt = clock();
         }
+    }
+
+    public void SetTimeout(TimeSpan timeout)
+    {
+        var granted = Grants(timeout);
+        Pet();
+        Timeout = HasReset ? Timeout : granted;
     }
 
     public void Disarm() => Disarmed = true;

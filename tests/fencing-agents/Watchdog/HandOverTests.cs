@@ -68,12 +68,12 @@ public sealed class HandOverTests : IDisposable
         mark.Leave();
 
         Assert.True(mark.HandOver(7, "5 s"));
-        Assert.Equal([7UL, 0UL], [mark.TakeOver("5 s"), mark.TakeOver("5 s")]);
+        Assert.Equal([7UL, 0UL], [mark.TakeOver("5 s", out _), mark.TakeOver("5 s", out _)]);
         mark.HandOver(7, "5 s");
-        Assert.Equal(0UL, mark.TakeOver("9 s"));
+        Assert.Equal(0UL, mark.TakeOver("9 s", out _));
         Assert.Throws<WatchdogException>(mark.Leave);
         mark.HandOver(7, "5 s");
-        Assert.Equal(0UL, new ArmedMark(_folder["armed"], "boot-2").TakeOver("5 s"));
+        Assert.Equal(0UL, new ArmedMark(_folder["armed"], "boot-2").TakeOver("5 s", out _));
     }
 
     [Fact]

@@ -23,7 +23,11 @@ internal sealed class LocalFencingOptions
         HelpName = "DEVICE",
     };
 
-    private readonly DurationOption _timeout = new("--watchdog-timeout") { Description = "The watchdog's timeout. Default: 5.", IsWhole = true };
+    private readonly DurationOption _timeout = new("--watchdog-timeout")
+    {
+        Description = "The watchdog's timeout. Default: 5, or more if timing.tolerance needs it.",
+        IsWhole = true,
+    };
 
     private readonly Option<string[]> _pills = new("--poison-pill")
     {

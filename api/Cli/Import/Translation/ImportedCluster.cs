@@ -17,7 +17,7 @@ internal sealed class ImportedCluster(string name, IReadOnlyList<ImportedNode> n
     /// <summary>By keys such as <c>quorum.twoNode</c>: a text, a truth value, a number or a duration.</summary>
     public SortedDictionary<string, object> Settings { get; } = new(StringComparer.Ordinal);
 
-    public (string Device, TimeSpan Timeout)? Watchdog { get; set; }
+    public (string Device, TimeSpan? Timeout)? Watchdog { get; set; }
 
     public IReadOnlyList<string> PillDevices { get; set; } = [];
 

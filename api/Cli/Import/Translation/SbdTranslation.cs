@@ -10,13 +10,14 @@ internal sealed class SbdTranslation
     public const string WatchdogId = "watchdog";
 
     private const int MaxDisks = 3;
+    private const int DefaultSeconds = 5;
     private const int MaxSeconds = 600;
 
     private readonly SettingBag? _sbd;
     private readonly PacemakerConfig _pacemaker;
     private readonly ImportedCluster _cluster;
     private readonly string? _watchdog;
-    private readonly TimeSpan _timeout = TimeSpan.FromSeconds(5);
+    private readonly TimeSpan _timeout = TimeSpan.FromSeconds(DefaultSeconds);
     private readonly string[] _disks;
     private readonly Setting? _waitSetting;
     private readonly TimeSpan _margin;
@@ -119,7 +120,8 @@ internal sealed class SbdTranslation
             return;
         }
 
-        _cluster.Watchdog = (_watchdog!, _timeout);
+        // sbd's default is the daemon's too. Written out, it would not grow with the tolerance.
+        _cluster.Watchdog = (_watchdog!, _timeout.TotalSeconds == DefaultSeconds ? null : _timeout);
         _cluster.PillDevices = _disks;
         notes.ActionNeeded(
             place,

@@ -1,4 +1,5 @@
 using Cluster.Api.Contract;
+using Cluster.Api.Server.Fencing;
 using Cluster.Fencing.Watchdog;
 using Cluster.Membership;
 using Cluster.Runtime;
@@ -29,4 +30,7 @@ internal sealed record LocalFacts
 
     /// <summary>Why another program could stop that watchdog.</summary>
     public WatchdogExposure Exposure { get; init; }
+
+    /// <summary>Null unless that watchdog would reset the machine within the tolerance.</summary>
+    public WatchdogShortfall? WatchdogShortfall { get; init; }
 }

@@ -43,6 +43,16 @@ internal static class MachineAdvice
             yield return Advice.Warning(AttentionCauses.Watchdog, self, $"{self} is not ready for self-fencing", reason, remedy);
         }
 
+        if (facts.WatchdogShortfall is { } shortfall)
+        {
+            yield return Advice.Warning(
+                AttentionCauses.Watchdog,
+                self,
+                $"the watchdog of {self} would reset it within the tolerance",
+                shortfall.Reason,
+                shortfall.Remedy(facts.Timing.Tolerance));
+        }
+
         foreach (AttentionDocument fault in MachineFaults.Of(self, condition, facts.Now))
         {
             yield return fault;

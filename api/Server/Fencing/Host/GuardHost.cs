@@ -16,6 +16,9 @@ internal sealed class GuardHost(WatchdogConfiguration watchdog, GuardMeans means
     private string? _kernelName;
     private bool _isClaimed;
 
+    /// <summary>The longest timeout that the timer may have. <see cref="Claim"/> records it.</summary>
+    public TimeSpan Timeout { get; set; } = watchdog.Timeout;
+
     /// <summary>What a daemon left that has, or had, this watchdog armed; null for nothing.</summary>
     public ResetNote? Note => NotePath is { } path ? ResetNote.Read(path) : null;
 
@@ -46,7 +49,7 @@ internal sealed class GuardHost(WatchdogConfiguration watchdog, GuardMeans means
         if (NotePath is { } path)
         {
             // After a restart in place the former daemon's note names this process, even if it can't be replaced.
-            ResetNote own = ResetNote.Of(Environment.ProcessId, watchdog, exposure);
+            ResetNote own = ResetNote.Of(Environment.ProcessId, watchdog with { Timeout = Timeout }, exposure);
             _isClaimed |= own.TryWrite(path)
                 || (Note is { } former && former.Process == own.Process && former.Start == own.Start);
         }
@@ -65,7 +68,7 @@ internal sealed class GuardHost(WatchdogConfiguration watchdog, GuardMeans means
         // The journal syncs a critical line at once. This gives it the time, so that the reason survives.
         means.Sleep(WatchdogKeeper.PauseOf(watchdog.Timeout));
         Stop(PillAction.Reset);
-        means.Sleep(watchdog.Timeout + s_driverSlack);
+        means.Sleep(Timeout + s_driverSlack);
     }
 
     public void Stop(PillAction action)

@@ -66,8 +66,10 @@ internal sealed class PillSender(string cluster, string sender, Func<string, IBl
         var before = device.ReadMessage(owner.Slot);
         var message = new MessageBlock(set.Set, owner.Slot, owner.Life, action, (before?.Sequence ?? owner.Sequence) + 1, Guid.NewGuid(), sender);
         device.WriteMessage(message);
-        return device.ReadMessage(owner.Slot) == message
-            ? new LeftMessage(device, owner, message, FenceFailure.None, "")
+
+        // The target may have extended its guard until the message was there; see PillWatcher.Announce.
+        return device.ReadMessage(owner.Slot) == message && device.ReadOwner(owner.Slot) is { } latest
+            ? new LeftMessage(device, latest.Guard > owner.Guard ? latest : owner, message, FenceFailure.None, "")
             : LeftMessage.Failed(FenceFailure.Device, $"{device.Path} does not hold what was written to it; replace it");
     }
 }

@@ -131,8 +131,12 @@ public sealed partial class PillWatcher : IPillGuard, IDisposable
     /// <summary>Heeds pills for an incarnation that a former clusterd ran on this boot, too. To be called before <see cref="Start"/>.</summary>
     public void TakeOver(ulong life) => Remember(life);
 
-    /// <summary>Replaces <see cref="PillWatcherOptions.Guard"/> on the devices. From any thread.</summary>
-    public void Announce(TimeSpan guard) => _devices.ForEach(device => device.Announce(guard));
+    /// <summary>Replaces <see cref="PillWatcherOptions.Guard"/> on the devices. From one thread at a time.</summary>
+    /// <returns>
+    /// True once every sender waits for it. On a majority, this node has then written the guard and afterwards found no pill. A
+    /// sender writes its pill and afterwards reads the guard, so it finds this one on a device that the two majorities share.
+    /// </returns>
+    public bool Announce(TimeSpan guard) => _devices.Count(device => device.Announce(guard)) >= _set.Majority;
 
     /// <summary>Ends the looking.</summary>
     /// <param name="inOrder">Whether the node left in good order: then the devices say that nobody of it is to be stopped.</param>

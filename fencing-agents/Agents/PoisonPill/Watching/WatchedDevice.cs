@@ -9,7 +9,9 @@ internal sealed class WatchedDevice(string path, Func<string, IBlockDevice> open
     private PillDevice? _device;
     private OwnerBlock? _said;
     private long _goodSinceTicks = Never;
-    private long _guardTicks = options.Guard.Ticks;
+    private volatile Announcement _announced = new(options.Guard);
+    private Announcement? _written;
+    private volatile Announcement? _confirmed;
     private long _reads;
     private long _failures;
     private string _trouble = "";
@@ -69,8 +71,8 @@ internal sealed class WatchedDevice(string path, Func<string, IBlockDevice> open
             }
 
             var sequence = _said?.Sequence ?? _device!.ReadOwner(options.Slot)?.Sequence ?? 0;
-            var guard = new TimeSpan(Volatile.Read(ref _guardTicks));
-            Say(new OwnerBlock(set.Set, options.Slot, options.Node, life, guard, sequence));
+            _written = _announced;
+            Say(new OwnerBlock(set.Set, options.Slot, options.Node, life, _written.Guard, sequence));
             var since = clock();
             if (_device!.ReadMessage(options.Slot) is { } message)
             {
@@ -94,12 +96,22 @@ internal sealed class WatchedDevice(string path, Func<string, IBlockDevice> open
         return null;
     }
 
-    /// <summary>Replaces the guard that the next look writes. From any thread.</summary>
-    public void Announce(TimeSpan guard) => Volatile.Write(ref _guardTicks, guard.Ticks);
+    /// <summary>Replaces the guard that the next look writes. From one thread at a time.</summary>
+    /// <returns>Whether it has been written, and no pill was found after that.</returns>
+    public bool Announce(TimeSpan guard)
+    {
+        if (_announced.Guard != guard)
+        {
+            _announced = new Announcement(guard);
+        }
+
+        return _confirmed == _announced;
+    }
 
     /// <summary>Nothing was found that was begun to be looked for then.</summary>
     public void Good(TimeSpan since)
     {
+        _confirmed = _written;
         Volatile.Write(ref _reads, _reads + 1);
         Volatile.Write(ref _goodSinceTicks, since.Ticks);
     }
@@ -145,5 +157,11 @@ internal sealed class WatchedDevice(string path, Func<string, IBlockDevice> open
         _device?.Dispose();
         _device = null;
         _said = null;
+    }
+
+    /// <summary>Compared by reference: another guard may have been written between two equal ones.</summary>
+    private sealed class Announcement(TimeSpan guard)
+    {
+        public TimeSpan Guard => guard;
     }
 }

@@ -22,6 +22,10 @@ public interface IWatchdogDevice : IDisposable
     /// <exception cref="IOException">The driver refused; the time goes on.</exception>
     void Pet();
 
+    /// <summary>Asks for another timeout, which pets at most once. <see cref="Timeout"/> then shows what was granted.</summary>
+    /// <exception cref="IOException">The driver refused; <see cref="Timeout"/> is the longest that it may have now.</exception>
+    void SetTimeout(TimeSpan timeout) => throw new IOException("its timeout can't be changed");
+
     /// <summary>Stops the timer for good. Not to be called while anybody may count on it.</summary>
     /// <exception cref="IOException">The driver refused; the time goes on.</exception>
     void Disarm();

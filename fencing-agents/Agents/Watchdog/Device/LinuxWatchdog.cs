@@ -24,7 +24,7 @@ public sealed class LinuxWatchdog : IWatchdogDevice
     public string Identity { get; }
 
     /// <inheritdoc />
-    public TimeSpan Timeout { get; }
+    public TimeSpan Timeout { get; private set; }
 
     /// <inheritdoc />
     public bool CanDisarm { get; }
@@ -109,6 +109,28 @@ public sealed class LinuxWatchdog : IWatchdogDevice
     {
         ObjectDisposedException.ThrowIf(_disarmed, this);
         _driver.KeepAlive();
+    }
+
+    /// <inheritdoc />
+    public void SetTimeout(TimeSpan timeout)
+    {
+        ObjectDisposedException.ThrowIf(_disarmed, this);
+        var (former, asked) = ((int)Timeout.TotalSeconds, (int)timeout.TotalSeconds);
+        var seconds = Math.Max(former, asked);
+        try
+        {
+            seconds = Math.Max(_driver.SetTimeout(asked), _driver.GetTimeout());
+        }
+        catch (IOException)
+        {
+            // The call can fail after the driver has taken the value, and before the hardware has.
+            seconds = Math.Max(former, _driver.GetTimeout());
+            throw;
+        }
+        finally
+        {
+            Timeout = TimeSpan.FromSeconds(seconds);
+        }
     }
 
     /// <inheritdoc />

@@ -15,19 +15,28 @@ public sealed class ArmedMark(string path, string bootId)
     /// <summary>Lets the next clusterd on this boot open the armed watchdog, once. See <see cref="WatchdogKeeper.HandOver"/>.</summary>
     /// <param name="incarnation">What the watchdog guards.</param>
     /// <param name="settings">Describes the guard; the next daemon must have the same.</param>
+    /// <param name="timeout">The device's timeout, if it differs from the configured one.</param>
     /// <returns>False if it can't be written.</returns>
-    public bool HandOver(ulong incarnation, string settings) =>
-        BestEffort.Change(() => File.WriteAllLines(HandOverPath, [bootId, settings, $"{incarnation}"]));
+    public bool HandOver(ulong incarnation, string settings, TimeSpan? timeout = null)
+    {
+        string[] tuned = timeout is { } present ? [$"{(int)present.TotalSeconds}"] : [];
+        return BestEffort.Change(() => File.WriteAllLines(HandOverPath, [bootId, settings, $"{incarnation}", .. tuned]));
+    }
 
     /// <summary>Uses up what <see cref="HandOver"/> left. To be called before the watchdog is opened.</summary>
     /// <returns>The incarnation that the watchdog guards; 0 if none was handed over on this boot with these settings.</returns>
-    public ulong TakeOver(string settings) => BestEffort.Read(() =>
+    public ulong TakeOver(string settings, out TimeSpan? timeout)
     {
-        string[] lines = File.Exists(HandOverPath) ? BoundedFile.ReadLines(HandOverPath, FileLimit.Record) : [];
-        File.Delete(HandOverPath);
-        return lines is [var boot, var guard, var number] && (boot, guard) == (bootId, settings)
+        var lines = BestEffort.Read(() =>
+        {
+            string[] read = File.Exists(HandOverPath) ? BoundedFile.ReadLines(HandOverPath, FileLimit.Record) : [];
+            File.Delete(HandOverPath);
+            return read;
+        });
+        timeout = lines is [_, _, _, var tuned] && int.TryParse(tuned, out var seconds) ? TimeSpan.FromSeconds(seconds) : null;
+        return lines is [var boot, var guard, var number, ..] && (boot, guard) == (bootId, settings)
             && ulong.TryParse(number, out var incarnation) ? incarnation : 0;
-    });
+    }
 
     /// <summary>Leaves the mark. To be called before the watchdog is opened.</summary>
     /// <exception cref="WatchdogException">A former clusterd left one in this boot, or it can't be written.</exception>

@@ -18,4 +18,13 @@ internal enum PettingMutations
 
     /// <summary>The others wait for two timeouts, and so not for the pet that closing the device causes.</summary>
     IgnoresPetOnClose = 8,
+
+    /// <summary>The timeout stays as configured, whatever the tolerance.</summary>
+    KeepsConfiguredTimeout = 16,
+
+    /// <summary>The timeout is raised before the others know.</summary>
+    RaisesBeforePromise = 32,
+
+    /// <summary>The promise is shortened before the timeout is.</summary>
+    ShortensPromiseFirst = 64,
 }

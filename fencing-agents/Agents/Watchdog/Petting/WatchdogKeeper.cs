@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using static Cluster.Fencing.Watchdog.WatchdogLog;
 
 namespace Cluster.Fencing.Watchdog;
 
@@ -6,10 +7,11 @@ namespace Cluster.Fencing.Watchdog;
 /// Pets a watchdog as long as <see cref="PettingRule"/> allows it, on a thread of its own: neither the thread pool nor the core can hold it up, and it asks neither for anything but
 /// what stands in memory.
 /// </summary>
-public sealed partial class WatchdogKeeper : IDisposable
+public sealed class WatchdogKeeper : IDisposable
 {
     // Five chances before the machine is reset; no more than one a second is of use to anybody.
     private const int PetsPerTimeout = 5;
+    private const int RechecksPerPause = 10;
     private static readonly TimeSpan s_longestPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_leastPatience = TimeSpan.FromSeconds(1);
 
@@ -47,6 +49,12 @@ public sealed partial class WatchdogKeeper : IDisposable
 
     /// <summary>Resets the machine before an armed device is closed; null leaves that to the timer.</summary>
     public IMachineReset? Machine { get; init; }
+
+    /// <summary>Changes the timeout while the watchdog runs; null keeps it.</summary>
+    public TimeoutTuner? Tuner { get; init; }
+
+    /// <summary>By how much the time between two pets can exceed an outage: a pause before it, and a recheck after it.</summary>
+    internal static TimeSpan MaxLag => s_longestPause + (s_longestPause / RechecksPerPause);
 
     /// <summary>How it is doing. From any thread.</summary>
     public WatchdogStatus Status
@@ -172,7 +180,7 @@ public sealed partial class WatchdogKeeper : IDisposable
             Tell(before.Verdict, verdict);
         }
 
-        var petted = PettingRule.Allows(verdict) && TryPet();
+        var petted = PettingRule.Allows(verdict) && TryPet(verdict);
         var at = _clock();
         var gap = at - before.PettedAt;
         Volatile.Write(ref _state, petted
@@ -223,17 +231,41 @@ public sealed partial class WatchdogKeeper : IDisposable
     {
         // Opening the device was the first pet. PillTime.Guard relies on a pause between every pet and the next decision.
         var pause = PauseOf(_device.Timeout);
-        while (!_stop.Wait(pause))
+        while (!_stop.Wait(PettingRule.Allows(_state.Verdict) ? pause : pause / RechecksPerPause))
         {
             Round();
         }
     }
 
-    private bool TryPet()
+    private bool TrySetTimeout(TimeoutTuner tuner, TimeSpan timeout)
     {
+        var isAccepted = true;
+        try
+        {
+            _device.SetTimeout(timeout);
+            LogArmed(_logger, _device.Identity, _device.Timeout.TotalSeconds);
+        }
+        catch (IOException error)
+        {
+            LogTimeoutRefused(_logger, _device.Identity, timeout.TotalSeconds, error.Message);
+            isAccepted = false;
+        }
+
+        tuner.Asked(timeout, _device.Timeout, isAccepted);
+        return isAccepted;
+    }
+
+    private bool TryPet(PetVerdict verdict)
+    {
+        if (Tuner?.Decide(verdict) is { } timeout)
+        {
+            return TrySetTimeout(Tuner, timeout);
+        }
+
         try
         {
             _device.Pet();
+            Tuner?.Petted(_device.Timeout);
             return true;
         }
         catch (IOException error)
@@ -277,45 +309,6 @@ public sealed partial class WatchdogKeeper : IDisposable
             LogResumed(_logger, _device.Identity);
         }
     }
-
-    private static string Words(PetVerdict verdict) => verdict switch
-    {
-        PetVerdict.NoLease => "this node has no lease",
-        PetVerdict.LostLife => "this node was declared down, and the other nodes rely on its reset",
-        PetVerdict.CoreStuck => "the main loop is stalled",
-        PetVerdict.Poisoned => "a poison pill for this node was read",
-        _ => verdict.ToString(),
-    };
-
-    [LoggerMessage(5601, LogLevel.Information, "the watchdog {Identity} is armed: without being petted it resets this machine after {Seconds} s")]
-    private static partial void LogArmed(ILogger logger, string identity, double seconds);
-
-    [LoggerMessage(5602, LogLevel.Critical, "the watchdog {Identity} is no longer petted: {Why}; this machine is reset within {Seconds} s unless that changes")]
-    private static partial void LogWithheld(ILogger logger, string identity, string why, double seconds);
-
-    [LoggerMessage(5603, LogLevel.Warning, "the watchdog {Identity} is petted again")]
-    private static partial void LogResumed(ILogger logger, string identity);
-
-    [LoggerMessage(5604, LogLevel.Error, "the watchdog {Identity} could not be petted: {Error}")]
-    private static partial void LogNotPetted(ILogger logger, string identity, string error);
-
-    [LoggerMessage(5605, LogLevel.Information, "the watchdog {Identity} is disarmed")]
-    private static partial void LogDisarmed(ILogger logger, string identity);
-
-    [LoggerMessage(5606, LogLevel.Error, "the watchdog {Identity} could not be disarmed: {Error}; this machine is about to be reset")]
-    private static partial void LogNotDisarmed(ILogger logger, string identity, string error);
-
-    [LoggerMessage(5607, LogLevel.Critical, "the watchdog {Identity} stays armed, because this node did not leave gracefully: this machine is reset within {Seconds} s")]
-    private static partial void LogLeftArmed(ILogger logger, string identity, double seconds);
-
-    [LoggerMessage(5608, LogLevel.Warning, "the watchdog {Identity} caused this machine's last reset")]
-    private static partial void LogResetLast(ILogger logger, string identity);
-
-    [LoggerMessage(5609, LogLevel.Warning, "the watchdog {Identity} can't be disarmed (nowayout): this machine is reset after clusterd exits, even gracefully")]
-    private static partial void LogNoWayOut(ILogger logger, string identity);
-
-    [LoggerMessage(5612, LogLevel.Critical, "the watchdog {Identity} is overdue: resetting this machine")]
-    private static partial void LogOverdue(ILogger logger, string identity);
 
     private sealed record State(TimeSpan PettedAt, TimeSpan WorstGap, PetVerdict Verdict, long Pets);
 }
