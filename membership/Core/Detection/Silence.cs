@@ -9,8 +9,8 @@ namespace Cluster.Membership;
 /// </summary>
 internal sealed class Silence(Incarnation incarnation, SettingsInForce settings, MembershipOptions options)
 {
-    private const double MaxDebt = 4;
-    private const double RepaymentRate = 2;
+    public const double MaxDebt = 4;
+    public const double RepaymentRate = 2;
     private const double Thousand = 1000;
 
     private Term? _tenure;

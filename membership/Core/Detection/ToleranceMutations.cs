@@ -37,6 +37,15 @@ public enum ToleranceMutations : long
     /// <summary>End the wait on an "off" that may stand for a paused machine (breaks L5).</summary>
     EndWaitOnAmbiguousOff = 1L << 18,
 
+    /// <summary>One of two nodes fences its peer without the tolerance (breaks L5).</summary>
+    RushSilentPeer = 1L << 24,
+
+    /// <summary>One of two nodes counts its own stall as its peer's silence (breaks L5).</summary>
+    BlamePeerForOwnStall = 1L << 25,
+
+    /// <summary>One of two nodes takes its turn by a tolerance that its peer may not know (both may be powered off).</summary>
+    AssumePeerAgrees = 1L << 26,
+
     /// <summary>Let a group's deadlines ignore the tolerance, and run while a member's node is suspect (breaks L5).</summary>
     CountWhileSuspect = 1L << 32,
 

@@ -61,7 +61,7 @@ public sealed partial class ClusterNode
     {
         int given = Effects.FenceOrders.Count;
         _orders.Tick(now, Incarnation, Effects, SubmitInternal);
-        _standoff.Tick(now, _wallClockMs, Incarnation, Effects);
+        _standoff.Tick(now, _wallClockMs, Incarnation, Effects, SubmitInternal);
         _inquiry.Tick(now, _isMember && IsQuorate(now), Effects);
         for (int i = given; i < Effects.FenceOrders.Count; i++)
         {

@@ -46,6 +46,9 @@ public sealed partial class ClusterNode
     /// <summary>In two-node mode: what this node waits for to go on without its silent peer, in words; empty while it has quorum.</summary>
     public string StandoffState(MonotonicTime now) => _standoff.Describe(now, Incarnation);
 
+    /// <summary>In two-node mode with a tolerance: the peer while it is silent. Otherwise null.</summary>
+    public SilentPeer? SilentPeer(MonotonicTime now) => _standoff.Awaited(now, Incarnation);
+
     /// <summary>
     /// In two-node mode: takes a human's word that the silent peer is stopped, upon which this node goes on alone. Without quorum the word can't be committed first; it
     /// counts once the intent is on disk, and is committed, as evidence, when this node goes on.

@@ -105,7 +105,10 @@ public sealed partial class ClusterNode
         _inquiry = new PowerInquiry(options, State, duties, levels, _witness);
         _lateUnfencing = new LateUnfencing(State, _settings, planner, options.Mutations);
         _lateSwitchOffs = new LateSwitchOffs(State, planner);
-        _standoff = new TwoNodeStandoff(options, _settings, State, duties, new TwoNodeLog(log), _grantor, _holder, _contacts, _formerLeases, levels);
+        PeerSilence silence = new(options.Self, _settings, State, duties, _contacts);
+        _standoff = new TwoNodeStandoff(
+            options, _settings, State, duties, new TwoNodeLog(log), _grantor, _holder, _contacts, _formerLeases, levels, silence,
+            new FenceTurns(options, _settings, State, silence), _inquiry);
         QuorumGuard guard = new(duties, _settings, State);
         _supervisor = new FenceSupervisor(
             options.Self, options, _settings, State, duties, _grantor, _assembly, _standoff, planner, guard, _lateUnfencing,
@@ -429,7 +432,7 @@ public sealed partial class ClusterNode
 
         _detector.Forgive(now);
         _holder.Stalled(gap, now);
-        _standoff.Forgive(now);
+        _standoff.Forgive(gap, now);
         _listener.Forgive(now);
         _stalls.Forgive(now);
         _groups.Reset();

@@ -19,6 +19,12 @@ internal sealed partial class TwoNodeStandoff
     /// <summary>Something was heard of a node.</summary>
     public void Heard(NodeId node, MonotonicTime now)
     {
+        if (node == _partner && state.FindNode(node) is { } peer)
+        {
+            silence.End(peer, _heard.ContainsKey(node), now);
+            inquiry.SilentPeer = NodeId.None;
+        }
+
         _heard[node] = now;
         _hasSpoken |= node == _peer;
     }
@@ -29,8 +35,9 @@ internal sealed partial class TwoNodeStandoff
     public NodeId MayStillBeStopped(MonotonicTime now) => now < _mayActUntil ? _peer : NodeId.None;
 
     /// <summary>This process was stalled: the silence may be its own.</summary>
-    public void Forgive(MonotonicTime now)
+    public void Forgive(TimeSpan stall, MonotonicTime now)
     {
+        silence.Stalled += stall;
         foreach (NodeId node in _heard.Keys.ToArray())
         {
             _heard[node] = now;
@@ -67,12 +74,19 @@ internal sealed partial class TwoNodeStandoff
     /// <summary>Without a leader two that meet again would hear each other only when one stands for election, and an agent that tries again and again may be quicker.</summary>
     private void AskForSignOfLife(MonotonicTime now, List<PeerMessage> messages)
     {
-        if (_phase is Phase.Noted or Phase.Ordered && now >= _askAgainAt)
+        NodeId? asked = _phase is Phase.Noted or Phase.Ordered ? _peer : _phase == Phase.Watching ? Missed(now)?.Id : null;
+        if (asked is { } peer && now >= _askAgainAt)
         {
             _askAgainAt = now + settings.Timing.HeartbeatInterval;
-            messages.Add(new Ping(options.Self, _peer, options.Self, _intent.Attempt));
+            messages.Add(new Ping(options.Self, peer, options.Self, _intent.Attempt));
         }
     }
+
+    /// <summary>The peer while it has been silent for longer than a lease, if there is a tolerance.</summary>
+    private NodeRecord? Missed(MonotonicTime now) =>
+        turns.HasTolerance && HasMet(_partner) && !HasQuorum(now) && now > silence.Since + settings.Timing.LeaseBound
+            ? state.FindNode(_partner)
+            : null;
 
     /// <summary>Notes since when these are two: until then the peer's messages may all have gone to a third, who led, and its silence meant nothing.</summary>
     private void NotePair(MonotonicTime now)
@@ -82,13 +96,16 @@ internal sealed partial class TwoNodeStandoff
         {
             _partner = other;
             _pairedAt = now;
+            silence.Reset(now);
         }
     }
 
     /// <summary>When no lease that the peer was ever given can still be good, and it has been silent for as long.</summary>
-    private MonotonicTime Over(NodeId peer)
+    private MonotonicTime Over(NodeId peer) => Over(peer, _heard.GetValueOrDefault(peer, MonotonicTime.DistantPast));
+
+    private MonotonicTime Over(NodeId peer, MonotonicTime heardAt)
     {
-        MonotonicTime heard = MonotonicTime.Max(_heard.GetValueOrDefault(peer, MonotonicTime.DistantPast), _pairedAt) + settings.Timing.LeaseBound;
+        MonotonicTime heard = MonotonicTime.Max(heardAt, _pairedAt) + settings.Timing.LeaseBound;
         return MonotonicTime.Max(MonotonicTime.Max(heard, contacts.Of(peer).LeaseOver), former.OverAt);
     }
 }

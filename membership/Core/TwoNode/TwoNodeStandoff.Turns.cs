@@ -7,34 +7,22 @@ internal sealed partial class TwoNodeStandoff
 {
     private uint? _delayMs;
 
-    private MonotonicTime Patience(NodeRecord peer)
+    /// <summary>The peer while it is silent, if there is a tolerance.</summary>
+    public SilentPeer? Awaited(MonotonicTime now, Incarnation ownLife)
     {
-        TimeSpan turn = IsFavoured(peer) ? TimeSpan.Zero : settings.Values.Quorum.TwoNodeDelay;
-        if (Mutants.IsOn(options.Mutations, MembershipMutations.NoTurns))
+        if (Missed(now) is not { State: NodeLifeState.Up } peer)
         {
-            turn = TimeSpan.Zero;
+            return null;
         }
 
-        return Over(peer.Id) + RestartGraceOf(peer) + turn;
+        TimeSpan? allowed = !peer.IsMaintained && MayAct(peer.Id, ownLife) ? Patience(peer) - silence.Since : null;
+        return new SilentPeer(peer.Id, now - silence.Since, allowed);
     }
 
-    /// <summary>
-    /// A peer that announced a restart may be running after all, cut off, and take its usual turn. Waiting for at least two
-    /// delays keeps the turns of the two a whole delay apart, whichever is favoured.
-    /// </summary>
-    private TimeSpan RestartGraceOf(NodeRecord peer)
-    {
-        bool isExcused = peer.IsRestarting && state.OpenOperation(peer.Id, peer.Incarnation) is null;
-        if (Mutants.IsOn(options.RestartMutations, RestartMutations.IgnoreGrace))
-        {
-            isExcused = false;
-        }
-
-        TimeSpan least = 2 * settings.Values.Quorum.TwoNodeDelay;
-        return !isExcused ? TimeSpan.Zero : peer.RestartGrace > least ? peer.RestartGrace : least;
-    }
-
-    private bool IsFavoured(NodeRecord peer) => state.FindNode(options.Self) is { } own && FirstTurn.IsOf(own, peer, settings.Values.Quorum);
+    /// <summary>A peer that has stopped takes no turn, and never fences from boot, so then there is no race to decide.</summary>
+    private MonotonicTime Patience(NodeRecord peer) => inquiry.PeerSign is not null
+        ? Over(peer.Id)
+        : (turns.HasTolerance ? Over(peer.Id, silence.Since) : Over(peer.Id)) + turns.WaitFor(peer);
 
     /// <summary>Of the first device, before the first attempt; drawn once.</summary>
     private TimeSpan Delay(NodeRecord peer)
@@ -45,6 +33,6 @@ internal sealed partial class TwoNodeStandoff
             return TimeSpan.Zero;
         }
 
-        return _failures == 0 ? TimeSpan.FromMilliseconds(_delayMs.Value) : TimeSpan.Zero;
+        return _failures == 0 && inquiry.PeerSign is null ? TimeSpan.FromMilliseconds(_delayMs.Value) : TimeSpan.Zero;
     }
 }

@@ -18,7 +18,7 @@ namespace Cluster.Membership;
 /// management controllers, both come back at the same moment. So the peer is asked for a sign of life all the time.</para>
 /// <para>3. Of two that lost each other the one that is not favoured waits longer by the delay of the settings, so it is off before its wait is over, unless the
 /// favoured one is gone or its fencing path is: it takes that second failure, or an agent slower than the delay, for both to act. Where neither agent reached anything before the link healed, it takes both of them
-/// to do so before the first sign of life.</para>
+/// to do so before the first sign of life. <see cref="FenceTurns"/> adds the tolerance to both waits.</para>
 /// <para>4. It goes on alone only with evidence that the peer was stopped after the intent was on disk. That a device's fabric was cut is none: the peer would live on.</para>
 /// <para>And not again and again: while as many operations as may have begun to act within the governor's window, or the peer's is held back for its failures, it waits.</para>
 /// </remarks>
@@ -32,7 +32,10 @@ internal sealed partial class TwoNodeStandoff(
     LeaseHolder holder,
     Contacts contacts,
     FormerLeases former,
-    TargetLevels targetLevels)
+    TargetLevels targetLevels,
+    PeerSilence silence,
+    FenceTurns turns,
+    PowerInquiry inquiry)
 {
     private static readonly TimeSpan s_reportGrace = TimeSpan.FromSeconds(2);
     private Phase _phase;
@@ -77,6 +80,8 @@ internal sealed partial class TwoNodeStandoff(
             _ when Opponent(now) is { } peer => Waiting(peer, now),
             _ when Other() is { IsNone: false } other && !HasSay(other) && !HasQuorum(now) =>
                 $"{state.FindNode(other)?.Name ?? other.ToString()} to come back: it has a majority of the votes by itself, so nothing is committed without it",
+            _ when Missed(now) is { IsMaintained: true } peer =>
+                $"{peer.Name} to come back: it is in maintenance; bring it back, or make sure that it is off and confirm that",
             _ => "",
         };
     }
@@ -134,9 +139,12 @@ internal sealed partial class TwoNodeStandoff(
         }
     }
 
-    public void Tick(MonotonicTime now, long wallClockMs, Incarnation ownLife, NodeEffects effects)
+    public void Tick(MonotonicTime now, long wallClockMs, Incarnation ownLife, NodeEffects effects, Func<Command, ulong> submit)
     {
         NotePair(now);
+        turns.NoticeSettings(log.Status.IsLeader, log.Status.IsLeader ? log.Status.ConfirmedAt : holder.GrantedAsOf, now);
+        silence.Record(HasQuorum(now), now, submit);
+        inquiry.SilentPeer = turns.HasTolerance && Opponent(now) is { } peer && MayAct(peer.Id, ownLife) ? peer.Id : NodeId.None;
         _window.Tick(now);
         switch (_phase)
         {
@@ -267,6 +275,8 @@ internal sealed partial class TwoNodeStandoff(
             : _trouble.Length > 0 ? $"{_trouble}; bring it back, or make sure that it is off and confirm that"
             : WhyHeldBack(peer, now) is { Length: > 0 } held ? $"{held}; bring it back, or make sure that it is off and confirm that"
             : peer.IsRestarting && now < Patience(peer) ? "its daemon is restarting"
+            : now < Patience(peer) && turns.HasTolerance
+                ? $"it is fenced after {(Patience(peer) - silence.Since).TotalSeconds:0} s of silence, or once it is reported off"
             : now < Patience(peer) + Delay(peer) ? "the other node is favoured and may fence first"
             : "fencing is about to start";
         return $"{peer.Name} to come back or to be proven off: {why}";
@@ -283,7 +293,9 @@ internal sealed partial class TwoNodeStandoff(
             return;
         }
 
-        _level = levels[_failures % levels.Count];
+        StopSign? sign = inquiry.PeerSign;
+        int first = levels.Count(level => level.Number < sign?.Level);
+        _level = levels[(first + _failures) % levels.Count];
         _deadline = targetLevels.DeadlineOf(_level, AttemptAction.SwitchOff, _peer);
         _durableAt = now;
         _orderedAt = now;
@@ -294,6 +306,7 @@ internal sealed partial class TwoNodeStandoff(
             default, (uint)_intent.Attempt, state.FindNode(_peer)!.Name, _level.Number, AttemptAction.SwitchOff, _deadline)
         {
             Devices = _level.Devices,
+            Sign = sign?.Level == _level.Number ? sign : null,
 
             // A watchdog that is not petted without a lease stops both of two that lost each other: nobody may count on the peer's and go on.
             Guard = new TargetGuard(_life, TimeSpan.Zero, settings.Timing.LeaseBound, settings.Timing.ClockRateBound),

@@ -63,7 +63,8 @@ public sealed class FencePlanner(ClusterState state, ClusterSettings settings, N
         FencePlanStep[] steps = [.. levels.Select((level, at) => Step(target, level, other, AttemptAction.SwitchOff, mayDelay: at == 0))];
         bool isFirst = FirstTurn.IsOf(other, target, settings.Quorum);
         TimeSpan turn = isFirst ? TimeSpan.Zero : settings.Quorum.TwoNodeDelay;
-        return new StandoffPlan(other, isFirst, settings.Timing.LeaseBound, turn, steps, WorstCase(settings.Timing.LeaseBound + turn, steps));
+        TimeSpan silence = FenceTurns.Tolerated(settings.Timing);
+        return new StandoffPlan(other, isFirst, silence, turn, steps, WorstCase(silence + turn, steps));
     }
 
     private IReadOnlyList<FenceLevel> LevelsOf(NodeRecord target, FenceKind kind)

@@ -6,7 +6,7 @@ namespace Cluster.Membership;
 /// </summary>
 /// <param name="By">The one that does it.</param>
 /// <param name="HasFirstTurn">Whether it has the first turn; else the other side has.</param>
-/// <param name="Silence">How long it hears nothing before: no lease of the other can last any more.</param>
+/// <param name="Silence">How long it hears nothing before: the other's lease is over, and so is the tolerance.</param>
 /// <param name="TurnDelay">How long it waits after that for the other side's turn.</param>
 /// <param name="Steps">Its attempts, in order: each follows only if the one before failed.</param>
 /// <param name="WorstCase">The longest from the last sign of life of the other until it is proven stopped or every level has failed.</param>

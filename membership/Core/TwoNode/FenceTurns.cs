@@ -1,0 +1,121 @@
+using Cluster.Consensus;
+
+namespace Cluster.Membership;
+
+/// <summary>How long one of two nodes waits, after its silent peer's lease is over, before it fences that peer.</summary>
+/// <remarks>
+/// <para>Safety rests on evidence alone. The waits spare a peer within the tolerance (L5), and keep two nodes that lose each
+/// other at the same moment from acting at the same moment. Let E be the part of the tolerance beyond the lease, and d the delay.
+/// The favoured node waits E, and the other E + d. A node departs from that only so that the two stay about d apart:</para>
+/// <para>1. <em>A change of the tolerance</em> is applied by the leader first. Until the peer has answered a later heartbeat, it
+/// may go by any of the values. So that node adds 2 d to the longest, and comes last. It also rounds up to a multiple of 2 d: if
+/// both are in doubt, the favoured one acts at an even multiple of d, and the other at an odd one.</para>
+/// <para>2. <em>An announced restart</em> adds at least 2 d, since that peer may still be running and take its usual turn.</para>
+/// <para>3. <em>A stall of its own</em> is added to the wait. More than d / 4 is rounded up to a multiple of 2 d.</para>
+/// <para>4. <em>A peer that is to be fenced anyway</em> gets no tolerance, but may still grant one. The favoured node can always
+/// skip E. The other skips it only if it then comes first by d.</para>
+/// <para>5. <em>A flapping peer</em> is fenced without any wait, which its short silences would never outlast. A flapping link
+/// gives both nodes about the same debt, so they take turns by its amount instead of by time.</para>
+/// </remarks>
+internal sealed class FenceTurns(MembershipOptions options, SettingsInForce settings, ClusterState state, PeerSilence silence)
+{
+    // In tolerances of debt. One silence adds at most 1, so it skips neither a turn nor the gap after it.
+    private const double FlappingTurn = 2;
+    private const double FlappingRound = 2 * (FlappingTurn + 1);
+
+    private TimeSpan _applied;
+
+    // While the peer may not know of a change: the longest wait that it may go by, and when the last change was applied.
+    private (TimeSpan Longest, MonotonicTime At)? _doubt;
+
+    /// <summary>Whether either of the two may wait for more than the lease.</summary>
+    public bool HasTolerance => _applied > TimeSpan.Zero || _doubt is not null;
+
+    private TimeSpan Delay => settings.Values.Quorum.TwoNodeDelay;
+
+    /// <summary>The silence that neither node fences.</summary>
+    public static TimeSpan Tolerated(MembershipTiming timing) => timing.Tolerance > TimeSpan.Zero
+        ? Max(timing.LeaseBound, timing.Tolerance + SilenceAllowance.MarginOf(timing))
+        : timing.LeaseBound;
+
+    /// <summary>After both nodes have had their turn at a flapping peer, the favoured one has the next.</summary>
+    public static double Wrap(double debt) => debt < Silence.MaxDebt + FlappingRound ? debt : debt - FlappingRound;
+
+    /// <param name="isLeader">Whether this node leads.</param>
+    /// <param name="confirmedAt">The peer knows of all commits that this node knew of before this moment.</param>
+    /// <param name="now">The time.</param>
+    public void NoticeSettings(bool isLeader, MonotonicTime confirmedAt, MonotonicTime now)
+    {
+        TimeSpan wait = Tolerated(settings.Timing) - settings.Timing.LeaseBound;
+        _doubt = confirmedAt > _doubt?.At ? null : _doubt;
+        if (wait != _applied && (isLeader || _doubt is not null))
+        {
+            _doubt = (Max(_doubt?.Longest ?? _applied, wait), now);
+        }
+
+        if (Mutants.IsOn(options.ToleranceMutations, ToleranceMutations.AssumePeerAgrees))
+        {
+            _doubt = null;
+        }
+
+        _applied = wait;
+        if (Mutants.IsOn(options.ToleranceMutations, ToleranceMutations.RushSilentPeer))
+        {
+            _applied = TimeSpan.Zero;
+        }
+    }
+
+    public TimeSpan WaitFor(NodeRecord peer)
+    {
+        bool isFirst = state.FindNode(options.Self) is { } own && FirstTurn.IsOf(own, peer, settings.Values.Quorum);
+        if (Mutants.IsOn(options.Mutations, MembershipMutations.NoTurns))
+        {
+            isFirst = true;
+        }
+
+        TimeSpan stalled = !HasTolerance ? TimeSpan.Zero
+            : silence.Stalled <= Delay / 4 ? silence.Stalled
+            : RoundUp(silence.Stalled);
+        if (Mutants.IsOn(options.ToleranceMutations, ToleranceMutations.BlamePeerForOwnStall))
+        {
+            stalled = TimeSpan.Zero;
+        }
+
+        return stalled + WaitFor(peer, isFirst);
+    }
+
+    private static TimeSpan Max(TimeSpan one, TimeSpan other) => one > other ? one : other;
+
+    private TimeSpan WaitFor(NodeRecord peer, bool isFirst)
+    {
+        TimeSpan turn = isFirst ? TimeSpan.Zero : Delay;
+        TimeSpan last = _doubt is { } doubt ? RoundUp(doubt.Longest + (2 * Delay)) : _applied + (2 * Delay);
+        bool isWanted = state.OpenOperation(peer.Id, peer.Incarnation) is not null;
+        bool isRestarting = peer.IsRestarting && !isWanted;
+        if (Mutants.IsOn(options.RestartMutations, RestartMutations.IgnoreGrace))
+        {
+            isRestarting = false;
+        }
+
+        if (isRestarting || _doubt is not null)
+        {
+            return (isRestarting ? Max(peer.RestartGrace, last) : last) + turn;
+        }
+
+        bool isFlapping = HasTolerance && silence.Debt >= Silence.MaxDebt;
+        if (Mutants.IsOn(options.ToleranceMutations, ToleranceMutations.TolerateFlapping))
+        {
+            isFlapping = false;
+        }
+
+        if (isFlapping)
+        {
+            bool hasTurn = silence.Debt - Silence.MaxDebt - (isFirst ? 0 : FlappingRound / 2) is >= 0 and < FlappingTurn;
+            return hasTurn ? TimeSpan.Zero : isFirst ? last : _applied + turn;
+        }
+
+        return (isWanted || peer.State != NodeLifeState.Up) && (isFirst || _applied >= 2 * Delay) ? turn : _applied + turn;
+    }
+
+    private TimeSpan RoundUp(TimeSpan span) => Delay > TimeSpan.Zero ? Math.Ceiling(span / (2 * Delay)) * 2 * Delay : span;
+}

@@ -1,0 +1,95 @@
+using Cluster.Consensus;
+using Cluster.Membership.Protocol;
+
+namespace Cluster.Membership;
+
+/// <summary>
+/// Measures the silences of the other of two nodes, which no leader can while they last. It keeps their debt by the rule of
+/// <see cref="Silence"/>, and records each as a near miss once the two can commit again.
+/// </summary>
+internal sealed class PeerSilence(NodeId self, SettingsInForce settings, ClusterState state, DutyLog log, Contacts contacts)
+{
+    private Survived? _survived;
+    private MonotonicTime? _recordAt;
+    private Incarnation _incarnation;
+
+    /// <summary>When the peer was last heard, or the two became a pair.</summary>
+    public MonotonicTime Since { get; private set; }
+
+    /// <summary>For how long this process has not run since then.</summary>
+    public TimeSpan Stalled { get; set; }
+
+    /// <summary>What is left of former silences, in tolerances.</summary>
+    public double Debt { get; private set; }
+
+    /// <summary>This node has another peer, or none.</summary>
+    public void Reset(MonotonicTime now) => (Since, Stalled, Debt, _survived) = (now, TimeSpan.Zero, 0, null);
+
+    /// <summary>The peer was heard.</summary>
+    /// <param name="peer">The peer.</param>
+    /// <param name="wasWatched">False for the first message since this process started.</param>
+    /// <param name="now">The time.</param>
+    public void End(NodeRecord peer, bool wasWatched, MonotonicTime now)
+    {
+        MembershipTiming timing = settings.Timing;
+        (TimeSpan length, TimeSpan counted) = (now - Since, now - Since - Stalled);
+        (Since, Stalled) = (now, TimeSpan.Zero);
+        if (timing.Tolerance <= TimeSpan.Zero || !wasWatched || peer.Incarnation != _incarnation)
+        {
+            (Debt, _incarnation) = (0, peer.Incarnation);
+            return;
+        }
+
+        bool isOwed = counted > timing.Lease && peer is { IsRestarting: false, IsMaintained: false };
+        double share = counted / timing.Tolerance;
+        Debt = isOwed ? FenceTurns.Wrap(Debt + Math.Min(share, 1)) : Math.Max(Debt - (Silence.RepaymentRate * share), 0);
+        if (length > timing.LeaseBound && !peer.IsRestarting && !(_survived?.Length > length)
+            && (counted > length / 2 ? peer : state.FindNode(self)) is { } silent)
+        {
+            (_survived, _recordAt) = (new Survived(silent.Id, silent.Incarnation, silent.Resumptions, length), null);
+        }
+    }
+
+    /// <summary>
+    /// Both have seen the silence. The leader records it, since the peer reports the cause with its next request for a lease.
+    /// A crash is recorded by the node that kept running.
+    /// </summary>
+    public void Record(bool hasQuorum, MonotonicTime now, Func<Command, ulong> submit)
+    {
+        if (_survived is not { } survived)
+        {
+            return;
+        }
+
+        survived.Cause = survived.Node == self ? SilenceCause.Pause
+            : survived.Cause == SilenceCause.Unknown ? contacts.Of(survived.Node).Cause
+            : survived.Cause;
+        _recordAt ??= hasQuorum ? now + (settings.Timing.Lease / 2) : null;
+        if (!hasQuorum || now < _recordAt)
+        {
+            return;
+        }
+
+        _survived = null;
+        if (state.FeatureLevel >= FeatureLevels.Tolerance
+            && state.FindNode(survived.Node) is { State: NodeLifeState.Up, IsSuspect: false } node
+            && node.Incarnation == survived.Incarnation
+            && (log.Status.IsLeader || node.Resumptions != survived.Resumptions))
+        {
+            long silentMs = (long)survived.Length.TotalMilliseconds;
+            NearMiss miss = new()
+            {
+                SilentMs = silentMs,
+                AllowedMs = node.IsMaintained ? 0 : Math.Max((long)settings.Timing.Tolerance.TotalMilliseconds, silentMs),
+                Cause = node.Resumptions != survived.Resumptions ? SilenceCause.Crash : survived.Cause,
+            };
+            NodeReturn back = new() { Node = node.Id.Value, Incarnation = node.Incarnation.Value, NearMiss = miss };
+            submit(new Command { NodeReturn = back });
+        }
+    }
+
+    private sealed record Survived(NodeId Node, Incarnation Incarnation, uint Resumptions, TimeSpan Length)
+    {
+        public SilenceCause Cause { get; set; }
+    }
+}
