@@ -58,6 +58,28 @@ public sealed class WatchdogTests(SharedServers servers)
         fenced: "n3");
 
     [Fact]
+    public Task The_default_timeout_follows_the_tolerance_and_outlasts_a_stopped_daemon() => servers.RunAsync(async cluster =>
+    {
+        // With the guests' lease of 8 s. The test ends with a long timeout too, which an emulated machine needs.
+        const string Timeout = "cat /sys/class/watchdog/watchdog0/timeout";
+        await cluster.N1.RunAsync("clusterctl settings set timing.tolerance=30s");
+        await ConfigureAsync(cluster.N3, Defaults.Split('\n')[0]);
+        await cluster.N3.RunAsync($"await shows '^40' {Timeout}");
+
+        await cluster.N3.RunAsync("""
+            systemctl kill --kill-whom=main --signal=STOP clusterd
+            sleep 10
+            systemctl kill --kill-whom=main --signal=CONT clusterd
+            """);
+        await cluster.N1.RunAsync("clusterctl settings set timing.tolerance=20s");
+
+        await cluster.N3.RunAsync($"await shows '^30' {Timeout}");
+        await cluster.N3.ExpectAsync($"systemctl reload clusterd; {Timeout}", "^30\n$");
+        await RestoreAsync(cluster, cluster.N3);
+        await cluster.N1.RunAsync("clusterctl settings set timing.tolerance=0s");
+    });
+
+    [Fact]
     public Task A_node_is_not_ready_while_systemd_would_take_its_watchdog_at_a_reboot() => servers.RunAsync(async cluster =>
     {
         const string Setting = "/etc/systemd/system.conf.d/reboot.conf";

@@ -113,8 +113,9 @@ internal sealed partial class CommandHistory(ulong seed, uint level = FeatureLev
     private Command OfSuspicion(NodeRecord node, ulong incarnation)
     {
         NearMiss miss = new() { SilentMs = 800 + Below(5000), AllowedMs = 6000, Cause = (SilenceCause)Below(4) };
-        return Below(4) switch
+        return Below(5) switch
         {
+            4 => new Command { GuardExtend = new() { Node = node.Id.Value, Incarnation = incarnation, GuardMs = 24_001 } },
             0 when node.IsSuspect => new Command { FenceConfirm = new FenceConfirm { Node = node.Id.Value, Who = "ann" } },
             0 or 1 => new Command { NodeSuspect = new() { Node = node.Id.Value, Incarnation = incarnation, SilentMs = 800 } },
             _ => new Command { NodeReturn = new() { Node = node.Id.Value, Incarnation = incarnation, NearMiss = miss } },

@@ -17,7 +17,8 @@ internal sealed class StallCluster
         int size = 3,
         MembershipTiming? timing = null,
         uint featureLevel = FeatureLevels.Understood,
-        ToleranceMutations mutations = default)
+        ToleranceMutations mutations = default,
+        Func<MembershipOptions, MembershipOptions>? configure = null)
     {
         timing ??= MembershipTiming.Lan;
         NodeId[] ids = [.. Enumerable.Range(1, size).Select(number => new NodeId((uint)number))];
@@ -42,6 +43,7 @@ internal sealed class StallCluster
                 FeatureLevel = featureLevel,
                 ToleranceMutations = mutations,
             };
+            options = configure?.Invoke(options) ?? options;
             _machines.Add(new Machine(id, new ClusterNode(options, new RaftNode(raft, RecoveredLog.Empty, Now), Now, 0)));
         }
 
@@ -140,6 +142,7 @@ internal sealed class StallCluster
             Send(from, message.To, bytes, node => node.Receive(message, Now));
         }
 
+        from.Observe?.Invoke(effects);
         from.Write(effects.Writes, Now);
         from.Decided.UnionWith(effects.Outcomes.Select(outcome => outcome.Request));
         StoredTiming? timing = effects.TimingToStore;
@@ -178,6 +181,9 @@ internal sealed class StallCluster
         public TimeSpan SyncTime { get; set; }
 
         public HashSet<ulong> Decided { get; } = [];
+
+        /// <summary>Sees the effects of each step.</summary>
+        public Action<NodeEffects>? Observe { get; set; }
 
         public void HangDisk() => SyncTime = TimeSpan.FromDays(1);
 

@@ -1,0 +1,69 @@
+using Cluster.Consensus;
+using Cluster.Membership.Protocol;
+using Machine = Cluster.Membership.Tests.StallCluster.Machine;
+
+namespace Cluster.Membership.Tests;
+
+/// <summary>
+/// Whole nodes with a tolerance of 6 s, whose fence orders are recorded but not carried out. Two run in two-node mode with a
+/// delay of 4 s, and more have watchdogs. Times are in seconds.
+/// </summary>
+internal sealed class FencingRig
+{
+    private readonly MonotonicTime _start;
+
+    public FencingRig(int size = 2, uint favoured = 1, ToleranceMutations mutations = default)
+    {
+        Dictionary<NodeId, IReadOnlyList<int>> levels = new() { [new(1)] = [1, 2], [new(2)] = [1, 2], [new(3)] = [1, 2] };
+        QuorumPolicy two = new() { TwoNode = true, TwoNodeDelay = TimeSpan.FromSeconds(4), TwoNodeFavoured = new(favoured) };
+        Cluster = new StallCluster(size, TimingOf(6), mutations: mutations, configure: options => options with
+        {
+            Quorum = size == 2 ? two : options.Quorum,
+            SelfFencing = TimeSpan.FromSeconds(size == 2 ? 0 : 15),
+            Fencing = new FencePolicy { Levels = levels },
+        });
+        Cluster.Run(7);
+        _start = Cluster.Now;
+        foreach (Machine machine in Cluster.Machines)
+        {
+            machine.Observe = effects =>
+            {
+                Orders.AddRange(effects.FenceOrders.Select(order => (machine, Now, order)));
+                Questions.AddRange(effects.PowerQuestions);
+            };
+        }
+    }
+
+    public StallCluster Cluster { get; }
+
+    public double Now => (Cluster.Now - _start).TotalSeconds;
+
+    public List<(Machine By, double At, FenceOrder Order)> Orders { get; } = [];
+
+    public List<PowerQuestion> Questions { get; } = [];
+
+    public Machine this[int node] => Cluster.Machines[node - 1];
+
+    public void Run(double seconds) => Cluster.Run(seconds);
+
+    /// <summary>Pauses a node, or cuts it off.</summary>
+    public void Disturb(Machine machine, double seconds, bool cuts = false)
+    {
+        (machine.IsRunning, machine.IsCutOff) = (cuts, cuts);
+        Run(seconds);
+        (machine.IsRunning, machine.IsCutOff) = (true, false);
+    }
+
+    public double FirstOrderOf(int node) => Orders.First(each => each.By == this[node]).At;
+
+    public void Submit(Command command) => Cluster.Leader.Node.Submit(command, Cluster.Now);
+
+    public void SubmitTolerance(double seconds)
+    {
+        SettingsRecord present = Cluster.Leader.Node.State.Settings;
+        Settings settings = (present.Values with { Timing = TimingOf(seconds) }).ToSettings();
+        Submit(new Command { SettingsChange = new() { Who = "ann", BasedOn = present.Version, Settings = settings } });
+    }
+
+    private static MembershipTiming TimingOf(double tolerance) => new() { Tolerance = TimeSpan.FromSeconds(tolerance) };
+}
