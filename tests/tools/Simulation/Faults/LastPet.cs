@@ -22,6 +22,7 @@ internal sealed class LastPet : MembershipFault
         CutSet cut = new([victim.Number], [.. world.Hosts.Where(host => host != victim).Select(host => host.Number)]);
         world.Trace.Line(0, $"cut {cut}");
         cut.Apply(world.Network, both: true);
-        world.After(Within(world, SimTime.Of(world.Plan.Watchdog!.Timeout * 4)), () => cut.Undo(world.Network, both: true));
+        TimeSpan timeout = world.MachineOf(victim.Number).Watchdog!.Timeout;
+        world.After(Within(world, SimTime.Of(timeout * 4)), () => cut.Undo(world.Network, both: true));
     }
 }

@@ -13,6 +13,7 @@ internal sealed class SimulatedWatchdog(World world, Machine machine, WatchdogPl
 {
     private readonly RandomStream _random = world.Stream($"watchdog {machine.Number}");
     private PettingRule _rule = NewRule(world, plan);
+    private SimulatedTimeout _timeout = new(world, plan);
     private MonotonicTime _pettedAt;
     private int _arming;
     private bool _isOpen;
@@ -22,6 +23,14 @@ internal sealed class SimulatedWatchdog(World world, Machine machine, WatchdogPl
 
     /// <summary>What clusterd promises the others.</summary>
     public TimeSpan Guard => SelfFencingTime.Guard(plan.Timeout);
+
+    /// <summary>The present timeout, which follows the tolerance.</summary>
+    public TimeSpan Timeout => _timeout.Value;
+
+    /// <summary>The pause that it survives now, with the time for the next lease; zero until the timeout is raised.</summary>
+    public TimeSpan Tolerated => Timeout > plan.Timeout && machine.Daemon is { } daemon
+        ? Timeout - WatchdogKeeper.MaxLag - daemon.Core.Settings.Timing.Lease
+        : TimeSpan.Zero;
 
     /// <summary>Only the core stands still: the petting thread goes on.</summary>
     public bool CoreIsStuck { get; set; }
@@ -34,6 +43,7 @@ internal sealed class SimulatedWatchdog(World world, Machine machine, WatchdogPl
         CoreIsStuck = false;
         _arming++;
         _rule = NewRule(world, plan);
+        _timeout = new SimulatedTimeout(world, plan);
         Pet();
         Expect(_arming);
         Round(daemon, _arming);
@@ -82,6 +92,9 @@ internal sealed class SimulatedWatchdog(World world, Machine machine, WatchdogPl
         }
 
         PetVerdict verdict = _rule.Judge(VitalsOf(daemon), SpanOf(machine.Clock.Now));
+        _timeout.Follow(daemon);
+        _timeout.Decide(verdict);
+
         // A thread that is stopped for longer than the timer lets has its healthy machine reset: a fault like others, and over with them.
         long late = !world.Healing && _random.Chance(0.03) ? _random.LogMs(10, 1_500) : _random.LogMs(0.01, 1);
         if (verdict == PetVerdict.HasLease && plan.HasWorstTiming && !world.Healing)
@@ -123,7 +136,7 @@ internal sealed class SimulatedWatchdog(World world, Machine machine, WatchdogPl
     }
 
     private long UntilJustBeforeReset() =>
-        Math.Max(1, machine.Clock.ToTrue(Math.Max(0, (_pettedAt + (plan.Timeout * 0.98) - machine.Clock.Now).Ticks * 100)));
+        Math.Max(1, machine.Clock.ToTrue(Math.Max(0, (_pettedAt + (Timeout * 0.98) - machine.Clock.Now).Ticks * 100)));
 
     /// <summary>Whether the petting thread is gone. A process takes a moment to exit, so its device is closed when this notices.</summary>
     private bool HasEnded(Daemon daemon, int arming)
@@ -162,7 +175,13 @@ internal sealed class SimulatedWatchdog(World world, Machine machine, WatchdogPl
 
         if (allowed)
         {
+            TimeSpan former = Timeout;
+            _timeout.Pet(daemon);
             Pet();
+            if (Timeout < former)
+            {
+                Expect(arming);
+            }
         }
 
         world.After(pause, () => Round(daemon, arming));
@@ -174,7 +193,7 @@ internal sealed class SimulatedWatchdog(World world, Machine machine, WatchdogPl
 
     private void Expect(int arming)
     {
-        MonotonicTime end = _pettedAt + plan.Timeout;
+        MonotonicTime end = _pettedAt + Timeout;
         if (machine.Clock.Now >= end)
         {
             machine.PowerOff("its watchdog");

@@ -50,7 +50,12 @@ internal sealed class WatchdogWait(World world, FenceOrder order, Daemon executo
     }
 
     private TimeSpan WaitFor(TargetGuard guard) => WatchdogAgent.WaitFor(
-        new SelfFencing(guard.Life.Value, guard.SelfFencing, guard.LeaseBound, guard.ClockRateBound), WatchdogPlan.Margin, world.Mutant.Petting);
+        new SelfFencing(guard.Life.Value, guard.SelfFencing, guard.LeaseBound, guard.ClockRateBound)
+        {
+            LeaseExpiredFor = guard.LeaseExpiredFor,
+        },
+        WatchdogPlan.Margin,
+        world.Mutant.Petting);
 
     private void Wait(MonotonicTime until)
     {

@@ -38,6 +38,10 @@ internal sealed record WatchdogPlan(TimeSpan Timeout, int Level)
         return plan with { HasWorstTiming = random.Chance(0.25) };
     }
 
+    /// <summary>The most that its nodes promise under a tolerance, which is while they raise their timeouts.</summary>
+    public TimeSpan GuardWith(TimeSpan tolerance) =>
+        tolerance > TimeSpan.Zero ? SelfFencingTime.Guard(2 * TimeoutTuner.TimeoutFor(tolerance + s_longestLease)) : Guard;
+
     /// <summary>The levels and the time that an attempt needs.</summary>
     public FencePolicy Apply(FencePolicy policy) => policy with
     {
