@@ -79,4 +79,18 @@ public sealed class AgentParameterTests
         Assert.Equal(
             [new FenceTarget("n1", Uuid, PowerState.On), new FenceTarget("web, old", Uuid, PowerState.Off)], list.Targets);
     }
+
+    [Theory]
+    [InlineData(false, "delay=15")]
+    [InlineData(true, "delay=0")]
+    public async Task The_delay_is_skipped_for_a_target_that_is_known_to_be_off(bool isKnownOff, string expected)
+    {
+        using var agent = new StandIn("fence_apc", "delay:second");
+        await using var set = FenceDeviceSet.Create([agent.Device("n1", "delay=15")], agent.Registry, agent.Secrets);
+        var attempt = new FenceAttempt("n1", 1, FenceAction.Off, TimeSpan.FromSeconds(60)) { SkipsDelay = isKnownOff };
+
+        await new FenceExecutor(set).ExecuteAsync(attempt, TestContext.Current.CancellationToken);
+
+        Assert.Equal([expected], agent.Input("off").Where(line => line.StartsWith("delay", StringComparison.Ordinal)));
+    }
 }

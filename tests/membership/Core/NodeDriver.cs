@@ -80,6 +80,10 @@ internal sealed class NodeDriver
 
     public List<FenceOrder> Orders { get; } = [];
 
+    public List<PowerQuestion> PowerQuestions { get; } = [];
+
+    public List<ulong> PowerQuestionCancels { get; } = [];
+
     public List<ExitQuestion> Questions { get; } = [];
 
     public string? Ended { get; private set; }
@@ -208,6 +212,8 @@ internal sealed class NodeDriver
             Sent.AddRange(Node.Effects.Messages);
             Forwarded.AddRange(Node.Effects.RaftMessages.FindAll(message => message.Kind == RaftMessageKind.Proposal));
             Orders.AddRange(Node.Effects.FenceOrders);
+            PowerQuestions.AddRange(Node.Effects.PowerQuestions);
+            PowerQuestionCancels.AddRange(Node.Effects.PowerQuestionCancels);
             Questions.AddRange(Node.Effects.ExitQuestions);
             Ended ??= Node.Effects.IncarnationEnded;
             if (Node.Effects.StaysEnded is { } reason)

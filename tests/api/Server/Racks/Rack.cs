@@ -24,6 +24,8 @@ internal sealed class Rack : IAsyncDisposable
     /// <summary>The machine that promises to be reset by its watchdog; null for none.</summary>
     public RackMachine? Guarded { get; set; }
 
+    public TimeSpan Tolerance { get; init; }
+
     public void AtEnd(Func<ValueTask> cleanUp) => _cleanUp.Push(cleanUp);
 
     public async Task StartAsync(params FenceDevice[] ofFile)
@@ -43,7 +45,7 @@ internal sealed class Rack : IAsyncDisposable
                 DataDirectory = Folder[machine.Name],
                 MemberSocketPath = Folder[$"{machine.Name}.sock"],
                 LogSegmentBytes = 1024 * 1024,
-                Timing = MembershipTiming.Lan with { Lease = TimeSpan.FromMilliseconds(1500) },
+                Timing = MembershipTiming.Lan with { Lease = TimeSpan.FromMilliseconds(1500), Tolerance = Tolerance },
                 Fencing = new FencePolicy { OnDown = FenceKind.Off, AttemptDeadline = TimeSpan.FromSeconds(8) },
                 SelfFencing = machine == Guarded ? TimeSpan.FromSeconds(1) : TimeSpan.Zero,
                 FailFast = (what, reason) => Console.Error.WriteLine($"{what} failed: {reason}"),

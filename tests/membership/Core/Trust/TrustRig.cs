@@ -8,15 +8,16 @@ internal sealed class TrustRig
     private int _seenMessages;
     private int _takenOrders;
 
-    public TrustRig(uint level = FeatureLevels.Understood)
+    public TrustRig(uint level = FeatureLevels.Understood, TimeSpan tolerance = default)
     {
+        Driver = new(new MembershipTiming { StartupGrace = TimeSpan.Zero, Tolerance = tolerance });
         Join(2, "b2", level);
         Join(3, "b3");
         Run(1);
         Assert.Equal(level, State.FeatureLevel);
     }
 
-    public NodeDriver Driver { get; } = new();
+    public NodeDriver Driver { get; }
 
     public ClusterNode Node => Driver.Node;
 
@@ -94,6 +95,47 @@ internal sealed class TrustRig
     {
         AnsweringBoot = null;
         Driver.Log.Silent.Add(Target.Id);
+    }
+
+    /// <summary>n3 falls silent until it is suspect.</summary>
+    public void Suspect()
+    {
+        Silence();
+        Run(0.85);
+        Assert.True(Target.IsSuspect);
+    }
+
+    /// <summary>n3 runs again, on the same boot.</summary>
+    public void Resume()
+    {
+        AnsweringBoot = Target.BootId;
+        Driver.Log.Silent.Remove(Target.Id);
+        Run(0.5);
+    }
+
+    /// <summary>The devices of a level answer the newest question to it.</summary>
+    public void Reply(int level, params DeviceReading[] readings)
+    {
+        PowerQuestion question = Driver.PowerQuestions.Last(each => each.Level == level);
+        Reply(question, [.. question.Devices.Zip(readings, (name, reading) => new DeviceAnswer(KeyOf(name), reading))]);
+    }
+
+    public void Reply(PowerQuestion question, params DeviceAnswer[] answers)
+    {
+        Node.PowerAnswered(question.Id, answers, Driver.Now);
+        Driver.Settle();
+        Run(0.02);
+    }
+
+    public void PutAt(int level, string name, bool isEarned = true, uint delayMs = 0)
+    {
+        FenceDeviceConfig device = StateDriver.Device(name, "n3");
+        (device.Level, device.DelayBaseMs) = (level, delayMs);
+        Put(device);
+        if (isEarned)
+        {
+            Probe(KeyOf(name), isOn: true);
+        }
     }
 
     public void Down() => Driver.Commit(new Command
