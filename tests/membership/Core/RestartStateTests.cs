@@ -162,7 +162,7 @@ public sealed class RestartStateTests
         NodeRestart = new() { Node = node, Incarnation = _driver.Life(node), GraceMs = graceMs, Resumptions = resumptions },
     });
 
-    private CommandOutcome Resume(uint node, string boot = "b1", uint level = FeatureLevels.Restarts) => _driver.Apply(new Command
+    private CommandOutcome Resume(uint node, string boot = "b1", uint level = FeatureLevels.Understood) => _driver.Apply(new()
     {
         NodeResume = new() { Node = node, Incarnation = _driver.Life(node), Nonce = 99, BootId = boot, FeatureLevel = level },
     });

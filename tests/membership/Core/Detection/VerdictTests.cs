@@ -200,6 +200,20 @@ public sealed class VerdictTests
         Assert.False(rig.WasAnyDown || rig.Record.IsSuspect);
     }
 
+    [Fact]
+    public void A_daemon_that_resumes_unannounced_gives_a_crash_as_the_cause()
+    {
+        NodeDriver driver = new(leads: false);
+        driver.Log.Follow(new NodeId(2));
+        NodeResume resume = new() { Node = 1, Incarnation = driver.Join(1).Value, Nonce = 42, BootId = "b1" };
+        resume.FeatureLevel = FeatureLevels.Understood;
+        driver.Commit(new Command { FeatureRaise = new() { Level = FeatureLevels.Understood } });
+
+        driver.Commit(new Command { NodeResume = resume });
+
+        Assert.Equal(SilenceCause.Crash, driver.Sent.OfType<LeaseRequest>().Single().Cause);
+    }
+
     [Theory]
     [InlineData(FeatureLevels.Tolerance, 1)]
     [InlineData(FeatureLevels.EarnedEvidence, 0)]
