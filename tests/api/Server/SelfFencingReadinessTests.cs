@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json;
+using Cluster.Api.Server.Fencing;
 using Cluster.Api.Server.Tests.FenceNames;
 using Cluster.Api.Server.Tests.Support;
 using Cluster.Fencing;
@@ -55,6 +56,37 @@ public sealed class SelfFencingReadinessTests
             Tries = 1,
         };
         Assert.Equal(TimeSpan.FromMilliseconds(milliseconds), FenceEngine.GrantedFor(view, device, "n2"));
+    }
+
+    [Theory]
+    [InlineData("watchdog", 47)]
+    [InlineData("manual", 20)]
+    public async Task Only_a_wait_for_a_watchdog_gets_the_time_that_a_tolerance_adds(string agent, int seconds)
+    {
+        FenceAgentRegistry registry = FencePlugIns.With("c", "n1", []);
+        var secrets = new SecretSource("/");
+        FenceDevice ofFile = new("own", agent, ["n2"], new Dictionary<string, string>());
+        await using var engine = new FenceEngine(registry, secrets, FenceDeviceSet.Create([ofFile], registry, secrets));
+        var target = new KnownTarget(new FenceNode("n2"), true, false, [], default, "", []);
+        var view = new FencingView
+        {
+            Self = "n1",
+            SelfId = 1,
+            Incarnation = 11,
+            IsReplicated = true,
+            Devices = [],
+            Topology = KnownTopology.None,
+            Targets = [target with { ExtraDeadline = TimeSpan.FromSeconds(27) }],
+            ProbeEvery = TimeSpan.FromMinutes(1),
+            Tries = 1,
+        };
+        engine.Know(view);
+        FencingView stored = view with { Devices = [new KnownDevice(new() { Name = "stored", Agent = agent }, 7, "ann", 0)] };
+
+        TimeSpan ordered = engine.DeadlineOf(new(default, 1, "n2", 1, AttemptAction.SwitchOff, TimeSpan.FromSeconds(47)));
+
+        Assert.Equal(TimeSpan.FromSeconds(seconds), ordered);
+        Assert.Equal(ordered, FenceEngine.GrantedFor(stored, "stored", "n2"));
     }
 
     private static FenceDeviceConfig Config(string name)

@@ -10,8 +10,10 @@ namespace Cluster.Fencing.PlugIns.Tests;
 public sealed class ProtocolTests
 {
     private static readonly Dictionary<string, string> s_words = new() { ["one"] = "1", ["two"] = "zwei \"\n" };
-    private static readonly SelfFencing s_guard =
-        new(ulong.MaxValue, TimeSpan.FromTicks(10_000_001), TimeSpan.FromSeconds(2), 1.05) { LeaseExpiredFor = TimeSpan.FromSeconds(5) };
+    private static readonly SelfFencing s_guard = new(ulong.MaxValue, TimeSpan.FromTicks(10_000_001), TimeSpan.FromSeconds(2), 1.05)
+    {
+        LeaseExpiredFor = TimeSpan.FromSeconds(5),
+    };
     private static readonly FenceNode s_node = new("n2") { Labels = s_words, Identities = ["4c4c4544", "SERIAL"], SelfFencing = s_guard };
     private static readonly FenceParameter s_parameter =
         new("port", true, true, "80", "A port.") { Type = FenceParameterType.Choice, Choices = ["80", "81"], ReplacedBy = "socket", Deprecated = true, IgnoresCase = true };
