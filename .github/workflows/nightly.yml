@@ -76,4 +76,6 @@ jobs:
       # Each run has a range of a million seeds to itself, and a re-run repeats them.
       - run: ./cluster sim --seeds 5000 --from "$((10 ** 9 + GITHUB_RUN_NUMBER * 10 ** 6))"
       - run: ./cluster sim --locks --seeds 2000 --from "$((10 ** 9 + GITHUB_RUN_NUMBER * 10 ** 6))"
+      - run: ./cluster sim --tolerance --seeds 2000 --from "$((10 ** 9 + GITHUB_RUN_NUMBER * 10 ** 6))"
+      - run: ./cluster sim --tolerance --locks --seeds 500 --from "$((10 ** 9 + GITHUB_RUN_NUMBER * 10 ** 6))"
       - run: ./cluster sim --seeds 2000 --every 2 --from "$((900000001 + GITHUB_RUN_NUMBER * 4000))"

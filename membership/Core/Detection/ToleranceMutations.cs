@@ -51,4 +51,11 @@ public enum ToleranceMutations : long
 
     /// <summary>End local members for lack of quorum before the tolerance has passed (breaks L5).</summary>
     StopWithinTolerance = 1L << 33,
+
+
+    /// <summary>Switch a node on again however often it fails.</summary>
+    RebootWithoutLimit = 1L << 40,
+
+    /// <summary>Count each of one node's fences against the other nodes (breaks L2).</summary>
+    ChargeRepeatsToOthers = 1L << 41,
 }

@@ -10,7 +10,8 @@ public sealed class MutantTests
     /// <summary>How many seeds are tried from a record on that no longer catches its mutant.</summary>
     private const int MaxTries = 200;
 
-    private static readonly string[] s_promises = ["S1", "S2", "S3", "S4", "S5", "S6", "S7", "S8", "S9", "L1", "L2", "L3", "L4"];
+    private static readonly string[] s_promises =
+        ["S1", "S2", "S3", "S4", "S5", "S6", "S7", "S8", "S9", "L1", "L2", "L3", "L4", "L5"];
 
     public static TheoryData<string> All => [.. Mutant.All.Select(mutant => mutant.Name)];
 
@@ -30,6 +31,7 @@ public sealed class MutantTests
         { "L2", "grace-without-end" },
         { "L3", "oldest-member-blamed" },
         { "L4", "log-stall-unrecorded" },
+        { "L5", "tolerance-ignored" },
     };
 
     [Tier(Tier.Shipped)]
@@ -66,6 +68,7 @@ public sealed class MutantTests
         AssertCovered(mutant => mutant.Restart);
         AssertCovered(mutant => mutant.Kernel);
         AssertCovered(mutant => mutant.Petting);
+        AssertCovered(mutant => mutant.Tolerance);
 
         static void AssertCovered<T>(Func<Mutant, T> switchOf)
             where T : struct, Enum =>

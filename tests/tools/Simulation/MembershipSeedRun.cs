@@ -51,7 +51,15 @@ internal static class MembershipSeedRun
             new StateReader(world).Start();
             new DeviceSetup(world).Start();
             new LostOutcome(world).Start();
-            world.RunUntil(plan.FaultsEnd);
+            if (plan.Class == SeedClass.Disturbances)
+            {
+                DisturbanceStory.Run(world);
+            }
+            else
+            {
+                world.RunUntil(plan.FaultsEnd);
+            }
+
             new Recovery(world).Run();
         }, () => world.Checks.EventCount);
     }

@@ -290,6 +290,7 @@ internal sealed partial record Mutant
         .. OfLocks(),
         .. OfRestarts(),
         .. OfKernels(),
+        .. OfTolerance(),
         new("acknowledge-before-persisted", "S7, etcd #14370", "votes and acknowledges before the write is on disk")
         {
             Raft = RaftMutations.AcknowledgeBeforePersisted,

@@ -17,7 +17,8 @@ internal sealed partial record Mutant(string Name, string Promise, string Mistak
     public static readonly Mutant None = new("none", "", "");
 
     /// <summary>The kind of world that shows it soonest; null for any.</summary>
-    public bool? InConsensus => Membership != MembershipMutations.None || Restart != RestartMutations.None || Kernel != KernelMutations.None || Petting != PettingMutations.None || TrustsAddresses || TrustsSharedIdentities ? false : Raft != RaftMutations.None || FencerLies ? true : null;
+    public bool? InConsensus => NeedsTolerance ? false
+        : Membership != MembershipMutations.None || Restart != RestartMutations.None || Kernel != KernelMutations.None || Petting != PettingMutations.None || TrustsAddresses || TrustsSharedIdentities ? false : Raft != RaftMutations.None || FencerLies ? true : null;
 
     /// <summary>What it may break, one by one.</summary>
     public IReadOnlyList<string> Promises => Promise.Split(", ");
@@ -56,7 +57,8 @@ internal sealed partial record Mutant(string Name, string Promise, string Mistak
     /// <summary>The seeds to try it on, from <paramref name="first"/> on.</summary>
     public IEnumerable<ulong> Seeds(ulong first)
     {
-        ulong end = InConsensus == true ? SeedRun.FirstWithLocks : ulong.MaxValue;
+        ulong end = InConsensus == true ? SeedRun.FirstWithTolerance : ulong.MaxValue;
+        first = NeedsTolerance ? SeedRun.WithTolerance(first) : first;
         for (ulong seed = NeedsLocks ? SeedRun.WithLocks(first) : first; seed < end; seed++)
         {
             if (Fits(seed))

@@ -8,6 +8,14 @@ internal static class SeedRun
     /// <summary>From here on every seed is a whole cluster whose lock managers run the real lock core.</summary>
     public const ulong FirstWithLocks = 10_000_000_000_000;
 
+    /// <summary>From here on every seed is a whole cluster with a tolerance, and likewise among those with real locks.</summary>
+    public const ulong FirstWithTolerance = FirstWithLocks / 2;
+
+    public static bool HasTolerance(ulong seed) => seed % FirstWithLocks >= FirstWithTolerance;
+
+    /// <summary>The seed itself if it has a tolerance, or else the one of that number among those that do.</summary>
+    public static ulong WithTolerance(ulong seed) => HasTolerance(seed) ? seed : FirstWithTolerance + seed;
+
     /// <summary>The seed itself if it has real locks, or else the one of that number among those that do.</summary>
     public static ulong WithLocks(ulong seed) => seed < FirstWithLocks ? FirstWithLocks + seed : seed;
 
@@ -24,5 +32,5 @@ internal static class SeedRun
             : MembershipSeedRun.Run(seed, Mutant.None, guarded: mutant.Guarded);
 
     /// <summary>True when the world of a seed has only consensus.</summary>
-    public static bool IsConsensus(ulong seed) => seed % 2 == 1 && seed < FirstWithLocks;
+    public static bool IsConsensus(ulong seed) => seed % 2 == 1 && seed < FirstWithTolerance;
 }

@@ -33,6 +33,11 @@ internal sealed class FenceHolds(StateContext context, SettingsTable settings, N
             }
         }
 
+        if (Mutants.IsOn(context.ToleranceMutations, ToleranceMutations.ChargeRepeatsToOthers))
+        {
+            count = _fencesInWindow.Count(index => index > passedThrough);
+        }
+
         return count;
     }
 

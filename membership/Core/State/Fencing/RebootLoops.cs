@@ -27,6 +27,11 @@ internal sealed class RebootLoops(StateContext context, SettingsTable settings, 
 
         // Other evidence comes from a device that does not control the power.
         node.IsLeftOff = node.IsInRebootLoop && operation.Evidence == Evidence.ObservedOff && !quorum.WouldLoseQuorum(node);
+        if (Mutants.IsOn(context.ToleranceMutations, ToleranceMutations.RebootWithoutLimit))
+        {
+            node.IsLeftOff = false;
+        }
+
         if (node.IsLeftOff)
         {
             operation.Kind = FenceKind.Off;

@@ -26,6 +26,7 @@ internal sealed class CheckerSet
         Reads = new ReadChecker(world);
         Evidence = new EvidenceChecker(world, Facts);
         Restarts = new RestartChecker(world, Facts);
+        Disturbances = new DisturbanceChecker(world);
         Kernels = new KernelChecker(world);
         LockSpaces = world.Plan.HasLocks ? [.. world.Plan.Groups.Select(group => new LockSpaceChecker(world, group))] : [];
         _all =
@@ -52,6 +53,7 @@ internal sealed class CheckerSet
             new PathChecker(world),
             new UnfencingChecker(world),
             Restarts,
+            Disturbances,
             Kernels,
             .. LockSpaces,
         ];
@@ -63,6 +65,12 @@ internal sealed class CheckerSet
         if (world.Plan.Watchdog is not null)
         {
             yield return new WatchdogChecker(world, facts);
+        }
+
+        // A mishap's lying device or copy of a machine may end the wait.
+        if (world.Plan is { HasTolerance: true, Mishap: Mishap.None })
+        {
+            yield return new ToleranceChecker(world, facts);
         }
 
         if (world.Plan.HasSinglePartialFaults)
@@ -95,6 +103,9 @@ internal sealed class CheckerSet
 
     /// <summary>Which restarts must cost nothing.</summary>
     public RestartChecker Restarts { get; }
+
+    /// <summary>Which machines a disturbance must cost nothing.</summary>
+    public DisturbanceChecker Disturbances { get; }
 
     /// <summary>Which kernels have released their lock space.</summary>
     public KernelChecker Kernels { get; }

@@ -99,6 +99,9 @@ internal sealed class GovernorChecker(World world) : Checker(world)
             case ClusterEvent.KindOneofCase.SettingsChanged:
                 FencingSettings fencing = clusterEvent.SettingsChanged.Settings.Fencing ?? new FencingSettings();
                 int max = fencing.WindowMax == 0 ? s_defaults.WindowMax : (int)fencing.WindowMax;
+
+                // A longer window does not bring back what has left the shorter one.
+                _begun.RemoveAll(each => World.Now - each.At >= SimTime.Of(_limits[^1].Window) / SimClock.FastestRate);
                 _rebootsMax = fencing.RebootsMax == 0 ? s_defaults.RebootsMax : (int)fencing.RebootsMax;
                 _attemptLimits.Add((clusterEvent.Index, (int)fencing.AttemptsMax));
                 _limits.Add((clusterEvent.Index, max, fencing.WindowMs == 0 ? s_defaults.Window : TimeSpan.FromMilliseconds(fencing.WindowMs)));

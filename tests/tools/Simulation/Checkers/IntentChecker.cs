@@ -82,7 +82,8 @@ internal sealed class IntentChecker(World world, Facts facts) : Checker(world)
             intent.Key.Executor == executor.Machine.Number && intent.Key.Life == executor.Life && intent.Value.Target == order.Target);
         _localIntents.Add((executor.Machine.Number, executor.Life, order.Attempt), order);
         NodeRecord? target = executor.Core.State.FindNode(durable.Peer);
-        if (isFirst && order.Devices.Count > 0 && target is not null && executor.Core.State.Topology.LevelsOf(target)[0].Number != order.Level)
+        if (isFirst && order.Devices.Count > 0 && target is not null && executor.Core.State.Topology.LevelsOf(target)[0].Number != order.Level
+            && !World.Inquiry.HasReportedOff(target, order.Level))
         {
             Fail($"{executor.Machine.Name} begins its own attempts on {order.Target} with level {order.Level}");
         }
@@ -147,6 +148,11 @@ internal sealed class IntentChecker(World world, Facts facts) : Checker(world)
             && own.Boot >= (facts.BootOf(target.Incarnation.Value) ?? 0);
         bool isSeen = target is not null && !isRecordOfOwn && _levelsChangedAt < told.Index && _levelsKnownMs < told.AtUnixMs;
         if (started.Attempt != 1 || started.Devices.Count == 0 || !isSeen)
+        {
+            return;
+        }
+
+        if (started.DelayMs == 0 && World.Inquiry.HasReportedOff(target!, started.Level))
         {
             return;
         }

@@ -35,7 +35,8 @@ internal sealed class NoQuorumChecker(World world) : Checker(world)
         MonotonicTime since = goesOn ? lost.Since : now;
         _lost[number] = (daemon, since, now);
         QuorumPolicy policy = daemon.Core.Settings.Quorum;
-        if (policy.NoQuorum == NoQuorumPolicy.Stop && now - since > policy.NoQuorumStopAfter + s_slack)
+        if (policy.NoQuorum == NoQuorumPolicy.Stop && now - since > policy.NoQuorumStopAfter + s_slack
+            && now - since > daemon.Core.Settings.Timing.Tolerance + s_slack)
         {
             Fail($"{daemon.Machine.Name} has known of no quorum for {(now - since).TotalSeconds:F3} s and has not removed its lock holders from their groups");
         }

@@ -36,7 +36,8 @@ internal sealed class StandoffChecker(World world) : Checker(world)
 
     public override void PowerActing(FenceOrder order, Daemon executor, Machine target)
     {
-        if (order.Action != AttemptAction.SwitchOff || !target.IsOn || World.Plan.Class != SeedClass.Standoffs)
+        if (order.Action != AttemptAction.SwitchOff || !target.IsOn
+            || World.Plan.Class is not (SeedClass.Standoffs or SeedClass.Disturbances))
         {
             return;
         }

@@ -8,13 +8,15 @@ internal sealed record Arguments
     public const string Usage =
         """
         usage: ./cluster sim [--seeds N | --minutes M] [--from S | --seed S] [--jobs J] [--mutant NAME | --mutants]
-                             [--locks] [--record] [--every N] [--check-determinism all|sample|none] [--trace] [--list-mutants]
+                             [--locks] [--tolerance] [--record] [--every N] [--check-determinism all|sample|none]
+                             [--trace] [--list-mutants]
 
           --seeds N              how many seeds to run (default 200; at most so many for each mutant, default 2000)
           --minutes M            run seeds for so long instead; without --from they begin at a random number
           --from S               the first seed (default 1)
           --seed S               the same as --from S --seeds 1
           --locks                run the real lock core in whole clusters: count the seeds from 10000000000000
+          --tolerance            run whole clusters with a tolerance: add 5000000000000 to the seeds
           --every N              run only every Nth seed; 24 from seed 20 gives the worlds with partial faults
           --jobs J               how many seeds run at once (default: one per CPU)
           --mutant NAME          run with this mutant, a deliberate bug; success means that it is caught
@@ -36,6 +38,9 @@ internal sealed record Arguments
 
     /// <summary>Whether seeds count from <see cref="SeedRun.FirstWithLocks"/>.</summary>
     public bool Locks { get; init; }
+
+    /// <summary>Whether seeds count from <see cref="SeedRun.FirstWithTolerance"/>.</summary>
+    public bool Tolerance { get; init; }
 
     public ulong Stride { get; init; } = 1;
 
@@ -83,6 +88,7 @@ internal sealed record Arguments
                 "--mutant" => parsed with { Mutant = FindMutant(Value()) },
                 "--mutants" => parsed with { Mutants = true },
                 "--locks" => parsed with { Locks = true },
+                "--tolerance" => parsed with { Tolerance = true },
                 "--record" => parsed with { Record = true },
                 "--check-determinism" => parsed with { DeterminismEvery = Every(Value()) },
                 "--trace" => parsed with { Trace = true },
@@ -112,9 +118,10 @@ internal sealed record Arguments
             throw new FormatException("--record needs --mutants or --mutant, and excludes --minutes and --trace");
         }
 
-        if (parsed.Locks && (parsed.Mutants || parsed.Record))
+        if ((parsed.Locks || parsed.Tolerance) && (parsed.Mutants || parsed.Record))
         {
-            throw new FormatException("--locks can't be used with --mutants or --record, which use recorded seeds: leave it out");
+            string flag = parsed.Locks ? "--locks" : "--tolerance";
+            throw new FormatException($"{flag} can't be used with --mutants or --record, which use recorded seeds: leave it out");
         }
 
         return parsed;

@@ -20,6 +20,7 @@ internal sealed class Runner(Arguments arguments, TextWriter output)
             ? (ulong)Random.Shared.NextInt64(1, 1_000_000_000_000)
             : arguments.From;
         first = arguments.Locks ? SeedRun.WithLocks(first) : first;
+        first = arguments.Tolerance ? SeedRun.WithTolerance(first) : first;
         if (arguments.Minutes is double minutes)
         {
             output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"seeds from {first} on for {minutes} minutes, commit {Commit.Name}"));

@@ -100,6 +100,7 @@ internal sealed class FaultSchedule(Site world)
     /// <summary>What a class of seeds draws from.</summary>
     public static IReadOnlyList<Fault> Of(SeedPlan plan) => plan.Class switch
     {
+        SeedClass.Disturbances => [],
         SeedClass.Restarts => plan.HasKernels ? [new OneRestart(), new ControllerRestart()] : [new OneRestart()],
         _ when plan.HasKernels => [.. OfClass(plan), new DaemonRestart(), new ControllerRestart()],
         _ when plan.Resumes => [.. OfClass(plan), new DaemonRestart()],

@@ -72,9 +72,10 @@ internal sealed class OneStandoff : MembershipFault
         }
     }
 
-    private static bool IsWell(World world) =>
+    public static bool IsWell(World world) =>
         Victim.Leader(world)?.Daemon is Daemon leader
-        && leader.Core.Log.Configuration is { IsJoint: false, Voters.Length: 2 }
+        && leader.Core.Log.Configuration is { IsJoint: false } configuration
+        && configuration.Voters.Length == world.Plan.NodeCount
         && !leader.Core.State.Operations.Any(operation => operation.Phase != FencePhase.Closed)
         && world.Members.All(machine => machine.Daemon is { } daemon && daemon.Core.LeaseDeadline > machine.Clock.Now && daemon.Core.State.IsAssembled(daemon.Core.Incarnation))
         && leader.Core.State.Groups.All(group => group.Phase == GroupPhase.Ready)

@@ -20,7 +20,7 @@ internal sealed class OperatorConfirm : MembershipFault
         }
 
         // The word is for the life that the operator sees as down; no life that begins later is meant.
-        if (node.State == NodeLifeState.Down)
+        if (node.State == NodeLifeState.Down || node.IsSuspect)
         {
             world.Checks.Facts.Confirmed(node.Incarnation.Value);
             daemon.Submit(

@@ -34,6 +34,11 @@ internal sealed class SettingsTurn : MembershipFault
 
         ClusterSettings present = daemon.Core.Settings;
         ClusterSettings next = present with { Timing = Draw(random) with { StartupGrace = world.Plan.Timing.StartupGrace } };
+        if (world.Plan.HasTolerance && random.Chance(0.85))
+        {
+            next = next with { Timing = next.Timing with { Tolerance = TolerancePlan.Draw(random, world.Plan.Class) } };
+        }
+
         daemon.Submit(
             new Command
             {

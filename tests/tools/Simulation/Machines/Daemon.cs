@@ -75,6 +75,7 @@ internal sealed class Daemon : HostProcess
                 Mutations = world.Mutant.Membership,
                 RestartMutations = world.Mutant.Restart,
                 KernelMutations = world.Mutant.Kernel,
+                ToleranceMutations = world.Mutant.Tolerance,
                 Resumes = resumes,
             },
             new ObservedLog(raft, entry => world.Checks.Committed(this, entry), meta => world.Checks.Restored(this, meta)),
@@ -272,6 +273,11 @@ internal sealed class Daemon : HostProcess
         {
             _world.Checks.Ordered(order, this);
             _world.Power.Execute(order, this);
+        }
+
+        foreach (PowerQuestion question in effects.PowerQuestions)
+        {
+            _world.Inquiry.Ask(question, this);
         }
 
         foreach (ExitQuestion question in effects.ExitQuestions)

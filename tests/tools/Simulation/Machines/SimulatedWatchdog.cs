@@ -96,7 +96,8 @@ internal sealed class SimulatedWatchdog(World world, Machine machine, WatchdogPl
         _timeout.Decide(verdict);
 
         // A thread that is stopped for longer than the timer lets has its healthy machine reset: a fault like others, and over with them.
-        long late = !world.Healing && _random.Chance(0.03) ? _random.LogMs(10, 1_500) : _random.LogMs(0.01, 1);
+        bool hasFaults = !world.Healing && world.Plan.Class != SeedClass.Disturbances;
+        long late = hasFaults && _random.Chance(0.03) ? _random.LogMs(10, 1_500) : _random.LogMs(0.01, 1);
         if (verdict == PetVerdict.HasLease && plan.HasWorstTiming && !world.Healing)
         {
             world.After(pause, () => PetLateIfLast(daemon, arming, pause));

@@ -66,6 +66,9 @@ internal sealed class Bmc(string name, int level, int? supply)
 
     public BmcFault Fault { get; set; }
 
+    /// <summary>Asked about a suspect node, it can't tell a paused machine from one that is off.</summary>
+    public bool ReportsPausedAsOff { get; set; }
+
     /// <summary>The machine that its cable really leads to; null for its own.</summary>
     public Machines.Machine? WiredTo { get; set; }
 

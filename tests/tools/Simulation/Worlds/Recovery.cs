@@ -22,7 +22,8 @@ internal sealed class Recovery(World world)
     private long _confirmAt;
 
     // Watchdogs may have to be waited out one after the other.
-    private long _bound = s_bound + SimTime.Of(world.Plan.NodeCount * (world.Plan.Watchdog?.Guard ?? TimeSpan.Zero));
+    private long _bound = s_bound + (world.Plan.NodeCount * SimTime.Of(
+        world.Plan.Watchdog?.GuardWith(world.Plan.HasTolerance ? TolerancePlan.MaxAmongFaults : TimeSpan.Zero) ?? TimeSpan.Zero));
 
     public void Run()
     {
@@ -242,9 +243,9 @@ internal sealed class Recovery(World world)
             return $"the state does not record that {device.Selection} has reported {machine.Name} as on";
         }
 
-        if (record.IsDraining || record.IsMaintained)
+        if (record.IsSuspect || record.IsDraining || record.IsMaintained)
         {
-            return $"{machine.Name} is still drained or in maintenance";
+            return $"{machine.Name} is still suspect, drained or in maintenance";
         }
 
         if (!daemon.Core.IsQuorate(machine.Clock.Now) || daemon.Core.LeaseDeadline <= machine.Clock.Now)

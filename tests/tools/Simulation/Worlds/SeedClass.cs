@@ -41,4 +41,7 @@ internal enum SeedClass
 
     /// <summary>One orderly restart of a daemon at a time: L3 within its grace, L2 beyond it.</summary>
     Restarts,
+
+    /// <summary>One <see cref="Disturbance"/> at a time: L5 within the tolerance, L2 beyond it.</summary>
+    Disturbances,
 }

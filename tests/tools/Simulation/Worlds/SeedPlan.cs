@@ -29,12 +29,13 @@ internal sealed class SeedPlan
             44 => SeedClass.LogStalls,
             92 => SeedClass.MemberSwarm,
             76 => SeedClass.Restarts,
+            _ when HasTolerance && seed % 2 == 1 => SeedClass.Disturbances,
 
             // Real lock managers meet their own faults more often. Hundreds of nodes without one would only cost time.
             _ when HasLocks && seed % 8 == 1 => SeedClass.MemberSwarm,
             _ when HasLocks && seed % 16 == 3 => SeedClass.MemberFaults,
             _ when HasLocks && seed % 32 == 11 => SeedClass.Restarts,
-            _ when HasLocks && Class == SeedClass.Many => SeedClass.Swarm,
+            _ when (HasLocks || HasTolerance) && Class == SeedClass.Many => SeedClass.Swarm,
             _ => Class,
         };
 
@@ -43,10 +44,12 @@ internal sealed class SeedPlan
         ReadsState = Class is SeedClass.Swarm or SeedClass.Shifts && seed % 10 == 6;
         NodeCount = random.Chance(0.6) ? 3 : 5;
         NodeCount = Class is SeedClass.TwoNodes or SeedClass.Standoffs || (Class == SeedClass.Restarts && seed % 288 == 172) ? 2 : NodeCount;
+        NodeCount = Class == SeedClass.Disturbances && seed % 10 == 1 ? 2 : NodeCount;
         Timing = (random.Chance(0.65) ? MembershipTiming.Lan : MembershipTiming.Fast) with
         {
             StartupGrace = TimeSpan.FromSeconds(random.Between(1, 4)),
         };
+        Timing = HasTolerance ? TolerancePlan.Apply(Timing, seed, Class) : Timing;
         FencingLevels = random.Chance(0.3) ? 2 : 1;
         double faultsEnd = random.Between(20, 40);
         FaultsEnd = SimTime.Seconds(Class == SeedClass.Many ? faultsEnd / 4 : HasSinglePartialFaults ? faultsEnd + 15 : faultsEnd);
@@ -61,7 +64,7 @@ internal sealed class SeedPlan
         _userSpaceEvidence = random.Chance(0.5) ? Evidence.ObservedOff : Evidence.ConfirmedByHuman;
         Nodes = [.. Enumerable.Range(1, NodeCount).Select(number => new ConfiguredNode(new NodeId((uint)number), $"n{number}"))];
         Voters = [.. Nodes.Select(node => node.Id)];
-        Watchdog = WatchdogPlan.Draw(seed, Class, FencingLevels, guarded);
+        Watchdog = WatchdogPlan.Draw(seed, Class, FencingLevels, NodeCount == 2 ? false : guarded);
         Mishap = MishapPlan.Draw(seed, Class, isEligible: Watchdog is null && !ReplacesDisks);
         FaultsEnd = Mishap == Mishap.None ? FaultsEnd : SimTime.Seconds(18);
 
@@ -84,9 +87,12 @@ internal sealed class SeedPlan
             Window = Devices.Window,
             WindowMax = Devices.WindowMax,
         };
+        Fencing = HasTolerance ? TolerancePlan.Apply(Fencing, seed, Class) : Fencing;
         NoQuorumPolicy noQuorum = random.Chance(0.4) ? NoQuorumPolicy.Stop : NoQuorumPolicy.Freeze;
         LateMember = random.Chance(0.75) ? LateMember.Expel : LateMember.Fence;
-        noQuorum = Class == SeedClass.Restarts ? NoQuorumPolicy.Freeze : noQuorum;
+        noQuorum = Class == SeedClass.Restarts || (Class == SeedClass.Disturbances && NodeCount == 2)
+            ? NoQuorumPolicy.Freeze
+            : noQuorum;
         Fleet = new FleetPlan(more, Class, NodeCount);
         Quorum = QuorumPlan.Draw(more, this) with { NoQuorum = noQuorum, NoQuorumStopAfter = NoQuorumStopAfter };
         GroupFate = more.Chance(0.4) ? more.Pick([LateMember.Expel, LateMember.Fence]) : LateMember.Unspecified;
@@ -106,6 +112,9 @@ internal sealed class SeedPlan
     /// <summary>The lock managers run the real lock core in place of a model.</summary>
     public bool HasLocks => Seed >= SeedRun.FirstWithLocks;
 
+    /// <summary>The cluster begins with a tolerance.</summary>
+    public bool HasTolerance => SeedRun.HasTolerance(Seed);
+
     /// <summary>What takes the place of the faults of its class.</summary>
     public Mishap Mishap { get; }
 
@@ -123,14 +132,16 @@ internal sealed class SeedPlan
     /// same way.
     /// </summary>
     public bool Resumes => Class == SeedClass.Restarts
-        || (Seed % 48 is 28 or 40 && Watchdog is null && Mishap == Mishap.None && !Devices.CutsOff && !DelaysGrants
+        || (Class == SeedClass.Disturbances && Watchdog is null)
+        || ((Seed % 48 is 28 or 40 || HasTolerance)
+            && Watchdog is null && Mishap == Mishap.None && !Devices.CutsOff && !DelaysGrants
             && Class is SeedClass.Swarm or SeedClass.Shifts or SeedClass.TwoNodes or SeedClass.ColdStarts);
 
     /// <summary>Its faults end with a <see cref="Faults.LostOutcome"/>. Chosen in the same way.</summary>
     public bool LosesOutcome => Class == SeedClass.ColdStarts && Seed % 8 == 2;
 
     /// <summary>Each machine also mounts a lock space of its kernel. Chosen in the same way.</summary>
-    public bool HasKernels => Resumes && (Seed % 96 == 88 || Seed % 384 == 364);
+    public bool HasKernels => Resumes && (Seed % 96 == 88 || Seed % 384 == 364 || (HasTolerance && Seed % 8 == 3));
 
     /// <summary>Stalls of the core beside a running watchdog are its only fault. Chosen in the same way.</summary>
     public bool StallsCores => Seed % 32 == 24 && Watchdog is { HasWorstTiming: false, IsAlone: true };
@@ -148,7 +159,7 @@ internal sealed class SeedPlan
             : [];
 
     /// <summary>The highest feature level that the daemons understand.</summary>
-    public uint FeatureLevel => Watchdog is null ? FeatureLevels.Understood : FeatureLevels.Fencing;
+    public uint FeatureLevel => Watchdog is null || HasTolerance ? FeatureLevels.Understood : FeatureLevels.Fencing;
 
     public int NodeCount { get; }
 
@@ -208,7 +219,8 @@ internal sealed class SeedPlan
     public bool HasSinglePartialFaults => Class is SeedClass.MemberFaults or SeedClass.LogStalls;
 
     /// <summary>Members recover together and report to their daemons; otherwise they act as those of 0.6.0 do.</summary>
-    public bool MembersReport => HasSinglePartialFaults || Class is SeedClass.MemberSwarm or SeedClass.Restarts;
+    public bool MembersReport => HasSinglePartialFaults || Class is SeedClass.MemberSwarm or SeedClass.Restarts
+        || (Class == SeedClass.Disturbances && Seed % 3 != 0);
 
     /// <summary>Whether the locks of a group's members are used by client processes, which outlive them.</summary>
     public bool HasClients(string group) => MembersReport && group == s_groups[1];
@@ -244,5 +256,6 @@ internal sealed class SeedPlan
     public override string ToString() =>
         $"seed {Seed}: {Class}, {NodeCount} initial members, {Fleet}, {Quorum}, lease {Timing.Lease.TotalMilliseconds:F0} ms, faults until {SimTime.Text(FaultsEnd)}, "
         + $"{FencingLevels} fencing level(s), on down {Fencing.OnDown}, user-space demands {_userSpaceEvidence}{Watchdog}"
+        + (HasTolerance ? $", tolerance {Timing.Tolerance.TotalMilliseconds:F0} ms" : "")
         + (Mishap == Mishap.None ? "" : $", mishap {Mishap}");
 }

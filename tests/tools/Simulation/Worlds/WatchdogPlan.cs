@@ -29,13 +29,13 @@ internal sealed record WatchdogPlan(TimeSpan Timeout, int Level)
     {
         RandomStream random = new((seed * 0x9FB21C651E98DF25UL) ^ 0x5851F42D4C957F2DUL);
         bool drawn = random.Chance(0.12);
-        if (kind != SeedClass.Swarm || !(guarded ?? drawn))
+        if (kind is not (SeedClass.Swarm or SeedClass.Disturbances) || !(guarded ?? drawn))
         {
             return null;
         }
 
         WatchdogPlan plan = new(TimeSpan.FromMilliseconds(random.Between(600, 2_000)), random.Chance(guarded == true ? 0.8 : 0.5) ? 1 : switches + 1);
-        return plan with { HasWorstTiming = random.Chance(0.25) };
+        return plan with { HasWorstTiming = random.Chance(0.25) && kind == SeedClass.Swarm };
     }
 
     /// <summary>The most that its nodes promise under a tolerance, which is while they raise their timeouts.</summary>

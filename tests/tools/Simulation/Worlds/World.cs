@@ -23,6 +23,7 @@ internal sealed class World : Site
         LockLinks = new LockLinks(this);
         BulkLinks = new BulkLinks(this);
         Power = new SimulatedPower(this);
+        Inquiry = new SimulatedInquiry(this);
         Keeper = new DeviceKeeper(this);
         Machines = [.. Enumerable.Range(1, plan.NodeCount + plan.Fleet.Spares).Select(number => new Machine(this, (uint)number))];
         Fleet = new FleetOperator(this);
@@ -46,6 +47,8 @@ internal sealed class World : Site
     public BulkLinks BulkLinks { get; }
 
     public SimulatedPower Power { get; }
+
+    public SimulatedInquiry Inquiry { get; }
 
     public DeviceKeeper Keeper { get; }
 

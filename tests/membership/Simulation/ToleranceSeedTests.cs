@@ -1,0 +1,43 @@
+using Cluster.Simulation.Worlds;
+
+namespace Cluster.Simulation.Tests;
+
+/// <summary>Worlds with a tolerance (L5).</summary>
+[Tier(Tier.Default)]
+[CpuBound]
+public sealed class ToleranceSeedTests
+{
+    [Fact]
+    public void Every_disturbance_has_its_promised_outcome()
+    {
+        foreach (Disturbance disturbance in Enum.GetValues<Disturbance>())
+        {
+            AssertClean(Seeds(5_000).First(seed =>
+                new SeedPlan(seed) is { Class: SeedClass.Disturbances } plan && TolerancePlan.FirstIn(plan) == disturbance));
+        }
+    }
+
+    [Fact]
+    public void Ordinary_faults_and_real_locks_keep_every_promise() =>
+        Assert.All([.. Seeds(8).Where(seed => seed % 2 == 0), .. Seeds(3).Select(SeedRun.WithLocks)], AssertClean);
+
+    [Tier(Tier.Full)]
+    [Fact]
+    public void Further_seeds_are_clean() => Assert.All([.. Seeds(150), .. Seeds(40).Select(SeedRun.WithLocks)], AssertClean);
+
+    [Fact]
+    public void A_second_run_gives_the_same_trace_hash()
+    {
+        ulong seed = SeedRun.WithTolerance(3);
+
+        Assert.Equal(SeedRun.Run(seed, Mutant.None).Hash, SeedRun.Run(seed, Mutant.None, lines: 100).Hash);
+    }
+
+    private static IEnumerable<ulong> Seeds(int count) => Enumerable.Range(1, count).Select(n => SeedRun.WithTolerance((ulong)n));
+
+    private static void AssertClean(ulong seed)
+    {
+        SeedResult result = SeedRun.Run(seed, Mutant.None);
+        Assert.True(result.IsClean, $"seed {seed} broke {result.Rule}: {result.What}");
+    }
+}

@@ -1,0 +1,51 @@
+using Cluster.Simulation.Machines;
+using Cluster.Simulation.Worlds;
+
+namespace Cluster.Simulation.Faults;
+
+/// <summary>Lets one <see cref="Disturbance"/> after another happen, each to a cluster that is healthy again.</summary>
+internal static class DisturbanceStory
+{
+    public static void Run(World world)
+    {
+        Stage stage = new(world);
+        stage.Settle();
+        Disturbance next = TolerancePlan.FirstIn(world.Plan);
+        do
+        {
+            Machine victim = Victim.Any(world, stage.Random);
+            world.Trace.Line(victim.Number, $"disturbance {next}");
+            StepOf(next, new Silences(world, stage), new Failures(world, stage))(victim);
+            stage.Settle();
+
+            // A node that is silent for most of the time would be flapping.
+            stage.Wait(stage.Tolerance / 2);
+            stage.Settle();
+            next = stage.Random.Pick(TolerancePlan.AllIn(world.Plan));
+        }
+        while (world.Now < world.FaultsEnd);
+    }
+
+    private static Action<Machine> StepOf(Disturbance disturbance, Silences silences, Failures failures) => disturbance switch
+    {
+        Disturbance.Pause => silences.Pause,
+        Disturbance.Cut => silences.Cut,
+        Disturbance.Crash => silences.Crash,
+        Disturbance.TwoPauses => silences.TwoPauses,
+        Disturbance.Series => silences.Series,
+        Disturbance.Outage => silences.Outage,
+        Disturbance.Maintenance => silences.Maintenance,
+        Disturbance.PausedReadsOff => silences.PausedReadsOff,
+        Disturbance.UnearnedOff => silences.UnearnedOff,
+        Disturbance.OneSupplyOff => silences.OneSupplyOff,
+        Disturbance.Change => silences.Change,
+        Disturbance.PowerOff => failures.PowerOff,
+        Disturbance.Hang => failures.Hang,
+        Disturbance.Flapping => failures.Flapping,
+        Disturbance.Intervention => failures.Intervention,
+        Disturbance.FenceRace => failures.FenceRace,
+        Disturbance.RebootLoop => failures.RebootLoop,
+        Disturbance.SlowElection => _ => failures.SlowElection(),
+        _ => throw new ArgumentOutOfRangeException(nameof(disturbance)),
+    };
+}

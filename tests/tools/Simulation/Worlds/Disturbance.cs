@@ -1,0 +1,59 @@
+namespace Cluster.Simulation.Worlds;
+
+/// <summary>What happens to a healthy cluster in a world of <see cref="SeedClass.Disturbances"/>.</summary>
+internal enum Disturbance
+{
+    /// <summary>A machine or its daemon is paused for almost the tolerance.</summary>
+    Pause,
+
+    /// <summary>A machine is cut off for as long, in one direction or both.</summary>
+    Cut,
+
+    /// <summary>A daemon crashes, and is restarted in time.</summary>
+    Crash,
+
+    /// <summary>One machine is paused just before another's pause ends.</summary>
+    TwoPauses,
+
+    /// <summary>One machine is paused many times, and runs for long enough in between.</summary>
+    Series,
+
+    /// <summary>All links are down for longer than any grace, and the ports return one by one.</summary>
+    Outage,
+
+    /// <summary>A machine in maintenance is paused for much longer than the tolerance.</summary>
+    Maintenance,
+
+    /// <summary>A hypervisor reports a paused machine as off.</summary>
+    PausedReadsOff,
+
+    /// <summary>A machine is paused whose devices reported it as off while it ran.</summary>
+    UnearnedOff,
+
+    /// <summary>A paused machine loses one of its two supplies.</summary>
+    OneSupplyOff,
+
+    /// <summary>An operator changes the tolerance, and a machine is paused for almost the new one.</summary>
+    Change,
+
+    /// <summary>A machine loses power.</summary>
+    PowerOff,
+
+    /// <summary>A machine hangs.</summary>
+    Hang,
+
+    /// <summary>A machine is paused again and again, and hardly runs in between.</summary>
+    Flapping,
+
+    /// <summary>An operator's fence or confirmation, or a new boot, ends the wait for a machine in maintenance.</summary>
+    Intervention,
+
+    /// <summary>The leader loses power while every sync takes half a second.</summary>
+    SlowElection,
+
+    /// <summary>Two nodes lose each other when only one knows of a new tolerance.</summary>
+    FenceRace,
+
+    /// <summary>A machine fails after every boot, and another fails meanwhile.</summary>
+    RebootLoop,
+}
