@@ -90,7 +90,7 @@ public sealed partial class ClusterState
         _attempts = new FenceAttempts(_context, _nodes, _ledger, _holds, _loops, _devices.Trust, _groups, lifecycle, _unfencing);
         _upkeep = new FencingUpkeep(_context, _nodes, _devices, _unfencing);
         _signs = new StopSigns(_context, _nodes, _devices.Topology);
-        _succession = new NodeSuccession(_context, _nodes, _ledger, _groups, kernel, lifecycle);
+        _succession = new NodeSuccession(_context, _nodes, _ledger, _loops, _groups, kernel, lifecycle);
         FenceDisproof disproof = new(_context, _ledger, _devices.Trust, _succession);
         _nodeJoins = new NodeJoins(
             _context, _nodes, _ledger, _groups, _features, _watchdogs, lifecycle, _unfencing, _succession, disproof);

@@ -125,6 +125,19 @@ public sealed class RebootLoopTests
     }
 
     [Fact]
+    public void A_node_that_keeps_booting_by_itself_before_it_is_fenced_is_reported()
+    {
+        for (int round = 0; round < 4; round++)
+        {
+            _fencing.Down(3, FenceKind.Reboot);
+            _fencing.Finish(ReplicatedFencing.Unreachable);
+            Boot();
+        }
+
+        Assert.Equal((4, true, false), Standing);
+    }
+
+    [Fact]
     public void A_node_whose_vote_is_needed_is_rebooted()
     {
         Loop(3);

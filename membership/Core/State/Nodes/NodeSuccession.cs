@@ -11,6 +11,7 @@ internal sealed class NodeSuccession(
     StateContext context,
     NodeTable nodes,
     FenceLedger ledger,
+    RebootLoops loops,
     GroupTable groups,
     KernelGroupRules kernel,
     NodeLifecycle lifecycle)
@@ -114,6 +115,11 @@ internal sealed class NodeSuccession(
                 // Nobody will ever report it. Waiting for a new executor could be for ever: perhaps nobody is a member until this
                 // node is one.
                 ledger.EndLost(operation, running);
+            }
+
+            if (rebooted)
+            {
+                loops.Count(operation);
             }
 
             ledger.Close(operation, "superseded");
