@@ -35,6 +35,8 @@ internal sealed class TreeMover(
     PausedTrees pausedTrees,
     UnsettledTrees unsettled)
 {
+    private static readonly TimeSpan SilentAfter = TimeSpan.FromSeconds(2);
+
     private readonly SortedDictionary<ResourceName, TreeMove> _moves = [];
     private readonly Dictionary<ResourceName, ArrivingTree> _arriving = [];
     private readonly List<LockRecord> _copied = [];
@@ -98,7 +100,7 @@ internal sealed class TreeMover(
     }
 
     // Each attempt would pause the tree's users until it is given up.
-    private bool IsSilent(MemberId member) => view.Now - channel.SilentSince(member) > 2 * view.Options.Moving.Period;
+    private bool IsSilent(MemberId member) => view.Now - channel.SilentSince(member) > SilentAfter;
 
     private void AskMembers(ResourceName root, TreeMove move)
     {
