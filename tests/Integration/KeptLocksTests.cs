@@ -45,7 +45,7 @@ public sealed class KeptLocksTests
         victim.Power.Hang();
         await Eventually.Holds(IsSuspect, "the suspicion");
         await leaver.DisposeAsync();
-        await Eventually.Holds(() => rival.GetStatus().State != LockSpaceState.Granting, "the leave");
+        await Eventually.Holds(() => rival.Status.State != LockSpaceState.Granting, "the leave");
         await LockAsync(rivals, "apart", LockMode.EX);
         victim.Power.Resume();
         await AssertKeptAsync();

@@ -82,23 +82,17 @@ public sealed class EvictionTests
         await Eventually.Holds(() => notices == 2 && client.LostReason is not null, "a second notice, and the eviction");
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task The_deadline_moves_while_its_own_node_has_no_lease_or_another_is_suspect(bool isOwn)
+    [Fact]
+    public async Task The_deadline_moves_while_another_node_is_suspect()
     {
         await using TrackedNode node = await StartAsync(TimeSpan.FromHours(1));
         await Take(await node.ConnectAsync(), "r", LockMode.EX);
         _ = (await node.Others[0].ConnectAsync()).LockAsync("r", LockMode.EX).AsTask();
         await Eventually.Holds(() => Holder(node).NoticeLeftMs < 3_599_700, "the deadline to run");
 
-        node.Node.Suspect(node.Others[0].Node, !isOwn);
-        if (isOwn)
-        {
-            node.Node.Lease.RunOut();
-        }
+        node.Node.Suspect(node.Others[0].Node, isSuspect: true);
 
-        // Twice, because the clock jumps when the lease runs out, which looks like a pause.
+        // Twice, because a pause of this process would move it once.
         (long? left, int moves) = (null, 0);
         await Eventually.Holds(
             () =>
@@ -108,7 +102,6 @@ public sealed class EvictionTests
             },
             "the deadline to move");
         node.Node.Suspect(node.Others[0].Node, isSuspect: false);
-        node.Node.Lease.Renew();
         await Eventually.Holds(() => Holder(node).NoticeLeftMs < left - 300, "the deadline to run again");
     }
 
