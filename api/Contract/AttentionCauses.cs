@@ -36,6 +36,12 @@ public static class AttentionCauses
     /// <summary>A configured node has never joined.</summary>
     public const string NeverJoined = "never-joined";
 
+    /// <summary>A node's lease has expired, and the cluster waits for it.</summary>
+    public const string NodeSuspect = "node-suspect";
+
+    /// <summary>A node has failed again after each reboot.</summary>
+    public const string RebootLoop = "reboot-loop";
+
     /// <summary>A node is down and not proven stopped.</summary>
     public const string NodeDown = "node-down";
 
@@ -115,6 +121,6 @@ public static class AttentionCauses
         VoterLostLog, NotHeard, NeverJoined, NodeDown, NodeFenced, VoterLeft, FencingFailed, FencingHeld, AwaitsUnfencing,
         NoFenceDevice, FenceNotProbed, FenceDegraded, FenceNotReady, GroupWaiting, GroupStalled, ConnectionRefused,
         NameNotResolved, LinkDown, LinkTls, LinkRejected, ListensOnLoopback, CertificateExpired, ClockRate, SlowDisk,
-        LogDisk, Watchdog, Restarting,
+        LogDisk, Watchdog, Restarting, NodeSuspect, RebootLoop,
     ];
 }

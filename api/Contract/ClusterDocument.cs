@@ -21,6 +21,11 @@ public sealed record ClusterDocument
     /// <summary>The consensus engine, the same on every node.</summary>
     public EngineKind Engine { get; init; }
 
+    /// <summary>
+    /// How long a running node may be silent without being declared down, in milliseconds. With 0, only its lease is waited for.
+    /// </summary>
+    public long ToleranceMs { get; init; }
+
     /// <summary>True if nothing needs attention: the node has quorum and a lease, every member is heard and could be fenced, and no group waits.</summary>
     public required bool Healthy { get; init; }
 
@@ -53,6 +58,13 @@ public sealed record ClusterDocument
     {
         Quorum = Quorum with { CommitIndex = 0, AppliedIndex = 0, Lease = Quorum.Lease with { RemainingMs = 0 }, StaleSince = null, StaleMs = null },
         Watchdog = Watchdog is { } watchdog ? watchdog with { SincePetMs = 0, MarginMs = 0 } : null,
-        Nodes = [.. Nodes.Select(node => node.Contact is { } contact ? node with { Contact = new NodeContactDocument(contact.Kind) } : node)],
+        Nodes =
+        [
+            .. Nodes.Select(node => node with
+            {
+                Contact = node.Contact is { } contact ? new NodeContactDocument(contact.Kind) : null,
+                Suspect = node.Suspect is { } suspicion ? suspicion with { Since = default } : null,
+            }),
+        ],
     };
 }

@@ -5,6 +5,8 @@ namespace Cluster.Api.Contract;
 /// <summary>The event's details. <c>kind</c> selects the schema.</summary>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "kind")]
 [JsonDerivedType(typeof(NodeUpData), "node-up")]
+[JsonDerivedType(typeof(NodeSuspectedData), "node-suspected")]
+[JsonDerivedType(typeof(NodeReturnedData), "node-returned")]
 [JsonDerivedType(typeof(NodeDownData), "node-down")]
 [JsonDerivedType(typeof(NodeLeftData), "node-left")]
 [JsonDerivedType(typeof(NodeFencedData), "node-fenced")]

@@ -13,6 +13,21 @@ public sealed record NodeUpData(string Node, ulong Incarnation, string ApiUrl) :
 /// <param name="SilentMs">Milliseconds between the last contact and the proposal, by the leader's clock.</param>
 public sealed record NodeDownData(string Node, ulong Incarnation, string Reason, long SilentMs) : EventData;
 
+/// <summary>A node's lease has expired, and the cluster waits for it. It is still up, and keeps what it holds.</summary>
+/// <param name="Node">Its name.</param>
+/// <param name="Incarnation">Its incarnation.</param>
+/// <param name="SilentMs">Milliseconds between the last contact and the proposal, by the leader's clock.</param>
+public sealed record NodeSuspectedData(string Node, ulong Incarnation, long SilentMs) : EventData;
+
+/// <summary>A suspect node is back. The details are absent if it was no near miss, as after an announced restart.</summary>
+/// <param name="Node">Its name.</param>
+/// <param name="Incarnation">Its incarnation, which has not changed.</param>
+/// <param name="SilentMs">How long it was silent, in milliseconds.</param>
+/// <param name="Cause">The likely cause, as in a node's near misses.</param>
+/// <param name="AllowedMs">The silence after which it would have been declared down; absent if there was no limit.</param>
+public sealed record NodeReturnedData(
+    string Node, ulong Incarnation, long? SilentMs = null, string? Cause = null, long? AllowedMs = null) : EventData;
+
 /// <summary>A node has left gracefully.</summary>
 /// <param name="Node">Its name.</param>
 /// <param name="Incarnation">The incarnation that ended.</param>

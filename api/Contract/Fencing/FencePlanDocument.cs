@@ -33,6 +33,12 @@ public sealed record FencePlanDocument
     /// </summary>
     public long WaitBeforeMs { get; init; }
 
+    /// <summary>
+    /// The silence, in milliseconds, after which the cluster would fence the node without an order and without proof that it has
+    /// stopped: the tolerance, or the lease if that is longer. Absent if it is not up, is in maintenance, or is to be powered on.
+    /// </summary>
+    public long? AutomaticAfterMs { get; init; }
+
     /// <summary>The maximum duration of one round, until the node is proven stopped or every level has failed, in milliseconds.</summary>
     public required long WorstCaseMs { get; init; }
 

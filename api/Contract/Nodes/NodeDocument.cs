@@ -17,6 +17,18 @@ public sealed record NodeDocument
     /// <summary>The state of its latest incarnation.</summary>
     public required NodeState State { get; init; }
 
+    /// <summary>Present while it is silent and the cluster waits for it. Its state stays <c>up</c>.</summary>
+    public SuspicionDocument? Suspect { get; init; }
+
+    /// <summary>The recorded silences that it survived in any incarnation, oldest first; absent if there are none.</summary>
+    public IReadOnlyList<NearMissDocument>? NearMisses { get; init; }
+
+    /// <summary>Whether it has failed again after as many reboots in a row as the settings allow.</summary>
+    public bool RebootLoop { get; init; }
+
+    /// <summary>Whether the cluster has ended that loop by leaving it powered off.</summary>
+    public bool LeftOff { get; init; }
+
     /// <summary>
     /// True when its state is only the last known one. <c>absent</c> then means unknown: a daemon replays its log only with quorum.
     /// </summary>
