@@ -64,7 +64,10 @@ internal sealed partial class Daemon
         serving([.. app.Urls]);
         manager.Ready(Standing(runtime));
         Task spans = FailoverSpans.FollowAsync(_configuration, cluster, () => runtime.Status.Log.IsLeader, following.Token);
-        Task signs = manager.GiveSignsAsync(cancellation => runtime.ReadAsync((_, _) => Standing(runtime), cancellation), () => runtime.IsQuorate, following.Token);
+        Task signs = manager.GiveSignsAsync(
+            cancellation => runtime.ReadAsync((node, _) => (Standing(runtime), node.Settings.Timing.Tolerance), cancellation),
+            () => runtime.IsQuorate,
+            following.Token);
 
         // A farewell may take effect after its request has timed out, or its caller has hung up.
         Task cause = await Task.WhenAny(stop, leaving.Asked, runtime.Left, runtime.Completion, restarter.Prepared).ConfigureAwait(false);

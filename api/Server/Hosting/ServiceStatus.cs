@@ -53,10 +53,16 @@ internal sealed class ServiceStatus : IDisposable
     public void Restarting() => Tell("WATCHDOG=1", "restarting");
 
     /// <summary>Gives signs of life for as long as the node gives them.</summary>
+    /// <remarks>
+    /// Each sign adds the tolerance to the unit's timeout, so that the manager ends no daemon that the cluster waits for (L5).
+    /// </remarks>
     /// <param name="answer">Asks the node; what it says of itself is the status. While it does not answer, no sign is given.</param>
     /// <param name="isSettled">Whether the status is likely to stay. One that is not, as right after the start, is renewed each second: somebody is looking at it.</param>
     /// <param name="cancellation">Ends it.</param>
-    public async Task GiveSignsAsync(Func<CancellationToken, Task<string>> answer, Func<bool> isSettled, CancellationToken cancellation)
+    public async Task GiveSignsAsync(
+        Func<CancellationToken, Task<(string Status, TimeSpan Tolerance)>> answer,
+        Func<bool> isSettled,
+        CancellationToken cancellation)
     {
         if (SignEvery is not { } pause)
         {
@@ -69,8 +75,8 @@ internal sealed class ServiceStatus : IDisposable
             do
             {
                 timer.Period = isSettled() || pause < s_unsettled ? pause : s_unsettled;
-                string status = await answer(cancellation).ConfigureAwait(false);
-                Tell("WATCHDOG=1", status);
+                (string status, TimeSpan tolerance) = await answer(cancellation).ConfigureAwait(false);
+                Tell($"WATCHDOG=1\nWATCHDOG_USEC={(long)((2 * pause) + tolerance).TotalMicroseconds}", status);
             }
             while (await timer.WaitForNextTickAsync(cancellation).ConfigureAwait(false));
         }

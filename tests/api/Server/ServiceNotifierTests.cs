@@ -30,17 +30,20 @@ public sealed class ServiceNotifierTests
         using var manager = new FakeServiceManager(folder["notify"]);
         using var notifier = new ServiceStatus(folder["notify"], TimeSpan.FromMilliseconds(20));
         using var end = new CancellationTokenSource();
-        var stuck = new TaskCompletionSource<string>();
+        var stuck = new TaskCompletionSource<(string, TimeSpan)>();
         int asked = 0;
-        Task signs = notifier.GiveSignsAsync(cancellation => ++asked <= 2 ? Task.FromResult("fine") : stuck.Task.WaitAsync(cancellation), () => true, end.Token);
+        Task signs = notifier.GiveSignsAsync(
+            token => ++asked <= 2 ? Task.FromResult(("fine", TimeSpan.FromSeconds(6))) : stuck.Task.WaitAsync(token),
+            () => true,
+            end.Token);
 
-        Assert.Equal(["WATCHDOG=1", "STATUS=fine"], await manager.HearAsync());
-        Assert.Equal(["WATCHDOG=1", "STATUS=fine"], await manager.HearAsync());
+        Assert.Equal(["WATCHDOG=1", "WATCHDOG_USEC=6020000", "STATUS=fine"], await manager.HearAsync());
+        Assert.Equal(["WATCHDOG=1", "WATCHDOG_USEC=6020000", "STATUS=fine"], await manager.HearAsync());
         await Task.Delay(200, TestContext.Current.CancellationToken);
         Assert.False(manager.HasMore);
 
-        stuck.SetResult("late");
-        Assert.Equal(["WATCHDOG=1", "STATUS=late"], await manager.HearAsync());
+        stuck.SetResult(("late", TimeSpan.Zero));
+        Assert.Equal(["WATCHDOG=1", "WATCHDOG_USEC=20000", "STATUS=late"], await manager.HearAsync());
         await end.CancelAsync();
         await signs;
     }
@@ -53,10 +56,11 @@ public sealed class ServiceNotifierTests
         using var notifier = new ServiceStatus(folder["notify"], TimeSpan.FromHours(1));
         using var end = new CancellationTokenSource();
         int asked = 0;
-        Task signs = notifier.GiveSignsAsync(_ => Task.FromResult(++asked == 1 ? "without" : "with"), () => asked > 0, end.Token);
+        Task signs = notifier.GiveSignsAsync(
+            _ => Task.FromResult((++asked == 1 ? "without" : "with", TimeSpan.Zero)), () => asked > 0, end.Token);
 
-        Assert.Equal("STATUS=without", (await manager.HearAsync())[1]);
-        Assert.Equal("STATUS=with", (await manager.HearAsync())[1]);
+        Assert.Equal("STATUS=without", (await manager.HearAsync())[^1]);
+        Assert.Equal("STATUS=with", (await manager.HearAsync())[^1]);
         await end.CancelAsync();
         await signs;
     }
@@ -81,6 +85,7 @@ public sealed class ServiceNotifierTests
         using var manager = new FakeServiceManager(folder["notify"]);
         await using var nodes = new ProcessNodes(1)
         {
+            Extra = "timing: { tolerance: 6s }",
             Environment = new Dictionary<string, string> { ["NOTIFY_SOCKET"] = folder["notify"], ["WATCHDOG_USEC"] = "400000" },
         };
         await nodes.StartAsync(0);
@@ -89,12 +94,13 @@ public sealed class ServiceNotifierTests
         Assert.Equal("READY=1", ready[0]);
         Assert.StartsWith("STATUS=node n1 of cluster test, with", ready[1], StringComparison.Ordinal);
         string[] sign = await manager.HearAsync();
-        while (!sign[1].EndsWith("with quorum", StringComparison.Ordinal))
+        while (!sign[^1].EndsWith("with quorum", StringComparison.Ordinal))
         {
             Assert.Equal("WATCHDOG=1", sign[0]);
             sign = await manager.HearAsync();
         }
 
+        Assert.Equal("WATCHDOG_USEC=6400000", sign[1]);
         nodes[0].Terminate();
         Assert.Equal(0, (await nodes[0].EndAsync()).Code);
         while (sign[0] == "WATCHDOG=1")
