@@ -26,6 +26,10 @@ export function span(ms) {
   return ms < 36 * 3_600_000 ? `${Math.round(ms / 3_600_000)} h` : many(Math.round(ms / 86_400_000), 'day');
 }
 
+/** A near miss, or the event that reports one. */
+export const silence = ({ silentMs, allowedMs, cause }) =>
+  `silent for ${span(silentMs)} (${allowedMs ? `${span(allowedMs)} allowed` : 'no limit'}), likely cause: ${cause}`;
+
 export const timeOf = text => clock.format(new Date(text));
 
 export const dayOf = text => day.format(new Date(text));

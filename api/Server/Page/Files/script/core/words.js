@@ -2,11 +2,15 @@
 
 export const nodeStates = {
   up: { word: 'Up', tone: 'good' },
+  suspect: { word: 'Suspect', tone: 'warn' },
   down: { word: 'Down', tone: 'bad' },
   fenced: { word: 'Fenced', tone: 'off' },
   left: { word: 'Left', tone: 'none' },
   absent: { word: 'Never joined', tone: 'none' },
 };
+
+/** Pure: the API keeps a suspect node up, for programs. An operator must not read it so. */
+export const stateOf = node => (node.suspect ? 'suspect' : node.state);
 
 const groupStates = {
   ready: { word: 'Ready', tone: 'good' },

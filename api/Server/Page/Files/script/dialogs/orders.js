@@ -32,7 +32,7 @@ export function setMaintenance(state, node) {
   turn(state, node, 'maintenance', !node.maintenance, node.maintenance
     ? [`End maintenance of ${node.name}?`, 'From then on the cluster switches it off by itself again when it fails.', 'End maintenance']
     : [`Take ${node.name} into maintenance?`,
-        'The cluster does not switch it off by its own decision. If it goes down, what it holds waits until an operator fences it or confirms that it is off.', 'Begin maintenance']);
+        'The cluster does not switch it off by its own decision. If it falls silent, what it holds waits until it is back, or until an operator fences it or confirms that it is off.', 'Begin maintenance']);
 }
 
 function turn(state, node, path, on, [title, text, action]) {

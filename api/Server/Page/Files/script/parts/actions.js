@@ -18,10 +18,13 @@ export function nodeActions(state, node, { urgent = false } = {}) {
   if (!may(state.me, 'operator') || state.lost || state.isOld || state.fault) return [];
   const held = state.cluster.openFenceOperations.find(operation => operation.node === node.name && ['window', 'attempts'].includes(operation.held?.cause));
   const isOver = node.state === 'left' || node.state === 'absent';
+  // While the cluster ends the wait by itself, the overview does not invite an operator to cut it short.
+  const mayEndWait = node.suspect && (!urgent || node.suspect.waitMs === undefined);
   return [
     held && button(state, held, letGoOn, 'Override the hold…'),
-    (node.state === 'down' || isLostPeer(state.cluster, node)) && button(state, node, confirmStopped, 'It is off: confirm…', 'danger'),
-    !urgent && !isOver && button(state, node, fence, 'Fence…', 'danger'),
+    (node.state === 'down' || mayEndWait || isLostPeer(state.cluster, node))
+      && button(state, node, confirmStopped, 'It is off: confirm…', 'danger'),
+    (!urgent || (mayEndWait && !node.stale)) && !isOver && button(state, node, fence, 'Fence…', 'danger'),
     (node.state === 'fenced' || node.awaitsUnfencing) && button(state, node, unfence, 'Unfence…'),
     !urgent && button(state, node, setDraining, node.draining ? 'End draining…' : 'Drain…'),
     !urgent && button(state, node, setMaintenance, node.maintenance ? 'End maintenance…' : 'Maintenance…'),

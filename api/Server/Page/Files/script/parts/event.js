@@ -1,7 +1,7 @@
 // Events in sentences.
 
 import { h } from '../core/dom.js';
-import { dayOf, ended, isToday, listed, span, timeOf } from '../core/format.js';
+import { dayOf, ended, isToday, listed, silence, span, timeOf } from '../core/format.js';
 import { evidence, failures, readiness, results } from '../core/words.js';
 import { mark } from './mark.js';
 
@@ -10,6 +10,8 @@ const by = who => (who ? ` by ${who}` : '');
 /** What each kind of event says: its tone, a sentence, and maybe a detail. */
 const told = {
   'node-up': data => ['good', `${data.node} is up`],
+  'node-suspected': data => ['warn', `${data.node} is suspect: silent for ${span(data.silentMs)}`],
+  'node-returned': data => ['good', `${data.node} is back${data.cause ? `: ${silence(data)}` : ''}`],
   'node-down': data => ['bad', `${data.node} is down: ${data.reason}`],
   'node-left': data => ['step', `${data.node} left gracefully`],
   'node-fenced': data => ['off', `${data.node} is proven stopped: ${evidence[data.evidence] ?? data.evidence}${by(data.who)}${data.note ? ` (${data.note})` : ''}`],

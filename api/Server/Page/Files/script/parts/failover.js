@@ -18,7 +18,10 @@ export function lastFailover(events) {
   const since = event => Math.max(0, new Date(event.time).getTime() - origin);
   const later = events.slice(0, end).reverse();
   const find = (kind, fits = () => true) => later.find(event => event.data.kind === kind && fits(event.data));
-  const steps = [{ key: 'down', text: 'Declared down: its lease is over', ms: silentMs }];
+  const before = events.slice(end)
+    .find(({ data }) => data.node === node && ['node-suspected', 'node-returned', 'node-up'].includes(data.kind));
+  const why = before?.data.kind === 'node-suspected' ? `suspect since ${exact(since(before))}` : 'its lease is over';
+  const steps = [{ key: 'down', text: `Declared down: ${why}`, ms: silentMs }];
   const add = (key, event, text) => event && steps.push({ key, text, ms: Math.max(steps.at(-1).ms, since(event)) });
 
   const begun = find('fence-attempt-started', data => data.node === node);

@@ -2,7 +2,7 @@
 
 import { h } from '../core/dom.js';
 import { ended, listed, many, sentence } from '../core/format.js';
-import { grants } from '../core/words.js';
+import { grants, stateOf } from '../core/words.js';
 import { mark } from './mark.js';
 import { nodeActions } from './actions.js';
 
@@ -46,7 +46,7 @@ export function health(state) {
 }
 
 function actionsOf(state, subject) {
-  const node = state.cluster.nodes.find(each => each.name === subject && each.state !== 'up');
+  const node = state.cluster.nodes.find(each => each.name === subject && stateOf(each) !== 'up');
   const actions = node ? nodeActions(state, node, { urgent: true }) : [];
   return actions.length > 0 && h('div.actions', {}, actions);
 }

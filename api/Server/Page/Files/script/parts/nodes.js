@@ -2,20 +2,21 @@
 
 import { h } from '../core/dom.js';
 import { span } from '../core/format.js';
-import { look, nodeStates, readiness } from '../core/words.js';
+import { look, nodeStates, readiness, stateOf } from '../core/words.js';
 import { status } from './mark.js';
 
-const urgency = { down: 0, fenced: 1, absent: 2, left: 3, up: 4 };
+const urgency = { down: 0, suspect: 0, fenced: 1, absent: 2, left: 3, up: 4 };
 
 /** Those that need a look first, otherwise by number. */
-export const byUrgency = nodes => [...nodes].sort((one, other) => (urgency[one.state] ?? 2) - (urgency[other.state] ?? 2) || one.id - other.id);
+export const byUrgency = nodes => [...nodes].sort((one, other) => (urgency[stateOf(one)] ?? 2) - (urgency[stateOf(other)] ?? 2) || one.id - other.id);
 
 export const nodeUrl = name => `#/nodes/${encodeURIComponent(name)}`;
 
 /** Pure: what a node is to the cluster. */
 export function roleOf(node) {
   const role = node.leader ? 'Leader' : node.arbiter ? 'Arbiter' : node.voting ? 'Voter' : 'Learner';
-  return [role, node.maintenance && 'in maintenance', node.draining && 'being drained'].filter(Boolean).join(', ');
+  return [role, node.maintenance && 'in maintenance', node.draining && 'being drained', node.rebootLoop && 'reboot loop']
+    .filter(Boolean).join(', ');
 }
 
 /** Pure: whether it could be fenced. An unknown readiness is never shown as good. */
@@ -25,7 +26,7 @@ export function fencingOf(node) {
 
 /** Pure: a node's state. A stale one is never shown as good. */
 export function standingOf(node) {
-  const standing = look(nodeStates, node.state);
+  const standing = look(nodeStates, stateOf(node));
   if (!node.stale) return standing;
   return { word: node.state === 'absent' ? 'Unknown' : `Last known: ${standing.word.toLowerCase()}`, tone: 'none' };
 }
@@ -37,11 +38,17 @@ export function contactOf({ contact }) {
   return known[contact.kind] ?? (time ? `silent for ${time}` : 'not heard');
 }
 
+/** For how long it has been in the state that is shown; false if that is not known. */
+export function ageOf(node) {
+  const since = node.suspect?.since ?? node.changedAt;
+  return !node.stale && Boolean(since) && `for ${span(Math.max(0, Date.now() - new Date(since)))}`;
+}
+
 export const nodeRow = node => {
   return h('li', { key: node.name }, h('a.row.node', { href: nodeUrl(node.name) },
     h('strong.name', {}, node.name),
     status(standingOf(node)),
     h('span.role', {}, roleOf(node), h('span.quiet', {}, ` · ${contactOf(node)}`)),
     h('span.fencing', {}, node.state === 'up' && !node.arbiter && [h('span.quiet', {}, 'Fencing '), fencingOf(node).word.toLowerCase()]),
-    h('span.quiet.end', {}, !node.stale && node.changedAt && `for ${span(Date.now() - new Date(node.changedAt))}`)));
+    h('span.quiet.end', {}, ageOf(node))));
 };

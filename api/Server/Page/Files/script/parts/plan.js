@@ -14,6 +14,8 @@ export function plan(told) {
       told.steps.map((each, at) => step(`${at === 0 ? 'Switch' : 'If that fails, switch'} ${stepText(each)}`, each.sound === false && h('strong', {}, ' The last probe of this path failed.'))),
       told.then.length > 0 && step('Then switch it on again. If that fails, it is fenced all the same.')),
     told.standoff && h('p', { key: 'standoff' }, `${told.standoff.by} can record nothing without ${told.node}, so it continues alone once that is off.`),
+    !told.standoff && told.automaticAfterMs > 0 && h('p.quiet', { key: 'automatic' },
+      `Without an order, this begins after ${span(told.automaticAfterMs)} of silence, or once it is known to have stopped.`),
     told.steps.length > 0 && h('p.quiet', { key: 'time' }, `Done, or known to have failed, after at most ${span(told.worstCaseMs)}. Then it is tried again.`),
   ];
 }

@@ -1,12 +1,12 @@
 // One node: how it is, how it would be fenced, what was done to it, and what can be.
 
 import { h, safeUrl } from '../core/dom.js';
-import { sentence, span } from '../core/format.js';
+import { dayOf, sentence, silence, span, timeOf } from '../core/format.js';
 import { evidence, look, readiness } from '../core/words.js';
 import { nodeActions, whyNone } from '../parts/actions.js';
 import { bounded, nothing } from '../parts/list.js';
-import { status } from '../parts/mark.js';
-import { contactOf, roleOf, standingOf } from '../parts/nodes.js';
+import { mark, status } from '../parts/mark.js';
+import { ageOf, contactOf, roleOf, standingOf } from '../parts/nodes.js';
 import { operationCard } from '../parts/operation.js';
 import { proofs } from '../parts/proofs.js';
 import { ways } from '../parts/ways.js';
@@ -26,21 +26,30 @@ export const node = {
     const operations = state.data.get(operationsPath(name))?.value?.operations;
     return [
       h('header.page', { key: 'head' }, h('div', {}, h('a.back', { href: '#/nodes' }, 'Nodes'), h('h1', {}, found.name),
-        h('p', {}, status(standingOf(found)), h('span.quiet', {}, ` ${roleOf(found)}${found.changedAt && !found.stale ? `, for ${span(Date.now() - new Date(found.changedAt))}` : ''}`))),
+        h('p', {}, status(standingOf(found)), h('span.quiet', {}, ` ${roleOf(found)}${ageOf(found) ? `, ${ageOf(found)}` : ''}`))),
         actions.length > 0 ? h('div.actions', {}, actions) : whyNone(state, () => signIn(state))),
       h('section.card', { key: 'facts' }, h('dl', {}, factsOf(found).filter(([, value]) => value).map(([word, value]) => [h('dt', {}, word), h('dd', {}, value)]))),
       h('section.card', { key: 'ways', 'aria-labelledby': 'ways' }, h('header', {}, h('h2', { id: 'ways' }, 'Could it be fenced now?'), status(look(readiness, found.readiness))),
         found.readinessBecause && h('p', {}, sentence(found.readinessBecause)), known ? [ways(name, known), ...proofs(known)] : nothing('Asking…')),
+      found.nearMisses && nearMisses(found.nearMisses),
       h('section.card', { key: 'operations', 'aria-labelledby': 'done' }, h('header', {}, h('h2', { id: 'done' }, 'Fence operations')),
         operations?.length > 0 ? bounded(`operations:${name}`, operations, operationCard, { size: 10, what: 'ul.operations' }) : nothing(operations ? 'It was never fenced.' : 'Asking…')),
     ];
   },
 };
 
+const nearMisses = all => h('section.card', { key: 'misses', 'aria-labelledby': 'misses' },
+  h('header', {}, h('h2', { id: 'misses' }, 'Near misses')),
+  h('ul.events', {}, [...all].reverse().map(miss => h('li.event', {},
+    mark(miss.allowedMs && 2 * miss.silentMs >= miss.allowedMs ? 'warn' : 'step'),
+    h('span.text', {}, sentence(silence(miss))),
+    h('time', { datetime: miss.at }, `${dayOf(miss.at)}, ${timeOf(miss.at)}`)))));
+
 function factsOf(found) {
   const api = found.apiUrl && safeUrl(found.apiUrl);
   return [
     ['Contact', contactOf(found)],
+    ['Silence allowed', found.suspect && (found.suspect.waitMs ? span(found.suspect.waitMs) : 'until it is fenced or confirmed')],
     ['Why it is down', found.downReason && sentence(found.downReason)],
     ['Proof that it is stopped', found.evidence !== 'none' && `${evidence[found.evidence] ?? found.evidence}${found.confirmedBy ? `, given by ${found.confirmedBy}` : ''}`],
     ['Incarnation', found.incarnation > 0 && String(found.incarnation)],
