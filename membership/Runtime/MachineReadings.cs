@@ -5,6 +5,9 @@ namespace Cluster.Runtime;
 /// <summary>What shows trouble before it affects a node. Counts are since its start. The default has nothing wrong.</summary>
 public sealed record MachineReadings
 {
+    /// <summary>Whether it runs under a hypervisor.</summary>
+    public bool IsVirtual { get; init; }
+
     /// <summary>The free and the total bytes of the data folder's file system; zero if unknown.</summary>
     public (long Free, long Total) DiskBytes { get; init; }
 

@@ -22,7 +22,7 @@ internal sealed class ConfirmCommand(CommonOptions common, CliConsole console)
 
     public Command Build()
     {
-        var command = new Command("confirm", "Confirm manually that a down node is powered off, when no fence device can prove it. In a two-node cluster, the node that lost its peer then continues alone.")
+        var command = new Command("confirm", "Confirm manually that a down or suspect node is powered off, when no fence device can prove it. In a two-node cluster, the node that lost its peer then continues alone.")
         {
             _node,
             _who,

@@ -50,20 +50,22 @@ internal sealed class Examiner(ApiClient api, Func<string, ApiClient> connect)
         (LinkList links, _) = await client.GetAsync("/v1/links", ApiJson.Default.LinkList, cancellation).ConfigureAwait(false);
         string metrics = await client.GetTextAsync("/metrics", cancellation).ConfigureAwait(false);
         (SettingsDocument settings, _) = await client.GetAsync("/v1/settings", ApiJson.Default.SettingsDocument, cancellation).ConfigureAwait(false);
+        WarningList? warnings = await WarningsAsync(client, cancellation).ConfigureAwait(false);
         return new NodeReport(cluster.AnsweredBy, cluster, links.Links, new Metrics(metrics))
         {
             Settings = settings,
-            Warnings = await WarningsAsync(client, cancellation).ConfigureAwait(false),
+            Warnings = warnings?.Warnings,
+            IsVirtual = warnings is { VirtualMachine: true },
         };
     }
 
-    private static async Task<IReadOnlyList<WarningDocument>?> WarningsAsync(ApiClient client, CancellationToken cancellation)
+    private static async Task<WarningList?> WarningsAsync(ApiClient client, CancellationToken cancellation)
     {
         try
         {
             (WarningList list, _) =
                 await client.GetAsync("/v1/warnings", ApiJson.Default.WarningList, cancellation).ConfigureAwait(false);
-            return list.Warnings;
+            return list;
         }
         catch (CliException error) when (error.Code == ExitCode.Refused)
         {
@@ -74,6 +76,11 @@ internal sealed class Examiner(ApiClient api, Func<string, ApiClient> connect)
 
     private async Task<(NodeReport? Report, string Why)> TryAsync(NodeDocument node, string cluster, CancellationToken cancellation)
     {
+        if (node is { Suspect: not null, Contact.Kind: ContactKind.None })
+        {
+            return (null, "it is suspect");
+        }
+
         if (node.ApiUrl is not { } url)
         {
             return (null, "it advertises no API address");

@@ -15,5 +15,7 @@ internal sealed record NodeReport(string Node, ClusterDocument Cluster, IReadOnl
     /// <summary>Its warnings; null if it does not serve them.</summary>
     public IReadOnlyList<WarningDocument>? Warnings { get; init; }
 
+    public bool IsVirtual { get; init; }
+
     public bool HasLease => Cluster.Quorum is { Quorate: true, Lease.Held: true };
 }

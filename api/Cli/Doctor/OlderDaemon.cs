@@ -35,7 +35,7 @@ internal static class OlderDaemon
             PeerCertificateNotAfter = PeerCertificateNotAfter(metrics, now),
         };
         DateTimeOffset? api = DateTimeOffset.UnixEpoch + Seconds(metrics.Of("cluster_api_certificate_expiry_timestamp_seconds"));
-        return MachineWarnings.Of(report.Node, readings, lease, api, now);
+        return MachineWarnings.Of(report.Node, readings, (lease, Tolerance: TimeSpan.Zero), api, now);
 
         TimeSpan Pause(string where) => Seconds(metrics.Of("cluster_stall_worst_seconds", "where", where)) ?? TimeSpan.Zero;
     }

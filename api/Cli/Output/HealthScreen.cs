@@ -42,11 +42,15 @@ internal static class HealthScreen
     /// <summary>A node's state, in markup.</summary>
     public static string State(NodeDocument node) => node.Stale
         ? "[yellow]unknown[/]"
-        : Screen.Coloured(Words.Of(node.State), node.State is NodeState.Up or NodeState.Left, node.State == NodeState.Down);
+        : Screen.Coloured(
+            StateWord(node), node is { State: NodeState.Up or NodeState.Left, Suspect: null }, node.State == NodeState.Down);
+
+    /// <summary>The API keeps a suspect node up, for programs. An operator must not read it so.</summary>
+    public static string StateWord(NodeDocument node) => node.Suspect is null ? Words.Of(node.State) : "suspect";
 
     /// <summary>What goes with an unknown state; null if the state is known, or nothing is known of the node.</summary>
     public static string? LastKnown(NodeDocument node) =>
-        node is { Stale: true, State: not NodeState.Absent } ? $"(last known: {Words.Of(node.State)})" : null;
+        node is { Stale: true, State: not NodeState.Absent } ? $"(last known: {StateWord(node)})" : null;
 
     /// <summary>A node's fence levels, in markup. Before the log is replayed, the cluster's devices are unknown.</summary>
     public static string Levels(NodeDocument node) => node.FenceLevels.Count > 0 ? string.Join(' ', node.FenceLevels)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning;
 using Spectre.Console;
 
 namespace Cluster.Api.Cli.Output;
@@ -32,7 +33,8 @@ internal static class NodesScreen
         {
             ("node", node.Name),
             ("id", Number(node.Id)),
-            ("state", node.Stale ? "unknown" : Words.Of(node.State)),
+            ("state", node.Stale ? "unknown" : HealthScreen.StateWord(node)),
+            ("silent since", node.Suspect is { } suspicion ? Suspicion(suspicion) : null),
             ("heard", node.Contact is null ? null : HealthScreen.Heard(node)),
             ("role", Part(node)),
             ("addresses", Join(node.Addresses)),
@@ -49,6 +51,11 @@ internal static class NodesScreen
             ("API", node.ApiUrl),
             ("since (UTC)", node.ChangedAt?.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture)),
         };
+        foreach (NearMissDocument miss in (node.NearMisses ?? []).Reverse())
+        {
+            rows.Add(("near miss", $"{Time(miss.At)}, {SilenceText.Of(miss)}"));
+        }
+
         foreach ((string what, string? value) in rows.Where(row => !string.IsNullOrEmpty(row.Value)))
         {
             console.MarkupLine($"{what,-15}{Screen.Text(value!)}");
@@ -61,6 +68,11 @@ internal static class NodesScreen
         string[] more = [Part(node), Join(node.Addresses), Labels(node), Flags(node)];
         return Words.Safe($"node {Number(node.Id)} {node.Name}: {string.Join("; ", more.Where(each => each.Length > 0))}");
     }
+
+    private static string Suspicion(SuspicionDocument suspicion) => $"{Time(suspicion.Since)}; {suspicion.Allowance}: "
+        + (suspicion.WaitMs is { } wait ? $"{SilenceText.Seconds(wait)} allowed" : "waited for until it is fenced or confirmed");
+
+    private static string Time(DateTime utc) => utc.ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);
 
     private static string Part(NodeDocument node)
     {
@@ -76,6 +88,8 @@ internal static class NodesScreen
             node.Leader ? "leader" : null,
             node.Maintenance ? "maintenance" : null,
             node.Draining ? "draining" : null,
+            node.LeftOff ? "left off after a reboot loop" : node.RebootLoop ? "in a reboot loop" : null,
+            node.NearMisses is { } misses ? $"near misses: {misses.Count}" : null,
             node.State == NodeState.Up ? null : node.DownReason,
         }.OfType<string>());
 

@@ -46,6 +46,10 @@ internal static class PlanScreen
         {
             Write(console, alone, plan.Node);
         }
+        else if (plan.AutomaticAfterMs is { } silence)
+        {
+            Line(console, $"without an order, this begins after {silence} ms of silence, or once it is known to have stopped");
+        }
 
         string readiness = plan.Because is { } because ? $": {because}" : "";
         console.MarkupLine($"probe result: {Screen.Coloured(Words.Of(plan.Readiness), plan.Readiness == FenceReadiness.Ready, plan.Readiness == FenceReadiness.NotReady)}{Screen.Text(readiness)}");

@@ -20,14 +20,18 @@ public static class MachineWarnings
 
     /// <summary>The warnings of a node.</summary>
     public static IReadOnlyList<WarningDocument> Of(
-        string node, MachineReadings readings, TimeSpan lease, DateTimeOffset? apiCertificateNotAfter, DateTimeOffset now)
+        string node,
+        MachineReadings readings,
+        (TimeSpan Lease, TimeSpan Tolerance) timing,
+        DateTimeOffset? apiCertificateNotAfter,
+        DateTimeOffset now)
     {
         TimeSpan? peer = readings.PeerCertificateNotAfter - now;
         WarningDocument?[] all =
         [
             LateRenewals(node, readings.LateRenewals),
-            Paused(node, "heartbeat thread", readings.MaxPause.Heartbeat, lease),
-            Paused(node, "garbage collection", readings.MaxPause.Collector, lease),
+            Paused(node, "heartbeat thread", readings.MaxPause.Heartbeat, timing.Lease, timing.Tolerance),
+            Paused(node, "garbage collection", readings.MaxPause.Collector, timing.Lease, timing.Tolerance),
             readings.IsRealtime ? null : NoRealtime(node),
             DiskSpace(node, readings.DiskBytes.Free, readings.DiskBytes.Total),
             SlowWrites(node, readings.Syncs.Slow, readings.Syncs.Total),
@@ -52,15 +56,16 @@ public static class MachineWarnings
         WarningCauses.LateRenewals,
         WarningSeverity.Notice,
         $"since its start {node} has renewed its lease {count} times with less than a quarter of it left",
-        "if that continues, look for a busy machine or a slow network, or choose a longer lease (timing.leaseMs)");
+        "if that continues, look for a busy machine or a slow network: a node grants nothing while its lease is expired");
 
-    private static WarningDocument? Paused(string node, string where, TimeSpan pause, TimeSpan lease) =>
+    private static WarningDocument? Paused(string node, string where, TimeSpan pause, TimeSpan lease, TimeSpan tolerance) =>
         pause < lease / 2 ? null : new(
             WarningCauses.Paused,
-            WarningSeverity.Warning,
+            pause < tolerance / 2 ? WarningSeverity.Notice : WarningSeverity.Warning,
             Invariant($"{node} was paused for {pause.TotalMilliseconds:0} ms once since its start ({where}); ")
                 + Invariant($"a lease lasts {lease.TotalMilliseconds:0} ms"),
-            "the machine is overloaded, or its hypervisor pauses it: reduce the load, or choose a longer lease (timing.leaseMs)");
+            "the machine is overloaded, or its hypervisor pauses it: reduce the load, "
+                + "and keep timing.tolerance above twice such a pause");
 
     private static WarningDocument NoRealtime(string nodes) => new(
         WarningCauses.NoRealtime,

@@ -31,7 +31,8 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
     public ClusterDocument Of(ClusterNode node, ClusterState state, MonotonicTime now)
     {
         QuorumDocument quorum = Quorum(node, state, now);
-        NodeDocument[] nodes = [.. state.Nodes.Select(record => Node(record, quorum.Leader, state))];
+        NodeDocument[] nodes =
+            [.. state.Nodes.Select(record => Node(record, quorum.Leader, state, Suspicion(record, node, now)))];
         FenceOperationDocument[] open =
         [
             .. state.Operations
@@ -46,6 +47,7 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
             Version = Version,
             FeatureLevel = state.FeatureLevel,
             Engine = EngineKinds.Of(node.Engine),
+            ToleranceMs = (long)node.Settings.Timing.Tolerance.TotalMilliseconds,
             Healthy = false,
             Epoch = state.Epoch.Value,
             Position = state.Events.Last.ToString(),
@@ -89,12 +91,16 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
 
     private static string NameOf(ClusterState state, NodeId id) => state.FindNode(id)?.Name ?? id.ToString();
 
-    private NodeDocument Node(NodeRecord record, string? leader, ClusterState state) => new()
+    private NodeDocument Node(NodeRecord record, string? leader, ClusterState state, SuspicionDocument? suspicion) => new()
     {
         Id = record.Id.Value,
         Name = record.Name,
         Url = $"/v1/nodes/{record.Name}",
         State = DocumentMap.Of(record.State),
+        Suspect = suspicion,
+        RebootLoop = record is { IsInRebootLoop: true, State: not NodeLifeState.Left },
+        LeftOff = record.IsLeftOff,
+        NearMisses = record.NearMisses.Count == 0 ? null : [.. record.NearMisses.Select(DocumentMap.Of)],
         Incarnation = record.Incarnation.Value,
         Voting = state.Configuration.IsVoter(record.Id),
         Votes = record.Votes,
@@ -122,6 +128,23 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
         ConfirmedFrom = DocumentMap.Optional(record.ConfirmedFrom),
         ChangedAt = DocumentMap.OptionalTime(record.ChangedAtUnixMs),
     };
+
+    private static SuspicionDocument? Suspicion(NodeRecord record, ClusterNode node, MonotonicTime now)
+    {
+        MembershipTiming timing = node.Settings.Timing;
+
+        // One of two voters can't commit that the other is suspect.
+        if (record.State == NodeLifeState.Up && node.SilentPeer(now) is { } peer && peer.Node == record.Id)
+        {
+            return new(DateTime.UtcNow - peer.Silence, SuspicionDocument.TwoNode, Wait(peer.Allowed));
+        }
+
+        return record.IsSuspect && node.AllowanceOf(record) is var (kind, length)
+            ? new(DocumentMap.Time(record.SilentSinceUnixMs), Advice.Word(kind), Wait(length))
+            : null;
+
+        long? Wait(TimeSpan? allowed) => (long?)(allowed < timing.LeaseBound ? timing.LeaseBound : allowed)?.TotalMilliseconds;
+    }
 
     private static GroupDocument Group(GroupRecord record, ClusterNode node, MonotonicTime now) => Group(
         record, node, [.. node.WaitsOf(record, now).Select(wait => new GroupWaitDocument(wait.Kind, wait.Text, wait.Node))]);

@@ -70,6 +70,9 @@ internal static class DocumentMap
         _ => NodeState.Absent,
     };
 
+    public static NearMissDocument Of(Protocol.NearMiss miss) =>
+        new(Time(miss.AtUnixMs), miss.SilentMs, Advice.Word(miss.Cause), miss.AllowedMs == 0 ? null : miss.AllowedMs);
+
     public static FenceOperationPhase Of(FencePhase phase) => phase switch
     {
         FencePhase.SeekingEvidence => FenceOperationPhase.SeekingEvidence,

@@ -29,6 +29,8 @@ internal static class EventProjection
     {
         Kind.NodeUp => ("node-up", Node(e.NodeUp.Name),
             new NodeUpData(e.NodeUp.Name, e.NodeUp.Incarnation, e.NodeUp.ApiUrl) { Epoch = e.Epoch }),
+        Kind.NodeSuspected => ("node-suspected", Node(e.NodeSuspected.Name), Suspected(e)),
+        Kind.NodeReturned => ("node-returned", Node(e.NodeReturned.Name), Returned(e)),
         Kind.NodeDown => ("node-down", Node(e.NodeDown.Name),
             new NodeDownData(e.NodeDown.Name, e.NodeDown.Incarnation, e.NodeDown.Reason, e.NodeDown.SilentMs) { Epoch = e.Epoch }),
         Kind.NodeLeft => ("node-left", Node(e.NodeLeft.Name),
@@ -64,6 +66,16 @@ internal static class EventProjection
                 e.ReadinessChanged.Name, FencingProjection.Of(e.ReadinessChanged.Readiness), DocumentMap.Optional(e.ReadinessChanged.Because)) { Epoch = e.Epoch }),
         _ => ("unknown", "cluster", new UnknownData { Epoch = e.Epoch }),
     };
+
+    private static NodeSuspectedData Suspected(ClusterEvent e) =>
+        new(e.NodeSuspected.Name, e.NodeSuspected.Incarnation, e.NodeSuspected.SilentMs) { Epoch = e.Epoch };
+
+    private static NodeReturnedData Returned(ClusterEvent e)
+    {
+        NodeReturnedEvent returned = e.NodeReturned;
+        NearMissDocument? miss = returned.NearMiss is null ? null : DocumentMap.Of(returned.NearMiss);
+        return new(returned.Name, returned.Incarnation, miss?.SilentMs, miss?.Cause, miss?.AllowedMs) { Epoch = e.Epoch };
+    }
 
     private static NodeAddedData Added(ClusterEvent e) => new(
         e.NodeAdded.Name,

@@ -26,8 +26,8 @@ internal interface ICluster : IClusterHistory
     /// <exception cref="TimeoutException">The node's loop does not answer.</exception>
     Task<ClusterDocument> ReadAsync(CancellationToken cancellation);
 
-    /// <summary>This node's name, what it measures of its machine, and the length of a lease.</summary>
-    Task<(string Node, MachineReadings Readings, TimeSpan Lease)> ReadMachineAsync(CancellationToken cancellation);
+    /// <summary>This node's name, what it measures of its machine, and the timing in force.</summary>
+    Task<(string Node, MachineReadings Readings, MembershipTiming Timing)> ReadMachineAsync(CancellationToken cancellation);
 
     /// <summary>Fence operations.</summary>
     Task<IReadOnlyList<FenceOperationDocument>> ReadOperationsAsync(OperationQuery query, CancellationToken cancellation);

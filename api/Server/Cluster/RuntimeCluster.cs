@@ -72,7 +72,8 @@ internal sealed partial class RuntimeCluster(
     }
 
     /// <inheritdoc/>
-    public async Task<(string Node, MachineReadings Readings, TimeSpan Lease)> ReadMachineAsync(CancellationToken cancellation)
+    public async Task<(string Node, MachineReadings Readings, MembershipTiming Timing)> ReadMachineAsync(
+        CancellationToken cancellation)
     {
         (string own, MembershipTiming timing, IReadOnlyList<NodeId> voters) = await OnLoopAsync(
             (node, state, _) => (state.FindNode(self)?.Name ?? self.ToString(), node.Settings.Timing, state.Voters),
@@ -82,7 +83,7 @@ internal sealed partial class RuntimeCluster(
             UncachedDevices = DeviceHosts.Uncached(fencing),
             DistantVoters = Planning.NetworkWarnings.Distant(runtime.Peers.Where(peer => voters.Contains(peer.Node)), timing),
         };
-        return (own, readings, timing.Lease);
+        return (own, readings, timing);
     }
 
     /// <inheritdoc/>

@@ -33,6 +33,9 @@ internal static class FencingProjection
             Standoff = plan.Standoff is not { } alone ? null : new FenceStandoffPlan(
                 alone.By.Name, alone.HasFirstTurn, Ms(alone.Silence), Ms(alone.TurnDelay), [.. alone.Steps.Select(Step)], Ms(alone.WorstCase)),
             WaitBeforeMs = Ms(plan.WaitBefore),
+            AutomaticAfterMs = target is { State: NodeLifeState.Up, IsMaintained: false } && kind != FenceKind.On
+                ? Math.Max(Ms(settings.Timing.LeaseBound), Ms(settings.Timing.Tolerance))
+                : null,
             WorstCaseMs = Ms(plan.WorstCase),
             PauseMs = Ms(plan.Pause),
             Readiness = Of(readiness.Readiness),

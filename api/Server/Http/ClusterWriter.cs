@@ -89,20 +89,28 @@ internal sealed class ClusterWriter(ICluster cluster, ApiLimits limits)
         return outcome;
     }
 
-    /// <summary>Waits until this node has gone on without the other of two, and has recorded that one's end.</summary>
+    /// <summary>Waits until the end of a node is recorded that was still up when an operator confirmed it.</summary>
     /// <param name="what">What was asked, as the beginning of a sentence.</param>
-    /// <param name="before">The other as it was.</param>
+    /// <param name="before">The node as it was.</param>
+    /// <param name="isVoid">Whether the node, as it is now, has outlived the confirmation.</param>
     /// <param name="cancellation">The caller went away.</param>
-    /// <exception cref="ProblemException">It did not come about in time.</exception>
-    public async Task<NodeDocument> GoneOnAloneAsync(string what, NodeDocument before, CancellationToken cancellation)
+    /// <exception cref="ProblemException">It has, or its end was not recorded in time.</exception>
+    public async Task<NodeDocument> ConfirmedAsync(
+        string what, NodeDocument before, Func<NodeDocument, bool> isVoid, CancellationToken cancellation)
     {
         long started = Stopwatch.GetTimestamp();
         while (true)
         {
             ClusterDocument now = await cluster.ReadAsync(cancellation).ConfigureAwait(false);
-            if (now.Nodes.FirstOrDefault(node => node.Name == before.Name) is { } node && (node.State == NodeState.Fenced || node.Incarnation != before.Incarnation))
+            NodeDocument? node = now.Nodes.FirstOrDefault(each => each.Name == before.Name);
+            if (node is not null && (node.State == NodeState.Fenced || node.Incarnation != before.Incarnation))
             {
                 return node;
+            }
+
+            if (node is not null && isVoid(node))
+            {
+                throw Problems.WordNotTaken(what, $"{node.Name} was heard again, so it is still running");
             }
 
             if (Stopwatch.GetElapsedTime(started) > limits.CommitWait)

@@ -1,3 +1,5 @@
+using Cluster.Api.Planning;
+using Cluster.Api.Server.Cluster;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Kind = Cluster.Membership.Protocol.ClusterEvent.KindOneofCase;
@@ -52,6 +54,12 @@ internal sealed class EventJournal(EventPosition historyThrough)
 
     private JournalLine? LineOf(ClusterEvent e) => e.KindCase switch
     {
+        Kind.NodeSuspected => new JournalLine(
+            JournalKind.NodeSuspected, e.NodeSuspected.Name, SilenceText.Seconds(e.NodeSuspected.SilentMs)),
+        Kind.NodeReturned => new JournalLine(
+            JournalKind.NodeReturned,
+            e.NodeReturned.Name,
+            e.NodeReturned.NearMiss is { } miss ? SilenceText.Of(DocumentMap.Of(miss)) : "it renews its lease again"),
         Kind.NodeDown => new JournalLine(JournalKind.NodeDown, e.NodeDown.Name, e.NodeDown.Reason),
         Kind.NodeFenced => new JournalLine(JournalKind.NodeFenced, e.NodeFenced.Name, EvidenceOf(e)),
         Kind.NodeUp => new JournalLine(

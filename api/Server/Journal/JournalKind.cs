@@ -3,6 +3,8 @@ namespace Cluster.Api.Server.Journal;
 /// <summary>The lines that <see cref="JournalLog"/> writes.</summary>
 internal enum JournalKind
 {
+    NodeSuspected,
+    NodeReturned,
     NodeDown,
     NodeFenced,
     NodeRejoined,

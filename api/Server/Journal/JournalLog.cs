@@ -13,6 +13,8 @@ internal static partial class JournalLog
         (string subject, string detail) = (line.Subject, Problems.Shown(line.Detail, MaxDetailLength));
         Action write = line.Kind switch
         {
+            JournalKind.NodeSuspected => () => NodeSuspected(log, subject, detail),
+            JournalKind.NodeReturned => () => NodeReturned(log, subject, detail),
             JournalKind.NodeDown => () => NodeDown(log, subject, detail),
             JournalKind.NodeFenced => () => NodeFenced(log, subject, detail),
             JournalKind.NodeRejoined => () => NodeRejoined(log, subject, detail),
@@ -52,6 +54,13 @@ internal static partial class JournalLog
 
     [LoggerMessage(5757, LogLevel.Warning, "Fencing of node {Node} is on hold: {Reason}")]
     private static partial void FenceHeld(ILogger log, string node, string reason);
+
+    [LoggerMessage(5758, LogLevel.Warning, "Node {Node} is suspect: silent for {Silence}; it keeps its locks if it returns")]
+    private static partial void NodeSuspected(ILogger log, string node, string silence);
+
+    // A warning, so that a log which shows the suspicion also shows its end.
+    [LoggerMessage(5759, LogLevel.Warning, "Node {Node} is back: {Detail}")]
+    private static partial void NodeReturned(ILogger log, string node, string detail);
 
     [LoggerMessage(5761, LogLevel.Warning, "Quorum lost: {Reason}; this node grants no locks")]
     private static partial void QuorumLost(ILogger log, string reason);

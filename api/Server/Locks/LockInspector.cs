@@ -238,6 +238,11 @@ internal sealed class LockInspector(ICluster cluster)
             return (null, "its node was removed from the cluster");
         }
 
+        if (node is { Suspect: not null, Contact.Kind: ContactKind.None })
+        {
+            return (null, "its node is suspect, and was not asked");
+        }
+
         try
         {
             string answer = await cluster.InspectAsync(node.Id, member.Member, question.ToText(), cancellation).ConfigureAwait(false);

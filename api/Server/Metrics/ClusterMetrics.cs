@@ -29,6 +29,7 @@ internal sealed class ClusterMetrics
     {
         _cluster = cluster;
         StallMetrics.Observe(meter, () => _document);
+        ToleranceMetrics.Observe(meter, () => _document);
         meter.CreateObservableGauge(
             "cluster.group.waits", () => Of(Waits), null, "1 for what a group waits for: quorum, all-nodes, fencing, ack, end-of-process, an-operator; 0 otherwise");
         meter.CreateObservableGauge("cluster.group.members", () => Of(now => now.Groups.Select(group => new Measurement<int>(group.Members.Count, Group(group)))), null, "Members of a group");
@@ -62,9 +63,9 @@ internal sealed class ClusterMetrics
         meter.CreateObservableGauge("cluster.build.info", () => Of(Build), null, "Always 1: the answering node, its version, and the highest feature level that it understands");
         meter.CreateObservableGauge(
             "cluster.node.flags",
-            () => Of(now => now.Nodes.SelectMany(node => new[] { Flag(node, "voting", node.Voting), Flag(node, "maintenance", node.Maintenance), Flag(node, "draining", node.Draining) })),
+            () => Of(now => now.Nodes.SelectMany(Flags)),
             null,
-            "1 when a node has the flag: voting, maintenance, draining");
+            "1 when a node has the flag: voting, maintenance, draining, suspect, reboot-loop");
     }
 
     /// <summary>What was read last; null when the node did not answer.</summary>
@@ -122,6 +123,15 @@ internal sealed class ClusterMetrics
     private static KeyValuePair<string, object?> Group(GroupDocument group) => new("group", group.Name);
 
     private static IEnumerable<Measurement<int>> One(int value) => [new(value)];
+
+    private static IEnumerable<Measurement<int>> Flags(NodeDocument node) =>
+    [
+        Flag(node, "voting", node.Voting),
+        Flag(node, "maintenance", node.Maintenance),
+        Flag(node, "draining", node.Draining),
+        Flag(node, "suspect", node.Suspect is not null),
+        Flag(node, "reboot-loop", node.RebootLoop),
+    ];
 
     private static Measurement<int> Flag(NodeDocument node, string flag, bool set) => new(
         set ? 1 : 0, new KeyValuePair<string, object?>("node", node.Name), new KeyValuePair<string, object?>("flag", flag));

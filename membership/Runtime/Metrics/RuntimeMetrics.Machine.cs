@@ -16,6 +16,7 @@ internal sealed partial class RuntimeMetrics
 
     public MachineReadings ReadMachine(NodeRuntime runtime) => new()
     {
+        IsVirtual = Hypervisor.IsPresent,
         DiskBytes = DiskBytes(runtime.DataFolder),
         Syncs = (Volatile.Read(ref _slowSyncs), Volatile.Read(ref _syncs)),
         LateRenewals = Volatile.Read(ref _lateRenewals),

@@ -19,6 +19,7 @@ public sealed class DoctorTests
             ok       cluster       quorate, 3 of 3 votes up, 2 needed; leader n1; no node is down and no group waits
             ok       votes         3 nodes vote; any 1 of them may fail at once
             ok       lease         every node has quorum and a lease, and renews it in time
+            ok       tolerance     a node may be silent for 6 s
             ok       links         the leader and the other nodes reach each other
             ok       clock         clocks run at the right rate, and no daemon was paused for long
             ok       disk          there is room for the logs, and they are written in time

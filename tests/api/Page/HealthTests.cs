@@ -34,6 +34,28 @@ public sealed class HealthTests(Browser browser)
     }
 
     [Fact]
+    public async Task A_suspect_node_is_seen_and_its_return_leaves_a_near_miss()
+    {
+        FakeCluster cluster = Scenes.Healthy();
+        await using ApiFixture api = await ApiFixture.StartAsync(cluster, anonymous: ApiRole.Operator);
+        await using OpenPage page = await OpenPage.OpenAsync(browser, api.Address);
+        await page.SeesHeadingAsync("Everything is in order.");
+        NodeDocument healthy = cluster.Nodes[2];
+
+        cluster.Nodes[2] = healthy with { Maintenance = true, Suspect = new(DateTime.UtcNow, "maintenance") };
+        cluster.Emit(new() { Index = 9000, NodeSuspected = new() { Name = "n3", SilentMs = 780 } });
+        await page.SeesHeadingAsync("n3 is suspect and in maintenance.");
+        await page.SeesAsync("n3 is suspect: silent for 780 ms.");
+        await page.SeesAsync("It is off: confirm…");
+
+        cluster.Nodes[2] = healthy with { NearMisses = [new(DateTime.UtcNow, 3400, "pause", 6000)] };
+        cluster.Emit(new() { Index = 9001, NodeReturned = new() { Name = "n3" } });
+        await page.SeesHeadingAsync("Everything is in order.");
+        await page.Tab.GotoAsync($"{api.Address}#/nodes/n3");
+        await page.SeesAsync("Silent for 3.4 s (6.0 s allowed), likely cause: pause.");
+    }
+
+    [Fact]
     public async Task Fencing_that_fails_says_why_and_what_to_do()
     {
         await using ApiFixture api = await ApiFixture.StartAsync(Scenes.FencingFailed(), anonymous: ApiRole.Viewer);

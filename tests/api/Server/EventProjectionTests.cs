@@ -27,6 +27,18 @@ public sealed class EventProjectionTests
         """{"nodeAdded":{"node":4,"name":"n4","addresses":["h:1"],"isArbiter":true,"labels":[{"key":"zone","value":"b"}],"who":"ann"}}""",
         "nodes/n4",
         """{"kind":"node-added","node":"n4","id":4,"addresses":["h:1"],"votes":1,"arbiter":true,"labels":{"zone":"b"},"who":"ann","epoch":9}""")]
+    [InlineData(
+        """{"nodeSuspected":{"name":"n4","incarnation":"7","silentMs":"780"}}""",
+        "nodes/n4",
+        """{"kind":"node-suspected","node":"n4","incarnation":7,"silentMs":780,"epoch":9}""")]
+    [InlineData(
+        """{"nodeReturned":{"name":"n4","incarnation":"7","nearMiss":{"silentMs":"2100","allowedMs":"6000","cause":2}}}""",
+        "nodes/n4",
+        """{"kind":"node-returned","node":"n4","incarnation":7,"silentMs":2100,"cause":"network","allowedMs":6000,"epoch":9}""")]
+    [InlineData(
+        """{"nodeReturned":{"name":"n4","incarnation":"7"}}""",
+        "nodes/n4",
+        """{"kind":"node-returned","node":"n4","incarnation":7,"epoch":9}""")]
     [InlineData("""{"nodeRemoved":{"node":4,"name":"n4"}}""", "nodes/n4", """{"kind":"node-removed","node":"n4","id":4,"epoch":9}""")]
     [InlineData(
         """{"nodeChanged":{"node":4,"name":"n4","votes":2,"maintenance":true,"draining":true,"isArbiter":true}}""",

@@ -26,7 +26,7 @@ public sealed class NetworkWarningsTests
             DistantVoters = ["n2"],
         };
 
-        var warnings = MachineWarnings.Of("n1", readings, TimeSpan.FromSeconds(1), null, DateTimeOffset.UnixEpoch);
+        var warnings = MachineWarnings.Of("n1", readings, (TimeSpan.FromSeconds(1), default), null, DateTimeOffset.UnixEpoch);
 
         Assert.Equal(
             [WarningCauses.NameLookup, WarningCauses.DeviceName, WarningCauses.RoundTrip], warnings.Select(each => each.Cause));

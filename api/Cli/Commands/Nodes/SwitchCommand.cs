@@ -26,7 +26,7 @@ internal sealed class SwitchCommand(CommonOptions common, CliConsole console)
     public Command Maintenance() => Build(
         "maintenance",
         "Put a node into maintenance: the cluster does not power it off automatically.",
-        on: "{0} is in maintenance: it is not fenced automatically. If it goes down, its locks stay blocked until it is proven stopped.",
+        on: "{0} is in maintenance: it is not fenced automatically. If it falls silent, its locks stay blocked until it is back or proven stopped.",
         off: "{0} is no longer in maintenance.",
         null,
         null);

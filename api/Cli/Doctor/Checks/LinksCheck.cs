@@ -12,10 +12,15 @@ internal static class LinksCheck
 
     private const string Remedy = "check the network and firewalls on that path, for TCP and UDP; both ends log why they refuse each other";
 
+    public static string Fine(Examination examination) => examination.Cluster.Nodes.Any(node => node.Suspect is not null)
+        ? "the leader and the nodes that are not suspect reach each other"
+        : "the leader and the other nodes reach each other";
+
     public static IEnumerable<Finding> Run(Examination examination)
     {
         string? leader = examination.Cluster.Quorum.Leader;
-        HashSet<string> up = [.. examination.Cluster.Nodes.Where(node => node.State == NodeState.Up).Select(node => node.Name)];
+        HashSet<string> up =
+            [.. from node in examination.Cluster.Nodes where node is { State: NodeState.Up, Suspect: null } select node.Name];
         return examination.Reports.SelectMany(report => report.Links
             .Where(link => up.Contains(link.Node) && (report.Node == leader || link.Node == leader))
             .Where(link => !report.Cluster.Attention.Any(item => item.Subject == link.Node && Judgements.CheckOf(item.Cause) == "links"))

@@ -32,7 +32,8 @@ internal static class VotesCheck
         string[] last =
         [
             .. examination.Cluster.Nodes
-                .Where(node => node is { State: NodeState.Up, Voting: true } && quorum.VotesUp - node.Votes < quorum.Majority && !needed.Contains(node.Name))
+                .Where(node => node is { State: NodeState.Up, Voting: true, Suspect: null })
+                .Where(node => quorum.VotesUp - node.Votes < quorum.Majority && !needed.Contains(node.Name))
                 .Select(node => node.Name),
         ];
         if (quorum is { Quorate: true, Stale: false } && last.Length > 0)

@@ -8,7 +8,17 @@ internal static class GroupAdvice
 {
     public static IEnumerable<AttentionDocument> Of(ClusterDocument view) => view.Groups
         .Where(group => group.Stall is not null || group.State is GroupState.Stopped or GroupState.Starting)
+        .Where(group => group.Stall is not null || !WaitsOnlyForSuspects(group))
         .Select(group => group.Stall is { } stall ? StallAdvice.Of(group, stall) : Waiting(group));
+
+    public static IEnumerable<GroupDocument> WithMemberOn(NodeDocument node, ClusterDocument view) =>
+        view.Groups.Where(group => group.Members.Any(member => member.Node == node.Name));
+
+    // The suspect node's own item names such a group. The other members can't finish their recovery without it.
+    private static bool WaitsOnlyForSuspects(GroupDocument group) =>
+        group.Waits is { Count: > 0 } waits
+        && waits.All(wait => wait.Kind is GroupWaitKinds.Suspect or GroupWaitKinds.Ack)
+        && waits.Any(wait => wait.Kind == GroupWaitKinds.Suspect);
 
     private static AttentionDocument Waiting(GroupDocument group)
     {

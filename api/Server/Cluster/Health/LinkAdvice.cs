@@ -19,8 +19,8 @@ internal static class LinkAdvice
         PeerPathStatus[] failing = [.. link?.Paths.Where(path => path is { IsConnected: false, Failure: not null }) ?? []];
         LinkFailureKind? kind = failing.Max(path => (LinkFailureKind?)path.Failure!.Kind);
 
-        // That a node which is down takes no connections is no news. That it runs and is turned away is.
-        bool isExpected = node.Stale ? node.Voting : node.State is NodeState.Up or NodeState.Absent;
+        // That a node which is down or suspect takes no connections is no news. That it runs and is turned away is.
+        bool isExpected = node.Stale ? node.Voting : node is { State: NodeState.Up or NodeState.Absent, Suspect: null };
         if (kind is { } worst && (isExpected || worst >= LinkFailureKind.NameNotResolved))
         {
             (string cause, string remedy) = Explain(worst, self, node.Name);
@@ -42,7 +42,8 @@ internal static class LinkAdvice
                 $"fix that cause on {node.Name}; it connects again by itself");
         }
 
-        bool isNamed = view.Quorum.LeftToOperator.Contains(node.Name)
+        bool isNamed = node.Suspect is not null
+            || view.Quorum.LeftToOperator.Contains(node.Name)
             || view.Quorum.Stall?.Nodes.Any(stalled => stalled.Node == node.Name) == true;
         return node is not { State: NodeState.Up, Stale: false } || PresentView.IsHeard(node) || isNamed ? null : Advice.Warning(
             AttentionCauses.NotHeard,

@@ -18,7 +18,9 @@ internal static class MachineAdvice
                 AttentionCauses.Watchdog,
                 view.AnsweredBy,
                 $"the watchdog of {view.AnsweredBy} is not petted ({Advice.Word(watchdog.Verdict)})",
-                "the machine is about to be reset",
+                watchdog.Verdict == WatchdogVerdict.NoLease
+                    ? "the machine is about to be reset, unless its lease returns in time"
+                    : "the machine is about to be reset",
                 "let it happen, and do not stop the watchdog: the other nodes rely on the reset");
         }
     }

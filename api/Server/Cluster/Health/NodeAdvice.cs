@@ -1,8 +1,9 @@
 using Cluster.Api.Contract;
+using Cluster.Api.Planning;
 
 namespace Cluster.Api.Server.Cluster;
 
-/// <summary>Nodes that the replicated state shows as not up, or as about to be fenced.</summary>
+/// <summary>Nodes that the replicated state shows as not up, as suspect, or as about to be fenced.</summary>
 internal static class NodeAdvice
 {
     public static IEnumerable<AttentionDocument> Of(ClusterDocument view)
@@ -11,9 +12,20 @@ internal static class NodeAdvice
         {
             FenceOperationDocument? operation = view.OpenFenceOperations.LastOrDefault(each => each.Node == node.Name);
             bool isAwaited = view.Groups.Any(group => group.Departed.Any(gone => gone.Node == node.Name && !gone.Clean));
-            if (Of(node, operation, isAwaited) is { } item)
+            if ((Of(node, operation, isAwaited) ?? Suspect(node, view)) is { } item)
             {
                 yield return item;
+            }
+
+            if (node is { RebootLoop: true, LeftOff: false })
+            {
+                yield return Advice.Warning(
+                    AttentionCauses.RebootLoop,
+                    node.Name,
+                    $"{node.Name} is in a reboot loop",
+                    "it is not left off, because its vote is needed or its fence device does not switch its power",
+                    $"find and fix the cause (clusterctl fence history {node.Name}), or shut the machine down; "
+                        + "this ends when it has stayed up for fencing.stableAfter");
             }
 
             if (node is { State: NodeState.Up, AwaitsUnfencing: true })
@@ -44,6 +56,12 @@ internal static class NodeAdvice
             $"it is being powered on again{LastFailure(operation)}",
             "wait; if it does not come back, power it on by hand").InProgress(),
         { State: NodeState.Fenced } when isAwaited => Unproven(node, operation),
+        { State: NodeState.Fenced, LeftOff: true } => Advice.Warning(
+            AttentionCauses.RebootLoop,
+            node.Name,
+            $"{node.Name} is left off after a reboot loop",
+            "it failed again after each reboot, so the cluster has stopped powering it on",
+            $"find and fix the cause (clusterctl fence history {node.Name}); then power it on by hand, or run: {Unfence(node)}"),
         { State: NodeState.Fenced, Evidence: Evidence.FabricCut } => Fenced(
             node,
             "it was only cut off, and its processes may still run, so it may not join yet",
@@ -66,14 +84,47 @@ internal static class NodeAdvice
             $"{node.Name} is about to be fenced",
             $"{operation.Reason}{LastFailure(operation)}",
             "wait").InProgress(),
-        { RestartGraceMs: { } grace } => Advice.Warning(
+        { RestartGraceMs: { } grace, Suspect: not { WaitMs: null } } => Advice.Warning(
             AttentionCauses.Restarting,
             node.Name,
             $"clusterd on {node.Name} is restarting",
             "its lock managers keep their locks, and grant nothing meanwhile",
-            $"wait: unless it is back within {grace / 1000} s, {node.Name} is declared down").InProgress(),
+            $"wait: unless it is back within {(node.Suspect?.WaitMs ?? grace) / 1000} s, {node.Name} is declared down")
+            .InProgress(),
         _ => null,
     };
+
+    /// <summary>Stands for all that follows from the silence: the links to the node, its log, and groups that wait.</summary>
+    private static AttentionDocument? Suspect(NodeDocument node, ClusterDocument view)
+    {
+        string name = node.Name;
+        if (node.Suspect is not { Allowance: not SuspicionDocument.TwoNode } suspicion
+            || view.Quorum.LeftToOperator.Contains(name))
+        {
+            return null;
+        }
+
+        string[] groups = [.. GroupAdvice.WithMemberOn(node, view).Select(group => group.Name)];
+        string detail = groups.Length == 0
+            ? "its lease has expired, and it is in no lock space"
+            : $"its lease has expired, and requests for locks that involve it wait in {Advice.Few(groups)}";
+        string fence = $"clusterctl fence {name} --reason TEXT";
+        return suspicion.WaitMs is { } wait
+            ? Advice.Warning(
+                AttentionCauses.NodeSuspect,
+                name,
+                $"{name} is suspect",
+                detail,
+                "wait: it keeps its locks if it returns. It is declared down once no member has reached it for "
+                    + $"{SilenceText.Seconds(wait)}, or it is known to have stopped. To end the wait now: {fence}").InProgress()
+            : AttentionDocument.Of(
+                groups.Length == 0 ? AttentionSeverity.Warning : AttentionSeverity.Serious,
+                AttentionCauses.NodeSuspect,
+                name,
+                node.Maintenance ? $"{name} is suspect and in maintenance" : $"{name} is suspect",
+                $"{detail}; the cluster waits for it without a limit",
+                $"bring {name} back, fence it ({fence}), or, {Confirm(node)}");
+    }
 
     private static AttentionDocument Fenced(NodeDocument node, string detail, string remedy) =>
         Advice.Warning(AttentionCauses.NodeFenced, node.Name, $"{node.Name} is fenced ({Proof(node)})", detail, remedy);
@@ -162,7 +213,7 @@ internal static class NodeAdvice
     private static string Proof(NodeDocument node) =>
         Advice.Word(node.Evidence) + (node.ConfirmedBy is { } who ? $" by {who}" : "");
 
-    private static string Confirm(NodeDocument node) =>
+    public static string Confirm(NodeDocument node) =>
         $"after you made sure that {node.Name} is off, run: clusterctl confirm {node.Name} --who YOUR-NAME";
 
     private static string Unfence(NodeDocument node) => $"clusterctl unfence {node.Name} --reason TEXT";

@@ -38,7 +38,8 @@ internal static class PresentView
     public static bool IsHeard(NodeDocument node) => node.Contact is { Kind: not ContactKind.None };
 
     private static bool Counts(NodeDocument voter, QuorumDocument quorum) =>
-        IsHeard(voter) && (quorum.Stale || voter.State == NodeState.Up) && !quorum.VotersWithoutLog.Contains(voter.Name);
+        IsHeard(voter) && (quorum.Stale || voter is { State: NodeState.Up, Suspect: null })
+        && !quorum.VotersWithoutLog.Contains(voter.Name);
 
     private static NodeContactDocument ContactOf(NodeDocument node, ClusterDocument view, LocalFacts facts)
     {
@@ -50,10 +51,16 @@ internal static class PresentView
         PeerLinkStatus? link = facts.Peers.GetValueOrDefault(node.Id);
         return link?.SilentFor <= MaxSilence(view.Quorum, facts) ? Lasting(ContactKind.Direct, link!.HeardFor)
             : IsHeardByLeader(node, view.Quorum, link) ? new NodeContactDocument(ContactKind.ViaLeader)
-            : Lasting(ContactKind.None, link?.SilentFor);
+            : Lasting(ContactKind.None, Silence(node, link, facts));
 
         NodeContactDocument Lasting(ContactKind kind, TimeSpan? time) => new(kind, facts.Now - time, Ms(time));
     }
+
+    /// <summary>A follower may not have heard another for hours, so the leader's figure counts where it is shorter.</summary>
+    private static TimeSpan? Silence(NodeDocument node, PeerLinkStatus? link, LocalFacts facts) =>
+        node.Suspect is { } suspicion && suspicion.Since < facts.Now && !(link?.SilentFor < facts.Now - suspicion.Since)
+            ? facts.Now - suspicion.Since
+            : link?.SilentFor;
 
     /// <summary>
     /// A member asks its leader for a lease, and a voter without a leader asks for votes, well within this. Quorum can be lost
@@ -68,7 +75,7 @@ internal static class PresentView
 
     /// <summary>The leader declares a silent member down, but not at once after a cold start, nor without commits.</summary>
     private static bool IsHeardByLeader(NodeDocument node, QuorumDocument quorum, PeerLinkStatus? link) =>
-        node is { State: NodeState.Up, Leader: false }
+        node is { State: NodeState.Up, Suspect: null, Leader: false }
         && quorum is { Stale: false, Role: not ConsensusRole.Leader }
         && quorum.Stall?.Nodes.Any(stalled => stalled.Node == node.Name && stalled.Cause == LogStallKind.Silent) != true
         && !(link is { IsConnected: false, IsHeard: false } && link.Paths.Any(path => path.Failure is not null));

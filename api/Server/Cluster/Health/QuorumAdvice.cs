@@ -1,4 +1,5 @@
 using Cluster.Api.Contract;
+using Cluster.Api.Planning;
 using Cluster.Runtime;
 
 namespace Cluster.Api.Server.Cluster;
@@ -14,11 +15,14 @@ internal static class QuorumAdvice
 
         // A stall comes first: whatever else waits, waits for commits.
         List<AttentionDocument> all = [.. quorum.Stall is { } stall ? StallAdvice.Of(stall, quorum.Leader ?? "(unknown)") : []];
+        all.RemoveAll(item => item.Cause == AttentionCauses.LogStalled
+            && view.Nodes.Any(node => node.Suspect is not null && node.Name == item.Subject));
         if (Standing(view.AnsweredBy, quorum, condition.JoinRefusal) is { } standing)
         {
             all.Add(standing);
         }
 
+        all.AddRange(view.Nodes.Where(node => node.Suspect is { Allowance: SuspicionDocument.TwoNode }).Select(SilentPeer));
         if (quorum.VotersHeldUp is { } reason)
         {
             all.Add(Advice.Serious(
@@ -70,6 +74,18 @@ internal static class QuorumAdvice
             $"wait a moment; if it persists, run on {quorum.Leader ?? "the leader"}: clusterctl status").InProgress(),
         _ => null,
     };
+
+    /// <summary>Known without quorum, unlike other suspicions. No fence request can be committed then.</summary>
+    private static AttentionDocument SilentPeer(NodeDocument peer) => Advice.Warning(
+        AttentionCauses.NodeSuspect,
+        peer.Name,
+        $"{peer.Name} is suspect",
+        peer.Suspect?.WaitMs is { } wait
+            ? $"in two-node mode, fencing begins after {SilenceText.Seconds(wait)} of silence"
+            : $"{(peer.Maintenance ? "it is in maintenance" : "this node may not fence it")}, so the wait has no limit",
+        peer is { Suspect.WaitMs: null, Maintenance: false }
+            ? $"bring {peer.Name} back; to see why this node waits: clusterctl groups"
+            : $"it keeps its locks if it returns; to continue alone now, {NodeAdvice.Confirm(peer)}");
 
     private static AttentionDocument WaitForAll(IReadOnlyList<string> missing) => Advice.Serious(
         AttentionCauses.WaitForAll,

@@ -42,7 +42,8 @@ internal static class NodeEndpoints
             .WithName("confirmFenced").WithTags("nodes", "fencing")
             .Takes(ApiRole.Operator)
             .WithSummary("Confirm manually that a node is stopped")
-            .WithDescription("For a node that is down and can't be fenced by a device. The confirmation is recorded with your "
+            .WithDescription("For a node that is down or suspect, and can't be fenced by a device. "
+                + "The confirmation is recorded with your "
                 + "name and releases what the node held: if the node is still running, data is destroyed. Check the machine "
                 + "first. With two voters, a node that has lost its peer then continues alone, unless its daemon was started "
                 + "after the two were last in contact.")
@@ -134,8 +135,8 @@ internal static class NodeEndpoints
         {
             return TypedResults.Ok(
                 answer.Length > 0 ? throw Problems.WordNotTaken(what, answer)
-                : writer.IsDry ? node with { State = NodeState.Fenced, Evidence = Contract.Evidence.ConfirmedByHuman, ConfirmedBy = who }
-                : await writer.GoneOnAloneAsync(what, node, cancellation).ConfigureAwait(false));
+                : writer.IsDry ? AsConfirmed(node, who)
+                : await writer.ConfirmedAsync(what, node, _ => false, cancellation).ConfigureAwait(false));
         }
 
         var command = new Command
@@ -150,8 +151,17 @@ internal static class NodeEndpoints
             },
         };
         await writer.SubmitAsync(what, command, cancellation).ConfigureAwait(false);
-        return TypedResults.Ok(await FindAsync(name, writer.After, cancellation).ConfigureAwait(false));
+
+        // For a suspect node the confirmation takes effect only when the leader declares it down, and a return voids it.
+        NodeDocument after = await FindAsync(name, writer.After, cancellation).ConfigureAwait(false);
+        return TypedResults.Ok(
+            after.State != NodeState.Up || after.Incarnation != incarnation ? after
+            : writer.IsDry ? AsConfirmed(after, who)
+            : await writer.ConfirmedAsync(what, after, now => now.Suspect is null, cancellation).ConfigureAwait(false));
     }
+
+    private static NodeDocument AsConfirmed(NodeDocument node, string who) =>
+        node with { State = NodeState.Fenced, Suspect = null, Evidence = Contract.Evidence.ConfirmedByHuman, ConfirmedBy = who };
 
     /// <exception cref="ProblemException">There is none of that name.</exception>
     public static async Task<NodeDocument> FindAsync(string name, ICluster cluster, CancellationToken cancellation)

@@ -18,8 +18,9 @@ internal static class WarningEndpoints
     private static async Task<Ok<WarningList>> GetWarningsAsync(
         ICluster cluster, ApiCredentials credentials, CancellationToken cancellation)
     {
-        var (node, readings, lease) = await cluster.ReadMachineAsync(cancellation).ConfigureAwait(false);
-        return TypedResults.Ok(
-            new WarningList(MachineWarnings.Of(node, readings, lease, credentials.Certificate?.NotAfter, DateTimeOffset.UtcNow)));
+        var (node, readings, timing) = await cluster.ReadMachineAsync(cancellation).ConfigureAwait(false);
+        IReadOnlyList<WarningDocument> warnings = MachineWarnings.Of(
+            node, readings, (timing.Lease, timing.Tolerance), credentials.Certificate?.NotAfter, DateTimeOffset.UtcNow);
+        return TypedResults.Ok(new WarningList(warnings) { VirtualMachine = readings.IsVirtual });
     }
 }

@@ -39,6 +39,22 @@ public sealed class EventJournalTests
         Lines(new EventJournal(EventPosition.Start), s_failover));
 
     [Fact]
+    public void A_suspicion_and_its_end_get_a_line_each() => Assert.Equal(
+        [
+            "5758 Warning Node n3 is suspect: silent for 0.8 s; it keeps its locks if it returns",
+            "5759 Warning Node n3 is back: silent for 2.1 s (no limit), likely cause: pause",
+            "5759 Warning Node n2 is back: it renews its lease again",
+        ],
+        Lines(
+            new EventJournal(EventPosition.Start),
+            At(7, 1, new() { NodeSuspected = new() { Name = "n3", SilentMs = 780 } }),
+            At(8, 1, new()
+            {
+                NodeReturned = new() { Name = "n3", NearMiss = new() { SilentMs = 2100, Cause = SilenceCause.Pause } },
+            }),
+            At(9, 1, new() { NodeReturned = new() { Name = "n2" } })));
+
+    [Fact]
     public void History_gets_no_line_but_later_lines_draw_on_it() => Assert.Equal(
         [
             "5772 Information Lock space disks is running: generation 4, members on n1, n2",

@@ -49,6 +49,18 @@ internal static class BadStates
             node with { Readiness = FenceReadiness.NotReady, ReadinessBecause = "n2: bmc-n3 unreachable" }), Readiness: 4),
         ["one device broken"] = new(FenceDegraded, "pdu-n3 unreachable", Third(node =>
             node with { Readiness = FenceReadiness.Degraded, ReadinessBecause = "n2: pdu-n3 unreachable" })),
+        ["node suspect"] = new(NodeSuspect, "n3 is suspect", Third(node =>
+            node with { Suspect = new(DateTime.UtcNow.AddSeconds(-2), "tolerance", 6000) })),
+        ["suspect in maintenance"] = new(NodeSuspect, "waits for it without a limit", Third(node =>
+            node with { Maintenance = true, Suspect = new(DateTime.UtcNow.AddHours(-1), "maintenance") })),
+        ["silent peer of two"] = new(NodeSuspect, "fencing begins after 6 s", cluster =>
+        {
+            LoseQuorum(cluster);
+            cluster.Nodes[1] = cluster.Nodes[1] with { Suspect = new(DateTime.UtcNow, SuspicionDocument.TwoNode, 6000) };
+        }, 4, 4),
+        ["reboot loop"] = new(RebootLoop, "n3 is in a reboot loop", Third(node => node with { RebootLoop = true })),
+        ["left off"] = new(RebootLoop, "n3 is left off", Third(node =>
+            node with { State = NodeState.Fenced, RebootLoop = true, LeftOff = true })),
         ["node down"] = new(NodeDown, "n3 is down", Third(node => node with { State = NodeState.Down })),
         ["fencing fails"] = new(FencingFailed, "the BMC refused the password", FailFencing),
         ["voter left"] = new(VoterLeft, "its vote is missing", Third(node => node with { State = NodeState.Left })),

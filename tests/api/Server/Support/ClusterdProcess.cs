@@ -76,6 +76,10 @@ internal sealed partial class ClusterdProcess : IDisposable
 
     public void Crash() => _process.Kill();
 
+    public void Pause() => Assert.Equal(0, Kill(_process.Id, 19));
+
+    public void Resume() => Assert.Equal(0, Kill(_process.Id, 18));
+
     public void Terminate() => Assert.Equal(0, Kill(_process.Id, 15));
 
     public void Dispose()

@@ -12,6 +12,8 @@ internal sealed partial class FakeCluster
 {
     public ConsensusRole Role { get; set; } = ConsensusRole.Leader;
 
+    public long ToleranceMs { get; set; } = 6000;
+
     public NodeCondition Condition { get; set; } = new();
 
     public MachineReadings Readings { get; set; } = new();
@@ -42,8 +44,9 @@ internal sealed partial class FakeCluster
         };
     }
 
-    public Task<(string Node, MachineReadings Readings, TimeSpan Lease)> ReadMachineAsync(CancellationToken cancellation) =>
-        Task.FromResult((Self, Readings, TimeSpan.FromMilliseconds(700)));
+    public Task<(string Node, MachineReadings Readings, MembershipTiming Timing)> ReadMachineAsync(
+        CancellationToken cancellation) =>
+        Task.FromResult((Self, Readings, MembershipTiming.Lan with { Tolerance = TimeSpan.FromMilliseconds(ToleranceMs) }));
 
     private LocalFacts Facts() => new()
     {
@@ -53,7 +56,7 @@ internal sealed partial class FakeCluster
         Peers = Nodes.DistinctBy(node => node.Id).ToDictionary(
             node => node.Id,
             node => Peers.GetValueOrDefault(node.Id)
-                ?? Link(node.Id, Quorate && node.State == NodeState.Up ? TimeSpan.Zero : null)),
+                ?? Link(node.Id, Quorate && node is { State: NodeState.Up, Suspect: null } ? TimeSpan.Zero : null)),
         Votes = new Dictionary<uint, int> { [1] = 1, [2] = 1, [3] = 1 },
         Condition = Condition,
         Watchdog = Watchdog,

@@ -186,6 +186,7 @@ internal sealed partial class FakeCluster : ICluster
                 Version = Version,
                 FeatureLevel = FeatureLevel,
                 Engine = Engine,
+                ToleranceMs = ToleranceMs,
                 Healthy = false,
                 Epoch = 7,
                 Position = (_events.Count == 0 ? DroppedThrough : EventLog.PositionOf(_events[^1])).ToString(),
