@@ -70,13 +70,53 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} nearly loses its lease"
-          description: Several times within ten minutes less than a quarter of the lease was left when it was renewed. A little more, and the node is declared down and fenced. Look for what delays it with 'clusterctl links'.
+          description: Several times within ten minutes less than a quarter of the lease was left when it was renewed. Without a lease the node grants nothing, and after timing.tolerance it is fenced. Look for what delays it with 'clusterctl links'.
           runbook_url: docs/alerts.md#clusterleasemarginsmall
+
+      - alert: ClusterNearMiss
+        expr: max by (job, namespace, node, cause) (cluster_near_miss_recent_ratio) >= 0.5
+        labels: { severity: warning }
+        annotations:
+          summary: "Node {{ $labels.node }} was nearly declared down: {{ $labels.cause }}"
+          description: >-
+            Within the last hour {{ $labels.node }} was silent for {{ $value | humanizePercentage }} of the time that was allowed.
+            Fix the cause, or set the tolerance that 'clusterctl doctor' recommends.
+          runbook_url: docs/alerts.md#clusternearmiss
+
+      - alert: ClusterNodeSuspect
+        # A node in maintenance that is in no lock space holds up no work.
+        expr: |
+          max by (job, namespace, node) (
+            cluster_node_flags{flag="suspect"} == 1 and on (job, namespace, instance) cluster_quorate == 1
+            unless on (job, namespace, instance, node) (
+              cluster_node_suspect_groups == 0
+              and on (job, namespace, instance, node) cluster_node_flags{flag="maintenance"} == 1))
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "Node {{ $labels.node }} stays suspect"
+          description: >-
+            {{ $labels.node }} has been silent for a minute, and is not declared down. Requests for locks that involve it wait.
+            Run 'clusterctl status'; bring the node back, fence it, or confirm that it is off.
+          runbook_url: docs/alerts.md#clusternodesuspect
+
+      - alert: ClusterNodeRebootLoop
+        expr: |
+          max by (job, namespace, node) (
+            cluster_node_flags{flag="reboot-loop"} and on (job, namespace, instance) cluster_quorate == 1) == 1
+        labels: { severity: warning }
+        annotations:
+          summary: "Node {{ $labels.node }} is in a reboot loop"
+          description: >-
+            {{ $labels.node }} failed again after each reboot, and is left off where that is possible.
+            See 'clusterctl fence history {{ $labels.node }}', fix the machine and power it on.
+          runbook_url: docs/alerts.md#clusternoderebootloop
 
       - alert: ClusterNodeDown
         expr: |
           max by (job, namespace, node) (cluster_node_state{state=~"down|fenced"} and on (job, namespace, instance) cluster_quorate == 1) == 1
-          unless on (job, namespace, node) max by (job, namespace, node) (cluster_node_flags{flag="maintenance"}) == 1
+          unless on (job, namespace, node)
+            max by (job, namespace, node) (cluster_node_flags{flag=~"maintenance|reboot-loop"}) == 1
         for: 2m
         labels: { severity: warning }
         annotations:
@@ -145,7 +185,10 @@ groups:
           runbook_url: docs/alerts.md#clusterfencingheldback
 
       - alert: ClusterWatchdogNotPetted
-        expr: cluster_watchdog_petted == 0
+        # A node stops petting as soon as its lease has expired, also in a silence that it survives.
+        expr: |
+          cluster_watchdog_petted == 0
+          unless (cluster_tolerance_seconds > 0 and cluster_watchdog_margin_seconds > cluster_watchdog_timeout_seconds / 2)
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} is about to be reset by its watchdog"

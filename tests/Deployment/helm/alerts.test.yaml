@@ -125,6 +125,84 @@ tests:
       - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 5m, exp_samples: [] }
       - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 10m, exp_samples: [{ labels: '{alertname="ClusterLeaseMarginSmall"}', value: 1 }] }
 
+  - name: a pause of 2 s that a scrape happens to see raises nothing
+    interval: 30s
+    input_series:
+      - { series: 'cluster_quorate{job="c",instance="n1"}', values: '1x240' }
+      - { series: 'cluster_node_flags{job="c",instance="n1",node="n3",flag="suspect"}', values: '0 0 1 0x20' }
+      - { series: 'cluster_node_suspect_groups{job="c",instance="n1",node="n3"}', values: '_ _ 1 stale' }
+      - { series: 'cluster_quorate{job="c",instance="n3"}', values: '1 1 0 1x20' }
+      - { series: 'cluster_lock_granting{job="c",instance="n3",group="files"}', values: '1 1 0 1x20' }
+      - { series: 'cluster_loop_stalls_total{job="c",instance="n3"}', values: '0 0 1x20' }
+      - { series: 'cluster_lease_margin_ratio_bucket{job="c",instance="n3",le="0.25"}', values: '0 0 2x20' }
+      - { series: 'cluster_near_miss_recent_ratio{job="c",instance="n1",node="n3",cause="pause"}', values: '_ _ _ 0.37x20' }
+    promql_expr_test:
+      - expr: 'count by (alertname, node) (ALERTS{alertstate="firing"})'
+        eval_time: 1m
+        exp_samples: []
+      - expr: 'count by (alertname, node) (ALERTS{alertstate="firing"})'
+        eval_time: 2m
+        exp_samples: []
+      - expr: 'count by (alertname, node) (ALERTS{alertstate="firing"})'
+        eval_time: 10m
+        exp_samples: []
+
+  - name: a near miss used half the tolerance
+    interval: 30s
+    input_series:
+      - { series: 'cluster_quorate{job="c",instance="n1"}', values: '1x240' }
+      - { series: 'cluster_near_miss_recent_ratio{job="c",instance="n1",node="n3",cause="pause"}', values: '_ _ 0.5x120 0x20' }
+      - { series: 'cluster_near_miss_recent_ratio{job="c",instance="n2",node="n3",cause="pause"}', values: '_ _ 0.5x120 0x20' }
+    promql_expr_test:
+      - expr: 'count by (alertname, node) (ALERTS{alertstate="firing"})'
+        eval_time: 30s
+        exp_samples: []
+      - expr: 'count by (alertname, node) (ALERTS{alertstate="firing"})'
+        eval_time: 1m
+        exp_samples:
+          - { labels: '{alertname="ClusterNearMiss",node="n3"}', value: 1 }
+      - expr: 'count by (alertname, node) (ALERTS{alertstate="firing"})'
+        eval_time: 65m
+        exp_samples: []
+
+  - name: nodes stay suspect; n4 is in maintenance and holds nothing, and what n6 reports is outdated
+    interval: 30s
+    input_series:
+      - { series: 'cluster_quorate{job="c",instance="n1"}', values: '1x240' }
+      - { series: 'cluster_node_flags{job="c",instance="n1",node="n2",flag="suspect"}', values: '1x20' }
+      - { series: 'cluster_node_suspect_groups{job="c",instance="n1",node="n2"}', values: '0x20' }
+      - { series: 'cluster_node_flags{job="c",instance="n1",node="n3",flag="suspect"}', values: '1x20' }
+      - { series: 'cluster_node_flags{job="c",instance="n1",node="n3",flag="maintenance"}', values: '1x20' }
+      - { series: 'cluster_node_suspect_groups{job="c",instance="n1",node="n3"}', values: '2x20' }
+      - { series: 'cluster_node_flags{job="c",instance="n1",node="n4",flag="suspect"}', values: '1x20' }
+      - { series: 'cluster_node_flags{job="c",instance="n1",node="n4",flag="maintenance"}', values: '1x20' }
+      - { series: 'cluster_node_suspect_groups{job="c",instance="n1",node="n4"}', values: '0x20' }
+      - { series: 'cluster_node_flags{job="c",instance="n6",node="n5",flag="suspect"}', values: '1x20' }
+    promql_expr_test:
+      - expr: 'count by (alertname, node) (ALERTS{alertstate="firing"})'
+        eval_time: 30s
+        exp_samples: []
+      - expr: 'count by (alertname, node) (ALERTS{alertstate="firing"})'
+        eval_time: 2m
+        exp_samples:
+          - { labels: '{alertname="ClusterNodeSuspect",node="n2"}', value: 1 }
+          - { labels: '{alertname="ClusterNodeSuspect",node="n3"}', value: 1 }
+
+  - name: a node that is left off raises one alert
+    interval: 30s
+    input_series:
+      - { series: 'cluster_quorate{job="c",instance="n1"}', values: '1x240' }
+      - { series: 'cluster_node_flags{job="c",instance="n1",node="n3",flag="reboot-loop"}', values: '0 0 1x20' }
+      - { series: 'cluster_node_state{job="c",instance="n1",node="n3",state="fenced"}', values: '0 0 1x20' }
+    promql_expr_test:
+      - expr: 'count by (alertname, node) (ALERTS{alertstate="firing"})'
+        eval_time: 30s
+        exp_samples: []
+      - expr: 'count by (alertname, node) (ALERTS{alertstate="firing"})'
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{alertname="ClusterNodeRebootLoop",node="n3"}', value: 1 }
+
   - name: a node is down, told by two; another one is in maintenance
     interval: 30s
     input_series:
@@ -180,6 +258,20 @@ tests:
       - { series: 'cluster_fence_path_sound{job="cluster",namespace="prod",instance="n1:7200",node="n3",device="bmc",source="file"}', values: '1x40' }
     promql_expr_test:
       - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 15m, exp_samples: [] }
+
+  - name: with a tolerance, half of the watchdog's timeout may pass
+    interval: 30s
+    input_series:
+      - { series: 'cluster_quorate{job="c",instance="n1"}', values: '1x20' }
+      - { series: 'cluster_tolerance_seconds{job="c",instance="n1"}', values: '6x20' }
+      - { series: 'cluster_watchdog_timeout_seconds{job="c",instance="n1"}', values: '8x20' }
+      - { series: 'cluster_watchdog_petted{job="c",instance="n1"}', values: '1 0 1 0' }
+      - { series: 'cluster_watchdog_margin_seconds{job="c",instance="n1"}', values: '8 5.5 8 3' }
+    promql_expr_test:
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 30s, exp_samples: [] }
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 90s
+        exp_samples: [{ labels: '{alertname="ClusterWatchdogNotPetted"}', value: 1 }]
 
   - name: the watchdog runs out
     interval: 30s
