@@ -69,6 +69,25 @@ public sealed class ShownOutputTests(DebianPackage package)
         Assert.True(incident.IsDone);
     }
 
+    [Fact]
+    public async Task A_pause_goes_as_the_manual_shows()
+    {
+        await using ManualCluster cluster = await ManualCluster.InstallAsync(package);
+        await cluster.RunAsync(1, ManualPage.Script("docs/operating/tolerance.md"));
+        await using LockdClient holder = await ConnectAsync(cluster, 2);
+        await using HeldLock held = await holder.LockAsync("invoice-7", LockMode.EX);
+        await cluster.HealthyAsync();
+        ManualTranscript tolerance = new(cluster, "docs/operating/tolerance.md");
+
+        await cluster.RunAsync(2, "pid=$(<$MACHINE/clusterd.pid); kill -STOP $pid; (sleep 16; kill -CONT $pid) &> /dev/null &");
+        await tolerance.NextAsync(until: "n2 +suspect");
+        await tolerance.NextAsync(until: "cause: pause");
+        await tolerance.NextAsync(until: "settings set");
+
+        Assert.True(tolerance.IsDone);
+        Assert.False(held.Lost.IsCancellationRequested);
+    }
+
     private static async Task OnSurvivorsAsync(ManualCluster cluster, string commands)
     {
         await cluster.RunAsync(1, commands);

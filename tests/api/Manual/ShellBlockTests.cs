@@ -21,7 +21,7 @@ public sealed class ShellBlockTests
         ["OperatingPageTests"] = "operating/access:2 operating/archive operating/certificates operating/data-folder "
             + "operating/disaster-recovery:4 operating/lockd operating/logs operating/nodes:3 operating/page operating/quorum:3 "
             + "operating/settings operating/sizing operating/status:2 reference/metrics",
-        ["ShownOutputTests"] = "fencing/devices fencing/operations operating/incident:5 operating/status:3",
+        ["ShownOutputTests"] = "fencing/devices fencing/operations operating/incident:5 operating/status:3 operating/tolerance:4",
         ["ThreeCommandsTests"] = "operating/install",
         ["InstalledClusterTests"] = "operating/lockd operating/upgrade",
         ["WatchdogTests"] = "fencing/watchdog:2",
