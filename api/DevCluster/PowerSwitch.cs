@@ -74,6 +74,9 @@ public sealed class PowerSwitch(string nodeFolder)
     /// <summary>Hangs the machine: every process of the node stops where it is.</summary>
     public void Hang() => Signal(Libc.SIGSTOP);
 
+    /// <summary>Lets a hung machine go on.</summary>
+    public void Resume() => Signal(Libc.SIGCONT);
+
     /// <summary>Asks every process of the node to end in good order; does nothing when none is left.</summary>
     public void Shutdown() => Signal(Libc.SIGTERM, mayBeOff: true);
 

@@ -25,6 +25,10 @@ public class DemoTests
 
     [Tier(Tier.Full)]
     [Fact]
+    public Task Without_a_tolerance_the_demo_shows_no_pause() => RunAsync("--tolerance", "0", "observed-off", toleranceMs: 0);
+
+    [Tier(Tier.Full)]
+    [Fact]
     public Task The_demo_ends_well_on_DotNext() => RunAsync("--stop", "leader", "observed-off", Engines.DotNext);
 
     [Tier(Tier.Full)]
@@ -66,7 +70,8 @@ public class DemoTests
         Assert.Contains("Set TMPDIR", demo.Error, StringComparison.Ordinal);
     }
 
-    private static async Task RunAsync(string option, string value, string evidence, string engine = Engines.BuiltIn)
+    private static async Task RunAsync(
+        string option, string value, string evidence, string engine = Engines.BuiltIn, int toleranceMs = 6000)
     {
         string report = Path.GetTempFileName();
         using Process demo = Process.Start(new ProcessStartInfo(
@@ -89,6 +94,15 @@ public class DemoTests
             .ToDictionary(step => step.GetProperty("step").GetString()!, step => step.GetProperty("atMs").GetDouble());
         double proven = at[evidence == "observed-off" ? "observedOff" : "confirmed"];
         Assert.True(at["inProcessGranting"] >= proven && at["userSpaceGranting"] >= proven, output);
+        Assert.Equal(toleranceMs, json.RootElement.GetProperty("toleranceMs").GetInt32());
+        Assert.Equal(toleranceMs > 0, json.RootElement.TryGetProperty("pause", out JsonElement pause));
+        if (toleranceMs > 0)
+        {
+            Assert.True(pause.GetProperty("sameIncarnation").GetBoolean() && pause.GetProperty("locksKept").GetBoolean(), output);
+            Assert.Equal(0, pause.GetProperty("powerOffs").GetInt32());
+            Assert.True(at["suspected"] < at["down"] && at["down"] > toleranceMs - 1000, output);
+        }
+
         File.Delete(report);
     }
 }

@@ -25,6 +25,15 @@ internal sealed class ClusterApi(LocalCluster cluster, IReadOnlyList<NodeDefinit
         return null;
     }
 
+    /// <summary>The timing that is in force.</summary>
+    public async Task<TimingValues> GetTimingAsync(CancellationToken cancellation)
+    {
+        Uri address = new(nodes[0].ApiUrl, "/v1/settings");
+        SettingsDocument? settings =
+            await WholeAnswer.TryGetAsync(_http, address, ApiJson.Default.SettingsDocument, cancellation).ConfigureAwait(false);
+        return settings?.Values.Timing ?? throw new DemoFailedException($"{nodes[0].Name} did not return its settings");
+    }
+
     /// <summary>All events after a position, in order; goes on at another node when one does not answer.</summary>
     public async IAsyncEnumerable<CloudEvent> FollowAsync(
         string after,

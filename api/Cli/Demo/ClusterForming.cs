@@ -1,14 +1,13 @@
 using System.Text.Json;
 using Cluster.Api.Contract;
 using Cluster.Tests.DevCluster;
+using Cluster.Tests.DevCluster.Counters;
 
 namespace Cluster.Api.Cli.Demo;
 
 /// <summary>Waits until a cluster and its main job run.</summary>
 internal static class ClusterForming
 {
-    private static readonly string[] s_managers = ["in-process", "user-space"];
-
     /// <summary>How long one step may take: machines boot beside workloads that leave no CPU idle.</summary>
     public static TimeSpan StepLimit(LocalCluster cluster) => cluster.IsInGuests ? GuestLimits.Step : TimeSpan.FromSeconds(90);
 
@@ -52,7 +51,7 @@ internal static class ClusterForming
             Dictionary<string, string> holds = [];
             foreach (NodeDefinition node in cluster.Nodes)
             {
-                foreach (string manager in s_managers)
+                foreach (string manager in WorkloadWatch.Managers)
                 {
                     string key = $"home.{manager}.{node.Name}";
                     string path = Path.Combine(cluster.Options.Folder, key);
@@ -64,7 +63,7 @@ internal static class ClusterForming
                 }
             }
 
-            if (holds.Count == cluster.Nodes.Count * s_managers.Length)
+            if (holds.Count == cluster.Nodes.Count * WorkloadWatch.Managers.Count)
             {
                 return holds;
             }
@@ -72,7 +71,7 @@ internal static class ClusterForming
             if (Environment.TickCount64 > deadline)
             {
                 throw new DemoFailedException(
-                    $"the workloads did not start within {StepLimit(cluster).TotalSeconds} s: {holds.Count} of {cluster.Nodes.Count * s_managers.Length} locks are held");
+                    $"the workloads did not start within {StepLimit(cluster).TotalSeconds} s: {holds.Count} of {cluster.Nodes.Count * WorkloadWatch.Managers.Count} locks are held");
             }
 
             await Task.Delay(50, cancellation).ConfigureAwait(false);
@@ -86,6 +85,11 @@ internal static class ClusterForming
             if (node.State != NodeState.Up)
             {
                 return $"{node.Name} is {node.State.ToString().ToLowerInvariant()}";
+            }
+
+            if (node.Suspect is not null)
+            {
+                return $"{node.Name} is suspect";
             }
         }
 

@@ -169,6 +169,8 @@ internal static class DemoCommand
             InDoubt = audit.InDoubt,
             Engine = cluster.Options.Engine,
             Bmc = cluster.BmcKind,
+            ToleranceMs = failover.ToleranceMs,
+            Pause = failover.Pause,
             Gfs2 = fileSystem?.Report,
             Problems = problems,
         };

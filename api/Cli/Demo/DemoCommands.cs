@@ -19,6 +19,12 @@ internal sealed class DemoCommands(CommonOptions common, CliConsole console, Fun
         Description = "The timing profile.",
     }.AcceptOnlyFromAmong("lan", "fast");
 
+    private readonly DurationOption _tolerance = new("--tolerance")
+    {
+        Description = "How long a silent node is waited for; 0 waits only for its lease. Omit it for the profile's default.",
+        Max = 300,
+    };
+
     private readonly Option<string> _engine = new Option<string>("--engine")
     {
         DefaultValueFactory = _ => Engines.BuiltIn,
@@ -69,10 +75,11 @@ internal sealed class DemoCommands(CommonOptions common, CliConsole console, Fun
 
         Command demo = new(
             Name,
-            "Show a failover on this machine: of three nodes one hangs, is fenced, loses its locks and rejoins. "
-            + "Needs no root, and touches no real cluster or device.")
+            "Show a failover on this machine: of three nodes one pauses, which costs nothing. Then it hangs, is fenced, "
+            + "loses its locks and rejoins. Needs no root, and touches no real cluster or device.")
         {
-            report, keep, stop, breakage, gfs2, kernel, _timing, _engine, _anonymousAdmin, Up(), WorkloadCommand.Build(), Bmc(),
+            report, keep, stop, breakage, gfs2, kernel, _timing, _tolerance, _engine, _anonymousAdmin,
+            Up(), WorkloadCommand.Build(), Bmc(),
         };
         demo.Validators.Add(result =>
         {
@@ -148,12 +155,15 @@ internal sealed class DemoCommands(CommonOptions common, CliConsole console, Fun
     {
         Command up = new("up", "Run a three-node cluster on this machine to try things out, until Ctrl-C.")
         {
-            _timing, _engine, _anonymousAdmin,
+            _timing, _tolerance, _engine, _anonymousAdmin,
         };
         up.SetAction((arguments, _) => UntilSignalAsync(ended => UpCommand.RunAsync(Choices(arguments), console.Out, ended)));
         return up;
     }
 
-    private ClusterChoices Choices(ParseResult arguments) =>
-        new(arguments.GetRequiredValue(_timing), arguments.GetRequiredValue(_engine), arguments.GetValue(_anonymousAdmin));
+    private ClusterChoices Choices(ParseResult arguments) => new(
+        arguments.GetRequiredValue(_timing),
+        arguments.GetValue(_tolerance) * _tolerance.Unit,
+        arguments.GetRequiredValue(_engine),
+        arguments.GetValue(_anonymousAdmin));
 }

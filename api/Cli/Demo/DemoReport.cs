@@ -31,6 +31,10 @@ internal sealed record DemoReport
 
     public required string Bmc { get; init; }
 
+    public required long ToleranceMs { get; init; }
+
+    public PauseReport? Pause { get; init; }
+
     public Gfs2Report? Gfs2 { get; init; }
 
     public required IReadOnlyList<string> Problems { get; init; }

@@ -1,6 +1,7 @@
 using Cluster.Api.Cli.Output;
 using Cluster.Api.Contract;
 using Cluster.Tests.DevCluster;
+using Cluster.Tests.DevCluster.Counters;
 
 namespace Cluster.Api.Cli.Demo;
 
@@ -82,7 +83,8 @@ internal sealed partial class Failover
     private static string EntryOf(CloudEvent logged) => logged.Id.Split('.')[0];
 
     /// <summary>The BMC takes the order and stays on: that attempt fails, nothing is given away meanwhile, and the second level proves the node off.</summary>
-    private async Task SecondLevelAsync(EventStream events, string victim, TakeOvers takeOvers, DateTime stopped, CancellationToken cancellation)
+    private async Task SecondLevelAsync(
+        EventStream events, string victim, WorkloadWatch workloads, CancellationToken cancellation)
     {
         while (true)
         {
@@ -101,7 +103,7 @@ internal sealed partial class Failover
                         throw new DemoFailedException($"the result of attempt {ended.Attempt} is {ended.Failure ?? "success"} although its BMC accepts off and stays on");
                     }
 
-                    if (takeOvers.First("in-process", stopped) is not null || takeOvers.First("user-space", stopped) is not null)
+                    if (workloads.LostLocks(victim) > 0)
                     {
                         throw new DemoFailedException($"a lock of {victim} was granted to another node although {victim} was still on");
                     }

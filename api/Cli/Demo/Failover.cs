@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Cluster.Api.Cli.Demo.Gfs2;
 using Cluster.Api.Contract;
 using Cluster.Tests.DevCluster;
+using Cluster.Tests.DevCluster.Counters;
 using Cluster.Tests.Support;
 using GroupWaitKinds = Cluster.Membership.GroupWaitKinds;
 
@@ -14,7 +15,7 @@ internal sealed partial class Failover(
     private static readonly TimeSpan s_work = TimeSpan.FromSeconds(2);
     private static readonly string[] s_groups = [LocalCluster.InProcessSpace, LocalCluster.UserSpaceSpace];
 
-    private readonly TimeSpan _stepLimit = ClusterForming.StepLimit(cluster);
+    private readonly TimeSpan _stepLimit = ClusterForming.StepLimit(cluster) + settings.Cluster.Tolerance.GetValueOrDefault();
 
     public Timeline Timeline { get; } = new(output);
 
@@ -23,6 +24,10 @@ internal sealed partial class Failover(
     public string StoppedNode { get; private set; } = "";
 
     public bool StoppedNodeLed { get; private set; }
+
+    public long ToleranceMs { get; private set; }
+
+    public PauseReport? Pause { get; private set; }
 
     public IReadOnlyList<string> CheckOrder() =>
         Timeline.Check(fileSystem is null ? ExpectedSteps.Of(settings.Break) : ExpectedSteps.Of(settings.Break).WithKernel());
@@ -44,37 +49,48 @@ internal sealed partial class Failover(
             before = await ClusterForming.WaitAsync(cluster, all, s_groups, cancellation).ConfigureAwait(false);
         }
 
+        using ClusterApi everybody = new(cluster, cluster.Nodes);
+        TimingValues timing = await everybody.GetTimingAsync(cancellation).ConfigureAwait(false);
+        ToleranceMs = timing.ToleranceMs.GetValueOrDefault();
         if (settings.Break == DemoBreak.BmcSwapped)
         {
             await new SwappedBmcs(cluster, Timeline).RunAsync(before, cancellation).ConfigureAwait(false);
             return;
         }
 
+        ShortPause pause = new(cluster, output);
+        Pause = await pause.RunAsync(Choose(before), before, timing, cancellation).ConfigureAwait(false);
+        if (Pause is { SameIncarnation: false } or { LocksKept: false } or { PowerOffs: > 0 })
+        {
+            throw new DemoFailedException($"the pause of {Pause.Node} was within the tolerance, but had a cost");
+        }
+
+        // Another node may lead after the pause.
+        before = await ClusterForming.WaitAsync(cluster, everybody, s_groups, cancellation).ConfigureAwait(false);
         NodeDefinition victim = Choose(before);
         NodeDefinition leader = cluster.Nodes.First(node => node.Name == before.Nodes.First(each => each.Leader).Name);
         List<NodeDefinition> lost = settings.Break == DemoBreak.LeaderDiesMidway ? [victim, leader] : [victim];
         List<NodeDefinition> survivors = cluster.Nodes.Except(lost).ToList();
         using ClusterApi api = new(cluster, survivors);
-        TakeOvers takeOvers = new(survivors, victim.Name);
+        WorkloadWatch workloads = new(cluster);
         await (fileSystem?.WatchAsync(victim.Name, cancellation) ?? Task.CompletedTask).ConfigureAwait(false);
 
         Timeline.Print("");
         Timeline.Begin(
             $"{victim.Name} ({(StoppedNodeLed ? "the leader" : "a follower")}) hangs: "
             + $"SIGSTOP to {(cluster.IsInGuests ? "its emulator" : "all its processes")}");
-        DateTime stopped = DateTime.UtcNow;
         victim.Power.Hang();
 
         await using EventStream events = new(token => api.FollowAsync(before.Position, token), _stepLimit, cancellation);
         await DownAsync(events, victim.Name, cancellation).ConfigureAwait(false);
         if (settings.Break == DemoBreak.BmcPassword)
         {
-            await StayStoppedAsync(events, api, victim, survivors[0], takeOvers, stopped, cancellation).ConfigureAwait(false);
+            await StayStoppedAsync(events, api, victim, survivors[0], workloads, cancellation).ConfigureAwait(false);
         }
 
         if (settings.Break == DemoBreak.BmcLies)
         {
-            await SecondLevelAsync(events, victim.Name, takeOvers, stopped, cancellation).ConfigureAwait(false);
+            await SecondLevelAsync(events, victim.Name, workloads, cancellation).ConfigureAwait(false);
         }
 
         if (settings.Break == DemoBreak.LeaderDiesMidway)
@@ -89,7 +105,7 @@ internal sealed partial class Failover(
             await RestartedAsync(events, victim.Name, [.. s_groups, ISharedFileSystem.Space], cancellation).ConfigureAwait(false);
         }
 
-        await GrantingAsync(takeOvers, victim, stopped, cancellation).ConfigureAwait(false);
+        await GrantingAsync(workloads, victim, cancellation).ConfigureAwait(false);
         if (settings.Break == DemoBreak.BmcPassword)
         {
             Timeline.Print($"              the operator powers {victim.Name} on");
@@ -99,7 +115,6 @@ internal sealed partial class Failover(
         await ReturnAsync(events, victim, lost, cancellation).ConfigureAwait(false);
         await (fileSystem?.ReturnAsync(victim.Name, cancellation) ?? Task.CompletedTask).ConfigureAwait(false);
 
-        using ClusterApi everybody = new(cluster, cluster.Nodes);
         await ClusterForming.WaitAsync(cluster, everybody, s_groups, cancellation).ConfigureAwait(false);
         Dictionary<string, string> others = holds.Where(hold => lost.Any(node => hold.Key.EndsWith("." + node.Name, StringComparison.Ordinal))).ToDictionary();
         await ClusterForming.WaitForJobAsync(cluster, others, cancellation).ConfigureAwait(false);
@@ -123,11 +138,19 @@ internal sealed partial class Failover(
 
     private async Task DownAsync(EventStream events, string victim, CancellationToken cancellation)
     {
-        CloudEvent down = await events.NextAsync($"{victim} to be declared down", e => e.Data is NodeDownData data && data.Node == victim, cancellation)
-            .ConfigureAwait(false);
-        NodeDownData data = (NodeDownData)down.Data;
-        Timeline.Add("lastContact", down.Time.AddMilliseconds(-data.SilentMs), $"the leader last heard from {victim}");
-        Timeline.Add("down", down.Time, $"{victim} declared down: {data.Reason}");
+        bool IsDown(CloudEvent e) => e.Data is NodeDownData data && data.Node == victim;
+        bool IsSilent(CloudEvent e) => IsDown(e) || (e.Data is NodeSuspectedData data && data.Node == victim);
+
+        CloudEvent next = await events.NextAsync($"{victim}'s lease to expire", IsSilent, cancellation).ConfigureAwait(false);
+        long silentMs = (next.Data as NodeSuspectedData)?.SilentMs ?? ((NodeDownData)next.Data).SilentMs;
+        Timeline.Add("lastContact", next.Time.AddMilliseconds(-silentMs), $"the leader last heard from {victim}");
+        if (!IsDown(next))
+        {
+            Timeline.Add("suspected", next.Time, ShortPause.SuspectText(victim, ToleranceMs));
+            next = await events.NextAsync($"{victim} to be declared down", IsDown, cancellation).ConfigureAwait(false);
+        }
+
+        Timeline.Add("down", next.Time, $"{victim} declared down: {((NodeDownData)next.Data).Reason}");
         CloudEvent started = await events.NextAsync(
             "the start of fencing",
             e => e.Data is FenceAttemptStartedData { Action: FenceAttemptAction.Off } attempt && attempt.Node == victim,
@@ -136,7 +159,7 @@ internal sealed partial class Failover(
         Timeline.Add("fenceStarted", started.Time, $"fence operation {attempt.Operation}: {attempt.Executor} powers {victim} off through its BMC");
     }
 
-    private async Task GrantingAsync(TakeOvers takeOvers, NodeDefinition victim, DateTime stopped, CancellationToken cancellation)
+    private async Task GrantingAsync(WorkloadWatch workloads, NodeDefinition victim, CancellationToken cancellation)
     {
         List<string> waiting = fileSystem is null ? ["in-process", "user-space"] : ["in-process", "user-space", "kernel"];
         long deadline = Environment.TickCount64 + (long)_stepLimit.TotalMilliseconds;
@@ -145,7 +168,9 @@ internal sealed partial class Failover(
         {
             foreach (string manager in waiting.ToList())
             {
-                if ((manager == "kernel" ? fileSystem?.FirstTakeOver() : takeOvers.First(manager, stopped)) is { } takeOver)
+                TakeOver? takeOver =
+                    manager == "kernel" ? fileSystem?.FirstTakeOver() : workloads.FirstTakeOver(manager, victim.Name);
+                if (takeOver is not null)
                 {
                     found.Add((manager, takeOver));
                     waiting.Remove(manager);
@@ -179,8 +204,7 @@ internal sealed partial class Failover(
         ClusterApi api,
         NodeDefinition victim,
         NodeDefinition survivor,
-        TakeOvers takeOvers,
-        DateTime stopped,
+        WorkloadWatch workloads,
         CancellationToken cancellation)
     {
         for (int failed = 1; failed <= 3; failed++)
@@ -206,7 +230,7 @@ internal sealed partial class Failover(
             }
         }
 
-        if (takeOvers.First("in-process", stopped) is not null || takeOvers.First("user-space", stopped) is not null)
+        if (workloads.LostLocks(victim.Name) > 0)
         {
             throw new DemoFailedException($"a lock of {victim.Name} was granted to another node without evidence");
         }

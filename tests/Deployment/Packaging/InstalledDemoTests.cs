@@ -16,9 +16,9 @@ public sealed class InstalledDemoTests(BuiltPackages packages)
     /// <summary>Only the built-in simulator can lie, so the second case needs no ipmi_sim even where that is installed.</summary>
     [Theory]
     [InlineData("--stop", "follower")]
-    [InlineData("--break", "bmc-lies")]
-    [InlineData("--engine", Engines.DotNext)]
-    public async Task It_fences_a_node_and_leaves_nothing_behind(string option, string value)
+    [InlineData("--break", "bmc-lies", "--tolerance=0")]
+    [InlineData("--engine", Engines.DotNext, "--tolerance=0")]
+    public async Task It_fences_a_node_and_leaves_nothing_behind(string option, params string[] more)
     {
         Assert.SkipUnless(Programs.Installed("ip", "pgrep"), Programs.Missing("ip", "pgrep"));
         using UnpackedPackage root = await UnpackedPackage.OfAsync((await packages.GetAsync()).Programs);
@@ -27,7 +27,7 @@ public sealed class InstalledDemoTests(BuiltPackages packages)
 
         ProcessResult demo = await ProcessRunner.RunAsync(
             BuiltPackages.Source("tests/Deployment/Packaging/stranger.sh"),
-            [home.Path, RepositoryLayout.Root, dotnet, "--", root["usr/bin/clusterctl"], "demo", option, value, "--json"],
+            [home.Path, RepositoryLayout.Root, dotnet, "--", root["usr/bin/clusterctl"], "demo", option, .. more, "--json"],
             TimeSpan.FromMinutes(5));
 
         Assert.True(demo.ExitCode == 0, demo.Error);

@@ -8,6 +8,6 @@ internal interface IDemoGuests
     /// <summary>Null if the guests can boot; else what is missing, and how to get it.</summary>
     string? Missing();
 
-    /// <summary>Boots them with the folder, engine and anonymous role of <paramref name="chosen"/>.</summary>
+    /// <summary>Boots them with the folder, tolerance, engine and anonymous role of <paramref name="chosen"/>.</summary>
     Task<ISharedFileSystem> BootAsync(LocalClusterOptions chosen, TextWriter output, CancellationToken cancellation);
 }

@@ -1,4 +1,5 @@
 using Cluster.Tests.DevCluster;
+using Cluster.Tests.DevCluster.Counters;
 
 namespace Cluster.Api.Cli.Demo.Gfs2;
 

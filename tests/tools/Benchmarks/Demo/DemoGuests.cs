@@ -22,6 +22,7 @@ internal sealed class DemoGuests(string kernel) : IDemoGuests
             Folder = chosen.Folder,
             Kernels = [kernel, kernel, kernel],
             SharedDiskMiB = 256,
+            Tolerance = chosen.Tolerance,
             Engine = chosen.Engine,
             AnonymousRole = chosen.AnonymousRole,
             WithLockd = true,

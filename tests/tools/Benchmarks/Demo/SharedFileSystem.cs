@@ -2,6 +2,7 @@ using System.Globalization;
 using Cluster.Api.Cli.Demo;
 using Cluster.Api.Cli.Demo.Gfs2;
 using Cluster.Tests.DevCluster;
+using Cluster.Tests.DevCluster.Counters;
 using Cluster.Tests.DevCluster.Guests;
 using Cluster.Tests.Support;
 

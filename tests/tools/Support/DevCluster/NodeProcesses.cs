@@ -18,9 +18,6 @@ public static class NodeProcesses
         return false;
     }
 
-    /// <summary>Lets a hung machine go on.</summary>
-    public static void Resume(this PowerSwitch power) => power.Signal(Libc.SIGCONT);
-
     /// <summary>Lets a machine go on that may have been switched off, or be just booting, meanwhile.</summary>
     public static void TryResume(this PowerSwitch power)
     {
