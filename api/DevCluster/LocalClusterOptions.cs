@@ -23,6 +23,9 @@ public sealed record LocalClusterOptions
     /// <summary>A workload on each node that takes locks and increments shared counters.</summary>
     public bool WithWorkload { get; init; }
 
+    /// <summary>How long each loop of that workload rests after an increment.</summary>
+    public int WorkloadPauseMs { get; init; } = 10;
+
     /// <summary>Links between the daemons without TLS.</summary>
     public bool PlainLinks { get; init; }
 

@@ -174,6 +174,7 @@ internal static class NodeFiles
         {
             script.AppendLine(
                 $"keep workload.log '{ProgramPaths.Clusterctl}' demo workload --node {node.Name} --nodes {options.NodeCount} --membership-socket \"$PWD/run/members.sock\" "
+                + $"--pause-ms {options.WorkloadPauseMs} "
                 + $"--lockd-socket run/lockd.sock --listen {node.Hosts[0]}:{node.InProcessPort} --shared '{sharedFolder}' --journal workload.journal --stop-file ../stop && touch workload.ended &");
         }
 

@@ -23,15 +23,17 @@ public class LockChaosTests(ITestOutputHelper output)
     private static readonly TimeSpan s_untilNoticed = TimeSpan.FromSeconds(2);
 
     [Fact]
-    public Task Two_never_hold_what_excludes_the_other_whatever_happens_to_their_machines() => RunAsync(Engines.BuiltIn, 15);
+    public Task Two_never_hold_what_excludes_the_other_whatever_happens_to_their_machines() =>
+        RunAsync(Engines.BuiltIn, 15, TimeSpan.Zero);
 
     [Tier(Tier.Full)]
     [Theory]
     [InlineData(Engines.BuiltIn)]
     [InlineData(Engines.DotNext)]
-    public Task Two_never_hold_what_excludes_the_other_in_a_longer_run(string engine) => RunAsync(engine, 40);
+    public Task Two_never_hold_what_excludes_the_other_in_a_longer_run_with_the_default_tolerance(string engine) =>
+        RunAsync(engine, 40, tolerance: null);
 
-    private async Task RunAsync(string engine, int usualSeconds)
+    private async Task RunAsync(string engine, int usualSeconds, TimeSpan? tolerance)
     {
         int seconds = Setting("CLUSTER_LOCK_CHAOS_SECONDS", usualSeconds);
         int seed = Setting("CLUSTER_CHAOS_SEED", Environment.TickCount);
@@ -43,6 +45,7 @@ public class LockChaosTests(ITestOutputHelper output)
             change: options => options with
             {
                 Engine = engine,
+                Tolerance = tolerance,
                 WithLockd = true,
                 WithWorkload = true,
             });
@@ -72,7 +75,10 @@ public class LockChaosTests(ITestOutputHelper output)
     private async Task DisturbAsync(NamespacedCluster cluster, Random random)
     {
         NodeDefinition victim = cluster.Nodes[random.Next(Size)];
-        TimeSpan time = TimeSpan.FromMilliseconds(random.Next(100, 4000));
+
+        // Some faults end before the verdict, and some after it.
+        int maxMs = cluster.Running.Cluster.Options.Tolerance is null ? 9000 : 4000;
+        TimeSpan time = TimeSpan.FromMilliseconds(random.Next(100, maxMs));
         switch (random.Next(5))
         {
             case 0:
@@ -120,7 +126,7 @@ public class LockChaosTests(ITestOutputHelper output)
         {
             SwitchOn(cluster, document);
             return document.Quorum is { Quorate: true, Role: ConsensusRole.Leader }
-                && document.Nodes.All(node => node.State == NodeState.Up)
+                && document.Nodes.All(node => node is { State: NodeState.Up, Suspect: null })
                 && document.Groups.Count == 2
                 && document.Groups.All(group => group.State == GroupState.Ready && group.Members.Count == Size);
         });
