@@ -59,6 +59,12 @@ public sealed record LocalClusterOptions
     /// </summary>
     public INodeNetwork? Network { get; init; }
 
+    /// <summary>What the configuration has for the IP address of a node or BMC, such as a host name.</summary>
+    public Func<string, string> HostOf { get; init; } = address => address;
+
+    /// <summary>The shell command that starts a node's daemon, without its options.</summary>
+    public Func<NodeDefinition, string> DaemonCommand { get; init; } = _ => $"'{ProgramPaths.Clusterd}'";
+
     /// <summary>Further lines for every node's configuration file.</summary>
     public string MoreConfiguration { get; init; } = "";
 

@@ -65,7 +65,7 @@ internal static class NodeFiles
         yaml.AppendLine("nodes:");
         foreach (NodeDefinition peer in isFounder ? cluster.Founders : [.. cluster.Founders, node])
         {
-            yaml.AppendLine($"  - {{ id: {peer.Id}, name: {peer.Name}, {Addresses(peer)} }}");
+            yaml.AppendLine($"  - {{ id: {peer.Id}, name: {peer.Name}, {Addresses(peer, options)} }}");
         }
 
         yaml.AppendLine("dataDirectory: ./data");
@@ -94,10 +94,10 @@ internal static class NodeFiles
         yaml.AppendLine(options.WithFenceDevices ? "  devices:" : "  devices: []");
         foreach (NodeDefinition target in options.WithFenceDevices ? cluster.Nodes : [])
         {
-            WriteDevice(yaml, $"bmc-{target.Name}", target, level: 1, bmcs[target.Name], options.BmcProtocol);
+            WriteDevice(yaml, options, $"bmc-{target.Name}", target, level: 1, bmcs[target.Name], options.BmcProtocol);
             if (seconds.TryGetValue(target.Name, out BmcPlace? second))
             {
-                WriteDevice(yaml, $"second-{target.Name}", target, level: 2, second, model: null);
+                WriteDevice(yaml, options, $"second-{target.Name}", target, level: 2, second, model: null);
             }
         }
 
@@ -113,23 +113,25 @@ internal static class NodeFiles
             : options.Timing;
     }
 
-    private static void WriteDevice(StringBuilder yaml, string name, NodeDefinition target, int level, BmcPlace place, BmcModel? model)
+    private static void WriteDevice(
+        StringBuilder yaml, LocalClusterOptions options, string name, NodeDefinition target, int level, BmcPlace place,
+        BmcModel? model)
     {
         yaml.AppendLine($"    - name: {name}");
         yaml.AppendLine($"      agent: {model?.Agent ?? "ipmi"}");
         yaml.AppendLine($"      targets: [{target.Name}]");
         yaml.AppendLine($"      level: {level}");
         yaml.AppendLine("      parameters:");
-        yaml.AppendLine($"        address: {place.At.Address}");
+        yaml.AppendLine($"        address: {options.HostOf(place.At.Address.ToString())}");
         yaml.AppendLine($"        port: \"{place.At.Port}\"");
         yaml.AppendLine($"        user: {LocalCluster.BmcUser}");
         yaml.AppendLine("        password: \"file:./secrets/bmc\"");
         yaml.AppendLine(model is not null ? $"        fingerprint: \"{place.Fingerprint}\"" : "        cipherSuite: \"3\"");
     }
 
-    private static string Addresses(NodeDefinition peer)
+    private static string Addresses(NodeDefinition peer, LocalClusterOptions options)
     {
-        string[] addresses = [.. peer.Hosts.Select(host => $"\"{host}:{peer.PeerPort}\"")];
+        string[] addresses = [.. peer.Hosts.Select(host => $"\"{options.HostOf(host)}:{peer.PeerPort}\"")];
         return addresses.Length == 1 ? $"address: {addresses[0]}" : $"addresses: [{string.Join(", ", addresses)}]";
     }
 
@@ -143,7 +145,6 @@ internal static class NodeFiles
 
     private static string BootScript(NodeDefinition node, LocalClusterOptions options, string sharedFolder)
     {
-        string clusterd = ProgramPaths.Clusterd;
         StringBuilder script = new();
         script.AppendLine("#!/bin/bash");
         script.AppendLine("# Boots this node: setsid made this shell the leader of the node's process group.");
@@ -161,7 +162,7 @@ internal static class NodeFiles
         script.AppendLine("export DOTNET_gcServer=0 DOTNET_TieredPGO=0");
         script.AppendLine("# Ends with the node, or starts again what has ended (a lock manager ends when its node's incarnation does).");
         script.AppendLine("keep() { local log=$1; shift; while true; do \"$@\" >>\"$log\" 2>&1; [ $? -eq 0 ] && break; sleep 0.3; done; return 0; }");
-        script.AppendLine($"keep clusterd.log '{clusterd}' --config clusterd.yaml &");
+        script.AppendLine($"keep clusterd.log {options.DaemonCommand(node)} --config clusterd.yaml &");
         if (options.WithLockd)
         {
             string lockd = ProgramPaths.Lockd;

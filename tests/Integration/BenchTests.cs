@@ -61,6 +61,30 @@ public class BenchTests
     }
 
     [Fact]
+    public async Task Each_disturbance_takes_effect_and_the_defaults_survive_it()
+    {
+        // The part "pages" needs a block device and a cgroup, which a container may lack.
+        JsonElement report = await DisturbAsync("--only", "cluster,pause,cut,ports,non-voter,names,syncs,loss,delay,cpu,random");
+
+        JsonElement[] rows = [.. report.GetProperty("rows").EnumerateArray(), report.GetProperty("random")];
+        Assert.Equal(12, rows.Length);
+        Assert.All(rows, row => Assert.True(row.GetProperty("cost").GetProperty("survived").GetBoolean(), row.ToString()));
+        Assert.Equal(6000, report.GetProperty("toleranceMs").GetInt32());
+    }
+
+    [Fact]
+    public async Task The_disturbance_benchmark_sees_both_systems_lose_a_node()
+    {
+        JsonElement report = await DisturbAsync("--only", "pause,failover", "--seconds", "12", "--tolerance", "0");
+
+        Assert.Equal(
+            [(1, 2), (1, 0), (1, 2), (1, 0)],
+            report.GetProperty("rows").EnumerateArray().Select(row => row.GetProperty("cost"))
+                .Select(cost => (cost.GetProperty("lostNodes").GetInt32(), cost.GetProperty("lostLocks").GetInt32())));
+        Assert.Equal(4, report.GetProperty("failovers").GetArrayLength());
+    }
+
+    [Fact]
     public async Task The_scale_benchmark_measures_every_part_and_declares_nobody_down_that_lives()
     {
         using TemporaryFolder folder = new();
@@ -142,5 +166,19 @@ public class BenchTests
         Assert.Equal(2, result.ExitCode);
         Assert.Contains("--fast is not known", result.Error, StringComparison.Ordinal);
         Assert.Contains("--quick", result.Error, StringComparison.Ordinal);
+    }
+
+    private static async Task<JsonElement> DisturbAsync(params string[] options)
+    {
+        Assert.SkipWhen(NamespaceNetwork.Missing is not null, NamespaceNetwork.Missing ?? "");
+        Assert.SkipUnless(Programs.Installed("corosync", "strace"), Programs.Missing("corosync", "strace"));
+        using TemporaryFolder folder = new();
+        string program = RepositoryLayout.Program("tests/tools/Benchmarks", "cluster-bench");
+        string[] arguments = ["disturbance", "--quick", "--parallel", "2", "--json", folder["report.json"], .. options];
+
+        ProcessResult result = await ProcessRunner.RunAsync(program, arguments, 2 * s_limit);
+
+        Assert.True(result.ExitCode == 0, result.Output + result.Error);
+        return JsonElement.Parse(await File.ReadAllTextAsync(folder["report.json"]));
     }
 }

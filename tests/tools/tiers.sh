@@ -35,7 +35,7 @@ install_for() {
   need gcc libc6-dev jq lintian man-db python3-grpcio python3-protobuf protobuf-compiler protobuf-compiler-grpc
   need_conda grpcurl grpcurl
   [ "$1" != shipped ] || return 0
-  need systemd-container etcd-server pcs pacemaker-cli-utils pgbouncer
+  need systemd-container etcd-server pcs pacemaker-cli-utils pgbouncer corosync strace
   need_conda kube-apiserver kubernetes-server=1.34 kubernetes-client=1.34
 }
 

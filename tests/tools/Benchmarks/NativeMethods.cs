@@ -9,6 +9,11 @@ internal static partial class NativeMethods
 {
     private const int ThreadCpuTime = 3;
     private const int SignalStop = 19;
+    private const int SignalContinue = 18;
+    private const int PidfdOpen = 434;
+    private const int ProcessMadvise = 440;
+    private const int AdvisePageOut = 21;
+    private const int AdviseDontNeed = 4;
     private const int SocketLevel = 1;
     private const int PeerCredentials = 17;
 
@@ -39,11 +44,27 @@ internal static partial class NativeMethods
     }
 
     /// <summary>Stops one process with SIGSTOP.</summary>
-    public static void Freeze(int process)
+    public static void Freeze(int process) => Signal(process, SignalStop);
+
+    /// <summary>Lets it run again.</summary>
+    public static void Thaw(int process) => Signal(process, SignalContinue);
+
+    /// <summary>Reclaims a range of a process's pages (process_madvise(2)). The kernel refuses if they are locked.</summary>
+    public static unsafe void TryPageOut(int process, long start, long end)
+    {
+        using SafeFileHandle handle = new(SystemCall(PidfdOpen, process, 0, 0, 0, 0), ownsHandle: true);
+        long* range = stackalloc long[] { start, end - start };
+        _ = SystemCall(ProcessMadvise, handle.DangerousGetHandle(), (nint)range, 1, AdvisePageOut, 0);
+    }
+
+    /// <summary>Drops the clean pages of a file that no process has mapped (posix_fadvise(2)).</summary>
+    public static void DropCache(SafeFileHandle file) => _ = FileAdvise(file, 0, 0, AdviseDontNeed);
+
+    private static void Signal(int process, int signal)
     {
         // kill(2) takes 0 and less for groups of processes.
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(process);
-        if (Kill(process, SignalStop) != 0)
+        if (Kill(process, signal) != 0)
         {
             throw new IOException($"kill: {Marshal.GetLastPInvokeErrorMessage()}");
         }
@@ -61,6 +82,12 @@ internal static partial class NativeMethods
 
     [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
     private static partial int FileDataSync(SafeFileHandle file);
+
+    [LibraryImport("libc", EntryPoint = "posix_fadvise")]
+    private static partial int FileAdvise(SafeFileHandle file, long offset, long length, int advice);
+
+    [LibraryImport("libc", EntryPoint = "syscall")]
+    private static partial nint SystemCall(nint number, nint first, nint second, nint third, nint fourth, nint fifth);
 
     [StructLayout(LayoutKind.Sequential)]
     private struct TimeSpec

@@ -4,6 +4,7 @@ using Cluster.Benchmarks.Api;
 using Cluster.Benchmarks.Consensus;
 using Cluster.Benchmarks.Demo;
 using Cluster.Benchmarks.Detection;
+using Cluster.Benchmarks.Disturbance;
 using Cluster.Benchmarks.Fencing;
 using Cluster.Benchmarks.Kernel;
 using Cluster.Benchmarks.Locks;
@@ -24,7 +25,7 @@ if (args is [GuestTool.Command, .. string[] demo])
     return await DemoGuests.RunAsync(demo);
 }
 
-const string Usage = "usage: cluster-bench consensus|detection|scale|fencing|locks|api|kernel [OPTIONS]; --help after one of them for its options";
+const string Usage = "usage: cluster-bench consensus|detection|disturbance|scale|fencing|locks|api|kernel [OPTIONS]; --help after one of them for its options";
 using PosixSignalRegistration interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, End);
 using PosixSignalRegistration term = PosixSignalRegistration.Create(PosixSignal.SIGTERM, End);
 using PosixSignalRegistration hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, End);
@@ -38,6 +39,9 @@ try
         case ["detection", ..]:
             DetectionOptions detection = DetectionOptions.Parse(args[1..]);
             return detection.Help ? Help(DetectionOptions.Usage) : await DetectionBenchmark.RunAsync(detection);
+        case ["disturbance", ..]:
+            DisturbanceOptions disturbance = DisturbanceOptions.Parse(args[1..]);
+            return disturbance.Help ? Help(DisturbanceOptions.Usage) : await DisturbanceBenchmark.RunAsync(disturbance);
         case ["scale", ..]:
             ScaleOptions scale = ScaleOptions.Parse(args[1..]);
             return scale.Help ? Help(ScaleOptions.Usage) : await ScaleBenchmark.RunAsync(scale);
@@ -66,7 +70,17 @@ try
 }
 catch (FormatException e)
 {
-    string usage = args[0] switch { "detection" => DetectionOptions.Usage, "scale" => ScaleOptions.Usage, "fencing" => FencingOptions.Usage, "locks" => LocksOptions.Usage, "api" => ApiOptions.Usage, "kernel" => KernelOptions.Usage, _ => BenchOptions.Usage };
+    string usage = args[0] switch
+    {
+        "detection" => DetectionOptions.Usage,
+        "disturbance" => DisturbanceOptions.Usage,
+        "scale" => ScaleOptions.Usage,
+        "fencing" => FencingOptions.Usage,
+        "locks" => LocksOptions.Usage,
+        "api" => ApiOptions.Usage,
+        "kernel" => KernelOptions.Usage,
+        _ => BenchOptions.Usage,
+    };
     Console.Error.WriteLine($"cluster-bench: {e.Message}\n{usage}");
     return 2;
 }

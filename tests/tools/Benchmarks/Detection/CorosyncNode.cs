@@ -15,6 +15,16 @@ internal sealed class CorosyncNode(int id, string folder, NamespaceNetwork netwo
 
     public int Id => id;
 
+    /// <summary>The shell command that starts the daemon, without its options.</summary>
+    public string Command { get; init; } = "corosync";
+
+    /// <summary>What the configuration has for a node's IP address.</summary>
+    public Func<string, string> HostOf { get; init; } = address => address;
+
+    public int ProcessId => _daemon!.Id;
+
+    public bool IsListening => _ear is { HasExited: false };
+
     /// <summary>How many members it counts now; 0 before it told.</summary>
     public int Members
     {
@@ -36,6 +46,16 @@ internal sealed class CorosyncNode(int id, string folder, NamespaceNetwork netwo
         }
     }
 
+    /// <summary>The size of the smallest quorate membership that it reported after a moment.</summary>
+    public int SmallestQuorum(long after)
+    {
+        lock (_gate)
+        {
+            return _heard.Where(heard => heard.At > after && heard.Members > nodes / 2)
+                .Min(heard => (int?)heard.Members) ?? nodes;
+        }
+    }
+
     /// <summary>When it first told, after a moment, that a node is missing; null when it did not.</summary>
     public long? HeardMissing(long after)
     {
@@ -50,7 +70,7 @@ internal sealed class CorosyncNode(int id, string folder, NamespaceNetwork netwo
     {
         Directory.CreateDirectory(Path.Combine(folder, "lib"));
         File.WriteAllText(Path.Combine(folder, "corosync.conf"), Configuration());
-        string script = $"mount -t tmpfs tmpfs /run && mkdir -p /run/corosync && mount --bind '{folder}/lib' /var/lib/corosync && exec corosync -f -c '{folder}/corosync.conf'";
+        string script = $"mount -t tmpfs tmpfs /run && mkdir -p /run/corosync && mount --bind '{folder}/lib' /var/lib/corosync && exec {Command} -f -c '{folder}/corosync.conf'";
         _daemon = Launch("unshare", ["-m", "--", "/bin/sh", "-c", script]);
     }
 
@@ -59,11 +79,9 @@ internal sealed class CorosyncNode(int id, string folder, NamespaceNetwork netwo
     public async Task<bool> ListenAsync(CancellationToken cancellation)
     {
         EndEar();
-        Process ear = Launch("stdbuf", ["-oL", "corosync-quorumtool", "-m"]);
-        _ear = ear;
-        ear.OutputDataReceived += (_, line) => Hear(line.Data, Stopwatch.GetTimestamp());
+        _ear = Launch("stdbuf", ["-oL", "corosync-quorumtool", "-m"]);
         await Task.Delay(300, cancellation);
-        return !ear.HasExited;
+        return IsListening;
     }
 
     public void Kill()
@@ -71,6 +89,10 @@ internal sealed class CorosyncNode(int id, string folder, NamespaceNetwork netwo
         _daemon!.Kill();
         _daemon.WaitForExit();
         EndEar();
+
+        // A killed daemon leaves the buffers of its clients and of its black box behind.
+        Array.ForEach(Directory.GetDirectories("/dev/shm", $"qb-{ProcessId}-*"), path => Directory.Delete(path, recursive: true));
+        Array.ForEach(Directory.GetFiles("/dev/shm", $"qb-corosync-{ProcessId}-*"), File.Delete);
         lock (_gate)
         {
             _heard.Clear();
@@ -87,8 +109,7 @@ internal sealed class CorosyncNode(int id, string folder, NamespaceNetwork netwo
         EndEar();
         if (_daemon is { HasExited: false })
         {
-            _daemon.Kill();
-            _daemon.WaitForExit();
+            Kill();
         }
 
         _daemon?.Dispose();
@@ -101,6 +122,7 @@ internal sealed class CorosyncNode(int id, string folder, NamespaceNetwork netwo
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         })!);
+        process.OutputDataReceived += (_, line) => Hear(line.Data, Stopwatch.GetTimestamp());
         process.ErrorDataReceived += static (_, _) => { };
         process.BeginErrorReadLine();
         process.BeginOutputReadLine();
@@ -135,7 +157,7 @@ internal sealed class CorosyncNode(int id, string folder, NamespaceNetwork netwo
     private string Configuration()
     {
         string list = string.Concat(Enumerable.Range(1, nodes).Select(each => string.Create(
-            CultureInfo.InvariantCulture, $"  node {{\n    ring0_addr: {NamespaceNetwork.Address(each, 0)}\n    nodeid: {each}\n    name: n{each}\n  }}\n")));
+            CultureInfo.InvariantCulture, $"  node {{\n    ring0_addr: {HostOf(NamespaceNetwork.Address(each, 0))}\n    nodeid: {each}\n    name: n{each}\n  }}\n")));
         return $$"""
             totem {
               version: 2

@@ -47,7 +47,7 @@ internal static class DetectionBenchmark
             }
 
             DetectionTargets.Judge(report);
-            Console.Write(DetectionText.Tail(report));
+            Console.Write(DetectionText.Tail(report.Verdicts, report.Method));
             if (options.JsonFile is { } file)
             {
                 await File.WriteAllTextAsync(file, JsonSerializer.Serialize(report, DetectionJson.Default.DetectionReport), stop.Token);

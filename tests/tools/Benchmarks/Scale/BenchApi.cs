@@ -24,7 +24,8 @@ internal sealed class BenchApi(LocalCluster cluster) : IAsyncDisposable
     /// <exception cref="HttpRequestException">It was refused.</exception>
     public async Task AdmitAsync(NodeDefinition node)
     {
-        NodeAddRequest request = new() { Who = "bench", Id = (uint)node.Id, Name = node.Name, Addresses = [$"127.0.0.1:{node.PeerPort}"] };
+        string address = $"{cluster.Options.HostOf(node.Hosts[0])}:{node.PeerPort}";
+        NodeAddRequest request = new() { Who = "bench", Id = (uint)node.Id, Name = node.Name, Addresses = [address] };
         using HttpResponseMessage answer = await _http.PostAsJsonAsync(new Uri(cluster.Nodes[0].ApiUrl, "/v1/nodes"), request, ApiJson.Default.NodeAddRequest);
         answer.EnsureSuccessStatusCode();
     }
@@ -59,6 +60,6 @@ internal sealed class BenchApi(LocalCluster cluster) : IAsyncDisposable
         return ValueTask.CompletedTask;
     }
 
-    private Task<ClusterDocument?> TryAskAsync(NodeDefinition node) =>
+    public Task<ClusterDocument?> TryAskAsync(NodeDefinition node) =>
         WholeAnswer.TryGetAsync(_http, new Uri(node.ApiUrl, "/v1/cluster"), ApiJson.Default.ClusterDocument, CancellationToken.None);
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json;
 using Cluster.Tests.DevCluster;
 
 namespace Cluster.Tests.Support.Network;
@@ -117,6 +118,34 @@ public sealed class NamespaceNetwork : INodeNetwork, IDisposable
     /// <summary>Adds to the present cuts.</summary>
     public void Cut(Func<LinkCuts, LinkCuts> more) => Apply(more(Cuts));
 
+    /// <summary>Delays all frames on the first network, each way, while <paramref name="during"/> runs. Ends all cuts.</summary>
+    public async Task DelayAsync(TimeSpan delay, Func<Task> during)
+    {
+        int[] nodes = [.. Enumerable.Range(1, Nodes)];
+        IEnumerable<int> ports = nodes.Select(node => Link(_switch, LinkCuts.Port(node, 0)).GetProperty("ifindex").GetInt32());
+        await using FrameDelay relay = new(_switch, ports, delay);
+        Apply(nodes.Aggregate(LinkCuts.None, (cuts, node) => cuts.WithIsolated(node, Nodes, networks: 1)));
+        try
+        {
+            await during();
+        }
+        finally
+        {
+            Heal();
+        }
+    }
+
+    /// <summary>Fixes the ARP tables of the first network. ARP's retries would lengthen a cut by up to a second.</summary>
+    public void PinNeighbours()
+    {
+        string[] entries =
+        [
+            .. _nodes.Select((node, at) =>
+                $"neigh replace {Address(at + 1, 0)} lladdr {Link(node, "c0").GetProperty("address")} dev c0 nud permanent"),
+        ];
+        _nodes.ForEach(node => node.Ip(entries));
+    }
+
     /// <summary>Kills whatever runs in the namespaces, and removes them.</summary>
     public void Dispose()
     {
@@ -128,6 +157,9 @@ public sealed class NamespaceNetwork : INodeNetwork, IDisposable
         Bmcs.Dispose();
         _switch.Dispose();
     }
+
+    private static JsonElement Link(NetworkNamespace inside, string name) =>
+        JsonElement.Parse(inside.Exec("ip", ["-json", "link", "show", "dev", name]))[0];
 
     private void Build(int nodes)
     {

@@ -49,7 +49,13 @@ public sealed partial class NetworkNamespace : IDisposable
     }
 
     /// <summary>Runs <c>ip</c> inside it, one command a line.</summary>
-    public void Ip(params IEnumerable<string> lines) => SystemCommand.Run("ip", ["-n", Name, "-batch", "-"], string.Join('\n', lines) + "\n");
+    public void Ip(params IEnumerable<string> lines)
+    {
+        if (string.Join('\n', lines) is { Length: > 0 } batch)
+        {
+            SystemCommand.Run("ip", ["-n", Name, "-batch", "-"], batch + "\n");
+        }
+    }
 
     /// <summary>Runs a program inside it to its end and returns what it printed.</summary>
     /// <exception cref="InvalidOperationException">It failed; the message holds what it said.</exception>
