@@ -56,7 +56,14 @@ internal sealed class DisturbanceRun(DisturbanceOptions options, DisturbanceRepo
     {
         await RestAsync(rig);
         string effect = await scenario.RunAsync(rig);
-        return new DisturbanceRow(scenario.Part, scenario.Name, system, await rig.CostAsync(), effect);
+        Cost cost = await rig.CostAsync();
+        if (rig is OwnRig && scenario.MustBeSurvived && !cost.Survived)
+        {
+            rig.KeepsFolder = true;
+            effect += $"; logs are in {rig.Folder}";
+        }
+
+        return new DisturbanceRow(scenario.Part, scenario.Name, system, cost, effect);
     }
 
     private async Task AddAsync(IEnumerable<Task<DisturbanceRow?>> rows)

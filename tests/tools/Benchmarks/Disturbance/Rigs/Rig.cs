@@ -28,6 +28,9 @@ internal abstract class Rig : IAsyncDisposable
 
     public string Folder { get; } = NamespaceLeftovers.MakeFolder();
 
+    /// <summary>Leaves the logs until a later run removes them as <see cref="NamespaceLeftovers"/>.</summary>
+    public bool KeepsFolder { get; set; }
+
     /// <summary>See <see cref="Layout.WithOwnProgram"/>.</summary>
     public string ProgramFolder => Path.Combine(Folder, "program");
 
@@ -114,7 +117,10 @@ internal abstract class Rig : IAsyncDisposable
         {
             Names?.Dispose();
             Network.Dispose();
-            Directory.Delete(Folder, recursive: true);
+            if (!KeepsFolder)
+            {
+                Directory.Delete(Folder, recursive: true);
+            }
         }
     }
 
@@ -133,7 +139,8 @@ internal abstract class Rig : IAsyncDisposable
         {
             if (Stopwatch.GetElapsedTime(started) > s_limit)
             {
-                throw new TimeoutException($"timed out after {s_limit.TotalSeconds} s waiting for {what}");
+                KeepsFolder = true;
+                throw new TimeoutException($"timed out after {s_limit.TotalSeconds} s waiting for {what}; logs are in {Folder}");
             }
 
             await WaitAsync(0.1);
