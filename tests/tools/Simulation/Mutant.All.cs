@@ -150,12 +150,10 @@ internal sealed partial record Mutant
             Membership = MembershipMutations.FenceUnasked,
             World = SeedClass.ColdStarts,
         },
-        new("demoted-unfenced", "last man standing", "takes the vote from a node that is down and not proven stopped")
+        new Mutant("demoted-unfenced", "last man standing", "takes the vote from a node that is down and not proven stopped")
         {
             Membership = MembershipMutations.DemoteUnfenced,
-            World = SeedClass.Shifts,
-            Suits = static plan => plan is { NodeCount: 5, Quorum: { LastManStanding: true, VotersWanted: >= 5 } },
-        },
+        }.In(Disturbance.UnfencedHang),
         new("removed-voter-kept", "L1, L2", "leaves the vote of a removed node in the configuration")
         {
             Membership = MembershipMutations.KeepRemovedVoters,
@@ -218,10 +216,10 @@ internal sealed partial record Mutant
             // The old leader must still grant when the new one's wait begins, which takes a quick election.
             Suits = static plan => plan.CutsLeaders && plan.Timing.Lease == MembershipTiming.Fast.Lease,
         },
-        new("granted-to-condemned", "S2", "a leader renews the lease of an incarnation whose end it has proposed")
+        new Mutant("granted-to-condemned", "S2", "a leader renews the lease of an incarnation whose end it has proposed")
         {
             Membership = MembershipMutations.GrantToCondemned,
-        },
+        }.In(Disturbance.LateReturn),
         new("lease-counted-from-arrival", "S2", "a lease counts from the moment that its grant arrives")
         {
             Membership = MembershipMutations.CountLeaseFromArrival,
@@ -276,14 +274,14 @@ internal sealed partial record Mutant
         {
             Membership = MembershipMutations.IgnoreLateUnfencing,
             World = SeedClass.Swarm,
-            Suits = static plan => plan.Devices.CutsOff,
+            Suits = static plan => plan.DelaysUnfencing,
             Symptom = "was recorded as cut off",
         },
         new("let-in-wait-shortened", "S3", "shortens the wait for a late unfence order when its attempt ended early")
         {
             Membership = MembershipMutations.ShortenUnfencingWait,
             World = SeedClass.Swarm,
-            Suits = static plan => plan.Devices.CutsOff,
+            Suits = static plan => plan.DelaysUnfencing,
         },
         .. OfEvidence(),
         .. OfPartialFaults(),

@@ -53,7 +53,7 @@ internal sealed partial record Mutant
         {
             Tolerance = ToleranceMutations.NeverEndSuspicion,
         }.In(Disturbance.Pause, IsMajority),
-        new Mutant("unearned-off-ends-wait", "L5", "believes a device that was caught misreporting")
+        new Mutant("unearned-off-ends-wait", "L5", "believes a device that has never reported the node as on")
         {
             Tolerance = ToleranceMutations.EndWaitOnUnearnedOff,
         }.In(Disturbance.UnearnedOff),

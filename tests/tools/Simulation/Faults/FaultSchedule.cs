@@ -119,6 +119,7 @@ internal sealed class FaultSchedule(Site world)
         SeedClass.MemberFaults => [new MemberFault()],
         SeedClass.LogStalls => [new LargePacketLoss()],
         SeedClass.MemberSwarm => [.. Membership, new MemberFault()],
+        _ when plan.DelaysUnfencing => [new LateLetIn()],
         _ when plan.Devices.CutsOff => [.. Membership, new LateLetIn()],
         _ when plan.DelaysGrants => [new LateGrant()],
         _ when plan.CutsLeaders => [new LeaderCut()],

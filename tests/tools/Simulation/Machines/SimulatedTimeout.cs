@@ -30,6 +30,11 @@ internal sealed class SimulatedTimeout(World world, WatchdogPlan plan)
         }
 
         TimeSpan covered = _tuner.Plan(outage);
+        if (covered < Value)
+        {
+            throw new ViolationException("S3", $"the watchdog of {daemon.Machine.Name} has {Value}, but it promises {covered}");
+        }
+
         if (daemon.Core.ExtendGuard(_tuner.GuardFor(covered, outage)))
         {
             _tuner.Promised(covered);

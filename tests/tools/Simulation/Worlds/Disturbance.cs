@@ -27,7 +27,7 @@ internal enum Disturbance
     /// <summary>A hypervisor reports a paused machine as off.</summary>
     PausedReadsOff,
 
-    /// <summary>A machine is paused whose devices reported it as off while it ran.</summary>
+    /// <summary>A machine is paused whose devices reported it as off while it ran, or never as on.</summary>
     UnearnedOff,
 
     /// <summary>A paused machine loses one of its two supplies.</summary>
@@ -41,6 +41,12 @@ internal enum Disturbance
 
     /// <summary>A machine hangs.</summary>
     Hang,
+
+    /// <summary>A voter hangs, and its devices are unreachable for longer than the window of last man standing.</summary>
+    UnfencedHang,
+
+    /// <summary>A follower returns just too late, while slow disks delay the commit of its verdict.</summary>
+    LateReturn,
 
     /// <summary>A machine is paused again and again, and hardly runs in between.</summary>
     Flapping,

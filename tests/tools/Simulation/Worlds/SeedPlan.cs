@@ -149,6 +149,9 @@ internal sealed class SeedPlan
     /// <summary>Cuts around the leader and a follower are its only fault. Chosen in the same way.</summary>
     public bool CutsLeaders => Class == SeedClass.Swarm && Seed % 100 == 86 && NodeCount == 5 && Watchdog is null;
 
+    /// <summary>Late orders to unfence are its only fault. Chosen in the same way.</summary>
+    public bool DelaysUnfencing => Devices.CutsOff && Seed % 10 == 4;
+
     /// <summary>Late last pets of a watchdog are its only fault. Chosen in the same way.</summary>
     public bool DelaysLastPets => Seed % 8 == 0 && Watchdog is { HasWorstTiming: true, IsAlone: true };
 

@@ -46,7 +46,7 @@ internal static class TolerancePlan
             Disturbance.PowerOff or Disturbance.PausedReadsOff => plan.Watchdog is not { IsAlone: true },
             Disturbance.TwoPauses or Disturbance.Maintenance => waitsForQuorum,
             Disturbance.Outage or Disturbance.SlowElection => waitsForQuorum && !plan.Quorum.TwoNode,
-            Disturbance.Intervention => isUnguarded && !plan.Quorum.TwoNode,
+            Disturbance.Intervention or Disturbance.UnfencedHang or Disturbance.LateReturn => isUnguarded && !plan.Quorum.TwoNode,
             Disturbance.OneSupplyOff => plan.Devices.HasTwoSupplies,
             Disturbance.FenceRace => plan.Quorum.TwoNode && !plan.Devices.SharesLinks,
             _ => true,

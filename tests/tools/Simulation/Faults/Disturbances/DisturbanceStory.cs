@@ -41,11 +41,13 @@ internal static class DisturbanceStory
         Disturbance.Change => silences.Change,
         Disturbance.PowerOff => failures.PowerOff,
         Disturbance.Hang => failures.Hang,
+        Disturbance.UnfencedHang => failures.UnfencedHang,
         Disturbance.Flapping => failures.Flapping,
         Disturbance.Intervention => failures.Intervention,
         Disturbance.FenceRace => failures.FenceRace,
         Disturbance.RebootLoop => failures.RebootLoop,
         Disturbance.SlowElection => _ => failures.SlowElection(),
+        Disturbance.LateReturn => _ => failures.LateReturn(),
         _ => throw new ArgumentOutOfRangeException(nameof(disturbance)),
     };
 }

@@ -37,6 +37,28 @@ internal sealed class Failures(World world, Stage stage)
         ExpectDown(Forfeit(victim), Bound(victim, stage.Tolerance + turn), $"{victim.Name}, which hangs,");
     }
 
+    public void UnfencedHang(Machine victim)
+    {
+        ClusterSettings former = stage.Settings;
+        stage.Change(former with { Quorum = former.Quorum with { LastManStanding = true } });
+        List<Bmc> devices = [.. victim.Bmcs];
+        devices.ForEach(bmc => bmc.Fault = BmcFault.Unreachable);
+        Hang(victim);
+        stage.Wait(SimTime.Of(1.5 * former.Quorum.LastManStandingWindow));
+        stage.Change(former);
+        devices.ForEach(bmc => bmc.Fault = BmcFault.None);
+    }
+
+    public void LateReturn()
+    {
+        Machine victim = stage.Other(stage.Leader.Machine);
+        List<Machine> all = [.. world.Members];
+        all.ForEach(machine => machine.Disk.SyncMs = (300, 400));
+        victim.Pause(stage.Leader.Machine.Clock.ToTrue(stage.Tolerance) + stage.Random.Ms(250, 450));
+        ExpectDown(Forfeit(victim), stage.Tolerance + SimTime.Seconds(2), $"{victim.Name}, which is late,");
+        all.ForEach(machine => machine.Disk.SyncMs = SimulatedDisk.Normal);
+    }
+
     public void Flapping(Machine victim)
     {
         (int boot, Incarnation incarnation) = (victim.Boot, Forfeit(victim));

@@ -22,6 +22,12 @@ internal sealed class Silences(World world, Stage stage)
         {
             long span = stage.JustUnder(stage.Tolerance);
             machine.Pause(span);
+            if (Random.Chance(0.6))
+            {
+                // As in a live migration, its packets are dropped instead of queued.
+                stage.CutOff(machine, span);
+            }
+
             stage.Wait(span - Random.LogMs(1, 1_000));
         }
     }
@@ -76,10 +82,18 @@ internal sealed class Silences(World world, Stage stage)
 
     public void UnearnedOff(Machine victim)
     {
-        // Long enough for a probe, and for the node to answer after it.
         List<Bmc> devices = [.. victim.Bmcs];
         devices.ForEach(bmc => bmc.Fault = BmcFault.AlwaysOff);
-        stage.Wait(SimTime.Ms((1.5 * world.Plan.Devices.ProbeEveryMs) + 1_000));
+        if (world.Plan.Devices.IsReplicated)
+        {
+            // Long enough for a probe, and for the node to answer after it.
+            stage.Wait(SimTime.Ms((1.5 * world.Plan.Devices.ProbeEveryMs) + 1_000));
+        }
+        else
+        {
+            devices.ForEach(bmc => bmc.FileVersion++);
+        }
+
         Endure(victim, victim.Pause);
         devices.ForEach(bmc => bmc.Fault = BmcFault.None);
     }
