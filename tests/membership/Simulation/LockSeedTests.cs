@@ -12,7 +12,7 @@ public sealed class LockSeedTests
     [Fact]
     public void The_first_seeds_are_clean_and_their_users_contend_through_changes_of_master()
     {
-        LockSpaceChecker[] spaces = [.. Enumerable.Range(1, 11).SelectMany(RunClean)];
+        LockSpaceChecker[] spaces = [.. Enumerable.Range(1, 18).SelectMany(RunClean)];
         LockMember[] members = [.. spaces.SelectMany(space => space.Members)];
 
         Assert.All(spaces, space => Assert.True(space.IsFinishing && space.Grants >= LockWorkload.Resources.Length));
@@ -26,7 +26,7 @@ public sealed class LockSeedTests
 
     [Tier(Tier.Full)]
     [Fact]
-    public void Further_seeds_are_clean() => Assert.All(Enumerable.Range(12, 189), number => RunClean(number));
+    public void Further_seeds_are_clean() => Assert.All(Enumerable.Range(19, 182), number => RunClean(number));
 
     [Fact]
     public void A_lock_manager_that_recovers_before_its_group_has_started_is_caught() =>

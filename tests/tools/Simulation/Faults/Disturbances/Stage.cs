@@ -20,7 +20,8 @@ internal sealed class Stage(World world)
 
     public long Tolerance => SimTime.Of(Settings.Timing.Tolerance);
 
-    public Daemon Leader => Victim.Leader(world)!.Daemon!;
+    /// <summary>A daemon that hangs may still believe that it leads.</summary>
+    public Daemon Leader => world.Members.First(machine => machine.Daemon is { Leads: true, Paused: false }).Daemon!;
 
     /// <summary>A true time that even the fastest clock measures as less than a span, and often only just.</summary>
     public long JustUnder(long span) => (long)(span / SimClock.FastestRate) - Random.LogMs(1, 500);
