@@ -258,7 +258,7 @@ public sealed partial class ClusterNode
         Begin(now);
         if (message.To == _options.Self && message is MembershipMessage own && !State.IsRemoved(message.From))
         {
-            if (message is not Pong { Incarnation.Value: 0 })
+            if (message is not Pong { Incarnation.Value: 0 } pong || _standoff.NoticeRestart(pong, now))
             {
                 // One of two that has lost its disk answers too when it is asked. Who votes and is no member yet is heard by its engine.
                 _standoff.Heard(message.From, now);

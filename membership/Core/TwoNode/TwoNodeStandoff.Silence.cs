@@ -11,6 +11,7 @@ internal sealed partial class TwoNodeStandoff
     private MonotonicTime _askAgainAt = MonotonicTime.DistantPast;
     private MonotonicTime _mayActUntil = MonotonicTime.DistantPast;
     private bool _hasSpoken;
+    private bool _hasNoticedRestart;
     private int _callBacks;
 
     /// <summary>A link that lets a message through now and then must not keep both from ever going on: so often a mere word ends a round without the two having a quorum in between.</summary>
@@ -27,6 +28,18 @@ internal sealed partial class TwoNodeStandoff
 
         _heard[node] = now;
         _hasSpoken |= node == _peer;
+    }
+
+    /// <summary>
+    /// Whether an answer without an incarnation ends the peer's silence (L5). A daemon that has restarted after a crash sends
+    /// nothing else until it may vote. It counts once for each loss of quorum, so a peer that never takes part is still fenced.
+    /// </summary>
+    public bool NoticeRestart(Pong pong, MonotonicTime now)
+    {
+        bool isBack = !_hasNoticedRestart
+            && Missed(now) is { State: NodeLifeState.Up } peer && peer.Id == pong.From && peer.BootId == pong.BootId;
+        _hasNoticedRestart |= isBack;
+        return isBack;
     }
 
     /// <summary>

@@ -142,6 +142,7 @@ internal sealed partial class TwoNodeStandoff(
     public void Tick(MonotonicTime now, long wallClockMs, Incarnation ownLife, NodeEffects effects, Func<Command, ulong> submit)
     {
         NotePair(now);
+        _hasNoticedRestart = _hasNoticedRestart && !HasQuorum(now);
         turns.NoticeSettings(log.Status.IsLeader, log.Status.IsLeader ? log.Status.ConfirmedAt : holder.GrantedAsOf, now);
         silence.Record(HasQuorum(now), now, submit);
         inquiry.SilentPeer = turns.HasTolerance && Opponent(now) is { } peer && MayAct(peer.Id, ownLife) ? peer.Id : NodeId.None;

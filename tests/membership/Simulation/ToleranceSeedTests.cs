@@ -1,3 +1,5 @@
+using Cluster.Simulation.Faults;
+using Cluster.Simulation.Machines;
 using Cluster.Simulation.Worlds;
 
 namespace Cluster.Simulation.Tests;
@@ -20,6 +22,29 @@ public sealed class ToleranceSeedTests
     [Fact]
     public void Ordinary_faults_and_real_locks_keep_every_promise() =>
         Assert.All([.. Seeds(8).Where(seed => seed % 2 == 0), .. Seeds(3).Select(SeedRun.WithLocks)], AssertClean);
+
+    [Fact]
+    public void One_of_two_daemons_that_restarts_at_the_last_moment_is_not_fenced_before_it_may_vote()
+    {
+        SeedPlan plan = Seeds(5_000).Select(seed => new SeedPlan(seed))
+            .First(each => each is { Class: SeedClass.Disturbances, NodeCount: 2, Devices.IsReplicated: false });
+        World world = new(plan, Mutant.None, lines: 0);
+        Stage stage = new(world);
+        foreach (Machine machine in world.Machines)
+        {
+            machine.Clock.ChangeRate(1);
+            machine.PowerOn("the first time");
+        }
+
+        stage.Settle();
+        foreach (Machine machine in world.Machines)
+        {
+            machine.CrashProcess(stage.Tolerance - SimTime.Ms(1));
+            stage.Settle();
+        }
+
+        Assert.Empty(world.Power.Acted);
+    }
 
     [Tier(Tier.Full)]
     [Fact]
