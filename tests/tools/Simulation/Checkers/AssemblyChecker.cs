@@ -148,7 +148,7 @@ internal sealed class AssemblyChecker(World world) : Checker(world)
     private void Check(NodeDownEvent down, long atMs)
     {
         bool isForSilence = down.Reason.StartsWith("silent for", StringComparison.Ordinal);
-        if (!isForSilence || BeginningBefore(atMs) != _beginningsMs[^1])
+        if (!isForSilence || World.Checks.Facts.IsConfirmed(down.Incarnation) || BeginningBefore(atMs) != _beginningsMs[^1])
         {
             return;
         }

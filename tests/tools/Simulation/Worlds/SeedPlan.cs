@@ -95,6 +95,9 @@ internal sealed class SeedPlan
             : noQuorum;
         Fleet = new FleetPlan(more, Class, NodeCount);
         Quorum = QuorumPlan.Draw(more, this) with { NoQuorum = noQuorum, NoQuorumStopAfter = NoQuorumStopAfter };
+
+        // Its first settings wait for level 12, and would be refused if the node that they name were removed meanwhile.
+        Quorum = HasTolerance && Class == SeedClass.Shifts ? Quorum with { TwoNodeFavoured = NodeId.None } : Quorum;
         GroupFate = more.Chance(0.4) ? more.Pick([LateMember.Expel, LateMember.Fence]) : LateMember.Unspecified;
         if (Watchdog is { } watchdog)
         {
