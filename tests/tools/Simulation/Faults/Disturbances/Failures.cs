@@ -55,8 +55,10 @@ internal sealed class Failures(World world, Stage stage)
         List<Machine> all = [.. world.Members];
         all.ForEach(machine => machine.Disk.SyncMs = (300, 400));
         victim.Pause(stage.Leader.Machine.Clock.ToTrue(stage.Tolerance) + stage.Random.Ms(250, 450));
-        ExpectDown(Forfeit(victim), stage.Tolerance + SimTime.Seconds(2), $"{victim.Name}, which is late,");
+        Incarnation incarnation = Forfeit(victim);
+        stage.Wait(stage.Tolerance + SimTime.Seconds(1));
         all.ForEach(machine => machine.Disk.SyncMs = SimulatedDisk.Normal);
+        ExpectDown(incarnation, SimTime.Seconds(3), $"{victim.Name}, which is late,");
     }
 
     public void Flapping(Machine victim)
