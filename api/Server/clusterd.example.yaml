@@ -56,7 +56,7 @@ members:
 # have no effect, and 'clusterctl settings' changes them on all nodes at once; one that differs is warned of at start and by
 # 'clusterctl doctor'. A node that joins later omits them.
 #
-# The profile is lan (default), fast or wan. Individual keys override it.
+# The profile is lan (default), fast, wan or vm. Individual keys override it.
 timing:
   profile: lan
   heartbeatInterval: 50ms
@@ -66,6 +66,7 @@ timing:
   clockRateBound: 1.11
   stallThreshold: 150ms
   startupGrace: 10s
+  tolerance: 6s               # a running node may be silent for this long; 0: only for its lease
 
 quorum:
   votersWanted: 7             # maximum number of automatic voters; further nodes are learners, which replace a lost voter

@@ -38,7 +38,7 @@ consensus:
   engine: built-in            # or dotnext: every node votes; no quorum.twoNode, no quorum.lastManStanding
 
 # Settings at bootstrap; change them later with 'clusterctl settings'.
-# timing: lan                 # or fast, or wan; or keys of the daemon's `timing`, e.g. { profile: wan, lease: 5s }
+# timing: lan                 # or fast, wan or vm; or keys of the daemon's `timing`, e.g. { profile: vm, tolerance: 20s }
 quorum: {}                    # keys of the daemon's `quorum`, e.g. { lastManStanding: true }
 groups: {}                    # likewise; `fencing` below takes its settings too
 limits: {}

@@ -31,6 +31,9 @@ public sealed record MembershipTiming
         StartupGrace = TimeSpan.FromSeconds(30),
     };
 
+    /// <summary>For virtual machines. What sets it apart is its tolerance (<see cref="ClusterSettings.ToleranceOf"/>).</summary>
+    public static readonly MembershipTiming Vm = new() { StartupGrace = TimeSpan.FromSeconds(30) };
+
     /// <summary>Between heartbeats, lease requests and probes.</summary>
     public TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromMilliseconds(50);
 

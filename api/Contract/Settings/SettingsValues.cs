@@ -29,7 +29,7 @@ public sealed record SettingsValues
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 public sealed record TimingValues
 {
-    /// <summary><c>lan</c>, <c>fast</c> or <c>wan</c>: supplies the values that are not set here.</summary>
+    /// <summary><c>lan</c>, <c>fast</c>, <c>wan</c> or <c>vm</c>: supplies the values that are not set here.</summary>
     public string? Profile { get; init; }
 
     /// <summary>The interval between heartbeats, lease requests and probes.</summary>
@@ -53,7 +53,10 @@ public sealed record TimingValues
     /// <summary>After a start: how long nodes that have not been seen yet are not presumed dead.</summary>
     public uint? StartupGraceMs { get; init; }
 
-    /// <summary>How long a running node may be silent without being declared down. With 0, only its lease is waited for.</summary>
+    /// <summary>
+    /// How long a running node may be silent without being declared down. With 0, only its lease is waited for;
+    /// a cluster that was created before 0.8.0 has 0 until it is set.
+    /// </summary>
     public uint? ToleranceMs { get; init; }
 }
 

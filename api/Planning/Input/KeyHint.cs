@@ -6,7 +6,7 @@ public static class KeyHint
     private static readonly (string Theirs, string Ours)[] s_foreign =
     [
         ("cluster_name", "cluster"), ("nodelist", "nodes"), ("nodeid", "id"), ("ring0_addr", "address"),
-        ("ring1_addr", "addresses"), ("token", "timing.lease"), ("auto_tie_breaker_node", "quorum.twoNodeFavoured"),
+        ("ring1_addr", "addresses"), ("token", "timing.tolerance"), ("auto_tie_breaker_node", "quorum.twoNodeFavoured"),
         ("no-quorum-policy", "quorum.noQuorum"), ("priority-fencing-delay", "quorum.twoNodeDelay"),
         ("stonith-action", "fencing.onDown"), ("stonith-timeout", "fencing.attemptDeadline"),
         ("stonith-max-attempts", "fencing.attemptsMax"), ("stonith-watchdog-timeout", "watchdog.timeout"),

@@ -44,7 +44,8 @@ public static partial class ScalarText
 
     /// <summary>A duration with units, of at most 30 days; null for other text.</summary>
     public static TimeSpan? Duration(string text) =>
-        DurationText.Parse(text) is { TotalMilliseconds: <= MaxMilliseconds } duration ? duration : null;
+        text == "0" ? TimeSpan.Zero
+        : DurationText.Parse(text) is { TotalMilliseconds: <= MaxMilliseconds } duration ? duration : null;
 
     /// <summary>The same for a key that ends in <c>Ms</c>, where a <see cref="Number"/> is milliseconds.</summary>
     public static TimeSpan? Milliseconds(string text) =>

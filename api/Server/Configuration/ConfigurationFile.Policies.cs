@@ -18,7 +18,7 @@ internal static partial class ConfigurationFile
         YamlNode? node = root.Node("timing");
         if (node is null)
         {
-            return MembershipTiming.Lan;
+            return Profile("lan")!;
         }
 
         if (node is YamlScalarNode word)
@@ -58,7 +58,7 @@ internal static partial class ConfigurationFile
     }
 
     private static MembershipTiming? Profile(string? word) =>
-        string.IsNullOrEmpty(word) ? null : ClusterSettings.TimingOf(word.ToLowerInvariant());
+        string.IsNullOrEmpty(word) ? null : ClusterSettings.InitialTimingOf(word.ToLowerInvariant());
 
     /// <summary>Reads a section that has settings only.</summary>
     private static ClusterSettings ReadSection(YamlMap map, SettingSection section, List<NodeEntry> nodes)

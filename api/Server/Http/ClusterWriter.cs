@@ -32,7 +32,7 @@ internal sealed class ClusterWriter(ICluster cluster, ApiLimits limits)
     public async Task<CommandOutcome> SubmitAsync(string what, Command command, CancellationToken cancellation, bool needsQuorum = true)
     {
         Deed ??= what;
-        command.RequiredLevel = FeatureLevels.NeededBy(command);
+        command.RequiredLevel = Math.Max(command.RequiredLevel, FeatureLevels.NeededBy(command));
         ClusterDocument seen = await WaitForLeaderAsync(what, needsQuorum, cancellation).ConfigureAwait(false);
         await WaitForLevelAsync(what, command.RequiredLevel, seen, cancellation).ConfigureAwait(false);
         if (EngineGuard.MayRefuse(seen.Engine.Traits(), command))

@@ -73,7 +73,7 @@ internal static class Problems
 
     public static ProblemException InvalidSettings(string problems) => new(
         ProblemKinds.InvalidSettings,
-        $"The settings were not changed: {problems}. Correct that, or choose a profile (timing.profile: lan, fast, wan).");
+        $"The settings were not changed: {problems}. Correct that, or choose a profile (timing.profile: lan, fast, wan, vm).");
 
     public static ProblemException ChangedMeanwhile(string what, ulong basedOn, ulong present, string who) => new(
         ProblemKinds.ChangedMeanwhile,

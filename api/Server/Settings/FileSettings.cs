@@ -32,7 +32,8 @@ internal sealed record FileSettings(string File, ClusterSettings Values, IReadOn
                 ? Values.Timing with { ClockRateBound = bound }
                 : Values.Timing,
         };
-        string ownProfile = own.Timing == view.Values.Timing ? profile : own.ToSettings().Timing.Profile;
+        bool isSameTiming = own.Timing with { Tolerance = view.Values.Timing.Tolerance } == view.Values.Timing;
+        string ownProfile = isSameTiming ? profile : own.ToSettings().Timing.Profile;
         return
         [
             .. from change in SettingsKeys.Differences(

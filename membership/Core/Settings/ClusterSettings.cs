@@ -15,7 +15,7 @@ public sealed record ClusterSettings
     public static readonly ClusterSettings Default = new();
 
     /// <summary>The profiles' names.</summary>
-    public static IReadOnlyList<string> Profiles { get; } = ["lan", "fast", "wan"];
+    public static IReadOnlyList<string> Profiles { get; } = ["lan", "fast", "wan", "vm"];
 
     /// <summary>Lease, detector and elections.</summary>
     public MembershipTiming Timing { get; init; } = MembershipTiming.Lan;
@@ -38,8 +38,28 @@ public sealed record ClusterSettings
         "" or "lan" => MembershipTiming.Lan,
         "fast" => MembershipTiming.Fast,
         "wan" => MembershipTiming.Wan,
+        "vm" => MembershipTiming.Vm,
         _ => null,
     };
+
+    /// <summary>
+    /// The tolerance that a new cluster with this profile stores. <see cref="TimingOf"/> has none, so that a cluster that never
+    /// stored one behaves as before.
+    /// </summary>
+    public static TimeSpan ToleranceOf(string profile) => TimeSpan.FromSeconds(profile switch
+    {
+        "" or "lan" => 6,
+        "wan" => 10,
+        "vm" => 30,
+        _ => 0,
+    });
+
+    /// <summary>A profile's timing with its tolerance; null when there is no profile of that name.</summary>
+    public static MembershipTiming? InitialTimingOf(string profile) =>
+        TimingOf(profile) is { } timing ? timing with { Tolerance = ToleranceOf(profile) } : null;
+
+    /// <summary>The feature level that storing a profile's name needs.</summary>
+    internal static uint LevelOf(string? profile) => profile == "vm" ? FeatureLevels.Tolerance : FeatureLevels.Membership;
 
     /// <summary>Fills in the defaults.</summary>
     /// <exception cref="ArgumentException">The settings do not fit together; the message says all that is wrong, with the arithmetic.</exception>

@@ -12,8 +12,11 @@ internal static class SettingsForms
 
     public static MembershipTiming Read(TimingSettings form) => Read(new Settings { Timing = form }).Timing;
 
-    public static Settings Of(ClusterSettings settings) =>
-        ClusterSettings.Profiles.Select(profile => Of(WithImplied(settings), profile)).MinBy(form => form.CalculateSize())!;
+    /// <summary>Older releases refuse the name <c>vm</c>, so it is not chosen for settings that one of their files can give.</summary>
+    public static Settings Of(ClusterSettings settings) => ClusterSettings.Profiles
+        .Where(profile => profile != "vm" || settings.Timing.Tolerance > ClusterSettings.ToleranceOf("wan"))
+        .Select(profile => Of(WithImplied(settings), profile))
+        .MinBy(form => form.CalculateSize())!;
 
     public static TimingSettings Of(MembershipTiming timing) => Of(ClusterSettings.Default with { Timing = timing }).Timing;
 

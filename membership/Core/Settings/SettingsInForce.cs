@@ -7,6 +7,7 @@ internal sealed class SettingsInForce
     private readonly FencePolicy _configuredFencing;
     private SettingsRecord? _record;
     private FencePolicy _fencing;
+    private (ClusterSettings? Stored, ClusterSettings Values) _withoutTolerance;
 
     public SettingsInForce(MembershipOptions options, ClusterState state)
     {
@@ -26,7 +27,27 @@ internal sealed class SettingsInForce
     /// <summary>What this daemon was configured with.</summary>
     public ClusterSettings Configured { get; }
 
-    public ClusterSettings Values => _state.Settings.Version == 0 ? Configured : _state.Settings.Values;
+    /// <summary>
+    /// Without the tolerance while a member does not know it: two nodes that wait for different times could fence each other.
+    /// </summary>
+    public ClusterSettings Values
+    {
+        get
+        {
+            ClusterSettings stored = _state.Settings.Version == 0 ? Configured : _state.Settings.Values;
+            if (stored.Timing.Tolerance == TimeSpan.Zero || _state.CanReach(FeatureLevels.Tolerance))
+            {
+                return stored;
+            }
+
+            if (!ReferenceEquals(_withoutTolerance.Stored, stored))
+            {
+                _withoutTolerance = (stored, stored with { Timing = stored.Timing with { Tolerance = TimeSpan.Zero } });
+            }
+
+            return _withoutTolerance.Values;
+        }
+    }
 
     public MembershipTiming Timing => Values.Timing;
 

@@ -22,8 +22,7 @@ internal sealed class FeatureGate(StateContext context, RequestHistory requests,
 
     /// <summary>Whether the cluster is at a level, or gets there without an upgrade of this build or of a member.</summary>
     public bool CanReach(uint level) =>
-        level <= context.FeatureLevel
-        || (level <= context.UnderstoodLevel && !nodes.All.Any(node => HoldsBack(node) && node.FeatureLevel < level));
+        level <= context.FeatureLevel || (level <= context.UnderstoodLevel && !IsHeldBelow(level));
 
     public CommandOutcome Raise(FeatureRaise raise)
     {
@@ -95,6 +94,9 @@ internal sealed class FeatureGate(StateContext context, RequestHistory requests,
             OutcomeCode.Unsupported,
             $"the command needs feature level {command.RequiredLevel}, the cluster runs at {context.FeatureLevel}; "
             + "upgrade clusterd on all nodes before using it");
+
+    // Apart, because its closure is allocated on entry, and each reading of the settings asks CanReach.
+    private bool IsHeldBelow(uint level) => nodes.All.Any(node => HoldsBack(node) && node.FeatureLevel < level);
 
     private static bool HoldsBack(NodeRecord node) =>
         node.State is NodeLifeState.Up or NodeLifeState.Down or NodeLifeState.Fenced;

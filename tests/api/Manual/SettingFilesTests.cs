@@ -70,6 +70,8 @@ public sealed class SettingFilesTests
 
     private static string Schema(SettingRow row) => row.Kind switch
     {
+        SettingKind.Duration when row.IsZeroUnlessStored =>
+            """{ "anyOf": [{ "enum": [0, "0"] }, { "type": "string", "allOf": [{ "$ref": "#/definitions/duration" }] }] }""",
         SettingKind.Duration => """{ "type": "string", "allOf": [{ "$ref": "#/definitions/duration" }] }""",
         SettingKind.Count => string.Create(
             CultureInfo.InvariantCulture,

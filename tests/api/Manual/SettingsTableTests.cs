@@ -44,7 +44,7 @@ public sealed class SettingsTableTests
 
     private static string Default(string profile, string section, string setting)
     {
-        ClusterSettings settings = ClusterSettings.Default with { Timing = ClusterSettings.TimingOf(profile)! };
+        ClusterSettings settings = ClusterSettings.Default with { Timing = ClusterSettings.InitialTimingOf(profile)! };
         JsonNode? value = JsonSerializer.SerializeToNode(
             SettingsMap.Values(settings, profile, new NodeNumbers([])), ApiJson.Default.SettingsValues)![section]![setting];
         return value?.ToString() switch

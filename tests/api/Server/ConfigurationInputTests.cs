@@ -127,7 +127,7 @@ public sealed class ConfigurationInputTests
     [InlineData("name: n2", "name: n2.example.", 7, "is not a name")]
     [InlineData("information", "info\nfencing: { devices: [{ name: a, agent: manual, targets: [N2] }] }", 21, "'n2' by case")]
     [InlineData("waitForAll", "wait_for_all", 14, "did you mean 'waitForAll'?")]
-    [InlineData("lease:", "token:", 17, "did you mean 'timing.lease'?")]
+    [InlineData("lease:", "token:", 17, "did you mean 'timing.tolerance'?")]
     [InlineData("timing:", "timming:", 16, "did you mean 'timing'?")]
     [InlineData("900ms", "900ms\n  leaseMs: 800", 18, "same setting as 'lease' on line 17")]
     [InlineData("true", "1", 14, "true or false")]

@@ -28,6 +28,20 @@ public sealed class BootstrapTests
         Assert.NotEmpty(driver.Sent.OfType<LeaseGrant>());
     }
 
+    [Theory]
+    [InlineData(FeatureLevels.Tolerance, 6)]
+    [InlineData(FeatureLevels.EarnedEvidence, 0)]
+    public void The_tolerance_holds_from_the_first_lease_unless_a_member_does_not_know_it(uint level, int seconds)
+    {
+        var driver = new NodeDriver(s_timing with { Tolerance = TimeSpan.FromSeconds(6) });
+        driver.Commit(new Command { NodeJoin = new NodeJoin { Node = 2, Name = "n2", Nonce = 2, FeatureLevel = level } });
+        driver.Run(TimeSpan.FromSeconds(1.5), () => driver.Hear(2));
+
+        Assert.NotEmpty(driver.Sent.OfType<LeaseGrant>());
+        Assert.Equal((FeatureLevels.Baseline, 1UL), (driver.Node.State.FeatureLevel, driver.Node.State.Settings.Version));
+        Assert.Equal(TimeSpan.FromSeconds(seconds), driver.Node.Settings.Timing.Tolerance);
+    }
+
     [Fact]
     public void Wait_for_all_waits_for_an_absent_member_until_an_operator_ends_it()
     {

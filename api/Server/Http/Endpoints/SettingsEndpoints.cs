@@ -61,7 +61,8 @@ internal static class SettingsEndpoints
         if (!wanted.Equals(view.Given))
         {
             var change = new SettingsChange { BasedOn = basedOn, Settings = wanted, Who = who };
-            await SubmitAsync(change, cluster, writer, cancellation).ConfigureAwait(false);
+            var command = new Command { SettingsChange = change, RequiredLevel = ToleranceChange.LevelOf(view.Given, wanted) };
+            await SubmitAsync(command, cluster, writer, cancellation).ConfigureAwait(false);
             (after, nodes) = await writer.After.ReadSettingsAsync(cancellation).ConfigureAwait(false);
         }
 
@@ -71,16 +72,16 @@ internal static class SettingsEndpoints
             writer.IsDry, SettingsKeys.Differences(SettingsMap.Document(view, nodes).Values, document.Values), document));
     }
 
-    private static async Task SubmitAsync(SettingsChange change, ICluster cluster, ClusterWriter writer, CancellationToken cancellation)
+    private static async Task SubmitAsync(Command command, ICluster cluster, ClusterWriter writer, CancellationToken cancellation)
     {
         try
         {
-            await writer.SubmitAsync("Changing the settings", new Command { SettingsChange = change }, cancellation).ConfigureAwait(false);
+            await writer.SubmitAsync("Changing the settings", command, cancellation).ConfigureAwait(false);
         }
         catch (ProblemException problem) when (problem.Type == ProblemTypes.Conflict)
         {
             (SettingsView now, _) = await cluster.ReadSettingsAsync(cancellation).ConfigureAwait(false);
-            throw Problems.ChangedMeanwhile(change.BasedOn, now.Version, now.Who);
+            throw Problems.ChangedMeanwhile(command.SettingsChange.BasedOn, now.Version, now.Who);
         }
     }
 
@@ -98,6 +99,7 @@ internal static class SettingsEndpoints
         }
 
         Form wanted = SettingsMap.Form(SettingsKeys.With(given, body.Set ?? new SettingsValues()), nodes);
+        ToleranceChange.FollowProfile(body, view.Given, wanted);
         IReadOnlyList<string> problems = SettingsRules.Validate(wanted);
         return problems.Count == 0 ? wanted : throw Problems.InvalidSettings(string.Join("; ", problems));
     }

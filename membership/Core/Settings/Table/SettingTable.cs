@@ -66,9 +66,12 @@ public static class SettingTable
         s_timing.Row("startupGrace", "startup grace",
             v => v.StartupGrace, (v, x) => v with { StartupGrace = x }, f => f.StartupGraceMs, (f, x) => f.StartupGraceMs = x)
             with { Max = MaxTimingMs },
+
+        // No level: a new cluster stores it before it knows its members' levels. Older builds keep the field unread, and
+        // SettingsInForce leaves it without effect beside them.
         s_timing.Row("tolerance", "tolerance",
             v => v.Tolerance, (v, x) => v with { Tolerance = x }, f => f.ToleranceMs, (f, x) => f.ToleranceMs = x)
-            with { Max = MaxTimingMs, Level = FeatureLevels.Tolerance, IsZeroUnlessStored = true },
+            with { Max = MaxTimingMs, IsZeroUnlessStored = true },
 
         s_quorum.Row("votersWanted", "voters wanted",
             v => v.VotersWanted, (v, x) => v with { VotersWanted = x }, f => f.VotersWanted, (f, x) => f.VotersWanted = x)
@@ -159,8 +162,9 @@ public static class SettingTable
     ];
 
     /// <summary>The feature level that a change to these settings needs.</summary>
-    internal static uint LevelOf(Settings form) =>
-        Rows.Max(row => row.GetStored(form) is null ? FeatureLevels.Membership : row.Level);
+    internal static uint LevelOf(Settings form) => Math.Max(
+        ClusterSettings.LevelOf(form.Timing?.Profile),
+        Rows.Max(row => row.GetStored(form) is null ? FeatureLevels.Membership : row.Level));
 
     private static (string, object)[] Words(params Enum[] values) =>
         [.. values.Select(value => (JsonNamingPolicy.KebabCaseLower.ConvertName(value.ToString()), (object)value))];
