@@ -46,15 +46,7 @@ internal static class QuorumTranslation
             keys.Take("quorum.provider");
         }
 
-        if (keys.Peek("totem.token") is null)
-        {
-            notes.Changed(
-                keys.Place,
-                "totem.token (default)",
-                "Failures are detected by leases: by default a node that is silent for about a second is fenced.",
-                "If machines or networks can pause for longer, set timing.profile to wan, or raise timing.lease.");
-        }
-
+        TokenTranslation.Translate(keys, cluster);
         foreach (Setting other in keys.Rest)
         {
             List(other, notes);
@@ -149,13 +141,6 @@ internal static class QuorumTranslation
                 break;
             case ["quorum", "allow_downscale" or "expected_votes_tracking" or "votes"]:
                 notes.Dropped(key, "Voters are kept in the replicated log.", "Change them with 'clusterctl nodes'.");
-                break;
-            case ["totem", "token" or "token_coefficient" or "consensus"]:
-                notes.ActionNeeded(
-                    key.Place,
-                    key.Name,
-                    "Failures are detected by leases: by default a node that is silent for about a second is fenced.",
-                    "If machines or networks can pause for longer, set timing.profile to wan, or raise timing.lease.");
                 break;
             case ["totem", ..]:
                 Transport(key.Place, key.Name, notes);

@@ -27,6 +27,16 @@ public sealed class ImportSettingsTests
     }
 
     [Theory]
+    [InlineData(3, "", "")]
+    [InlineData(2, "token: 30000\nconsensus: 36000", "tolerance=66s")]
+    [InlineData(4, "token: 8700", "tolerance=22s")]
+    [InlineData(5, "token: 5000\ntoken_coefficient: 0\nconsensus: 0", "tolerance=11s")]
+    [InlineData(2, "token: 4000000000", "tolerance=600s")]
+    public void The_time_that_corosync_waited_becomes_the_tolerance(int nodes, string totem, string expected) => Assert.Equal(
+        expected,
+        new Imported(Corosync(nodes).Replace("totem {", $"totem {{\n{totem}", StringComparison.Ordinal)).Settings("timing"));
+
+    [Theory]
     [InlineData("stonith-action=off", "fencing", "onDown=off")]
     [InlineData("fencing-action=off fencing-timeout=PT3M", "fencing", "attemptDeadline=180s onDown=off")]
     [InlineData("no-quorum-policy=stop startup-fencing=no", "quorum", "noQuorum=stop startupFencing=ask-operator")]
