@@ -75,6 +75,7 @@ find "$tree/usr/lib/clusterd/cmap" -type f -exec chmod a-x {} +
 cp packaging/systemd/*.service "$tree/usr/lib/systemd/system/"
 install -D -m 644 packaging/systemd/clusterd.preset "$tree/usr/lib/systemd/system-preset/80-clusterd.preset"
 install -D -m 644 packaging/systemd/clusterd.system.conf "$tree/usr/lib/systemd/system.conf.d/clusterd.conf"
+install -D -m 644 packaging/systemd/clusterd.slice.conf "$tree/usr/lib/systemd/system/system.slice.d/10-clusterd.conf"
 cp packaging/systemd/clusterd.sysusers.conf "$tree/usr/lib/sysusers.d/clusterd.conf"
 cp packaging/systemd/clusterd.tmpfiles.conf "$tree/usr/lib/tmpfiles.d/clusterd.conf"
 cp packaging/lockd.env "$tree/etc/cluster/"

@@ -3,6 +3,7 @@ using System.CommandLine.Invocation;
 using System.Net;
 using System.Runtime.InteropServices;
 using Cluster.Client;
+using Cluster.Linux;
 using Cluster.Membership.Protocol;
 using Microsoft.Extensions.Logging;
 
@@ -111,6 +112,7 @@ internal static class Program
 
         using PosixSignalRegistration term = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
         using PosixSignalRegistration interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
+        MemoryLock.Engage();
         try
         {
             return await new Daemon(settings, loggers).RunAsync(signal.Token).ConfigureAwait(false);

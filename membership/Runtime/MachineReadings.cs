@@ -23,6 +23,9 @@ public sealed record MachineReadings
     /// <summary>Whether the heartbeat thread has real-time priority.</summary>
     public bool IsRealtime { get; init; } = true;
 
+    /// <summary>The daemons of this node whose memory is not locked.</summary>
+    public IReadOnlyList<string> UnlockedDaemons { get; init; } = [];
+
     /// <summary>Whether a link to a peer is neither encrypted nor authenticated.</summary>
     public bool HasPlainLinks { get; init; }
 

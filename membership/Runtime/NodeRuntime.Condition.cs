@@ -20,5 +20,9 @@ public sealed partial class NodeRuntime
     };
 
     /// <summary>What shows trouble early. It asks the file system of the data folder, which may block.</summary>
-    public MachineReadings ReadMachine() => _metrics.ReadMachine(this) with { Names = _links.Names.Status };
+    public MachineReadings ReadMachine() => _metrics.ReadMachine(this) with
+    {
+        Names = _links.Names.Status,
+        UnlockedDaemons = UnlockedDaemons.Among([Environment.ProcessId, .. _members.ProcessIds]),
+    };
 }

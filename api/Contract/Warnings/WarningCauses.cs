@@ -12,6 +12,9 @@ public static class WarningCauses
     /// <summary>The heartbeat thread has no real-time priority.</summary>
     public const string NoRealtime = "no-realtime";
 
+    /// <summary>A daemon was not permitted to lock its memory.</summary>
+    public const string MemoryNotLocked = "memory-not-locked";
+
     /// <summary>Less than 10 % of the data folder's file system is free.</summary>
     public const string DiskSpace = "disk-space";
 

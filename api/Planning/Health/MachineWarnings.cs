@@ -33,6 +33,7 @@ public static class MachineWarnings
             Paused(node, "heartbeat thread", readings.MaxPause.Heartbeat, timing.Lease, timing.Tolerance),
             Paused(node, "garbage collection", readings.MaxPause.Collector, timing.Lease, timing.Tolerance),
             readings.IsRealtime ? null : NoRealtime(node),
+            MemoryNotLocked(node, readings.UnlockedDaemons),
             DiskSpace(node, readings.DiskBytes.Free, readings.DiskBytes.Total),
             SlowWrites(node, readings.Syncs.Slow, readings.Syncs.Total),
 
@@ -72,6 +73,12 @@ public static class MachineWarnings
         WarningSeverity.Notice,
         $"heartbeats of {nodes} have no real-time priority: a busy machine can delay them",
         "give the daemon CAP_SYS_NICE, in systemd LimitRTPRIO=1");
+
+    private static WarningDocument? MemoryNotLocked(string node, IReadOnlyList<string> names) => names.Count == 0 ? null : new(
+        WarningCauses.MemoryNotLocked,
+        WarningSeverity.Notice,
+        $"the memory of {string.Join(" and ", names)} on {node} is not locked: a shortage of memory can stall it for seconds",
+        "grant CAP_IPC_LOCK, in systemd LimitMEMLOCK=infinity, and restart the service");
 
     private static WarningDocument? DiskSpace(string node, double free, double total) =>
         total == 0 || free / total >= MinFreeShare ? null : new(

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Cluster.Api.Server.Configuration;
 using Cluster.Api.Server.Fencing;
 using Cluster.Fencing.Watchdog;
+using Cluster.Linux;
 using Cluster.Membership;
 using Cluster.Storage;
 using Cluster.Transport.Security;
@@ -133,6 +134,7 @@ internal static class DaemonCommand
             WatchdogFile.KeepFromChildren(watchdog.Device);
         }
 
+        MemoryLock.Engage();
         Daemon daemon = Daemon.Create(configuration);
         signals.RestartAsked = daemon.AskForRestart;
         Task<bool> running = RunToEndAsync(daemon, signals);

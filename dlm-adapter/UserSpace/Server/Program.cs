@@ -141,6 +141,7 @@ internal static class Program
         CancellationTokenSource left = new(); // Not disposed: a signal may come at any time.
         using PosixSignalRegistration term = OnSignal(PosixSignal.SIGTERM, signal, left);
         using PosixSignalRegistration interrupt = OnSignal(PosixSignal.SIGINT, signal, left);
+        MemoryLock.Engage();
         try
         {
             using CancellationTokenSource start = CancellationTokenSource.CreateLinkedTokenSource(cancellation, left.Token);

@@ -5,6 +5,9 @@ namespace Cluster.Linux;
 // The calling process and its machine.
 internal static unsafe partial class Libc
 {
+    public const int MCL_CURRENT = 1;
+    public const int MCL_FUTURE = 2;
+    public const int MCL_ONFAULT = 4;
     public const int SCHED_RR = 2;
     public const int SCHED_RESET_ON_FORK = 0x40000000;
 
@@ -22,6 +25,12 @@ internal static unsafe partial class Libc
 
     [LibraryImport(Library)]
     public static partial int madvise(nuint from, nuint bytes, int advice);
+
+    [LibraryImport(Library)]
+    public static partial int mlock(nuint from, nuint bytes);
+
+    [LibraryImport(Library)]
+    public static partial int mlockall(int flags);
 
     [LibraryImport(Library)]
     public static partial void _exit(int code);

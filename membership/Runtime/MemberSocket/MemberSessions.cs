@@ -20,6 +20,18 @@ internal sealed class MemberSessions(IMemberHost host, ILogger logger) : IAsyncD
     private readonly OwnedTasks _departures = new(logger);
     private readonly Dictionary<ulong, (MemberSession Session, Task Watch, ChangeNotifier Detached)> _sessions = [];
 
+    /// <summary>The clients' processes.</summary>
+    public int[] ProcessIds
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return [.. _sessions.Values.Select(each => each.Session.Process.Id)];
+            }
+        }
+    }
+
     /// <summary>Finds or makes the session of a client, and attaches a connection to it.</summary>
     /// <returns>The session, and the connection that it had; or a refusal.</returns>
     public (MemberSession? Session, MemberConnection? Before, string Refusal) Attach(

@@ -59,6 +59,9 @@ internal sealed class MemberSocketServer : IAsyncDisposable
     /// <summary>Local stays, in words.</summary>
     public IReadOnlyList<string> Members => _sessions.Describe();
 
+    /// <inheritdoc cref="MemberSessions.ProcessIds"/>
+    public int[] ProcessIds => _sessions.ProcessIds;
+
     /// <inheritdoc cref="MemberInspections.AskAsync"/>
     public Task<string> InspectAsync(MemberId member, string question, CancellationToken cancellation) =>
         _inspections.AskAsync(member, question, cancellation);

@@ -35,6 +35,8 @@ internal sealed class Service : IAsyncDisposable
     /// <summary>The program and the end of its output, for the message of a failure.</summary>
     public string Tail => $"\n--- {_process.StartInfo.FileName}\n{string.Join('\n', _lines.TakeLast(20))}";
 
+    public int ProcessId => _process.Id;
+
     /// <summary>How often it has printed <c>ready</c>.</summary>
     public int Starts => _lines.Count(line => line == "ready");
 
