@@ -61,7 +61,7 @@ internal static class ToleranceCheck
     {
         bool isVirtual = examination.Reports.Any(report => report.IsVirtual);
         string profile = isVirtual ? "vm" : examination.Reports[0].Settings?.Values.Timing?.Profile ?? "lan";
-        long usual = profile switch { "lan" => 6000, "wan" => 10_000, "vm" => 30_000, _ => 0 };
+        long usual = (long)ClusterSettings.ToleranceOf(profile).TotalMilliseconds;
         long lease = (long)examination.Lease.TotalMilliseconds;
         string first = examination.Cluster.FeatureLevel < FeatureLevels.Tolerance ? "upgrade all nodes, and then " : "";
         return usual == 0 ? null : new Finding(
