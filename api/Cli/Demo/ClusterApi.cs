@@ -9,7 +9,7 @@ namespace Cluster.Api.Cli.Demo;
 internal sealed class ClusterApi(LocalCluster cluster, IReadOnlyList<NodeDefinition> nodes) : IDisposable
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(5);
-    private readonly HttpClient _http = cluster.NewSocketClient(s_limit);
+    private readonly HttpClient _http = Http.ApiClient.Named(cluster.NewSocketClient(s_limit));
 
     public async Task<ClusterDocument?> TryGetClusterAsync(CancellationToken cancellation)
     {

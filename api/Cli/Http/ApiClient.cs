@@ -23,10 +23,18 @@ internal sealed class ApiClient : IDisposable
 
         _endpoint = endpoint;
         _http = new HttpClient(endpoint.Handler(access)) { BaseAddress = endpoint.BaseAddress, Timeout = Timeout.InfiniteTimeSpan };
+        Named(_http);
         if (access.Token is { } token && !_http.DefaultRequestHeaders.TryAddWithoutValidation("Authorization", $"Bearer {token}"))
         {
             throw new CliException(ExitCode.Usage, "The access token contains invalid characters. Use it exactly as 'clusterctl token issue --role' printed it.");
         }
+    }
+
+    /// <summary>A daemon takes a caller without a name for an older clusterctl, and leaves out the newer settings.</summary>
+    public static HttpClient Named(HttpClient http)
+    {
+        http.DefaultRequestHeaders.UserAgent.ParseAdd($"clusterctl/{typeof(ApiClient).Assembly.GetName().Version?.ToString(3)}");
+        return http;
     }
 
     /// <summary>How long one call may take.</summary>

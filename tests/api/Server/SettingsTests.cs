@@ -47,6 +47,20 @@ public sealed class SettingsTests
     }
 
     [Fact]
+    public async Task The_released_clusterctl_gets_only_the_settings_that_it_knows_and_changes_no_other()
+    {
+        await using ApiFixture api = await ApiFixture.StartAsync();
+        await ChangeAsync(api, """{"who":"Ada","set":{"timing":{"toleranceMs":8000}}}""");
+        api.Client.DefaultRequestHeaders.UserAgent.Clear();
+
+        SettingsChangeDocument changed = await ChangeAsync(api, """{"who":"Ben","set":{"timing":{"leaseMs":900}}}""");
+
+        Assert.Equal(30, SettingsKeys.Flatten(changed.Settings.Values).Count);
+        Assert.DoesNotContain("tolerance", await api.Client.GetStringAsync(Path), StringComparison.Ordinal);
+        Assert.Equal(8000u, api.Cluster.Commands[^1].SettingsChange.Settings.Timing.ToleranceMs);
+    }
+
+    [Fact]
     public async Task A_dry_run_changes_nothing_and_says_what_it_would()
     {
         await using ApiFixture api = await ApiFixture.StartAsync();

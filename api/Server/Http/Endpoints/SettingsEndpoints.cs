@@ -37,7 +37,8 @@ internal static class SettingsEndpoints
     {
         (SettingsView view, NodeNumbers nodes) = await cluster.ReadSettingsAsync(cancellation).ConfigureAwait(false);
         response.Headers.ETag = Tag(view.Version);
-        return TypedResults.Ok(SettingsMap.Document(view, nodes) with { FileDifferences = file.Differences(view, nodes) is [_, ..] found ? found : null });
+        SettingsDocument document = OlderCallers.Fit(SettingsMap.Document(view, nodes), response.HttpContext.Request.Headers);
+        return TypedResults.Ok(document with { FileDifferences = file.Differences(view, nodes) is [_, ..] found ? found : null });
     }
 
     private static async Task<Ok<SettingsChangeDocument>> ChangeAsync(
@@ -69,7 +70,9 @@ internal static class SettingsEndpoints
         SettingsDocument document = SettingsMap.Document(after, nodes);
         request.HttpContext.Response.Headers.ETag = Tag(after.Version);
         return TypedResults.Ok(new SettingsChangeDocument(
-            writer.IsDry, SettingsKeys.Differences(SettingsMap.Document(view, nodes).Values, document.Values), document));
+            writer.IsDry,
+            SettingsKeys.Differences(SettingsMap.Document(view, nodes).Values, document.Values),
+            OlderCallers.Fit(document, request.Headers)));
     }
 
     private static async Task SubmitAsync(Command command, ICluster cluster, ClusterWriter writer, CancellationToken cancellation)

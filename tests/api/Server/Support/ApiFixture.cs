@@ -33,6 +33,7 @@ internal sealed class ApiFixture : IAsyncDisposable
         _cluster = cluster as FakeCluster;
         Address = new Uri(app.Urls.First(url => url.Contains("://127.", StringComparison.Ordinal)));
         Client = new HttpClient { BaseAddress = Address, Timeout = TimeSpan.FromSeconds(30) };
+        Client.DefaultRequestHeaders.UserAgent.ParseAdd("test");
     }
 
     public FakeCluster Cluster => _cluster ?? throw new InvalidOperationException("this API speaks for a real node");
