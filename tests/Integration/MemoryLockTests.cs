@@ -23,7 +23,7 @@ public sealed class MemoryLockTests
 
         string warnings = await cluster.GetTextAsync(cluster.Nodes[0], "v1/warnings");
         Assert.DoesNotContain(WarningCauses.MemoryNotLocked, warnings, StringComparison.Ordinal);
-        ProcessResult doctor = await RunningCluster.TryCtlAsync(cluster.Nodes[1], "doctor");
+        var doctor = await RunningCluster.TryCtlAsync(cluster.Nodes[1], "doctor");
         Assert.Contains("the memory of lockd on n2 is not locked", doctor.Output, StringComparison.Ordinal);
 
         MatchCollection code = Regex.Matches(

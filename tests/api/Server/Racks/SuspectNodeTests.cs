@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Cluster.Fencing;
-using Cluster.Membership;
 using Cluster.Membership.Protocol;
 
 namespace Cluster.Api.Server.Tests.Racks;
