@@ -11,7 +11,7 @@ internal sealed class PlugInFactory(PlugInProcess process, PlugInCard card) : IF
 
     public string AgentType => card.Word;
 
-    public IReadOnlyList<FenceParameter> Parameters => card.Parameters;
+    public IReadOnlyList<FenceParameter> Parameters { get; } = WithRule(card.Parameters);
 
     public bool AcceptsOtherParameters => card.AcceptsOtherParameters;
 
@@ -19,13 +19,15 @@ internal sealed class PlugInFactory(PlugInProcess process, PlugInCard card) : IF
 
     public async Task<FenceAgentDescription> DescribeAsync(FenceDevice? device, CancellationToken cancellation)
     {
-        device = device is null ? null : PlugInDurations.Simplify(device, Parameters);
+        var rule = ListsRule(card.Parameters) ? null : ResumeGuard.Declared(device);
+        device = device is null ? null : ForPlugIn(device);
         try
         {
             var life = await process.LiveAsync(s_descriptionLimit, cancellation).ConfigureAwait(false);
             var reply = await life.AskAsync<DescribedReply>(
                 card.Word, isAction: false, number => new DescribeOrder(number, card.Word, device), s_descriptionLimit, cancellation).ConfigureAwait(false);
-            return reply.Description;
+            var about = reply.Description;
+            return about with { AlreadyOff = rule ?? about.AlreadyOff, Parameters = WithRule(about.Parameters) };
         }
         catch (Exception error) when (device is null && error is PlugInException or FenceConfigurationException)
         {
@@ -48,7 +50,7 @@ internal sealed class PlugInFactory(PlugInProcess process, PlugInCard card) : IF
             throw new FenceConfigurationException($"The plug-in '{card.Word}' is still creating an agent, past its deadline. Report it to its author.");
         }
 
-        var agent = new PlugInAgent(process, card.Word, PlugInDurations.Simplify(device, Parameters), secrets);
+        var agent = new PlugInAgent(process, card.Word, ForPlugIn(device), secrets);
         var made = agent.MakeAsync();
 
         // The contract has whoever wants an agent wait for it. No longer than this, for others may wait behind: the plug-in is dealt with in the background.
@@ -68,5 +70,24 @@ internal sealed class PlugInFactory(PlugInProcess process, PlugInCard card) : IF
         {
             throw new FenceConfigurationException(error.Message);
         }
+    }
+
+    private static bool ListsRule(IReadOnlyList<FenceParameter> parameters) =>
+        parameters.Any(parameter => parameter.Name == ResumeGuard.Parameter.Name);
+
+    private static IReadOnlyList<FenceParameter> WithRule(IReadOnlyList<FenceParameter> parameters) =>
+        ListsRule(parameters) ? parameters : [.. parameters, ResumeGuard.Parameter with { Default = "the plug-in's, else wait" }];
+
+    // The daemon applies 'alreadyOff', and a plug-in may refuse a parameter that it does not know.
+    private FenceDevice ForPlugIn(FenceDevice device)
+    {
+        if (!ListsRule(card.Parameters))
+        {
+            ResumeGuard.Check(new FenceParameterReader(device));
+            var others = device.Parameters.Where(pair => pair.Key != ResumeGuard.Parameter.Name);
+            device = device with { Parameters = others.ToDictionary(StringComparer.Ordinal) };
+        }
+
+        return PlugInDurations.Simplify(device, card.Parameters);
     }
 }

@@ -30,6 +30,7 @@ public sealed class WebhookAgentFactory : IFenceAgentFactory
         {
             UnfencesAtJoin = isFabric,
             OffMustFinish = isFabric,
+            AlreadyOff = ResumeGuard.Declared(device) ?? AlreadyOff.Trust,
         });
     }
 

@@ -27,6 +27,7 @@ internal sealed record WebhookOptions(
         new("requestTimeoutMs", Required: false, Secret: false, "a third of the deadline, from 1000 to 5000",
             "Milliseconds after which an unanswered request is sent again with the same id. An 'on' is not.")
         { Type = FenceParameterType.Integer, TakesUnits = true },
+        ResumeGuard.Parameter,
     ];
 
     /// <summary>When an unanswered request is sent again; null if that follows from the deadline.</summary>
@@ -35,6 +36,7 @@ internal sealed record WebhookOptions(
     public static WebhookOptions From(FenceDevice device)
     {
         var read = new FenceParameterReader(device);
+        ResumeGuard.Check(read);
         var url = Address(read, "url", read.Required("url"));
         return new WebhookOptions(
             device.Name,

@@ -29,8 +29,8 @@ public sealed record FenceAgentDescription(
     public bool OffMustFinish { get; init; }
 
     /// <summary>
-    /// What follows when the described device reads off before an order. An agent that reports a paused or suspended machine as
-    /// off must not leave this at <see cref="AlreadyOff.Trust"/>.
+    /// What follows when the described device reads off before an order; <see cref="AlreadyOff.Wait"/> by default. An agent
+    /// that reports a paused or suspended machine as off must set <see cref="AlreadyOff.Confirm"/>.
     /// </summary>
     public AlreadyOff AlreadyOff { get; init; }
 

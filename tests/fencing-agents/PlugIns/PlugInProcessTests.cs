@@ -7,6 +7,34 @@ namespace Cluster.Fencing.PlugIns.Tests;
 /// <summary>Plug-ins in their own process, as the daemon uses them.</summary>
 public sealed class PlugInProcessTests
 {
+    [Theory]
+    [InlineData("acme-socket", "address=127.0.0.1 token=file:token", AlreadyOff.Wait)]
+    [InlineData("webhook", "url=http://127.0.0.1/ secret=file:token", AlreadyOff.Trust)]
+    public async Task Off_is_trusted_only_where_declared_and_a_device_overrides_that(string word, string text, AlreadyOff usual)
+    {
+        await using PlugInBench bench = await PlugInBench.StartAsync();
+        bench.Folder.Secret("token", "sixteen-bytes-or-more");
+        var secrets = new SecretSource(bench.Folder.Path);
+        IFenceAgentFactory[] factories = [.. bench.Process.PlugIns, new Webhook.WebhookAgentFactory()];
+        (string, AlreadyOff?)[] cases =
+        [
+            ("", usual), (" alreadyOff=trust", AlreadyOff.Trust), (" alreadyOff=confirm", AlreadyOff.Confirm),
+            (" alreadyOff=perhaps", null),
+        ];
+        foreach (var (more, expected) in cases)
+        {
+            var parameters = (text + more).Split(' ').Select(one => one.Split('=')).ToDictionary(one => one[0], one => one[1]);
+            var device = new FenceDevice("vm", word, ["n1"], parameters);
+            var findings = await new FenceAgentRegistry(factories).CheckAsync(device, secrets, CancellationToken.None);
+            Assert.Equal(expected is null, findings.Errors.Count > 0);
+            if (expected is not null)
+            {
+                await using var set = FenceDeviceSet.Create([device], factories, secrets);
+                Assert.Equal(expected, (await set.DescribeAsync("vm", CancellationToken.None)).AlreadyOff);
+            }
+        }
+    }
+
     [Fact]
     public async Task The_sample_of_the_documentation_switches_a_socket_off_with_the_secret_that_the_daemon_reads()
     {

@@ -65,6 +65,7 @@ internal static class AgentCatalog
             .OfType<AgentTraits>()
             .OrderBy(
                 traits => traits.Refusal is not null ? 0 : traits.Kind != FenceAgentKind.Power ? 1 : traits.ReadsPower ? 3 : 2)
+            .ThenBy(traits => traits.AlreadyOff == AlreadyOff.Trust)
             .ThenByDescending(traits => traits.AlreadyOff)
             .FirstOrDefault();
     }
