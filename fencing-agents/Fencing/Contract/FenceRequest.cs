@@ -20,4 +20,7 @@ public sealed record FenceRequest(string Target, FenceAction Action, TimeSpan De
 
     /// <summary>Whether the target is known to have stopped, so that an agent's delay against a fence race is useless.</summary>
     internal bool SkipsDelay { get; init; }
+
+    /// <summary>The committed fence operation that the action belongs to; 0 if there is none.</summary>
+    internal ulong Operation { get; init; }
 }

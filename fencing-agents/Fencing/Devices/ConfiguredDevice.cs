@@ -52,6 +52,8 @@ internal sealed class ConfiguredDevice
 
     public DeviceGate Gate { get; }
 
+    public VerifiedStops Stops { get; } = new(TimeProvider.System);
+
     /// <summary>Whether the probing agent has not ended its last call, which may have been given up.</summary>
     public bool ProbeAtWork
     {

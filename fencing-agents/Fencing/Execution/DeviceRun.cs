@@ -83,7 +83,7 @@ internal static class DeviceRun
         try
         {
             var rule = device.Description is { Kind: FenceAgentKind.Power } about ? about.AlreadyOff : AlreadyOff.Trust;
-            return await ResumeGuard.ExecuteAsync(device.Agent!, request, rule, limit.Token).ConfigureAwait(false);
+            return await ResumeGuard.ExecuteAsync(device, request, rule, limit.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {

@@ -26,6 +26,9 @@ public sealed record FenceAttempt(string Target, int Level, FenceAction Action, 
     /// <inheritdoc cref="FenceRequest.SkipsDelay"/>
     internal bool SkipsDelay { get; init; }
 
+    /// <inheritdoc cref="FenceRequest.Operation"/>
+    internal ulong Operation { get; init; }
+
     /// <summary>The passive devices that have already received the notice of the target's crash kernel.</summary>
     internal IReadOnlyList<string> HeardCrash { get; init; } = [];
 }

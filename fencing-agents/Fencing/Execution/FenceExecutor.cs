@@ -177,6 +177,7 @@ public sealed class FenceExecutor(FenceDeviceSet devices)
         {
             Plugs = plugs,
             SelfFencing = attempt.SelfFencing,
+            Operation = attempt.Operation,
             SkipsDelay = attempt.SkipsDelay,
             Machine = attempt.Machines.GetValueOrDefault(device.Device.Name, KnownMachine.None),
         };

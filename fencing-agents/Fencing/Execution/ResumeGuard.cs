@@ -37,11 +37,11 @@ internal static class ResumeGuard
         + "The device's parameter 'alreadyOff' can automate this for later failures.");
 
     public static async Task<FenceResult> ExecuteAsync(
-        IFenceAgent agent, FenceRequest request, AlreadyOff rule, CancellationToken cancellation)
+        ConfiguredDevice device, FenceRequest request, AlreadyOff rule, CancellationToken cancellation)
     {
         if (request.Action != FenceAction.Off || !MayResume(rule))
         {
-            return await SupplyReading.ExecuteAsync(agent, request, cancellation).ConfigureAwait(false);
+            return await ObserveAsync(device, request, cancellation).ConfigureAwait(false);
         }
 
         var deadline = new Deadline(request.Deadline);
@@ -49,6 +49,11 @@ internal static class ResumeGuard
         if (before is { Succeeded: true, Power: PowerState.Off, CannotResume: true })
         {
             return FenceResult.ObservedOff($"{before.Detail} It is powered off, not suspended.");
+        }
+
+        if (before is { Succeeded: true, Power: PowerState.Off } && device.Stops.Covers(request))
+        {
+            return FenceResult.ObservedOff($"{before.Detail} An earlier attempt of this operation took it from on to off.");
         }
 
         if (before is { Succeeded: true, Power: PowerState.Off } && rule == AlreadyOff.Cycle)
@@ -66,13 +71,37 @@ internal static class ResumeGuard
 
         // What may run is stopped in any case. But each of several plugs may be the suspended machine.
         var off = await RunAsync(FenceAction.Off).ConfigureAwait(false);
-        return !off.Succeeded || before is { Power: PowerState.On, HasSupplyOff: false } ? off : Refusal(request.Target);
+        var wasOn = before is { Power: PowerState.On, HasSupplyOff: false };
+        if (wasOn && off is { Succeeded: true, Evidence: FenceEvidence.ObservedOff, Power: PowerState.Off })
+        {
+            device.Stops.Remember(request);
+        }
+
+        return !off.Succeeded || wasOn ? off : Refusal(request.Target);
 
         Task<FenceResult> RunAsync(FenceAction action) => deadline.Remaining is var left && left > TimeSpan.Zero
-            ? SupplyReading.ExecuteAsync(
-                agent,
+            ? ObserveAsync(
+                device,
                 request with { Action = action, Deadline = left, ChecksResume = action == FenceAction.Status },
                 cancellation)
             : Task.FromResult(FenceResult.Failed(FenceFailure.TimedOut, "No time was left for the order. Raise --off-timeout."));
+    }
+
+    private static async Task<FenceResult> ObserveAsync(
+        ConfiguredDevice device, FenceRequest request, CancellationToken cancellation)
+    {
+        // Before the order, because one that fails may still start the machine.
+        if (request.Action == FenceAction.On)
+        {
+            device.Stops.Forget(request.Target);
+        }
+
+        var result = await SupplyReading.ExecuteAsync(device.Agent!, request, cancellation).ConfigureAwait(false);
+        if (result.Power == PowerState.On)
+        {
+            device.Stops.Forget(request.Target);
+        }
+
+        return result;
     }
 }

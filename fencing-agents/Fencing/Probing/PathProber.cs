@@ -351,6 +351,11 @@ public sealed class PathProber
                 ProbeRun.Failed,
                 cancellation).ConfigureAwait(false);
             took = Stopwatch.GetElapsedTime(started);
+            if (answer is { Power: PowerState.On })
+            {
+                configured.Stops.Forget(path.Target);
+            }
+
             return answer is null ? null : IdentityJudge.Identified(answer, path.Target, _nodes);
         }
     }
