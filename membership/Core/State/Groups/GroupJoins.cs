@@ -60,7 +60,7 @@ internal sealed class GroupJoins(
         }
 
         string lockSpace = context.FeatureLevel >= FeatureLevels.KernelGroups ? join.KernelLockSpace : "";
-        if ((kernel.DecideJoin(node, join, lockSpace) ?? RefuseToHold(node, join.Group)) is { } decided)
+        if ((kernel.DecideJoin(node, join, lockSpace) ?? DecideRepeatOrRefusal(node, join)) is { } decided)
         {
             return decided;
         }
@@ -69,14 +69,6 @@ internal sealed class GroupJoins(
             ? (join.Kind, join.RequiresKind)
             : ("", false);
         GroupRecord group = groups.Find(join.Group) ?? groups.Add(join.Group, join.RequiredEvidence, kind);
-        foreach (GroupMemberRecord present in group.MemberMap.Values)
-        {
-            if (present.Nonce == join.Nonce && present.Member.Node == node.Id)
-            {
-                return context.Accepted(present.Member.Id.Value);
-            }
-        }
-
         if (GroupKinds.RefusalOf(group, kind, requiresKind) is { } otherKind)
         {
             return context.Refused(OutcomeCode.Conflict, otherKind);
@@ -158,6 +150,18 @@ internal sealed class GroupJoins(
 
         return context.Accepted();
     }
+
+    // A member whose repeated join is refused stays in the group without knowing it, and never acknowledges.
+    private CommandOutcome? DecideRepeatOrRefusal(NodeRecord node, GroupJoin join) =>
+        context.FeatureLevel >= FeatureLevels.Tolerance
+            ? AcceptRepeat(node, join) ?? RefuseToHold(node, join.Group)
+            : RefuseToHold(node, join.Group) ?? AcceptRepeat(node, join);
+
+    private CommandOutcome? AcceptRepeat(NodeRecord node, GroupJoin join) =>
+        groups.Find(join.Group)?.Members.FirstOrDefault(each => each.Nonce == join.Nonce && each.Member.Node == node.Id)
+            is { } own
+            ? context.Accepted(own.Member.Id.Value)
+            : null;
 
     /// <summary>Why no lock manager may join a group from a node; null when it may.</summary>
     private CommandOutcome? RefuseToHold(NodeRecord node, string group)
