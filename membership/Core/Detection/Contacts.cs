@@ -87,6 +87,9 @@ internal sealed class Contacts
         /// <summary>When another member last said that it reached the node.</summary>
         public MonotonicTime ReachedByOthers { get; set; } = MonotonicTime.DistantPast;
 
+        /// <summary>For how long other members have reached the node since its last request.</summary>
+        public TimeSpan ReachedIndirectlyFor { get; set; }
+
         public MonotonicTime ProbeAgainAt { get; set; } = MonotonicTime.DistantPast;
 
         /// <summary>The life whose end this leader has proposed: it grants it nothing more.</summary>
@@ -108,7 +111,10 @@ internal sealed class Contacts
 
         public SuspicionReporter? Reporter { get; set; }
 
-        public void Asked(SilenceCause cause, MonotonicTime now) =>
+        public void Asked(SilenceCause cause, MonotonicTime now)
+        {
             (LastHeard, AskedAt, AliveAt, Cause) = (now, now, now, cause == SilenceCause.Unknown ? Cause : cause);
+            ReachedIndirectlyFor = TimeSpan.Zero;
+        }
     }
 }

@@ -154,6 +154,7 @@ internal sealed class Detector(
             return;
         }
 
+        reporter.WatchCut(contact, passed, now);
         if (contact.Condemned != node.Incarnation)
         {
             reporter.NoticeReturn(node, contact, now, wallClockMs);

@@ -18,12 +18,30 @@ internal sealed class SuspicionReporter(NodeId self, SettingsInForce settings, C
     /// <summary>After so many silences in a row, short ones are reported only once in <see cref="s_pace"/>.</summary>
     private const int Burst = 32;
 
+    /// <summary>The lease bounds that a handover takes after its pause: to confirm the cut, try a voter and elect it.</summary>
+    private const int HandoverBounds = 4;
+
     private static readonly TimeSpan s_pace = TimeSpan.FromSeconds(10);
     private TimeSpan _election = election;
     private MonotonicTime _pacedUntil = MonotonicTime.DistantPast;
     private MonotonicTime _askedAt = MonotonicTime.DistantPast;
     private LogIndex _proposed;
     private NearMiss? _nearMiss;
+    private bool _isCutLasting;
+
+    /// <summary>
+    /// A node that others reach is never declared down for silence. Once neither the tolerance nor a handover has helped it, it
+    /// must not be suspect, or its groups would wait without end.
+    /// </summary>
+    public void WatchCut(Contacts.Contact contact, TimeSpan passed, MonotonicTime now)
+    {
+        MembershipTiming timing = settings.Timing;
+        bool isReached = now - contact.ReachedByOthers <= timing.LeaseBound;
+        contact.ReachedIndirectlyFor += isReached ? passed : TimeSpan.Zero;
+        _isCutLasting = isReached
+            && contact.ReachedIndirectlyFor > timing.Tolerance
+            && contact.ReachedIndirectlyFor > HandoverSteward.Pause + (HandoverBounds * timing.LeaseBound);
+    }
 
     /// <summary>A sign of life has ended a silence, which mostly is the time between two renewals.</summary>
     public void Survived(NodeRecord node, TimeSpan length, SilenceAllowance allowance)
@@ -45,7 +63,7 @@ internal sealed class SuspicionReporter(NodeId self, SettingsInForce settings, C
     public void Suspect(NodeRecord node, Silence silence, MonotonicTime now, long wallClockMs)
     {
         bool isDue = HasBudget(now) || silence.Length > silence.Tolerance / 2;
-        if (silence.Tolerance > TimeSpan.Zero && !node.IsSuspect && MayPropose && isDue)
+        if (silence.Tolerance > TimeSpan.Zero && !node.IsSuspect && !_isCutLasting && MayPropose && isDue)
         {
             TimeSpan length = silence.Length > settings.Timing.LeaseBound ? silence.Length : settings.Timing.LeaseBound;
             NodeSuspect suspect = new()
@@ -58,12 +76,12 @@ internal sealed class SuspicionReporter(NodeId self, SettingsInForce settings, C
         }
     }
 
-    /// <summary>Ends the suspicion, and records the near miss, if the node has asked for its lease since.</summary>
+    /// <summary>Ends the suspicion, and records the near miss, if the node has asked for its lease or its cut lasts.</summary>
     public void NoticeReturn(NodeRecord node, Contacts.Contact contact, MonotonicTime now, long wallClockMs)
     {
         // A report that the node has stopped is void as soon as any member reaches it.
         bool isRefuted = node.IsReportedStopped && now - contact.AliveAt < settings.Timing.Lease / 2;
-        if (!MayPropose || !(contact.AskedAt > _askedAt || isRefuted))
+        if (!MayPropose || !(contact.AskedAt > _askedAt || isRefuted || (node.IsSuspect && _isCutLasting)))
         {
             return;
         }

@@ -91,6 +91,52 @@ public sealed class SuspectGroupTests
         Assert.Equal((GroupPhase.Starting, 3), (Group.Phase, Group.Members.Count));
     }
 
+    [Fact]
+    public void A_node_that_only_others_reach_is_waited_for_once_and_then_its_member_is_late()
+    {
+        Generation before = Suspect();
+        _driver.Commit(Join(1));
+
+        RunReachedByOthers(29);
+        Assert.Equal(before, Group.Generation);
+        RunReachedByOthers(2);
+        Assert.Equal(before.Next, Group.Generation);
+        Acknowledge(1);
+        Acknowledge(2);
+        RunReachedByOthers(35);
+
+        Assert.Single(_driver.Proposed, each => each.NodeSuspect is not null);
+        Assert.Contains(_driver.Proposed, each => each.FenceOpen?.Node == 3);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_node_that_only_others_reached_is_suspect_again_after_a_silence_or_a_new_cut(bool isCutAgain)
+    {
+        Suspect();
+        RunReachedByOthers(31);
+        Assert.Empty(_driver.Node.WaitsOf(Group, _driver.Now));
+
+        if (isCutAgain)
+        {
+            Run(0.1, 2, 3);
+            RunReachedByOthers(2);
+        }
+        else
+        {
+            Run(2, 2);
+        }
+
+        Assert.Equal([new GroupWait(GroupWaitKinds.Suspect, "n3")], _driver.Node.WaitsOf(Group, _driver.Now));
+    }
+
+    private void RunReachedByOthers(double seconds) => _driver.Run(TimeSpan.FromSeconds(seconds), () =>
+    {
+        _driver.Hear(2);
+        _driver.Receive(new ProbeAnswer(new NodeId(2), new NodeId(1), new NodeId(3), 1, new Incarnation(IncarnationOf(3))));
+    });
+
     private Generation Suspect()
     {
         Begin();
