@@ -38,7 +38,7 @@ public sealed class ConfigurationTests
         Assert.Equal(FenceKind.Off, read.Fencing.OnDown);
         Assert.Equal(2, Assert.Single(read.Devices).Level);
         Assert.Equal("file:./secrets/bmc", read.Devices[0].Parameters["password"]);
-        Assert.Equal(MembershipTiming.Lan, read.Timing);
+        Assert.Equal(MembershipTiming.Lan with { Tolerance = TimeSpan.FromSeconds(6) }, read.Timing);
     }
 
     [Fact]
@@ -124,7 +124,9 @@ public sealed class ConfigurationTests
             },
             read.Quorum);
         Assert.Equal((new GroupPolicy { AckDeadline = TimeSpan.FromSeconds(20), LateMember = LateMember.Fence }, new HistoryLimits { EventsRetained = 2000, OperationsRetained = 200 }), (read.Groups, read.Limits));
-        Assert.Equal(MembershipTiming.Wan, Parse(Good.Replace("timing: lan", "timing: wan", StringComparison.Ordinal)).Timing);
+        Assert.Equal(
+            MembershipTiming.Wan with { Tolerance = TimeSpan.FromSeconds(10) },
+            Parse(Good.Replace("timing: lan", "timing: wan", StringComparison.Ordinal)).Timing);
     }
 
     [Theory]

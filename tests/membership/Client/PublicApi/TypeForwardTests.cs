@@ -6,7 +6,11 @@ namespace Cluster.Client.Tests.PublicApi;
 public sealed class TypeForwardTests
 {
     // New since 0.6.0, so no released program looks for them.
-    private static readonly string[] s_new = ["Invariant", "Crc32C", "EventsReflection", "DepartureCause"];
+    private static readonly string[] s_new =
+    [
+        "Invariant", "Crc32C", "EventsReflection", "DepartureCause",
+        "SilenceCause", "NearMiss", "NodeSuspectedEvent", "NodeReturnedEvent",
+    ];
 
     [Fact]
     public void Every_released_type_of_Primitives_is_found_in_the_assembly_that_it_was_released_in()
