@@ -59,7 +59,7 @@ internal sealed class EventJournal(EventPosition historyThrough)
         Kind.NodeReturned => new JournalLine(
             JournalKind.NodeReturned,
             e.NodeReturned.Name,
-            e.NodeReturned.NearMiss is { } miss ? SilenceText.Of(DocumentMap.Of(miss)) : "it renews its lease again"),
+            e.NodeReturned.NearMiss is { } miss ? SilenceText.Of(DocumentMap.Of(miss)) : "it is no longer suspect"),
         Kind.NodeDown => new JournalLine(JournalKind.NodeDown, e.NodeDown.Name, e.NodeDown.Reason),
         Kind.NodeFenced => new JournalLine(JournalKind.NodeFenced, e.NodeFenced.Name, EvidenceOf(e)),
         Kind.NodeUp => new JournalLine(

@@ -43,7 +43,7 @@ public sealed class EventJournalTests
         [
             "5758 Warning Node n3 is suspect: silent for 0.8 s; it keeps its locks if it returns",
             "5759 Warning Node n3 is back: silent for 2.1 s (no limit), likely cause: pause",
-            "5759 Warning Node n2 is back: it renews its lease again",
+            "5759 Warning Node n2 is back: it is no longer suspect",
         ],
         Lines(
             new EventJournal(EventPosition.Start),
