@@ -70,7 +70,8 @@ public sealed class DeviceInquiryTests
         Assert.True(off.Succeeded && ofQuestion.IsCancellationRequested);
     }
 
-    private static FenceAgentDescription About(FenceAgentKind kind) => new("test", "", kind, [], []) { AlreadyOff = AlreadyOff.Trust };
+    private static FenceAgentDescription About(FenceAgentKind kind) =>
+        new("test", "", kind, [], []) { AlreadyOff = AlreadyOff.Trust };
 
     private static async Task<DeviceReading> AskAsync(FenceEngine engine) =>
         Assert.Single(await engine.AskAsync(new PowerQuestion(1, "n3", 1, [], s_plenty), Token)).Reading;

@@ -16,7 +16,8 @@ public sealed class TwoNodeEligibilityTests
         driver.Run(TimeSpan.FromMinutes(1));
 
         Assert.Empty(driver.Log.Noted);
-        Assert.Contains("has not connected to it since it started", driver.Node.StandoffState(driver.Now), StringComparison.Ordinal);
+        Assert.Contains(
+            "has not connected to it since it started", driver.Node.StandoffState(driver.Now), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -24,12 +25,16 @@ public sealed class TwoNodeEligibilityTests
     [InlineData(1, 42UL, true)]
     [InlineData(1, 43UL, false)]
     [InlineData(3, 0UL, true)]
-    public void A_node_of_a_cluster_that_is_not_assembled_waits_too_unless_both_have_committed_an_attempt_on_the_other(int executor, ulong process, bool acts)
+    public void A_node_of_a_cluster_that_is_not_assembled_waits_too_unless_both_have_committed_an_attempt_on_the_other(
+        int executor, ulong process, bool acts)
     {
         NodeDriver driver = Pair(Two);
         Elsewhere elsewhere = driver.Elsewhere();
         elsewhere.Join(2);
-        elsewhere.Apply(new Command { ClusterAssemble = new ClusterAssemble { Who = "ann", Incarnations = { elsewhere.Life(2) } } });
+        elsewhere.Apply(new Command
+        {
+            ClusterAssemble = new ClusterAssemble { Who = "ann", Incarnations = { elsewhere.Life(2) } },
+        });
         elsewhere.Down(1);
         if (executor > 0)
         {
@@ -40,7 +45,13 @@ public sealed class TwoNodeEligibilityTests
             {
                 FenceAttemptStart = new FenceAttemptStart
                 {
-                    Operation = operation, Attempt = 1, Executor = (uint)executor, ExecutorIncarnation = life, ExecutorNonce = process, Level = 1, Action = AttemptAction.SwitchOff,
+                    Operation = operation,
+                    Attempt = 1,
+                    Executor = (uint)executor,
+                    ExecutorIncarnation = life,
+                    ExecutorNonce = process,
+                    Level = 1,
+                    Action = AttemptAction.SwitchOff,
                 },
             });
         }
@@ -66,7 +77,11 @@ public sealed class TwoNodeEligibilityTests
         NodeDriver driver = Pair(why == "off" ? Two with { TwoNode = false, WaitForAll = true } : Two);
         if (why == "maintenance")
         {
-            driver.Commit(new Command { RequiredLevel = 3, NodeConfigure = new NodeConfigure { Node = 2, Maintenance = true, Who = "ann" } });
+            driver.Commit(new Command
+            {
+                RequiredLevel = 3,
+                NodeConfigure = new NodeConfigure { Node = 2, Maintenance = true, Who = "ann" },
+            });
         }
 
         if (why == "three")
@@ -90,7 +105,8 @@ public sealed class TwoNodeEligibilityTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_peer_whose_vote_is_the_majority_by_itself_is_not_switched_off_as_this_node_could_not_go_on_without_it(bool isChanging)
+    public void A_peer_whose_vote_is_the_majority_by_itself_is_not_switched_off_as_this_node_could_not_go_on_without_it(
+        bool isChanging)
     {
         NodeDriver driver = Pair(Two);
         SortedDictionary<NodeId, int> heavy = new() { [new(1)] = 1, [new(2)] = 3 };
@@ -100,8 +116,10 @@ public sealed class TwoNodeEligibilityTests
                 : new ClusterConfiguration([new(1), new(2)], learners: [new(3)], votes: heavy));
         driver.Run(TimeSpan.FromSeconds(20));
         Assert.Empty(driver.Log.Noted);
-        Assert.Contains("it has a majority of the votes by itself", driver.Node.StandoffState(driver.Now), StringComparison.Ordinal);
-        Assert.Contains("n2 has a majority of the votes by itself", driver.Confirm(2, Incarnation.None), StringComparison.Ordinal);
+        Assert.Contains(
+            "it has a majority of the votes by itself", driver.Node.StandoffState(driver.Now), StringComparison.Ordinal);
+        Assert.Contains(
+            "n2 has a majority of the votes by itself", driver.Confirm(2, Incarnation.None), StringComparison.Ordinal);
 
         driver.Log.Configure(new ClusterConfiguration([new(1), new(2)], learners: [new(3)]));
         driver.Run(TimeSpan.FromSeconds(1));
@@ -118,7 +136,13 @@ public sealed class TwoNodeEligibilityTests
         Assert.Equal(3, driver.Log.Configuration.VotesOf(new NodeId(2)));
         driver.Commit(new Command
         {
-            NodeDown = new NodeDown { Node = 2, Incarnation = driver.Node.State.FindNode("n2")!.Incarnation.Value, Reason = "gone", FenceKind = FenceKind.Reboot },
+            NodeDown = new NodeDown
+            {
+                Node = 2,
+                Incarnation = driver.Node.State.FindNode("n2")!.Incarnation.Value,
+                Reason = "gone",
+                FenceKind = FenceKind.Reboot,
+            },
         });
         driver.Run(TimeSpan.FromSeconds(0.5));
         Assert.Empty(driver.Orders);
@@ -137,10 +161,17 @@ public sealed class TwoNodeEligibilityTests
     public void A_peer_in_maintenance_is_proven_off_if_an_operator_asked_for_it_before_it_fell_silent(bool isAskedFor)
     {
         NodeDriver driver = Pair(Two);
-        driver.Commit(new Command { RequiredLevel = 3, NodeConfigure = new NodeConfigure { Node = 2, Maintenance = true, Who = "ann" } });
+        driver.Commit(new Command
+        {
+            RequiredLevel = 3,
+            NodeConfigure = new NodeConfigure { Node = 2, Maintenance = true, Who = "ann" },
+        });
         if (isAskedFor)
         {
-            driver.Commit(new Command { FenceOpen = new FenceOpen { Node = 2, Kind = FenceKind.Off, Reason = "sick", Requester = "ann" } });
+            driver.Commit(new Command
+            {
+                FenceOpen = new FenceOpen { Node = 2, Kind = FenceKind.Off, Reason = "sick", Requester = "ann" },
+            });
         }
 
         Lose(driver);
@@ -155,7 +186,11 @@ public sealed class TwoNodeEligibilityTests
         NodeDriver driver = Pair(Two);
         ulong incarnation = driver.Node.State.FindNode("n2")!.Incarnation.Value;
         driver.Commit(new Command { NodeDown = new NodeDown { Node = 2, Incarnation = incarnation, Reason = "silent" } });
-        driver.Commit(new Command { RequiredLevel = 3, NodeConfigure = new NodeConfigure { Node = 2, Maintenance = true, Who = "ann" } });
+        driver.Commit(new Command
+        {
+            RequiredLevel = 3,
+            NodeConfigure = new NodeConfigure { Node = 2, Maintenance = true, Who = "ann" },
+        });
         driver.Run(TimeSpan.FromSeconds(0.3), () => driver.Hear(2));
         Assert.NotNull(driver.Node.State.OpenOperations.Single().Running);
 
@@ -173,7 +208,13 @@ public sealed class TwoNodeEligibilityTests
         NodeDriver driver = Pair(Two with { TwoNode = twoNode });
         driver.Commit(new Command
         {
-            NodeDown = new NodeDown { Node = 2, Incarnation = driver.Node.State.FindNode("n2")!.Incarnation.Value, Reason = "gone", FenceKind = FenceKind.Reboot },
+            NodeDown = new NodeDown
+            {
+                Node = 2,
+                Incarnation = driver.Node.State.FindNode("n2")!.Incarnation.Value,
+                Reason = "gone",
+                FenceKind = FenceKind.Reboot,
+            },
         });
         driver.Run(TimeSpan.FromSeconds(0.5));
 

@@ -23,7 +23,8 @@ public sealed class TwoNodeTurnTests
         Lose(driver);
         driver.Run(driver.Timing.LeaseBound + TimeSpan.FromSeconds(4.8));
         Assert.Empty(driver.Log.Noted);
-        Assert.Contains("the other node is favoured and may fence first", driver.Node.StandoffState(driver.Now), StringComparison.Ordinal);
+        Assert.Contains(
+            "the other node is favoured and may fence first", driver.Node.StandoffState(driver.Now), StringComparison.Ordinal);
 
         driver.Run(TimeSpan.FromSeconds(0.4));
 
@@ -36,7 +37,8 @@ public sealed class TwoNodeTurnTests
     [InlineData("weight", "5", "10", 1U, false)]
     [InlineData("weight", "5", "5", 2U, false)]
     [InlineData("weight", "much", "1", 1U, false)]
-    public void The_side_that_counts_more_has_the_first_turn_and_of_equals_the_favoured_one(string label, string own, string peers, uint favoured, bool isFirst)
+    public void The_side_that_counts_more_has_the_first_turn_and_of_equals_the_favoured_one(
+        string label, string own, string peers, uint favoured, bool isFirst)
     {
         QuorumPolicy policy = Two with { TwoNodePriority = label, TwoNodeFavoured = new NodeId(favoured) };
         NodeDriver driver = Pair(policy);
@@ -70,7 +72,8 @@ public sealed class TwoNodeTurnTests
         Lose(driver);
         driver.Run(TimeSpan.FromMinutes(1));
         Assert.Empty(driver.Log.Noted);
-        Assert.Contains("has not connected to it since it started", driver.Node.StandoffState(driver.Now), StringComparison.Ordinal);
+        Assert.Contains(
+            "has not connected to it since it started", driver.Node.StandoffState(driver.Now), StringComparison.Ordinal);
 
         driver.Receive(new Ping(new NodeId(2), new NodeId(1), new NodeId(2), 1));
         driver.Run(2 * driver.Timing.LeaseBound);
