@@ -219,7 +219,7 @@ internal sealed class FenceEngine : IAsyncDisposable
     {
         IReadOnlyList<string> together = view.FindTarget(target)?.Levels.FirstOrDefault(level => level.Devices.Contains(device))?.Devices ?? [device];
         return together.Max(name => view.FindDevice(name) is { Config: { HasOffTimeoutMs: true } config }
-            ? TimeSpan.FromMilliseconds(config.OffTimeoutMs)
+            ? TimeSpan.FromMilliseconds(config.OffTimeoutMs) + ExtraFor(view, config.Agent, target)
             : DeadlineOf(view, view.FindDevice(name)?.Config.Agent, target));
     }
 
@@ -232,9 +232,10 @@ internal sealed class FenceEngine : IAsyncDisposable
             : order.Deadline;
 
     private static TimeSpan DeadlineOf(FencingView view, string? agent, string target) =>
-        SelfFencingDeadline.AppliesTo(agent) && view.FindTarget(target) is { } known
-            ? view.AttemptDeadline + known.ExtraDeadline
-            : view.AttemptDeadline;
+        view.AttemptDeadline + ExtraFor(view, agent, target);
+
+    private static TimeSpan ExtraFor(FencingView view, string? agent, string target) =>
+        SelfFencingDeadline.AppliesTo(agent) && view.FindTarget(target) is { } known ? known.ExtraDeadline : TimeSpan.Zero;
 
     public async ValueTask DisposeAsync()
     {

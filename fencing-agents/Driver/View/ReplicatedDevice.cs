@@ -1,3 +1,4 @@
+using Cluster.Membership;
 using Cluster.Membership.Protocol;
 
 namespace Cluster.Fencing.Driver;
@@ -22,7 +23,9 @@ internal static class ReplicatedDevice
         TargetsListedByDevice = config.Targets?.ListedByDevice ?? false,
         Plugs = config.Plugs
             .ToDictionary(map => map.Target, map => (IReadOnlyList<string>)[.. map.Plugs], StringComparer.Ordinal),
-        OffTimeout = config.HasOffTimeoutMs ? Span(config.OffTimeoutMs) : null,
+
+        // The wait for a watchdog depends on the target, so only the order's deadline limits it.
+        OffTimeout = config.HasOffTimeoutMs && !SelfFencingDeadline.AppliesTo(config.Agent) ? Span(config.OffTimeoutMs) : null,
         OnTimeout = config.HasOnTimeoutMs ? Span(config.OnTimeoutMs) : null,
         StatusTimeout = config.HasStatusTimeoutMs ? Span(config.StatusTimeoutMs) : null,
         Tries = config.Tries == 0 ? Math.Max(tries, 1) : (int)config.Tries,

@@ -9,7 +9,7 @@ public static class SelfFencingDeadline
     /// <summary>Whether an agent waits for a watchdog. Stored devices have nothing but this name to show it.</summary>
     public static bool AppliesTo(string? agent) => agent is "watchdog" or "poison-pill";
 
-    /// <summary>What is added to <see cref="FencePolicy.AttemptDeadline"/>; zero without a tolerance or a watchdog.</summary>
+    /// <summary>What is added to the attempt deadline or the off timeout; zero without a tolerance or a watchdog.</summary>
     public static TimeSpan ExtraFor(NodeRecord? target, MembershipTiming timing) =>
         TimeSpan.FromSeconds(Math.Ceiling((target?.ExtendedGuard.TotalSeconds ?? 0) * timing.ClockRateBound));
 }

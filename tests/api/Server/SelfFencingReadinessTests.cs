@@ -87,6 +87,11 @@ public sealed class SelfFencingReadinessTests
 
         Assert.Equal(TimeSpan.FromSeconds(seconds), ordered);
         Assert.Equal(ordered, FenceEngine.GrantedFor(stored, "stored", "n2"));
+
+        stored.Devices[0].Config.OffTimeoutMs = 25_000;
+        TimeSpan granted = FenceEngine.GrantedFor(stored, "stored", "n2");
+        FenceDevice timed = ReplicatedDevice.Of(stored.Devices[0].Config, 7, 1);
+        Assert.Equal(seconds + 5, timed.TimeFor(FenceAction.Off, granted).TotalSeconds);
     }
 
     private static FenceDeviceConfig Config(string name)

@@ -75,9 +75,16 @@ public sealed class GuardExtensionTests
     [InlineData("watchdog", 47)]
     [InlineData("poison-pill", 47)]
     [InlineData("ipmi", 20)]
-    public void Only_a_device_that_waits_for_the_watchdog_gets_more_time(string agent, int deadline)
+    [InlineData("watchdog", 52, 25_000u)]
+    [InlineData("ipmi", 25, 25_000u)]
+    public void Only_a_device_that_waits_for_the_watchdog_gets_more_time(string agent, int deadline, uint ownMs = 0)
     {
         FenceDeviceConfig device = new() { Name = "d", Agent = agent, Level = 1, Targets = new() { Names = { Target.Name } } };
+        if (ownMs > 0)
+        {
+            device.OffTimeoutMs = ownMs;
+        }
+
         _rig.Submit(new Command { DeviceConfigure = new() { Device = device, Who = "ann" } });
         _rig.Disturb(_target, 7);
 

@@ -57,8 +57,7 @@ public sealed class FenceTopology
     internal TimeSpan DeadlineOf(FenceLevel level, AttemptAction action, NodeRecord? target, ClusterSettings settings)
     {
         TimeSpan ordinary = settings.Fencing.AttemptDeadline;
-        TimeSpan extended = action == AttemptAction.SwitchOn ? ordinary
-            : ordinary + SelfFencingDeadline.ExtraFor(target, settings.Timing);
+        TimeSpan extra = action == AttemptAction.SwitchOn ? TimeSpan.Zero : SelfFencingDeadline.ExtraFor(target, settings.Timing);
         TimeSpan longest = TimeSpan.Zero;
         foreach (string name in level.Devices)
         {
@@ -66,14 +65,13 @@ public sealed class FenceTopology
             uint? own = action == AttemptAction.SwitchOn
                 ? device is { HasOnTimeoutMs: true } ? device.OnTimeoutMs : null
                 : device is { HasOffTimeoutMs: true } ? device.OffTimeoutMs : null;
-            TimeSpan deadline = own is { } given ? TimeSpan.FromMilliseconds(given)
-                : SelfFencingDeadline.AppliesTo(device?.Agent) ? extended
-                : ordinary;
+            TimeSpan deadline = (own is { } given ? TimeSpan.FromMilliseconds(given) : ordinary)
+                + (SelfFencingDeadline.AppliesTo(device?.Agent) ? extra : TimeSpan.Zero);
             longest = deadline > longest ? deadline : longest;
         }
 
         // Only the executor knows the devices of its own file, and it shortens this if none of them waits for a watchdog.
-        return longest == TimeSpan.Zero ? extended : longest;
+        return longest == TimeSpan.Zero ? ordinary + extra : longest;
     }
 
     /// <summary>Between what and what lies the delay before the first device of a level acts on a target, milliseconds.</summary>
