@@ -4,6 +4,7 @@ using Cluster.Api.Server.Cluster;
 using Cluster.Api.Server.Fencing;
 using Cluster.Fencing;
 using Cluster.Fencing.Driver;
+using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Microsoft.AspNetCore.Http.HttpResults;
 
@@ -92,7 +93,10 @@ internal static class FenceDeviceEndpoints
             change.BasedOn = version;
         }
 
-        await SubmitAsync(name, new Command { DeviceConfigure = change }, basedOn, cluster, writer, cancellation).ConfigureAwait(false);
+        // An executor of an older release would ignore this parameter, and take a suspended machine for a stopped one.
+        uint level = config.Parameters.Any(parameter => parameter.Name == "alreadyOff") ? FeatureLevels.Tolerance : 0;
+        var command = new Command { DeviceConfigure = change, RequiredLevel = level };
+        await SubmitAsync(name, command, basedOn, cluster, writer, cancellation).ConfigureAwait(false);
         view = await writer.After.ReadFencingAsync(cancellation).ConfigureAwait(false);
         KnownDevice after = view.FindDevice(name) ?? throw UnknownDevice(name, view, engine);
         request.HttpContext.Response.Headers.ETag = EntityVersions.Tag(after.Version);

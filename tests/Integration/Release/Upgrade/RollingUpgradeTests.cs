@@ -16,7 +16,10 @@ public sealed class RollingUpgradeTests
         await using WorkingCluster cluster = new(3, release.Programs);
         await cluster.StartAsync();
 
-        await RollAsync(cluster, ProgramSet.Current);
+        await cluster.RestartAsync(cluster.Nodes[0], ProgramSet.Current);
+        await AssertAlreadyOffIsRefusedAsync(cluster.Nodes[0]);
+        await cluster.RestartAsync(cluster.Nodes[1], ProgramSet.Current);
+        await cluster.RestartAsync(cluster.Nodes[2], ProgramSet.Current);
 
         await cluster.StopAndAuditAsync();
     }
@@ -34,7 +37,30 @@ public sealed class RollingUpgradeTests
 
         string nodes = await release.Programs.CtlAsync([.. cluster.Nodes[0].Endpoint, "nodes"]);
         Assert.All(cluster.Nodes, node => Assert.Matches($@"\b{node.Name}\b.*\bup\b", nodes));
+        await AssertSettingsWorkAsync(cluster.Nodes[0], release.Programs);
         await cluster.StopAndAuditAsync();
+    }
+
+    private static async Task AssertAlreadyOffIsRefusedAsync(Node node)
+    {
+        string[] add = ["device", "add", "vm", "--agent", "exec", "--targets", "n2", "-p", "agent=fence_dummy"];
+        Exception refused = await Assert.ThrowsAnyAsync<Exception>(
+            () => node.Programs.CtlAsync([.. node.Endpoint, .. add, "-p", "alreadyOff=confirm"]));
+        Assert.Contains("needs feature level 12", refused.Message, StringComparison.Ordinal);
+    }
+
+    /// <summary>A released clusterctl reads and changes the settings, and loses none that it does not know.</summary>
+    private static async Task AssertSettingsWorkAsync(Node node, ProgramSet released)
+    {
+        await ProgramSet.Current.CtlAsync([.. node.Endpoint, "settings", "set", "timing.tolerance=8s"]);
+        foreach (string command in (string[])["settings set timing.leaseMs=1900", "settings show", "settings history", "events"])
+        {
+            Assert.NotEmpty(await released.CtlAsync([.. node.Endpoint, .. command.Split(' ')]));
+        }
+
+        string settings = await ProgramSet.Current.CtlAsync([.. node.Endpoint, "--json", "settings", "show"]);
+        Assert.Matches("\"toleranceMs\": ?8000", settings);
+        Assert.Matches("\"leaseMs\": ?1900", settings);
     }
 
     private static async Task RollAsync(WorkingCluster cluster, ProgramSet programs)
