@@ -20,7 +20,7 @@ internal sealed record DisturbanceOptions
                               delay, cpu, random, failover
           --tolerance TIME    our timing.tolerance, in place of the default
           --seconds TIME,...  the lengths of the pauses and cuts (default 1,3,5,6,7,10)
-          --parallel N        how many clusters run side by side, except in cpu and failover (default 9)
+          --parallel N        clusters side by side, except in cpu and failover (default 2 for each core, at most 9)
           --seed N            repeats the choices of the part random
 
         exit code: 0 when everything was measured, 1 when something failed, 2 when the command is not understood
@@ -43,7 +43,8 @@ internal sealed record DisturbanceOptions
 
     public IReadOnlyList<double>? Seconds { get; init; }
 
-    public int Parallel { get; init; } = 9;
+    /// <summary>More clusters than the cores can serve would add CPU starvation to every row.</summary>
+    public int Parallel { get; init; } = Math.Min(9, 2 * Environment.ProcessorCount);
 
     public int Seed { get; init; } = Random.Shared.Next();
 
