@@ -188,6 +188,9 @@ internal sealed class UserLocks
         Counters.Held++;
     }
 
+    /// <inheritdoc cref="LockSpaceCore.RestoreConversion"/>
+    public void RestoreConversion(HostedLock held, MemberId former) => _core.RestoreConversion(held.Id, former);
+
     /// <summary>Reports every lock as lost. It gives the core no input, because the core may have failed.</summary>
     public void End(string reason)
     {

@@ -1,0 +1,170 @@
+using System.Runtime.InteropServices;
+using Cluster.Membership;
+
+namespace Cluster.Locks.Hosting;
+
+/// <summary>
+/// Blocks in an <see cref="IRecordMemory"/>, each of which appears and disappears with one store of its first word: its kind,
+/// length and checksum. A process that is killed at any instruction therefore leaves only whole blocks, and anything else is
+/// damage. A block keeps its size for good. A slot is a block's offset plus its size in units; 0 is no block.
+/// </summary>
+internal sealed class RecordBlocks(IRecordMemory memory, DoubtMutations mutations)
+{
+    private const int Unit = 64;
+    private const int FirstBytes = 4096;
+    private const int MaxBytes = 1 << 30;
+
+    // The words of the header, which takes the first unit. Another format needs another magic number.
+    private const int MagicAt = 0;
+    private const int EndAt = 8;
+    private const int MemberAt = 16;
+    private const ulong Magic = 0x3153_544E_4152_474C;
+
+    private readonly Stack<int>?[] _free = new Stack<int>?[Unit];
+    private int _end;
+
+    /// <summary>False once a block has found no room. Nothing is written from then on, and nothing will be read.</summary>
+    public bool IsWhole { get; private set; }
+
+    /// <summary>The blocks in use.</summary>
+    public int Count { get; private set; }
+
+    /// <summary>The member that has written last.</summary>
+    public MemberId Member
+    {
+        get => new(IsWhole ? WordAt(MemberAt) : 0);
+        set
+        {
+            if (IsWhole)
+            {
+                Store(MemberAt, value.Value);
+            }
+        }
+    }
+
+    /// <summary>The blocks that the memory holds; null if it is new, damaged or not whole.</summary>
+    public List<(int Slot, RecordKind Kind)>? Load()
+    {
+        if (memory.Bytes.Length < Unit || WordAt(MagicAt) != Magic)
+        {
+            return null;
+        }
+
+        _end = (int)WordAt(EndAt);
+        if (WordAt(EndAt) != EndWord(_end) || _end < Unit || _end > memory.Bytes.Length || _end % Unit != 0)
+        {
+            return null;
+        }
+
+        List<(int, RecordKind)> found = [];
+        for (int at = Unit; at < _end;)
+        {
+            ulong head = WordAt(at);
+            (RecordKind kind, int units, int length) = ((RecordKind)(byte)head, (byte)(head >> 8), (ushort)(head >> 16));
+            if (!Enum.IsDefined(kind) || units >= Unit || units < UnitsFor(length) || at + (units * Unit) > _end
+                || head != HeadOf(at + units, kind, Read(at)))
+            {
+                return null;
+            }
+
+            if (kind == RecordKind.Free)
+            {
+                (_free[units] ??= new()).Push(at + units);
+            }
+            else
+            {
+                found.Add((at + units, kind));
+            }
+
+            at += units * Unit;
+        }
+
+        (IsWhole, Count) = (true, found.Count);
+        return found;
+    }
+
+    /// <summary>Starts again without blocks.</summary>
+    public void Clear()
+    {
+        Array.Clear(_free);
+        (_end, Count) = (Unit, 0);
+        IsWhole = memory.Bytes.Length >= Unit || memory.TryGrow(FirstBytes);
+        if (IsWhole)
+        {
+            Store(EndAt, EndWord(_end));
+            Store(MemberAt, 0);
+            Store(MagicAt, Magic);
+        }
+    }
+
+    /// <summary>Stops writing, and leaves the memory as it is.</summary>
+    public void Close() => IsWhole = false;
+
+    public ReadOnlySpan<byte> Read(int slot) => BodyOf(slot, (ushort)(WordAt(OffsetOf(slot)) >> 16));
+
+    /// <summary>Takes a free block, to be filled and then committed.</summary>
+    public bool TryReserve(int length, out int slot, out Span<byte> body)
+    {
+        int units = UnitsFor(length);
+        Invariant.Check(units < Unit, "an entry of the record fits a block");
+        slot = !IsWhole ? 0 : _free[units] is { Count: > 0 } free ? free.Pop() : Append(units);
+        body = slot == 0 ? default : BodyOf(slot, length);
+        return slot != 0;
+    }
+
+    public void Commit(int slot, RecordKind kind, ReadOnlySpan<byte> body)
+    {
+        Store(OffsetOf(slot), HeadOf(slot, kind, body));
+        Count++;
+    }
+
+    public void Free(int slot)
+    {
+        if (slot != 0 && IsWhole)
+        {
+            Store(OffsetOf(slot), HeadOf(slot, RecordKind.Free, []));
+            (_free[slot % Unit] ??= new()).Push(slot);
+            Count--;
+        }
+    }
+
+    private static int UnitsFor(int length) => (sizeof(ulong) + length + Unit - 1) / Unit;
+
+    private static int OffsetOf(int slot) => slot & -Unit;
+
+    private static ulong EndWord(int end) => ((ulong)(uint)~end << 32) | (uint)end;
+
+    private static ulong HeadOf(int slot, RecordKind kind, ReadOnlySpan<byte> body)
+    {
+        uint shape = (uint)kind | (uint)((slot % Unit) << 8) | (uint)(body.Length << 16);
+        return ((ulong)Crc32C.Of(body, shape) << 32) | shape;
+    }
+
+    private int Append(int units)
+    {
+        int end = _end + (units * Unit);
+        if (end > memory.Bytes.Length && (end > MaxBytes || !memory.TryGrow(end + Math.Clamp(end, FirstBytes, 4 << 20))))
+        {
+            IsWhole = false;
+            Store(MagicAt, 0);
+            if (Mutants.IsOn(mutations, DoubtMutations.FullRecordTrusted))
+            {
+                Store(MagicAt, Magic);
+            }
+
+            return 0;
+        }
+
+        int slot = _end + units;
+        Store(_end, HeadOf(slot, RecordKind.Free, []));
+        Store(EndAt, EndWord(end));
+        _end = end;
+        return slot;
+    }
+
+    private Span<byte> BodyOf(int slot, int length) => memory.Bytes.Slice(OffsetOf(slot) + sizeof(ulong), length);
+
+    private ref ulong WordAt(int offset) => ref MemoryMarshal.AsRef<ulong>(memory.Bytes[offset..]);
+
+    private void Store(int offset, ulong word) => Volatile.Write(ref WordAt(offset), word);
+}
