@@ -15,6 +15,9 @@ public sealed record LockProcess
     /// <summary>True if the session has ended and the process has not released the lock yet; absent otherwise.</summary>
     public bool? SessionEnded { get; init; }
 
+    /// <summary>True if lockd restored the lock after a restart and the process has not come back; absent otherwise.</summary>
+    public bool? InDoubt { get; init; }
+
     /// <summary>True if the session was ended because it missed the deadline of a blocking notice; absent otherwise.</summary>
     public bool? Evicted { get; init; }
 

@@ -138,6 +138,7 @@ internal static class LocksScreen
         [
             process.Command,
             process.Session is { } session ? $"session {session}{(process.SessionEnded == true ? " ended" : "")}" : null,
+            process.InDoubt == true ? "in doubt" : null,
             process.Evicted == true ? "evicted" : null,
             process.NoticeLeftMs is { } left ? $"deadline in {Number((left + 999) / 1000)} s" : null,
             process.Gone == true ? "orphan" : null,

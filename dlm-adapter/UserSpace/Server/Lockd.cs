@@ -23,6 +23,7 @@ public sealed class Lockd : IAsyncDisposable
     private SessionListener? _sessions;
     private SessionReplay? _replay;
     private Succession? _succession;
+    private GrantKeeper? _grants;
     private Func<bool>? _isForGood;
     private Task _loops = Task.CompletedTask;
     private int _disposed;
@@ -99,15 +100,17 @@ public sealed class Lockd : IAsyncDisposable
             // Before the joins, which may wait until the clients of a former lockd have released their locks through this one.
             ClientLimits limits = new(settings, lockd.CountLocks, logger);
             limits.Pressure.Sessions = lockd._open;
-            HolderReleases releases = new(membership, lockd._open, logger);
             lockd._replay = new SessionReplay(membership, settings, lockd._open, logger);
-            lockd._succession = new Succession(membership, settings, lockd._spaces, lockd._replay, logger);
+            lockd._grants = new GrantKeeper(membership, lockd._open, limits, lockd._replay, logger);
+            HolderReleases releases = new(membership, lockd._open, lockd._grants, logger);
+            lockd._succession = new Succession(membership, settings, lockd._spaces, lockd._replay, lockd._grants, logger);
             Reception reception = new(lockd._spaces, lockd._open, limits, releases, lockd._replay, logger);
             lockd._sessions = new SessionListener(settings.ClientSocket, reception, settings.FarewellTimeout, logger);
             RemoteAdmission remote = new(
                 name => lockd._spaces.SettingsOf(name).RequiredEvidence, name => lockd._spaces.Find(name)?.Host);
             lockd._grpc = await GrpcServer.StartAsync(settings, reception, remote, limits.Queues, logger).ConfigureAwait(false);
             lockd._loops = Task.WhenAll(lockd._loops, lockd._succession.RunAsync(lockd._stop.Token));
+            lockd._grants.Start(lockd._spaces);
 
             // A node that is being drained may join only where a former member has left holders, and those ask for it.
             if (!(lockd._spaces.IsDraining && lockd._succession.AwaitsHolders))
@@ -179,6 +182,7 @@ public sealed class Lockd : IAsyncDisposable
             await UntilUnusedAsync(_settings.LingerTimeout).ConfigureAwait(false);
         }
 
+        _grants?.StopAfter(_settings.FarewellTimeout);
         Task grpc = _grpc?.DisposeAsync().AsTask() ?? Task.CompletedTask;
         if (_sessions is not null)
         {
@@ -186,9 +190,11 @@ public sealed class Lockd : IAsyncDisposable
         }
 
         await grpc.ConfigureAwait(false);
+        await (_grants?.StopAsync() ?? Task.CompletedTask).ConfigureAwait(false);
         await finished.ConfigureAwait(false);
         await Task.WhenAll(_spaces.Select(space => space.Holders.RetryReleases()))
             .WaitAsync(ReleaseTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _grants?.Dispose();
         foreach (LockSpaceHost space in Hosts)
         {
             await space.DisposeAsync().ConfigureAwait(false);
@@ -201,7 +207,7 @@ public sealed class Lockd : IAsyncDisposable
     private async Task<bool> UntilUnusedAsync(TimeSpan timeout)
     {
         long giveUp = Environment.TickCount64 + (long)timeout.TotalMilliseconds;
-        while (_open.All().Any(session => session.HoldsAny && !session.IsHandedOver))
+        while (_open.All().Any(each => each.HoldsAny && !each.IsHandedOver && !(_replay!.IsHandingOver && each.CanBeLeft)))
         {
             if (Environment.TickCount64 >= giveUp)
             {
@@ -274,7 +280,9 @@ public sealed class Lockd : IAsyncDisposable
         host.Inspector.DescribeUsers = () => _open.Describe(host);
         host.Inspector.EndSessions = order => _open.End(host, order, _logger);
         Log.Serving(_logger, space, host.Id.Value, host.Endpoint, settings.ClientSocket);
-        return new ServedSpace(host, new HolderTickets(membership, host.GroupMembership, _logger, host.Loss.Token))
+        HolderTickets holders =
+            new(membership, host.GroupMembership, _logger, host.Loss.Token) { Record = _grants!.Continue(host) };
+        return new ServedSpace(host, holders)
         {
             Settings = rules,
             Notices = NoticeWatch.Start(host, rules.NoticeTimeout, _logger),

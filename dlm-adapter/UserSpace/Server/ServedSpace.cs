@@ -10,6 +10,12 @@ internal sealed record ServedSpace(LockSpaceHost Host, HolderTickets Holders)
     /// <summary>Null if blocking notices have no deadline.</summary>
     public NoticeWatch? Notices { get; init; }
 
+    /// <summary>Null if its grants are not recorded.</summary>
+    public SpaceRecord? Record => Holders.Record;
+
+    /// <summary>Under the space's gate.</summary>
+    public List<LostLocks> Lost { get; } = [];
+
     /// <summary>Set before a member that holds nothing leaves.</summary>
     public bool IsLeftUnused { get; set; }
 }

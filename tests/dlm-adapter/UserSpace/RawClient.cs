@@ -33,10 +33,10 @@ internal sealed class RawClient : IAsyncDisposable
         return stream.ToArray();
     }
 
-    public static async Task<RawClient> GreetedAsync(string path)
+    public static async Task<RawClient> GreetedAsync(string path, ulong key = 0)
     {
         RawClient client = new(path);
-        client.Send(new ClientMessage { Hello = new Hello { Version = 1, Space = "s" } });
+        client.Send(new ClientMessage { Hello = new Hello { Version = 1, Space = "s", Key = key } });
         client.Welcome = (await client.ReceiveAsync()).Welcome;
         Assert.NotNull(client.Welcome);
         return client;

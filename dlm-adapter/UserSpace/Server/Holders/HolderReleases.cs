@@ -1,4 +1,5 @@
 using Cluster.Client;
+using Cluster.Locks.Hosting;
 using Cluster.Locks.UserSpace.Protocol;
 using Cluster.Membership;
 using Microsoft.Extensions.Logging;
@@ -6,7 +7,7 @@ using Microsoft.Extensions.Logging;
 namespace Cluster.Locks.UserSpace.Server;
 
 /// <summary>Answers a process which reports that it has stopped using the locks of sessions that it has lost.</summary>
-internal sealed class HolderReleases(IMembershipClient membership, OpenSessions sessions, ILogger logger)
+internal sealed class HolderReleases(IMembershipClient membership, OpenSessions sessions, GrantKeeper grants, ILogger logger)
 {
     /// <summary>Null when the process need not report again; else why it must.</summary>
     /// <param name="client">The sender, as the kernel names it: no process can release another.</param>
@@ -19,9 +20,10 @@ internal sealed class HolderReleases(IMembershipClient membership, OpenSessions 
         deadline.CancelAfter(HolderTickets.DaemonTimeout);
         try
         {
-            return own is null
+            string? problem = await CloseSessionsAsync(client, request, own, deadline.Token).ConfigureAwait(false);
+            return problem is null && own is null && request is not { Member: 0, Key: not 0 }
                 ? await ReleaseFromFormerMemberAsync(client, request, deadline.Token).ConfigureAwait(false)
-                : await CloseSessionsAsync(client, request, own, deadline.Token).ConfigureAwait(false);
+                : problem;
         }
         catch (Exception e) when (e is OperationCanceledException or MembershipException or ObjectDisposedException)
         {
@@ -31,10 +33,12 @@ internal sealed class HolderReleases(IMembershipClient membership, OpenSessions 
 
     private async Task<string?> ReleaseFromFormerMemberAsync(ClientProcess client, ReleaseHolder request, CancellationToken stop)
     {
-        // The former lockd's count of sessions ended with it, so only the process knows whether this was its last.
+        // Without a record of the former lockd's sessions, only the process knows whether this was its last.
         if (!request.IsLast)
         {
-            return "other sessions of this process may still use locks of that member";
+            return request is { Member: not 0, Sessions.Count: > 0 } && grants.Knows(new MemberId(request.Member))
+                ? null
+                : "other sessions of this process may still use locks of that member";
         }
 
         await membership.ReleaseHolderAsync(new MemberId(request.Member), client.Holder, stop).ConfigureAwait(false);
@@ -43,17 +47,26 @@ internal sealed class HolderReleases(IMembershipClient membership, OpenSessions 
     }
 
     private async Task<string?> CloseSessionsAsync(
-        ClientProcess client, ReleaseHolder request, ServedSpace own, CancellationToken stop)
+        ClientProcess client, ReleaseHolder request, ServedSpace? own, CancellationToken stop)
     {
         HashSet<ulong> numbers = [.. request.Sessions];
-        Session[] named =
-            [.. sessions.In(own.Host).Where(session => session.Client == client && numbers.Contains(session.Number))];
+        grants.EndUnplaced(each => SpaceRecord.IdentityOf(each.Process) == client.Identity && IsNamed(each.Name, each.Key));
+        Session[] named = Array.FindAll(sessions.All(), session => session.Client == client
+            ? IsNamed(session.Name, session.Key) || (session.NameInDoubt is { } former && IsNamed(former, session.Key))
+            : request is { Member: 0, Key: 0 } && session.IsInDoubt
+                && session.Heir == client.Identity && session.Process.HasEnded());
         foreach (Session session in named)
         {
             session.ClientReleased.TrySetResult();
         }
 
         await Task.WhenAll(named.Select(session => session.Closed.Task)).WaitAsync(stop).ConfigureAwait(false);
-        return await own.Holders.WhenSettled(client.Holder).WaitAsync(stop).ConfigureAwait(false);
+        return (own?.Holders ?? named.FirstOrDefault()?.Holders) is { } holders
+            ? await holders.WhenSettled(client.Holder).WaitAsync(stop).ConfigureAwait(false)
+            : null;
+
+        bool IsNamed(SessionName name, ulong key) => (key != 0 && key == request.Key)
+            || (name.Member.Value == request.Member
+                && (numbers.Contains(name.Number) || (request.IsLast && own is null)));
     }
 }

@@ -29,8 +29,13 @@ internal sealed class HolderTickets(
 
     public bool IsTracking => Scope != 0;
 
+    /// <summary>Lists the registrations for the next lockd; null: none does.</summary>
+    public SpaceRecord? Record { get; init; }
+
     /// <summary>Registers the process, unless it is registered. Return the ticket only after its registration.</summary>
-    public HolderTicket Take(HolderProcess process)
+    /// <param name="process">The process.</param>
+    /// <param name="isRecorded">All its locks are recorded, so the next lockd may release it when it has restored them.</param>
+    public HolderTicket Take(HolderProcess process, bool isRecorded = false)
     {
         if (!IsTracking)
         {
@@ -42,6 +47,11 @@ internal sealed class HolderTickets(
             if (!_entries.TryGetValue(process, out Entry? entry))
             {
                 _entries.Add(process, entry = new Entry());
+            }
+
+            if (isRecorded && entry.Slot == 0)
+            {
+                entry.Slot = Record?.AddRegistration(group.Id, process) ?? 0;
             }
 
             if (entry.Tickets++ == 0 || entry.Registration is { IsCompleted: true, Result: not null })
@@ -76,13 +86,24 @@ internal sealed class HolderTickets(
                 return;
             }
 
-            bool wasEvicted = entry.Evicted.Remove(ticket);
             if (--entry.Tickets == 0)
             {
                 // Also after a failed registration: the daemon may have carried it out without answering in time.
-                entry.Release = ReleaseAsync(ticket.Process);
+                entry.Release = ReleaseAsync(ticket.Process, entry);
+                entry.Evicted.Clear();
             }
-            else if (wasEvicted && entry.Evicted.Count == 0 && !ended.IsCancellationRequested)
+
+            Readmit(ticket);
+        }
+    }
+
+    /// <summary>Undoes <see cref="Evict"/>.</summary>
+    public void Readmit(HolderTicket ticket)
+    {
+        lock (_gate)
+        {
+            if (_entries.TryGetValue(ticket.Process, out Entry? entry)
+                && entry.Evicted.Remove(ticket) && entry.Evicted.Count == 0 && !ended.IsCancellationRequested)
             {
                 // The process has reacted, and its other sessions are in order. Registering again stops the holder timeout.
                 _ = CallAsync("register", ticket.Process, group.AddHolderAsync, CancellationToken.None);
@@ -114,7 +135,7 @@ internal sealed class HolderTickets(
                     continue;
                 }
 
-                entry.Release = entry.Release.IsCompleted ? ReleaseAsync(process) : entry.Release;
+                entry.Release = entry.Release.IsCompleted ? ReleaseAsync(process, entry) : entry.Release;
                 inFlight.Add(entry.Release);
             }
 
@@ -136,8 +157,22 @@ internal sealed class HolderTickets(
         return problem;
     }
 
-    private Task<string?> ReleaseAsync(HolderProcess process) => CallAsync(
-        "release", process, (holder, token) => membership.ReleaseHolderAsync(group.Id, holder, token), CancellationToken.None);
+    private async Task<string?> ReleaseAsync(HolderProcess process, Entry entry)
+    {
+        string? problem = await CallAsync(
+            "release", process, (holder, token) => membership.ReleaseHolderAsync(group.Id, holder, token), CancellationToken.None)
+            .ConfigureAwait(false);
+        lock (_gate)
+        {
+            if (problem is null && entry.Tickets == 0)
+            {
+                Record?.Erase(entry.Slot);
+                entry.Slot = 0;
+            }
+        }
+
+        return problem;
+    }
 
     private async Task<string?> CallAsync(
         string verb, HolderProcess process, Func<HolderProcess, CancellationToken, Task> call, CancellationToken cancellation)
@@ -164,6 +199,8 @@ internal sealed class HolderTickets(
     private sealed class Entry
     {
         public int Tickets { get; set; }
+
+        public int Slot { get; set; }
 
         public HashSet<HolderTicket> Evicted { get; } = [];
 

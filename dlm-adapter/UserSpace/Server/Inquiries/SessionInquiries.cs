@@ -26,7 +26,10 @@ internal sealed class SessionInquiries(Session session, Hello hello)
     private ulong _lastQuestion = session.Space.Id.Value << 32; // A resumed client may still answer a former member.
     private int _open;
 
-    public bool TakesPressure => hello.TakesPressure;
+    /// <summary>A restored session learns it when its client comes back.</summary>
+    public Hello Hello { get; set; } = hello;
+
+    public bool TakesPressure => Hello.TakesPressure;
 
     private LockSpaceHost Space => session.Space;
 
@@ -65,7 +68,7 @@ internal sealed class SessionInquiries(Session session, Hello hello)
 
         // The questions to a stopped client must not fill its queue, which would end its session.
         WriterOutcome outcome = session.IsEnded ? WriterOutcome.Failed
-            : !hello.AnswersGlimpses ? WriterOutcome.TooOld
+            : !Hello.AnswersGlimpses ? WriterOutcome.TooOld
             : _questions.Count >= MaxOpen ? WriterOutcome.Silent
             : WriterOutcome.Open;
         if (outcome != WriterOutcome.Open)

@@ -65,7 +65,7 @@ internal sealed class ClientLimits(LockdSettings settings, Func<long> countLocks
         lock (_gate)
         {
             _connections--;
-            if (--client.Connections == 0)
+            if (--client.Connections == 0 && client.Sessions == 0)
             {
                 _processes.Remove((client.Identity, client.RemoteName));
             }
@@ -95,11 +95,30 @@ internal sealed class ClientLimits(LockdSettings settings, Func<long> countLocks
         }
     }
 
+    /// <summary>Counts a session of a former lockd until <see cref="CloseSession"/>. No limit refuses what is held.</summary>
+    public ClientProcess OpenRestored(ProcessIdentity identity, ulong heirStartTicks)
+    {
+        lock (_gate)
+        {
+            _processes.TryAdd((identity, null), new ClientProcess(identity));
+            ClientProcess client = _processes[(identity, null)];
+            if (client.Sessions++ == 0)
+            {
+                client.HeirStartTicks = heirStartTicks;
+            }
+
+            return client;
+        }
+    }
+
     public void CloseSession(ClientProcess client)
     {
         lock (_gate)
         {
-            client.Sessions--;
+            if (--client.Sessions == 0 && client.Connections == 0)
+            {
+                _processes.Remove((client.Identity, client.RemoteName));
+            }
         }
     }
 

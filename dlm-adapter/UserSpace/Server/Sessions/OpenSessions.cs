@@ -12,6 +12,9 @@ internal sealed class OpenSessions
     private readonly Lock _gate = new();
     private readonly SortedDictionary<ulong, Session> _open = [];
     private bool _closed;
+    private ulong _lastNumber;
+
+    public ulong NextNumber() => Interlocked.Increment(ref _lastNumber);
 
     /// <summary>False: lockd leaves, and nobody may come any more.</summary>
     public bool TryAdd(Session session)

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Cluster.Client.Processes;
+using Cluster.Locks.Hosting;
 using Cluster.Locks.UserSpace.Protocol;
 using Cluster.Transport.Polling;
 using Microsoft.Extensions.Logging;
@@ -26,8 +27,6 @@ internal sealed class Reception(
 {
     private static readonly TimeSpan GreetingTimeout = TimeSpan.FromSeconds(5);
 
-    private ulong _lastSession;
-
     /// <summary>Serves a connection, and the session that it opens, to the end.</summary>
     public async Task ServeAsync(Socket socket, SocketLoop loop, CancellationToken stop)
     {
@@ -50,6 +49,12 @@ internal sealed class Reception(
         string? refusal = await AdmitAsync(process, remoteName, connection, stop).ConfigureAwait(false);
         await CloseAsync(connection, process.Id, refusal).ConfigureAwait(false);
     }
+
+    // Release 0.6.0 has none of these fields, and no gRPC.
+    private static SessionTraits TraitsOf(Hello hello, IClientLink connection) =>
+        (hello.CanResume ? SessionTraits.Resumes : SessionTraits.None)
+        | (hello.ConfirmGoodbye ? SessionTraits.ConfirmsGoodbye : SessionTraits.None)
+        | (hello.Key != 0 || hello.HeirStart != 0 || connection is not StreamLink ? SessionTraits.Reports : SessionTraits.None);
 
     private static void StopReceiving(Socket socket)
     {
@@ -146,15 +151,19 @@ internal sealed class Reception(
                 : limits.TryOpenSession(client, hello.HeirStart));
         if (refusal is null)
         {
-            Session session = new(Interlocked.Increment(ref _lastSession), client, space, limits);
+            Session session = new(sessions.NextNumber(), client, space, limits)
+            {
+                Key = hello.Key,
+                Traits = TraitsOf(hello, connection),
+            };
             session.Inquiries = new SessionInquiries(session, hello);
             if (hello.CanResume && replay.For(space) is { } terms)
             {
                 session.AllowResume(terms, hello.Resume);
             }
 
-            await new SessionRunner(sessions, limits, replay, logger, stop)
-                .RunAsync(session, connection, hello.ConfirmGoodbye).ConfigureAwait(false);
+            session.Record = SessionRecord.Open(session, space.Record);
+            await new SessionRunner(sessions, limits, replay, logger, stop).RunAsync(session, connection).ConfigureAwait(false);
         }
 
         return refusal;

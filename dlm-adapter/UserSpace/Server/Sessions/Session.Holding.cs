@@ -55,7 +55,7 @@ internal sealed partial class Session
                 break;
             }
 
-            HolderTicket ticket = Holders.Take(Client.Holder);
+            HolderTicket ticket = Holders.Take(Client.Holder, isRecorded: Record is not null);
             await ticket.Registration.ConfigureAwait(false);
             lock (Space.Gate)
             {

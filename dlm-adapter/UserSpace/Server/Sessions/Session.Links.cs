@@ -37,7 +37,10 @@ internal sealed partial class Session
     }
 
     /// <summary>Whether a client that names this means this session. It names the former until it has read Replayed.</summary>
-    public bool Continues(Resume named) => (named.Member == Space.Id.Value && named.Session == Number) || named.Equals(Former);
+    public bool Continues(Resume named) =>
+        SessionRecord.NameOf(named) is var name
+        && (name == Name || named.Equals(Former)
+            || (_isInDoubt && named.Member != 0 && (name == Record!.Entry.Name || name == Record.Entry.FormerName)));
 
     public void Attach(IClientLink link)
     {
@@ -48,7 +51,17 @@ internal sealed partial class Session
         }
     }
 
-    public void Send(ServerMessage message) => _link?.TrySend(message);
+    public void Send(ServerMessage message)
+    {
+        if (_link is { } link)
+        {
+            link.TrySend(message);
+        }
+        else if (message.AskValue is not null && _unasked is { Count: < SessionInquiries.MaxOpen })
+        {
+            _unasked.Add(message);
+        }
+    }
 
     /// <summary>Ends <see cref="RunAsync"/> after the messages that have arrived: the last ones may release locks.</summary>
     public void StopReceiving() => _link?.StopReceiving();

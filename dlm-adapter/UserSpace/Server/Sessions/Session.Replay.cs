@@ -5,8 +5,8 @@ using Cluster.Membership;
 namespace Cluster.Locks.UserSpace.Server;
 
 /// <content>
-/// A client's account of its locks, after a break. If the session was here all along, its own record counts, and the account
-/// shows which messages were lost. If it was a former lockd's, the account is all there is.
+/// A client's account of its locks, after a break. If the session was here all along or is restored, its own record counts,
+/// and the account shows which messages were lost. If a former lockd has left no record, the account is all there is.
 /// </content>
 internal sealed partial class Session
 {
@@ -28,7 +28,7 @@ internal sealed partial class Session
                 return Final(reason);
             }
 
-            ticket = Holders.Take(Client.Holder);
+            ticket = Holders.Take(Client.Holder, isRecorded: Record is not null);
             if (await ticket.Registration.ConfigureAwait(false) is { } problem)
             {
                 Holders.Return(ticket);
@@ -46,12 +46,20 @@ internal sealed partial class Session
                 return _isHandedOver ? new Refused { Reason = SessionReplay.Restarts } : Final(refusal ?? EndReason!);
             }
 
+            if (_isInDoubt)
+            {
+                EndDoubt(account);
+            }
+
             bool isSameSession = _wasAttached;
+            Record?.NoteReplay(this);
             Attach(link);
             Send(new ServerMessage { Replayed = new Replayed() });
             Send(new ServerMessage { Draining = new Draining { IsOn = _isAsked } });
             requests = [.. account.Select(each => each.Take).Where(take => !_locks.ContainsKey(take.Lock))];
             CatchUp(account, isSameSession);
+            _unasked?.ForEach(Send);
+            _unasked = null;
         }
 
         Links!.NoteResumed();
@@ -106,6 +114,7 @@ internal sealed partial class Session
 
             added.Operations = each.Operations - (each.Convert is null ? 0u : 1u);
             Space.Replay.Restore(added, each.Held.ToGrant(), each.Held.ValueSequence, new MemberId(Former!.Member));
+            Record?.Write(added, each.Operations, each.Convert);
             _mastered = Replay!.Recovered;
         }
 

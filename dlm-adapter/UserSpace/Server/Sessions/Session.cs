@@ -24,6 +24,10 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
 
     public LockSpaceHost Space => space.Host;
 
+    public ServedSpace Served => space;
+
+    public IEnumerable<SessionLock> AllLocks => _locks.Values;
+
     /// <summary>What a child that has inherited the connection is told.</summary>
     public string ProcessEnded => $"process {Process.Id}, which opened this session, has ended; a child must open its own";
 
@@ -61,6 +65,7 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
     {
         if (_locks.TryRemove(lockNumber, out SessionLock? removed))
         {
+            Record?.Erase(removed);
             client.CountLocks(-1);
         }
 
@@ -75,10 +80,12 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
         lock (Space.Gate)
         {
             MarkEnded("the session is closed");
+            Record?.End();
+            space.Lost.Remove(_lost!);
             GiveUpRequests();
             foreach ((ulong lockNumber, SessionLock held) in _locks)
             {
-                orphans += Space.Abandon(held, Process.Id) ? 1 : 0;
+                orphans += LetGo(held) ? 1 : 0;
                 Forget(lockNumber);
             }
         }
@@ -107,7 +114,11 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
 
     private static bool IsHeld(SessionLock each) => each.State is HostedLockState.Held or HostedLockState.Converting;
 
-    private static WaitTerms TermsOf(DeadlockTerms? terms, string? owner) => new(owner, terms?.Priority ?? 0, terms.ToInterval());
+    public static WaitTerms TermsOf(DeadlockTerms? terms, string? owner) => new(owner, terms?.Priority ?? 0, terms.ToInterval());
+
+    // Two sessions may give their owners the same names.
+    private string? OwnerOf(string? name) =>
+        string.IsNullOrEmpty(name) ? null : $"{name} (process {Process.Id}, session {Number})";
 
     private bool Handle(ClientMessage message)
     {
@@ -134,7 +145,7 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
                 Inquiries.Handle(message);
                 return true;
             case ClientMessage.KindOneofCase.GetOrphans:
-                SendOrphans(message.GetOrphans.Request);
+                OrphanListing.Send(this, message.GetOrphans.Request);
                 return true;
             case ClientMessage.KindOneofCase.Goodbye:
                 _goodbye = true;
@@ -144,26 +155,6 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
             default:
                 throw new InvalidDataException(
                     $"a message of kind {message.KindCase} is not expected here; the client may be newer than lockd");
-        }
-    }
-
-    private void SendOrphans(ulong request)
-    {
-        OrphanGrant[][] parts = [.. Space.Inspector.GetOrphans().Chunk(LockdProtocol.MaxOrphans)];
-        for (int part = 0; part < Math.Max(parts.Length, 1); part++)
-        {
-            Orphans answer = new() { Request = request, IsLast = part >= parts.Length - 1 };
-            foreach (OrphanGrant orphan in parts.ElementAtOrDefault(part) ?? [])
-            {
-                answer.Locks.Add(new Orphan
-                {
-                    Resource = orphan.Resource.ToString(),
-                    Mode = orphan.Mode.ToWire(),
-                    Process = orphan.FormerProcess,
-                });
-            }
-
-            Send(new ServerMessage { Orphans = answer });
         }
     }
 
@@ -201,6 +192,7 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
         SessionLock added = new(this, request.Lock, request.FormerProcess);
         added.Place = Replay?.Seals.PlaceOf(parent?.Place ?? _topPlace, request.Resource) ?? 0;
         added.IsAdoption = ((LockFlags)request.Flags & LockFlags.Orphan) != 0;
+        (added.Owner, added.Asked) = (request.Owner, range is null ? mode : LockMode.NL);
         added.HasNoticeTimeout = !request.NoNoticeTimeout;
         if (!_locks.TryAdd(request.Lock, added))
         {
@@ -208,10 +200,14 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
         }
 
         client.CountLocks(1);
+        LockFlags flags = (LockFlags)request.Flags;
+        if (Traits == SessionTraits.None)
+        {
+            flags |= LostLocks.Yield(this, parent, resource, mode, flags, range);
+        }
 
-        // Two sessions may give their owners the same names.
-        string? owner = request.Owner.Length == 0 ? null : $"{request.Owner} (process {Process.Id}, session {Number})";
-        Space.Request(added, resource, mode, (LockFlags)request.Flags, TermsOf(request.Deadlock, owner) with { Range = range }, parent);
+        WaitTerms terms = TermsOf(request.Deadlock, OwnerOf(request.Owner)) with { Range = range };
+        Space.Request(added, resource, mode, flags, terms, parent);
     }
 
     private void HandleRelease(ReleaseLock request)
@@ -291,6 +287,16 @@ internal sealed partial class Session(ulong number, ClientProcess client, Served
             }
 
             held.Operations++;
+            if (held.State == HostedLockState.Held)
+            {
+                if (Traits == SessionTraits.None)
+                {
+                    _ = LostLocks.Yield(this, held.Parent, held.Resource, mode, (LockFlags)request.Flags, held.Held?.Range);
+                }
+
+                Record?.Write(held, held.Operations, request);
+            }
+
             WaitTerms terms = TermsOf(request.Deadlock, owner: null);
             if (!Space.Convert(held, mode, (LockFlags)request.Flags, terms, ValueOf(request.Value)))
             {

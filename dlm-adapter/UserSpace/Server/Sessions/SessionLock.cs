@@ -13,6 +13,23 @@ internal sealed class SessionLock(Session session, ulong number, int adoptsFrom)
 
     public Session Session => session;
 
+    public ulong Number => number;
+
+    /// <summary>As the client named it.</summary>
+    public string? Owner { get; set; }
+
+    /// <summary>The mode of its first request, if that is for the whole resource.</summary>
+    public LockMode Asked { get; set; }
+
+    /// <summary>Its place in the <see cref="GrantRecord"/>; 0: none.</summary>
+    public int Slot { get; set; }
+
+    /// <summary>It is being released. Releasing its sub-locks first may still complete its conversion.</summary>
+    public bool IsForgotten { get; set; }
+
+    /// <summary>The client may have missed that a former lockd demoted it, so the next answer reports that.</summary>
+    public bool OwesDemotion { get; set; }
+
     /// <summary>How many requests and conversions the client has sent for it.</summary>
     public uint Operations { get; set; } = 1;
 
@@ -65,7 +82,8 @@ internal sealed class SessionLock(Session session, ulong number, int adoptsFrom)
         Id = session.Process.Id,
         Command = session.Client.Command,
         Session = session.Number,
-        SessionEnded = session.IsEnded ? true : null,
+        SessionEnded = session.IsEnded && !session.IsInDoubt ? true : null,
+        InDoubt = session.IsInDoubt ? true : null,
         Evicted = session.IsEvicted ? true : null,
         NoticeLeftMs = session.Notices?.MillisecondsLeft(this),
     };
@@ -73,6 +91,7 @@ internal sealed class SessionLock(Session session, ulong number, int adoptsFrom)
     protected internal override void OnGranted(LockGrant held)
     {
         (_failure, _notices) = (null, default);
+        held = Record(held, Operations);
 
         // A session that has ended is about to give up this request, too.
         if (!session.IsEnded)
@@ -86,6 +105,10 @@ internal sealed class SessionLock(Session session, ulong number, int adoptsFrom)
         if (held is null)
         {
             session.Forget(number); // Before the answer: the client may use the number again once it has it.
+        }
+        else
+        {
+            held = Record(held.Value, Operations - 1);
         }
 
         if (!session.IsEnded)
@@ -113,12 +136,38 @@ internal sealed class SessionLock(Session session, ulong number, int adoptsFrom)
         // When the space ends, the session tells its client once for all locks. Otherwise a replayed lock was refused.
         if (!session.Space.Loss.IsLost)
         {
+            if (Held is { } refused)
+            {
+                Record(refused, Operations);
+            }
+
             // Not on this thread: the space is in the middle of its reports, and ending a session gives up requests.
             _ = Task.Run(() =>
             {
                 session.End(reason);
                 session.Evict();
+                if (session.IsInDoubt)
+                {
+                    session.Drop(this); // The record was out of date, so the client has released it long ago.
+                }
             });
         }
+    }
+
+    // The client of an ended session learns of no new lock.
+    private LockGrant Record(LockGrant held, uint operations)
+    {
+        if (OwesDemotion)
+        {
+            Held = held = held with { Demoted = true };
+            OwesDemotion = false;
+        }
+
+        if (Slot != 0 || (!session.IsEnded && !IsForgotten))
+        {
+            session.Record?.Write(this, operations);
+        }
+
+        return held;
     }
 }

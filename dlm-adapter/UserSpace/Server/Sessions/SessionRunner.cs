@@ -17,26 +17,10 @@ internal sealed class SessionRunner(
     OpenSessions sessions, ClientLimits limits, SessionReplay replay, ILogger logger, CancellationToken stop)
 {
     /// <summary>Serves a session that <see cref="ClientLimits.TryOpenSession"/> has counted.</summary>
-    public async Task RunAsync(Session session, IClientLink connection, bool confirmsGoodbye)
+    public async Task RunAsync(Session session, IClientLink connection)
     {
         LockSpaceHost space = session.Space;
-        ServerMessage welcome = new()
-        {
-            Welcome = new Welcome
-            {
-                Version = LockdProtocol.Version,
-                Session = session.Number,
-                Member = space.Id.Value,
-                ValueBlockSize = (uint)space.ValueBlockSize,
-                HasRanges = true,
-                TakesInquiries = true,
-                NoticeTimeoutMs = session.Notices?.TimeoutMs ?? 0,
-                HolderScope = session.Holders.Scope,
-                StopSocket = replay.StopSocket,
-                ReplayWindowMs = (uint)Math.Clamp(session.Replay?.Window.TotalMilliseconds ?? 0, 0, int.MaxValue),
-            },
-        };
-        connection.TrySend(welcome);
+        connection.TrySend(WelcomeOf(session));
         if (session.Former is null)
         {
             session.Attach(connection);
@@ -49,16 +33,50 @@ internal sealed class SessionRunner(
         }
 
         replay.HandOverIfDue(session);
+        await RunToEndAsync(session, connection).ConfigureAwait(false);
+    }
+
+    /// <summary>Serves an open session that is in doubt, once its process is registered or the session has ended.</summary>
+    public Task RunRestoredAsync(Session session)
+    {
+        // A caller with a key need not come back before it has finished its work.
+        if (session.Key == 0 || session.Links is not null)
+        {
+            session.Evict();
+        }
+
+        return RunToEndAsync(session, connection: null);
+    }
+
+    private ServerMessage WelcomeOf(Session session) => new()
+    {
+        Welcome = new Welcome
+        {
+            Version = LockdProtocol.Version,
+            Session = session.Number,
+            Member = session.Space.Id.Value,
+            ValueBlockSize = (uint)session.Space.ValueBlockSize,
+            HasRanges = true,
+            TakesInquiries = true,
+            NoticeTimeoutMs = session.Notices?.TimeoutMs ?? 0,
+            HolderScope = session.Holders.Scope,
+            StopSocket = replay.StopSocket,
+            ReplayWindowMs = (uint)Math.Clamp(session.Replay?.Window.TotalMilliseconds ?? 0, 0, int.MaxValue),
+        },
+    };
+
+    private async Task RunToEndAsync(Session session, IClientLink? connection)
+    {
         try
         {
             SessionEnd end;
-            using (space.Loss.Token.Register(() => EndWithSpace(session)))
+            using (session.Space.Loss.Token.Register(() => EndWithSpace(session)))
             {
-                (end, connection) = await ServeAsync(session, connection, welcome).ConfigureAwait(false);
+                (end, connection) = await ServeAsync(session, connection).ConfigureAwait(false);
             }
 
             session.Links?.Close();
-            await FinishAsync(session, connection, end, confirmsGoodbye).ConfigureAwait(false);
+            await FinishAsync(session, connection, end).ConfigureAwait(false);
         }
         finally
         {
@@ -68,8 +86,19 @@ internal sealed class SessionRunner(
     }
 
     // Serves one connection after the other; returns the last, and how it ended.
-    private async Task<(SessionEnd, IClientLink)> ServeAsync(Session session, IClientLink connection, ServerMessage welcome)
+    private async Task<(SessionEnd, IClientLink?)> ServeAsync(Session session, IClientLink? connection)
     {
+        if (connection is null)
+        {
+            connection = session.Links is { } links ? await links.NextAsync(stop).ConfigureAwait(false) : null;
+            if (connection is null)
+            {
+                return (new SessionEnd(Orderly: false, "it was not resumed after a restart of lockd"), null);
+            }
+
+            connection.TrySend(WelcomeOf(session));
+        }
+
         for (bool isReplay = session.Former is not null; ; isReplay = true)
         {
             SessionEnd end;
@@ -93,29 +122,30 @@ internal sealed class SessionRunner(
             }
 
             connection = next;
-            connection.TrySend(welcome);
+            connection.TrySend(WelcomeOf(session));
         }
     }
 
-    private async Task FinishAsync(Session session, IClientLink connection, SessionEnd end, bool confirmsGoodbye)
+    private async Task FinishAsync(Session session, IClientLink? connection, SessionEnd end)
     {
         LockSpaceHost space = session.Space;
         if (end.Orderly)
         {
             Close(session, end.Reason);
-            await ConfirmAsync(session, confirmsGoodbye).ConfigureAwait(false);
-            await connection.CloseAsync().ConfigureAwait(false);
+            await ConfirmAsync(session, session.Traits.HasFlag(SessionTraits.ConfirmsGoodbye)).ConfigureAwait(false);
+            await connection!.CloseAsync().ConfigureAwait(false);
             return;
         }
 
         bool hasEnded = session.Process.HasEnded();
         session.End(space.Loss.Reason ?? (hasEnded ? session.ProcessEnded : $"lockd closes the connection: {end.Reason}"));
-        Task closing = connection.CloseAsync().AsTask();
-        if (!space.Loss.IsLost && !session.IsHandedOver && session.WasAttached)
+        Task closing = connection?.CloseAsync().AsTask() ?? Task.CompletedTask;
+        if (!space.Loss.IsLost && !session.IsHandedOver && session.WasAttached && !session.IsInDoubt)
         {
             Log.SessionBroken(logger, session.Number, session.Process.Id, end.Reason, session.Locks);
             if (!hasEnded)
             {
+                session.NoteLoss(Task.Delay(replay.Grace, CancellationToken.None))?.YieldToWaiting(sessions.All());
                 session.Evict();
             }
         }
@@ -163,8 +193,7 @@ internal sealed class SessionRunner(
     {
         using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(
             stop, session.IsHandedOver ? session.Space.Loss.Token : default);
-        Task first = await Task.WhenAny(session.ClientReleased.Task, session.Process.WaitForEndAsync(over.Token))
-            .ConfigureAwait(false);
+        Task first = await Task.WhenAny(session.ClientReleased.Task, WaitForExitAsync(session, over.Token)).ConfigureAwait(false);
         await over.CancelAsync().ConfigureAwait(false);
         if (first.IsCanceled)
         {
@@ -173,6 +202,15 @@ internal sealed class SessionRunner(
 
         await first.ConfigureAwait(false);
         return true;
+    }
+
+    private static async Task WaitForExitAsync(Session session, CancellationToken cancellation)
+    {
+        await session.Process.WaitForEndAsync(cancellation).ConfigureAwait(false);
+        if (session is { IsInDoubt: true, Heir: { } heir })
+        {
+            await heir.WaitForEndAsync(cancellation).ConfigureAwait(false);
+        }
     }
 
     private void Close(Session session, string reason)

@@ -15,8 +15,7 @@ public sealed class FalseReplayTests
         HeldLock truly = await (await cluster[0].ConnectAsync()).LockAsync("r", LockMode.EX);
         await using ReplayingClient faulty = await ReplayingClient.OpenAsync(cluster[0].Socket);
         ReplayedLock own = await faulty.TakeAsync(1, "own");
-        await cluster[0].StopAsync(isKilled: true);
-        await cluster[0].StartAsync();
+        await cluster[0].RestartAsync(isKilled: true, losesGrants: true);
 
         Action<ReplayedLock>[] changes =
         [
@@ -48,7 +47,7 @@ public sealed class FalseReplayTests
         faulty.Raw.Send(new ClientMessage { ReleaseLock = new ReleaseLock { Lock = 2 } });
         LockdClient other = await cluster[0].ConnectAsync();
         HeldLock truly = await cluster.EndsAsync(other.LockAsync("r", LockMode.PR), "the lock");
-        await cluster[1].RestartAsync(isKilled: false);
+        await cluster[1].RestartAsync(isKilled: false, losesGrants: true);
 
         Assert.NotNull((await faulty.ResumeAsync(locks)).Replayed);
         Assert.NotNull((await faulty.Raw.ReceiveAsync()).Draining);
@@ -58,6 +57,19 @@ public sealed class FalseReplayTests
         await Eventually.Ends(truly.ConvertAsync(LockMode.EX).AsTask(), "the true holder's conversion", cluster.Describe);
         await Assert.ThrowsAsync<LockNotAvailableException>(
             () => other.LockAsync("own", LockMode.EX, LockRequestOptions.NoQueue).AsTask());
+    }
+
+    [Fact]
+    public async Task A_lock_that_is_not_in_the_record_is_refused_though_it_is_free()
+    {
+        await using RestartingCluster cluster = await RestartingCluster.StartAsync(1);
+        await using ReplayingClient faulty = await ReplayingClient.OpenAsync(cluster[0].Socket);
+        ReplayedLock released = await faulty.TakeAsync(1, "r");
+        faulty.Raw.Send(new ClientMessage { ReleaseLock = new ReleaseLock { Lock = 1 } });
+        await faulty.TakeAsync(2, "own");
+        await cluster[0].RestartAsync(isKilled: false);
+
+        Assert.Contains("holds no lock 1", (await FinalAsync(faulty, released)).Reason, StringComparison.Ordinal);
     }
 
     // From the reference implementation's vectors: the key is the bytes 0 to 15, and the message the first so many of them.

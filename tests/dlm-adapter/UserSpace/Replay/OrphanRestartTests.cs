@@ -192,7 +192,7 @@ public sealed class OrphanRestartTests
         await Eventually.Holds(() => File.Exists($"{cluster[0].Socket}.{space}.member"), "the record");
         if (twice)
         {
-            await cluster[0].RestartAsync(isKilled: false);
+            await cluster[0].RestartAsync(isKilled: false, losesGrants: true);
             await Eventually.Holds(() => !File.Exists($"{cluster[0].Socket}.{space}.member"), "the window to pass");
         }
 

@@ -17,9 +17,11 @@ public sealed class RestartTests
     private static readonly byte[] s_value = [.. Enumerable.Range(1, 32).Select(each => (byte)each)];
 
     [Theory]
-    [InlineData(0, false)]
-    [InlineData(1, true)]
-    public async Task All_that_a_session_holds_and_awaits_is_there_after_a_restart(int restarted, bool isKilled)
+    [InlineData(0, false, false)]
+    [InlineData(1, true, false)]
+    [InlineData(0, false, true)]
+    [InlineData(1, true, true)]
+    public async Task All_that_a_session_holds_and_awaits_is_there_after_a_restart(int restarted, bool isKilled, bool losesGrants)
     {
         await using RestartingCluster cluster = await RestartingCluster.StartAsync(2);
         LockdClient client = await cluster[restarted].ConnectAsync();
@@ -36,7 +38,7 @@ public sealed class RestartTests
         ValueTask<HeldLock> waiting = client.LockAsync("awaited", LockMode.EX);
         FencingToken token = below.Token;
 
-        await cluster[restarted].RestartAsync(isKilled);
+        await cluster[restarted].RestartAsync(isKilled, losesGrants);
         await cluster.EndsAsync(client.LockAsync("new", LockMode.EX), "a new lock");
 
         Assert.Equal((true, token, null), (below.IsValid, below.Token, client.LostReason));
@@ -111,7 +113,8 @@ public sealed class RestartTests
         await cluster[1].StartAsync();
 
         Assert.Contains("not resumed within", client.LostReason, StringComparison.Ordinal);
-        Assert.Equal((false, false, "add"), (held.IsValid, waiter.IsCompleted, cluster[1].Daemon.Calls));
+        await cluster.EndsAsync((await cluster[1].ConnectAsync()).LockAsync("unrelated", LockMode.EX), "another lock");
+        Assert.Equal((false, false), (held.IsValid, waiter.IsCompleted));
         await held.DisposeAsync();
         await cluster.EndsAsync(waiter, "the waiter");
     }

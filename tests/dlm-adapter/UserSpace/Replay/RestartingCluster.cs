@@ -68,10 +68,17 @@ internal sealed class RestartingCluster : IAsyncDisposable
 
         public Lockd Lockd { get; private set; } = null!;
 
-        public async Task StartAsync()
+        /// <summary>The record of grants. Without it, the next lockd finds what one of release 0.7.0 leaves.</summary>
+        public string Grants => $"{Socket}+s.grants";
+
+        /// <summary>Unless it heals the relay, the clients stay away as if they were paused.</summary>
+        public async Task StartAsync(bool heals = true)
         {
             Lockd = await Lockd.StartAsync(daemon, settings, Logger, CancellationToken.None);
-            Relay.Heal();
+            if (heals)
+            {
+                Relay.Heal();
+            }
         }
 
         /// <summary>As by SIGTERM; or as by SIGKILL, which the clients hear nothing of but the end of the connection.</summary>
@@ -89,9 +96,14 @@ internal sealed class RestartingCluster : IAsyncDisposable
             await Lockd.DisposeAsync();
         }
 
-        public async Task RestartAsync(bool isKilled)
+        public async Task RestartAsync(bool isKilled, bool losesGrants = false)
         {
             await StopAsync(isKilled);
+            if (losesGrants)
+            {
+                Array.ForEach(Directory.GetFiles(Path.GetDirectoryName(Socket)!, $"{Path.GetFileName(Socket)}+*"), File.Delete);
+            }
+
             await StartAsync();
         }
 

@@ -5,12 +5,14 @@ using Microsoft.Extensions.Logging;
 namespace Cluster.Locks.UserSpace.Server;
 
 /// <summary>
-/// What a lockd leaves beside its socket for the next one: the key of the seals, a <see cref="MemberRecord"/> for each lock
-/// space, and a mark for each in which replay is barred. Nothing is synced: no client outlives the machine.
+/// What a lockd leaves beside its socket for the next one: the key of the seals, a <see cref="MemberRecord"/> and a
+/// <see cref="GrantFile"/> for each lock space, and a mark for each in which replay is barred. Nothing is synced: no client
+/// outlives the machine.
 /// </summary>
 internal sealed class ReplayFiles(string socketPath, ILogger logger)
 {
     private const string RecordSuffix = ".member";
+    private const string GrantsSuffix = ".grants";
 
     /// <summary>Reads the key, or makes and stores one.</summary>
     public byte[] LoadKey()
@@ -81,6 +83,35 @@ internal sealed class ReplayFiles(string socketPath, ILogger logger)
 
     public void DeleteRecord(string space) => Change(RecordOf(space), () => File.Delete(RecordOf(space)));
 
+    public string[] SpacesWithGrants()
+    {
+        string prefix = $"{Path.GetFullPath(socketPath)}+";
+        string[] paths = [];
+        Change(socketPath, () => paths = Directory.GetFiles(Path.GetDirectoryName(prefix)!, $"*{GrantsSuffix}"));
+        return
+        [
+            .. paths.Where(path => path.StartsWith(prefix, StringComparison.Ordinal))
+                .Select(path => path[prefix.Length..^GrantsSuffix.Length])
+                .Where(space => !space.Contains('+', StringComparison.Ordinal)),
+        ];
+    }
+
+    /// <summary>Creates the file if there is none. Null if that fails.</summary>
+    public GrantFile? OpenGrants(string space)
+    {
+        try
+        {
+            return new GrantFile(GrantsOf(space), logger);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            ReplayLog.GrantsNotRecorded(logger, GrantsOf(space), e.Message);
+            return null;
+        }
+    }
+
+    public void DeleteGrants(string space) => Change(GrantsOf(space), () => File.Delete(GrantsOf(space)));
+
     private static FileStream CreatePrivate(string path)
     {
         File.Delete(path);
@@ -93,6 +124,9 @@ internal sealed class ReplayFiles(string socketPath, ILogger logger)
     }
 
     private string RecordOf(string space) => $"{socketPath}.{space}{RecordSuffix}";
+
+    // No lock space has a plus in its name, so no other socket's file has this name.
+    private string GrantsOf(string space) => $"{socketPath}+{space}{GrantsSuffix}";
 
     private string MarkOf(string space) => $"{socketPath}.{space}.no-replay";
 

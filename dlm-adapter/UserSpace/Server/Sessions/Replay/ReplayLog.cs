@@ -41,4 +41,28 @@ internal static partial class ReplayLog
 
     [LoggerMessage(4309, LogLevel.Warning, "Lock space {Space} waits until this lockd has restored its orphans: {Reason}")]
     public static partial void OrphansWait(ILogger logger, string space, string reason);
+
+    [LoggerMessage(
+        4310,
+        LogLevel.Information,
+        "Restored {Locks} locks of process {ProcessId} in {Space} as session {Session}; they are in doubt until it returns")]
+    public static partial void InDoubt(ILogger logger, int locks, int processId, string space, ulong session);
+
+    [LoggerMessage(4311, LogLevel.Warning, "The locks of process {ProcessId} in {Space} are not restored: {Reason}")]
+    public static partial void NotRestored(ILogger logger, int processId, string space, string reason);
+
+    [LoggerMessage(
+        4312,
+        LogLevel.Warning,
+        "Cannot record grants in {Path}: {Problem}; after a restart of lockd, the lock space will wait for each holder")]
+    public static partial void GrantsNotRecorded(ILogger logger, string path, string problem);
+
+    [LoggerMessage(
+        4313,
+        LogLevel.Warning,
+        "The record of grants in {Space} is damaged, incomplete or out of date; the lock space waits for each former holder")]
+    public static partial void GrantsDiscarded(ILogger logger, string space);
+
+    [LoggerMessage(4314, LogLevel.Warning, "Lock space {Space} waits until this lockd has restored its locks: {Reason}")]
+    public static partial void HoldersWait(ILogger logger, string space, string reason);
 }

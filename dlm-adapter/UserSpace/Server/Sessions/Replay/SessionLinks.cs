@@ -26,13 +26,15 @@ internal sealed class SessionLinks(Session session, TimeSpan window)
     {
         ReleaseCurrent();
         long leftMs = (_resumeByMs ??= Environment.TickCount64 + (long)window.TotalMilliseconds) - Environment.TickCount64;
-        if (leftMs <= 0)
+        if (leftMs <= 0 && !session.IsInDoubt)
         {
             return null;
         }
 
         using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        over.CancelAfter(TimeSpan.FromMilliseconds(leftMs));
+
+        // A paused client has not seen the restart yet, and its own window starts when it does.
+        over.CancelAfter(session.IsInDoubt ? Timeout.InfiniteTimeSpan : TimeSpan.FromMilliseconds(leftMs));
         await Task.WhenAny(
             _offers.Reader.WaitToReadAsync(over.Token).AsTask(),
             session.Ending,

@@ -29,19 +29,23 @@ internal sealed class SessionReplay(IMembershipClient membership, LockdSettings 
     /// <summary>Where clients find a clusterd that stops (member.proto); empty if that is not known.</summary>
     public string StopSocket { get; } = settings.MemberSocket is { } path ? $"{Path.GetFullPath(path)}.stop" : "";
 
+    /// <summary>How long a client has to stop using the locks that it has lost.</summary>
+    public TimeSpan Grace => settings.FarewellTimeout;
+
     public bool IsHandingOver => _restarting is not null;
 
     /// <summary>
     /// Null where no session is resumed. A client without a connection does not learn of a lost lease, so its locks must be
     /// protected by its registration as a holder, and by a fence if its node fails.
     /// </summary>
-    public SpaceReplay? For(ServedSpace space)
-    {
-        if (settings.ReplayWindow <= TimeSpan.Zero || !space.Holders.IsTracking || space.Host.AcceptsExpiredLease)
-        {
-            return null;
-        }
+    public SpaceReplay? For(ServedSpace space) =>
+        settings.ReplayWindow > TimeSpan.Zero && space.Holders.IsTracking && !space.Host.AcceptsExpiredLease
+            ? TermsOf(space)
+            : null;
 
+    /// <summary>Recorded locks are restored also where no session is resumed.</summary>
+    public SpaceReplay TermsOf(ServedSpace space)
+    {
         lock (_gate)
         {
             LockSeals seals = _seals ??= new LockSeals(_files.LoadKey());
@@ -61,6 +65,7 @@ internal sealed class SessionReplay(IMembershipClient membership, LockdSettings 
         }
         else if (known is { IsEnded: false, Links: { } links })
         {
+            known.NoteReturn(hello);
             await links.OfferAsync(link).ConfigureAwait(false);
         }
         else if (known is not null || hello.Resume.Member == space.Host.Id.Value)
@@ -121,7 +126,7 @@ internal sealed class SessionReplay(IMembershipClient membership, LockdSettings 
     {
         // The next lockd starts when this one has exited, and this one waits for the clients that lose their locks.
         TimeSpan wait = settings.ReplayWindow + settings.FarewellTimeout;
-        if (sessions.All().Any(session => !session.SurvivesRestart && session.HoldsAny))
+        if (sessions.All().Any(session => !session.SurvivesRestart && !session.CanBeLeft && session.HoldsAny))
         {
             wait += (2 * settings.FarewellTimeout) + settings.LingerTimeout;
         }

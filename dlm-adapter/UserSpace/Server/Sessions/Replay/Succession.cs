@@ -7,7 +7,12 @@ namespace Cluster.Locks.UserSpace.Server;
 
 /// <summary>Takes over the lock spaces that a former lockd has recorded, and has this one's recorded for the next.</summary>
 internal sealed class Succession(
-    IMembershipClient membership, LockdSettings settings, ServedSpaces spaces, SessionReplay replay, ILogger logger)
+    IMembershipClient membership,
+    LockdSettings settings,
+    ServedSpaces spaces,
+    SessionReplay replay,
+    GrantKeeper grants,
+    ILogger logger)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
@@ -30,7 +35,7 @@ internal sealed class Succession(
     /// <summary>
     /// Whether a former lockd's holders may still come, to replay or to be released. A first recovery waits for them all.
     /// </summary>
-    public bool AwaitsHolders => HasGuards || _hasForgotten || spaces.Any(TakesReplays);
+    public bool AwaitsHolders => HasGuards || _hasForgotten || grants.AwaitsJoin || spaces.Any(TakesReplays);
 
     /// <summary>Ends when each record is final: after a hand-over, or after the end of all members.</summary>
     public Task Recorded
@@ -83,9 +88,11 @@ internal sealed class Succession(
 
                 keeper.Start(left, Keep);
                 _keepers[name] = keeper;
+                _ = ForgetAsync(name, keeper);
             }
         }
 
+        grants.TakeOver(space);
         return space;
     }
 
@@ -146,6 +153,18 @@ internal sealed class Succession(
         await rejoined.ConfigureAwait(false);
     }
 
+    private async Task ForgetAsync(string space, OrphanKeeper keeper)
+    {
+        await keeper.Running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        lock (_gate)
+        {
+            if (_keepers.GetValueOrDefault(space) == keeper)
+            {
+                _keepers.Remove(space);
+            }
+        }
+    }
+
     private void Keep(MemberRecord record)
     {
         lock (_gate)
@@ -156,7 +175,7 @@ internal sealed class Succession(
         _kept.Writer.TryWrite(true);
     }
 
-    private bool IsForGood(ulong member) => _isForGood || HasEndedWithNode(member);
+    private bool IsForGood(ulong member) => _isForGood || HasEndedWithNode(membership, member);
 
     private async Task ReleaseLeftAsync(CancellationToken deadline)
     {
@@ -181,7 +200,7 @@ internal sealed class Succession(
         {
             foreach (MemberRecord left in all)
             {
-                bool isOver = HasEndedWithNode(left.Member);
+                bool isOver = HasEndedWithNode(membership, left.Member);
                 if (left.Orphans.Length > 0 && !isOver)
                 {
                     using SpaceUse use = await spaces.UseAsync(left.Space, stop, isReplay: true).ConfigureAwait(false);
@@ -245,7 +264,7 @@ internal sealed class Succession(
     }
 
     // Not left to the join: a node that is down may get its next incarnation only when the guards are released.
-    private bool HasEndedWithNode(ulong member) =>
+    public static bool HasEndedWithNode(IMembershipClient membership, ulong member) =>
         membership.Current is var now && now.Find(now.Self) is { } node
         && (node.Incarnation.Value > member || (node.State != NodeLifeState.Up && now.Position.Index > member));
 

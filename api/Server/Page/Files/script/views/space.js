@@ -62,7 +62,9 @@ function circleNote(waits, isKernel) {
 
 /** A lock's node and process, in the words of clusterctl locks. A member of release 0.6.0 names no process. */
 function owner(node, process) {
-  const notes = process ? [process.command, process.session && `session ${process.session}${process.sessionEnded ? ' ended' : ''}`, process.gone && 'orphan'].filter(Boolean) : [];
+  const notes = process ? [process.command,
+    process.session && `session ${process.session}${process.sessionEnded ? ' ended' : ''}`,
+    process.inDoubt && 'in doubt', process.gone && 'orphan'].filter(Boolean) : [];
   return [h('strong', {}, node || '?'), process && ` process ${process.id}${notes.length > 0 ? ` (${notes.join(', ')})` : ''}`];
 }
 

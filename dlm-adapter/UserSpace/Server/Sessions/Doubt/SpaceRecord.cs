@@ -1,0 +1,69 @@
+using Cluster.Client;
+using Cluster.Client.Processes;
+using Cluster.Locks.Hosting;
+using Cluster.Membership;
+
+namespace Cluster.Locks.UserSpace.Server;
+
+/// <summary>The <see cref="GrantRecord"/> of one lock space, in its file.</summary>
+internal sealed class SpaceRecord(string name, GrantFile file, GrantRecord grants)
+{
+    public string Name => name;
+
+    /// <summary>Guards <see cref="Grants"/> and its sessions. No other lock is taken under it.</summary>
+    public Lock Gate { get; } = new();
+
+    public GrantRecord Grants => grants;
+
+    /// <summary>The member that continues it; null before the join.</summary>
+    public LockSpaceHost? Host { get; set; }
+
+    /// <summary>The latest attempt to join for the sake of its sessions.</summary>
+    public Task Joining { get; set; } = Task.CompletedTask;
+
+    /// <summary>Why that failed, as it was logged last.</summary>
+    public string? Refusal { get; set; }
+
+    public RecordedSession[] Unplaced => Read(static each => each.Unplaced.ToArray());
+
+    public static RecordedProcess ToRecorded(HolderProcess holder) => new(holder.Id, holder.StartTicks, holder.HeirStartTicks);
+
+    public static ProcessIdentity IdentityOf(RecordedProcess process) => new(process.Id, process.StartTicks);
+
+    public int AddRegistration(MemberId member, HolderProcess holder) =>
+        Read(each => each.AddRegistration(member, ToRecorded(holder)));
+
+    public void Erase(int slot)
+    {
+        lock (Gate)
+        {
+            grants.Erase(slot);
+        }
+    }
+
+    public T Read<T>(Func<GrantRecord, T> read)
+    {
+        lock (Gate)
+        {
+            return read(grants);
+        }
+    }
+
+    public void Change(Action<GrantRecord> change)
+    {
+        lock (Gate)
+        {
+            change(grants);
+        }
+    }
+
+    /// <inheritdoc cref="GrantRecord.Close"/>
+    public void Close()
+    {
+        lock (Gate)
+        {
+            grants.Close();
+            file.Dispose();
+        }
+    }
+}

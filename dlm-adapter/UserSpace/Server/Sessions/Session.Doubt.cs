@@ -1,0 +1,184 @@
+using Cluster.Client.Processes;
+using Cluster.Locks.Hosting;
+using Cluster.Locks.Mastering;
+using Cluster.Locks.UserSpace.Protocol;
+
+namespace Cluster.Locks.UserSpace.Server;
+
+/// <content>A session that is restored from a former lockd's record. It goes on like one whose connection has broken.</content>
+internal sealed partial class Session
+{
+    private volatile bool _isInDoubt; // changes under the space's gate
+    private LostLocks? _lost;
+
+    // The questions of glimpses that came between the recovery and the replay.
+    private List<ServerMessage>? _unasked;
+
+    /// <summary>It was restored, and its client has not replayed since: the client may or may not use its locks.</summary>
+    public bool IsInDoubt => _isInDoubt;
+
+    public SessionName Name => new(Space.Id, Number);
+
+    /// <summary>While it is in doubt: the name under which its client releases it.</summary>
+    public SessionName? NameInDoubt
+    {
+        get
+        {
+            lock (Space.Gate)
+            {
+                return _isInDoubt ? Record!.Entry.Name : null;
+            }
+        }
+    }
+
+    /// <summary>From the Hello.</summary>
+    public ulong Key { get; init; }
+
+    public SessionTraits Traits { get; init; }
+
+    /// <summary>Locks in doubt leave no orphans, so they last until this parent of the process has ended too.</summary>
+    public ProcessIdentity? Heir { get; init; }
+
+    /// <summary>Null if the next lockd won't know its locks. Set before the session runs.</summary>
+    public SessionRecord? Record { get; set; }
+
+    /// <summary>Whether the next lockd learns of its release as well as this one would.</summary>
+    public bool CanBeLeft => Record is { IsWhole: true } && (_isInDoubt || Traits != SessionTraits.None);
+
+    /// <summary>Takes the recorded locks. Under the gate, while the core takes replays.</summary>
+    public void Restore(SpaceRecord record, RecordedSession entry, Task recovered)
+    {
+        (Record, _mastered) = (new SessionRecord(record, entry), recovered);
+        _isInDoubt = _wasAttached = true;
+        _unasked = [];
+        foreach ((int slot, RecordedLock recorded) in record.Read(grants => grants.Place(entry)))
+        {
+            SessionLock? parent = recorded.Parent == 0 ? null : _locks[recorded.Parent];
+            SessionLock added = _locks[recorded.Number] = new(this, recorded.Number, adoptsFrom: 0)
+            {
+                Slot = slot,
+                Owner = recorded.Owner,
+                Operations = recorded.Operations,
+                IsAdoption = recorded.IsAdoption,
+                HasNoticeTimeout = recorded.HasNoticeTimeout,
+                Place = Replay?.Seals.PlaceOf(parent?.Place ?? _topPlace, recorded.Resource.Text) ?? 0,
+            };
+            client.CountLocks(1);
+            Space.Step(Space.Users, (users, _) => record.Grants.Restore(users, added, parent, Adapt(recorded), entry.Protector));
+        }
+    }
+
+    /// <summary>Registers the process of a restored session. Null, or why that failed.</summary>
+    public async Task<string?> ProtectAsync()
+    {
+        HolderTicket ticket = Holders.Take(Client.Holder, isRecorded: true);
+        if (await ticket.Registration.ConfigureAwait(false) is { } problem)
+        {
+            Holders.Return(ticket);
+            return problem;
+        }
+
+        lock (Space.Gate)
+        {
+            _ticket = ticket;
+            Record!.Protect(this);
+            return null;
+        }
+    }
+
+    /// <summary>The client has come back with this greeting; its replay follows.</summary>
+    public void NoteReturn(Hello hello)
+    {
+        lock (Space.Gate)
+        {
+            if (_isInDoubt)
+            {
+                (Former, Inquiries.Hello) = (hello.Resume, hello);
+            }
+        }
+    }
+
+    /// <summary>It has ended, and has no connection; see <see cref="LostLocks"/>.</summary>
+    public LostLocks? NoteLoss(Task grace)
+    {
+        lock (Space.Gate)
+        {
+            if (Traits == SessionTraits.None && _lost is null)
+            {
+                space.Lost.Add(_lost = new LostLocks(this, grace));
+            }
+
+            return _lost;
+        }
+    }
+
+    /// <summary>Releases a lock of an ended session, with its sub-locks. The session closes with its last lock.</summary>
+    public void Drop(SessionLock lost)
+    {
+        lock (Space.Gate)
+        {
+            if (Forget(lost.Number) is null)
+            {
+                return;
+            }
+
+            Array.ForEach([.. lost.SubLocks?.Cast<SessionLock>() ?? []], Drop);
+            LetGo(lost);
+            if (_locks.IsEmpty)
+            {
+                ClientReleased.TrySetResult();
+            }
+        }
+    }
+
+    // True: it became an orphan. One in doubt does not: its release may have been lost with the former lockd.
+    private bool LetGo(SessionLock held)
+    {
+        held.IsPersistent &= !_isInDoubt;
+        return Space.Abandon(held, Process.Id);
+    }
+
+    // Owners and families belong to a session, and this lockd may have value blocks of another size.
+    private RecordedLock Adapt(RecordedLock recorded)
+    {
+        string? owner = OwnerOf(recorded.Owner);
+        LockGrant held = recorded.Held;
+        return recorded with
+        {
+            Owner = owner is { Length: > WaitTerms.MaxOwnerLength } ? null : owner,
+            Held = held.Range is { Family: not 0 } range ? held with { Range = range with { Scope = Number } }
+                : Fits(held.Value) ? held
+                : held with { Value = default, IsValueValid = false },
+            Conversion = recorded.Conversion is { } conversion && !Fits(conversion.Value)
+                ? conversion with { Flags = conversion.Flags | LockFlags.IvValBlk, Value = default }
+                : recorded.Conversion,
+        };
+
+        bool Fits(ValueContents value) => value.IsNone || value.Length == Space.ValueBlockSize;
+    }
+
+    // Under the gate, when the replay is accepted.
+    private void EndDoubt(List<ReplayedLock> account)
+    {
+        _isInDoubt = false;
+        Holders.Readmit(_ticket!);
+        foreach (ReplayedLock each in account)
+        {
+            if (!_locks.TryGetValue(each.Take.Lock, out SessionLock? known))
+            {
+                continue;
+            }
+
+            if (each.Held is null && !known.IsAdoption)
+            {
+                // The client never saw this grant, so it is requested again: only the core may grant, under the lease (S2).
+                HandleRelease(new ReleaseLock { Lock = known.Number });
+            }
+            else if (known.Operations != each.Operations)
+            {
+                known.Operations = each.Operations - (each.Convert is null ? 0u : 1u);
+                known.OwesDemotion = each.Convert is not null && known.Held is { Demoted: true };
+            }
+        }
+    }
+}
