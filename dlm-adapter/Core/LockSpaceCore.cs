@@ -75,7 +75,11 @@ public sealed partial class LockSpaceCore
         _inherited = new InheritedLocks(_view, locks, waits, _answers, unsettled);
         _view.Abilities.Require(Abilities.Replay, () => _inherited.AwaitsRecovery);
         var remastering = new Remastering(_view, _table, locks, _routes, _channel, _directory, peers, unsettled, _inherited);
-        _recovery = new LockSpaceRecovery(_view, _table, _channel, _directory, _master, _sender, peers, unsettled, remastering);
+        _testimonies = new Testimonies(_view, _channel);
+        _witness = new Witness(_view, _table, _channel, _directory, _master, _mover, _testimonies);
+        var unfenced = new UnfencedLocks(_view, _table, _directory, _testimonies);
+        _recovery = new LockSpaceRecovery(
+            _view, _table, _channel, _directory, _master, _sender, peers, unsettled, remastering, unfenced);
         _router = new LockMessageRouter(_view, _channel, _answers, _master, _sender, paused, _mover, _search, _recovery);
         _watch = new PeerWatch(_view, _channel, _recovery);
         _responder = new InquiryResponder(_view, _table, locks);
@@ -126,6 +130,7 @@ public sealed partial class LockSpaceCore
         Enter(now);
         _recovery.NoteDeparted(departed);
         _watch.NoteDeparted(departed);
+        _witness.NoteDeparted(departed);
         _inquirer.NoteDeparted(departed);
         if (Mutants.IsOn(_view.Mutations, LockSpaceMutations.RecoverAtStop) && State == LockSpaceState.Granting)
         {
@@ -148,7 +153,16 @@ public sealed partial class LockSpaceCore
     /// <param name="now">The time.</param>
     /// <exception cref="InvalidOperationException">This member is not among <paramref name="members"/>.</exception>
     public void Start(
-        Generation generation, IReadOnlyList<GroupMember> members, IReadOnlyList<GroupMember> departed, MonotonicTime now)
+        Generation generation, IReadOnlyList<GroupMember> members, IReadOnlyList<GroupMember> departed, MonotonicTime now) =>
+        Start(generation, members, departed, unfenced: [], now);
+
+    /// <summary>The same, but unfenced members keep what they may hold: with any, it is an interim generation.</summary>
+    internal void Start(
+        Generation generation,
+        IReadOnlyList<GroupMember> members,
+        IReadOnlyList<GroupMember> departed,
+        IReadOnlyList<UnfencedMember> unfenced,
+        MonotonicTime now)
     {
         if (State == LockSpaceState.Ended || generation <= Generation)
         {
@@ -157,7 +171,10 @@ public sealed partial class LockSpaceCore
 
         _view.Stop();
         Enter(now);
-        _view.BeginGeneration(generation, members);
+        _witness.TestifyLast([.. unfenced.Where(gone => gone.LastGeneration == Generation).Select(gone => gone.Member.Id)]);
+        _view.BeginGeneration(generation, members, unfenced);
+        _witness.BeginGeneration();
+        _testimonies.BeginGeneration();
         _inherited.NoteDeparted(departed);
         _channel.BeginGeneration();
         _recovery.BeginGeneration();

@@ -10,6 +10,7 @@ namespace Cluster.Locks.Mastering;
 internal sealed class LockSpaceView(LockSpaceOptions options)
 {
     private readonly HashSet<MemberId> _memberSet = [];
+    private HashSet<MemberId> _unfencedSet = [];
     private MonotonicTime _leaseDeadline = MonotonicTime.DistantPast;
 
     public LockSpaceOptions Options { get; } = options;
@@ -60,6 +61,11 @@ internal sealed class LockSpaceView(LockSpaceOptions options)
     /// <summary><see cref="MemberIds"/> without this member.</summary>
     public MemberId[] Peers { get; private set; } = [];
 
+    /// <summary>The departed members that keep their locks in <see cref="Generation"/>, which is an interim one then.</summary>
+    public IReadOnlyList<UnfencedMember> Unfenced { get; private set; } = [];
+
+    public InterimMutation InterimMutation { get; set; }
+
     /// <summary>The member with the lowest slot.</summary>
     public MemberId Server { get; private set; } = MemberId.None;
 
@@ -84,6 +90,11 @@ internal sealed class LockSpaceView(LockSpaceOptions options)
 
     public bool IsMember(MemberId member) => _memberSet.Contains(member);
 
+    public bool IsUnfenced(MemberId member) => _unfencedSet.Contains(member);
+
+    public GroupMember? FindOwner(MemberId id) =>
+        Members.Concat(Unfenced.Select(gone => gone.Member)).FirstOrDefault(member => member.Id == id);
+
     /// <summary>Asks for a tick at <paramref name="at"/> or earlier. Each tick disarms the timer.</summary>
     public void Arm(MonotonicTime at)
     {
@@ -101,8 +112,10 @@ internal sealed class LockSpaceView(LockSpaceOptions options)
 
     public void Stop() => State = LockSpaceState.Stopped;
 
-    public void BeginGeneration(Generation generation, IReadOnlyList<GroupMember> members)
+    public void BeginGeneration(Generation generation, IReadOnlyList<GroupMember> members, IReadOnlyList<UnfencedMember> unfenced)
     {
+        Unfenced = unfenced;
+        _unfencedSet = [.. unfenced.Select(gone => gone.Member.Id)];
         Generation = generation;
         Members = [.. members.OrderBy(member => member.Slot)];
         MemberIds = [.. Members.Select(member => member.Id).Order()];

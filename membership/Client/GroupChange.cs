@@ -13,7 +13,14 @@ public abstract record GroupChange
     /// <param name="Generation">The generation that ends.</param>
     /// <param name="Departed">Members that are gone or leaving; empty when somebody joins.</param>
     /// <param name="Reason">For people.</param>
-    public sealed record Stopped(Generation Generation, IReadOnlyList<MemberId> Departed, string Reason) : GroupChange;
+    public sealed record Stopped(Generation Generation, IReadOnlyList<MemberId> Departed, string Reason) : GroupChange
+    {
+        /// <summary>
+        /// All members that have departed since the last start and await fencing. Empty unless all members have set
+        /// <see cref="GroupJoinOptions.TakesInterim"/>.
+        /// </summary>
+        public IReadOnlyList<MemberId> Unfenced { get; init; } = [];
+    }
 
     /// <summary>
     /// A new generation: every departed member is proven stopped. Recover, then call
@@ -26,7 +33,14 @@ public abstract record GroupChange
     public sealed record Started(
         Generation Generation,
         IReadOnlyList<GroupMember> Members,
-        IReadOnlyList<GroupMember> Departed) : GroupChange;
+        IReadOnlyList<GroupMember> Departed) : GroupChange
+    {
+        /// <summary>
+        /// Empty except in an interim generation (<see cref="GroupJoinOptions.TakesInterim"/>): members that are gone but not
+        /// proven stopped. A later start lists them as departed. <see cref="Stopped"/> follows instead of <see cref="Ready"/>.
+        /// </summary>
+        public IReadOnlyList<UnfencedMember> Unfenced { get; init; } = [];
+    }
 
     /// <summary>All members have acknowledged.</summary>
     public sealed record Ready(Generation Generation) : GroupChange;

@@ -67,6 +67,12 @@ public sealed record GroupJoinOptions(string Group, string Endpoint, Evidence Re
     public bool RequiresKind { get; init; }
 
     /// <summary>
+    /// The member gives away nothing that <see cref="GroupChange.Started.Unfenced"/> members may hold (S3). If all members
+    /// promise that, one that joins while the group waits for fencing gets an interim generation. Ignored below feature level 12.
+    /// </summary>
+    public bool TakesInterim { get; init; }
+
+    /// <summary>
     /// Makes the member kernel-held: the locks are the kernel's, in the lock space of this name (1 to 64 characters), and this
     /// process only controls it. Such a member is gone only when it leaves explicitly, its node is fenced, or its machine has
     /// rebooted; the end of this process and disposal change nothing. A node has at most one in a group. It is never expelled:

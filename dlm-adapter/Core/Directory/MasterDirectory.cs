@@ -9,6 +9,9 @@ internal sealed class MasterDirectory
 
     public int Count => _entries.Count;
 
+    public IEnumerable<(ResourceName Root, MemberId Member)> Entries =>
+        Enumerable.Range(0, Count).Select(place => (_entries[place].Name, _entries[place].Master));
+
     /// <summary>The master of a resource; none when nobody masters it.</summary>
     public MemberId Find(ResourceName resource) => _entries.Find(resource) is >= 0 and int place ? _entries[place].Master : MemberId.None;
 

@@ -13,6 +13,9 @@ internal sealed class ResourceDirectory(LockSpaceView view, ReliableChannel chan
 
     public int Count => _entries.Count;
 
+    /// <summary>The resources of this share, each with its master.</summary>
+    public IEnumerable<(ResourceName Root, MemberId Member)> Entries => _entries.Entries;
+
     /// <summary>
     /// How far the tokens of masters have counted that gave up a resource of this share: the next master of any of them counts on
     /// from here.

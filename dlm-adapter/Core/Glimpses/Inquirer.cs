@@ -146,7 +146,7 @@ internal sealed class Inquirer(LockSpaceView view, ReliableChannel channel, Inqu
 
     private void Advance(OpenInquiry inquiry)
     {
-        inquiry.Settle(id => _departed.Contains(id.Owner), new WriterAnswer(WriterOutcome.Failed));
+        inquiry.Settle(id => _departed.Contains(id.Owner) || view.IsUnfenced(id.Owner), new WriterAnswer(WriterOutcome.Failed));
         if (inquiry.IsComplete || view.Now >= inquiry.Deadline)
         {
             inquiry.Settle(_ => true, new WriterAnswer(WriterOutcome.Silent));

@@ -13,7 +13,8 @@ internal sealed class InquiryResponder(LockSpaceView view, LockTable table, Loca
     public MasterReport? Survey(MemberId from, LockMessageBody.Survey survey)
     {
         var id = new LockId(from, survey.Number);
-        if (!view.MayServe || !table.TryGetLock(id, out TableLockView held) || held.State == TableLockState.Waiting)
+        if (!view.MayServe || table.Withholds(id)
+            || !table.TryGetLock(id, out TableLockView held) || held.State == TableLockState.Waiting)
         {
             return null;
         }

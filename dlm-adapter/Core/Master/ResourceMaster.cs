@@ -24,12 +24,18 @@ internal sealed class ResourceMaster(
 
     public int DeferredCount => _deferred.Count;
 
+    private WithheldOperations Withheld => field ??= new WithheldOperations(table);
+
+    /// <summary>Whether no master grants in this tree, because an unfenced member may hold unknown locks in it.</summary>
+    public bool Withholds(ResourceName root) => table.Withholds(root);
+
     /// <summary>Called once, before any input: a move is served in order with all other operations, and makes new ones.</summary>
     public void Connect(TreeMover mover) => _mover = mover;
 
     /// <summary>The directory is built anew, so what concerns the old one is void; so is what departed members asked.</summary>
     public void BeginGeneration()
     {
+        Withheld.ReturnTo(_deferred);
         for (int left = _deferred.Count; left > 0; left--)
         {
             (MemberId from, LockMessageBody body) = _deferred.Dequeue();
@@ -40,6 +46,13 @@ internal sealed class ResourceMaster(
                 _deferred.Enqueue((from, body));
             }
         }
+    }
+
+    public void DropDeferredOf(MemberId[] departed)
+    {
+        (MemberId From, LockMessageBody Body)[] others = [.. _deferred.Where(each => !departed.Contains(each.From))];
+        _deferred.Clear();
+        Array.ForEach(others, _deferred.Enqueue);
     }
 
     /// <summary>Grants what the recovery has set free, at once or with the next lease.</summary>
@@ -143,7 +156,8 @@ internal sealed class ResourceMaster(
     /// <summary>Ends the last wait of a cycle. False when that operation does not wait here.</summary>
     public bool TryBreakDeadlock(IReadOnlyList<WaitEdge> cycle)
     {
-        if (table.BreakDeadlock(cycle[^1].Waiter, cycle[^1].Operation) != LockCallResult.Accepted)
+        if (table.Withholds(cycle[^1].Waiter)
+            || table.BreakDeadlock(cycle[^1].Waiter, cycle[^1].Operation) != LockCallResult.Accepted)
         {
             return false;
         }
@@ -207,6 +221,11 @@ internal sealed class ResourceMaster(
 
     private void Serve(MemberId from, LockMessageBody body)
     {
+        if (table.IsWithheld is not null && Withheld.TryKeep(from, body))
+        {
+            return;
+        }
+
         switch (body)
         {
             case LockMessageBody.Request request:
@@ -322,14 +341,14 @@ internal sealed class ResourceMaster(
         }
     }
 
-    // The holder that a test names may have departed: it stays among the members as long as its locks stay in the table.
+    // The holder that a test names may have departed: it stays known as long as its locks stay in the table.
     private RangeTerms? RangeOf(LockId id)
     {
         RangeTerms? range = table.RangeOf(id);
         return range?.Conflict is { } conflict ? range with { Conflict = WithNode(conflict) } : range;
 
         LockConflict WithNode(LockConflict found) =>
-            found with { Node = view.Members.FirstOrDefault(member => member.Id == found.Member)?.Node ?? default };
+            found with { Node = view.FindOwner(found.Member)?.Node ?? default };
     }
 
     // A grant that its user on this member has given up.

@@ -88,6 +88,9 @@ internal sealed class LockMessageRouter(
             case LockMessageBody.Holding holding when current:
                 recovery.OnHolding(from, holding.Locks);
                 break;
+            case LockMessageBody.TestimonyPart part when current:
+                recovery.OnTestimony(from, part);
+                break;
             case LockMessageBody.PhaseDone done when current:
                 recovery.OnPhaseDone(from, done);
                 break;

@@ -50,6 +50,15 @@ internal sealed class ReliableChannel(LockSpaceView view)
         }
     }
 
+    public bool IsLinked(MemberId peer) => _links.ContainsKey(peer);
+
+    /// <summary>Nothing more is sent to these departed members, or taken from them.</summary>
+    public void Disconnect(MemberId[] departed)
+    {
+        _ordered.RemoveAll(link => departed.Contains(link.Peer));
+        Array.ForEach(departed, peer => _links.Remove(peer));
+    }
+
     public void Clear()
     {
         _links.Clear();

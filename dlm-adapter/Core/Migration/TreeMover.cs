@@ -38,8 +38,9 @@ internal sealed class TreeMover(
     private static readonly TimeSpan SilentAfter = TimeSpan.FromSeconds(2);
 
     private readonly SortedDictionary<ResourceName, TreeMove> _moves = [];
-    private readonly Dictionary<ResourceName, ArrivingTree> _arriving = [];
+    private readonly SortedDictionary<ResourceName, ArrivingTree> _arriving = [];
     private readonly List<LockRecord> _copied = [];
+    private MemberId[] _disconnected = [];
     private ulong _lastMove;
 
     public long TreesGiven { get; private set; }
@@ -48,25 +49,39 @@ internal sealed class TreeMover(
 
     public int TreesMoving => _moves.Count;
 
+    /// <summary>The trees that are between two tables, each with every member that may have locks in it.</summary>
+    public IEnumerable<(ResourceName Root, MemberId Member)> InTransit =>
+        _moves.Where(move => move.Value.IsSent).SelectMany(move => move.Value.Members.Select(member => (move.Key, member)))
+            .Concat(_arriving.SelectMany(tree => tree.Value.Members.Select(member => (tree.Key, member))));
+
     /// <summary>Cuts all moves short. A member that was not told how a move ended does not know the tree's master.</summary>
     public void BeginGeneration()
     {
         unsettled.BeginGeneration(_moves.Keys.Concat(pausedTrees.EndAll()));
         _moves.Clear();
         _arriving.Clear();
+        _disconnected = [];
         usage.Clear();
     }
 
     public void Tick()
     {
-        GiveUpSlowMoves();
+        GiveUpMoves(onlySlow: true);
         usage.Weigh(this);
+    }
+
+    /// <summary>No tree leaves any more, and none is taken whose move involves these members.</summary>
+    public void EndMovesWith(MemberId[] departed)
+    {
+        _disconnected = departed;
+        GiveUpMoves(onlySlow: false);
     }
 
     public void BeginMove(ResourceName root, MemberId to)
     {
         // After a stop some of those who would have to answer may be gone.
         if (view.State != LockSpaceState.Granting
+            || view.Unfenced.Count > 0
             || !view.MayServe
             || _moves.Count >= view.Options.Moving.MostAtOnce
             || _moves.ContainsKey(root))
@@ -186,7 +201,7 @@ internal sealed class TreeMover(
             : new MovedLock(record) { Value = ValueContents.Copy(contents), ValueSequence = sequence, ValueNotValid = !isValid };
     }
 
-    private void GiveUpSlowMoves()
+    private void GiveUpMoves(bool onlySlow)
     {
         if (_moves.Count == 0)
         {
@@ -200,7 +215,7 @@ internal sealed class TreeMover(
                 continue;
             }
 
-            if (view.Now < move.GiveUpAt)
+            if (onlySlow && view.Now < move.GiveUpAt)
             {
                 view.Arm(move.GiveUpAt);
                 continue;
@@ -220,6 +235,12 @@ internal sealed class TreeMover(
 
     public void OnTreeEnd(MemberId from, LockMessageBody.TreeEnd end)
     {
+        if (end.Members.Intersect(_disconnected).Any())
+        {
+            _arriving.Remove(end.Resource);
+            return;
+        }
+
         ArrivingTree tree = Arriving(end.Resource);
         tree.TokenCounter = end.TokenCounter;
         tree.Members = end.Members;

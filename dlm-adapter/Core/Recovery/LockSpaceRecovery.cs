@@ -31,7 +31,8 @@ internal sealed class LockSpaceRecovery(
     OperationSender sender,
     RecoveryPeers peers,
     UnsettledTrees unsettled,
-    Remastering remastering)
+    Remastering remastering,
+    UnfencedLocks unfenced)
 {
     private RecoveryPhase _phase;
     private MonotonicTime _phaseSince;
@@ -70,7 +71,7 @@ internal sealed class LockSpaceRecovery(
         }
 
         DropUnfinishedAdoptions();
-        table.PurgeOwners(owner => !view.IsMember(owner));
+        table.PurgeOwners(owner => !view.IsMember(owner) && !view.IsUnfenced(owner));
         table.DropIdle();
     }
 
@@ -127,6 +128,8 @@ internal sealed class LockSpaceRecovery(
         }
     }
 
+    public void OnTestimony(MemberId from, LockMessageBody.TestimonyPart part) => unfenced.Testimonies.Receive(from, part);
+
     public void OnClaimRefused(ulong number) => remastering.Inherited.Refuse(number);
 
     /// <summary>
@@ -172,6 +175,7 @@ internal sealed class LockSpaceRecovery(
             remastering.Inherited.Declare();
             unsettled.TellPeers();
             TellDirectory();
+            unfenced.Testimonies.SendToPeers();
             channel.SendToPeers(peers.OwnPhaseDone(_phase));
         }
 
@@ -228,7 +232,8 @@ internal sealed class LockSpaceRecovery(
 
     public string DescribeDeparted()
     {
-        string[] gone = [.. view.Members.Where(member => _departed.Contains(member.Id)).Select(Describe)];
+        IEnumerable<GroupMember> departed = view.Members.Where(member => _departed.Contains(member.Id));
+        string[] gone = [.. view.Unfenced.Select(each => each.Member).Concat(departed).Select(Describe)];
         return gone.Length == 0 ? string.Empty : $" (departed: {string.Join(", ", gone)})";
     }
 
@@ -291,6 +296,7 @@ internal sealed class LockSpaceRecovery(
     private void Complete()
     {
         _phase = RecoveryPhase.None;
+        unfenced.Protect();
         remastering.AdoptUnsettled();
         remastering.Inherited.Confirm();
         unsettled.Clear();

@@ -27,6 +27,11 @@ internal sealed class OperationSender(
         }
 
         Route route = asking.Route;
+        if (ownMaster.Withholds(route.Name))
+        {
+            return; // asked again after the next recovery
+        }
+
         if (route.IsPaused)
         {
             route.Waiting.Add(asking.Number);

@@ -240,6 +240,11 @@ public sealed partial class LockTable
     // The pass after recovery, on one resource.
     private void Pass(TableResource resource)
     {
+        if (Withholds(resource))
+        {
+            return;
+        }
+
         resource.NeedsPass = false;
         if (resource.HasRanges)
         {

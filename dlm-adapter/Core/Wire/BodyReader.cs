@@ -94,6 +94,8 @@ internal static class BodyReader
             IsBusy = wire.Introduction.IsBusy,
         },
         Proto.LockSpaceMessage.BodyOneofCase.Unsettled => new LockMessageBody.Unsettled(Names(wire.Unsettled)),
+        Proto.LockSpaceMessage.BodyOneofCase.TestimonyPart => new LockMessageBody.TestimonyPart(
+            wire.TestimonyPart.Part.Memory, wire.TestimonyPart.IsLast),
         _ => MoveCodec.Read(wire) ?? throw Bad("kind of message", (ulong)wire.BodyCase),
     };
 

@@ -80,6 +80,9 @@ internal static class BodyWriter
             case LockMessageBody.Survey or LockMessageBody.Surveyed or LockMessageBody.AskWriter or LockMessageBody.WriterAnswered:
                 InquiryCodec.Write(body, wire);
                 break;
+            case LockMessageBody.TestimonyPart part:
+                wire.TestimonyPart = new() { Part = ByteString.CopyFrom(part.Bytes.Span), IsLast = part.IsLast };
+                break;
             case LockMessageBody.PhaseDone done:
                 wire.PhaseDone = new Proto.PhaseDone
                 {

@@ -58,7 +58,7 @@ internal static class MoveCodec
         return [.. wire.Locks.Select(Read)];
     }
 
-    private static Proto.MovedLock Write(MovedLock moved)
+    public static Proto.MovedLock Write(MovedLock moved)
     {
         LockRecord record = moved.Record;
         return new Proto.MovedLock
@@ -83,7 +83,7 @@ internal static class MoveCodec
         };
     }
 
-    private static MovedLock Read(Proto.MovedLock wire)
+    public static MovedLock Read(Proto.MovedLock wire)
     {
         var record = new LockRecord(
             BodyReader.Name(wire.Resource),

@@ -139,7 +139,10 @@ internal sealed class GroupDuties(LockSpaceHost host, IMembershipClient membersh
                     lock (host.Gate)
                     {
                         host.Step((host.Core, stopped), static (s, now) =>
-                            s.Core.Stop(s.stopped.Generation, s.stopped.Departed, now));
+                        {
+                            s.Core.Stop(s.stopped.Generation, s.stopped.Departed, now);
+                            s.Core.NoteUnfenced(s.stopped.Unfenced);
+                        });
                     }
 
                     break;
@@ -151,7 +154,7 @@ internal sealed class GroupDuties(LockSpaceHost host, IMembershipClient membersh
                         host.Step((host.Core, host.Port, started), static (s, now) =>
                         {
                             s.Port.SetMembers(s.started.Members);
-                            s.Core.Start(s.started.Generation, s.started.Members, s.started.Departed, now);
+                            s.Core.Start(s.started.Generation, s.started.Members, s.started.Departed, s.started.Unfenced, now);
                         });
                     }
 

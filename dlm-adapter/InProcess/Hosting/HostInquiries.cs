@@ -34,7 +34,7 @@ internal sealed class HostInquiries(LockSpaceHost host)
     {
         lock (host.Gate)
         {
-            return host.Core.Members.FirstOrDefault(each => each.Id == member)?.NodeName ?? "";
+            return host.Core.FindOwner(member)?.NodeName ?? "";
         }
     }
 

@@ -51,6 +51,7 @@ internal sealed partial class LockSpaceHost
             }
 
             input(state, now);
+            SaveTestimonies();
             if (!Users.Reports.IsDelivering)
             {
                 CarryOut();
@@ -98,6 +99,12 @@ internal sealed partial class LockSpaceHost
             Users.End(reason);
             if (Core.State != LockSpaceState.Ended && !_broken)
             {
+                if (_options.Testimonies is not null && !AcceptsExpiredLease && HasSuspect)
+                {
+                    Core.TestifyBeforeEnd();
+                    SaveTestimonies();
+                }
+
                 Core.End(reason);
                 Core.Effects.Clear(); // only the loss, which is reported already
             }
@@ -130,6 +137,14 @@ internal sealed partial class LockSpaceHost
         // Not held because time has passed: then the clock is beyond every deadline that was ever given. Otherwise it was
         // withdrawn.
         return _leaseGiven <= _options.Clock();
+    }
+
+    private void SaveTestimonies()
+    {
+        if (Core.TakeTestimonies() is { } changed)
+        {
+            _options.Testimonies?.Save(changed);
+        }
     }
 
     private void CarryOut()

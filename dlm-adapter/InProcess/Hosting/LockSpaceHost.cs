@@ -34,6 +34,7 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
         GroupMembership = group;
         Endpoint = endpoint;
         Core = new LockSpaceCore(OptionsOfCore(options, group.Id));
+        options.Testimonies?.LoadInto(Core);
         Users = new UserLocks(Core, new HostCounters([.. LockWaitTimes.BoundsMs])) { KeepsOrphans = options.KeepsOrphans };
         Inquiries = new HostInquiries(this);
         Replay = new HostReplay(this);
@@ -134,6 +135,7 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
         {
             Kind = options.Kind,
             RequiresKind = options.RequiresKind,
+            TakesInterim = options is { Testimonies: not null, Policy: not MasteringPolicy.LowestSlot, Abilities: Abilities.All },
             KeyFingerprint = network.KeyFingerprint,
             Admission = JoinProbe.Of(network.Identity, endpoint).ToText(),
             Inspect = question => JoinProbe.TryParse(question) is { } probe

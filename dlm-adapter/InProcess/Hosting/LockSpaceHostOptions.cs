@@ -42,6 +42,9 @@ internal sealed record LockSpaceHostOptions
     /// <summary>Users come and go while this member stays, so their persistent locks can outlive them.</summary>
     public bool KeepsOrphans { get; init; }
 
+    /// <summary>With one, the member takes interim generations.</summary>
+    public ITestimonyStore? Testimonies { get; init; }
+
     /// <summary>See <see cref="GroupJoinOptions.GraceAfterExit"/>.</summary>
     public TimeSpan GraceAfterExit { get; init; }
 

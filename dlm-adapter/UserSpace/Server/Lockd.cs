@@ -121,6 +121,7 @@ public sealed class Lockd : IAsyncDisposable
             lockd._loops = Task.WhenAll(
                 lockd._loops,
                 Task.Run(() => lockd.DepartAsync(membership), CancellationToken.None),
+                TestimonyFile.DeliverAllAsync(settings.ClientSocket, lockd._spaces, logger, lockd._stop.Token),
                 new SessionWatch(lockd._open, lockd._spaces, logger).RunAsync(lockd._stop.Token));
             return lockd;
         }
@@ -270,6 +271,7 @@ public sealed class Lockd : IAsyncDisposable
             Advertise = settings.Advertise,
             ValueBlockSize = rules.ValueBlockSize,
             KeepsOrphans = true,
+            Testimonies = new TestimonyFile(settings.ClientSocket, space, _logger),
             DeadlockInterval = rules.DeadlockInterval,
             GraceAfterExit = settings.FarewellTimeout,
             Holders = rules.Holders,

@@ -159,6 +159,7 @@ internal sealed partial class ClientSession : IDisposable
                 GraceAfterExitMs = (uint)options.GraceAfterExit.TotalMilliseconds,
                 Kind = options.Kind,
                 RequiresKind = options.RequiresKind,
+                TakesInterim = options.TakesInterim,
                 KernelLockSpace = options.KernelLockSpace ?? "",
                 Adopts = options.Adopts,
                 KeyFingerprint = options.KeyFingerprint,

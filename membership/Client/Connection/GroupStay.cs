@@ -163,7 +163,10 @@ internal sealed class GroupStay(ClientSession session, string group, MemberId id
                 }
 
                 _changes.Writer.TryWrite(new GroupChange.Stopped(
-                    new Generation(stop.Generation), [.. stop.Departed.Select(member => new MemberId(member))], stop.Reason));
+                    new Generation(stop.Generation), [.. stop.Departed.Select(member => new MemberId(member))], stop.Reason)
+                {
+                    Unfenced = stop.Unfenced.Select(member => new MemberId(member)).ToArray(),
+                });
                 break;
             case ClusterEvent.KindOneofCase.GroupStart:
                 GroupStartEvent start = clusterEvent.GroupStart;
@@ -176,7 +179,11 @@ internal sealed class GroupStay(ClientSession session, string group, MemberId id
                 _changes.Writer.TryWrite(new GroupChange.Started(
                     new Generation(start.Generation),
                     [.. start.Members.Select(member => member.ToMember()).OrderBy(member => member.Slot)],
-                    [.. start.Departed.Select(member => member.ToMember())]));
+                    [.. start.Departed.Select(member => member.ToMember())])
+                {
+                    Unfenced = start.Unfenced
+                        .Select(gone => new UnfencedMember(gone.Member.ToMember(), new(gone.LastGeneration))).ToArray(),
+                });
                 break;
             case ClusterEvent.KindOneofCase.GroupReady:
                 _changes.Writer.TryWrite(new GroupChange.Ready(new Generation(clusterEvent.GroupReady.Generation)));

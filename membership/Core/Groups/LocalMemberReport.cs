@@ -17,4 +17,7 @@ public sealed record LocalMemberReport(
 {
     /// <summary>As in its join.</summary>
     public string Kind { get; init; } = "";
+
+    /// <summary>As in its join.</summary>
+    public bool TakesInterim { get; init; }
 }

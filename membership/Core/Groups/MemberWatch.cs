@@ -73,6 +73,7 @@ internal sealed class MemberWatch(ClusterState state, MembershipMutations mutati
 
             bool isKnown = MemberHealth.AreSame(health, record.Health)
                 && (record.Kind.Length > 0 || report.Kind.Length == 0)
+                && (record.TakesInterim || !report.TakesInterim || state.FeatureLevel < FeatureLevels.Tolerance)
                 && (record.Member.KeyFingerprint.Length > 0 || report.KeyFingerprint.Length == 0);
 
             // One at a time, so that an older report never overtakes a newer one.
@@ -91,6 +92,7 @@ internal sealed class MemberWatch(ClusterState state, MembershipMutations mutati
             Group = report.Group,
             Member = report.Member.Value,
             Kind = report.Kind,
+            TakesInterim = report.TakesInterim,
             KeyFingerprint = report.KeyFingerprint,
             Reports = health is not null,
             Hung = health is { IsHung: true },

@@ -138,6 +138,7 @@ internal sealed class MemberRequests(
                 stay.Group, stay.Member, stay.Join.KeyFingerprint, Reports: true, Sorted(report.Unreachable), Sorted(report.Awaited))
             {
                 Kind = stay.Join.Kind,
+                TakesInterim = stay.Join.TakesInterim,
             });
         }
 
@@ -313,6 +314,7 @@ internal sealed class MemberRequests(
                 LateMember = join.LateMember,
                 Kind = join.Kind,
                 RequiresKind = join.RequiresKind,
+                TakesInterim = join.TakesInterim,
                 KernelLockSpace = join.KernelLockSpace,
                 Adopts = join.Adopts,
                 FormerProcessId = former?.Id ?? 0,

@@ -30,6 +30,13 @@ internal sealed class GroupGenerations(StateContext context, GroupTable groups)
             }
         }
 
+        if (!group.IsKernelHeld && group.DepartedMap.Count > 0)
+        {
+            Stop(group, [], "the interim generation is recovered; what unfenced members may hold stays blocked");
+            TryStart(group);
+            return context.Accepted();
+        }
+
         group.Phase = GroupPhase.Ready;
         group.DepartedMap.Clear();
         context.Emit(new ClusterEvent
@@ -67,6 +74,11 @@ internal sealed class GroupGenerations(StateContext context, GroupTable groups)
             if (departed.Count > 0)
             {
                 Stop(group, departed, $"{node.Name} is down");
+                TryStart(group);
+            }
+            else if (groups.Interim.UnfencedOf(group).Any(gone => gone.Member.Node == node.Id))
+            {
+                EmitStop(group, [], $"{node.Name} is down"); // Its member had departed before, and now awaits fencing.
                 TryStart(group);
             }
         }
@@ -120,6 +132,7 @@ internal sealed class GroupGenerations(StateContext context, GroupTable groups)
             new DepartedMember(record.Member, clean, record.ProcessId, record.ProcessStart)
             {
                 RequiresKind = record.RequiresKind,
+                LastGeneration = record.TakesInterim ? group.Generation : Generation.Zero,
             });
     }
 
@@ -132,9 +145,16 @@ internal sealed class GroupGenerations(StateContext context, GroupTable groups)
             return;
         }
 
+        EmitStop(group, departed, reason);
+    }
+
+    private void EmitStop(GroupRecord group, List<MemberId> departed, string reason)
+    {
         group.Phase = GroupPhase.Stopped;
         GroupStopEvent stop = new() { Group = group.Name, Generation = group.Generation.Value, Reason = reason };
         stop.Departed.AddRange(departed.Select(id => id.Value));
+        stop.Unfenced.AddRange(groups.Interim.UnfencedOf(group)
+            .Where(gone => gone.LastGeneration == group.Generation).Select(gone => gone.Member.Id.Value));
         context.Emit(new ClusterEvent { GroupStop = stop });
     }
 
@@ -155,7 +175,9 @@ internal sealed class GroupGenerations(StateContext context, GroupTable groups)
             return;
         }
 
-        foreach (DepartedMember departed in group.DepartedMap.Values)
+        DepartedMember[] unfenced = groups.Interim.UnfencedIfDue(group);
+        DepartedMember[] purged = [.. group.DepartedMap.Values.Where(departed => !unfenced.Contains(departed))];
+        foreach (DepartedMember departed in purged)
         {
             if (Mutants.IsOn(context.Mutations, MembershipMutations.RestartGroupBeforeEvidence))
             {
@@ -188,13 +210,15 @@ internal sealed class GroupGenerations(StateContext context, GroupTable groups)
         List<GroupMember> bySlot = [.. group.MemberMap.Values.Select(record => record.Member)];
         bySlot.Sort(static (left, right) => left.Slot.CompareTo(right.Slot));
         start.Members.AddRange(bySlot.Select(SavedForms.Of));
-        start.Departed.AddRange(group.DepartedMap.Values.Select(departed => SavedForms.Of(departed.Member)));
+        start.Departed.AddRange(purged.Select(departed => SavedForms.Of(departed.Member)));
+        start.Unfenced.AddRange(unfenced.Select(gone =>
+            new UnfencedMemberInfo { Member = SavedForms.Of(gone.Member), LastGeneration = gone.LastGeneration.Value }));
 
         // A controller that was away must still learn which members failed, or its kernel would not replay their journals. So a
         // kernel-held group repeats them until all members have acknowledged a generation.
         if (!group.IsKernelHeld)
         {
-            group.DepartedMap.Clear();
+            Array.ForEach(purged, departed => group.DepartedMap.Remove(departed.Member.Id));
         }
 
         if (Mutants.IsOn(context.KernelMutations, KernelMutations.ForgetDepartures))

@@ -119,6 +119,7 @@ internal sealed class GroupJoins(
                 Health = isWatched && join.Reports ? MemberHealth.Well : null,
                 Kind = kind,
                 RequiresKind = requiresKind,
+                TakesInterim = join.TakesInterim && context.FeatureLevel >= FeatureLevels.Tolerance,
             });
         group.Kind = group.Kind.Length == 0 ? kind : group.Kind;
         generations.Stop(group, [], $"a member joins on {node.Name}");
@@ -135,6 +136,7 @@ internal sealed class GroupJoins(
         }
 
         record.Health = report.Reports ? new MemberHealth(report.Hung, [.. report.Unreachable], [.. report.Awaited]) : null;
+        record.TakesInterim |= report.TakesInterim && context.FeatureLevel >= FeatureLevels.Tolerance;
         if (record.Kind.Length == 0 && report.Kind.Length > 0)
         {
             record.Kind = report.Kind;

@@ -41,7 +41,7 @@ public sealed class GroupRecord
     /// <summary>Members by their stay, in order of joining.</summary>
     public IReadOnlyCollection<GroupMemberRecord> Members => MemberMap.Values;
 
-    /// <summary>Members that are gone since the newest start; if the kernel holds it, since it was last ready.</summary>
+    /// <summary>Members that no start has named as departed yet; if the kernel holds it, all since it was last ready.</summary>
     public IReadOnlyCollection<DepartedMember> Departed => DepartedMap.Values;
 
     /// <summary>What holds it up, by the reports of its members and their daemons; null if they know of nothing.</summary>
@@ -75,6 +75,9 @@ public sealed class GroupMemberRecord
     /// <summary>It shares the group with no member of unknown kind.</summary>
     internal bool RequiresKind { get; init; }
 
+    /// <summary>It can serve an interim generation.</summary>
+    internal bool TakesInterim { get; set; }
+
     /// <summary>Drawn by the joining process.</summary>
     public ulong Nonce { get; }
 
@@ -106,4 +109,7 @@ public sealed record DepartedMember(GroupMember Member, bool Clean, int ProcessI
 
     /// <summary>Still counts, so that its successor finds the group as it was left.</summary>
     internal bool RequiresKind { get; init; }
+
+    /// <summary>The group's generation when it departed; zero if it took no interim generations.</summary>
+    internal Generation LastGeneration { get; init; }
 }

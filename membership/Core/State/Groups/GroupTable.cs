@@ -12,6 +12,8 @@ internal sealed class GroupTable(StateContext context, NodeTable nodes)
 
     public IReadOnlyCollection<GroupRecord> All => _groups.Values;
 
+    public InterimRules Interim => field ??= new InterimRules(nodes);
+
     public GroupRecord? Find(string name) => _groups.GetValueOrDefault(name);
 
     public static bool IsGroupName(string name) =>

@@ -170,6 +170,7 @@ internal static class SavedForms
                 Acknowledged = member.Acknowledged.Value,
                 Kind = member.Kind,
                 RequiresKind = member.RequiresKind,
+                TakesInterim = member.TakesInterim,
                 Reports = member.Health is not null,
                 Hung = member.Health is { IsHung: true },
                 Unreachable = { member.Health?.Unreachable ?? [] },
@@ -188,6 +189,7 @@ internal static class SavedForms
                 Holders = { departed.Holders },
                 Cause = departed.Cause,
                 RequiresKind = departed.RequiresKind,
+                LastGeneration = departed.LastGeneration.Value,
             });
         }
 
@@ -212,6 +214,7 @@ internal static class SavedForms
                 Acknowledged = new Generation(member.Acknowledged),
                 Kind = member.Kind,
                 RequiresKind = member.RequiresKind,
+                TakesInterim = member.TakesInterim,
                 Health = member.Reports ? new MemberHealth(member.Hung, [.. member.Unreachable], [.. member.Awaited]) : null,
             };
             group.MemberMap.Add(record.Member.Id, record);
@@ -224,6 +227,7 @@ internal static class SavedForms
                 Holders = [.. departed.Holders],
                 Cause = departed.Cause,
                 RequiresKind = departed.RequiresKind,
+                LastGeneration = new Generation(departed.LastGeneration),
             };
             group.DepartedMap.Add(record.Member.Id, record);
         }

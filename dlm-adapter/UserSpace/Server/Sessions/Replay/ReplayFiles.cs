@@ -112,7 +112,7 @@ internal sealed class ReplayFiles(string socketPath, ILogger logger)
 
     public void DeleteGrants(string space) => Change(GrantsOf(space), () => File.Delete(GrantsOf(space)));
 
-    private static FileStream CreatePrivate(string path)
+    public static FileStream CreatePrivate(string path)
     {
         File.Delete(path);
         return new FileStream(path, new FileStreamOptions

@@ -1,0 +1,29 @@
+namespace Cluster.Locks.Mastering;
+
+/// <summary>Deliberate faults in interim generations, so that a test can show that its checker sees them.</summary>
+[Flags]
+internal enum InterimMutation
+{
+    None = 0,
+
+    /// <summary>Rebuild a tree without the locks of unfenced members (S3).</summary>
+    RebuildWithoutUnfenced = 1 << 0,
+
+    /// <summary>Grant the names of a share of the directory for which no witness speaks (S3).</summary>
+    GrantUnknownShares = 1 << 1,
+
+    /// <summary>Grant a tree whose master has given no testimony (S3).</summary>
+    GrantUnknownMasters = 1 << 2,
+
+    /// <summary>Go on serving a departed member after testifying about it (S3).</summary>
+    ServeAfterTestifying = 1 << 3,
+
+    /// <summary>Count a testimony although a member that its witness went on serving has given none (S3).</summary>
+    CountTestimonyAlone = 1 << 4,
+
+    /// <summary>Count a testimony that is older than a member's departure (S3).</summary>
+    CountEarlierTestimony = 1 << 5,
+
+    /// <summary>Withhold a survivor's tree because its directory member is unfenced (L6).</summary>
+    WithholdSurvivorsTrees = 1 << 6,
+}

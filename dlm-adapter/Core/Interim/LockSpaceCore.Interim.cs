@@ -1,0 +1,41 @@
+using Cluster.Membership;
+
+namespace Cluster.Locks.Mastering;
+
+/// <content>Generations that start before a departed member is fenced; see <see cref="UnfencedLocks"/>.</content>
+public sealed partial class LockSpaceCore
+{
+    private readonly Testimonies _testimonies;
+    private readonly Witness _witness;
+
+    /// <summary>A member of the generation, or an unfenced one whose locks it keeps.</summary>
+    internal GroupMember? FindOwner(MemberId id) => _view.FindOwner(id);
+
+    /// <summary>Follows each <see cref="Stop"/>: the members that have departed from the generation and await fencing.</summary>
+    internal void NoteUnfenced(IReadOnlyList<MemberId> unfenced)
+    {
+        if (unfenced.Count > 0 && State == LockSpaceState.Stopped)
+        {
+            _witness.TestifyEarly();
+        }
+    }
+
+    /// <summary>Testifies about all other members, in case one of them fails. The next input must be <see cref="End"/>.</summary>
+    internal void TestifyBeforeEnd() => _witness.TestifyLast(_view.Peers);
+
+    /// <summary>
+    /// What to store for the next member on this node, before any message is sent; null if that has not changed, and empty if
+    /// nothing is to be kept. Losing it is safe, but more is withheld then.
+    /// </summary>
+    internal byte[]? TakeTestimonies() => _testimonies.TakeChanged();
+
+    /// <summary>Takes what the former member on this node has stored, before the first start.</summary>
+    /// <exception cref="Wire.LockMessageFormatException">The bytes are damaged; the core can go on without them.</exception>
+    internal void LoadTestimonies(ReadOnlySpan<byte> stored)
+    {
+        Invariant.Check(Generation == Generation.Zero, "testimonies are inherited before the first start");
+        _testimonies.Load(stored);
+    }
+
+    internal void Mutate(InterimMutation mutation) => _view.InterimMutation = mutation;
+}

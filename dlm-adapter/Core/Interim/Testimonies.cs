@@ -1,0 +1,100 @@
+using System.Runtime.InteropServices;
+using Cluster.Locks.Mastering.Wire;
+using Cluster.Membership;
+
+namespace Cluster.Locks.Mastering;
+
+/// <summary>
+/// The testimonies that this member has given, inherited or received. In the first phase of an interim recovery each member
+/// sends its own collection to the others, so all that complete the recovery have the same.
+/// </summary>
+internal sealed class Testimonies(LockSpaceView view, ReliableChannel channel)
+{
+    private const int PartBytes = 16 * 1024;
+
+    private readonly List<(Testimony Given, MemberId[] KnownTo)> _all = [];
+    private readonly Dictionary<MemberId, List<byte>> _arriving = [];
+    private bool _isChanged;
+
+    public IEnumerable<Testimony> All => _all.Select(each => each.Given);
+
+    public void Add(Testimony given)
+    {
+        Learn(given);
+        _isChanged = true;
+    }
+
+    /// <exception cref="LockMessageFormatException">The bytes are not testimonies; nothing was added.</exception>
+    public void Load(ReadOnlySpan<byte> bytes) => Array.ForEach(TestimonyCodec.Decode(bytes), Learn);
+
+    /// <summary>All of them as bytes, if they have changed since the last call.</summary>
+    public byte[]? TakeChanged()
+    {
+        if (!_isChanged)
+        {
+            return null;
+        }
+
+        _isChanged = false;
+        return TestimonyCodec.Encode(All);
+    }
+
+    public void BeginGeneration()
+    {
+        _arriving.Clear();
+        _isChanged |= _all.RemoveAll(each => !view.Unfenced.Any(each.Given.Concerns)) > 0;
+    }
+
+    public void SendToPeers()
+    {
+        foreach ((Testimony given, MemberId[] knownTo) in _all)
+        {
+            byte[][] parts = [.. TestimonyCodec.Encode([given]).Chunk(PartBytes)];
+            foreach (MemberId peer in view.Peers.Where(peer => !knownTo.Contains(peer)))
+            {
+                for (int i = 0; i < parts.Length; i++)
+                {
+                    channel.Send(peer, new LockMessageBody.TestimonyPart(parts[i], IsLast: i == parts.Length - 1));
+                }
+            }
+        }
+    }
+
+    public void Receive(MemberId from, LockMessageBody.TestimonyPart part)
+    {
+        if (view.State != LockSpaceState.Recovering || view.Unfenced.Count == 0)
+        {
+            return;
+        }
+
+        _arriving.TryAdd(from, []);
+        _arriving[from].AddRange(part.Bytes.Span);
+        if (part.IsLast && _arriving.Remove(from, out List<byte>? whole))
+        {
+            Load(CollectionsMarshal.AsSpan(whole));
+        }
+    }
+
+    /// <summary>Every member has passed the first phase, so every member has them all.</summary>
+    public void CompleteGeneration()
+    {
+        for (int i = 0; i < _all.Count; i++)
+        {
+            _isChanged |= _all[i].KnownTo.Length == 0;
+            _all[i] = (_all[i].Given, view.MemberIds);
+        }
+    }
+
+    private void Learn(Testimony given)
+    {
+        int place = _all.FindIndex(each => each.Given.Witness == given.Witness && each.Given.Generation == given.Generation);
+        if (place < 0)
+        {
+            _all.Add((given, []));
+        }
+        else if (_all[place].Given.Serial < given.Serial)
+        {
+            _all[place] = (given, []);
+        }
+    }
+}

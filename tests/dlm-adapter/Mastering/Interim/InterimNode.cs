@@ -1,0 +1,184 @@
+using Cluster.Locks.Mastering.Wire;
+using Cluster.Membership;
+
+namespace Cluster.Locks.Mastering.Tests.Interim;
+
+/// <summary>
+/// A node with a real core, and with locks and a file that outlive it. When it is down it hears of no further change, but keeps
+/// its lease and its links until it is fenced, like a machine whose clock was stopped.
+/// </summary>
+internal sealed class InterimNode(InterimGroup group, NodeId id, LockSpaceOptions options, InterimMutation mutation)
+{
+    private readonly List<(MemberId Peer, Queue<byte[]> Messages)> _inbox = [];
+    private LockSpaceCore? _core;
+
+    public NodeId Id => id;
+
+    public GroupMember Self { get; private set; } = group.NewMember(id);
+
+    public bool IsRunning => _core is not null;
+
+    public bool HasInput => IsRunning && (Changes.Count > 0 || _inbox.Exists(link => link.Messages.Count > 0));
+
+    public byte[] File { get; set; } = [];
+
+    public List<InterimLock> Locks { get; } = [];
+
+    public Queue<Action<LockSpaceCore>> Changes { get; } = [];
+
+    private LockSpaceCore Core => _core!;
+
+    public void Start()
+    {
+        MemberId former = Self.Id;
+        Self = group.NewMember(id);
+        _core = new LockSpaceCore(options with { Self = Self.Id });
+        Core.Mutate(mutation);
+        Core.LoadTestimonies(File);
+        Core.SetLease(group.Now + TimeSpan.FromDays(1), group.Now);
+        foreach (InterimLock held in Locks)
+        {
+            Request(held, held.Held!.Value);
+            Core.Restore(held.Id, new RestoredLock(former, held.Token));
+            if (held.Asked is { } asked)
+            {
+                Core.Convert(held.Id, asked, LockFlags.None, group.Now);
+                Core.RestoreConversion(held.Id, former);
+            }
+        }
+
+        group.Join(this);
+    }
+
+    public void Exit(bool testifies = false)
+    {
+        if (testifies)
+        {
+            Core.TestifyBeforeEnd();
+            CarryOut();
+        }
+
+        _core = null;
+        _inbox.Clear();
+        Changes.Clear();
+        Locks.RemoveAll(each => each.Held is null);
+    }
+
+    public void Step(Random random, bool hearsChanges = true)
+    {
+        if (Core.NextTick <= group.Now)
+        {
+            Core.Tick(group.Now);
+        }
+
+        if (hearsChanges && random.Next(3) == 0 && Changes.TryDequeue(out Action<LockSpaceCore>? change))
+        {
+            change(Core);
+        }
+        else if (_inbox.FindAll(link => link.Messages.Count > 0) is { Count: > 0 } links)
+        {
+            (MemberId peer, Queue<byte[]> messages) = links[random.Next(links.Count)];
+            Core.Receive(peer, LockMessageCodec.Decode(messages.Dequeue()), group.Now);
+        }
+
+        CarryOut();
+    }
+
+    public void Ask(InterimLock wanted, LockMode mode)
+    {
+        wanted.Asked = mode;
+        if (wanted.Held is null)
+        {
+            Locks.Add(wanted);
+            Request(wanted, mode);
+        }
+        else
+        {
+            Core.Convert(wanted.Id, mode, LockFlags.None, group.Now);
+        }
+
+        CarryOut();
+    }
+
+    public void Release(InterimLock released)
+    {
+        Locks.FindAll(each => each.Parent == released).ForEach(Release);
+        Locks.Remove(released);
+        Core.Unlock(released.Id, group.Now, LockFlags.ForceUnlock);
+        CarryOut();
+    }
+
+    public void ReleaseAll() => Locks.FindAll(each => each.Parent is null).ForEach(Release);
+
+    private void Request(InterimLock wanted, LockMode mode)
+    {
+        WaitTerms terms = new() { Range = wanted.Range is { } range ? new RangeTerms(range) : null };
+        wanted.Id = Core.Request(
+            ResourceName.Create(wanted.Name), mode, LockFlags.None, group.Now, terms, wanted.Parent?.Id ?? default);
+    }
+
+    private void CarryOut()
+    {
+        File = Core.TakeTestimonies() ?? File;
+        foreach (OutgoingMessage message in Core.Effects.Messages)
+        {
+            group.Nodes.Find(each => each.IsRunning && each.Self.Id == message.To)?.Deliver(Self.Id, message.Message);
+        }
+
+        Core.Effects.Completions.ForEach(Complete);
+        Core.Effects.Recovered.ForEach(generation => group.Acknowledge(Self.Id, generation));
+        Core.Effects.Clear();
+    }
+
+    private void Deliver(MemberId from, LockMessage message)
+    {
+        if (!_inbox.Exists(link => link.Peer == from))
+        {
+            _inbox.Add((from, []));
+        }
+
+        group.Seen.Add(message.Body?.GetType().Name ?? "");
+        _inbox.Find(link => link.Peer == from).Messages.Enqueue(LockMessageCodec.Encode(message));
+    }
+
+    private void Complete(LockCompletion done)
+    {
+        if (Locks.Find(each => each.Id == done.Id) is not { } asked)
+        {
+            return;
+        }
+
+        if (done.Status == LockStatus.Lost)
+        {
+            group.Violations.Add($"lost: {asked.Path} on {Self.NodeName}");
+        }
+        else if (done.Status != LockStatus.Granted && asked.Held is null)
+        {
+            Locks.Remove(asked);
+        }
+        else
+        {
+            (asked.Held, asked.Asked, asked.Token) = (done.Mode, null, done.Token);
+            Check(asked, isNewGrant: done.Status == LockStatus.Granted);
+        }
+    }
+
+    private void Check(InterimLock held, bool isNewGrant)
+    {
+        foreach (InterimNode other in group.Nodes.Where(node => node.Locks.Exists(held.Excludes)))
+        {
+            string promise = group.IsDown(other) || group.IsDown(this) ? "S3" : "S8";
+            group.Violations.Add($"{promise}: {held.Path} is held on {Self.NodeName} and on {other.Self.NodeName}");
+        }
+
+        if (isNewGrant && held is { Held: LockMode.EX, Range: null })
+        {
+            if (held.Token <= group.Tokens.GetValueOrDefault(held.Path))
+            {
+                group.Violations.Add($"S6: {held.Path} was granted with {held.Token} after {group.Tokens[held.Path]}");
+            }
+
+            group.Tokens[held.Path] = held.Token;
+        }
+    }
+}

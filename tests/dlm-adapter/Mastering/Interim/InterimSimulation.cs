@@ -1,0 +1,215 @@
+using Cluster.Membership;
+
+namespace Cluster.Locks.Mastering.Tests.Interim;
+
+/// <summary>
+/// Nodes go down and stay unfenced, while the others' members are restarted, lose their files and hear of changes late. After
+/// each round of faults, whatever can be granted must still be granted after a restart. In the end everything must be free.
+/// </summary>
+internal sealed class InterimSimulation
+{
+    private const int Rounds = 3;
+    private const int StepsInRound = 2500;
+
+    private readonly InterimGroup _group = new();
+    private readonly Dictionary<InterimNode, int> _lateUntil = [];
+    private readonly Random _random;
+    private readonly string[] _names;
+    private int _step;
+
+    private InterimSimulation(int seed, InterimMutation mutation)
+    {
+        _random = new Random(seed);
+        _names = [.. Enumerable.Range(0, _random.Next(4, 24)).Select(each => $"r{each}")];
+        LockSpaceOptions options = new()
+        {
+            Self = new MemberId(1),
+            Policy = MasteringPolicy.DirectoryIfAllCan,
+            IdleResource = TimeSpan.FromMilliseconds(seed % 2 == 0 ? 5 : 10_000),
+            Moving = new MovingOptions { Period = TimeSpan.FromMilliseconds(10), PeriodsAhead = 1, LeastRate = 1 },
+            LocksAtHand = 2,
+        };
+        for (uint node = (uint)_random.Next(2, 6); node > 0; node--)
+        {
+            _group.Nodes.Add(new InterimNode(_group, new NodeId(node), options with { Weight = _random.Next(1, 3) }, mutation));
+        }
+    }
+
+    private List<InterimNode> Survivors => _group.Nodes.FindAll(node => !_group.IsDown(node));
+
+    public static InterimGroup Run(int seed, InterimMutation mutation = default)
+    {
+        InterimSimulation simulation = new(seed, mutation);
+        try
+        {
+            simulation.Run();
+        }
+        catch (InvalidOperationException e)
+        {
+            simulation._group.Violations.Add($"crash: {e}");
+        }
+
+        return simulation._group;
+    }
+
+    private void Run()
+    {
+        StartAll();
+        for (int round = 0; round < Rounds; round++)
+        {
+            int faults = _random.Next(1, 6);
+            for (int left = StepsInRound; left > 0; left--)
+            {
+                Step(faults);
+            }
+
+            CompareAroundRestart();
+            _group.Nodes.FindAll(node => _group.IsDown(node) && (round == Rounds - 1 || _random.Next(3) > 0)).ForEach(Fence);
+            StartAll();
+        }
+
+        if (FindGrantable().Count != 2 * _names.Length * _group.Nodes.Count || _group.Nodes.Exists(node => node.File.Length > 0))
+        {
+            _group.Violations.Add("stuck: a resource is blocked, or a file is left, although all down nodes are fenced");
+        }
+    }
+
+    private void Step(int faults)
+    {
+        _step++;
+        _group.Now += TimeSpan.FromMilliseconds(0.1);
+        InterimNode node = _group.Nodes[_random.Next(_group.Nodes.Count)];
+        if (node.IsRunning)
+        {
+            node.Step(_random, hearsChanges: _lateUntil.GetValueOrDefault(node) < _step);
+            Act(node);
+        }
+        else if (!_group.IsDown(node) && _random.Next(30) == 0)
+        {
+            node.Start();
+        }
+
+        if (_random.Next(StepsInRound / 2) < faults)
+        {
+            Disturb(node);
+        }
+    }
+
+    private void Act(InterimNode node)
+    {
+        int choice = _random.Next(40);
+        var mode = (LockMode)_random.Next(6);
+        InterimLock? some = node.Locks.Count > 0 ? node.Locks[_random.Next(node.Locks.Count)] : null;
+        if (choice < 4 && node.Locks.Count < 8)
+        {
+            ulong first = (ulong)_random.Next(6);
+            LockRange? range = choice == 0 ? new LockRange(first, first + 1) : null;
+            node.Ask(new InterimLock(_names[_random.Next(_names.Length)], range: range), mode);
+        }
+        else if (choice < 8 && some is not null && (some.Held is null || !_group.IsDown(node) || _random.Next(8) == 0))
+        {
+            node.Release(some);
+        }
+        else if (choice is 8 or 9 && some is { Asked: null })
+        {
+            node.Ask(choice == 8 && some is { Parent: null, Range: null } ? new InterimLock("below", some) : some, mode);
+        }
+    }
+
+    private void Disturb(InterimNode node)
+    {
+        int choice = _random.Next(10);
+        if (_group.IsDown(node))
+        {
+            if (choice < 2)
+            {
+                Fence(node);
+            }
+        }
+        else if (choice < 4 && Survivors.Count > 1)
+        {
+            _group.Depart(node, isDown: true);
+            _lateUntil[Survivors[_random.Next(Survivors.Count)]] = _step + _random.Next(1000);
+        }
+        else
+        {
+            Survivors.FindAll(each => each.IsRunning && (each == node || choice > 7)).ForEach(Kill);
+        }
+    }
+
+    private void Kill(InterimNode node)
+    {
+        node.Exit(testifies: _random.Next(4) == 0);
+        node.File = _random.Next(8) == 0 ? [] : node.File;
+        if (_random.Next(3) == 0)
+        {
+            node.Locks.Clear(); // Its users have exited too, so the others may go on before it is back.
+        }
+
+        _group.Depart(node, isDown: false);
+    }
+
+    private void Fence(InterimNode node)
+    {
+        node.Exit();
+        node.Locks.Clear();
+        node.File = [];
+        _group.Fence(node);
+    }
+
+    private void CompareAroundRestart()
+    {
+        StartAll();
+        HashSet<string> before = FindGrantable();
+        List<InterimNode> restarted = Survivors.FindAll(_ => _random.Next(3) > 0);
+        restarted.ForEach(node => node.Exit());
+        restarted.ForEach(node => _group.Depart(node, isDown: false));
+        StartAll();
+        _group.Violations.AddRange(before.Except(FindGrantable()).Select(probe => $"L6: a restart has blocked {probe}"));
+        if (before.Count > 0 && restarted.Count > 0 && _group.Nodes.Exists(_group.IsDown))
+        {
+            _group.Seen.Add(restarted.Count == Survivors.Count ? "restart of all survivors" : "restart of some survivors");
+        }
+    }
+
+    private HashSet<string> FindGrantable()
+    {
+        HashSet<string> granted = [];
+        Survivors.ForEach(node => node.ReleaseAll());
+        foreach (InterimNode node in Survivors)
+        {
+            foreach (LockMode mode in (LockMode[])[LockMode.CR, LockMode.EX])
+            {
+                Array.ForEach(_names, name => node.Ask(new InterimLock(name), mode));
+                Settle();
+                granted.UnionWith(node.Locks.Where(each => each.Held is not null)
+                    .Select(each => $"{each.Name} in {mode} on {node.Self.NodeName}"));
+                node.ReleaseAll();
+            }
+        }
+
+        return granted;
+    }
+
+    private void StartAll()
+    {
+        Survivors.FindAll(node => !node.IsRunning).ForEach(node => node.Start());
+        Settle();
+    }
+
+    // Long enough for a move to be given up, and for refused requests to be repeated.
+    private void Settle()
+    {
+        List<InterimNode> running = Survivors;
+        for (int period = 0; period < 8; period++)
+        {
+            do
+            {
+                running.ForEach(node => node.Step(_random));
+            }
+            while (running.Exists(node => node.HasInput));
+
+            _group.Now += TimeSpan.FromMilliseconds(50);
+        }
+    }
+}

@@ -1,0 +1,52 @@
+using System.Globalization;
+
+namespace Cluster.Locks.Mastering.Tests.Interim;
+
+[CpuBound]
+public sealed class InterimSimulationTests
+{
+    private const int MaxSeedsForMutant = 1000;
+
+    private static readonly string[] s_cases =
+    [
+        "interim beside 1 generations", "interim beside 2 generations", "restart of all survivors", "restart of some survivors",
+        nameof(LockMessageBody.TreeEnd), nameof(LockMessageBody.Forget),
+    ];
+
+    [Fact]
+    public void A_restart_beside_unfenced_nodes_blocks_nothing_more_and_gives_nothing_away() => RunSeeds(40);
+
+    [Tier(Tier.Full)]
+    [Fact]
+    public void Nor_under_many_seeds() => RunSeeds(
+        int.Parse(Environment.GetEnvironmentVariable("CLUSTER_LOCK_SEEDS") ?? "1500", CultureInfo.InvariantCulture));
+
+    [Tier(Tier.Shipped)]
+    [Theory]
+    [InlineData(nameof(InterimMutation.RebuildWithoutUnfenced), "S3")]
+    [InlineData(nameof(InterimMutation.GrantUnknownShares), "S3")]
+    [InlineData(nameof(InterimMutation.GrantUnknownMasters), "S3")]
+    [InlineData(nameof(InterimMutation.ServeAfterTestifying), "S3")]
+    [InlineData(nameof(InterimMutation.CountTestimonyAlone), "S3")]
+    [InlineData(nameof(InterimMutation.CountEarlierTestimony), "S3")]
+    [InlineData(nameof(InterimMutation.WithholdSurvivorsTrees), "L6")]
+    public void A_fault_in_the_core_is_caught(string mutation, string promise) => Assert.Contains(
+        Enumerable.Range(1, MaxSeedsForMutant)
+            .SelectMany(seed => InterimSimulation.Run(seed, Enum.Parse<InterimMutation>(mutation)).Violations),
+        violation => violation.StartsWith(promise, StringComparison.Ordinal));
+
+    private static void RunSeeds(int seeds)
+    {
+        HashSet<string> seen = [];
+        List<string> failed = [];
+        for (int seed = 1; seed <= seeds && failed.Count < 10; seed++)
+        {
+            InterimGroup run = InterimSimulation.Run(seed);
+            failed.AddRange(run.Violations.Take(1).Select(violation => $"seed {seed}: {violation}"));
+            seen.UnionWith(run.Seen);
+        }
+
+        Assert.True(failed.Count == 0, string.Join('\n', failed));
+        Assert.Empty(s_cases.Except(seen));
+    }
+}

@@ -1,0 +1,90 @@
+using Cluster.Locks.Mastering.Wire;
+using Cluster.Membership;
+
+namespace Cluster.Locks.Mastering.Tests.Interim;
+
+/// <summary>Member 3 is unfenced, and member 4 follows member 2.</summary>
+public sealed class TestimonyTests
+{
+    private readonly LockSpaceDriver _space = new LockSpaceDriver(MasteringPolicy.Directory, 1, 2, 3).Started();
+
+    [Fact]
+    public void A_testimony_of_many_messages_keeps_every_shared_lock_and_admits_other_readers()
+    {
+        string[] names = [.. Enumerable.Range(0, 400).Select(each => $"{each}".PadLeft(64, 'x'))];
+        Assert.All(Ask(2, LockMode.NL, names), Assert.True);
+        Assert.All(Ask(3, LockMode.PR, names), Assert.True);
+        StopBesideUnfenced();
+
+        Restart();
+
+        Assert.Contains(_space.Sent, sent => sent.Body is LockMessageBody.TestimonyPart { IsLast: false });
+        Assert.All(Ask(4, LockMode.CR, names), Assert.True);
+        Assert.All(Ask(1, LockMode.PW, names), Assert.False);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_member_that_ends_before_the_node_is_down_frees_its_share_only_by_testifying(bool testifies)
+    {
+        string[] names = [_space.NameFor(1), _space.NameFor(2), _space.NameFor(3)];
+        if (testifies)
+        {
+            _space.Do(2, core => core.TestifyBeforeEnd());
+        }
+
+        Restart();
+
+        Assert.Equal([true, testifies, false], Ask(4, LockMode.EX, names));
+    }
+
+    [Fact]
+    public void Testimonies_about_a_member_with_another_key_do_not_count()
+    {
+        string name = _space.NameFor(2);
+        StopBesideUnfenced();
+        Restart(key: "of another cluster");
+        Assert.Equal([false], Ask(4, LockMode.EX, name));
+    }
+
+    [Fact]
+    public void A_file_that_is_cut_short_is_refused()
+    {
+        StopBesideUnfenced();
+        byte[] whole = _space[2].TakeTestimonies()!;
+        _space.Add(4, 3);
+        Assert.All(
+            Enumerable.Range(1, whole.Length - 1),
+            length => Assert.Throws<LockMessageFormatException>(() => _space[4].LoadTestimonies(whole.AsSpan(0, length))));
+    }
+
+    private List<bool> Ask(ulong member, LockMode mode, params string[] names)
+    {
+        List<LockId> asked = [.. names.Select(name => _space.Request(member, name, mode))];
+        _space.DeliverAll();
+        return asked.ConvertAll(_space.IsGranted);
+    }
+
+    private void StopBesideUnfenced()
+    {
+        _space.StopAll(1, 3);
+        _space.Do(2, core => core.NoteUnfenced([new MemberId(3)]));
+    }
+
+    private void Restart(string key = "")
+    {
+        _space.Add(4, 3);
+        _space[4].LoadTestimonies(_space[2].TakeTestimonies());
+        _space.Kill(2);
+        _space.Kill(3);
+        GroupMember[] members = [LockSpaceDriver.MemberOf(1, 0), LockSpaceDriver.MemberOf(4, 3)];
+        UnfencedMember unfenced = new(LockSpaceDriver.MemberOf(3, 2) with { KeyFingerprint = key }, new Generation(1));
+        foreach (ulong member in _space.Members)
+        {
+            _space.Do(member, core => core.Start(new Generation(2), members, [], [unfenced], _space.Now));
+        }
+
+        _space.DeliverAll();
+    }
+}

@@ -1,0 +1,138 @@
+using Cluster.Membership.Protocol;
+
+namespace Cluster.Membership.Tests;
+
+/// <summary>When a group starts a generation although a departed member awaits fencing.</summary>
+public sealed class InterimGenerationTests
+{
+    private readonly StateDriver _driver = new();
+    private ulong _nonce;
+
+    private GroupRecord Group => _driver.State.FindGroup("locks")!;
+
+    private IEnumerable<ulong> Departed => Group.Departed.Select(gone => gone.Member.Id.Value);
+
+    [Fact]
+    public void A_newcomer_gets_a_generation_that_does_not_name_the_unfenced_member_and_is_never_ready()
+    {
+        ulong[] members = Form();
+        _driver.Down(3);
+        _driver.LeaveGroup(members[1]);
+        Assert.Equal(GroupPhase.Stopped, Group.Phase);
+        _driver.TakeEvents();
+
+        ulong next = Join(2);
+        AcknowledgeAll();
+
+        Assert.Equal([$"start g4 [{members[0]}/0 {next}/3] departed [{members[1]}]", "stop g4 []"], _driver.TakeEvents());
+        Assert.Equal(GroupWaitKinds.Fencing, Assert.Single(GroupWaits.Of(Group, _driver.State)).Kind);
+        GroupRecord copy = SavedForms.ToGroup(SavedForms.Of(Group));
+        Assert.Equal(new Generation(3), Assert.Single(copy.Departed).LastGeneration);
+        Assert.All(copy.Members, member => Assert.True(member.TakesInterim));
+
+        _driver.Confirm(3);
+        Assert.Contains($"start g5 [{members[0]}/0 {next}/3] departed [{members[2]}]", _driver.TakeEvents());
+    }
+
+    [Fact]
+    public void Evidence_that_comes_during_an_interim_recovery_counts_at_its_end()
+    {
+        Form();
+        _driver.Down(3);
+        Join(2);
+        _driver.Confirm(3);
+        AcknowledgeAll();
+        Assert.Equal((GroupPhase.Starting, 5UL), (Group.Phase, Group.Generation.Value));
+        Assert.Empty(Departed);
+    }
+
+    [Fact]
+    public void Holders_on_a_node_that_is_up_are_awaited()
+    {
+        ulong[] members = Form();
+        _driver.Down(3);
+        LeaveWithHolder(members[1]);
+        Join(2);
+        Assert.Equal(GroupPhase.Stopped, Group.Phase);
+        _driver.LeaveGroup(members[1]);
+        Assert.Equal(GroupPhase.Starting, Group.Phase);
+    }
+
+    [Fact]
+    public void Holders_are_no_longer_awaited_when_their_node_is_down()
+    {
+        LeaveWithHolder(Form()[2]);
+        Join(2);
+        _driver.TakeEvents();
+        _driver.Down(3);
+        Assert.Contains("stop g3 []", _driver.TakeEvents());
+        Assert.Equal(GroupPhase.Starting, Group.Phase);
+        Assert.Single(Departed);
+    }
+
+    [Fact]
+    public void A_member_whose_locks_an_unfenced_successor_may_have_taken_over_is_not_purged()
+    {
+        ulong[] members = Form();
+        LeaveWithHolder(members[1]);
+        _driver.LeaveGroup(members[2]);
+        ulong successor = Join(3);
+        _driver.Down(3);
+        Join(2);
+        _driver.LeaveGroup(members[1]);
+        Assert.Equal(GroupPhase.Starting, Group.Phase);
+        Assert.Equal([members[2], successor], Departed);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void There_is_none_with_a_present_or_departed_member_of_an_earlier_release(uint older)
+    {
+        ulong[] members = Form(older);
+        _driver.Down(3);
+        _driver.LeaveGroup(members[1]);
+        Join(2);
+        Assert.Equal(GroupPhase.Stopped, Group.Phase);
+    }
+
+    [Fact]
+    public void Below_the_level_the_promise_is_not_stored_and_a_report_publishes_it_later()
+    {
+        _driver.AllJoin();
+        GroupReport report = new() { Group = "locks", Member = Join(1), TakesInterim = true };
+        _driver.Apply(new Command { GroupReport = report });
+        Assert.False(Assert.Single(Group.Members).TakesInterim);
+
+        _driver.Apply(new Command { FeatureRaise = new FeatureRaise { Level = FeatureLevels.Tolerance } });
+        _driver.Apply(new Command { GroupReport = report });
+        Assert.True(Assert.Single(Group.Members).TakesInterim);
+    }
+
+    private ulong[] Form(uint older = 0)
+    {
+        _driver.AllJoinAtNewestLevel();
+        ulong[] members = [Join(1, older != 1), Join(2, older != 2), Join(3, older != 3)];
+        AcknowledgeAll();
+        return members;
+    }
+
+    private void AcknowledgeAll() => Group.Members.ToList().ForEach(m => _driver.Ack(Group.Generation.Value, m.Member.Id.Value));
+
+    private void LeaveWithHolder(ulong member) =>
+        _driver.Apply(new Command { GroupLeave = new GroupLeave { Group = "locks", Member = member, Holders = { 7 } } });
+
+    private ulong Join(uint node, bool takesInterim = true) => _driver.Apply(new Command
+    {
+        GroupJoin = new GroupJoin
+        {
+            Group = "locks",
+            Node = node,
+            Incarnation = _driver.Life(node),
+            Nonce = ++_nonce,
+            RequiredEvidence = Evidence.ConfirmedByHuman,
+            TakesInterim = takesInterim,
+        },
+    }).Id;
+}
