@@ -1,16 +1,17 @@
 #!/usr/bin/env bash
-# Builds the Debian and NuGet packages: ./cluster package [--out DIR] [--only debian|nuget]. Callers read each line that it
-# prints as a package. Exit codes: 0 done, 1 failed, 2 wrong usage, 3 the compiler, runtime or SBOM tool could not be fetched.
+# Builds the Debian, Python and NuGet packages: ./cluster package [--out DIR] [--only debian|nuget|python]. Callers read each line
+# that it prints as a package.
+# Exit codes: 0 done, 1 failed, 2 wrong usage, 3 the compiler, runtime or SBOM tool could not be fetched.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 usage() {
   cat <<'TEXT'
-usage: ./cluster package [--out DIR] [--only debian|nuget]
+usage: ./cluster package [--out DIR] [--only debian|nuget|python]
 
   Builds clusterd_VERSION_amd64.deb with clusterd, lockd, cluster-dlmd and clusterctl, and clusterd-plugins_VERSION_amd64.deb,
-  which only nodes with third-party fencing plug-ins need; then the NuGet packages of the libraries, for which DIR is a
-  local feed. Prints their paths. DIR defaults to artifacts/.
+  which only nodes with third-party fencing plug-ins need; then the Python client's wheel, which the first package also holds,
+  and the NuGet packages of the libraries, for which DIR is a local feed. Prints their paths. DIR defaults to artifacts/.
 
   Beside the Debian packages goes clusterd_VERSION.cdx.json, the SBOM of their programs. SHA256SUMS covers it and all
   packages of this version in DIR.
@@ -25,7 +26,7 @@ while [ $# -gt 0 ]; do
       out=$2
       shift 2 ;;
     --only)
-      [[ ${2:-} =~ ^(debian|nuget)$ ]] || { echo "cluster: --only needs debian or nuget" >&2; exit 2; }
+      [[ ${2:-} =~ ^(debian|nuget|python)$ ]] || { echo "cluster: --only needs debian, nuget or python" >&2; exit 2; }
       only=$2
       shift 2 ;;
     -h | --help | '-?') usage; exit 0 ;;
@@ -34,16 +35,21 @@ while [ $# -gt 0 ]; do
 done
 version=$(dotnet msbuild api/Server/Cluster.Api.Server.csproj -getProperty:Version)
 
+# The date in the changelog, the man pages, the wheel and the SBOM.
+SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
+export SOURCE_DATE_EPOCH
+
 # Also of what an earlier run with another --only has left.
 write_checksums() (
   cd "$out"
   LC_ALL=C
   shopt -s nullglob
-  sha256sum Cluster.*."$version".{nupkg,snupkg} clusterd*_"$version"{.cdx.json,_amd64.deb} >SHA256SUMS
+  sha256sum Cluster.*."$version".{nupkg,snupkg} clusterd*_"$version"{.cdx.json,_amd64.deb} clusterd_client-"$version"-*.whl \
+    >SHA256SUMS
 )
 
-if [ "$only" = nuget ]; then
-  packaging/nuget/pack.sh "$out"
+if [[ $only == nuget || $only == python ]]; then
+  if [ "$only" = nuget ]; then packaging/nuget/pack.sh "$out"; else packaging/python.sh "$version" "$out"; fi
   write_checksums
   exit 0
 fi
@@ -56,12 +62,10 @@ tree=$work/clusterd
 plugins=$work/clusterd-plugins
 docs=$tree/usr/share/doc/clusterd
 
-# The date in the changelog, the man pages and the SBOM.
-SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
-export SOURCE_DATE_EPOCH
+wheel=$(packaging/python.sh "$version" "$work" "$tree")
 packaging/programs.sh "$tree/usr/lib/clusterd" lockd cluster-dlmd clusterctl clusterd
 packaging/programs.sh "$plugins/usr/lib/clusterd" clusterd-plugins
-packaging/sbom.sh "$version" {"$tree","$plugins"}/usr/lib/clusterd/* >"$work/sbom"
+packaging/sbom.sh "$version" {"$tree","$plugins"}/usr/lib/clusterd/* "$wheel" >"$work/sbom"
 
 mkdir -p "$tree"/{usr/bin,usr/sbin,etc/cluster,usr/lib/{systemd/system,sysusers.d,tmpfiles.d}} "$docs/examples"
 ln -s ../lib/clusterd/clusterctl "$tree/usr/bin/clusterctl"
@@ -122,5 +126,7 @@ mkdir -p "$out"
 package clusterd "$tree"
 package clusterd-plugins "$plugins"
 cp "$work/sbom" "$out/clusterd_$version.cdx.json"
+cp "$wheel" "$out/"
+echo "$out/${wheel##*/}"
 [ "$only" = debian ] || packaging/nuget/pack.sh "$out"
 write_checksums

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Prints the bill of materials of shipped programs as CycloneDX JSON: packaging/sbom.sh VERSION PROGRAM_FILE...
 # The programs must have been built from this checkout with this SDK: their packages and runtime are read from a restore.
+# The Python client's wheel may be among them.
 # The same programs and SOURCE_DATE_EPOCH give the same bytes.
 # Exit codes: 0 done, 1 failed, 2 wrong usage, 3 the CycloneDX tool or a package could not be fetched.
 set -euo pipefail
@@ -27,6 +28,9 @@ describe() {
   local name kind=native options=(-p:PublishAot=true) project
   name=$(basename "$1")
   case "$name" in
+    clusterd_client-*.whl)
+      jq -n --arg hash "$(sha256sum <"$1" | cut -c -64)" '{name: "clusterd-client", kind: "wheel", $hash}'
+      return ;;
     clusterd) project=api/Server/Cluster.Api.Server ;;
     clusterctl) project=api/Cli/Cluster.Api.Cli ;;
     lockd) project=dlm-adapter/UserSpace/Server/Cluster.Locks.UserSpace.Server ;;

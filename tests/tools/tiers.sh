@@ -27,12 +27,14 @@ phase() {
 # install_for TIER
 install_for() {
   need openipmi ipmitool fence-agents cluster-glue redfishtool prometheus prometheus-alertmanager procps postgresql-15 \
-    iproute2 nftables curl chromium python3-kubernetes shellcheck iputils-ping openssh-server openssh-client
+    iproute2 nftables curl chromium python3-kubernetes shellcheck iputils-ping openssh-server openssh-client python3 mypy
   command -v npm >/dev/null || need nodejs npm
   need_conda helm kubernetes-helm=4
   need_conda actionlint actionlint
+  need_conda ruff ruff
   [ "$1" != default ] || return 0
-  need gcc libc6-dev jq lintian man-db python3-grpcio python3-protobuf protobuf-compiler protobuf-compiler-grpc
+  need gcc libc6-dev jq lintian man-db python3-grpcio python3-protobuf protobuf-compiler protobuf-compiler-grpc \
+    python3-setuptools python3-wheel python3-venv
   need_conda grpcurl grpcurl
   [ "$1" != shipped ] || return 0
   need systemd-container etcd-server pcs pacemaker-cli-utils pgbouncer corosync strace

@@ -46,6 +46,10 @@ public sealed partial class ContentTests(BuiltPackages packages)
             ["lock_service.proto", "lockd.proto", "Protocol/member.proto", "Protocol/events.proto"],
             name => Assert.True(File.Exists(root[$"usr/share/clusterd/proto/{name}"]), name));
 
+        Assert.Equal(
+            Directory.GetFiles(BuiltPackages.Source("api/Python/clusterd")).Select(Path.GetFileName).Order(),
+            Directory.GetFileSystemEntries(root["usr/lib/python3/dist-packages/clusterd"]).Select(Path.GetFileName).Order());
+
         string manual = root["usr/share/doc/clusterd"];
         string[] pages = Directory.GetFiles(manual, "*.md", SearchOption.AllDirectories);
         Assert.Contains(Path.Combine(manual, "operating/demo.md"), pages);

@@ -26,7 +26,7 @@ public sealed class SbomTests(BuiltPackages packages)
         string[] lines = File.ReadAllLines(Path.Combine(Path.GetDirectoryName(programs)!, "SHA256SUMS"));
 
         Assert.All(
-            [programs, plugIns, SbomOf(programs)],
+            [programs, plugIns, SbomOf(programs), WheelOf(programs)],
             file => Assert.Contains($"{HashOf(File.ReadAllBytes(file))}  {Path.GetFileName(file)}", lines));
     }
 
@@ -44,7 +44,13 @@ public sealed class SbomTests(BuiltPackages packages)
             each => (string)each!["ref"]!,
             each => each!["dependsOn"]!.AsArray().Select(part => components[(string)part!]).ToArray());
 
-        Assert.Equal(s_programs.Keys, contents["cluster"].Select(each => (string)each["name"]!));
+        Assert.Equal(
+            s_programs.Keys.Append("clusterd-client").Order(StringComparer.Ordinal),
+            contents["cluster"].Select(each => (string)each["name"]!));
+        Assert.All(
+            [WheelOf(programs), Directory.GetFiles(root["usr/share/clusterd/python"]).Single()],
+            wheel => Assert.Equal(
+                HashOf(File.ReadAllBytes(wheel)), (string?)components["clusterd-client"]["hashes"]![0]!["content"]));
         Assert.All(components.Values, each => Assert.NotEmpty(each["licenses"]!.AsArray()));
         foreach ((string name, (string project, string[] runtimes)) in s_programs)
         {
@@ -63,6 +69,8 @@ public sealed class SbomTests(BuiltPackages packages)
     }
 
     private static string SbomOf(string package) => package.Replace("_amd64.deb", ".cdx.json", StringComparison.Ordinal);
+
+    private static string WheelOf(string package) => Directory.GetFiles(Path.GetDirectoryName(package)!, "*.whl").Single();
 
     private static string HashOf(byte[] content) => Convert.ToHexStringLower(SHA256.HashData(content));
 

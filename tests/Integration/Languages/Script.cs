@@ -39,6 +39,13 @@ internal sealed class Script : IDisposable
         return _process.ExitCode;
     }
 
+    /// <summary>For a script that takes longer than <see cref="Eventually.Deadline"/>.</summary>
+    public async Task<int> ExitAsync(TimeSpan timeout)
+    {
+        await _process.WaitForExitAsync().WaitAsync(timeout);
+        return _process.ExitCode;
+    }
+
     /// <summary>SIGKILL, for all of its processes.</summary>
     public void Kill() => _process.Kill(entireProcessTree: true);
 

@@ -13,14 +13,19 @@ internal sealed partial class Workplace : IDisposable
 
     public string this[string name] => _folder[name];
 
-    public static async Task<Workplace> CreateAsync(params string[] programs)
+    public static Task<Workplace> CreateAsync(params string[] programs)
     {
-        string[] needed = ["protoc", .. programs];
-        Assert.SkipUnless(Programs.Installed(needed), Programs.Missing(needed));
         Assert.SkipUnless(
             Directory.Exists("/usr/lib/python3/dist-packages/grpc")
                 && Directory.Exists("/usr/lib/python3/dist-packages/google/protobuf"),
             "not installed: python3-grpcio, python3-protobuf");
+        return CreateWithoutGrpcAsync(["protoc", .. programs]);
+    }
+
+    public static async Task<Workplace> CreateWithoutGrpcAsync(params string[] programs)
+    {
+        string[] needed = ["python3", .. programs];
+        Assert.SkipUnless(Programs.Installed(needed), Programs.Missing(needed));
         Workplace place = new();
         await place.RunAsync($"""
             mkdir bin && ln -s '{RepositoryLayout.Program("api/Cli", "clusterctl")}' bin/
@@ -29,6 +34,10 @@ internal sealed partial class Workplace : IDisposable
             """);
         return place;
     }
+
+    public static string LockdCommand(NodeDefinition node) =>
+        $"'{RepositoryLayout.Program("dlm-adapter/UserSpace/Server", "lockd")}' --client-socket '{node.LockdSocket}' "
+        + $"--membership-socket '{node.MembersSocket}' --listen 127.0.0.1:{node.LockdPort}";
 
     /// <summary>The one code block of a page that contains this text, with the test's own paths and address.</summary>
     public string Example(string page, string text, string memberSocket = "members.sock") => Block()
@@ -61,8 +70,7 @@ internal sealed partial class Workplace : IDisposable
     {
         Script lockd = Start($"""
             echo $$ >{node.Name}.pid
-            exec '{RepositoryLayout.Program("dlm-adapter/UserSpace/Server", "lockd")}' --client-socket '{node.LockdSocket}' \
-              --membership-socket '{node.MembersSocket}' --listen 127.0.0.1:{node.LockdPort} {options}
+            exec {LockdCommand(node)} {options}
             """);
         await lockd.UntilAsync("ready");
         return lockd;

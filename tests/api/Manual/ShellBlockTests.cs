@@ -13,6 +13,7 @@ public sealed class ShellBlockTests
         ["CurlExamplesTests"] = "developing/events:7",
         ["GrpcPageTests"] = "developing/grpc:4",
         ["LockCommandTests"] = "developing/shell",
+        ["PythonClientTests"] = "developing/python",
         ["PythonMemberTests"] = "reference/member-protocol",
         ["QuickStartTests"] = "operating/quick-start:5",
         ["GuideTests"] = "operating/kubernetes:3",

@@ -21,6 +21,7 @@ internal sealed class CallLink(QueueBudget budget) : IClientLink
     private readonly CancellationTokenSource _aborted = new();
     private volatile bool _isLeaving;
     private volatile bool _isFaulted;
+    private volatile ClientMessage? _last;
     private string? _cutOff;
     private long _queuedBytes;
 
@@ -44,9 +45,10 @@ internal sealed class CallLink(QueueBudget budget) : IClientLink
         }
     }
 
-    /// <summary>Ends the client's messages with a goodbye.</summary>
-    public void SayGoodbye()
+    /// <summary>Ends the client's messages with a goodbye, and before that with <paramref name="last"/>.</summary>
+    public void SayGoodbye(ClientMessage? last = null)
     {
+        _last = last ?? _last;
         _isLeaving = true;
         StopReceiving();
     }
@@ -116,6 +118,11 @@ internal sealed class CallLink(QueueBudget budget) : IClientLink
 
             if (_isLeaving)
             {
+                if (_last is { } last)
+                {
+                    await handle(last).ConfigureAwait(false);
+                }
+
                 await handle(new ClientMessage { Goodbye = new Goodbye() }).ConfigureAwait(false);
             }
         }

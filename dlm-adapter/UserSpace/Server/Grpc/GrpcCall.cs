@@ -15,6 +15,9 @@ internal sealed class GrpcCall(GrpcCaller caller, string spaceName, CallLink lin
 
     public LeasedLink? Lease => lease;
 
+    /// <summary>See <see cref="NamedCalls.KeyOf"/>.</summary>
+    public ulong Key { get; init; }
+
     /// <summary>Its session's identity, once that is known.</summary>
     public (ulong Member, ulong Scope, ulong Number)? Session { get; set; }
 

@@ -18,11 +18,12 @@ internal sealed class GrpcCalls(
     private readonly Lock _gate = new();
     private readonly HashSet<GrpcCall> _calls = [];
     private readonly Dictionary<(ulong Member, ulong Scope, ulong Number), GrpcCall> _sessions = [];
+    private readonly NamedCalls _named = new();
     private bool _isClosed;
 
     /// <summary>Begins to serve a call. Its handler must end with <see cref="CallLink.Finish"/>.</summary>
     /// <exception cref="RpcException">It is refused.</exception>
-    public async Task<GrpcCall> OpenAsync(GrpcCaller caller, ClientMessage first)
+    public async Task<GrpcCall> OpenAsync(GrpcCaller caller, ClientMessage first, ulong key = 0)
     {
         CallLink link = new(queues);
         LeasedLink? lease = null;
@@ -32,7 +33,7 @@ internal sealed class GrpcCalls(
             lease = new LeasedLink(link, name, timeout, logger);
         }
 
-        GrpcCall call = new(caller, first.Hello?.Space ?? "", link, lease);
+        GrpcCall call = new(caller, first.Hello?.Space ?? "", link, lease) { Key = key };
         await link.PostAsync(first, CancellationToken.None).ConfigureAwait(false);
         lock (_gate)
         {
@@ -41,6 +42,7 @@ internal sealed class GrpcCalls(
                 throw Error(StatusCode.Unavailable, "lockd is shutting down; try again");
             }
 
+            _named.Add(call);
             _calls.Add(call);
         }
 
@@ -82,7 +84,7 @@ internal sealed class GrpcCalls(
     {
         if (welcome is not { Session: > 0, Member: > 0 })
         {
-            throw Error(StatusCode.InvalidArgument, "no session is named; pass its Welcome as received");
+            throw Error(StatusCode.InvalidArgument, "no session is named; pass its Welcome as received, or to Unlock its id");
         }
 
         lock (_gate)
@@ -93,6 +95,19 @@ internal sealed class GrpcCalls(
                 $"session {welcome.Session} is another client's; call with the process or certificate that opened it");
         }
     }
+
+    /// <inheritdoc cref="NamedCalls.Retire"/>
+    public GrpcCall? Retire(GrpcCaller caller, ulong key)
+    {
+        lock (_gate)
+        {
+            return _named.Retire(caller, key);
+        }
+    }
+
+    /// <summary>Releases sessions of a caller on the node, also those of a former lockd.</summary>
+    public Task<HolderReleased> ReleaseAsync(GrpcCaller caller, ReleaseHolder request) =>
+        reception.ReleaseAsync(caller.Holder, request, stop);
 
     /// <summary>Waits until nothing is served, and then takes no more. Until then a client can still call Unlock.</summary>
     public async Task CloseAsync()
@@ -131,6 +146,7 @@ internal sealed class GrpcCalls(
 
         lock (_gate)
         {
+            _named.Remove(call);
             _calls.Remove(call);
             if (call.Session is { } session && _sessions.GetValueOrDefault(session) == call)
             {

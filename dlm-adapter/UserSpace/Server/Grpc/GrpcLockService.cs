@@ -16,8 +16,9 @@ internal sealed class GrpcLockService(GrpcCalls calls, Func<HttpContext, GrpcCal
         LockRequest request, IServerStreamWriter<ServerMessage> responseStream, ServerCallContext context)
     {
         ClientMessage take = SingleLock.ToTake(request);
-        Hello hello = new() { Version = LockdProtocol.Version, Space = request.Space };
-        GrpcCall call = await OpenAsync(context, new ClientMessage { Hello = hello }).ConfigureAwait(false);
+        ulong key = NamedCalls.KeyOf(request.Id);
+        Hello hello = new() { Version = LockdProtocol.Version, Space = request.Space, Key = key };
+        GrpcCall call = await OpenAsync(context, new ClientMessage { Hello = hello }, key).ConfigureAwait(false);
         using var life = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, call.Link.Aborted);
         using var waiting = CancellationTokenSource.CreateLinkedTokenSource(life.Token);
         bool isGranted = false;
@@ -27,12 +28,23 @@ internal sealed class GrpcLockService(GrpcCalls calls, Func<HttpContext, GrpcCal
             await call.Link.PostAsync(take, life.Token).ConfigureAwait(false);
             while (await calls.NextAsync(call, isGranted ? life.Token : waiting.Token).ConfigureAwait(false) is { } message)
             {
-                if (SingleLock.EndOf(message) is { } end)
+                if (SingleLock.EndOf(message, hasId: key != 0) is { } end)
                 {
                     throw end;
                 }
 
-                isGranted |= message.Granted is not null;
+                if (message.Granted is not null)
+                {
+                    if (call.Link.IsLeaving)
+                    {
+                        return; // Unlock came first.
+                    }
+
+                    // From here on only the client knows whether it has read the grant, so only it can release the lock.
+                    life.Token.ThrowIfCancellationRequested();
+                    isGranted = true;
+                }
+
                 await responseStream.WriteAsync(message, life.Token).ConfigureAwait(false);
             }
 
@@ -51,7 +63,8 @@ internal sealed class GrpcLockService(GrpcCalls calls, Func<HttpContext, GrpcCal
         {
             if (!isGranted)
             {
-                call.Link.SayGoodbye(); // A grant may be under way, but the client will never learn of it.
+                // A grant may be under way, but the client will never learn of it.
+                call.Link.SayGoodbye(SingleLock.ToUndo(request));
             }
 
             call.Link.Finish();
@@ -89,7 +102,8 @@ internal sealed class GrpcLockService(GrpcCalls calls, Func<HttpContext, GrpcCal
     public override async Task<HolderReleased> Unlock(UnlockRequest request, ServerCallContext context)
     {
         GrpcCaller caller = callerOf(context.GetHttpContext());
-        GrpcCall? open = calls.Find(caller, request.Welcome);
+        ulong key = NamedCalls.KeyOf(request.Id);
+        GrpcCall? open = key == 0 ? calls.Find(caller, request.Welcome) : calls.Retire(caller, key);
         open?.Link.SayGoodbye();
         if (caller.RemoteName is not null)
         {
@@ -100,18 +114,11 @@ internal sealed class GrpcLockService(GrpcCalls calls, Func<HttpContext, GrpcCal
         }
 
         // The goodbye may have come too late. This also waits for the release.
-        ReleaseHolder release = new() { Member = request.Welcome.Member, IsLast = request.IsLast };
-        release.Sessions.Add(request.Welcome.Session);
-        GrpcCall call = await calls.OpenAsync(caller, new ClientMessage { ReleaseHolder = release }).ConfigureAwait(false);
-        try
-        {
-            ServerMessage? answer = await calls.NextAsync(call, context.CancellationToken).ConfigureAwait(false);
-            return answer?.HolderReleased ?? new HolderReleased { Reason = answer?.Refused?.Reason ?? Closed };
-        }
-        finally
-        {
-            call.Link.Finish();
-        }
+        ReleaseHolder release = key == 0
+            ? new() { Member = request.Welcome.Member, Sessions = { request.Welcome.Session }, IsLast = request.IsLast }
+            : new() { Key = key };
+        HolderReleased answer = await calls.ReleaseAsync(caller, release).ConfigureAwait(false);
+        return answer.IsDone || key == 0 ? answer : throw Error(StatusCode.Unavailable, $"{answer.Reason}; call Unlock again");
     }
 
     public override Task<Lease> Renew(RenewRequest request, ServerCallContext context)
@@ -127,8 +134,8 @@ internal sealed class GrpcLockService(GrpcCalls calls, Func<HttpContext, GrpcCal
             : throw Error(StatusCode.NotFound, $"session {request.Welcome.Session} has ended, and its locks are lost");
     }
 
-    private Task<GrpcCall> OpenAsync(ServerCallContext context, ClientMessage first) =>
-        calls.OpenAsync(callerOf(context.GetHttpContext()), first);
+    private Task<GrpcCall> OpenAsync(ServerCallContext context, ClientMessage first, ulong key = 0) =>
+        calls.OpenAsync(callerOf(context.GetHttpContext()), first, key);
 
     private static async Task<ClientMessage> ReadGreetingAsync(IAsyncStreamReader<ClientMessage> requests)
     {

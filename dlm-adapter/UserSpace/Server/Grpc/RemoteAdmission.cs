@@ -22,7 +22,7 @@ internal sealed class RemoteAdmission(Func<string, Evidence> evidenceOf, Func<st
         }
 
         hello.CanResume = false; // It learns that from its Welcome.
-        hello.HeirStart = 0; // Its process is lockd.
+        (hello.HeirStart, hello.Key) = (0, 0); // Its process is lockd.
         CheckEvidence(hello.Space, evidenceOf(hello.Space));
     }
 

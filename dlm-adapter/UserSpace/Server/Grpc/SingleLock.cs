@@ -8,12 +8,17 @@ namespace Cluster.Locks.UserSpace.Server;
 internal static class SingleLock
 {
     /// <summary>The session's only request.</summary>
-    /// <exception cref="RpcException">It names no mode or flag of the protocol.</exception>
+    /// <exception cref="RpcException">Its mode or flags are not valid.</exception>
     public static ClientMessage ToTake(LockRequest request)
     {
         if (!Enum.IsDefined(request.Mode) || !request.Flags.All(flag => Enum.IsDefined(flag)))
         {
             throw Error(StatusCode.InvalidArgument, "the request has an unknown mode or flag; use those of lockd.proto");
+        }
+
+        if (request.Id.Length > 0 && request.Flags.Any(flag => flag is Flag.Persistent or Flag.Orphan))
+        {
+            throw Error(StatusCode.InvalidArgument, "Unlock would leave a persistent lock as an orphan; use the call Session");
         }
 
         TakeLock take = new()
@@ -27,9 +32,17 @@ internal static class SingleLock
         return new ClientMessage { TakeLock = take };
     }
 
-    /// <summary>The status with which a message ends the call; null if the message is passed on.</summary>
-    public static RpcException? EndOf(ServerMessage message) => message.KindCase switch
+    /// <summary>Undoes a request of whose grant the client has not learned. It leaves an orphan only if it found one.</summary>
+    public static ClientMessage ToUndo(LockRequest request) => new()
     {
+        ReleaseLock = new ReleaseLock { Lock = 1, Flags = request.Flags.Contains(Flag.Orphan) ? (uint)Flag.Persistent : 0 },
+    };
+
+    /// <summary>The status with which a message ends the call; null if the message is passed on.</summary>
+    public static RpcException? EndOf(ServerMessage message, bool hasId) => message.KindCase switch
+    {
+        ServerMessage.KindOneofCase.Refused when message.Refused.MayRetry && hasId =>
+            Error(StatusCode.Unavailable, message.Refused.Reason),
         ServerMessage.KindOneofCase.Refused => Error(StatusCode.FailedPrecondition, message.Refused.Reason),
         ServerMessage.KindOneofCase.Ended => Error(StatusCode.Unavailable, message.Ended.Reason),
         ServerMessage.KindOneofCase.Failed => Error(CodeOf(message.Failed), message.Failed.Text),

@@ -53,10 +53,17 @@ internal sealed class ClientLimits(LockdSettings settings, Func<long> countLocks
                 return false;
             }
 
-            client = _processes[(identity, remoteName)] = found;
-            found.Connections++;
-            _connections++;
+            client = Count(found);
             return true;
+        }
+    }
+
+    /// <summary>As <see cref="TryConnect"/>, whatever the limits: a release is how a client gets below them.</summary>
+    public ClientProcess ConnectToRelease(ProcessIdentity identity)
+    {
+        lock (_gate)
+        {
+            return Count(_processes.GetValueOrDefault((identity, null)) ?? new ClientProcess(identity));
         }
     }
 
@@ -141,6 +148,13 @@ internal sealed class ClientLimits(LockdSettings settings, Func<long> countLocks
         }
 
         return refusal;
+    }
+
+    private ClientProcess Count(ClientProcess client)
+    {
+        client.Connections++;
+        _connections++;
+        return _processes[(client.Identity, client.RemoteName)] = client;
     }
 
     private static long MaxLocks(LockdSettings settings) => settings.MaxMemoryBytes / 2 / LockBytes;

@@ -50,6 +50,20 @@ internal sealed class Reception(
         await CloseAsync(connection, process.Id, refusal).ConfigureAwait(false);
     }
 
+    /// <summary>Answers a release that takes no connection of its own, so that no limit refuses it.</summary>
+    public async Task<HolderReleased> ReleaseAsync(ProcessIdentity process, ReleaseHolder request, CancellationToken stop)
+    {
+        ClientProcess client = limits.ConnectToRelease(process);
+        try
+        {
+            return await AnswerAsync(client, request, stop).ConfigureAwait(false);
+        }
+        finally
+        {
+            limits.Disconnect(client);
+        }
+    }
+
     // Release 0.6.0 has none of these fields, and no gRPC.
     private static SessionTraits TraitsOf(Hello hello, IClientLink connection) =>
         (hello.CanResume ? SessionTraits.Resumes : SessionTraits.None)
@@ -72,14 +86,20 @@ internal sealed class Reception(
     {
         if (refusal is not null)
         {
-            Log.ClientRefused(logger, process, refusal);
-            connection.TrySend(new ServerMessage { Refused = new Refused { Reason = LockdProtocol.Cut(refusal) } });
+            Refuse(connection, process, refusal, mayRetry: false);
         }
 
         return connection.CloseAsync();
     }
 
-    // As the two below: null when the client was served, else why it is refused.
+    private void Refuse(IClientLink connection, int process, string reason, bool mayRetry)
+    {
+        Log.ClientRefused(logger, process, reason);
+        Refused refused = new() { Reason = LockdProtocol.Cut(reason), MayRetry = mayRetry };
+        connection.TrySend(new ServerMessage { Refused = refused });
+    }
+
+    // As the two below: null when the client was answered, else why it is refused.
     private async Task<string?> AdmitAsync(
         ProcessIdentity process, string? remoteName, IClientLink connection, CancellationToken stop)
     {
@@ -109,7 +129,8 @@ internal sealed class Reception(
         }
         catch (Exception e) when (e is OperationCanceledException or IOException or InvalidDataException)
         {
-            return $"no greeting: {e.Message}";
+            Refuse(connection, client.Identity.Id, $"no greeting: {e.Message}", mayRetry: e is OperationCanceledException);
+            return null;
         }
 
         if (first.ReleaseHolder is not { } request)
@@ -119,11 +140,15 @@ internal sealed class Reception(
                 : $"the first message must be Hello or ReleaseHolder, not {first.KindCase}";
         }
 
+        connection.TrySend(new ServerMessage { HolderReleased = await AnswerAsync(client, request, stop).ConfigureAwait(false) });
+        return null;
+    }
+
+    private async Task<HolderReleased> AnswerAsync(ClientProcess client, ReleaseHolder request, CancellationToken stop)
+    {
         ServedSpace? own = spaces.FirstOrDefault(space => space.Host.Id.Value == request.Member);
         string? problem = await releases.HandleAsync(client, request, own, stop).ConfigureAwait(false);
-        HolderReleased answer = new() { IsDone = problem is null, Reason = LockdProtocol.Cut(problem ?? "") };
-        connection.TrySend(new ServerMessage { HolderReleased = answer });
-        return null;
+        return new HolderReleased { IsDone = problem is null, Reason = LockdProtocol.Cut(problem ?? "") };
     }
 
     private async Task<string?> OpenAsync(
@@ -137,7 +162,8 @@ internal sealed class Reception(
         using SpaceUse use = await spaces.UseAsync(hello.Space, stop, isReplay: hello.Resume is not null).ConfigureAwait(false);
         if (use.Space is not { } space)
         {
-            return use.Refusal;
+            Refuse(connection, client.Identity.Id, use.Refusal!, use.MayRetry);
+            return null;
         }
 
         if (hello.Resume is not null && await replay.TryResumeAsync(client, space, hello, connection).ConfigureAwait(false))
@@ -145,10 +171,15 @@ internal sealed class Reception(
             return null;
         }
 
-        string? refusal = space.Host.Loss.Reason
-            ?? ((space.Host.Leave.IsRequested || spaces.IsDraining) && hello.Resume is null
-                ? Departure.Reason
-                : limits.TryOpenSession(client, hello.HeirStart));
+        if (space.Host.Loss.Reason is { } loss)
+        {
+            Refuse(connection, client.Identity.Id, loss, mayRetry: !space.Host.IsMisconfigured);
+            return null;
+        }
+
+        string? refusal = (space.Host.Leave.IsRequested || spaces.IsDraining) && hello.Resume is null
+            ? Departure.Reason
+            : limits.TryOpenSession(client, hello.HeirStart);
         if (refusal is null)
         {
             Session session = new(sessions.NextNumber(), client, space, limits)

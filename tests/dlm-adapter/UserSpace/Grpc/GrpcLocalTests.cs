@@ -45,7 +45,7 @@ public sealed class GrpcLocalTests
     }
 
     [Fact]
-    public async Task A_restarted_lockd_takes_the_unlock_of_a_process_that_has_no_other_session()
+    public async Task A_restarted_lockd_keeps_the_lock_until_one_unlock()
     {
         await using GrpcNode node = await StartAsync();
         var (call, welcome) = await HoldAsync(node.Local());
@@ -54,9 +54,8 @@ public sealed class GrpcLocalTests
         Assert.Equal(StatusCode.Unavailable, (await EndOfAsync(call.ResponseStream)).StatusCode);
         await node.Node.StartLockdAsync();
 
-        Assert.False((await node.Local().UnlockAsync(new UnlockRequest { Welcome = welcome })).IsDone);
-        Assert.Equal(1, node.Node.Daemon.Holders);
-        Assert.True((await node.Local().UnlockAsync(new UnlockRequest { Welcome = welcome, IsLast = true })).IsDone);
+        Assert.NotEqual(0, node.Node.Daemon.Holders);
+        Assert.True((await node.Local().UnlockAsync(new UnlockRequest { Welcome = welcome })).IsDone);
         await Eventually.Ends(node.RivalAsync(), "the rival's grant");
     }
 

@@ -53,9 +53,9 @@ internal sealed class GrpcNode : IAsyncDisposable
 
     /// <summary>Takes the lock "r".</summary>
     public static async Task<(AsyncServerStreamingCall<ServerMessage> Call, Welcome Welcome)> HoldAsync(
-        LockService.LockServiceClient client)
+        LockService.LockServiceClient client, string id = "")
     {
-        AsyncServerStreamingCall<ServerMessage> call = client.Lock(new LockRequest { Space = "s", Resource = "r" });
+        AsyncServerStreamingCall<ServerMessage> call = client.Lock(new LockRequest { Id = id, Space = "s", Resource = "r" });
         Welcome welcome = (await NextAsync(call.ResponseStream)).Welcome;
         Assert.Equal(Mode.Ex, (await NextAsync(call.ResponseStream)).Granted.Held.Mode);
         return (call, welcome);

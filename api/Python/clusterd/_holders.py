@@ -1,0 +1,81 @@
+"""Reports the sessions that this process has stopped using, where lockd did not confirm their Goodbye."""
+
+import contextlib
+import os
+import socket
+import threading
+import time
+
+from ._wire import Connection, Message, connect, encode
+
+_LOCKD_TIMEOUT_S = 15.0
+_DAEMON_TIMEOUT_S = 2.0
+
+
+class Holders:
+    """The sessions whose locks this process may use. There is one for the process, since clusterd knows only processes."""
+
+    def __init__(self) -> None:
+        self._reset()
+        os.register_at_fork(after_in_child=self._reset)
+
+    def add(self, welcome: Message) -> None:
+        """Counts a session, before it asks for a lock."""
+        with self._gate:
+            self._used.add(identity(welcome))
+
+    def remove(self, path: str, welcome: Message, is_confirmed: bool) -> None:
+        """Unless lockd has confirmed the session's end, reports it in the background until that succeeds."""
+        with self._gate:
+            self._used.discard(identity(welcome))
+        if not is_confirmed and welcome.number("holder_scope"):
+            threading.Thread(target=self._report, args=(path, welcome), name="lockd release", daemon=True).start()
+
+    def _reset(self) -> None:
+        self._gate = threading.Lock()
+        self._used: set[tuple[int, int]] = set()
+
+    def _is_last(self, welcome: Message) -> bool:
+        return all(scope != welcome.number("holder_scope") for scope, _ in self._used)
+
+    def _report(self, path: str, welcome: Message) -> None:
+        pause, was_declined = 0.05, False
+        while True:
+            with contextlib.suppress(OSError), contextlib.closing(Connection(path, _LOCKD_TIMEOUT_S)) as lockd:
+                # Only a lockd without a record of the session needs is_last. It is decided after connecting: if this is a
+                # later lockd, the former one can grant nothing more.
+                with self._gate:
+                    is_last = was_declined and self._is_last(welcome)
+                member, session = welcome.number("member"), welcome.number("session")
+                lockd.send(release_holder=encode("ReleaseHolder", member=member, sessions=session, is_last=is_last))
+                if (answer := lockd.receive()).kind == "HolderReleased":
+                    if answer.number("is_done"):
+                        return
+                    was_declined = True
+            if self._report_to_stopping_daemon(welcome):
+                return
+            time.sleep(pause)
+            pause = min(2 * pause, 1.0)
+
+    def _report_to_stopping_daemon(self, welcome: Message) -> bool:
+        # No lockd will come, and without the release the node would be fenced. It covers all sessions, so none may be added.
+        with contextlib.suppress(OSError), connect(welcome.text("stop_socket"), _DAEMON_TIMEOUT_S) as daemon, self._gate:
+            if self._is_last(welcome):
+                daemon.sendall(welcome.number("member").to_bytes(8, "little"), socket.MSG_NOSIGNAL)
+                return daemon.recv(1) == b"\x01"
+        return False
+
+
+def identity(welcome: Message) -> tuple[int, int]:
+    return welcome.number("holder_scope"), welcome.number("session")
+
+
+def is_daemon_stopping(welcome: Message) -> bool:
+    try:
+        connect(welcome.text("stop_socket"), _DAEMON_TIMEOUT_S).close()
+    except OSError:
+        return False
+    return True
+
+
+HOLDERS = Holders()

@@ -1,0 +1,186 @@
+"""The part of lockd.proto that this client uses, and its framing.
+
+The messages are encoded here, so that the package depends on no version of the protobuf runtime.
+"""
+
+import contextlib
+import socket
+import struct
+
+_VARINT, _FIXED64, _BYTES, _FIXED32 = 0, 1, 2, 5
+_HEADER = struct.Struct("<II")
+_MAX_MESSAGE_BYTES = 65536
+
+# Field numbers by message. A test compares them with lockd.proto.
+FIELDS = {
+    "ClientMessage": {"hello": 1, "take_lock": 2, "goodbye": 7, "release_holder": 9, "replay_locks": 20, "detach": 21},
+    "ServerMessage": {
+        "welcome": 1,
+        "refused": 2,
+        "granted": 3,
+        "failed": 4,
+        "blocking": 5,
+        "ended": 7,
+        "draining": 9,
+        "holder_released": 10,
+        "replayed": 20,
+        "restarting": 21,
+    },
+    "Hello": {"version": 1, "space": 2, "confirm_goodbye": 3, "can_resume": 20, "resume": 21},
+    "Welcome": {"session": 2, "member": 3, "holder_scope": 5, "replay_window_ms": 20, "stop_socket": 29},
+    "Refused": {"reason": 1, "is_final": 20, "may_retry": 95},
+    "TakeLock": {"lock": 1, "resource": 2, "mode": 3, "flags": 4, "no_notice_timeout": 50},
+    "Granted": {"held": 2},
+    "Held": {"token": 2},
+    "Failed": {"failure": 2, "text": 3, "is_refused": 5},
+    "Draining": {"is_on": 1},
+    "Ended": {"reason": 1},
+    "Restarting": {"wait_ms": 1},
+    "Resume": {"member": 1, "session": 2},
+    "ReplayLocks": {"locks": 1, "is_last": 2},
+    "ReplayedLock": {"take": 1, "held": 2, "operations": 5},
+    "ReleaseHolder": {"member": 1, "sessions": 2, "is_last": 3},
+    "HolderReleased": {"is_done": 1},
+}
+
+
+def encode(kind: str, **fields: int | bytes | None) -> bytes:
+    """A message with the fields that are not None. Strings and inner messages are passed as bytes."""
+    data = b""
+    for name, value in fields.items():
+        tag = FIELDS[kind][name] << 3
+        if isinstance(value, bytes):
+            data += _varint(tag | _BYTES) + _varint(len(value)) + value
+        elif value is not None:
+            data += _varint(tag | _VARINT) + _varint(value)
+    return data
+
+
+class Message:
+    """A received message. A field that is absent has its default value."""
+
+    def __init__(self, kind: str, data: bytes) -> None:
+        self.kind = kind
+        self.data = data
+        self._numbers: dict[int, int] = {}
+        self._bytes: dict[int, bytes] = {}
+        at = 0
+        while at < len(data):
+            tag, at = _read_varint(data, at)
+            field, form = divmod(tag, 8)
+            size = 0
+            if form == _VARINT:
+                self._numbers[field], at = _read_varint(data, at)
+            elif form == _BYTES:
+                size, at = _read_varint(data, at)
+                self._bytes[field] = data[at : at + size]
+            elif form in (_FIXED64, _FIXED32):
+                size = 8 if form == _FIXED64 else 4
+                self._numbers[field] = int.from_bytes(data[at : at + size], "little")
+            else:
+                raise _malformed()
+            at += size
+        if at > len(data):
+            raise _malformed()
+
+    def number(self, name: str) -> int:
+        return self._numbers.get(FIELDS[self.kind][name], 0)
+
+    def text(self, name: str) -> str:
+        return self._bytes.get(FIELDS[self.kind][name], b"").decode(errors="replace")
+
+    def inner(self, name: str) -> "Message":
+        """The message in a field that is named after its type."""
+        return Message(name.title().replace("_", ""), self._bytes.get(FIELDS[self.kind][name], b""))
+
+    def choice(self) -> "Message | None":
+        """The message in a oneof; None if this client does not know its kind."""
+        return next((self.inner(name) for name, field in FIELDS[self.kind].items() if field in self._bytes), None)
+
+
+class Connection:
+    """A connection to lockd. Every failure is an OSError."""
+
+    def __init__(self, path: str, timeout: float | None) -> None:
+        self.socket = connect(path, timeout)
+
+    def send(self, **kind: bytes) -> None:
+        """A failure shows in `receive`, after the messages that may explain it."""
+        body = encode("ClientMessage", **kind)
+        try:
+            self.socket.sendall(_HEADER.pack(len(body), crc32c(body)) + body, socket.MSG_NOSIGNAL)
+        except OSError:
+            self.hang_up()
+
+    def receive(self) -> Message:
+        while True:
+            size, checksum = _HEADER.unpack(self._read(_HEADER.size))
+            if size > _MAX_MESSAGE_BYTES or crc32c(body := self._read(size)) != checksum:
+                raise _malformed()
+            if message := Message("ServerMessage", body).choice():
+                return message
+
+    def hang_up(self) -> None:
+        """Ends another thread's `receive`. Unlike closing, it also works if a forked child has the socket."""
+        with contextlib.suppress(OSError):
+            self.socket.shutdown(socket.SHUT_RDWR)
+
+    def close(self) -> None:
+        self.hang_up()
+        self.socket.close()
+
+    def _read(self, size: int) -> bytes:
+        data = b""
+        while len(data) < size:
+            if not (more := self.socket.recv(size - len(data))):
+                raise ConnectionResetError("lockd closed the connection")
+            data += more
+        return data
+
+
+def connect(path: str, timeout: float | None) -> socket.socket:
+    made = socket.socket(socket.AF_UNIX)
+    try:
+        made.settimeout(timeout)
+        made.connect(path)
+    except BaseException:
+        made.close()
+        raise
+    return made
+
+
+def _crc_of_byte(value: int) -> int:
+    for _ in range(8):
+        value = (value >> 1) ^ (0x82F63B78 if value & 1 else 0)
+    return value
+
+
+_CRC_TABLE = [_crc_of_byte(value) for value in range(256)]
+
+
+def crc32c(data: bytes) -> int:
+    crc = 0xFFFFFFFF
+    for byte in data:
+        crc = _CRC_TABLE[(crc ^ byte) & 0xFF] ^ (crc >> 8)
+    return crc ^ 0xFFFFFFFF
+
+
+def _varint(value: int) -> bytes:
+    data = bytearray()
+    while value > 0x7F:
+        data.append(value & 0x7F | 0x80)
+        value >>= 7
+    return bytes([*data, value])
+
+
+def _read_varint(data: bytes, at: int) -> tuple[int, int]:
+    value = 0
+    for index, byte in enumerate(data[at : at + 10]):
+        value |= (byte & 0x7F) << (7 * index)
+        if byte < 0x80:
+            return value, at + index + 1
+    raise _malformed()
+
+
+def _malformed() -> OSError:
+    return ConnectionError("the answer is not in lockd's protocol; use the socket lockd.sock, not grpc.sock")

@@ -1,0 +1,91 @@
+"""What the tests share. PythonClientTests starts a cluster, and describes it in the environment."""
+
+import os
+import shlex
+import signal
+import subprocess
+import threading
+import time
+from concurrent.futures import Future
+
+import clusterd
+
+DEADLINE = 30
+
+
+def until(condition, what):
+    end = time.monotonic() + DEADLINE
+    while not condition():
+        if time.monotonic() > end:
+            raise AssertionError(f"timed out waiting for {what}")
+        time.sleep(0.02)
+
+
+def in_thread(function, *arguments, **options):
+    """Unlike an executor's thread, this one can't keep a failed run from exiting."""
+    future = Future()
+
+    def run():
+        try:
+            future.set_result(function(*arguments, **options))
+        except Exception as error:
+            future.set_exception(error)
+
+    threading.Thread(target=run, daemon=True).start()
+    return future
+
+
+def folder(node):
+    return os.environ[f"{node}_folder"]
+
+
+def endpoint(node):
+    return f"unix:{folder(node)}/run/api.sock"
+
+
+def clusterctl(*arguments):
+    environment = {**os.environ, "CLUSTER_ENDPOINT": endpoint("n1"), "CLUSTER_WHO": "ada"}
+    subprocess.run(["clusterctl", *arguments], env=environment, check=True, timeout=DEADLINE, stdout=subprocess.DEVNULL)
+
+
+class Lockd:
+    """The lockd of one node."""
+
+    def __init__(self, node, *options):
+        self.socket = f"{folder(node)}/run/lockd.sock"
+        self.locks = clusterd.Locks("default", socket=self.socket)
+        self.command = [*shlex.split(os.environ[f"{node}_lockd"]), "--space", "default", *options]
+        self.process = None
+
+    def start(self, *options):
+        self.process = subprocess.Popen([*self.command, *options])
+
+    def stop(self, how=signal.SIGKILL):
+        self.process.send_signal(how)
+        self.process.wait(DEADLINE)
+
+    def restart(self, how, *options):
+        self.stop(how)
+        self.start(*options)
+
+    def take_and_release(self, name):
+        with self.locks.lock(name, timeout=DEADLINE) as held:
+            return held.token
+
+    def is_busy(self, name):
+        try:
+            with self.locks.lock(name, timeout=0):
+                return False
+        except clusterd.LockBusyError:
+            return True
+
+
+def start_lockds(test_class, *options):
+    """The lockds of n1, which gets the options, and of n2."""
+    lockds = Lockd("n1", *options), Lockd("n2")
+    for lockd in lockds:
+        lockd.start()
+        test_class.addClassCleanup(lockd.stop)
+    for lockd in lockds:
+        lockd.take_and_release("first")
+    return lockds

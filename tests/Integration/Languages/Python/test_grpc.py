@@ -1,0 +1,64 @@
+"""A long-lived program that uses grpcio as the manual's page on gRPC does."""
+
+import contextlib
+import os
+import signal
+import time
+import unittest
+import uuid
+
+import grpc
+from lock_service_pb2 import LockRequest, UnlockRequest
+from lock_service_pb2_grpc import LockServiceStub
+from support import DEADLINE, start_lockds
+
+
+def request_for(name):
+    return LockRequest(id=str(uuid.uuid4()), space="default", resource=name)
+
+
+class GrpcTests(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.here, cls.there = start_lockds(cls, "--grpc-socket", "grpc.sock")
+        channel = grpc.insecure_channel(f"unix:{os.getcwd()}/grpc.sock", [("grpc.default_authority", "localhost")])
+        cls.addClassCleanup(channel.close)
+        cls.stub = LockServiceStub(channel)
+
+    def hold(self, request):
+        call = self.stub.Lock(request, wait_for_ready=True)
+        self.addCleanup(call.cancel)
+        welcome = next(call).welcome
+        self.assertTrue(next(call).HasField("granted"))
+        return welcome
+
+    def unlock(self, **name):
+        self.assertTrue(self.stub.Unlock(UnlockRequest(**name), wait_for_ready=True, timeout=DEADLINE).is_done)
+
+    def test_a_call_that_is_cancelled_or_times_out_at_any_moment_leaks_nothing(self):
+        self.unlock(id="never locked")
+        for step in range(40):
+            cancelled, late = request_for(f"cancelled-{step}"), request_for(f"late-{step}")
+            call = self.stub.Lock(cancelled)
+            time.sleep(step / 4000)
+            call.cancel()
+            self.unlock(id=cancelled.id)
+            with contextlib.suppress(grpc.RpcError):
+                list(self.stub.Lock(late, timeout=step / 4000))
+            self.unlock(id=late.id)
+            self.there.take_and_release(cancelled.resource)
+            self.there.take_and_release(late.resource)
+
+    def test_after_restarts_one_unlock_releases_its_own_lock_and_no_other(self):
+        first, second = request_for("a"), request_for("b")
+        self.hold(first)
+        self.hold(second)
+        names = {"a": {"id": first.id}, "c": {"welcome": self.hold(LockRequest(space="default", resource="c"))}}
+        names["b"] = {"id": second.id}
+        for name, how in zip(list(names), (signal.SIGTERM, signal.SIGKILL, signal.SIGTERM), strict=True):
+            self.here.restart(how)
+            self.here.take_and_release("unrelated")
+            self.assertTrue(self.there.is_busy(name))
+            self.unlock(**names.pop(name))
+            self.there.take_and_release(name)
+            self.assertTrue(all(self.there.is_busy(other) for other in names))

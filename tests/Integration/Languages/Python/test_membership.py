@@ -1,0 +1,49 @@
+"""Snapshots and events from real daemons."""
+
+import http.server
+import os
+import subprocess
+import unittest
+
+import clusterd
+from support import DEADLINE, clusterctl, endpoint, folder, in_thread
+
+
+def changes(events, count):
+    return in_thread(lambda: [next(each for each in events if each.kind == "node-changed") for _ in range(count)])
+
+
+class MembershipTests(unittest.TestCase):
+    def test_events_follow_the_snapshot_through_a_restart_and_are_the_same_on_each_node(self):
+        membership = clusterd.Membership(endpoint("n3"))
+        snapshot = membership.snapshot()
+        self.assertTrue(snapshot.has_quorum)
+        self.assertEqual([("n1", "up"), ("n2", "up"), ("n3", "up")], [(node.name, node.state) for node in snapshot.nodes])
+        seen = changes(membership.events(), 2)
+
+        clusterctl("nodes", "set", "n1", "--label", "rack=a")
+        restart = [os.environ["CLUSTERD"], "--config", "clusterd.yaml", "--restart"]
+        subprocess.run(restart, cwd=folder("n3"), check=True, timeout=DEADLINE)
+        clusterctl("nodes", "set", "n2", "--label", "rack=b")
+
+        self.assertEqual(["nodes/n1", "nodes/n2"], [event.subject for event in seen.result(DEADLINE)])
+        self.assertEqual({"rack": "b"}, membership.snapshot().nodes[1].labels)
+        by_tcp = clusterd.Membership(os.environ["API_URL"]).events(after=snapshot.position)
+        self.assertEqual(seen.result(), changes(by_tcp, 2).result(DEADLINE))
+
+    def test_failures_have_their_types(self):
+        self.assertRaises(ValueError, clusterd.Membership, "api.sock")
+        self.assertRaises(clusterd.UnavailableError, clusterd.Membership("unix:absent.sock", connect_timeout=0).snapshot)
+        self.assertRaises(clusterd.RefusedError, next, clusterd.Membership(endpoint("n1")).events(after="soon"))
+        self.assertRaises(clusterd.RefusedError, clusterd.Membership(os.environ["API_URL"], token="wrong").snapshot)
+
+    def test_a_gap_is_an_error(self):
+        # A real daemon trims only after 65,536 events.
+        class Trimmed(http.server.BaseHTTPRequestHandler):
+            def do_GET(self):
+                self.wfile.write(b'HTTP/1.0 410 Gone\r\n\r\n{"detail": "trimmed"}')
+
+        with http.server.HTTPServer(("127.0.0.1", 0), Trimmed) as server:
+            in_thread(server.handle_request)
+            events = clusterd.Membership(f"http://127.0.0.1:{server.server_port}").events(after="1.1")
+            self.assertRaisesRegex(clusterd.EventsMissedError, "trimmed", next, events)

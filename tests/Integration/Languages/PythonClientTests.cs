@@ -1,0 +1,71 @@
+using Cluster.Tests.DevCluster;
+using Cluster.Tests.Support;
+
+namespace Cluster.Integration.Tests.Languages;
+
+/// <summary>Runs the tests in the folder <c>Python</c>, and the examples of the client's page, against real daemons.</summary>
+public sealed class PythonClientTests
+{
+    private const string Page = "developing/python.md";
+
+    [Fact]
+    public async Task The_client_takes_locks_and_follows_events()
+    {
+        using Workplace place = await Workplace.CreateWithoutGrpcAsync();
+        await RunAsync(place, $"{RepositoryLayout.Root}/api/Python", "test_wire test_locks.LockTests test_membership");
+    }
+
+    [Fact]
+    [Tier(Tier.Shipped)]
+    public async Task The_installed_client_and_a_gRPC_program_keep_and_release_their_locks_through_faults()
+    {
+        using Workplace place = await Workplace.CreateAsync("grpc_python_plugin");
+        await InstallAsync(place);
+        await place.RunAsync(place.Example("developing/grpc.md", "--grpc_out"));
+        await RunAsync(place, place["root/usr/lib/python3/dist-packages"], "test_locks.FaultTests test_grpc");
+    }
+
+    [Fact]
+    [Tier(Tier.Shipped)]
+    public async Task The_examples_run_on_the_wheel_and_have_the_right_types()
+    {
+        using Workplace place = await Workplace.CreateWithoutGrpcAsync("mypy");
+        await InstallAsync(place);
+        await place.RunAsync(place.Example(Page, "pip install").Replace("/usr/", "root/usr/", StringComparison.Ordinal));
+        File.WriteAllText(place["job.py"], place.Example(Page, "\"job\""));
+        File.WriteAllText(place["report.py"], place.Example(Page, "\"report\""));
+        File.WriteAllText(place["follow.py"], place.Example(Page, "membership.events"));
+        await place.RunAsync("mypy --strict --python-executable venv/bin/python job.py report.py follow.py");
+
+        await using RunningCluster cluster = await RunningCluster.StartAsync(options => options with { NodeCount = 1 });
+        NodeDefinition node = cluster.Nodes[0];
+        string python = $"CLUSTER_LOCKD_SOCKET='{node.LockdSocket}' CLUSTER_ENDPOINT='unix:{node.ApiSocket}' venv/bin/python -u";
+        Script follower = place.Start($"{python} follow.py");
+        await follower.UntilAsync("up: ['n1']");
+        await place.StartLockdAsync(node, "--space default");
+
+        Assert.Matches("working with token [1-9]", await place.RunAsync($"{python} job.py"));
+        Assert.Contains("writing page 2", await place.RunAsync($"{python} report.py"), StringComparison.Ordinal);
+        await follower.UntilAsync("group-ready groups/default");
+    }
+
+    private static Task<string> InstallAsync(Workplace place) => place.RunAsync(RepositoryLayout.Packages is { } packages
+        ? $"dpkg-deb --extract '{packages}'/clusterd_*.deb root"
+        : $"'{RepositoryLayout.Root}/packaging/python.sh' 1.0 . root");
+
+    private static async Task RunAsync(Workplace place, string modules, string tests)
+    {
+        await using RunningCluster cluster = await RunningCluster.StartAsync(options => options with { Tolerance = null });
+        IEnumerable<string> nodes = cluster.Nodes.Select(
+            node => $"{node.Name}_folder='{node.Folder}' {node.Name}_lockd=\"{Workplace.LockdCommand(node)}\"");
+        Script script = place.Start($"""
+            export {string.Join(' ', nodes)}
+            export CLUSTERD='{RepositoryLayout.Program("api/Server", "clusterd")}' API_URL='{cluster.Nodes[0].ApiUrl}'
+            export PYTHONPATH='{modules}:{RepositoryLayout.Root}/tests/Integration/Languages/Python'
+            timeout 300 python3 -B -m unittest -v {tests}
+            """);
+
+        Assert.True(await script.ExitAsync(TimeSpan.FromMinutes(6)) == 0, script.ToString());
+        Assert.Empty(await cluster.LedgerAsync(cluster.Nodes[0]));
+    }
+}
