@@ -21,6 +21,8 @@ internal sealed class Dialer(EndPoint endPoint, NameCache names)
 
     private long _eagerUntilMs = Environment.TickCount64 + EagerMs;
 
+    public EndPoint EndPoint => endPoint;
+
     /// <summary>True for a minute after the start or the loss of a connection, while the peer may still be a member.</summary>
     public bool IsEager => Environment.TickCount64 < _eagerUntilMs;
 

@@ -14,11 +14,10 @@ public sealed class LinkListener : IAsyncDisposable
     private readonly Lock _gate = new();
     private readonly LinkOptions _options;
     private readonly ILinkReceiver _receiver;
-    private readonly Socket _socket;
+    private readonly ListeningSocket _socket;
     private readonly CancellationTokenSource _disposal = new();
     private readonly Dictionary<LinkPeer, InboundConnection> _current = [];
     private readonly HashSet<InboundConnection> _all = [];
-    private readonly Task _accepting;
     private long _accepted;
     private int _pending;
     private int _readers;
@@ -27,11 +26,9 @@ public sealed class LinkListener : IAsyncDisposable
     private LinkListener(LinkOptions options, Socket socket, ILinkReceiver receiver)
     {
         _options = options;
-        _socket = socket;
         _receiver = receiver;
         EndPoint = socket.LocalEndPoint!;
-        _accepting = new AcceptLoop(_socket) { Failed = e => Volatile.Write(ref _lastError, e.Message) }
-            .RunAsync(TakeAsync, _disposal.Token);
+        _socket = AcceptAt(socket);
     }
 
     /// <summary>Where it listens; a port of 0 is replaced by the real one.</summary>
@@ -57,20 +54,13 @@ public sealed class LinkListener : IAsyncDisposable
     public static LinkListener Start(LinkOptions options, EndPoint endPoint, ILinkReceiver receiver)
     {
         options.Identity.Validate();
-        Socket socket = LinkSocket.For(endPoint);
-        try
-        {
-            socket.Bind(endPoint);
-            socket.Listen(512);
-            return Over(options, socket, receiver);
-        }
-        catch (SocketException e)
-        {
-            socket.Dispose();
-            throw new IOException($"node {options.Identity.Node} can't listen at {endPoint}: {e.Message}. Give it "
-                + "an address of this machine and a port that nothing else uses", e);
-        }
+        return Over(options, Bind(options, endPoint), receiver);
     }
+
+    /// <summary>Accepts at a further endpoint. A peer's connection there replaces the one that it had at any other.</summary>
+    /// <returns>Stops accepting there; to be disposed before the listener.</returns>
+    /// <exception cref="IOException">The endpoint can't be bound.</exception>
+    public IAsyncDisposable ListenAlsoAt(EndPoint endPoint) => AcceptAt(Bind(_options, endPoint));
 
     /// <summary>Begins to accept at a socket that listens already.</summary>
     internal static LinkListener Over(LinkOptions options, Socket socket, ILinkReceiver receiver) => new(options, socket, receiver);
@@ -85,12 +75,7 @@ public sealed class LinkListener : IAsyncDisposable
         }
 
         await _disposal.CancelAsync().ConfigureAwait(false);
-
-        // Closing alone would not free the port while a copy of the descriptor is left, and a child process that is just being started (a fence
-        // agent, say) holds one until it executes its program.
-        LinkSocket.ShutDown(_socket);
-        _socket.Dispose();
-        await _accepting.ConfigureAwait(false);
+        await _socket.DisposeAsync().ConfigureAwait(false);
         Task[] running;
         lock (_gate)
         {
@@ -184,6 +169,26 @@ public sealed class LinkListener : IAsyncDisposable
         }
     }
 
+    private static Socket Bind(LinkOptions options, EndPoint endPoint)
+    {
+        Socket? socket = null;
+        try
+        {
+            socket = LinkSocket.For(endPoint);
+            socket.Bind(endPoint);
+            socket.Listen(512);
+            return socket;
+        }
+        catch (SocketException e)
+        {
+            socket?.Dispose();
+            throw new IOException($"node {options.Identity.Node} can't listen at {endPoint}: {e.Message}. Give it "
+                + "an address of this machine and a port that nothing else uses", e);
+        }
+    }
+
+    private ListeningSocket AcceptAt(Socket socket) => new(socket, TakeAsync, e => Volatile.Write(ref _lastError, e.Message));
+
     private void TurnAway(Socket socket, string reason)
     {
         Volatile.Write(ref _lastError, reason);
@@ -230,7 +235,8 @@ public sealed class LinkListener : IAsyncDisposable
             return;
         }
 
-        var connection = new InboundConnection(this, socket, ++_accepted, _options, _receiver, _disposal.Token);
+        long number = Interlocked.Increment(ref _accepted);
+        var connection = new InboundConnection(this, socket, number, _options, _receiver, _disposal.Token);
         lock (_gate)
         {
             _all.Add(connection);

@@ -1,3 +1,5 @@
+using System.Net;
+
 namespace Cluster.Transport;
 
 /// <summary>Settings of links; the same record serves both ends.</summary>
@@ -8,6 +10,12 @@ public sealed record LinkOptions
 
     /// <summary>Resolves the host names of endpoints.</summary>
     public NameCache Names { get; init; } = NameCache.Shared;
+
+    /// <summary>
+    /// On a link: further endpoints of the same listener, in order of preference, for when the link's own fails. Asked a few
+    /// times a second, on the pool, and must not throw. <see cref="Upgrade"/> has to throw if another process answers there.
+    /// </summary>
+    public Func<IReadOnlyList<EndPoint>>? OtherPaths { get; init; }
 
     /// <summary>The greatest frame, in bytes; the same on all ends.</summary>
     public int MaxFrameBytes { get; init; } = 16 * 1024 * 1024;

@@ -13,9 +13,14 @@ internal static class LinkSocket
     private const int ProbesOffset = 3;
     private const int UnackedOffset = 24;
     private const int LastAckOffset = 56;
+    private const int RoundTripOffset = 68;
     private const int NotSentOffset = 144;
     private const int TcpQuickAck = 12;
     private const int TcpUserTimeout = 18;
+
+    // The shortest keepalive time that Linux has, and room for its timer's slack and a delayed acknowledgement.
+    private const int ProbeAfterSeconds = 1;
+    private const int ProbeSlackMs = 250;
 
     /// <summary>A socket of the endpoint's family; one for IPv6 takes IPv4 too, so that [::] means every address.</summary>
     public static Socket For(EndPoint endPoint) => endPoint.AddressFamily switch
@@ -100,6 +105,33 @@ internal static class LinkSocket
         bool hasData = TryReadInfo(socket, info)
             && (MemoryMarshal.Read<uint>(info[UnackedOffset..]) | MemoryMarshal.Read<uint>(info[NotSentOffset..])) != 0;
         return (hasData, hasData && Math.Max(info[RetransmitsOffset], info[ProbesOffset]) >= 2);
+    }
+
+    /// <summary>Has the kernels test an idle connection every second, which wakes neither process.</summary>
+    public static void ProbeWhenIdle(Socket socket)
+    {
+        try
+        {
+            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, ProbeAfterSeconds);
+        }
+        catch (Exception e) when (e is SocketException or ObjectDisposedException)
+        {
+            // It is over already.
+        }
+    }
+
+    /// <summary>
+    /// After <see cref="ProbeWhenIdle"/>: zero if the other machine's acknowledgement is overdue, else when to ask again. A
+    /// paused process with a full window is probed less often, but its kernel answers.
+    /// </summary>
+    public static TimeSpan UntilSilent(Socket socket)
+    {
+        Span<byte> info = stackalloc byte[TcpInfoBytes];
+        _ = TryReadInfo(socket, info);
+        long leftMs = (ProbeAfterSeconds * 1000L) + ProbeSlackMs + (MemoryMarshal.Read<uint>(info[RoundTripOffset..]) / 1000)
+            - MemoryMarshal.Read<uint>(info[LastAckOffset..]);
+        bool isUnanswered = MemoryMarshal.Read<uint>(info[UnackedOffset..]) != 0 || info[ProbesOffset] != 0;
+        return TimeSpan.FromMilliseconds(leftMs > 0 ? leftMs : isUnanswered ? 0 : ProbeSlackMs);
     }
 
     /// <summary>Ends both directions: a read under way returns. The socket is still to be closed.</summary>

@@ -17,13 +17,13 @@ internal sealed class OutboundChannel : IAsyncDisposable
     private readonly LinkPriority _priority;
     private readonly Action<LinkStatus>? _changed;
     private readonly SendQueue _queue;
-    private readonly Dialer _dialer;
+    private readonly LinkPaths _paths;
     private readonly RetransmitWatch _retransmits;
     private readonly CancellationTokenSource _disposal = new();
     private readonly Task _loop;
     private FrameSender? _sender;
     private Socket? _socket;
-    private Socket? _replacement;
+    private DialedSocket? _replacement;
     private IPEndPoint? _remoteEndPoint;
     private IPEndPoint? _localEndPoint;
     private ulong _remoteSession;
@@ -41,8 +41,8 @@ internal sealed class OutboundChannel : IAsyncDisposable
         _priority = priority;
         _changed = changed;
         _queue = new SendQueue(options);
-        _dialer = new Dialer(endPoint, options.Names);
-        _retransmits = new RetransmitWatch(_dialer, _queue, options.ConnectTimeout);
+        _paths = new LinkPaths(options, remote, endPoint);
+        _retransmits = new RetransmitWatch(_paths, _queue);
         _loop = Task.Run(RunAsync);
     }
 
@@ -120,7 +120,7 @@ internal sealed class OutboundChannel : IAsyncDisposable
 
         await _disposal.CancelAsync().ConfigureAwait(false);
         await _loop.ConfigureAwait(false);
-        _replacement?.Dispose();
+        await LinkSocket.CloseAsync(_replacement?.Stream, _replacement?.Socket).ConfigureAwait(false);
         _disposal.Dispose();
     }
 
@@ -139,9 +139,11 @@ internal sealed class OutboundChannel : IAsyncDisposable
                     await _queue.WaitAsync(disposal).ConfigureAwait(false);
                 }
 
-                FrameConnection connection = await ConnectAsync(disposal).ConfigureAwait(false);
+                DialedSocket dialed = Interlocked.Exchange(ref _replacement, null)
+                    ?? await _paths.ConnectAsync(suspect: null, disposal).ConfigureAwait(false);
+                FrameConnection connection = await GreetAsync(dialed, disposal).ConfigureAwait(false);
                 acceptedAt = Environment.TickCount64;
-                await SendAsync(connection, disposal).ConfigureAwait(false);
+                await SendAsync(dialed, connection, disposal).ConfigureAwait(false);
             }
             catch (Exception) when (disposal.IsCancellationRequested)
             {
@@ -164,46 +166,20 @@ internal sealed class OutboundChannel : IAsyncDisposable
 
     // Backing off spares a peer that rejects or drops connections. One that is not reached has no work with them.
     private TimeSpan PauseAfter(Exception failure, TimeSpan backoff) =>
-        _replacement is not null || (_dialer.IsEager && failure is TimeoutException) ? TimeSpan.Zero
-        : _dialer.IsEager && failure is SocketException && backoff > Dialer.Interval ? Dialer.Interval
+        _replacement is not null || (_paths.IsEager && failure is TimeoutException) ? TimeSpan.Zero
+        : _paths.IsEager && failure is SocketException && backoff > Dialer.Interval ? Dialer.Interval
         : backoff;
 
-    private async Task<FrameConnection> ConnectAsync(CancellationToken disposal)
+    private async Task<FrameConnection> GreetAsync(DialedSocket dialed, CancellationToken disposal)
     {
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(disposal);
-        deadline.CancelAfter(_options.ConnectTimeout);
-        Socket? socket = Interlocked.Exchange(ref _replacement, null);
-        Stream? stream = null;
-        (string step, TimeSpan limit) = ("connecting", _options.ConnectTimeout);
+        Socket socket = dialed.Socket;
         try
         {
-            socket ??= await _dialer.ConnectAsync(deadline.Token).ConfigureAwait(false);
-            limit = _options.GreetingTimeout;
-            deadline.CancelAfter(limit);
-            LinkSocket.Configure(socket, _options);
-            stream = new NetworkStream(socket, ownsSocket: true);
-            string? disproof = null;
-            if (_options.Upgrade is { } upgrade)
-            {
-                step = "securing the connection";
-                var context = new LinkUpgradeContext(IsDialer: true, socket.RemoteEndPoint, _remote);
-                UpgradedStream upgraded = await upgrade(stream, context, deadline.Token).ConfigureAwait(false);
-                stream = upgraded.Stream;
-                disproof = upgraded.Disproof?.Invoke(_remote);
-            }
-
-            step = "the handshake";
-            var connection = new FrameConnection(stream, LinkHello.MaxBytes);
-            if (disproof is not null)
-            {
-                connection.Buffer(new LinkAnswer(_options.Identity.Session, disproof).Encode());
-                await connection.FlushAsync(deadline.Token).ConfigureAwait(false);
-                throw new LinkRefusedException($"refused by this end: {disproof}") { IsDisproved = true };
-            }
-
-            LinkIdentity identity = _options.History is { } history ? _options.Identity with { History = history() } : _options.Identity;
-            var hello = new LinkHello(identity, _remote, _priority);
-            ulong session = await hello.SendAsync(connection, deadline.Token).ConfigureAwait(false);
+            await dialed.SecureAsync(_options, _remote, disposal).ConfigureAwait(false);
+            var connection = new FrameConnection(dialed.Stream!, LinkHello.MaxBytes);
+            Task<ulong> answer = dialed.GreetAsync(
+                "the handshake", _options, deadline => SendHelloAsync(connection, dialed.Disproof, deadline), disposal);
+            ulong session = await _retransmits.AwaitAnswerAsync(socket, answer).ConfigureAwait(false);
             connection.MaxFrameBytes = _options.MaxFrameBytes;
             Volatile.Write(ref _remoteSession, session);
             Volatile.Write(ref _remoteEndPoint, socket.RemoteEndPoint as IPEndPoint);
@@ -211,19 +187,27 @@ internal sealed class OutboundChannel : IAsyncDisposable
             Volatile.Write(ref _socket, socket);
             return connection;
         }
-        catch (Exception e)
+        catch
         {
-            await LinkSocket.CloseAsync(stream, socket).ConfigureAwait(false);
-            if (e is OperationCanceledException && !disposal.IsCancellationRequested)
-            {
-                throw new TimeoutException($"{step} took longer than {limit.TotalMilliseconds:F0} ms");
-            }
-
+            await dialed.DisposeAsync().ConfigureAwait(false);
             throw;
         }
     }
 
-    private async Task SendAsync(FrameConnection connection, CancellationToken disposal)
+    private async Task<ulong> SendHelloAsync(FrameConnection connection, string? disproof, CancellationToken deadline)
+    {
+        if (disproof is not null)
+        {
+            connection.Buffer(new LinkAnswer(_options.Identity.Session, disproof).Encode());
+            await connection.FlushAsync(deadline).ConfigureAwait(false);
+            throw new LinkRefusedException($"refused by this end: {disproof}") { IsDisproved = true };
+        }
+
+        LinkIdentity identity = _options.Identity with { History = _options.History?.Invoke() ?? _options.Identity.History };
+        return await new LinkHello(identity, _remote, _priority).SendAsync(connection, deadline).ConfigureAwait(false);
+    }
+
+    private async Task SendAsync(DialedSocket dialed, FrameConnection connection, CancellationToken disposal)
     {
         await using ConfiguredAsyncDisposable _ = connection.ConfigureAwait(false);
         using var life = new ConnectionLife(disposal);
@@ -233,7 +217,8 @@ internal sealed class OutboundChannel : IAsyncDisposable
         Volatile.Write(ref _failure, null);
         Report();
         Task watch = WatchAsync(connection, life);
-        Task<Socket?> replacement = _retransmits.RunAsync(_socket!, life);
+        Task<DialedSocket?> replacement = _retransmits.RunAsync(dialed, life);
+        Task<DialedSocket?> preferred = _paths.ReturnAsync(dialed.Path, life);
         try
         {
             while (true)
@@ -257,7 +242,13 @@ internal sealed class OutboundChannel : IAsyncDisposable
             life.End("closed by this end");
             await watch.ConfigureAwait(false);
             _replacement = await replacement.ConfigureAwait(false);
-            _dialer.ConnectionLost();
+            if (await preferred.ConfigureAwait(false) is { } better)
+            {
+                await LinkSocket.CloseAsync(_replacement?.Stream, _replacement?.Socket).ConfigureAwait(false);
+                _replacement = better;
+            }
+
+            _paths.ConnectionLost();
             await life.Ended.ConfigureAwait(false);
             await sender.CloseAsync().ConfigureAwait(false);
         }
