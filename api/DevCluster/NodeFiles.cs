@@ -168,6 +168,7 @@ internal static class NodeFiles
             string lockd = ProgramPaths.Lockd;
             script.AppendLine(
                 $"keep lockd.log '{lockd}' --membership-socket \"$PWD/run/members.sock\" --client-socket run/lockd.sock "
+                + (node.Hosts.Count > 1 ? "--networks all " : "")
                 + $"--listen {node.Hosts[0]}:{node.LockdPort} --space {LocalCluster.UserSpaceSpace} &");
         }
 

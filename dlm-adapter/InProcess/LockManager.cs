@@ -27,7 +27,9 @@ public static class LockManager
         IPEndPoint listen = settings.ListensAtNodeAddress
             ? new(await NodeAddresses.ToListenAtAsync(cluster, settings.Logger, cancellation).ConfigureAwait(false), 0)
             : settings.ListenAddress;
-        MemberNetwork network = MemberNetwork.Listen(listen, cluster.Self, settings.Logger);
+        NodeNetworks networks =
+            new(() => membership.Current, settings.ListensAtNodeAddress ? ListenScope.Node : ListenScope.Given);
+        MemberNetwork network = MemberNetwork.Listen(listen, cluster.Self, settings.Logger, networks);
         try
         {
             return await JoinAsync(membership, settings, network, static () => BootTime.Now, cancellation).ConfigureAwait(false);

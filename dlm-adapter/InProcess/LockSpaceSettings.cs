@@ -14,7 +14,8 @@ public sealed record LockSpaceSettings
 
     /// <summary>
     /// Where other members reach this process; port 0 takes a free one. Unless set, it reads as loopback with port 0, and the
-    /// process takes a free port on the first peer address of its node that it can bind, or on loopback if there is none.
+    /// process takes one free port on all peer addresses of its node that it can bind, or on loopback if there is none. An
+    /// address other than a wildcard makes the lock space depend on that one network.
     /// </summary>
     public IPEndPoint ListenAddress
     {

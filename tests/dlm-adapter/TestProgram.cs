@@ -1,3 +1,4 @@
+using Cluster.Locks.Networks.Tests;
 using Cluster.Locks.UserSpace.Tests;
 using Xunit.Runner.InProc.SystemConsole;
 
@@ -6,6 +7,11 @@ if (args is ["hold", .. string[] rest])
 {
     await LockHolder.RunAsync(rest);
     return 0;
+}
+
+if (args is ["two-networks", string scenario, string addressing])
+{
+    return await NetworkScenarios.RunAsync(scenario, addressing);
 }
 
 return await ConsoleRunner.Run(args);

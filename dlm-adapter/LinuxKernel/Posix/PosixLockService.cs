@@ -29,10 +29,12 @@ internal sealed class PosixLockService : ISpaceCompanion, IDisposable
 
     /// <summary>Begins to serve, where a former process with this journal has stopped.</summary>
     /// <exception cref="IOException">The journal or the address can't be used.</exception>
-    public PosixLockService(IPlockDevice device, string journal, IPEndPoint listen, NodeId self, ILease lease, ILogger logger)
+    public PosixLockService(
+        IPlockDevice device, string journal, IPEndPoint listen, NodeId self, ILease lease, ILogger logger,
+        NodeNetworks networks = default)
     {
         (_device, _logger) = (device, logger);
-        _network = Listen(listen, self, logger);
+        _network = Listen(listen, self, logger, networks);
         try
         {
             _journal = new JournalFile(journal);
@@ -49,13 +51,14 @@ internal sealed class PosixLockService : ISpaceCompanion, IDisposable
 
     /// <summary>Serves this machine's kernel.</summary>
     /// <exception cref="IOException">The device, the journal or the address can't be used.</exception>
-    public static PosixLockService Start(DaemonContext context) => new(
+    public static PosixLockService Start(DaemonContext context, ListenScope scope) => new(
         new PlockDevice("/dev/dlm_plock"),
         Path.Combine(context.StateFolder, "posix", "journal"),
         new IPEndPoint(context.Address, Port),
         context.Self,
         context.Membership.Lease,
-        context.Loggers.CreateLogger<PosixLockService>());
+        context.Loggers.CreateLogger<PosixLockService>(),
+        new NodeNetworks(() => context.Membership.Current, scope));
 
     public Task<GroupJoinOptions> OpenAsync(KernelSpace space, GroupJoinOptions options, CancellationToken cancellation)
     {
@@ -131,15 +134,15 @@ internal sealed class PosixLockService : ISpaceCompanion, IDisposable
         (_device as IDisposable)?.Dispose();
     }
 
-    private static MemberNetwork Listen(IPEndPoint wanted, NodeId self, ILogger logger)
+    private static MemberNetwork Listen(IPEndPoint wanted, NodeId self, ILogger logger, NodeNetworks networks)
     {
         try
         {
-            return MemberNetwork.Listen(wanted, self, logger, defersAcks: true);
+            return MemberNetwork.Listen(wanted, self, logger, networks, defersAcks: true);
         }
         catch (IOException e)
         {
-            MemberNetwork network = MemberNetwork.Listen(new IPEndPoint(wanted.Address, 0), self, logger, defersAcks: true);
+            MemberNetwork network = MemberNetwork.Listen(new(wanted.Address, 0), self, logger, networks, defersAcks: true);
             PosixLog.OtherPort(logger, wanted, e.Message, network.EndPoint);
             return network;
         }

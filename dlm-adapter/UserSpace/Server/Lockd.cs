@@ -89,7 +89,7 @@ public sealed class Lockd : IAsyncDisposable
         SessionListener.SocketFileAt(settings.ClientSocket).Prepare();
         Lockd lockd = new(
             membership,
-            MemberNetwork.Listen(settings.Listen, membership.Current.Self, logger),
+            MemberNetwork.Listen(settings.Listen, membership.Current.Self, logger, new(() => membership.Current, settings.Scope)),
             settings,
             logger);
         try

@@ -1,5 +1,6 @@
 using System.Net;
 using Cluster.Client;
+using Cluster.Locks.Hosting;
 using Cluster.Locks.UserSpace.Protocol;
 using Cluster.Membership.Protocol;
 
@@ -16,6 +17,9 @@ public sealed record LockdSettings
 
     /// <summary>Where other lockds reach this one; port 0 takes a free port.</summary>
     public required IPEndPoint Listen { get; init; }
+
+    /// <summary>Where else that port is opened.</summary>
+    internal ListenScope Scope { get; init; }
 
     /// <summary>
     /// What the other lockds are told instead of <see cref="Listen"/>, when something stands in between; null: the same.

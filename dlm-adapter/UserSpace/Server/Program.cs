@@ -98,6 +98,8 @@ internal static class Program
         {
             membershipSocket, clientSocket, listen, advertise, space, evidence, valueBlockSize, deadlockInterval, logLevel,
         };
+        NetworksOption networks = new();
+        root.Options.Insert(root.Options.IndexOf(advertise), networks);
         SpaceOptions spaces = new();
         ClientOptions clients = new();
         Array.ForEach([.. spaces.All, .. clients.All], root.Options.Add);
@@ -109,6 +111,7 @@ internal static class Program
             {
                 ClientSocket = parsed.GetRequiredValue(clientSocket),
                 Listen = parsed.GetRequiredValue(listen),
+                Scope = networks.Read(parsed, parsed.GetRequiredValue(listen)),
                 MemberSocket = parsed.GetRequiredValue(membershipSocket),
                 Grpc = grpc.Read(parsed),
                 Advertise = parsed.GetValue(advertise),

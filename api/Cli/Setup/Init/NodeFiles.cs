@@ -62,8 +62,10 @@ internal static class NodeFiles
 
         PeerAddress address = cluster.AddressOf(node, lockd.Port);
         string[] advertise = Listen(address) == address ? [] : ["--advertise", address.ToString()];
-        string[] options =
-            [$"--listen {Listen(address)}", .. advertise, .. lockd.Spaces.Select(name => $"--space {name}"), .. lockd.Options];
+        bool isChosen = lockd.Options.Any(option => option.Split('=', ':')[0] == "--networks");
+        string[] networks = node.Addresses.Count > 1 && !isChosen ? ["--networks all"] : [];
+        IEnumerable<string> spaces = lockd.Spaces.Select(name => $"--space {name}");
+        string[] options = [$"--listen {Listen(address)}", .. advertise, .. networks, .. spaces, .. lockd.Options];
         return "# Written by 'clusterctl init', and read by lockd.service. 'lockd --help' lists all options.\n"
             + $"LOCKD_OPTIONS=\"{string.Join(' ', options)}\"\n";
     }

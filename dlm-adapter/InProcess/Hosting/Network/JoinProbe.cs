@@ -36,25 +36,30 @@ internal sealed record JoinProbe(LinkAddress Joiner, ulong Session)
     public string ToText() =>
         string.Create(CultureInfo.InvariantCulture, $"{Keyword} {Joiner.Node.Value} {Session} {Joiner.Endpoint}");
 
-    /// <summary>Connects to the joiner.</summary>
+    /// <summary>Connects to the joiner over all paths at once. One is enough, so it can join while a network is down.</summary>
     /// <returns>What is wrong and what to do; empty when the joiner answered.</returns>
-    public async Task<string> ObjectionAsync(LinkIdentity self)
+    public async Task<string> ObjectionAsync(LinkIdentity self, IEnumerable<EndPoint> otherPaths)
     {
-        if (await ProblemAsync(self).ConfigureAwait(false) is not { } problem)
+        Task<string?>[] probes = [ProblemAsync(self, null), .. otherPaths.Select(path => ProblemAsync(self, path))];
+        await foreach (Task<string?> probe in Task.WhenEach(probes).ConfigureAwait(false))
         {
-            return "";
+            if (await probe.ConfigureAwait(false) is null)
+            {
+                return "";
+            }
         }
 
+        string problem = await probes[0].ConfigureAwait(false) + (probes.Length > 1 ? "; its other addresses failed too" : "");
         return $"node {self.Node} can't reach the joining lock manager at {Joiner.Endpoint}: {problem}. Give it an address that "
             + "all nodes reach (lockd: --listen or --advertise; in-process: ListenAddress or Advertise), and open its TCP port";
     }
 
-    private async Task<string?> ProblemAsync(LinkIdentity self)
+    private async Task<string?> ProblemAsync(LinkIdentity self, EndPoint? otherPath)
     {
         using CancellationTokenSource deadline = new(s_timeout);
         try
         {
-            EndPoint endPoint = Joiner.ToEndPoint();
+            EndPoint endPoint = otherPath ?? Joiner.ToEndPoint();
             ulong session = await LinkProbe.SessionAtAsync(self, Joiner.Node.Value, endPoint, deadline.Token)
                 .ConfigureAwait(false);
             return session == Session ? null : "another lock manager answers there";

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using System.Net;
 using System.Security.Cryptography;
+using Cluster.Client;
 using Cluster.Consensus;
 using Cluster.Locks.Contract;
 using Cluster.Membership;
@@ -21,7 +22,7 @@ namespace Cluster.Locks.Hosting;
 /// Each network has a key of its own, whose fingerprint its members publish through the log when they join.
 /// <see cref="PeerAdmission"/> decides about connections, and <see cref="MemberPort.Check"/> about the sender of each frame.
 /// </remarks>
-internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
+internal sealed class MemberNetwork : IAsyncDisposable, ILinkReceiver
 {
     /// <summary>Bytes in front of each message.</summary>
     public const int HeaderBytes = 16;
@@ -42,7 +43,8 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
     private readonly LogBudget _refusals = new(TimeProvider.System);
     private readonly ILogger _logger;
     private readonly LinkOptions _options;
-    private readonly LinkListener? _listener;
+    private readonly NodeListener? _listener;
+    private readonly Func<MembershipSnapshot>? _cluster;
     private readonly Lock _gate = new();
     private readonly Dictionary<LinkAddress, SharedLink> _links = [];
     private readonly List<Task> _closing = [];
@@ -51,9 +53,9 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
     private long _ownScope;
     private bool _disposed;
 
-    private MemberNetwork(IPEndPoint? endPoint, NodeId self, ILogger logger, bool defersAcks = false)
+    private MemberNetwork(IPEndPoint? endPoint, NodeId self, ILogger logger, NodeNetworks networks, bool defersAcks)
     {
-        _logger = logger;
+        (_logger, _cluster) = (logger, networks.Cluster);
         Span<byte> session = stackalloc byte[8];
         RandomNumberGenerator.Fill(session);
         _options = new LinkOptions
@@ -82,12 +84,12 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
             MaxPendingHellos = MaxPendingHellos,
             EvictsPendingHellos = true,
         };
-        _listener = endPoint is null ? null : LinkListener.Start(listening, endPoint, this);
+        _listener = endPoint is null ? null : new(at => LinkListener.Start(listening, at, this), endPoint, networks, logger);
         _ownScope = LinkAddress.ScopeOf($"{_listener?.EndPoint}");
     }
 
     /// <summary>Where this process listens.</summary>
-    public IPEndPoint EndPoint => (IPEndPoint)_listener!.EndPoint;
+    public IPEndPoint EndPoint => _listener!.EndPoint;
 
     /// <summary>What this process sends in its hellos.</summary>
     public LinkIdentity Identity => _options.Identity;
@@ -96,7 +98,7 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
     public string KeyFingerprint => _key.Fingerprint;
 
     /// <summary>The processes that are connected to this one.</summary>
-    public IReadOnlyList<LinkPeer> Peers => _listener?.Peers ?? [];
+    public IReadOnlyList<LinkPeer> Peers => _listener?.Links.Peers ?? [];
 
     /// <summary>Frames that came for nobody here.</summary>
     public long Refused => Interlocked.Read(ref _refused);
@@ -108,13 +110,16 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
     /// <param name="endPoint">Where to listen; port 0 takes a free one.</param>
     /// <param name="self">This node.</param>
     /// <param name="logger">Where to log.</param>
+    /// <param name="networks">Further paths; by default there are none.</param>
     /// <param name="defersAcks">See <see cref="LinkOptions.DefersAcks"/>.</param>
     /// <exception cref="IOException">The address cannot be used.</exception>
-    public static MemberNetwork Listen(IPEndPoint endPoint, NodeId self, ILogger logger, bool defersAcks = false) =>
-        new(endPoint, self, logger, defersAcks);
+    public static MemberNetwork Listen(
+        IPEndPoint endPoint, NodeId self, ILogger logger, NodeNetworks networks = default, bool defersAcks = false) =>
+        new(endPoint, self, logger, networks, defersAcks);
 
     /// <summary>Makes a network that neither listens nor connects: its member reaches only those on its in-memory link.</summary>
-    public static MemberNetwork WithoutSockets(NodeId self, ILogger logger) => new(null, self, logger);
+    public static MemberNetwork WithoutSockets(NodeId self, ILogger logger) =>
+        new(null, self, logger, default, defersAcks: false);
 
     /// <summary>Puts the member that is about to join with this endpoint on an in-memory link, if one is given.</summary>
     /// <exception cref="ArgumentException">Another member on the link has that endpoint.</exception>
@@ -145,7 +150,8 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
     /// <returns>The objection; empty when there is none.</returns>
     public string Answer(JoinProbe probe)
     {
-        Task<string> objection = (probe with { Joiner = probe.Joiner.Within(_ownScope) }).ObjectionAsync(Identity);
+        IReadOnlyList<EndPoint> others = new MemberPaths(probe.Joiner, _cluster, _options.Names).Others();
+        Task<string> objection = (probe with { Joiner = probe.Joiner.Within(_ownScope) }).ObjectionAsync(Identity, others);
         _key.PrepareHandshakes();
 
         // The pool adds a thread for one that waits for a task, so this delays no grant.
@@ -181,7 +187,7 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
             Interlocked.Increment(ref _refused);
             if (_refusals.TryTake(out string skipped))
             {
-                LogShortFrame(peer.Node, body.Length, skipped);
+                NetworkLog.ShortFrame(_logger, peer.Node, body.Length, skipped);
             }
 
             return;
@@ -219,13 +225,13 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
 
     void ILinkReceiver.Disconnected(LinkPeer peer, string reason) => _admission.Disconnected(peer);
 
-    void ILinkReceiver.PortChecked(EndPoint? remote) => LogPortCheck(remote);
+    void ILinkReceiver.PortChecked(EndPoint? remote) => NetworkLog.PortCheck(_logger, remote);
 
     void ILinkReceiver.Refused(EndPoint? remote, string reason)
     {
         if (_refusals.TryTake(out string skipped))
         {
-            LogRefused(remote, reason, skipped);
+            NetworkLog.Refused(_logger, remote, reason, skipped);
         }
     }
 
@@ -234,7 +240,7 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
     {
         if (_admission.Expect(port.Self, peers) && _listener is not null)
         {
-            _ = Task.Run(() => _listener.ReconsiderAsync().AsTask());
+            _ = Task.Run(() => _listener.Links.ReconsiderAsync().AsTask());
         }
     }
 
@@ -254,12 +260,11 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
             {
                 try
                 {
-                    StreamUpgrade? tls = address.Key is { } key ? _key.PinnedTo(Identity, key) : null;
-                    _links.Add(address, link = new SharedLink(_options with { Upgrade = tls }, address, Reconnected, _ownScope));
+                    _links.Add(address, link = new SharedLink(OptionsFor(address), address, Reconnected, _ownScope));
                 }
                 catch (FormatException e)
                 {
-                    LogBadEndpoint(e, member.Id.Value, member.NodeName);
+                    NetworkLog.BadEndpoint(_logger, e, member.Id.Value, member.NodeName);
                     return null;
                 }
             }
@@ -288,8 +293,17 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
         t_reading = null;
     }
 
+    // Only a key proves that the process at an address that it has not advertised is the member.
+    private LinkOptions OptionsFor(LinkAddress address) => address.Key is not { } key ? _options : _options with
+    {
+        Upgrade = _key.PinnedTo(Identity, key),
+        OtherPaths = new MemberPaths(address, _cluster, _options.Names).Others,
+    };
+
     private void Reconnected(SharedLink link)
     {
+        IPEndPoint? path = link.Path;
+        NetworkLog.Reconnected(_logger, link.Address.Node.Value, path);
         (MemberId From, MemberId To)[] users;
         lock (_gate)
         {
@@ -304,22 +318,4 @@ internal sealed partial class MemberNetwork : IAsyncDisposable, ILinkReceiver
             }
         }
     }
-
-    [LoggerMessage(
-        EventId = 4101,
-        Level = LogLevel.Warning,
-        Message = "Node {Node} sent a frame of {Bytes} bytes, shorter than its header; dropped{Skipped}")]
-    private partial void LogShortFrame(uint node, int bytes, string skipped);
-
-    [LoggerMessage(EventId = 4102, Level = LogLevel.Warning, Message = "Refused a connection from {Remote}: {Reason}{Skipped}")]
-    private partial void LogRefused(EndPoint? remote, string reason, string skipped);
-
-    [LoggerMessage(EventId = 4106, Level = LogLevel.Debug, Message = "{Remote} connected and closed without sending anything")]
-    private partial void LogPortCheck(EndPoint? remote);
-
-    [LoggerMessage(
-        EventId = 4103,
-        Level = LogLevel.Error,
-        Message = "Member {Member} on node {Node} cannot be reached by the endpoint it joined with")]
-    private partial void LogBadEndpoint(Exception exception, ulong member, string node);
 }

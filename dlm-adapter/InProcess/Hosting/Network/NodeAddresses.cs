@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Cluster.Client;
+using Cluster.Consensus;
 using Cluster.Transport;
 using Microsoft.Extensions.Logging;
 
@@ -34,6 +35,13 @@ internal static partial class NodeAddresses
         }
 
         return IPAddress.Loopback;
+    }
+
+    /// <summary>For each of the node's addresses that this process can bind, in order, one IP address.</summary>
+    public static async Task<IPAddress[]> LocalAsync(MembershipSnapshot cluster, CancellationToken cancellation)
+    {
+        IPAddress[][] all = await Task.WhenAll(Own(cluster).Select(own => ResolveAsync(own, cancellation))).ConfigureAwait(false);
+        return [.. all.Select(addresses => Array.Find(addresses, IsLocal)).OfType<IPAddress>().Distinct()];
     }
 
     /// <summary>
@@ -83,11 +91,30 @@ internal static partial class NodeAddresses
             membership.Current.Nodes.SelectMany(node => node.Addresses).Select(LinkAddress.TryParse).OfType<DnsEndPoint>();
     }
 
-    private static IEnumerable<EndPoint> Own(MembershipSnapshot cluster) =>
-        (cluster.Find(cluster.Self)?.Addresses ?? [])
+    /// <summary>The names of the nodes that have several addresses.</summary>
+    public static IEnumerable<string> NamesOfPaths(MembershipSnapshot cluster) => cluster.Nodes
+        .Where(node => node.Addresses.Count > 1).SelectMany(node => node.Addresses)
+        .Select(LinkAddress.TryParse).OfType<DnsEndPoint>().Select(name => name.Host);
+
+    /// <summary>The last good addresses of an endpoint. Starts no lookup.</summary>
+    public static IPAddress[] Known(EndPoint endPoint, NameCache names) =>
+        endPoint is IPEndPoint ip ? [ip.Address] : names.Known(((DnsEndPoint)endPoint).Host);
+
+    /// <summary>Whether two endpoints have the same name or share an address. Ports and scopes don't count.</summary>
+    public static bool IsSameHost(EndPoint one, EndPoint other, NameCache names) =>
+        (one is DnsEndPoint a && other is DnsEndPoint b && a.Host.Equals(b.Host, StringComparison.OrdinalIgnoreCase))
+        || Known(one, names).Select(Unscoped).Intersect(Known(other, names).Select(Unscoped)).Any();
+
+    /// <summary>A node's peer endpoints, the preferred one first.</summary>
+    public static IEnumerable<EndPoint> Of(MembershipSnapshot cluster, NodeId node) =>
+        (cluster.Find(node)?.Addresses ?? [])
             .Select(LinkAddress.TryParse)
             .OfType<EndPoint>()
             .Where(endPoint => endPoint is not IPEndPoint ip || !IsWildcard(ip.Address));
+
+    private static IEnumerable<EndPoint> Own(MembershipSnapshot cluster) => Of(cluster, cluster.Self);
+
+    private static IPAddress Unscoped(IPAddress address) => new(address.GetAddressBytes());
 
     private static bool IsWildcard(IPAddress address) => address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
 
@@ -109,7 +136,8 @@ internal static partial class NodeAddresses
         }
     }
 
-    private static bool IsLocal(IPAddress address)
+    /// <summary>Whether this process can bind the address.</summary>
+    public static bool IsLocal(IPAddress address)
     {
         try
         {

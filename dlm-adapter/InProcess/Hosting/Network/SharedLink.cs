@@ -1,3 +1,4 @@
+using System.Net;
 using Cluster.Membership;
 using Cluster.Transport;
 
@@ -36,6 +37,9 @@ internal sealed class SharedLink : IAsyncDisposable
     public LinkAddress Address { get; }
 
     public HashSet<(MemberId From, MemberId To)> Users { get; } = [];
+
+    /// <summary>The other end of the last connection.</summary>
+    public IPEndPoint? Path => _link.StatusOf(LinkPriority.Bulk).RemoteEndPoint;
 
     /// <summary>Why the link last failed; null while it never did.</summary>
     public string? LastError => _link.StatusOf(LinkPriority.Bulk) is { IsConnected: false } status ? status.LastError : null;

@@ -88,6 +88,10 @@ public sealed class InitTests : IDisposable
             "--listen 0.0.0.0:7600 --advertise db.example:7600 --space a --space b --late-holder fence",
             _bench.Share("prod/null.share").Files["lockd.env"],
             StringComparison.Ordinal);
+        Assert.Contains(
+            "\"--listen [fd00::1]:7600 --networks all --space a",
+            _bench.Share("prod/n1.share").Files["lockd.env"],
+            StringComparison.Ordinal);
         DaemonConfiguration arbiter = await InstalledAsync("q");
         Assert.True(arbiter is { Self: { IsArbiter: true, IsAbsent: true }, Watchdog: null, PoisonPill: null });
         Assert.DoesNotContain("lockd.env", _bench.Share("prod/q.share").Files.Keys);
