@@ -81,6 +81,9 @@ public static class AttentionCauses
     /// <summary>A member or a client process stalls a group.</summary>
     public const string GroupStalled = "group-stalled";
 
+    /// <summary>A cut between lock managers keeps a node out of lock spaces.</summary>
+    public const string CutOff = "cut-off";
+
     /// <summary>Nothing listens at a peer's address.</summary>
     public const string ConnectionRefused = "connection-refused";
 
@@ -119,7 +122,7 @@ public static class AttentionCauses
     [
         NoQuorum, Bootstrap, WaitForAll, NotJoined, JoinRefused, CommitsStopped, LogStalled, VoterChangeBlocked,
         VoterLostLog, NotHeard, NeverJoined, NodeDown, NodeFenced, VoterLeft, FencingFailed, FencingHeld, AwaitsUnfencing,
-        NoFenceDevice, FenceNotProbed, FenceDegraded, FenceNotReady, GroupWaiting, GroupStalled, ConnectionRefused,
+        NoFenceDevice, FenceNotProbed, FenceDegraded, FenceNotReady, GroupWaiting, GroupStalled, CutOff, ConnectionRefused,
         NameNotResolved, LinkDown, LinkTls, LinkRejected, ListensOnLoopback, CertificateExpired, ClockRate, SlowDisk,
         LogDisk, Watchdog, Restarting, NodeSuspect, RebootLoop,
     ];

@@ -50,6 +50,9 @@ public sealed record ClusterDocument
     /// <summary>All groups, by name.</summary>
     public required IReadOnlyList<GroupDocument> Groups { get; init; }
 
+    /// <summary>The cuts that keep nodes out of groups, oldest first; absent if there is none.</summary>
+    public IReadOnlyList<CutDocument>? Cuts { get; init; }
+
     /// <summary>What needs attention, most urgent first, each with a remedy. Empty when the cluster is healthy.</summary>
     public required IReadOnlyList<AttentionDocument> Attention { get; init; }
 

@@ -76,7 +76,8 @@ public sealed record GroupJoinOptions(string Group, string Endpoint, Evidence Re
     /// Makes the member kernel-held: the locks are the kernel's, in the lock space of this name (1 to 64 characters), and this
     /// process only controls it. Such a member is gone only when it leaves explicitly, its node is fenced, or its machine has
     /// rebooted; the end of this process and disposal change nothing. A node has at most one in a group. It is never expelled:
-    /// when it counts as hung (<see cref="ReportsHealth"/>) for <see cref="AcknowledgeWithin"/>, its node is fenced. Needs root
+    /// when it counts as hung (<see cref="ReportsHealth"/>) for <see cref="AcknowledgeWithin"/>, its node is fenced. So is one
+    /// of two members that report each other as unreachable for the tolerance, if either also awaits the other. Needs root
     /// or the daemon's user, feature level 11, and the options that <see cref="ForKernel"/> sets.
     /// </summary>
     public string? KernelLockSpace { get; init; }

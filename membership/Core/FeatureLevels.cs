@@ -137,6 +137,7 @@ public static class FeatureLevels
         Command.KindOneofCase.NodeStable => Tolerance,
         Command.KindOneofCase.ArchiveMark => Archive,
         Command.KindOneofCase.GuardExtend => Tolerance,
+        Command.KindOneofCase.CutResolve or Command.KindOneofCase.CutReport => Tolerance,
         Command.KindOneofCase.DrillOpen or Command.KindOneofCase.DrillStep => EarnedEvidence,
         Command.KindOneofCase.DeviceReport or Command.KindOneofCase.NodeCopied => EarnedEvidence,
         Command.KindOneofCase.StopSign => Tolerance,

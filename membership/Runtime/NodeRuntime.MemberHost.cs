@@ -69,15 +69,8 @@ public sealed partial class NodeRuntime
 
         public void Report(LocalMemberReport report) => runtime.Inbox.Post(new MemberReportedCall(report));
 
-        public async Task<string?> FindObjectionAsync(JoinGroup join, CancellationToken cancellation)
-        {
-            GroupMember[] members = await runtime.ReadAsync(
-                (node, _) => node.State.FindGroup(join.Group)?.Members is { } present && present.All(each => each.Nonce != join.Nonce)
-                    ? present.Select(each => each.Member).ToArray()
-                    : [], // The group is empty, or the join is repeated and has taken effect.
-                cancellation).ConfigureAwait(false);
-            return await runtime._inspector.FindObjectionAsync(members, join.Admission, cancellation).ConfigureAwait(false);
-        }
+        public Task<string?> FindObjectionAsync(JoinGroup join, CancellationToken cancellation) =>
+            runtime._admission.FindObjectionAsync(join, cancellation);
 
         public void DeclareExit(MemberId member, ProcessIdentity process) => runtime._exits.Declare(member, process);
     }

@@ -4,6 +4,7 @@ using Cluster.Client;
 using Cluster.Consensus;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
+using Cluster.Runtime.Cuts;
 using Cluster.Runtime.Feed;
 using Cluster.Runtime.Fencing;
 using Cluster.Runtime.Inspection;
@@ -53,6 +54,8 @@ public sealed partial class NodeRuntime : IAsyncDisposable
     private readonly NodeLoop _loop;
     private readonly MemberSocketServer _members;
     private readonly Inspector _inspector;
+    private readonly PortProber _ports;
+    private readonly JoinAdmission _admission;
     private readonly Lock _gate = new();
     private Task? _stopped;
     private Task? _disposed;
@@ -88,7 +91,9 @@ public sealed partial class NodeRuntime : IAsyncDisposable
             };
             _links = new PeerLinks(options, nonce, Inbox, _stalls, _logger);
             _timings = new TimingStore(options.DataDirectory, stored => Inbox.Post(new TimingStoredCall(stored)), _logger);
-            _effects = new EffectCarrier(_logThread, _snapshots, _board, _links, _feed, _lease, _fences, _exits, _timings, _logger);
+            _ports = new PortProber(options.Names, probe => Inbox.Post(new CutProbePassedCall(probe)), _logger);
+            _effects = new EffectCarrier(
+                _logThread, _snapshots, _board, _links, _feed, _lease, _fences, _exits, _ports, _timings, _logger);
             StoredTiming timing = TimingStore.Begin(options.DataDirectory, options.Timing);
             _memberships = new MembershipFile(options.DataDirectory, NodeFactory.BootIdOf(options), _logger);
             Incarnation resumes = _memberships.TakeOver();
@@ -113,6 +118,7 @@ public sealed partial class NodeRuntime : IAsyncDisposable
             _loop = new NodeLoop(node, Inbox, _effects, timing.Timing, _stalls, Stalled, CoreFailed) { Ticked = _clockRate.Tick };
             _members = new MemberSocketServer(options.MemberSocketPath, new MemberHost(this), _logger);
             _inspector = new Inspector(options.Self, _links, _members, _logger);
+            _admission = new JoinAdmission(options.Self, this, _inspector, _ports);
             _links.Aside = _inspector.Take;
             _links.Overtaken = Overtaken;
         }

@@ -39,7 +39,8 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
                 .Where(operation => operation.Phase != FencePhase.Closed)
                 .Select(operation => OperationProjection.Of(operation, state)),
         ];
-        GroupDocument[] groups = [.. state.Groups.Select(record => StallProjection.With(Group(record, node, now), record.Stall))];
+        GroupDocument[] groups =
+            [.. state.Groups.Select(record => StallProjection.With(Group(record, node, now), state.StallOf(record)))];
         return new ClusterDocument
         {
             Cluster = cluster,
@@ -55,6 +56,7 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
             Nodes = nodes,
             OpenFenceOperations = open,
             Groups = groups,
+            Cuts = StallProjection.CutsOf(state.Cuts, id => NameOf(state, id)),
             Attention = [],
         };
     }

@@ -35,12 +35,18 @@ internal static class StallAdvice
     public static AttentionDocument Of(GroupDocument group, GroupStallDocument stall) =>
         Advice.Serious(AttentionCauses.GroupStalled, group.Name, $"group {group.Name} is stalled", stall.Detail, stall.Remedy);
 
+    public static string RemedyOfCut(GroupDocument group, string node) =>
+        "check the network and firewalls between the lock managers' addresses; if the cut outlasts the tolerance, "
+        + (group.KernelLockSpace is null ? $"the member on {node} is expelled" : $"{node} is fenced");
+
     public static string Remedy(GroupDocument group, GroupStallKind cause, string node) => cause switch
     {
         GroupStallKind.Hung when group.KernelLockSpace is not null =>
             $"restart cluster-dlmd on {node}; otherwise {node} is fenced after {group.AckDeadlineMs} ms",
         GroupStallKind.Hung => $"resume or end that process on {node}; otherwise "
             + $"{(group.LateMember == "fence" ? $"{node} is fenced" : "it is expelled")} after {group.AckDeadlineMs} ms",
+        GroupStallKind.Unreachable when group.KernelLockSpace is not null =>
+            $"check the network and firewalls between the nodes. To see the ports: clusterctl groups {group.Name}",
         GroupStallKind.Unreachable => "check the network and firewalls between the lock managers' addresses; otherwise "
             + $"the member on {node} is expelled after {group.AckDeadlineMs} ms. "
             + $"To see the addresses: clusterctl groups {group.Name}",

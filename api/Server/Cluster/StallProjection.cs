@@ -1,6 +1,7 @@
 using Cluster.Api.Contract;
 using Cluster.Consensus;
 using Cluster.Membership;
+using MemberCut = Cluster.Membership.Protocol.MemberCut;
 
 namespace Cluster.Api.Server.Cluster;
 
@@ -13,6 +14,21 @@ internal static class StallProjection
             stall.CommitsStopped,
             Of(stall.Cause),
             [.. stall.Nodes.Select(node => new StalledNodeDocument(nameOf(node.Node), Of(node.Cause)))]);
+
+    /// <summary>One document for each pair of nodes; null if there is no cut.</summary>
+    public static CutDocument[]? CutsOf(IEnumerable<MemberCut> cuts, Func<NodeId, string> nameOf)
+    {
+        CutDocument[] pairs =
+        [
+            .. cuts.GroupBy(cut => (cut.Loser, Peer: cut.From == cut.Loser ? cut.To : cut.From)).Select(pair => new CutDocument(
+                nameOf(new NodeId(pair.Key.Loser)),
+                nameOf(new NodeId(pair.Key.Peer)),
+                DateTimeOffset.FromUnixTimeMilliseconds(pair.Min(cut => cut.SinceUnixMs)).UtcDateTime,
+                [.. pair.SelectMany(cut => cut.Groups).Distinct()],
+                [.. pair.Select(cut => cut.Endpoint)])),
+        ];
+        return pairs.Length == 0 ? null : pairs;
+    }
 
     /// <summary>The group's document with its stall, if it has one.</summary>
     public static GroupDocument With(GroupDocument group, GroupStall? stall)
@@ -29,7 +45,7 @@ internal static class StallProjection
             _ => GroupStallKind.Holder,
         };
         string node = stall.Member.NodeName;
-        string remedy = StallAdvice.Remedy(group, cause, node);
+        string remedy = stall.IsCut ? StallAdvice.RemedyOfCut(group, node) : StallAdvice.Remedy(group, cause, node);
         return group with { Stall = new GroupStallDocument(cause, stall.Member.Id.Value, node, stall.Detail, remedy) };
     }
 

@@ -17,6 +17,7 @@ internal static class StallMetrics
         void Gauge(string name, Func<ClusterDocument, IEnumerable<Measurement<int>>> measure, string description) =>
             meter.CreateObservableGauge(name, () => read() is { } now ? measure(now) : [], null, description);
 
+        Gauge("cluster.node.cut_off", Cuts, "1 while a cut between lock managers keeps a node out of lock spaces; 0 otherwise");
         Gauge(
             "cluster.commit.stalled",
             Commits,
@@ -27,6 +28,9 @@ internal static class StallMetrics
             "1 for why a node's log stalls: replication, forwarding, leader-disk, follower-disk, silent; absent otherwise");
         Gauge("cluster.group.stalled", Groups, "1 for why a group is stalled: hung, unreachable, holder; 0 otherwise");
     }
+
+    private static IEnumerable<Measurement<int>> Cuts(ClusterDocument now) => now.Nodes.Select(node =>
+        new Measurement<int>(now.Cuts?.Any(cut => cut.Node == node.Name) == true ? 1 : 0, Label("node", node.Name)));
 
     private static IEnumerable<Measurement<int>> Commits(ClusterDocument now) => s_commitCauses.Select(cause =>
         new Measurement<int>(now.Quorum.Stall is { CommitsStopped: true } stall && stall.Cause == cause ? 1 : 0, Cause(cause)));

@@ -215,6 +215,15 @@ groups:
           description: "Locks of {{ $labels.group }} that depend on members that are gone are not granted. Run 'clusterctl groups {{ $labels.group }}': it shows what it waits for."
           runbook_url: docs/alerts.md#clusterlockspacewaiting
 
+      - alert: ClusterNodeCutOff
+        expr: max by (job, namespace, node) (cluster_node_cut_off and on (job, namespace, instance) cluster_quorate == 1) == 1
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: "Node {{ $labels.node }} is cut off from other lock managers"
+          description: "{{ $labels.node }} is up, but gets no locks. Run 'clusterctl status': it names the connections that fail."
+          runbook_url: docs/alerts.md#clusternodecutoff
+
       - alert: ClusterLockSpaceStalled
         expr: max by (job, namespace, group, cause) (cluster_group_stalled and on (job, namespace, instance) cluster_quorate == 1) == 1
         for: 30s

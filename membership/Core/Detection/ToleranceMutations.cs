@@ -52,6 +52,14 @@ public enum ToleranceMutations : long
     /// <summary>End local members for lack of quorum before the tolerance has passed (breaks L5).</summary>
     StopWithinTolerance = 1L << 33,
 
+    /// <summary>Take a link that only one end reports for a cut (breaks L3).</summary>
+    BelieveOneEndOfCut = 1L << 52,
+
+    /// <summary>Resolve a cut before the tolerance has passed (breaks L5).</summary>
+    RushShortCut = 1L << 53,
+
+    /// <summary>Let the losing side join again while its cut lasts (breaks L6).</summary>
+    RejoinAcrossCut = 1L << 54,
 
     /// <summary>Switch a node on again however often it fails.</summary>
     RebootWithoutLimit = 1L << 40,

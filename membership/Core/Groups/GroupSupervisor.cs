@@ -53,7 +53,7 @@ internal sealed class GroupSupervisor(
 
         foreach (GroupRecord group in state.Groups)
         {
-            GroupStall? stall = group.Stall;
+            GroupStall? stall = state.StallOf(group);
             if (Mutants.IsOn(mutations, MembershipMutations.BlameOldestMember))
             {
                 stall = null;
@@ -66,7 +66,8 @@ internal sealed class GroupSupervisor(
                 isExcused = false;
             }
 
-            if (isExcused)
+            // A cut is left to CutWatch, and makes no member late.
+            if (isExcused || stall is { IsCut: true })
             {
                 _acks.Forget(group);
                 _blame.Forget(group);
@@ -86,7 +87,9 @@ internal sealed class GroupSupervisor(
                 continue;
             }
 
-            if (stall is { Cause: not GroupStallCause.Holder })
+            // A kernel can't be expelled, and a broken link between two controllers alone is no reason to fence a node (L3).
+            if (stall is { Cause: GroupStallCause.Hung }
+                || (stall is { Cause: GroupStallCause.Unreachable } && !group.IsKernelHeld))
             {
                 _acks.Forget(group);
                 _blame.Tick(group, stall, now, wallClockMs);

@@ -16,7 +16,7 @@ internal static class GroupWaits
             }
         }
 
-        if (group.Stall is { Cause: not GroupStallCause.Holder } stall)
+        if (state.StallOf(group) is { Cause: not GroupStallCause.Holder } stall)
         {
             reasons.Add(new(GroupWaitKinds.Member, stall.Member.NodeName, stall.Detail));
         }

@@ -69,6 +69,9 @@ internal sealed class MemberPenalties(
         now,
         wallClockMs);
 
+    public void ResolveCut(uint[] losers, MonotonicTime now, long wallClockMs) => Propose(
+        new Command { RequiredLevel = FeatureLevels.Tolerance, CutResolve = new() { Losers = { losers } } }, now, wallClockMs);
+
     /// <summary>
     /// Refused when it would cost the quorum, and asked again then, as another node may have come back. A node in maintenance is
     /// left to its operator, and the group waits.

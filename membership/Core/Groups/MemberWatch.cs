@@ -17,10 +17,15 @@ internal sealed class MemberWatch(ClusterState state, MembershipMutations mutati
     private MonotonicTime _lookAt = MonotonicTime.DistantPast;
     private ulong _request;
 
-    public void Reported(LocalMemberReport report, MonotonicTime now)
+    /// <returns>Whether a link has broken or returned, which must not wait for an idle node's next look.</returns>
+    public bool Reported(LocalMemberReport report, MonotonicTime now)
     {
+        bool isNews = _members.Exists(
+            known => known.Report.Member == report.Member && !known.Report.Unreachable.SequenceEqual(report.Unreachable));
+        _lookAt = isNews ? now : _lookAt;
         _members.RemoveAll(known => known.Report.Member == report.Member);
         _members.Add((report, now));
+        return isNews;
     }
 
     /// <summary>This process was stalled, and could not read reports. A member that was hung before stays so.</summary>
@@ -35,8 +40,14 @@ internal sealed class MemberWatch(ClusterState state, MembershipMutations mutati
         }
     }
 
-    /// <summary>A request of this node is decided.</summary>
-    public void Answered(ulong request) => _request = request == _request ? 0 : _request;
+    /// <summary>A request of this node is decided. The next follows at once: a cut changes the reports of all groups.</summary>
+    public void Answered(ulong request, bool isAccepted)
+    {
+        if (request == _request)
+        {
+            (_request, _lookAt) = (0, isAccepted ? MonotonicTime.DistantPast : _lookAt);
+        }
+    }
 
     public void Tick(MonotonicTime now, Func<Command, ulong> submit)
     {
@@ -56,11 +67,12 @@ internal sealed class MemberWatch(ClusterState state, MembershipMutations mutati
                 continue;
             }
 
-            // Waits end in an expulsion, which a kernel-held member can't have; and they are no reason to fence a node (L3).
+            // A kernel's wait counts only for a member that it can't reach: a long recovery is no reason to fence a node (L3).
             MemberHealth? health = !report.Reports ? null
                 : now - at > HungAfter ? MemberHealth.Hung
-                : group.IsKernelHeld ? MemberHealth.Well
-                : new MemberHealth(false, report.Unreachable, report.Awaited);
+                : !group.IsKernelHeld ? new MemberHealth(false, report.Unreachable, report.Awaited)
+                : state.FeatureLevel < FeatureLevels.Tolerance ? MemberHealth.Well
+                : new MemberHealth(false, report.Unreachable, [.. report.Awaited.Where(report.Unreachable.Contains)]);
             if (Mutants.IsOn(state.KernelMutations, KernelMutations.WaitForController) && group.IsKernelHeld)
             {
                 health = MemberHealth.Well;

@@ -56,6 +56,13 @@ public sealed partial class ClusterNode
             _members.Tick(now, SubmitInternal);
         }
 
+        bool isCurrent = now < LeaseDeadline && Stall is not { CommitsStopped: true };
+        _cuts.Tick(now, _wallClockMs, isCurrent, _grantor.IsGranting(now));
+        if (isCurrent)
+        {
+            _cutProber.Tick(now, Effects.CutProbes);
+        }
+
         if (!_rules.ArePending)
         {
             // Until then it is not known which nodes are arbiters.
@@ -195,7 +202,8 @@ public sealed partial class ClusterNode
         _extender.Answered(request, now);
         _witness.Answered(request);
         _stalls.RequestDecided();
-        _members.Answered(request);
+        _members.Answered(request, outcome.Accepted);
+        _cutProber.Answered(request);
         (bool found, bool isInternal) = _requests.Complete(request);
         if (found && !isInternal)
         {

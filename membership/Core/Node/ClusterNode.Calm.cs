@@ -103,6 +103,6 @@ public sealed partial class ClusterNode
             }
         }
 
-        return !State.Nodes.Any(static node => node.IsSuspect && !node.IsMaintained);
+        return !_cuts.IsCounting && !State.Nodes.Any(static node => node.IsSuspect && !node.IsMaintained);
     }
 }

@@ -26,6 +26,8 @@ public sealed partial class ClusterNode
     private readonly FeatureSteward _features;
     private readonly GroupSupervisor _groups;
     private readonly MemberWatch _members;
+    private readonly CutWatch _cuts;
+    private readonly CutProber _cutProber;
     private readonly NoQuorumStop _stop;
     private readonly VoterSteward _voters;
     private readonly HandoverSteward _handovers;
@@ -119,8 +121,10 @@ public sealed partial class ClusterNode
         }
 
         _features = new FeatureSteward(options, _settings, State, duties, _grantor);
-        _groups = new GroupSupervisor(
-            State, _grantor, new MemberPenalties(options.Self, State, _settings, duties, options.Mutations), options.Mutations);
+        MemberPenalties penalties = new(options.Self, State, _settings, duties, options.Mutations);
+        _groups = new GroupSupervisor(State, _grantor, penalties, options.Mutations);
+        _cuts = new CutWatch(State, _settings, penalties);
+        _cutProber = new CutProber(options.Self, State);
         _members = new MemberWatch(State, options.Mutations);
         _voters = new VoterSteward(options.Self, _settings, State, duties, _grantor, guard, options.Mutations);
         _handovers = new HandoverSteward(options.Self, _settings, State, duties, _contacts, _grantor);
@@ -347,7 +351,18 @@ public sealed partial class ClusterNode
     public void MemberReported(LocalMemberReport report, MonotonicTime now)
     {
         Begin(now);
-        _members.Reported(report, now);
+        if (_members.Reported(report, now))
+        {
+            Advance(now);
+        }
+    }
+
+    /// <summary>Reports that one of <see cref="NodeEffects.CutProbes"/> got through. One that did not needs no report.</summary>
+    public void CutProbePassed(CutProbe probe, MonotonicTime now)
+    {
+        Begin(now);
+        _cutProber.Passed(probe, SubmitInternal);
+        Advance(now);
     }
 
     /// <summary>Reports that <see cref="NodeEffects.TimingToStore"/> is on disk: it is used from now on.</summary>
@@ -437,6 +452,7 @@ public sealed partial class ClusterNode
         _stalls.Forgive(now);
         _groups.Reset();
         _members.Stalled(gap, now);
+        _cuts.Stalled(now);
         _stop.Stalled(now);
         if (gap >= _settings.Timing.ElectionTimeoutMin)
         {

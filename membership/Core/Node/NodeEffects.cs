@@ -62,6 +62,9 @@ public sealed class NodeEffects
     /// <summary>Ends that the shell is asked to prove before this node can join.</summary>
     public List<ExitQuestion> ExitQuestions { get; } = [];
 
+    /// <summary>Connections that the shell is asked to try; see <see cref="ClusterNode.CutProbePassed"/>.</summary>
+    public List<CutProbe> CutProbes { get; } = [];
+
     /// <summary>Set when the cluster refused this node's join: what it answered. The node asks again.</summary>
     public string? JoinRefused { get; set; }
 
@@ -95,7 +98,7 @@ public sealed class NodeEffects
     /// </summary>
     public bool HasNews =>
         Events.Count + Outcomes.Count + Reads.Count + FenceOrders.Count + FenceCancels.Count + ExitQuestions.Count > 0
-        || PowerQuestions.Count + PowerQuestionCancels.Count > 0
+        || PowerQuestions.Count + PowerQuestionCancels.Count + CutProbes.Count > 0
         || Restored is not null
         || EventsDroppedThrough is not null
         || IncarnationEnded is not null
@@ -123,6 +126,7 @@ public sealed class NodeEffects
         Restored = null;
         EventsDroppedThrough = null;
         ExitQuestions.Clear();
+        CutProbes.Clear();
         IncarnationEnded = null;
         StaysEnded = null;
         JoinRefused = null;

@@ -159,6 +159,18 @@ public sealed partial class ClusterState
     /// <inheritdoc cref="GroupTable.RestartingIn"/>
     internal NodeRecord? RestartingIn(GroupRecord group) => _groups.RestartingIn(group);
 
+    /// <summary>The cuts between nodes that are up to which a side has given way, oldest first. Do not change them.</summary>
+    public IEnumerable<MemberCut> Cuts => _cuts.Lasting;
+
+    /// <inheritdoc cref="CutRules.Links"/>
+    internal List<CutLink> CutLinks => _cutRules.Links;
+
+    /// <summary>Whether one of <see cref="Cuts"/> refuses this join.</summary>
+    public bool IsCutOff(GroupJoin join) => _cuts.RefusalOf(join) is not null;
+
+    /// <inheritdoc cref="CutRules.StallOf"/>
+    public GroupStall? StallOf(GroupRecord group) => _cutRules.StallOf(group);
+
     /// <inheritdoc cref="GroupTable.HasSuspect"/>
     internal bool HasSuspect(GroupRecord group) => _groups.HasSuspect(group);
 

@@ -29,6 +29,7 @@ public sealed partial class ClusterState
     private readonly FenceHolds _holds;
     private readonly DeviceRegistry _devices;
     private readonly GroupTable _groups;
+    private readonly CutTable _cuts;
 
     private readonly FeatureGate _features;
     private readonly QuorumRules _quorum;
@@ -38,6 +39,7 @@ public sealed partial class ClusterState
     private readonly GroupGenerations _generations;
     private readonly GroupJoins _groupJoins;
     private readonly GroupDepartures _groupDepartures;
+    private readonly CutRules _cutRules;
     private readonly UnfencingRules _unfencing;
     private readonly FenceRequests _fenceRequests;
     private readonly FenceAttempts _attempts;
@@ -74,6 +76,7 @@ public sealed partial class ClusterState
         _holds = new FenceHolds(_context, _settings, _nodes, _ledger);
         _devices = new DeviceRegistry(_context, _nodes);
         _groups = new GroupTable(_context, _nodes);
+        _cuts = new CutTable(_context, _nodes, _groups);
 
         _features = new FeatureGate(_context, _requests, _nodes);
         _quorum = new QuorumRules(_context, _settings, _nodes, _voters, _ledger);
@@ -84,6 +87,7 @@ public sealed partial class ClusterState
         KernelGroupRules kernel = new(_context, _ledger, _groups, _generations);
         _groupJoins = new GroupJoins(_context, _nodes, _groups, _generations, kernel, _devices.Topology);
         _groupDepartures = new GroupDepartures(_context, _nodes, _groups, _generations, kernel);
+        _cutRules = new CutRules(_context, _nodes, _ledger, _groups, _generations, _cuts);
         NodeLifecycle lifecycle = new(_context, _nodes, _ledger, _generations);
         _unfencing = new UnfencingRules(_context, _nodes, _ledger, _keys, _devices.Trust, _devices.Topology);
         _fenceRequests = new FenceRequests(_context, _nodes, _voters, _ledger, _keys, _groups, _quorum, lifecycle, _unfencing);

@@ -19,6 +19,8 @@ internal sealed class HandoverSteward(
     /// <summary>How long one leads before it hands over for this reason, and before it tries again.</summary>
     internal static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
 
+    private static readonly TimeSpan s_maxStep = TimeSpan.FromSeconds(1);
+
     private readonly SortedDictionary<(NodeId Prober, NodeId Target), MonotonicTime> _reached = [];
     private readonly List<NodeRecord> _cutOff = [];
     private MonotonicTime _lookAgainAt = MonotonicTime.DistantPast;
@@ -28,6 +30,9 @@ internal sealed class HandoverSteward(
     private MonotonicTime _triedSince;
     private MonotonicTime _probeAgainAt;
     private ulong _probe;
+
+    /// <summary>The unit of its waits. A long lease must not use up the time within which a cut is resolved.</summary>
+    private TimeSpan Step => settings.Timing.LeaseBound < s_maxStep ? settings.Timing.LeaseBound : s_maxStep;
 
     /// <summary>A new tenure begins: what was seen in an earlier one does not count.</summary>
     public void Reset()
@@ -64,7 +69,7 @@ internal sealed class HandoverSteward(
         }
 
         _cutSince ??= now;
-        if (now < _notBefore || now < _cutSince + (2 * settings.Timing.LeaseBound) || log.Configuration.IsJoint || state.OpenOperations.Count > 0)
+        if (now < _notBefore || now < _cutSince + (2 * Step) || log.Configuration.IsJoint || state.OpenOperations.Count > 0)
         {
             return;
         }
@@ -150,7 +155,7 @@ internal sealed class HandoverSteward(
             }
         }
 
-        if (now < _triedSince + settings.Timing.LeaseBound)
+        if (now < _triedSince + Step)
         {
             return;
         }

@@ -38,7 +38,8 @@ internal sealed class Inspector(NodeId self, PeerLinks links, MemberSocketServer
 
     /// <summary>Puts a joiner's question to members; see <see cref="Client.GroupJoinOptions.Admission"/>.</summary>
     /// <returns>The first answer that is not empty, and whose it is; null if there is none.</returns>
-    public async Task<string?> FindObjectionAsync(IEnumerable<GroupMember> asked, string question, CancellationToken cancellation)
+    public async Task<string?> FindObjectionAsync(
+        IEnumerable<GroupMember> asked, string question, Action<GroupMember> unanswered, CancellationToken cancellation)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         deadline.CancelAfter(s_admissionTimeout);
@@ -52,6 +53,7 @@ internal sealed class Inspector(NodeId self, PeerLinks links, MemberSocketServer
             catch (Exception e) when (e is InspectionException or OperationCanceledException)
             {
                 // A member that is hung, or of an earlier release, must not keep others out.
+                unanswered(member);
                 return null;
             }
         })).ConfigureAwait(false);

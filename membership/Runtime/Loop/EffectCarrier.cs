@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using Cluster.Consensus;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
+using Cluster.Runtime.Cuts;
 using Cluster.Runtime.Feed;
 using Cluster.Runtime.Fencing;
 using Cluster.Runtime.Links;
@@ -22,6 +23,7 @@ internal sealed class EffectCarrier(
     LeaseBoard lease,
     FenceRunner fences,
     ExitProver exits,
+    PortProber ports,
     TimingStore timings,
     ILogger logger)
 {
@@ -91,6 +93,11 @@ internal sealed class EffectCarrier(
         foreach (ExitQuestion question in effects.ExitQuestions)
         {
             exits.Ask(question);
+        }
+
+        foreach (CutProbe probe in effects.CutProbes)
+        {
+            ports.Start(probe);
         }
 
         // Last, so that whoever learns an outcome finds its consequences published.

@@ -184,6 +184,12 @@ internal sealed class MemberReportedCall(LocalMemberReport report) : NodeCall
     public override void Run(NodeLoop loop, MonotonicTime now) => loop.Node.MemberReported(report, now);
 }
 
+/// <summary>A connection got through where a cut is recorded.</summary>
+internal sealed class CutProbePassedCall(CutProbe probe) : NodeCall
+{
+    public override void Run(NodeLoop loop, MonotonicTime now) => loop.Node.CutProbePassed(probe, now);
+}
+
 /// <summary>A snapshot is a file, or could not be made one.</summary>
 internal sealed class SnapshotFinishedCall(SnapshotMeta snapshot, bool saved) : NodeCall
 {

@@ -362,6 +362,18 @@ tests:
       - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 1m, exp_samples: [] }
       - { expr: 'count by (alertname, cause) (ALERTS{alertstate="firing"})', eval_time: 5m, exp_samples: [{ labels: '{alertname="ClusterLogStalledAtNode",cause="follower-disk"}', value: 1 }] }
 
+  - name: a node is cut off, until the link returns
+    interval: 30s
+    input_series:
+      - { series: 'cluster_quorate{job="c",instance="n1"}', values: '1x40' }
+      - { series: 'cluster_node_cut_off{job="c",instance="n1",node="n1"}', values: '0x40' }
+      - { series: 'cluster_node_cut_off{job="c",instance="n1",node="n2"}', values: '0 1x12 0x20' }
+    promql_expr_test:
+      - expr: 'count by (alertname, node) (ALERTS{alertstate="firing"})'
+        eval_time: 5m
+        exp_samples: [{ labels: '{alertname="ClusterNodeCutOff",node="n2"}', value: 1 }]
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 9m, exp_samples: [] }
+
   - name: a member of a lock space hangs, first briefly
     interval: 30s
     input_series:

@@ -78,6 +78,24 @@ public sealed class StallTests
     }
 
     [Fact]
+    public async Task A_cut_is_serious_although_its_group_grants_again()
+    {
+        var cluster = new FakeCluster
+        {
+            Groups = [Orders(GroupState.Ready)],
+            Cuts = StallProjection.CutsOf(
+                [new() { From = 3, To = 2, Loser = 2, Endpoint = "n2:7300", Groups = { "orders" } }], id => $"n{id.Value}"),
+        };
+        await using ApiFixture api = await ApiFixture.StartAsync(cluster);
+        const string Line = "n2 is cut off from n3: it gets no locks in orders; connections fail to n2:7300";
+
+        await AssertShowsAsync(api, "status", 4, Line);
+        await AssertShowsAsync(api, "doctor", 4, $"serious links {Line}");
+        string metrics = await api.Client.GetStringAsync("/metrics");
+        Assert.Contains("cluster_node_cut_off{node=\"n2\"} 1", metrics, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Without_a_stall_the_fields_are_absent_and_the_metrics_are_zero()
     {
         var cluster = new FakeCluster();

@@ -98,7 +98,7 @@ public sealed class BlameTests
     }
 
     [Fact]
-    public void One_cut_link_expels_its_newer_end_and_fences_no_node()
+    public void One_cut_link_expels_one_end_and_fences_no_node()
     {
         Begin(LateMember.Fence, acknowledged: true);
         Report(1, unreachable: [2]);

@@ -19,6 +19,17 @@ public class HandoverTests
     }
 
     [Fact]
+    public void With_a_long_lease_it_still_hands_over_within_ten_seconds()
+    {
+        NodeDriver driver = FiveUp(timing: MembershipTiming.Wan with { StartupGrace = TimeSpan.Zero });
+        driver.Run(HandoverSteward.Pause, () => Answer(driver, heard: [2, 3, 4, 5], reaches: (_, _) => true));
+
+        driver.Run(TimeSpan.FromSeconds(10), () => Answer(driver, heard: [2, 3], reaches: (prober, _) => prober == 3));
+
+        Assert.Equal([new NodeId(3)], driver.Log.Transfers.Distinct());
+    }
+
+    [Fact]
     public void It_does_not_do_so_again_before_it_has_led_for_a_while()
     {
         NodeDriver driver = FiveUp();
@@ -93,9 +104,9 @@ public class HandoverTests
         Assert.Empty(driver.Log.Transfers);
     }
 
-    private static NodeDriver FiveUp(int votersWanted = 5)
+    private static NodeDriver FiveUp(int votersWanted = 5, MembershipTiming? timing = null)
     {
-        NodeDriver driver = new(quorum: new QuorumPolicy { VotersWanted = votersWanted });
+        NodeDriver driver = new(timing, quorum: new QuorumPolicy { VotersWanted = votersWanted });
         driver.Run(TimeSpan.FromMilliseconds(20));
         driver.Join(2);
         driver.Join(3);

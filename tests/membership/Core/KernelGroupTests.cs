@@ -218,12 +218,12 @@ public sealed class KernelGroupTests
     }
 
     [Fact]
-    public void A_controller_is_blamed_for_its_silence_and_never_for_its_links()
+    public void A_controller_is_blamed_for_its_silence_and_never_for_a_long_recovery()
     {
         var watch = new MemberWatch(_driver.State, MembershipMutations.None);
         MonotonicTime start = new(1_000_000_000);
         List<GroupReport> reports = [];
-        watch.Reported(new LocalMemberReport("locks", new MemberId(_first), "k1", true, [_second], [_second]), start);
+        watch.Reported(new LocalMemberReport("locks", new MemberId(_first), "k1", true, [], [_second]), start);
 
         watch.Tick(start + MemberWatch.HungAfter, Submit);
         Assert.Empty(reports);

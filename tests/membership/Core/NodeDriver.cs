@@ -86,6 +86,8 @@ internal sealed class NodeDriver
 
     public List<ExitQuestion> Questions { get; } = [];
 
+    public List<CutProbe> CutProbes { get; } = [];
+
     public string? Ended { get; private set; }
 
     /// <summary>Why stays were ended, each time.</summary>
@@ -215,6 +217,7 @@ internal sealed class NodeDriver
             PowerQuestions.AddRange(Node.Effects.PowerQuestions);
             PowerQuestionCancels.AddRange(Node.Effects.PowerQuestionCancels);
             Questions.AddRange(Node.Effects.ExitQuestions);
+            CutProbes.AddRange(Node.Effects.CutProbes);
             Ended ??= Node.Effects.IncarnationEnded;
             if (Node.Effects.StaysEnded is { } reason)
             {

@@ -25,6 +25,9 @@ internal static class GroupBlame
         return $"{processes}{(more > 0 ? $" and {more} more" : "")} on {departed.Member.NodeName}";
     }
 
+    public static string DescribeCut(GroupMemberRecord member, IEnumerable<GroupMember> others) =>
+        $"{Name(member)} at {member.Member.Endpoint} is cut off from {string.Join(", ", others.Select(each => each.NodeName))}";
+
     // Its own daemon is the witness, so no network fault can be the reason; and it explains every broken link to it.
     private static GroupStall? Hung(GroupRecord group)
     {
@@ -71,9 +74,8 @@ internal static class GroupBlame
             broken[member.Member.Id].Count,
             member.Health is null,
             member.Member.Id.Value))!;
-        string others = string.Join(", ", broken[blamed.Member.Id].Select(id => group.MemberMap[id].Member.NodeName));
-        return new GroupStall(
-            GroupStallCause.Unreachable, blamed.Member, $"{Name(blamed)} at {blamed.Member.Endpoint} is cut off from {others}");
+        IEnumerable<GroupMember> others = broken[blamed.Member.Id].Select(id => group.MemberMap[id].Member);
+        return new GroupStall(GroupStallCause.Unreachable, blamed.Member, DescribeCut(blamed, others));
     }
 
     private static GroupStall? Held(GroupRecord group)

@@ -4,4 +4,8 @@ namespace Cluster.Membership;
 /// <param name="Cause">The kind of fault.</param>
 /// <param name="Member">The member that is blamed.</param>
 /// <param name="Detail">One line for operators.</param>
-public sealed record GroupStall(GroupStallCause Cause, GroupMember Member, string Detail);
+public sealed record GroupStall(GroupStallCause Cause, GroupMember Member, string Detail)
+{
+    /// <summary>Both ends report the broken link, so the tolerance applies and not the group's deadline.</summary>
+    public bool IsCut { get; init; }
+}

@@ -36,6 +36,7 @@ public sealed partial class ClusterState
             Archive = Archive,
         };
         _tokens.Save(rest);
+        _cuts.Save(rest);
         _assembly.Save(rest);
         _nodes.SaveRemoved(rest);
         return Join([saved.ToByteArray(), .. _requests.Save(), rest.ToByteArray(), Founding.ToSaved(), .. _ledger.Save()]);
@@ -70,6 +71,7 @@ public sealed partial class ClusterState
         _context.Restore(through, new Epoch(saved.Epoch), Founding.In(bytes));
         _ledger.Restore(saved);
         _groups.Restore(saved);
+        _cuts.Restore(saved);
         _keys.Restore(saved);
         _requests.Restore(saved);
         _archive.KeepFor(saved.Archive);

@@ -41,6 +41,8 @@ internal sealed partial class FakeCluster : ICluster
 
     public List<GroupDocument> Groups { get; set; } = [];
 
+    public IReadOnlyList<CutDocument>? Cuts { get; set; }
+
     public uint FeatureLevel { get; init; }
 
     public EngineKind Engine { get; init; }
@@ -194,6 +196,7 @@ internal sealed partial class FakeCluster : ICluster
                 Nodes = [.. Nodes.ToArray().Select(Versioned)],
                 OpenFenceOperations = open,
                 Groups = [.. Groups],
+                Cuts = Cuts,
                 Attention = [],
             };
             return Task.FromResult(Advisor.Judge(known, Facts()));

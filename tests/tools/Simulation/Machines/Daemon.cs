@@ -280,6 +280,14 @@ internal sealed class Daemon : HostProcess
             _world.Inquiry.Ask(question, this);
         }
 
+        foreach (CutProbe probe in effects.CutProbes)
+        {
+            if (_world.LockLinks.Carries(Machine, _world.MachineOf(probe.Node.Value)))
+            {
+                _world.After(SimTime.Ms(1), () => Input(now => Core.CutProbePassed(probe, now)));
+            }
+        }
+
         foreach (ExitQuestion question in effects.ExitQuestions)
         {
             Prove(question);

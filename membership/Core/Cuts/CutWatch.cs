@@ -1,0 +1,108 @@
+using Cluster.Consensus;
+
+namespace Cluster.Membership;
+
+/// <summary>
+/// Counts how long each link has been reported as broken, and has the leader resolve a cut that outlasts the tolerance. A link
+/// is reported 3 to 6.5 s after it breaks, and for less than 3 s after it returns, so a shorter cut costs nothing (L5).
+/// </summary>
+/// <remarks>
+/// Every node counts, from the first report of either end: a cut between the leader and one side ends its tenure, and that
+/// side's reports are committed only under the next leader.
+/// </remarks>
+internal sealed class CutWatch(ClusterState state, SettingsInForce settings, MemberPenalties penalties)
+{
+    /// <summary>How long the leader must hear both ends: all reports of a cut are in by then, and stale ones gone.</summary>
+    internal static readonly TimeSpan Settling = TimeSpan.FromSeconds(3.5);
+
+    private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(100);
+
+    private SortedDictionary<(uint One, uint Other, bool IsKernel), Age> _ages = [];
+    private MonotonicTime _lookedAt = MonotonicTime.DistantPast;
+    private PenaltyTurn? _turn;
+    private uint[] _losers = [];
+
+    /// <summary>Whether a count runs that has not reached its end.</summary>
+    public bool IsCounting { get; private set; }
+
+    /// <summary>This process was stalled, and may not have applied the newest reports.</summary>
+    public void Stalled(MonotonicTime now) => _lookedAt = now;
+
+    /// <param name="now">The time.</param>
+    /// <param name="wallClockMs">For people.</param>
+    /// <param name="isCurrent">Whether this node has quorum, and reports can be committed.</param>
+    /// <param name="leads">Whether it is the leader.</param>
+    public void Tick(MonotonicTime now, long wallClockMs, bool isCurrent, bool leads)
+    {
+        if (now < _lookedAt + s_interval || state.FeatureLevel < FeatureLevels.Tolerance)
+        {
+            return;
+        }
+
+        Count(isCurrent ? now - _lookedAt : TimeSpan.Zero, isCurrent && leads);
+        _lookedAt = now;
+        List<CutLink> due = _ages.Count == 0 ? [] : state.CutLinks.FindAll(IsDue);
+        uint[] losers = [.. due.Select(link => link.Loser.Node.Value).Distinct().Order()];
+        if (!losers.SequenceEqual(_losers))
+        {
+            (_losers, _turn) = (losers, null);
+        }
+
+        if (due.Count > 0 && (_turn ??= new PenaltyTurn()).TryTake(penalties, now))
+        {
+            penalties.ResolveCut(losers, now, wallClockMs);
+
+            // Nothing milder takes a kernel out of its lock space.
+            foreach (CutLink link in due.Where(link => link.Group.IsKernelHeld).DistinctBy(link => link.Loser.Node))
+            {
+                string reason = $"in lock space {link.Group.KernelLockSpace}, its kernel is cut off from {link.Peer.NodeName}";
+                penalties.Fence(link.Loser, reason, now, wallClockMs);
+            }
+        }
+    }
+
+    private static (uint One, uint Other, bool IsKernel) KeyOf(GroupRecord group, GroupMember one, GroupMember other) =>
+        (Math.Min(one.Node.Value, other.Node.Value), Math.Max(one.Node.Value, other.Node.Value), group.IsKernelHeld);
+
+    private void Count(TimeSpan passed, bool leads)
+    {
+        SortedDictionary<(uint One, uint Other, bool IsKernel), Age> ages = [];
+        IsCounting = false;
+        foreach (GroupRecord group in state.Groups)
+        {
+            foreach ((GroupMemberRecord from, GroupMemberRecord to) in CutSides.Complaints(group))
+            {
+                // A node in maintenance may be silent for longer than the tolerance.
+                NodeRecord?[] ends = [state.FindNode(from.Member.Node), state.FindNode(to.Member.Node)];
+                if (!Array.Exists(ends, node => node is { IsSuspect: true, IsMaintained: true }))
+                {
+                    bool isHeard = leads && Array.TrueForAll(ends, node => node is { IsSuspect: false, IsRestarting: false });
+                    (uint, uint, bool) key = KeyOf(group, from.Member, to.Member);
+                    Age age = ages[key] = _ages.TryGetValue(key, out Age last)
+                        ? new Age(last.Reported + passed, isHeard ? last.Heard + passed : TimeSpan.Zero)
+                        : default;
+                    IsCounting |= leads && !IsOver(age);
+                }
+            }
+        }
+
+        _ages = ages;
+    }
+
+    private bool IsDue(CutLink link) => IsOver(_ages.GetValueOrDefault(KeyOf(link.Group, link.Loser, link.Peer)));
+
+    private bool IsOver(Age age)
+    {
+        TimeSpan tolerance = settings.Timing.Tolerance;
+        if (Mutants.IsOn(state.ToleranceMutations, ToleranceMutations.RushShortCut))
+        {
+            tolerance = TimeSpan.Zero;
+        }
+
+        return age.Reported >= tolerance && age.Heard >= Settling;
+    }
+
+    /// <param name="Reported">For how long the link has been reported, while this node had quorum.</param>
+    /// <param name="Heard">The last part of that time in which this node led, and heard the daemons of both ends.</param>
+    private readonly record struct Age(TimeSpan Reported, TimeSpan Heard);
+}

@@ -1,0 +1,69 @@
+using Cluster.Consensus;
+using Cluster.Membership.Protocol;
+
+namespace Cluster.Membership;
+
+/// <summary>Takes the losing side of a cut out of all groups in one step.</summary>
+internal sealed class CutRules(
+    StateContext context, NodeTable nodes, FenceLedger ledger, GroupTable groups, GroupGenerations generations, CutTable cuts)
+{
+    private (LogIndex At, List<CutLink> Links)? _found;
+
+    /// <summary>The cuts that members report now. For readers, between two entries.</summary>
+    public List<CutLink> Links
+    {
+        get
+        {
+            if (_found is not { } found || found.At != context.Index)
+            {
+                _found = found = (context.Index, Find());
+            }
+
+            return found.Links;
+        }
+    }
+
+    /// <summary>Like <see cref="GroupRecord.Stall"/>, which can't know the losing side of a cut.</summary>
+    public GroupStall? StallOf(GroupRecord group)
+    {
+        GroupStall? stall = group.Stall;
+        return stall is { Cause: GroupStallCause.Unreachable } && Links.Find(link => link.Group == group) is { } cut
+            ? new GroupStall(stall.Cause, cut.Loser, Describe(cut, Links)) { IsCut = true }
+            : stall;
+    }
+
+    /// <summary>An expelled member may still act on its locks, so it does not depart as clean (S3).</summary>
+    public CommandOutcome Resolve(CutResolve resolve)
+    {
+        List<CutLink> links = Find().FindAll(link => resolve.Losers.Contains(link.Loser.Node.Value));
+        if (links.Count == 0)
+        {
+            return context.Refused(OutcomeCode.Stale, "no member of these nodes is on the losing side of a cut any more");
+        }
+
+        links.ForEach(cuts.Add);
+        foreach (CutLink link in links)
+        {
+            (GroupRecord group, MemberId id) = (link.Group, link.Loser.Id);
+            if (!group.IsKernelHeld && group.MemberMap.TryGetValue(id, out GroupMemberRecord? record))
+            {
+                string reason = $"expelled: {Describe(link, links)}";
+                GroupGenerations.Depart(group, record, clean: false);
+                group.DepartedMap[id] = group.DepartedMap[id] with { Cause = "it was cut off" };
+                generations.Stop(group, [id], reason);
+            }
+        }
+
+        return context.Accepted();
+    }
+
+    private static string Describe(CutLink cut, List<CutLink> links) => GroupBlame.DescribeCut(
+        cut.Group.MemberMap[cut.Loser.Id], links.Where(link => link.Loser.Id == cut.Loser.Id).Select(link => link.Peer));
+
+    private List<CutLink> Find() =>
+        context.FeatureLevel < FeatureLevels.Tolerance ? [] : CutSides.Find(groups.All, HasLost, context.ToleranceMutations);
+
+    private bool HasLost(NodeId id) =>
+        cuts.Lasting.Any(cut => cut.Loser == id.Value && cut.Groups.Count > 0)
+        || (nodes.Find(id) is { } node && (node.IsDraining || ledger.OpenOperation(id, node.Incarnation) is not null));
+}

@@ -1,0 +1,95 @@
+using Cluster.Consensus;
+
+namespace Cluster.Membership;
+
+/// <summary>
+/// Finds the cuts in the members' reports, and the side that gives way. Only a link that both ends report is a cut: a member that
+/// is paused, hung or dead reports nothing, so it never costs another its place (L3). The choice is made among nodes and for all
+/// groups at once, because a program that uses two lock spaces needs both on one side.
+/// </summary>
+internal static class CutSides
+{
+    /// <param name="groups">All groups.</param>
+    /// <param name="hasLost">Whether a node is on the losing side already, and so stays there.</param>
+    /// <param name="mutations">Canaries for tests.</param>
+    public static List<CutLink> Find(IEnumerable<GroupRecord> groups, Predicate<NodeId> hasLost, ToleranceMutations mutations)
+    {
+        List<CutLink> links = [];
+        foreach (GroupRecord group in groups)
+        {
+            foreach ((GroupMemberRecord from, GroupMemberRecord to) in Complaints(group))
+            {
+                bool isMutual = to.Health?.Unreachable.Contains(from.Member.Id.Value) == true;
+                if (Mutants.IsOn(mutations, ToleranceMutations.BelieveOneEndOfCut))
+                {
+                    isMutual = true;
+                }
+
+                if (isMutual)
+                {
+                    links.Add(new CutLink(group, from.Member, to.Member));
+                }
+            }
+        }
+
+        List<NodeId> ranking = Rank(links, hasLost);
+        return
+        [
+            .. links
+                .Select(link => ranking.IndexOf(link.Loser.Node) > ranking.IndexOf(link.Peer.Node)
+                    ? link
+                    : new CutLink(link.Group, link.Peer, link.Loser))
+                .DistinctBy(link => (link.Loser.Id, link.Peer.Id)),
+        ];
+    }
+
+    /// <summary>
+    /// Each member that can't reach one on another node. A controller's link says nothing of its kernel's, so there the kernel
+    /// must be waiting too.
+    /// </summary>
+    public static IEnumerable<(GroupMemberRecord From, GroupMemberRecord To)> Complaints(GroupRecord group)
+    {
+        foreach (GroupMemberRecord from in group.MemberMap.Values)
+        {
+            foreach (ulong number in from.Health?.Unreachable ?? [])
+            {
+                if (group.MemberMap.TryGetValue(new MemberId(number), out GroupMemberRecord? to)
+                    && to.Member.Node != from.Member.Node
+                    && to.Health is { IsHung: false }
+                    && (!group.IsKernelHeld || from.Health!.Awaited.Contains(number)))
+                {
+                    yield return (from, to);
+                }
+            }
+        }
+    }
+
+    /// <summary>
+    /// The nodes that stay, and then the others. The node that is cut off from the fewest stays, which is one of the larger side;
+    /// on a tie it is the one with the lowest number. Those that it can't reach give way, and the choice goes on among the rest.
+    /// </summary>
+    private static List<NodeId> Rank(List<CutLink> links, Predicate<NodeId> hasLost)
+    {
+        SortedDictionary<NodeId, SortedSet<NodeId>> open = [];
+        foreach ((NodeId one, NodeId other) in links.Select(link => (link.Loser.Node, link.Peer.Node)))
+        {
+            open.TryAdd(one, []);
+            open.TryAdd(other, []);
+            open[one].Add(other);
+            open[other].Add(one);
+        }
+
+        List<NodeId> staying = [];
+        List<NodeId> losing = [];
+        while (open.Count > 0)
+        {
+            NodeId kept = open.Keys.MinBy(node => (hasLost(node), open[node].Count(open.ContainsKey), node.Value));
+            staying.Add(kept);
+            losing.AddRange(open[kept].Where(open.ContainsKey));
+            losing.ForEach(node => open.Remove(node));
+            open.Remove(kept);
+        }
+
+        return [.. staying, .. losing];
+    }
+}
