@@ -63,14 +63,24 @@ internal sealed class Daemon(DaemonSettings settings, ILoggerFactory loggers)
             return Refuse($"the kernel takes node ids up to {int.MaxValue}, not {client.Current.Self.Value}; add the node again");
         }
 
-        IPAddress address = await ChooseAddressAsync(client, record, signal).ConfigureAwait(false);
+        KernelAddress address = await ChooseAddressAsync(client, record, signal).ConfigureAwait(false);
+        if (address.Problem is { } problem)
+        {
+            return Refuse(problem);
+        }
+
+        if (address.IsSctp && !Directory.Exists(SctpTable.Folder))
+        {
+            return Refuse("--protocol sctp needs the kernel's sctp module; run modprobe sctp, also at each boot");
+        }
+
         DaemonContext context = new(client, "/", StateFolder, client.Current.Self, address, settings.RequiredEvidence, loggers);
         return await ControlAsync(context, record, signal).ConfigureAwait(false);
     }
 
     private async Task<int> ControlAsync(DaemonContext context, ControllerRecord record, CancellationToken signal)
     {
-        string address = context.Address.ToString();
+        string address = context.Kernel.ToString();
 
         // Release 0.7.0 wrote a link-local address without its scope, at which the kernel can't listen.
         bool isConfigured = record.Address == address && ConfigFs.IsLocal(context.Self.Value)
@@ -85,7 +95,7 @@ internal sealed class Daemon(DaemonSettings settings, ILoggerFactory loggers)
             ConfigFs.Clear();
         }
 
-        ConfigFs.SetCluster(context.Membership.Current.Cluster);
+        ConfigFs.SetCluster(context.Membership.Current.Cluster, context.Kernel.IsSctp);
 
         // The takeover can bring about an event.
         UeventSocket events = new();
@@ -102,7 +112,7 @@ internal sealed class Daemon(DaemonSettings settings, ILoggerFactory loggers)
         using SafeFileHandle monitor = KernelCalls.OpenDevice("/dev/dlm-monitor");
         if (!isConfigured)
         {
-            ConfigFs.AddLocalComms(context.Self.Value, context.Address);
+            ConfigFs.AddLocalComms(context.Self.Value, context.Kernel);
         }
 
         using ControlLoop loop = new(new ControllerCore(context.Self, address, settings.JoinTimeout), _kernel, context, posix);
@@ -132,14 +142,15 @@ internal sealed class Daemon(DaemonSettings settings, ILoggerFactory loggers)
     }
 
     // The kernel listens at it, and the other kernels know this one by it, for as long as there is a lock space.
-    private async Task<IPAddress> ChooseAddressAsync(MembershipClient client, ControllerRecord record, CancellationToken signal)
+    private async Task<KernelAddress> ChooseAddressAsync(
+        MembershipClient client, ControllerRecord record, CancellationToken signal)
     {
-        if (KernelFiles.HasLockSpaces && IPAddress.TryParse(record.Address, out IPAddress? kept))
+        if (KernelFiles.HasLockSpaces && KernelAddress.Parse(record.Address) is { All.Count: > 0 } kept)
         {
             return kept;
         }
 
-        if (settings.Address is { } given)
+        if (settings.Address is { All.Count: > 0 } given)
         {
             return given;
         }
@@ -148,7 +159,10 @@ internal sealed class Daemon(DaemonSettings settings, ILoggerFactory loggers)
         Task<MembershipSnapshot> known =
             client.SnapshotsAsync(signal).FirstAsync(each => each.Find(each.Self)?.Addresses.Count > 0, signal).AsTask();
         MembershipSnapshot view = await WithoutHoldingUpBootAsync(known, Unknown, signal).ConfigureAwait(false);
-        return await NodeAddresses.ToListenAtAsync(view, _logger, signal).ConfigureAwait(false);
+        IPAddress first = await NodeAddresses.ToListenAtAsync(view, _logger, signal).ConfigureAwait(false);
+        IPAddress[] more = settings.Address.IsSctp ? await NodeAddresses.LocalAsync(view, signal).ConfigureAwait(false) : [];
+        IEnumerable<IPAddress> fitting = more.Where(each => each.AddressFamily == first.AddressFamily && !each.IsIPv6LinkLocal);
+        return new KernelAddress([.. fitting.Prepend(first).Distinct().Take(KernelAddress.MaxCount)], settings.Address.IsSctp);
     }
 
     // While it waits, the kernel fails each mount at once.

@@ -1,7 +1,8 @@
-using System.Net;
+using Cluster.Locks.LinuxKernel.Core;
 using Cluster.Membership.Protocol;
 
 namespace Cluster.Locks.LinuxKernel;
 
-/// <summary>The command line, understood. Without an <c>Address</c> the node's own is used.</summary>
-internal sealed record DaemonSettings(string MemberSocket, IPAddress? Address, Evidence RequiredEvidence, TimeSpan JoinTimeout);
+/// <summary>The command line, understood. If <c>Address</c> names none, the node's own are used.</summary>
+internal sealed record DaemonSettings(
+    string MemberSocket, KernelAddress Address, Evidence RequiredEvidence, TimeSpan JoinTimeout);

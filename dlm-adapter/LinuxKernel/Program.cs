@@ -1,9 +1,11 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
+using System.CommandLine.Parsing;
 using System.Net;
 using System.Runtime.InteropServices;
 using Cluster.Client;
 using Cluster.Linux;
+using Cluster.Locks.LinuxKernel.Core;
 using Cluster.Membership.Protocol;
 using Microsoft.Extensions.Logging;
 
@@ -17,6 +19,8 @@ internal static class Program
 {
     public const int ExitFailure = 1;
     public const int ExitUsage = 2;
+
+    private const string Sctp = "sctp";
 
     public static async Task<int> Main(string[] args)
     {
@@ -33,25 +37,17 @@ internal static class Program
             Description = "The member socket of this node's clusterd.",
             DefaultValueFactory = _ => MembershipClient.DefaultSocketPath,
         };
-        Option<IPAddress?> address = new("--address")
-        {
-            Description = "The IP address at which other nodes reach this kernel. Default: the node's first peer address. "
+        Option<string> protocol = OneOf(
+            "--protocol",
+            "The kernel's transport; the same on all nodes. Only sctp uses several networks. "
                 + "A change takes effect at a start without lock spaces.",
-            CustomParser = result =>
-            {
-                string text = result.Tokens.Single().Value;
-                if (!IPAddress.TryParse(text, out IPAddress? parsed)
-                    || parsed.Equals(IPAddress.Any) || parsed.Equals(IPAddress.IPv6Any))
-                {
-                    result.AddError($"--address: '{text}' is not an IP address that other nodes can reach");
-                }
-                else if (parsed is { IsIPv6LinkLocal: true, ScopeId: 0 })
-                {
-                    result.AddError($"--address: '{text}' is link-local; add an interface of this node, as in fe80::1%eth0");
-                }
-
-                return parsed;
-            },
+            ["tcp", Sctp]);
+        Option<IPAddress[]> address = new("--address")
+        {
+            Description = "The IP address at which other nodes reach this kernel; with sctp, repeat it for up to three. Default: "
+                + "the node's first peer address, or with sctp its first three. "
+                + "A change takes effect at a start without lock spaces.",
+            CustomParser = result => ParseAddresses(result, result.GetResult(protocol)?.Tokens is [{ Value: Sctp }]),
         };
         Option<string> evidence = OneOf(
             "--evidence",
@@ -68,16 +64,44 @@ internal static class Program
             "--log-level", "Minimum log level. The log goes to standard error.", ["information", "debug", "warning", "error"]);
         RootCommand root = new("cluster-dlmd: controls the kernel's lock manager for GFS2, OCFS2, lvmlockd and md-cluster.")
         {
-            socket, address, evidence, joinTimeout, logLevel,
+            socket, address, protocol, evidence, joinTimeout, logLevel,
         };
         root.SetAction((parsed, _) => RunAsync(
             new DaemonSettings(
                 parsed.GetRequiredValue(socket),
-                parsed.GetValue(address),
+                new KernelAddress(parsed.GetValue(address) ?? [], parsed.GetRequiredValue(protocol) == Sctp),
                 Read<Evidence>(parsed, evidence),
                 joinTimeout.Read(parsed)),
             Read<LogLevel>(parsed, logLevel)));
         return root;
+    }
+
+    private static IPAddress[] ParseAddresses(ArgumentResult result, bool isSctp)
+    {
+        List<IPAddress> all = [];
+        foreach (string text in result.Tokens.Select(token => token.Value))
+        {
+            if (!IPAddress.TryParse(text, out IPAddress? parsed)
+                || parsed.Equals(IPAddress.Any) || parsed.Equals(IPAddress.IPv6Any))
+            {
+                result.AddError($"--address: '{text}' is not an IP address that other nodes can reach");
+            }
+            else if (parsed is { IsIPv6LinkLocal: true, ScopeId: 0 })
+            {
+                result.AddError($"--address: '{text}' is link-local; add an interface of this node, as in fe80::1%eth0");
+            }
+            else
+            {
+                all.Add(parsed);
+            }
+        }
+
+        if (all.Count > 0 && new KernelAddress(all, isSctp).Problem is { } problem)
+        {
+            result.AddError(problem);
+        }
+
+        return [.. all];
     }
 
     // The first word is the default.

@@ -11,7 +11,7 @@ internal static class Diagnosis
         new("votes", VotesCheck.Fine, false, VotesCheck.Run) { NeedsQuorum = true },
         new("lease", _ => "every node has quorum and a lease, and renews it in time", true, LeaseCheck.Run),
         new("tolerance", ToleranceCheck.Fine, false, ToleranceCheck.Run) { NeedsQuorum = true },
-        new("links", LinksCheck.Fine, true, LinksCheck.Run) { NeedsQuorum = true },
+        new("links", LinksCheck.Fine, true, found => LinksCheck.Run(found).Concat(MountsCheck.Run(found))) { NeedsQuorum = true },
         new("clock", _ => "clocks run at the right rate, and no daemon was paused for long", true, _ => []),
         new("disk", _ => "there is room for the logs, and they are written in time", true, _ => []),
         new("certificates", _ => "none expires soon", true, _ => []),

@@ -31,7 +31,7 @@ internal sealed class CommsTable(IEnumerable<Space> spaces, List<Effect> effects
 
         // The kernel names a caller by its address, which a new node may have inherited.
         bool HasItsAddress(Peer other) =>
-            other.Address == peer.Address && !spaces.Any(space => space.Nodes.ContainsKey(other.Node));
+            other.SharesAddressWith(peer) && !spaces.Any(space => space.Nodes.ContainsKey(other.Node));
         foreach (Peer old in _entries.Values.Where(other => other.Node == peer.Node || HasItsAddress(other)).ToArray())
         {
             Remove(old.Node);

@@ -129,7 +129,8 @@ internal sealed class KernelEvents(TimeSpan joinTimeout, List<Effect> effects, C
         else
         {
             string peers = string.Join(", ", others.Select(peer => $"{peer.Name} at {peer.Address}"));
-            string reason = $"the kernel did not reach all of {peers}; open TCP port {Peer.Port} on all nodes";
+            string protocol = KernelAddress.Parse(others[0].Address).Protocol;
+            string reason = $"the kernel did not reach all of {peers}; open {protocol} port {Peer.Port} on all nodes";
             Refuse(space, MountError.TimedOut, reason);
         }
     }

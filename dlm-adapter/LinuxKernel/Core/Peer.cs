@@ -3,7 +3,7 @@ using Cluster.Membership;
 
 namespace Cluster.Locks.LinuxKernel.Core;
 
-/// <summary>A member as the kernel is configured for it. <c>Address</c> is numeric, or empty if there is none.</summary>
+/// <summary>A member as the kernel is configured for it. <c>Address</c> is a <see cref="KernelAddress"/>, or empty.</summary>
 internal sealed record Peer(uint Node, string Name, ulong Member, ulong Incarnation, string Address)
 {
     /// <summary>The kernel's default, and the same on all nodes.</summary>
@@ -14,7 +14,7 @@ internal sealed record Peer(uint Node, string Name, ulong Member, ulong Incarnat
         member.NodeName,
         member.Id.Value,
         member.Incarnation.Value,
-        AddressOf(member.Endpoint.Split(';')[0]));
+        KernelAddress.Parse(member.Endpoint.Split(';')[0]).WithoutScopes().ToString());
 
     /// <summary>The recorded member for a node id in configfs. An entry that was never recorded matches no member.</summary>
     public static Peer Recorded(uint node, IEnumerable<Peer> record) =>
@@ -29,24 +29,23 @@ internal sealed record Peer(uint Node, string Name, ulong Member, ulong Incarnat
             return null;
         }
 
-        if (members.FirstOrDefault(peer => peer.Address.Length == 0 || IPAddress.IsLoopback(IPAddress.Parse(peer.Address)))
-            is { } alone)
+        if (members.FirstOrDefault(peer => AllOf(peer).Count == 0 || AllOf(peer).Any(IPAddress.IsLoopback)) is { } alone)
         {
             return $"other nodes can't reach {alone.Name} at '{alone.Address}'{Remedy} there";
         }
 
         return (from one in members
                 from other in members
-                where one.Node < other.Node && (one.Address == other.Address || KindOf(one) != KindOf(other))
+                where one.Node < other.Node && (one.SharesAddressWith(other) || KindOf(one) != KindOf(other))
                 select $"{one.Name} has {one.Address} and {other.Name} has {other.Address}, "
                     + $"but the kernel needs different addresses of one family, all or none link-local{Remedy}")
             .FirstOrDefault();
     }
 
-    // A scope numbers an interface of the member's own node. The kernel calls from the interface of its own address.
-    private static string AddressOf(string endpoint) =>
-        IPEndPoint.TryParse(endpoint, out IPEndPoint? parsed) ? new IPAddress(parsed.Address.GetAddressBytes()).ToString() : "";
+    public bool SharesAddressWith(Peer other) => AllOf(this).Any(AllOf(other).Contains);
 
-    private static (bool IsIPv6, bool IsLinkLocal) KindOf(Peer peer) =>
-        (peer.Address.Contains(':', StringComparison.Ordinal), IPAddress.Parse(peer.Address).IsIPv6LinkLocal);
+    private static IReadOnlyList<IPAddress> AllOf(Peer peer) => KernelAddress.Parse(peer.Address).All;
+
+    private static (int Bytes, bool IsLinkLocal) KindOf(Peer peer) =>
+        (AllOf(peer)[0].GetAddressBytes().Length, AllOf(peer)[0].IsIPv6LinkLocal);
 }

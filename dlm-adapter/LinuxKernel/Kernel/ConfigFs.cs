@@ -26,32 +26,33 @@ internal static class ConfigFs
         Array.ForEach(CommsNodes(), RemoveComms);
     }
 
-    public static void SetCluster(string name)
+    public static void SetCluster(string name, bool isSctp)
     {
         Make(Settings);
         Set($"{Settings}/cluster_name", name);
 
         // Without the callbacks no file system learns of a failed node.
         Set($"{Settings}/recover_callbacks", "1");
-        Set($"{Settings}/protocol", "0");
+        Set($"{Settings}/protocol", isSctp ? "1" : "0");
         Set($"{Settings}/tcp_port", Text(Peer.Port));
     }
 
     /// <summary>From here on the kernel creates lock spaces, while dlm-monitor is open.</summary>
-    public static void AddLocalComms(uint node, IPAddress address)
+    public static void AddLocalComms(uint node, KernelAddress address)
     {
         AddComms(node, address);
         Set($"{Comms}/{node}/local", "1");
     }
 
-    public static void AddComms(uint node, IPAddress address)
+    public static void AddComms(uint node, KernelAddress address)
     {
         RemoveComms(node);
         Make($"{Comms}/{node}");
         Check(KernelCalls.Write($"{Comms}/{node}/nodeid", Text(node)), $"set the id of {Comms}/{node}");
-        Check(
-            KernelCalls.Write($"{Comms}/{node}/addr", SocketAddressOf(address)),
-            $"set the address of {Comms}/{node} to {address}");
+        foreach (IPAddress each in address.All)
+        {
+            Check(KernelCalls.Write($"{Comms}/{node}/addr", SocketAddressOf(each)), $"add address {each} to {Comms}/{node}");
+        }
     }
 
     public static void RemoveComms(uint node) => Remove($"{Comms}/{node}");

@@ -11,6 +11,9 @@ internal interface IKernel
 
     bool HasReachedPeers(Effect.CheckPeers check);
 
+    /// <summary>Whether what it sends to a peer gets through on no path.</summary>
+    bool IsCutFrom(string address);
+
     KernelSurvey Survey();
 
     /// <summary>Whether a thread waits for the answer to an event, of whichever lock space; null if that can't be seen.</summary>

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Net;
 using Cluster.Linux;
 using Cluster.Locks.LinuxKernel.Core;
 
@@ -50,7 +49,7 @@ internal sealed class KernelFiles : IKernel
                 ConfigFs.RemoveSpace(remove.Space);
                 break;
             case KernelEffect.AddComms add:
-                ConfigFs.AddComms(add.Node, IPAddress.Parse(add.Address));
+                ConfigFs.AddComms(add.Node, KernelAddress.Parse(add.Address));
                 break;
             case KernelEffect.RemoveComms remove:
                 ConfigFs.RemoveComms(remove.Node);
@@ -61,8 +60,12 @@ internal sealed class KernelFiles : IKernel
     // The first flag of recover_status is set when all members have replied.
     public bool HasReachedPeers(Effect.CheckPeers check) =>
         BestEffort.ReadText($"{Spaces}/{check.Space}/recover_status")?.Trim() is not (null or "0")
-        || (check.OrConnectedTo is { } addresses
-            && TcpTable.AreConnected(BestEffort.ReadText("/proc/net/tcp") + BestEffort.ReadText("/proc/net/tcp6"), addresses));
+        || check.OrConnectedTo?.Select(KernelAddress.Parse)
+            .All(peer => peer.IsSctp ? HasSctpPath(peer) == true : TcpTable.IsConnected(ReadTcp(), peer.ToString())) == true;
+
+    public bool IsCutFrom(string address) => KernelAddress.Parse(address) is { IsSctp: true } peer
+        ? HasSctpPath(peer) == false
+        : TcpTable.IsRetransmitting(ReadTcp(), address);
 
     public KernelSurvey Survey()
     {
@@ -82,6 +85,14 @@ internal sealed class KernelFiles : IKernel
     }
 
     public bool? IsCallerWaiting() => ProcFs.IsThreadBlockedIn("do_uevent");
+
+    private static string ReadTcp() => BestEffort.ReadText("/proc/net/tcp") + BestEffort.ReadText("/proc/net/tcp6");
+
+    private static bool? HasSctpPath(KernelAddress peer) =>
+        BestEffort.ReadText($"{SctpTable.Folder}/assocs") is { } associations
+        && BestEffort.ReadText($"{SctpTable.Folder}/remaddr") is { } paths
+            ? SctpTable.IsConnected(associations, paths, peer)
+            : null;
 
     // A lock space that was answered ahead can be released and created again before its events are read.
     private static bool IsSuccessor(string space) => IdOf(space) == "0";

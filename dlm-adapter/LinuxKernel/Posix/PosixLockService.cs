@@ -123,6 +123,24 @@ internal sealed class PosixLockService : ISpaceCompanion, IDisposable
         return Task.CompletedTask;
     }
 
+    public IReadOnlyList<MemberId> FindUnreachable(KernelSpace space)
+    {
+        // A long recovery of POSIX locks must not make the controller look hung.
+        if (!_host.Gate.TryEnter(millisecondsTimeout: 20))
+        {
+            return [];
+        }
+
+        try
+        {
+            return _host.Core.RangesOf(space.Id)?.FindStalledPeers().Unreachable ?? [];
+        }
+        finally
+        {
+            _host.Gate.Exit();
+        }
+    }
+
     public string? Inspect(KernelSpace space, string question) => _inspector.Answer(space.Id, question);
 
     /// <summary>Gives nothing up: locks and unanswered records stay in the journal.</summary>

@@ -60,6 +60,8 @@ internal sealed class CompanionCalls(ISpaceCompanion? companion, GroupJoinOption
 
     public string? Inspect(string question) => _served is { } space ? companion!.Inspect(space, question) : null;
 
+    public IReadOnlyList<MemberId> FindUnreachable() => _served is { } space ? companion!.FindUnreachable(space) : [];
+
     private KernelSpace Describe(bool isAdopted) =>
         new(plain.KernelLockSpace!, plain.Group, SpaceNames.IdOf(plain.KernelLockSpace!), isAdopted);
 

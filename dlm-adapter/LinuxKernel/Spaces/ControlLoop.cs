@@ -87,7 +87,7 @@ internal sealed class ControlLoop(ControllerCore core, IKernel kernel, DaemonCon
                 if (BootTime.Now >= reportAt)
                 {
                     reportAt = BootTime.Now + (s_reportInterval * 0.9);
-                    _shells.Values.ToList().ForEach(shell => shell.Link.Report());
+                    Report();
                 }
 
                 if (core.IsStopping && _isFinishing && core.IsSettled && _inputs.Count == 0)
@@ -100,6 +100,18 @@ internal sealed class ControlLoop(ControllerCore core, IKernel kernel, DaemonCon
         {
             Fail(e);
         }
+    }
+
+    private void Report()
+    {
+        Dictionary<string, bool> cuts = []; // All lock spaces share the kernel's connections.
+        foreach ((string name, SpaceShell shell) in _shells)
+        {
+            Space? space = core.Spaces.FirstOrDefault(each => each.Name == name);
+            shell.Link.Report(SpaceShell.ReportOf(space, shell.Companion.FindUnreachable(), IsCutFrom));
+        }
+
+        bool IsCutFrom(string peer) => cuts.TryGetValue(peer, out bool isCut) ? isCut : cuts[peer] = kernel.IsCutFrom(peer);
     }
 
     private void Step(Input? input)

@@ -1,6 +1,7 @@
 using System.Net;
 using Cluster.Client;
 using Cluster.Consensus;
+using Cluster.Locks.LinuxKernel.Core;
 using Cluster.Membership.Protocol;
 using Microsoft.Extensions.Logging;
 
@@ -11,7 +12,7 @@ namespace Cluster.Locks.LinuxKernel.Spaces;
 /// <param name="Root">The folder that holds <c>dev</c>, <c>proc</c> and <c>sys</c>.</param>
 /// <param name="StateFolder">Survives a restart of the program, but not of the machine.</param>
 /// <param name="Self">This node.</param>
-/// <param name="Address">Where the other nodes reach this one.</param>
+/// <param name="Kernel">Where the other nodes reach this kernel.</param>
 /// <param name="RequiredEvidence">The weakest evidence on which a failed node's locks are released.</param>
 /// <param name="Loggers">Makes the loggers.</param>
 internal sealed record DaemonContext(
@@ -19,6 +20,10 @@ internal sealed record DaemonContext(
     string Root,
     string StateFolder,
     NodeId Self,
-    IPAddress Address,
+    KernelAddress Kernel,
     Evidence RequiredEvidence,
-    ILoggerFactory Loggers);
+    ILoggerFactory Loggers)
+{
+    /// <summary>The preferred address.</summary>
+    public IPAddress Address => Kernel.All[0];
+}

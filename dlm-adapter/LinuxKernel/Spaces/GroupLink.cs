@@ -13,7 +13,6 @@ internal sealed class GroupLink(string name, IMembershipClient client, Action<In
 {
     private static readonly TimeSpan s_acknowledgeTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_acknowledgePause = TimeSpan.FromMilliseconds(200);
-    private static readonly MemberReport s_waitsForNoMember = new([], []);
 
     private readonly Lock _gate = new();
     private volatile IGroupMembership? _membership;
@@ -95,11 +94,7 @@ internal sealed class GroupLink(string name, IMembershipClient client, Action<In
         return hasLeft;
     }
 
-    /// <summary>
-    /// Shows that the control loop lives. It names no member that the kernel waits for, because the cluster would fence one
-    /// end of a recovery that is merely long.
-    /// </summary>
-    public void Report() => _membership?.Report(s_waitsForNoMember);
+    public void Report(MemberReport report) => _membership?.Report(report);
 
     // Disposing a membership that the kernel holds never leaves the group.
     private async Task ReleaseAsync()

@@ -5,7 +5,7 @@ namespace Cluster.Locks.LinuxKernel.Spaces;
 
 /// <summary>
 /// A service that shares each kernel lock space's group. The calls for one lock space come one at a time, except for
-/// <see cref="Inspect"/>.
+/// <see cref="Inspect"/> and <see cref="FindUnreachable"/>.
 /// </summary>
 internal interface ISpaceCompanion
 {
@@ -24,6 +24,9 @@ internal interface ISpaceCompanion
     /// <see cref="OpenAsync"/>, for a lock space that was released while no controller ran.
     /// </summary>
     Task CloseAsync(KernelSpace space);
+
+    /// <summary>The members that do not answer on its links. It must not hold up the control loop.</summary>
+    IReadOnlyList<MemberId> FindUnreachable(KernelSpace space);
 
     /// <summary>Answers an operator's question; null if it has nothing to add.</summary>
     string? Inspect(KernelSpace space, string question);

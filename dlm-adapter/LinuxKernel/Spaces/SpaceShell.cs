@@ -1,7 +1,7 @@
-using System.Net;
 using Cluster.Client;
 using Cluster.Locks.LinuxKernel.Core;
 using Cluster.Locks.LinuxKernel.Reporting;
+using Cluster.Membership;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Locks.LinuxKernel.Spaces;
@@ -19,8 +19,10 @@ internal sealed class SpaceShell
             context.Root,
             () => _status with { LeaseHeld = context.Membership.Lease.IsHeld },
             question => Companion!.Inspect(question));
-        GroupJoinOptions options = GroupJoinOptions.ForKernel(name, new IPEndPoint(context.Address, Peer.Port).ToString()) with
+        GroupJoinOptions options = GroupJoinOptions.ForKernel(name, context.Kernel.Endpoint) with
         {
+            // The cluster refuses a member of another kind before it disturbs the group.
+            Kind = context.Kernel.IsSctp ? "kernel-sctp" : "kernel",
             RequiredEvidence = context.RequiredEvidence,
             Inspect = inspector.Answer,
         };
@@ -34,6 +36,19 @@ internal sealed class SpaceShell
 
     /// <summary>Operators' questions are answered on other threads, from this copy.</summary>
     public void Publish(Space space) => _status = StatusOf(space);
+
+    /// <summary>
+    /// Shows that the control loop lives, and names the members behind a cut. A kernel has no heartbeat, so the companion finds
+    /// them; the kernel awaits those that it can't reach either. A mount that is not answered yet names none: it can still fail,
+    /// which is milder than a fence.
+    /// </summary>
+    public static MemberReport ReportOf(Space? space, IReadOnlyList<MemberId> silent, Func<string, bool> isKernelCutFrom)
+    {
+        IReadOnlyList<MemberId> unreachable = space is { Use: KernelUse.Mounted } ? silent : [];
+        return new MemberReport(unreachable, [.. unreachable.Where(IsAwaited)]);
+
+        bool IsAwaited(MemberId id) => space!.Nodes.Values.Any(peer => peer.Member == id.Value && isKernelCutFrom(peer.Address));
+    }
 
     private static SpaceStatus StatusOf(Space space) => new()
     {

@@ -113,6 +113,33 @@ public sealed class DoctorCheckTests
         Assert.Equal(expected, Told(FencingCheck.Run(examination)).Split('\n').SingleOrDefault(line => line.Contains("n2 ", StringComparison.Ordinal)));
     }
 
+    [Theory]
+    [InlineData("10.0.0.1:21064;10.0.0.1:21065", 2, "warning")]
+    [InlineData("10.0.0.1:21064;10.0.0.1:21065", 1, "notice")]
+    [InlineData("sctp:10.0.0.1;10.0.0.1:21065", 2, "warning")]
+    [InlineData("sctp:10.0.0.1,10.1.0.1;10.0.0.1:21065", 2, null)]
+    public async Task Mounts_on_one_network(string endpoint, int networks, string? severity)
+    {
+        var cluster = new FakeCluster();
+        cluster.Nodes[0] = cluster.Nodes[0] with { Addresses = [.. Enumerable.Range(0, networks).Select(n => $"10.{n}.0.1:1")] };
+        cluster.Groups.Add(new GroupDocument
+        {
+            Name = "data",
+            Url = "/v1/groups/data",
+            KernelLockSpace = "data",
+            State = GroupState.Ready,
+            Generation = 1,
+            RequiredEvidence = Evidence.ObservedOff,
+            Members = [new GroupMemberDocument(12, 0, "n1", 11, endpoint, 1)],
+            Departed = [],
+            WaitsFor = [],
+        });
+
+        Assert.Equal(
+            severity is null ? "" : $"{severity}: mounts depend on one network: the kernel's lock manager has one address on n1",
+            Told(MountsCheck.Run(await OfAsync("", cluster))));
+    }
+
     private static QuorumSimulationDocument Simulate(string names) =>
         QuorumQuestion.Answer(new QuorumSimulationRequest { Nodes = [.. names.Split(',').Select(name => new SimulatedNode { Name = name })] }, null);
 

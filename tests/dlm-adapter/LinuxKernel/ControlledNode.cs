@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Net;
 using Cluster.Client;
 using Cluster.Locks.LinuxKernel.Core;
 using Cluster.Locks.LinuxKernel.Kernel;
@@ -68,6 +67,8 @@ internal sealed class ControlledNode : IKernel, ISpaceCompanion, IDisposable
 
     bool IKernel.HasReachedPeers(Effect.CheckPeers check) => true;
 
+    bool IKernel.IsCutFrom(string address) => false;
+
     KernelSurvey IKernel.Survey() => _survey;
 
     bool? IKernel.IsCallerWaiting() => false;
@@ -86,6 +87,8 @@ internal sealed class ControlledNode : IKernel, ISpaceCompanion, IDisposable
         return Task.CompletedTask;
     }
 
+    IReadOnlyList<MemberId> ISpaceCompanion.FindUnreachable(KernelSpace space) => [];
+
     string? ISpaceCompanion.Inspect(KernelSpace space, string question) => null;
 
     private ControlLoop Start()
@@ -95,7 +98,7 @@ internal sealed class ControlledNode : IKernel, ISpaceCompanion, IDisposable
             _folder.Path,
             _folder.Path,
             Node.Id,
-            IPAddress.Parse(_address),
+            KernelAddress.Parse(_address),
             Evidence.ConfirmedByHuman,
             NullLoggerFactory.Instance);
         ControlLoop loop = new(new ControllerCore(Node.Id, _address, TimeSpan.FromMinutes(5)), this, context, this);

@@ -48,7 +48,8 @@ public sealed class KernelFormatTests
                0: 000000FD000000000000000001000000:9C44 000000FD000000000000000003000000:5248 01 00000000:00000000 00:00000000
             """;
 
-        Assert.Equal(isConnected, TcpTable.AreConnected(Table, [address]));
+        Assert.Equal(isConnected, TcpTable.IsConnected(Table, address));
+        Assert.Equal(address == "10.77.0.5", TcpTable.IsRetransmitting(Table, address));
     }
 
     [Theory]

@@ -237,6 +237,17 @@ public sealed class KernelGroupTests
         }
     }
 
+    [Fact]
+    public void A_kernel_with_another_protocol_is_refused_and_disturbs_no_member()
+    {
+        _driver.Apply(new Command { GroupReport = new() { Group = "locks", Member = _first, Reports = true, Kind = "kernel" } });
+
+        CommandOutcome outcome = Join(3, nonce: 3, join => join.Kind = "kernel-sctp");
+
+        Assert.Contains("the same --protocol on all nodes", outcome.Detail, StringComparison.Ordinal);
+        Assert.Empty(_driver.TakeEvents());
+    }
+
     private CommandOutcome Adopt(uint node, ulong nonce, ulong? former = null) => Join(node, nonce, join =>
     {
         GroupMemberRecord? own = Group.Members.FirstOrDefault(each => each.Member.Node.Value == node);

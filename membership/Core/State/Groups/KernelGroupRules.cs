@@ -39,6 +39,15 @@ internal sealed class KernelGroupRules(StateContext context, FenceLedger ledger,
             return null;
         }
 
+        if (context.FeatureLevel >= FeatureLevels.Tolerance && join is { Adopts: false, Kind.Length: > 0 }
+            && group is { Phase: not GroupPhase.Empty, Kind.Length: > 0 } && group.Kind != join.Kind)
+        {
+            return context.Refused(
+                OutcomeCode.Conflict,
+                $"lock space '{lockSpace}' is of kind '{group.Kind}', not '{join.Kind}': "
+                + "give cluster-dlmd the same --protocol on all nodes, and unmount on all of them to change it");
+        }
+
         if (group?.Members.FirstOrDefault(each => each.Member.Node == node.Id) is not { } own)
         {
             return !join.Adopts ? null : context.Refused(

@@ -17,6 +17,7 @@ tools=(bash dash coreutils util-linux mount procps grep sed findutils diffutils 
   gfs2-utils ocfs2-tools lvm2 lvm2-lockd mdadm libdlm-dev corosync dlm-controld)
 boot_modules=(virtio_pci virtio_blk virtio_net virtio_console 9pnet_virtio 9p crc32c_generic ext4 overlay configfs dlm)
 module_folders=(fs/{dlm,gfs2,ocfs2,configfs,quota,ext4,jbd2,'mbcache.*',overlayfs,9p,netfs,fscache} net/{9p,core}
+  net/{sctp,'ipv4/udp_tunnel.*','ipv6/ip6_udp_tunnel.*'}
   drivers/{virtio,md,dax,watchdog,'block/virtio*','char/virtio*','net/virtio*','net/net_failover*'} crypto lib)
 
 fail() {
