@@ -70,9 +70,10 @@ public sealed record LockRequestOptions
 
     /// <summary>
     /// A cache's hook: called at once on a blocking notice, so never behind a user's <see cref="OnBlocking"/>. It runs on the
-    /// manager's thread, perhaps under its gate: it may release or convert, and must neither wait nor throw.
+    /// manager's thread, perhaps under its gate: it may release or convert, and must neither wait nor throw. A try that the
+    /// lock is in the way of calls it too. It returns true if the lock has no user, and is being released.
     /// </summary>
-    internal Action<HeldLock>? OnRecall { get; init; }
+    internal Func<HeldLock, bool>? OnRecall { get; init; }
 
     /// <summary>
     /// Others are meant to wait for this lock for long, as for a leader's: lockd's <c>--notice-timeout</c> does not apply to it.

@@ -9,6 +9,8 @@ public sealed partial class LockSpaceCore
     /// <summary>How many bytes a value block has in this lock space.</summary>
     public int ValueBlockSize => _view.Options.ValueBlockSize;
 
+    internal UseExchange Uses { get; }
+
     /// <summary>
     /// A user asks for a new lock. Its completion (<see cref="LockCompletion.Operation"/> 1) may be in <see cref="Effects"/> at
     /// once.
@@ -130,4 +132,14 @@ public sealed partial class LockSpaceCore
     /// on from there.
     /// </summary>
     public void CountTokens(FencingToken last) => _master.CountTokens(last);
+
+    /// <summary>Gives the answer that <see cref="Hosting.HostedLock.OnUseQuestion"/> has put off.</summary>
+    internal void AnswerUse(UseQuestion question, LockUse use, MonotonicTime now)
+    {
+        Enter(now);
+        Uses.Answer(question, use);
+    }
+
+    private static bool NamesObstacles(LockSpaceOptions options) =>
+        options.NotifiesHolders && options.Abilities.HasFlag(Abilities.UseQuestions);
 }

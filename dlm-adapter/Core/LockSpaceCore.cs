@@ -49,7 +49,7 @@ public sealed partial class LockSpaceCore
             tableOptions = tableOptions with { Mutations = LockTableMutations.ValidAfterDeath };
         }
 
-        _table = new LockTable(tableOptions);
+        _table = new LockTable(tableOptions) { Obstacles = NamesObstacles(options) ? new TryObstacles() : null };
 
         // Each part calls only parts that are made before it, except that the master hands a move's messages to the mover.
         var locks = new LocalLocks(options.LocksAtHand);
@@ -84,6 +84,7 @@ public sealed partial class LockSpaceCore
         _watch = new PeerWatch(_view, _channel, _recovery);
         _responder = new InquiryResponder(_view, _table, locks);
         _router.Inquirer = _inquirer = new Inquirer(_view, _channel, _responder);
+        Uses = new UseExchange(_view, _channel, locks);
     }
 
     /// <summary>What the shell has to do. Filled by every input; cleared by the shell.</summary>
@@ -216,6 +217,7 @@ public sealed partial class LockSpaceCore
         _mover.Tick();
         _watch.Tick();
         _inquirer.Tick();
+        Uses.Tick();
         _channel.Tick();
         _sender.AskAgain(_answers.TakeRefused());
         _idle.GiveBack();

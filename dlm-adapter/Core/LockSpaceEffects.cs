@@ -32,8 +32,11 @@ public sealed class LockSpaceEffects
     /// </summary>
     public List<Generation> Recovered { get; } = [];
 
+    internal TryEffects Tries { get; } = new();
+
     /// <summary>True when there is nothing to do.</summary>
-    public bool IsEmpty => Messages.Count == 0 && Completions.Count == 0 && BlockingNotices.Count == 0 && Recovered.Count == 0;
+    public bool IsEmpty =>
+        Messages.Count == 0 && Completions.Count == 0 && BlockingNotices.Count == 0 && Recovered.Count == 0 && Tries.IsEmpty;
 
     /// <summary>Empties all lists.</summary>
     public void Clear()
@@ -43,5 +46,6 @@ public sealed class LockSpaceEffects
         Deadlocks.Clear();
         BlockingNotices.Clear();
         Recovered.Clear();
+        Tries.Clear();
     }
 }

@@ -87,6 +87,9 @@ internal sealed class LocalLock : ManagedLock
 
         protected internal override void OnGlimpse(Action<WriterAnswer> reply) => owner.AnswerGlimpse(reply);
 
+        protected internal override LockUse? OnUseQuestion(UseQuestion question) =>
+            owner.Recall() ? LockUse.Unused : LockUse.InUse;
+
         protected internal override void OnLost(string reason) => owner.OnLost();
     }
 }

@@ -173,12 +173,13 @@ internal sealed class KeptLocks(ILockSpace space, ICacheBackend backend, LockCac
         return taken.User = new LentLock(this, taken, token, asked.OnBlocking, parent: null);
     }
 
-    private void OnRecall(KeptLock kept, HeldLock granted)
+    private bool OnRecall(KeptLock kept, HeldLock granted)
     {
         using (Enter())
         {
             kept.Granted = granted;
             _table.OnBlocking(kept);
+            return kept.User is null;
         }
     }
 

@@ -9,8 +9,8 @@ namespace Cluster.Locks.Contract;
 /// </summary>
 /// <remarks>
 /// Locks in CW, PR, PW and EX are kept, unless they were converted, had sub-locks, changed the value block, or are persistent. An
-/// unused lock counts as held: another process's request with <see cref="LockFlags.NoQueue"/> fails, and recalls it only with
-/// <see cref="LockFlags.NoQueueBast"/>; and if the process dies, a value block that it could have written is not valid. A
+/// unused lock gives way to a request with <see cref="LockFlags.NoQueue"/> too, unless this process is paused. If the process
+/// dies, a value block that it could have written under an unused lock is not valid. A
 /// kept range serves the same range, and with <see cref="LockRequestOptions.Grow"/> any range within it.
 /// </remarks>
 public sealed class LockCache : ILockSpace

@@ -225,10 +225,13 @@ internal abstract partial class ManagedLock : HeldLock
         }
     }
 
+    /// <summary>Has a cache give up what no user needs of this lock. True if that is all of it.</summary>
+    public bool Recall() => _options.OnRecall?.Invoke(this) ?? false;
+
     /// <summary>The manager reports that this lock blocks a request for <paramref name="mode"/>.</summary>
     public void OnBlocking(LockMode mode)
     {
-        _options.OnRecall?.Invoke(this);
+        _ = Recall();
         if (_options.OnBlocking is { } callback)
         {
             _notices.Post(this, mode, callback);

@@ -6,7 +6,7 @@ namespace Cluster.Locks.Contract;
 public static class RangeLocks
 {
     /// <summary>
-    /// Lock-ahead: takes those of the ranges that are free, exactly as given and all in one round trip. It waits for no holder,
+    /// Lock-ahead: takes those of the ranges that are free, exactly as given and all at the same time. It waits for no release,
     /// and sends none a blocking notice. Writers of interleaved blocks use it to keep out of each other's way.
     /// </summary>
     /// <param name="space">The lock space.</param>

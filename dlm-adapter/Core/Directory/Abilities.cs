@@ -25,6 +25,9 @@ public enum Abilities : long
     /// <summary>Locks that the clients of a restarted lockd replay.</summary>
     Replay = 1 << 5,
 
+    /// <summary>It reports whether a lock that is in the way of a try is in use.</summary>
+    UseQuestions = 1 << 10,
+
     /// <summary>A member of this release.</summary>
-    All = MasteringByUse | Load | Ranges | Glimpses | Eviction | Replay,
+    All = MasteringByUse | Load | Ranges | Glimpses | Eviction | Replay | UseQuestions,
 }

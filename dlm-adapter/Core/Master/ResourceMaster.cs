@@ -316,6 +316,7 @@ internal sealed class ResourceMaster(
     {
         IReadOnlyList<WaitEdge>? deadlock = completion.Status == LockStatus.Deadlock ? _breaking : null;
         RangeTerms? range = completion.IsRange ? RangeOf(completion.Id) : null;
+        IReadOnlyList<LockId>? obstacles = completion.Status == LockStatus.Again ? table.Obstacles?.Take(completion.Id) : null;
         if (completion.Id.Owner != view.Self)
         {
             channel.Send(
@@ -333,9 +334,10 @@ internal sealed class ResourceMaster(
                     ValueSequence = completion.ValueSequence,
                     ValueNotValid = completion.ValueNotValid,
                     Range = range,
+                    Obstacles = obstacles,
                 });
         }
-        else if (!answers.TryComplete(view.Self, view.Generation, completion, value, deadlock, range))
+        else if (!answers.TryComplete(view.Self, view.Generation, completion, value, deadlock, range, obstacles))
         {
             TakeBack(completion.Id.Number);
         }

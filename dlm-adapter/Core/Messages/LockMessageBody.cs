@@ -77,6 +77,9 @@ public abstract partial record LockMessageBody
 
         /// <summary>The range granted; null for a plain lock, and without a grant.</summary>
         public RangeTerms? Range { get; init; }
+
+        /// <summary>With <see cref="LockStatus.Again"/>: locks that were in the way; null if the master names none.</summary>
+        public IReadOnlyList<LockId>? Obstacles { get; init; }
     }
 
     /// <summary>From somebody taken for the master: I am not; look again.</summary>

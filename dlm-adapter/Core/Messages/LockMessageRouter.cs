@@ -76,6 +76,9 @@ internal sealed class LockMessageRouter(
             case LockMessageBody.AskWriter or LockMessageBody.WriterAnswered:
                 Inquirer.Receive(from, body);
                 break;
+            case LockMessageBody.AskUse or LockMessageBody.UseAnswered:
+                view.Effects.Tries.Arrived.Enqueue((from, body));
+                break;
             case LockMessageBody.NotMaster refused:
                 answers.OnNotMaster(from, refused.Number, refused.Operation);
                 break;
@@ -136,7 +139,8 @@ internal sealed class LockMessageRouter(
             ValueSequence = completed.ValueSequence,
             ValueNotValid = completed.ValueNotValid,
         };
-        if (!answers.TryComplete(from, generation, completion, completed.Value, completed.Deadlock, completed.Range))
+        if (!answers.TryComplete(
+            from, generation, completion, completed.Value, completed.Deadlock, completed.Range, completed.Obstacles))
         {
             channel.Send(from, new LockMessageBody.Unlock(completed.Number));
         }

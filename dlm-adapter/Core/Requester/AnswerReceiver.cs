@@ -24,7 +24,8 @@ internal sealed class AnswerReceiver(LockSpaceView view, LocalLocks locks, Route
         in LockCompletion completion,
         ValueContents value,
         IReadOnlyList<WaitEdge>? deadlock,
-        RangeTerms? range = null)
+        RangeTerms? range = null,
+        IReadOnlyList<LockId>? obstacles = null)
     {
         if (!locks.TryGetValue(completion.Id.Number, out LocalLock? local))
         {
@@ -40,6 +41,11 @@ internal sealed class AnswerReceiver(LockSpaceView view, LocalLocks locks, Route
         if (deadlock is not null)
         {
             view.Effects.Deadlocks.Add(new BrokenDeadlock(completion.Id, completion.Operation, deadlock));
+        }
+
+        if (obstacles is not null)
+        {
+            view.Effects.Tries.Obstacles[completion.Id] = obstacles;
         }
 
         waits.End(local);

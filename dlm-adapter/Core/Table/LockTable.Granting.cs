@@ -30,6 +30,7 @@ public sealed partial class LockTable
                 TellHolders(asked);
             }
 
+            Obstacles?.Record(asked);
             Fail(asked, LockStatus.Again);
         }
         else
@@ -58,6 +59,7 @@ public sealed partial class LockTable
                 TellHolders(converted);
             }
 
+            Obstacles?.Record(converted);
             EndUngranted(converted, LockStatus.Again);
             return;
         }

@@ -46,6 +46,9 @@ public sealed partial class LockTable
     /// </summary>
     public MonotonicTime Now { get; set; }
 
+    /// <summary>Records why tries are refused; null if the caller does not ask for that.</summary>
+    internal TryObstacles? Obstacles { get; init; }
+
     /// <summary>The generation that new tokens carry.</summary>
     public Generation Generation { get; private set; }
 

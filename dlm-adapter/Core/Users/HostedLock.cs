@@ -33,6 +33,9 @@ internal abstract class HostedLock
     /// <summary>The process whose orphan it may adopt; 0: any.</summary>
     internal virtual int AdoptsFrom => 0;
 
+    /// <summary>False if it is released at once unless the call that requests it grants it.</summary>
+    internal virtual bool AwaitsAnswers => true;
+
     /// <summary>Granted, with or without a conversion in flight.</summary>
     internal bool IsHeld => State is HostedLockState.Held or HostedLockState.Converting;
 
@@ -54,6 +57,12 @@ internal abstract class HostedLock
     /// <summary>A glimpse wants its value. To be answered once, perhaps later; by default it has none.</summary>
     protected internal virtual void OnGlimpse(Action<Mastering.WriterAnswer> reply) =>
         reply(new(Mastering.WriterOutcome.Answered));
+
+    /// <summary>
+    /// The lock is in the way of a try. Before it answers, the user's side passes on the releases that it has accepted, and gives
+    /// up what only a cache keeps. Null: it calls <see cref="Mastering.LockSpaceCore.AnswerUse"/> in a later step, or never.
+    /// </summary>
+    protected internal virtual Mastering.LockUse? OnUseQuestion(Mastering.UseQuestion question) => Mastering.LockUse.InUse;
 
     /// <summary>The space has ended with this lock in it. The last report.</summary>
     protected internal abstract void OnLost(string reason);

@@ -30,7 +30,7 @@ internal sealed class LockReports(LockSpaceCore core, UserLocks users)
             {
                 Notify(effects.BlockingNotices[notices++]);
             }
-            else
+            else if (core.State == LockSpaceState.Ended || !users.Tries.TryAdvance())
             {
                 break;
             }
@@ -44,7 +44,7 @@ internal sealed class LockReports(LockSpaceCore core, UserLocks users)
 
     private void Complete(LockCompletion completion)
     {
-        if (users.Find(completion.Id) is not { } asked)
+        if (users.Find(completion.Id) is not { } asked || users.Tries.TryHoldBack(asked, completion))
         {
             return;
         }

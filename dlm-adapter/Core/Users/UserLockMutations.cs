@@ -14,4 +14,7 @@ internal enum UserLockMutations
 
     /// <summary>Leave the conversion of an orphan in its queue.</summary>
     OrphanKeepsConverting = 1 << 2,
+
+    /// <summary>Refuse a try for a lock that was released, or that only a cache keeps.</summary>
+    FirstRefusalReported = 1 << 12,
 }

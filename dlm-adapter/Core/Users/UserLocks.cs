@@ -23,6 +23,7 @@ internal sealed class UserLocks
         Unrecorded = new UnrecordedGrants(core, this);
         Orphans = new OrphanTable(this, new OrphanRules(orphanMutations));
         Reports = new LockReports(core, this);
+        Tries = new UserTries(core, this);
     }
 
     /// <summary>Whether users come and go while the member stays, so that their persistent locks can outlive them.</summary>
@@ -37,6 +38,8 @@ internal sealed class UserLocks
     public OrphanTable Orphans { get; }
 
     public LockReports Reports { get; }
+
+    public UserTries Tries { get; }
 
     /// <summary>The time of the latest step.</summary>
     public MonotonicTime Now { get; private set; } = MonotonicTime.DistantPast;
@@ -90,6 +93,7 @@ internal sealed class UserLocks
         Attach(asked, parent);
         Counters.Waiting++;
         _locks.Add(asked.Id, asked);
+        Tries.Begin(asked.Id, mode, flags & ~LockFlags.Persistent, terms, value: default);
     }
 
     public void Convert(HostedLock held, LockMode mode, LockFlags flags, in WaitTerms terms, ValueContents value)
@@ -111,6 +115,7 @@ internal sealed class UserLocks
             held.State = HostedLockState.Converting;
             held.AskedAt = Counters.Waits.Now;
             Counters.Waiting++;
+            Tries.Begin(held.Id, mode, flags, terms, value);
             return;
         }
 
@@ -124,11 +129,33 @@ internal sealed class UserLocks
         held.OnFailed(LockFailure.Invalid, why, held.Held);
     }
 
+    /// <summary>Gives a refused try to the core again. A request gets a new id.</summary>
+    public bool TryRepeat(HostedLock asked, in TryTerms terms)
+    {
+        try
+        {
+            if (asked.IsHeld)
+            {
+                return _core.Convert(asked.Id, terms.Mode, terms.Flags, Now, terms.Wait, terms.Value) == LockCallResult.Accepted;
+            }
+
+            LockId id = _core.Request(asked.Resource, terms.Mode, terms.Flags, Now, terms.Wait, asked.Parent?.Id ?? default);
+            _locks.Remove(asked.Id);
+            _locks.Add(asked.Id = id, asked);
+            return true;
+        }
+        catch (ArgumentException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Cancels the conversion in flight, if any. Its report shows whether that was in time.</summary>
     public void Cancel(HostedLock held)
     {
         if (held.State == HostedLockState.Converting)
         {
+            Tries.Cancel(held.Id);
             _core.Cancel(held.Id, Now);
         }
     }
@@ -143,6 +170,7 @@ internal sealed class UserLocks
 
         ReleaseSubLocks(held, flags);
         bool isIdle = held.State == HostedLockState.Held;
+        bool mayBeRefused = Tries.Forget(held.Id) && !held.IsHeld;
         Remove(held);
         if (IsEnded)
         {
@@ -155,7 +183,7 @@ internal sealed class UserLocks
         LockCallResult result = held.Held is { Value.IsNone: false }
             ? _core.Unlock(held.Id, Now, flags | LockFlags.ForceUnlock, value)
             : _core.Unlock(held.Id, Now, LockFlags.ForceUnlock);
-        if (result != LockCallResult.Accepted)
+        if (result != LockCallResult.Accepted && !(mayBeRefused && result == LockCallResult.NotFound))
         {
             throw new InvalidOperationException($"lock {held.Id} was to be given up, but that was answered {result}");
         }
@@ -182,6 +210,7 @@ internal sealed class UserLocks
             IsValueValid = held.IsValueValid,
             ValueSequence = valueSequence,
         });
+        Tries.Forget(asked.Id);
         asked.Held = held;
         asked.State = HostedLockState.Held;
         Counters.Waiting--;

@@ -60,7 +60,10 @@ internal static class BodyReader
             ValueSequence = wire.Completed.ValueSequence,
             ValueNotValid = wire.Completed.ValueNotValid,
             Range = RangeCodec.Read(wire.Completed.Range),
+            Obstacles = TryCodec.Read(wire.Completed.Obstacles),
         },
+        Proto.LockSpaceMessage.BodyOneofCase.AskUse => TryCodec.Read(wire.AskUse),
+        Proto.LockSpaceMessage.BodyOneofCase.UseAnswered => TryCodec.Read(wire.UseAnswered),
         Proto.LockSpaceMessage.BodyOneofCase.NotMaster => new LockMessageBody.NotMaster(
             Positive(wire.NotMaster.Number, "number"), Operation(wire.NotMaster.Operation)),
         Proto.LockSpaceMessage.BodyOneofCase.Blocking => new LockMessageBody.Blocking(

@@ -64,12 +64,19 @@ internal static class BodyWriter
                     ValueSequence = completed.ValueSequence,
                     ValueNotValid = completed.ValueNotValid,
                     Range = RangeCodec.Write(completed.Range),
+                    Obstacles = { TryCodec.Write(completed.Obstacles) },
                 };
                 if (completed.Deadlock is { } deadlock)
                 {
                     wire.Completed.Deadlock.AddRange(EdgeCodec.Write(deadlock));
                 }
 
+                break;
+            case LockMessageBody.AskUse ask:
+                wire.AskUse = TryCodec.Write(ask);
+                break;
+            case LockMessageBody.UseAnswered answer:
+                wire.UseAnswered = TryCodec.Write(answer);
                 break;
             case LockMessageBody.NotMaster refused:
                 wire.NotMaster = new Proto.NotMaster { Number = refused.Number, Operation = refused.Operation };

@@ -1,4 +1,5 @@
 using Cluster.Locks.Hosting;
+using Cluster.Locks.Mastering;
 using Cluster.Membership;
 
 namespace Cluster.Locks.InProcess.Quick;
@@ -41,6 +42,8 @@ internal sealed class QuickResource : HostedLock
 
     /// <summary>The newest token that was given out.</summary>
     public FencingToken LastToken => FencingToken.Compose(_generation, (ulong)Volatile.Read(ref _tokens) >> 1);
+
+    internal override bool AwaitsAnswers => false;
 
     /// <summary>It was granted; nobody else knows of it yet.</summary>
     public void Begin()
@@ -144,6 +147,12 @@ internal sealed class QuickResource : HostedLock
     }
 
     protected internal override void OnBlocking(LockMode mode) => _owner.GiveUp(this);
+
+    protected internal override LockUse? OnUseQuestion(UseQuestion question)
+    {
+        _owner.GiveUp(this);
+        return LockUse.InUse; // as far as it is still held
+    }
 
     protected internal override void OnLost(string reason) => _owner.Lose(this);
 

@@ -35,6 +35,9 @@ internal sealed class LockSpaceDriver
     /// <summary>Messages with a body, in the order in which they were sent.</summary>
     public List<(ulong From, ulong To, LockMessageBody Body)> Sent { get; } = [];
 
+    /// <summary>Sees the effects of each input first.</summary>
+    public Action<LockSpaceCore>? AfterInput { get; set; }
+
     public IEnumerable<ulong> Members => _cores.Keys;
 
     public LockSpaceCore this[ulong member] => _cores[member];
@@ -124,6 +127,7 @@ internal sealed class LockSpaceDriver
     {
         LockSpaceCore core = _cores[member];
         input(core);
+        AfterInput?.Invoke(core);
         foreach (OutgoingMessage outgoing in core.Effects.Messages)
         {
             _underWay.Add((member, outgoing.To.Value, LockMessageCodec.Encode(outgoing.Message)));

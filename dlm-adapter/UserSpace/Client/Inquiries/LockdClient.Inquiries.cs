@@ -115,7 +115,8 @@ public sealed partial class LockdClient : ICacheBackend
         }
         else
         {
-            Send(new ClientMessage { PresentValue = new PresentValue { Question = ask.Question } });
+            bool isUnused = _locks.TryGetValue(ask.Obstacle, out RemoteLock? obstacle) && obstacle.Recall();
+            Send(new ClientMessage { PresentValue = new PresentValue { Question = ask.Question, IsUnused = isUnused } });
         }
     }
 }

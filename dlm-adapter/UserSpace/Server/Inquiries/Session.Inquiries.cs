@@ -12,5 +12,8 @@ internal sealed partial class Session
     /// <summary>The session was ended for missing such a deadline.</summary>
     public bool IsEvicted { get; set; }
 
+    /// <summary>Null while it waits for its client to resume.</summary>
+    public IClientLink? Connection => _link;
+
     public SessionLock? Find(ulong lockNumber) => _locks.GetValueOrDefault(lockNumber);
 }

@@ -22,6 +22,7 @@ internal sealed class SessionInquiries(Session session, Hello hello)
     private static readonly TimeSpan MaxLeaseReported = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<ulong, Action<WriterAnswer>> _questions = []; // under the space's gate
+    private readonly SessionUses _uses = new(session);
     private MonotonicTime _lastAskedAt;
     private ulong _lastQuestion = session.Space.Id.Value << 32; // A resumed client may still answer a former member.
     private int _open;
@@ -51,6 +52,7 @@ internal sealed class SessionInquiries(Session session, Hello hello)
         else if (message.PresentValue is { } value)
         {
             TakeAnswer(value.Question, value.ToAnswer(Space.ValueBlockSize));
+            _uses.TakeAnswer(value);
         }
         else if (session.Find(message.ReportProgress.Lock) is { } held)
         {
@@ -81,6 +83,10 @@ internal sealed class SessionInquiries(Session session, Hello hello)
         _questions.Add(++_lastQuestion, reply);
         session.Send(new ServerMessage { AskValue = new AskValue { Question = _lastQuestion, Lock = lockNumber } });
     }
+
+    /// <inheritdoc cref="SessionUses.Ask"/>
+    public LockUse? AskUse(ulong lockNumber, UseQuestion question) =>
+        hello.AnswersGlimpses ? _uses.Ask(++_lastQuestion, lockNumber, question) : LockUse.Unknown;
 
     private void TakeAnswer(ulong question, WriterAnswer answer)
     {

@@ -131,6 +131,9 @@ internal sealed class SessionLock(Session session, ulong number, int adoptsFrom)
 
     protected internal override void OnGlimpse(Action<Mastering.WriterAnswer> reply) => session.Inquiries.Ask(number, reply);
 
+    protected internal override Mastering.LockUse? OnUseQuestion(Mastering.UseQuestion question) =>
+        session.Inquiries.AskUse(number, question);
+
     protected internal override void OnLost(string reason)
     {
         // When the space ends, the session tells its client once for all locks. Otherwise a replayed lock was refused.

@@ -1,0 +1,61 @@
+using Cluster.Locks.Contract;
+using Microsoft.Extensions.Time.Testing;
+using static Cluster.Locks.UserSpace.Tests.TwoSpaces;
+
+namespace Cluster.Locks.UserSpace.Tests;
+
+/// <summary>Neither manager refuses a try for a lock that has no user.</summary>
+public sealed class FreeLockTests
+{
+    private static LockRequestOptions Try => LockRequestOptions.NoQueue;
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public async Task Two_nodes_take_turns_with_tries_alone(bool lockd, bool isCached)
+    {
+        await using TwoSpaces spaces = await StartAsync(lockd);
+        await using LockCache cache = Cache(spaces);
+        FencingToken last = default;
+        for (int turn = 0; turn < 1000; turn++)
+        {
+            await using HeldLock held =
+                await Take(turn % 2 == 0 ? spaces.Other : isCached ? cache : spaces.Own, "r", LockMode.EX, Try);
+            Assert.True(held.Token > last);
+            last = held.Token;
+        }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_cached_lock_excludes_only_what_its_user_has_asked_for(bool lockd)
+    {
+        await using TwoSpaces spaces = await StartAsync(lockd);
+        await using LockCache cache = Cache(spaces);
+        await (await Take(cache, "r", LockMode.EX)).DisposeAsync();
+        await using HeldLock reader = await Take(cache, "r", LockMode.PR);
+
+        await (await Take(spaces.Other, "r", LockMode.PR, Try)).DisposeAsync();
+        await Assert.ThrowsAsync<LockNotAvailableException>(() => Take(spaces.Other, "r", LockMode.EX, Try));
+        Assert.True(reader.IsValid);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_grown_range_that_is_only_kept_gives_way(bool lockd)
+    {
+        await using TwoSpaces spaces = await StartAsync(lockd);
+        await using LockCache cache = Cache(spaces);
+        await (await Take(cache, "f", LockMode.PW, new() { Range = new LockRange(0, 9), Grow = true })).DisposeAsync();
+        Assert.Equal(1, cache.Count);
+
+        await Take(spaces.Other, "f", LockMode.PW, Try with { Range = new LockRange(50, 59) });
+        Assert.Equal(0, cache.Count);
+    }
+
+    private static LockCache Cache(TwoSpaces spaces) => new(spaces.Own, new() { Time = new FakeTimeProvider() });
+}
