@@ -1,3 +1,4 @@
+using Cluster.Api.Cli.Locking;
 using Spectre.Console;
 
 namespace Cluster.Api.Cli;
@@ -41,8 +42,8 @@ internal sealed record CliConsole(
 
     /// <summary>For when the terminal is another program's: asking .NET about it switches its keypad mode.</summary>
     public static CliConsole WithoutTerminal() => new(
-        new StreamWriter(Console.OpenStandardOutput()) { AutoFlush = true },
-        new StreamWriter(Console.OpenStandardError()) { AutoFlush = true },
+        StandardStreams.Open(1),
+        StandardStreams.Open(2),
         TextReader.Null,
         Interactive: false,
         Colours: false,

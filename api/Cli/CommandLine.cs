@@ -80,7 +80,7 @@ internal static class CommandLine
             Flags.TakeNoValue(root);
         }
 
-        ParseResult parsed = root.Parse(args);
+        ParseResult parsed = root.Parse(LockArguments.Separate(args, root));
         InvocationConfiguration invocation = new() { Output = console.Out, Error = console.Error, EnableDefaultExceptionHandler = false };
         if (DemoCommands.HandlesSignals(parsed))
         {

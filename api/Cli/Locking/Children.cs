@@ -11,6 +11,7 @@ namespace Cluster.Api.Cli.Locking;
 internal sealed unsafe class Children
 {
     private const int SetChildSubreaper = 36;
+    private const int MaxNamed = 5;
     private const int ByProcessId = 1;
     private const int NoHang = 1;
     private const int Exited = 4;
@@ -19,6 +20,7 @@ internal sealed unsafe class Children
 
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan s_pauseWhenStuck = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_keeperGrace = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan s_stuckAfter = TimeSpan.FromSeconds(5);
 
     // Started by the shell that executed this program, as for a process substitution. They are not the command's.
@@ -32,6 +34,17 @@ internal sealed unsafe class Children
     }
 
     private static bool HasAny => IsChild(kind: 0, 0);
+
+    /// <summary>Whether a descendant was left at the last <see cref="Reap"/>.</summary>
+    public bool HasRest => HasAny && (_inherited.Count == 0 || List().Except(_inherited).Any());
+
+    /// <summary>The first few children, for a message.</summary>
+    public string Describe()
+    {
+        int[] left = [.. List().Except(_inherited)];
+        string named = string.Join(", ", left.Take(MaxNamed).Select(child => $"{child} ({NameOf(child)})"));
+        return left.Length > MaxNamed ? $"{named} and {left.Length - MaxNamed} more" : named;
+    }
 
     /// <summary>Reaps all children that have ended.</summary>
     /// <returns>The exit code of <paramref name="process"/> as a shell reports it, if that is one of them.</returns>
@@ -76,7 +89,9 @@ internal sealed unsafe class Children
             {
                 if (overdue >= TimeSpan.Zero)
                 {
-                    Signals.Send(child, Signals.Kill);
+                    // The keeper of a nested lock ends its own processes. If it were killed, its lock would stay as an orphan.
+                    bool isSpared = overdue < s_keeperGrace && NameOf(child) == LockKeeper.ProcessName;
+                    Signals.Send(child, isSpared ? Signals.Hurry : Signals.Kill);
                 }
                 else if (asked.Add(child))
                 {
@@ -91,9 +106,15 @@ internal sealed unsafe class Children
                 onStuck(left);
             }
 
-            Signals.Wait([Signals.Child], isStuck ? s_pauseWhenStuck : s_pause);
+            Signal? signal = Signals.Wait([Signals.Child, Signals.Hurry], isStuck ? s_pauseWhenStuck : s_pause);
+            if (signal is { Number: Signals.Hurry } && overdue < TimeSpan.Zero)
+            {
+                killAfter += overdue;
+            }
         }
     }
+
+    private static string? NameOf(int process) => ProcessStat.TryRead($"/proc/{process}")?.Name;
 
     /// <summary>The children, also those that have ended and are not reaped.</summary>
     private static IEnumerable<int> List() => Directory.EnumerateDirectories("/proc")

@@ -10,41 +10,60 @@ internal sealed class LockCommand(CliConsole console)
 {
     public const string Name = "lock";
     public const string SpaceVariable = "CLUSTER_LOCK_SPACE";
-    private const string SocketVariable = "CLUSTER_LOCKD_SOCKET";
+    public const string SocketVariable = "CLUSTER_LOCKD_SOCKET";
+    public const string DefaultShell = "/bin/sh";
     private const string DefaultSocket = "/run/lockd/lockd.sock";
     private const string DefaultSpace = "default";
     private const int MaxSeconds = 2_000_000;
 
-    private readonly Argument<string> _name = new("name") { Description = "What to lock: 1 to 64 bytes.", HelpName = "NAME" };
+    private readonly Argument<string> _name = new("name") { Description = "What to lock: any text.", HelpName = "NAME" };
 
     private readonly Argument<string[]> _command = new("command")
     {
-        Description = "The command and its arguments, after '--'. No shell is involved.",
+        Description = "The command and its arguments. '--' before it is optional.",
         HelpName = "COMMAND",
         Arity = ArgumentArity.OneOrMore,
     };
 
     private readonly Option<string?> _mode = new("--mode") { Description = "The lock mode. Default: EX.", HelpName = "MODE" };
     private readonly Option<bool> _shared = new("--shared", "-s") { Description = "The same as --mode PR." };
-    private readonly Option<bool> _noWait = new("--no-wait", "-n") { Description = "Fail if the lock is not free." };
+    private readonly Option<bool> _exclusive = new("--exclusive", "-x") { Description = "The same as --mode EX." };
+    private readonly Option<bool> _inShell = new("--command", "-c") { Description = "COMMAND is one string, which $SHELL runs." };
+    private readonly Option<bool> _noFork = new("--no-fork", "-F") { Description = "Accepted for flock(1); has no effect." };
+    private readonly Option<bool> _verbose = new("--verbose") { Description = "Report the grant on standard error." };
 
-    private readonly DurationOption _timeout = new("--timeout", "-w")
+    private readonly Option<bool> _noWait =
+        new("--no-wait", "-n", "--nonblock", "--nonblocking", "--nb") { Description = "Fail if the lock is not free." };
+
+    private readonly Option<bool> _close = new("--close", "-o")
     {
-        Description = "Fail if the lock is not granted within this time. Default: wait without limit.",
+        Description = "Release the lock when the command exits, and let its other processes run on without it.",
+    };
+
+    private readonly DurationOption _linger = new("--linger")
+    {
+        Description = "How long processes that outlast the command may run on under the lock, before they are ended.",
+        Max = MaxSeconds,
+        DefaultValueFactory = _ => 10,
+    };
+
+    private readonly DurationOption _timeout = new("--timeout", "-w", "--wait")
+    {
+        Description = "Fail if the lock is not granted within this time. Default: no limit, but 30 s for lockd to start.",
         Max = MaxSeconds,
         AllowsThousands = true,
     };
 
     private readonly Option<int> _conflictCode = new("--conflict-exit-code", "-E")
     {
-        Description = "The exit code when --no-wait or --timeout fails.",
+        Description = "The exit code when --no-wait or --timeout fails because the lock is held.",
         HelpName = "CODE",
         DefaultValueFactory = _ => ExitCode.Refused,
     };
 
     private readonly DurationOption _killAfter = new("--kill-after")
     {
-        Description = "Time between SIGTERM and SIGKILL for processes that outlast the command or the lock.",
+        Description = "Time between SIGTERM and SIGKILL for processes that outlast --linger or the lock.",
         Max = MaxSeconds,
         AllowsThousands = true,
         DefaultValueFactory = _ => 1,
@@ -76,11 +95,12 @@ internal sealed class LockCommand(CliConsole console)
         var command = new Command(
             Name,
             "Run a command under a cluster-wide lock, with the fencing token in CLUSTER_LOCK_TOKEN. The lock passes on when all "
-            + "of the command's processes have ended. Exits with the command's code, or with 1 if the lock is not granted in "
-            + "time, 3 if lockd is unreachable, 125 if the lock is refused or lost, 126 or 127 if the command can't be run.")
+            + "of the command's processes have ended. Exits with the command's code, or with 1 if the lock is held for too "
+            + "long, 3 if lockd is unreachable, 125 if the lock space does not answer or the lock is refused or lost, 126 or "
+            + "127 if the command can't be run.")
         {
-            _name, _command, _mode, _shared, _noWait, _timeout, _conflictCode, _killAfter, _pidNamespace, _stopOnDrain,
-            _space, _socket,
+            _name, _command, _mode, _shared, _exclusive, _noWait, _timeout, _conflictCode, _inShell, _linger, _close, _killAfter,
+            _pidNamespace, _stopOnDrain, _space, _socket, _verbose, _noFork,
         };
 
         // Synchronous, so that the parser installs no signal handlers.
@@ -88,7 +108,9 @@ internal sealed class LockCommand(CliConsole console)
         {
             LockJob job = Read(result);
             OwnProcess.RestartWithSignalsBlocked();
-            return KeeperLink.Inherit() is { } link ? new LockKeeper(job, link, console.Error).Run() : LockFront.Run(job);
+            return KeeperLink.Inherit() is { } link
+                ? new LockKeeper(job, link, console.Error).Run()
+                : LockFront.Run(job, console.Error);
         });
         return command;
     }
@@ -98,18 +120,22 @@ internal sealed class LockCommand(CliConsole console)
         string name = result.GetRequiredValue(_name);
         string[] command = result.GetRequiredValue(_command);
         double? timeout = result.GetValue(_timeout);
+
+        // LockArguments has put the name after the separator, unless it found a word that looks like an option and is none.
         Require(
-            result.Tokens.SkipWhile(token => token.Type != TokenType.DoubleDash).Count() == command.Length + 1,
-            "Give one name, then '--', then the command: clusterctl lock NAME [OPTIONS] -- COMMAND");
+            result.Tokens.SkipWhile(token => token.Type != TokenType.DoubleDash).Count() == command.Length + 2,
+            $"Unknown option '{command.Prepend(name).FirstOrDefault(word => word.StartsWith('-'))}'. "
+            + "Give one name, then '--', then the command: clusterctl lock NAME [OPTIONS] -- COMMAND");
+        Require(name.Length > 0, "The lock's name is empty. Give one.");
+        Require(!result.GetValue(_inShell) || command.Length == 1, "--command takes one string. Put the command in quotes.");
         Require(
-            ResourceName.TryCreate(name, out _) && !name.Contains('\uFFFD', StringComparison.Ordinal),
-            $"The lock's name must be 1 to {ResourceName.MaxBytes} bytes of valid UTF-8. Choose another.");
-        Require(timeout is null || !result.GetValue(_noWait), "--no-wait and --timeout exclude each other. Remove one.");
+            !result.GetValue(_close) || !result.GetValue(_pidNamespace),
+            "--close and --pid-namespace exclude each other. Remove one.");
         Require(result.GetValue(_conflictCode) is >= 0 and <= 255, "--conflict-exit-code must be from 0 to 255.");
         return new LockJob(
             Choose(result.GetValue(_socket), SocketVariable, DefaultSocket),
             Choose(result.GetValue(_space), SpaceVariable, DefaultSpace),
-            name,
+            LockNames.ResourceOf(name),
             ReadMode(result),
             command)
         {
@@ -117,6 +143,10 @@ internal sealed class LockCommand(CliConsole console)
                 : timeout is not null ? _timeout.Read(result)
                 : Timeout.InfiniteTimeSpan,
             KillAfter = _killAfter.Read(result),
+            Linger = _linger.Read(result),
+            LeavesRest = result.GetValue(_close),
+            Shell = result.GetValue(_inShell) ? Choose(null, "SHELL", DefaultShell) : null,
+            IsVerbose = result.GetValue(_verbose),
             ConflictExitCode = result.GetValue(_conflictCode),
             InPidNamespace = result.GetValue(_pidNamespace),
             StopsOnDrain = result.GetValue(_stopOnDrain),
@@ -125,13 +155,14 @@ internal sealed class LockCommand(CliConsole console)
 
     private LockMode ReadMode(ParseResult result)
     {
+        bool[] given = [result.GetValue(_shared), result.GetValue(_exclusive), result.GetValue(_mode) is not null];
+        Require(given.Count(each => each) <= 1, "--shared, --exclusive and --mode exclude each other. Give one.");
         if (result.GetValue(_mode) is not { } word)
         {
             return result.GetValue(_shared) ? LockMode.PR : LockMode.EX;
         }
 
         string[] modes = Enum.GetNames<LockMode>();
-        Require(!result.GetValue(_shared), "--shared and --mode exclude each other. Remove one.");
         Require(
             modes.Contains(word, StringComparer.OrdinalIgnoreCase),
             $"--mode: '{word}' is no lock mode. Choose from {string.Join(", ", modes)}.");

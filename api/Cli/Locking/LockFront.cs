@@ -29,6 +29,8 @@ namespace Cluster.Api.Cli.Locking;
 /// </summary>
 internal static class LockFront
 {
+    private const ulong SystemAdministration = 1 << 21; // CAP_SYS_ADMIN
+
     // lockd makes the orphan once it has seen the keeper's end. There is none if the keeper still waited, or had unlocked.
     private static readonly TimeSpan s_orphanAfterKill = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_orphanAfterLoss = TimeSpan.FromSeconds(1);
@@ -38,8 +40,20 @@ internal static class LockFront
     // Enough for a restart of lockd, and no more: if it is gone for good, other nodes wait for this process to exit.
     private static readonly TimeSpan s_restartTime = TimeSpan.FromSeconds(3);
 
-    public static int Run(LockJob job)
+    private static bool NeedsUserNamespace =>
+        !Environment.IsPrivilegedProcess && (OwnProcess.AmbientCapabilities() & SystemAdministration) == 0;
+
+    public static int Run(LockJob job, TextWriter errors)
     {
+        // In a user namespace, capabilities do not apply to the machine's network, files or clock (user_namespaces(7)).
+        if (job.InPidNamespace && NeedsUserNamespace && OwnProcess.AmbientCapabilities() != 0)
+        {
+            job = job with { InPidNamespace = false };
+            errors.WriteLine(
+                "Warning: running without --pid-namespace, because the command would lose its ambient capabilities. "
+                + "Remove the option, or add CAP_SYS_ADMIN.");
+        }
+
         Children children = new();
         (int keeper, KeeperLink link) = StartKeeper(job);
         int[] awaited = [Signals.Child, .. Signals.Passed.Where(signal => !Signals.IsIgnored(signal))];
@@ -74,7 +88,7 @@ internal static class LockFront
         // to use the terminal, and a group has no number inside a PID namespace that it was not made in.
         int group = job.InPidNamespace ? 0 : Libc.getpgrp();
         byte[][] own = OwnProcess.Arguments();
-        string[] user = Environment.IsPrivilegedProcess ? [] : ["--user", "--map-current-user"];
+        string[] user = NeedsUserNamespace ? ["--user", "--map-current-user"] : [];
         string[] start = job.InPidNamespace
             ? ["unshare", .. user, "--pid", "--fork", "--mount-proc", "--propagation", "slave", "--", OwnProcess.Path]
             : [LockKeeper.ProcessName];

@@ -19,6 +19,17 @@ internal sealed record LockJob(string Socket, string Space, string Name, LockMod
     /// <summary>The time between SIGTERM and SIGKILL.</summary>
     public required TimeSpan KillAfter { get; init; }
 
+    /// <summary>How long the processes that outlast the command may run on under the lock.</summary>
+    public required TimeSpan Linger { get; init; }
+
+    /// <summary>They run on without the lock instead.</summary>
+    public required bool LeavesRest { get; init; }
+
+    /// <summary>The shell that runs the command's one word; null if the command is a program.</summary>
+    public required string? Shell { get; init; }
+
+    public required bool IsVerbose { get; init; }
+
     public required int ConflictExitCode { get; init; }
 
     public required bool InPidNamespace { get; init; }

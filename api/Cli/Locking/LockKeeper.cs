@@ -1,10 +1,11 @@
 using System.Collections.Concurrent;
 using System.ComponentModel;
+using System.Diagnostics;
 using System.Globalization;
+using System.Text;
+using Cluster.Api.Cli.Http;
 using Cluster.Linux;
-using Cluster.Locks;
 using Cluster.Locks.Contract;
-using Cluster.Locks.Contract.Coordination;
 using Cluster.Locks.UserSpace.Client;
 
 namespace Cluster.Api.Cli.Locking;
@@ -19,11 +20,17 @@ internal sealed class LockKeeper(LockJob job, KeeperLink link, TextWriter errors
     public const string ProcessName = "lock-keeper";
 
     private static readonly int[] s_awaited = [Signals.Child, Signals.Terminate];
+    private static readonly TimeSpan s_warningTimeout = TimeSpan.FromMilliseconds(200);
+
+    // After Ctrl-C: for those that clean up. A script's background processes ignore it, and must not hold up the prompt.
+    private static readonly TimeSpan s_lingerWhenInterrupted = TimeSpan.FromSeconds(3);
 
     private readonly ConcurrentQueue<Signal> _signals = new();
     private readonly Children _children = new();
     private volatile bool _hasFrontEnded;
     private LockdClient? _client;
+    private bool _isTerminated;
+    private int _interrupts;
 
     public int Run()
     {
@@ -40,17 +47,18 @@ internal sealed class LockKeeper(LockJob job, KeeperLink link, TextWriter errors
     private KeeperReport TakeAndRun()
     {
         using CancellationTokenSource giveUp = new();
-        Task<HeldLock?> taking = TakeAsync(giveUp.Token);
+        LockTaker taker = new(job, link.FrontStart, Warn);
+        Task<HeldLock> taking = taker.TakeAsync(giveUp.Token);
         taking.ConfigureAwait(false).GetAwaiter().OnCompleted(Signals.Wake);
         Signal? stop = null;
-        while (!taking.IsCompleted && stop is null && !_hasFrontEnded)
+        while ((!taking.IsCompleted || !_signals.IsEmpty) && stop is null && !_hasFrontEnded)
         {
-            stop = NextSignal();
+            stop = NextSignal(Timeout.InfiniteTimeSpan);
         }
 
         giveUp.Cancel();
         KeeperReport interrupted = new(LockJob.Signalled + (stop?.Number ?? Signals.HangUp));
-        HeldLock? held;
+        HeldLock held;
         try
         {
             held = taking.GetAwaiter().GetResult();
@@ -59,41 +67,32 @@ internal sealed class LockKeeper(LockJob job, KeeperLink link, TextWriter errors
         {
             return interrupted;
         }
+        catch (CliException e)
+        {
+            return new KeeperReport(e.Code, e.Message);
+        }
         catch (Exception e) when (e is LockdConnectException or LockException)
         {
             int code = e is LockdConnectException ? ExitCode.Unreachable : LockJob.Failed;
-            string? loss = e is LockLostException ? _client?.LostReason : null;
+            string? loss = e is LockLostException ? taker.Client?.LostReason : null;
             return new KeeperReport(code, $"Can't lock '{job.Name}': {loss ?? e.Message}") { MayLeaveOrphan = loss is not null };
         }
-
-        if (held is null)
+        finally
         {
-            string when = job.Timeout == TimeSpan.Zero ? "at once" : $"within {job.Timeout.TotalSeconds} s";
-            return new KeeperReport(
-                job.ConflictExitCode,
-                $"Lock '{job.Name}' was not granted {when}. 'clusterctl locks {job.Space} --resources' shows its holders.");
+            _client = taker.Client;
+        }
+
+        if (job.IsVerbose)
+        {
+            Warn($"Got lock '{job.Name}' with token {held.Token.Value} after {taker.Elapsed.TotalSeconds:F3} s.");
         }
 
         KeeperReport report = stop is null && !_hasFrontEnded ? RunCommand(held) : interrupted;
-        _children.End(job.KillAfter, ReportStuck);
         held.UnlockAsync().AsTask().GetAwaiter().GetResult();
         return report with { MayLeaveOrphan = held.Lost.IsCancellationRequested };
     }
 
-    private async Task<HeldLock?> TakeAsync(CancellationToken cancellation)
-    {
-        bool endsWithTree = Environment.ProcessId == 1;
-        LockdClientOptions session = new() { HeirStartTicks = endsWithTree ? 0 : link.FrontStart };
-        _client = await LockdClient.ConnectAsync(job.Socket, job.Space, session, cancellation).ConfigureAwait(false);
-        LockRequestOptions options = new()
-        {
-            Flags = endsWithTree ? LockFlags.None : LockFlags.Persistent,
-            NoNoticeTimeout = true,
-        };
-        return await _client.TryLockAsync(job.Name, job.Mode, job.Timeout, options, cancellation).ConfigureAwait(false);
-    }
-
-    /// <summary>Returns when the command has exited, or has to be stopped.</summary>
+    /// <summary>Returns when no process needs the lock any more.</summary>
     private KeeperReport RunCommand(HeldLock held)
     {
         int command;
@@ -104,50 +103,116 @@ internal sealed class LockKeeper(LockJob job, KeeperLink link, TextWriter errors
         catch (Win32Exception e)
         {
             int code = e.NativeErrorCode == Libc.ENOENT ? LockJob.NotFound : LockJob.NotExecutable;
-            return new KeeperReport(code, $"Can't run '{job.Command[0]}': {e.Message}.");
+            return new KeeperReport(code, $"Can't run '{job.Shell ?? job.Command[0]}': {e.Message}.");
         }
 
         using CancellationTokenRegistration lost = held.Lost.Register(Signals.Wake);
         using CancellationTokenRegistration drained =
             job.StopsOnDrain ? _client!.LeaveRequested.Register(() => Post(new Signal(Signals.Terminate, false))) : default;
-        while (true)
+        int? exit = AwaitCommand(command, held);
+        if (exit is not null && job.LeavesRest)
         {
-            if (_children.Reap(command) is { } code)
-            {
-                return new KeeperReport(code);
-            }
+            return new KeeperReport(exit.Value);
+        }
 
-            if (held.Lost.IsCancellationRequested || _hasFrontEnded)
-            {
-                return new KeeperReport(
-                    LockJob.Failed, $"Lock '{job.Name}' was lost, so the command was stopped: {_client!.LostReason}");
-            }
+        KeeperReport report = exit is null ? ReportLoss() : AwaitRest(exit.Value, held);
+        _children.End(job.KillAfter, ReportStuck);
+        return report;
+    }
 
-            // The terminal signals the whole foreground group, so the command has that one already.
-            if (NextSignal() is { IsFromKeyboard: false } signal)
+    /// <summary>The command's exit code; null if it has to be stopped.</summary>
+    private int? AwaitCommand(int command, HeldLock held)
+    {
+        int? code;
+        while ((code = _children.Reap(command)) is null && !MustStop(held))
+        {
+            // The terminal signals the foreground group. The command has that signal already, unless it has left the group.
+            if (NextSignal(Timeout.InfiniteTimeSpan) is { } signal
+                && (!signal.IsFromKeyboard || ProcessStat.TryRead($"/proc/{command}")?.Group == command))
             {
-                Signals.Send(command, signal.Number);
+                Signals.Send(signal.IsFromKeyboard ? -command : command, signal.Number);
             }
         }
+
+        return code;
     }
+
+    /// <summary>Gives the processes that outlast the command their time, and reports those that have to be ended.</summary>
+    private KeeperReport AwaitRest(int code, HeldLock held)
+    {
+        long started = Stopwatch.GetTimestamp();
+        bool wasTerminated = _isTerminated;
+        _interrupts = code == 0 ? 0 : Math.Min(_interrupts, 1); // A command that has succeeded has dealt with them.
+        for (; _children.HasRest; _children.Reap(0))
+        {
+            if (MustStop(held))
+            {
+                return ReportLoss();
+            }
+
+            TimeSpan limit = _interrupts > 0 && job.Linger > s_lingerWhenInterrupted ? s_lingerWhenInterrupted : job.Linger;
+            TimeSpan left = limit - Stopwatch.GetElapsedTime(started);
+            if (left <= TimeSpan.Zero || _isTerminated || _interrupts > 1)
+            {
+                string advice = _isTerminated || _interrupts > 0 ? "" : " Wait for them in the command, or raise --linger.";
+                return new KeeperReport(
+                    Result(),
+                    $"Ended processes that outlasted the command of lock '{job.Name}': {_children.Describe()}.{advice}");
+            }
+
+            NextSignal(left);
+        }
+
+        return new KeeperReport(Result());
+
+        // Work that was cut short after the command's exit has not succeeded.
+        int Result() => code != 0 ? code
+            : _interrupts > 0 ? LockJob.Signalled + Signals.Interrupt
+            : _isTerminated && !wasTerminated ? LockJob.Signalled + Signals.Terminate
+            : 0;
+    }
+
+    private bool MustStop(HeldLock held) => held.Lost.IsCancellationRequested || _hasFrontEnded;
+
+    private KeeperReport ReportLoss() =>
+        new(LockJob.Failed, $"Lock '{job.Name}' was lost, so the command was stopped: {_client!.LostReason}");
 
     private int Start(HeldLock held)
     {
-        byte[][] arguments = OwnProcess.Arguments()[^job.Command.Count..];
         byte[][] variables = OwnProcess.Variables(
             (KeeperLink.Variable, null),
+            (EnclosingLocks.Variable, EnclosingLocks.With(job)),
             ("CLUSTER_LOCK_TOKEN", held.Token.Value.ToString(CultureInfo.InvariantCulture)),
             ("CLUSTER_LOCK_NAME", job.Name),
             ("CLUSTER_LOCK_MODE", held.Mode.ToString()),
+            (LockCommand.SocketVariable, Path.GetFullPath(job.Socket)),
             (LockCommand.SpaceVariable, job.Space));
-        return Launch.Spawn(arguments[0], arguments, variables, link.FrontGroup == 0 ? null : link.FrontGroup, blocked: []);
+        try
+        {
+            return job.Shell is { } shell ? Spawn(shell, "-c") : Spawn();
+        }
+        catch (Win32Exception e) when (e.NativeErrorCode == Libc.ENOEXEC && job.Shell is null)
+        {
+            return Spawn(LockCommand.DefaultShell, "-c", "exec \"$0\" \"$@\""); // A script without #!, as execvp(3) runs it.
+        }
+
+        int Spawn(params string[] before)
+        {
+            byte[][] arguments = [.. before.Select(Encoding.UTF8.GetBytes), .. OwnProcess.Arguments()[^job.Command.Count..]];
+            return Launch.Spawn(arguments[0], arguments, variables, link.FrontGroup == 0 ? null : link.FrontGroup, blocked: []);
+        }
     }
 
     /// <summary>Waits until something happens; null if that is no signal for the command.</summary>
-    private Signal? NextSignal() =>
-        _signals.TryDequeue(out Signal posted) ? posted
-        : Signals.Wait(s_awaited, Timeout.InfiniteTimeSpan) is { Number: Signals.Terminate } direct ? direct
-        : null;
+    private Signal? NextSignal(TimeSpan timeout)
+    {
+        Signal? next = _signals.TryDequeue(out Signal posted) ? posted
+            : Signals.Wait(s_awaited, timeout) is { Number: Signals.Terminate } direct ? direct
+            : null;
+        _isTerminated |= next is { Number: Signals.Terminate };
+        _interrupts += next is { Number: Signals.Interrupt } or { IsFromKeyboard: true } ? 1 : 0;
+        return next;
+    }
 
     private void Listen()
     {
@@ -166,7 +231,9 @@ internal sealed class LockKeeper(LockJob job, KeeperLink link, TextWriter errors
         Signals.Wake();
     }
 
+    private void ReportStuck(int[] processes) => Warn(
+        $"Keeping lock '{job.Name}' until these processes end, which SIGKILL has not stopped: {string.Join(' ', processes)}");
+
     // On another thread: a full pipe must not hold up the killing.
-    private void ReportStuck(int[] processes) => _ = Task.Run(() => errors.WriteLine(
-        $"Keeping lock '{job.Name}' until these processes end, which SIGKILL has not stopped: {string.Join(' ', processes)}"));
+    private void Warn(string text) => _ = Task.Run(() => errors.WriteLine(text)).Wait(s_warningTimeout);
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text;
 using Cluster.Api.Cli.Http;
@@ -14,6 +15,12 @@ internal static unsafe class OwnProcess
 
     /// <summary>The start in clock ticks since boot.</summary>
     public static ulong StartTicks() => ProcessStat.Read("/proc/self").StartTicks;
+
+    /// <summary>The capabilities that a program started from here keeps, one bit each (capabilities(7)).</summary>
+    public static ulong AmbientCapabilities() => File.ReadLines("/proc/self/status")
+        .Where(line => line.StartsWith("CapAmb:", StringComparison.Ordinal))
+        .Select(line => ulong.Parse(line.Split(':')[1], NumberStyles.HexNumber, CultureInfo.InvariantCulture))
+        .FirstOrDefault();
 
     public static byte[][] Arguments()
     {

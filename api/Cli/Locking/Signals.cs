@@ -15,6 +15,10 @@ internal static unsafe class Signals
     public const int Terminate = 15;
     public const int Child = 17;
     public const int Continue = 18;
+
+    /// <summary>A real-time signal that has a keeper send SIGKILL now, whatever is left of its <c>--kill-after</c>.</summary>
+    public const int Hurry = 40;
+
     private const int Quit = 3;
     private const int User1 = 10;
     private const int User2 = 12;
@@ -27,7 +31,7 @@ internal static unsafe class Signals
     public static int[] Passed { get; } = [HangUp, Interrupt, Quit, User1, User2, Terminate];
 
     /// <summary>With SIGTTOU, so that a message does not stop a process in the background.</summary>
-    public static int[] Blocked { get; } = [.. Passed, Child, BackgroundWrite];
+    public static int[] Blocked { get; } = [.. Passed, Child, Hurry, BackgroundWrite];
 
     /// <summary>Blocks <see cref="Blocked"/> in this thread; false if they were blocked before.</summary>
     public static bool Block()

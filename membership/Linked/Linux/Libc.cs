@@ -16,6 +16,7 @@ internal static partial class Libc
     public const int ESRCH = 3;
     public const int EINTR = 4;
     public const int EIO = 5;
+    public const int ENOEXEC = 8;
     public const int EAGAIN = 11;
     public const int EACCES = 13;
     public const int EEXIST = 17;

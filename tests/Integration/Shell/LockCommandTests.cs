@@ -48,19 +48,20 @@ public sealed class LockCommandTests(LockServer server) : IClassFixture<LockServ
             code clusterctl lock $name -- sh -c 'kill -9 $$'
             code clusterctl lock $name -- ./missing
             code clusterctl lock $name -- ./held
-            code clusterctl lock $name --socket "$PWD/none.sock" -- echo ran
+            code clusterctl lock $name --socket "$PWD/none.sock" -n -- echo ran
             code clusterctl lock $name --no-wait -- true
             """));
 
     [Theory]
     [InlineData("x", "Required argument missing")]
-    [InlineData("x echo ran", "then '--'")]
-    [InlineData("x y -- echo ran", "then '--'")]
-    [InlineData("'' -- echo ran", "1 to 64 bytes")]
-    [InlineData(@"$'\xff' -- echo ran", "valid UTF-8")]
+    [InlineData("-- echo ran", "Required argument missing")]
+    [InlineData("--no-wiat x echo ran", "Unknown option '--no-wiat'")]
+    [InlineData("x -u -- echo ran", "Unknown option '-u'")]
+    [InlineData("x -c echo ran", "one string")]
+    [InlineData("'' -- echo ran", "name is empty")]
     [InlineData("x --mode 5 -- echo ran", "no lock mode")]
     [InlineData("x --mode EX -s -- echo ran", "exclude each other")]
-    [InlineData("x -n -w 1 -- echo ran", "exclude each other")]
+    [InlineData("x -o --pid-namespace -- echo ran", "exclude each other")]
     [InlineData("x -w NaN -- echo ran", "--timeout must be")]
     [InlineData("x -E 256 -- echo ran", "from 0 to 255")]
     public async Task Wrong_usage_exits_with_2_and_runs_nothing(string arguments, string complaint)

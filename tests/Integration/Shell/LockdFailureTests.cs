@@ -25,7 +25,7 @@ public sealed class LockdFailureTests(LockServer server) : IClassFixture<LockSer
         stop_front() { kill -STOP $front; await grep -q '^State:.T' /proc/$front/status; }
         await test -e ready
         next() { clusterctl lock $name "$@" -- sh -c 'flock -n alive echo dead || echo alive'; }
-        is_refused() { local status=0; next -E 42 "$@" || status=$?; test $status = 42 -o $status = 0; }
+        is_refused() { local status=0; next -E 42 "$@" || status=$?; test $status = 42 -o $status = 125 -o $status = 0; }
         """;
 
     [Theory]
@@ -42,6 +42,36 @@ public sealed class LockdFailureTests(LockServer server) : IClassFixture<LockSer
             touch finish
             code wait $front
             next
+            """));
+
+    [Fact]
+    public async Task It_waits_for_a_socket_that_is_not_there_yet() => Assert.Equal(
+        ["3", "ran"],
+        await server.RunAsync("""
+            code clusterctl lock $name --socket late.sock --timeout 0.3 -E 0 -- echo early
+            clusterctl lock $name --socket late.sock --timeout 60 -- echo ran 2> waiting &
+            await grep -q 'Waiting up to 60 s' waiting
+            ln -s $CLUSTER_LOCKD_SOCKET late.sock
+            wait $!
+            """));
+
+    // The first lockd masters the lock, which is held in a mode that excludes nothing.
+    [Fact]
+    public async Task A_lock_space_that_does_not_answer_is_no_conflict() => Assert.Equal(
+        ["125", "125", "2"],
+        await server.RunAsync($"""
+            {Start("")}
+            clusterctl lock free --mode NL -- bash -c 'touch mastered; await test -e finish' &
+            await test -e mastered
+            master=$lockd CLUSTER_LOCKD_SOCKET=$PWD/second.sock
+            serve
+            trap 'touch finish; kill -9 $master $lockd' EXIT
+            clusterctl lock free -- true
+            kill -STOP $master
+            code clusterctl lock free --no-wait -E 0 -- echo ran 2>> complaints &
+            code clusterctl lock free --timeout 3 -E 0 -- echo ran 2>> complaints
+            wait $!
+            grep -c 'waits for' complaints
             """));
 
     // The stopped front stands for one that can't kill a process.

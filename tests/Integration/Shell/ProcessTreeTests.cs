@@ -80,9 +80,52 @@ public sealed class ProcessTreeTests(LockServer server) : IClassFixture<LockServ
             touch go && await test -e spared && echo spared
             """));
 
+    [Fact]
+    public async Task The_remaining_processes_finish_under_the_lock() => Assert.Equal(
+        ["1", "7", "whole"],
+        await server.RunAsync("""
+            clusterctl lock $name --linger 60 -- bash -c '
+              (await test ! -e /proc/$$; touch alone; await test -e go; echo whole > result) & exit 7' 2>&1 &
+            await test -e alone
+            code clusterctl lock $name -n true
+            touch go && code wait $!
+            cat result
+            """));
+
+    [Theory]
+    [InlineData("0.2", "", "0")]
+    [InlineData("600", "kill $!", "143")]
+    [InlineData("600", "kill -INT $!", "130")]
+    public async Task Those_that_have_to_be_ended_are_named(string linger, string end, string exitCode)
+    {
+        string[] output = await server.RunAsync($"""
+            env --default-signal=INT clusterctl lock $name --linger {linger} -- bash -c '
+              sleep 600 & await grep -q sleep /proc/$!/comm; echo $$ > command' 2>&1 &
+            await test -s command && await test ! -e /proc/$(cat command)
+            {end}
+            code wait $!
+            """);
+
+        Assert.Matches(@"^Ended processes .*: \d+ \(sleep\)\.", output[0]);
+        Assert.Equal(exitCode, output[1]);
+    }
+
+    [Theory]
+    [InlineData("kill -9 $!")]
+    [InlineData("kill -9 $(pgrep -P $!)")]
+    public async Task A_nested_lock_is_released_when_the_outer_command_is_ended(string end) => Assert.Equal(
+        ["dead"],
+        await server.RunAsync($"""
+            {Tree}
+            clusterctl lock outer$name --kill-after 0.2 -- clusterctl lock $name --kill-after 600 -- bash tree &
+            await test -e ready
+            {end}
+            next --timeout 20
+            """));
+
     private Task<string[]> RunAsync(string user, string option, string end) => server.RunAsync($"""
         {Tree}
-        setsid {user} clusterctl lock $name {option} -- bash tree &
+        setsid {user} clusterctl lock $name {option} --linger 0.2 -- bash tree &
         front=$!
         await test -e ready
         next &

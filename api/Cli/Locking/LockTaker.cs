@@ -1,0 +1,167 @@
+using System.Diagnostics;
+using System.Net.Sockets;
+using Cluster.Api.Cli.Http;
+using Cluster.Locks;
+using Cluster.Locks.Contract;
+using Cluster.Locks.UserSpace.Client;
+
+namespace Cluster.Api.Cli.Locking;
+
+/// <summary>
+/// Gets the keeper its lock. Only a refusal by the lock's master is a conflict: a wait that has merely run out may be an outage,
+/// so it ends with a try.
+/// </summary>
+internal sealed class LockTaker(LockJob job, ulong frontStart, Action<string> warn)
+{
+    // Without --timeout. Long enough for a boot, and jobs with a wrong path do not pile up.
+    private static readonly TimeSpan s_socketTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_socketPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan s_warnAfter = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_slowRefusal = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan s_answerTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_lastAnswerTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_statusTimeout = TimeSpan.FromSeconds(1);
+
+    private readonly long _started = Stopwatch.GetTimestamp();
+
+    /// <summary>Null until lockd has accepted a session. The caller disposes it.</summary>
+    public LockdClient? Client { get; private set; }
+
+    public TimeSpan Elapsed => Stopwatch.GetElapsedTime(_started);
+
+    private static bool EndsWithTree => Environment.ProcessId == 1;
+
+    private bool IsEndless => job.Timeout == Timeout.InfiniteTimeSpan;
+
+    /// <exception cref="CliException">A conflict or an outage, with its exit code.</exception>
+    public async Task<HeldLock> TakeAsync(CancellationToken cancellation)
+    {
+        Client = await ConnectAsync(cancellation).ConfigureAwait(false);
+        TimeSpan left = job.Timeout - Elapsed;
+        bool waits = IsEndless ? !EnclosingLocks.Exclude(job) : left > TimeSpan.Zero;
+        if (waits && await AskAsync(LockFlags.None, IsEndless ? null : left, cancellation).ConfigureAwait(false) is { } held)
+        {
+            return held;
+        }
+
+        try
+        {
+            TimeSpan limit = left > s_lastAnswerTimeout ? s_lastAnswerTimeout : s_answerTimeout;
+            return await AskAsync(LockFlags.NoQueue, limit, cancellation).ConfigureAwait(false)
+                ?? throw Outage(await ReadStatusAsync(cancellation).ConfigureAwait(false));
+        }
+        catch (LockNotAvailableException)
+        {
+            throw await ExplainRefusalAsync(cancellation).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<LockdClient> ConnectAsync(CancellationToken cancellation)
+    {
+        LockdClientOptions session = new() { HeirStartTicks = EndsWithTree ? 0 : frontStart };
+        TimeSpan limit = IsEndless ? s_socketTimeout : job.Timeout;
+        for (bool hasWarned = false; ; await Task.Delay(s_socketPause, cancellation).ConfigureAwait(false))
+        {
+            TimeSpan began = Elapsed;
+            try
+            {
+                return await LockdClient.ConnectAsync(job.Socket, job.Space, session, cancellation).ConfigureAwait(false);
+            }
+            catch (LockdConnectException e) when (Elapsed < limit && MayPass(e, Elapsed - began))
+            {
+                if (!hasWarned && Elapsed >= s_warnAfter)
+                {
+                    hasWarned = true;
+                    warn($"Waiting up to {limit.TotalSeconds} s for lockd: {e.Message}");
+                }
+            }
+        }
+    }
+
+    // lockd refuses at once what it will never accept, and late while it is still joining.
+    private static bool MayPass(LockdConnectException failure, TimeSpan took) => failure.InnerException switch
+    {
+        SocketException cause => cause.SocketErrorCode != SocketError.AccessDenied,
+        IOException => true,
+        _ => took >= s_slowRefusal,
+    };
+
+    // Null: no answer in time.
+    private async Task<HeldLock?> AskAsync(LockFlags flags, TimeSpan? timeout, CancellationToken cancellation)
+    {
+        LockRequestOptions options = new()
+        {
+            Flags = EndsWithTree ? flags : flags | LockFlags.Persistent,
+            Timeout = timeout,
+            NoNoticeTimeout = true,
+        };
+        try
+        {
+            return await Client!.LockAsync(job.Name, job.Mode, options, cancellation).ConfigureAwait(false);
+        }
+        catch (LockTimeoutException)
+        {
+            return null;
+        }
+    }
+
+    private async Task<CliException> ExplainRefusalAsync(CancellationToken cancellation)
+    {
+        if (IsEndless)
+        {
+            return new CliException(
+                LockJob.Failed,
+                $"Can't lock '{job.Name}': this command runs under that lock, and would wait for itself. Remove the inner lock.");
+        }
+
+        if (await ReadStatusAsync(cancellation).ConfigureAwait(false) is { State: LockSpaceState.Stopped } status
+            && await HasHolderFailedAsync(cancellation).ConfigureAwait(false))
+        {
+            return Outage(status);
+        }
+
+        string when = job.Timeout == TimeSpan.Zero ? "at once" : $"within {job.Timeout.TotalSeconds} s";
+        return new CliException(
+            job.ConflictExitCode,
+            $"Lock '{job.Name}' was not granted {when}. 'clusterctl locks {job.Space} --resources' shows its holders.");
+    }
+
+    // A node that is down keeps its locks until it is fenced, but the job does not run there.
+    private async Task<bool> HasHolderFailedAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            LockGlimpse seen = await Client!.GlimpseAsync(job.Name, s_statusTimeout, cancellation).ConfigureAwait(false);
+            return seen.Writers.Any(writer => writer.Outcome == GlimpseOutcome.Failed);
+        }
+        catch (Exception e) when (e is LockTimeoutException or NotSupportedException)
+        {
+            return false;
+        }
+    }
+
+    private async Task<LockSpaceStatus?> ReadStatusAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            Task<LockSpaceStatus> status = Client!.GetStatusAsync(cancellation).AsTask();
+            return await status.WaitAsync(s_statusTimeout, cancellation).ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            return null;
+        }
+    }
+
+    private CliException Outage(LockSpaceStatus? status)
+    {
+        if (status is null)
+        {
+            return new CliException(ExitCode.Unreachable, $"Can't lock '{job.Name}': lockd does not answer. Check that it runs.");
+        }
+
+        string awaited = status.WaitsFor.Length > 0 ? status.WaitsFor : "an answer from the lock's master";
+        return new CliException(
+            LockJob.Failed, $"Can't lock '{job.Name}': lock space '{job.Space}' waits for {awaited}. See 'clusterctl status'.");
+    }
+}
