@@ -84,6 +84,9 @@ public static class AttentionCauses
     /// <summary>A cut between lock managers keeps a node out of lock spaces.</summary>
     public const string CutOff = "cut-off";
 
+    /// <summary>A request waits for a lock whose process has ended.</summary>
+    public const string OrphanBlocks = "orphan-blocks";
+
     /// <summary>Nothing listens at a peer's address.</summary>
     public const string ConnectionRefused = "connection-refused";
 
@@ -120,7 +123,7 @@ public static class AttentionCauses
     /// <summary>All that this release reports.</summary>
     public static IReadOnlyList<string> All { get; } =
     [
-        NoQuorum, Bootstrap, WaitForAll, NotJoined, JoinRefused, CommitsStopped, LogStalled, VoterChangeBlocked,
+        NoQuorum, Bootstrap, WaitForAll, NotJoined, JoinRefused, CommitsStopped, LogStalled, VoterChangeBlocked, OrphanBlocks,
         VoterLostLog, NotHeard, NeverJoined, NodeDown, NodeFenced, VoterLeft, FencingFailed, FencingHeld, AwaitsUnfencing,
         NoFenceDevice, FenceNotProbed, FenceDegraded, FenceNotReady, GroupWaiting, GroupStalled, CutOff, ConnectionRefused,
         NameNotResolved, LinkDown, LinkTls, LinkRejected, ListensOnLoopback, CertificateExpired, ClockRate, SlowDisk,

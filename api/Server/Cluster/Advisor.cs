@@ -23,6 +23,7 @@ internal static class Advisor
             .. view.Quorum.Stale ? replicated.Select(Advice.LastKnown) : replicated,
             .. LinkAdvice.Of(view, facts),
             .. ReadinessAdvice.Of(view),
+            .. OrphanAdvice.Of(view, facts),
         ];
         AttentionDocument[] attention = [.. all.OrderBy(each => each.Stale).ThenByDescending(each => each.Severity)];
         return view with { Healthy = attention.Length == 0, Attention = attention };

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Cluster.Api.Contract;
 using Cluster.Api.Server.Fencing;
 using Cluster.Api.Server.Http;
+using Cluster.Api.Server.Locks;
 using Cluster.Api.Server.Settings;
 using Cluster.Client;
 using Cluster.Consensus;
@@ -32,6 +33,8 @@ internal sealed partial class RuntimeCluster(
     /// <summary>A loop that does not answer within this is stuck.</summary>
     private static readonly TimeSpan ReadDeadline = TimeSpan.FromSeconds(2);
 
+    private OrphanWatch? _orphans;
+
     /// <inheritdoc/>
     public string Name => name;
 
@@ -52,6 +55,10 @@ internal sealed partial class RuntimeCluster(
     }
 
     /// <inheritdoc/>
+    public Task RefreshHealthAsync(CancellationToken cancellation) =>
+        LazyInitializer.EnsureInitialized(ref _orphans, () => new OrphanWatch(this)).RefreshAsync(cancellation);
+
+    /// <inheritdoc/>
     public async Task<ClusterDocument> ReadAsync(CancellationToken cancellation)
     {
         (ClusterDocument known, MembershipTiming timing, Dictionary<uint, int> votes) = await OnLoopAsync(
@@ -64,6 +71,7 @@ internal sealed partial class RuntimeCluster(
             SinceQuorum = Freshness.SinceLeader,
             Peers = runtime.Peers.ToDictionary(peer => peer.Node.Value),
             Votes = votes,
+            WaitsForOrphans = _orphans?.Found,
             Condition = runtime.Condition,
             Watchdog = guard?.Document(),
             Exposure = guard?.Exposure ?? default,

@@ -90,6 +90,32 @@ internal sealed class LockInspector(ICluster cluster)
     public async Task<LockWaitList> ReadWaitsAsync(string name, int limit, string? cursor, CancellationToken cancellation)
     {
         (ClusterDocument now, GroupDocument group) = await FindAsync(name, cancellation).ConfigureAwait(false);
+        return await ReadWaitsAsync(now, group, limit, cursor, cancellation).ConfigureAwait(false);
+    }
+
+    /// <summary>The waits for locks whose process has ended. The queues are read only if a member keeps an orphan.</summary>
+    public async Task<LockWaitDocument[]> ReadWaitsForOrphansAsync(
+        ClusterDocument now, GroupDocument group, CancellationToken cancellation)
+    {
+        LockQuestion any = new() { Topic = LockTopic.Resources, Filter = ResourceFilter.Orphaned, Limit = 1 };
+        (ResourcePage? Page, string? Problem)[] answers = await Task.WhenAll(group.Members.Select(
+            member => AskAsync(now, member, any, InspectionJson.Default.ResourcePage, cancellation))).ConfigureAwait(false);
+        bool hasMore = answers.Any(answer => answer.Page is { Resources.Count: > 0 });
+        List<LockWaitDocument> found = [];
+        string? cursor = null;
+        for (int pages = 0; hasMore && found.Count == 0 && pages < MostQuestions; pages++)
+        {
+            LockWaitList page = await ReadWaitsAsync(now, group, MostResources, cursor, cancellation).ConfigureAwait(false);
+            found.AddRange(page.Waits.Where(wait => wait.HolderProcess is { Gone: true }));
+            (cursor, hasMore) = (page.Next, page.Next is not null);
+        }
+
+        return [.. found];
+    }
+
+    private async Task<LockWaitList> ReadWaitsAsync(
+        ClusterDocument now, GroupDocument group, int limit, string? cursor, CancellationToken cancellation)
+    {
         var places = MasterPlaces.Read(cursor, group);
         GroupMemberDocument[] masters = [.. group.Members.Where(places.Includes)];
         (ResourcePage? Page, string? Problem)[] answers = await Task.WhenAll(masters.Select(member => AskAsync(

@@ -81,6 +81,7 @@ internal sealed class ClusterMetrics
     /// <exception cref="OperationCanceledException">The token was signalled.</exception>
     public async Task RefreshAsync(CancellationToken cancellation)
     {
+        await _cluster.RefreshHealthAsync(cancellation).ConfigureAwait(false);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(Patience);
         try

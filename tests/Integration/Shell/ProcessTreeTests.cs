@@ -59,7 +59,7 @@ public sealed class ProcessTreeTests(LockServer server) : IClassFixture<LockServ
     // The purge takes the lock from a command that still runs. That also shows that these tests can see one.
     [Fact]
     public async Task Without_a_namespace_the_lock_stays_when_all_of_clusterctl_is_killed() => Assert.Equal(
-        ["1", "alive"],
+        ["1", "4", "alive"],
         await server.RunAsync($"""
             {Tree}
             clusterctl lock $name -- bash tree &
@@ -67,8 +67,13 @@ public sealed class ProcessTreeTests(LockServer server) : IClassFixture<LockServ
             kill -STOP $! && kill -9 "$(cat parent)" $!
             await sh -c 'clusterctl locks default --orphaned | grep -q $name'
             code next --no-wait
-            clusterctl purge-orphans default --resource $name > /dev/null
-            next
+            sleep 1 && clusterctl status >&2
+            next &
+            await sh -c 'clusterctl status --json | grep -q orphan-blocks'
+            code clusterctl status | tail -1
+            $(clusterctl status --json | grep -o 'clusterctl purge-orphans [^"]*') > /dev/null
+            wait $!
+            await clusterctl status > /dev/null
             touch finish never && flock alive true
             """));
 

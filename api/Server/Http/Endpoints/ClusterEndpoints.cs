@@ -37,6 +37,7 @@ internal static class ClusterEndpoints
 
     private static async Task<Results<Ok<ClusterDocument>, StatusCodeHttpResult>> GetClusterAsync(HttpContext context, ICluster cluster, CancellationToken cancellation)
     {
+        await cluster.RefreshHealthAsync(cancellation).ConfigureAwait(false);
         ClusterDocument now = await cluster.ReadAsync(cancellation).ConfigureAwait(false);
         string tag = ClusterTag.Of(now);
         context.Response.Headers.ETag = tag;
