@@ -103,7 +103,7 @@ internal sealed class EventJournal(EventPosition historyThrough)
     }
 
     /// <summary>The log entry that declares a node down also stops the groups that it was in.</summary>
-    private JournalLine StopOf(ClusterEvent e) => _lastDown?.Index == e.Index
+    private JournalLine StopOf(ClusterEvent e) => _lastDown?.Index == e.Index && !e.GroupStop.AcceptsExpiredLease
         ? new(JournalKind.SpaceBlocked, e.GroupStop.Group, $"waiting for {_lastDown.NodeDown.Name} to be fenced")
         : new(JournalKind.SpaceStopped, e.GroupStop.Group, e.GroupStop.Reason);
 

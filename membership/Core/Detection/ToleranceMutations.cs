@@ -66,4 +66,10 @@ public enum ToleranceMutations : long
 
     /// <summary>Count each of one node's fences against the other nodes (breaks L2).</summary>
     ChargeRepeatsToOthers = 1L << 41,
+
+    /// <summary>Take an expired lease as evidence in groups that demand more (breaks S3).</summary>
+    LeaseClearsEveryGroup = 1L << 56,
+
+    /// <summary>Let a group that accepts an expired lease wait for fencing (breaks L2).</summary>
+    AwaitFenceDespiteLease = 1L << 57,
 }

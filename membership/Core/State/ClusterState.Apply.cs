@@ -48,6 +48,7 @@ public sealed partial class ClusterState
         if (outcome.Accepted)
         {
             _upkeep.Follow(command);
+            _nodeDepartures.Follow(command);
         }
 
         _drills.Follow(command, outcome, this);

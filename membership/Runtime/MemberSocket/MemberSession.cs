@@ -182,14 +182,14 @@ internal sealed class MemberSession(ulong number, ProcessIdentity process, Cance
     }
 
     /// <summary>Forgets the stays of former incarnations: the cluster has ended them.</summary>
-    public void RetainOnly(Incarnation incarnation)
+    /// <returns>Those that were forgotten.</returns>
+    public Stay[] RetainOnly(Incarnation incarnation)
     {
         lock (_gate)
         {
-            foreach (Stay stay in _stays.Values.Where(stay => stay.Incarnation != incarnation).ToArray())
-            {
-                _stays.Remove(stay.Member);
-            }
+            Stay[] ended = [.. _stays.Values.Where(stay => stay.Incarnation != incarnation)];
+            Array.ForEach(ended, stay => _stays.Remove(stay.Member));
+            return ended;
         }
     }
 

@@ -142,12 +142,16 @@ internal sealed class MemberSessions(IMemberHost host, ILogger logger) : IAsyncD
     /// <summary>The incarnation changed: stays of former ones are over.</summary>
     public void RetainOnly(Incarnation incarnation)
     {
+        MemberSession.Stay[] ended;
         lock (_gate)
         {
-            foreach (var known in _sessions.Values)
-            {
-                known.Session.RetainOnly(incarnation);
-            }
+            ended = [.. _sessions.Values.SelectMany(known => known.Session.RetainOnly(incarnation))];
+        }
+
+        // The node rejoins without waiting for these holders, so nothing else would apply their policy or drop their records.
+        foreach (MemberSession.Stay stay in ended.Where(each => each.Join.RequiredEvidence == Evidence.LeaseExpired))
+        {
+            _departures.Own(host.Holders.WaitAsync(stay.Member, static _ => Task.FromResult(true), _stop.Token));
         }
     }
 

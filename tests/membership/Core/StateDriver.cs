@@ -5,12 +5,13 @@ using Google.Protobuf;
 namespace Cluster.Membership.Tests;
 
 /// <summary>Applies commands to a state of three nodes and writes down the events in short words.</summary>
-internal sealed partial class StateDriver
+internal sealed partial class StateDriver(ToleranceMutations mutant = ToleranceMutations.None)
 {
     private readonly List<ClusterEvent> _events = [];
     private ulong _index;
 
-    public ClusterState State { get; } = new([new(new(1), "n1"), new(new(2), "n2"), new(new(3), "n3")]);
+    public ClusterState State { get; } =
+        new([new(new(1), "n1"), new(new(2), "n2"), new(new(3), "n3")]) { ToleranceMutations = mutant };
 
     /// <summary>Wall clock of the next commands.</summary>
     public long AtUnixMs { get; set; }

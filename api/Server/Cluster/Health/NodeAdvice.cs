@@ -12,7 +12,16 @@ internal static class NodeAdvice
         {
             FenceOperationDocument? operation = view.OpenFenceOperations.LastOrDefault(each => each.Node == node.Name);
             bool isAwaited = view.Groups.Any(group => group.Departed.Any(gone => gone.Node == node.Name && !gone.Clean));
-            if ((Of(node, operation, isAwaited) ?? Suspect(node, view)) is { } item)
+            if (node is { State: NodeState.Down, FenceLevels.Count: 0 } && !isAwaited && ReadinessAdvice.RunsOnLeases(view))
+            {
+                yield return Advice.Warning(
+                    AttentionCauses.NodeDown,
+                    node.Name,
+                    $"{node.Name} is down",
+                    "its lease has expired, and no lock space waits for it; it has no fence device, so it may still run",
+                    $"bring {node.Name} back. If it can't join or is gone for good, then, {Confirm(node)}");
+            }
+            else if ((Of(node, operation, isAwaited) ?? Suspect(node, view)) is { } item)
             {
                 yield return item;
             }

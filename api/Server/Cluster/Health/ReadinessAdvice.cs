@@ -49,6 +49,14 @@ internal static class ReadinessAdvice
         ]);
     }
 
+    /// <summary>
+    /// Whether every lock space goes on without fencing. Of two nodes, neither can declare the other down without it.
+    /// </summary>
+    public static bool RunsOnLeases(ClusterDocument view) =>
+        view.Nodes.Count > 2
+        && view.Groups.Any(group => group.RequiredEvidence == Evidence.LeaseExpired)
+        && view.Groups.All(group => group.RequiredEvidence == Evidence.LeaseExpired || group.State == GroupState.Empty);
+
     public static IEnumerable<AttentionDocument> Of(ClusterDocument view)
     {
         ILookup<string?, NodeDocument> members =
@@ -66,7 +74,7 @@ internal static class ReadinessAdvice
         }
 
         // In a cluster of one there is no node that could use a device, and none that would wait for it.
-        if (Names(AttentionCauses.NoFenceDevice) is { Length: > 0 } without && view.Nodes.Count > 1)
+        if (Names(AttentionCauses.NoFenceDevice) is { Length: > 0 } without && view.Nodes.Count > 1 && !RunsOnLeases(view))
         {
             yield return Advice.Warning(
                 AttentionCauses.NoFenceDevice,

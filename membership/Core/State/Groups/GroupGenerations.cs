@@ -87,11 +87,14 @@ internal sealed class GroupGenerations(StateContext context, GroupTable groups)
     /// <summary>
     /// Marks the departed members of a node as proven stopped where the evidence is enough, and starts what waited for it.
     /// </summary>
-    public void ClearDepartedOf(NodeRecord node)
+    public void ClearDepartedOf(NodeRecord node) => ClearDepartedOf(node, node.Evidence);
+
+    /// <summary>The same on evidence by which the node does not count as fenced.</summary>
+    public void ClearDepartedOf(NodeRecord node, Evidence evidence)
     {
         foreach (GroupRecord group in groups.All)
         {
-            bool isTooWeak = node.Evidence < group.RequiredEvidence;
+            bool isTooWeak = evidence < group.RequiredEvidence;
             if (Mutants.IsOn(context.Mutations, MembershipMutations.TakeWeakEvidence))
             {
                 isTooWeak = false;
@@ -155,6 +158,7 @@ internal sealed class GroupGenerations(StateContext context, GroupTable groups)
         stop.Departed.AddRange(departed.Select(id => id.Value));
         stop.Unfenced.AddRange(groups.Interim.UnfencedOf(group)
             .Where(gone => gone.LastGeneration == group.Generation).Select(gone => gone.Member.Id.Value));
+        stop.AcceptsExpiredLease = context.FeatureLevel >= FeatureLevels.Tolerance && group.AcceptsExpiredLease;
         context.Emit(new ClusterEvent { GroupStop = stop });
     }
 

@@ -17,6 +17,9 @@ public sealed class GroupRecord
     /// <summary>The weakest evidence that lets it go on without a member's node; the first member to join while it is empty names it.</summary>
     public Evidence RequiredEvidence { get; internal set; }
 
+    /// <summary>Whether it goes on without a node that may still run.</summary>
+    internal bool AcceptsExpiredLease => RequiredEvidence == Evidence.LeaseExpired;
+
     /// <summary>How long a member may take to acknowledge a generation, as its members named it; null: the cluster's setting.</summary>
     public TimeSpan? AckDeadline { get; internal set; }
 

@@ -35,6 +35,7 @@ internal sealed class NodeDepartures(
         NodeJoin? successor = node.Successor;
         FenceConfirm? confirmation = node.Confirmation;
         lifecycle.MarkDown(node, successor is null ? down.Reason : "its machine has rebooted", down.SilentMs);
+        ReleaseOnExpiredLease(node);
         if (Mutants.IsOn(context.RestartMutations, RestartMutations.GraceEndIsEvidence) && node.RestartIndex != 0)
         {
             node.Evidence = Evidence.ObservedOff;
@@ -79,6 +80,20 @@ internal sealed class NodeDepartures(
         return context.Accepted();
     }
 
+    /// <summary>A node may have gone down below the feature level from which its expired lease is evidence.</summary>
+    public void Follow(Command accepted)
+    {
+        if (accepted.FeatureRaise is null)
+        {
+            return;
+        }
+
+        foreach (NodeRecord node in nodes.All.Where(each => each.State == NodeLifeState.Down))
+        {
+            ReleaseOnExpiredLease(node);
+        }
+    }
+
     public CommandOutcome Leave(NodeLeave leave)
     {
         if (nodes.Find(new NodeId(leave.Node)) is not { } node)
@@ -120,5 +135,34 @@ internal sealed class NodeDepartures(
 
         lifecycle.MarkLeft(node);
         return context.Accepted();
+    }
+
+    /// <summary>
+    /// Lets the groups go on that accept an expired lease: no leader proposes <see cref="NodeDown"/> before that (S2). The node
+    /// does not count as fenced by it, so its fencing goes on and other groups wait. Of an incarnation from before a recovery
+    /// or restore the leader knows no lease: the former cluster may still grant it.
+    /// </summary>
+    private void ReleaseOnExpiredLease(NodeRecord node)
+    {
+        if (context.FeatureLevel < FeatureLevels.Tolerance || context.IsFromBefore(node))
+        {
+            return;
+        }
+
+        if (Mutants.IsOn(context.ToleranceMutations, ToleranceMutations.AwaitFenceDespiteLease))
+        {
+            return;
+        }
+
+        if (groups.UnprovenMembers(node.Id, node.Incarnation).Any(each => each.Group.AcceptsExpiredLease))
+        {
+            node.IsReleasedByLease = true;
+            generations.ClearDepartedOf(node, Evidence.LeaseExpired);
+        }
+
+        if (Mutants.IsOn(context.ToleranceMutations, ToleranceMutations.LeaseClearsEveryGroup))
+        {
+            generations.ClearDepartedOf(node, Evidence.ObservedOff);
+        }
     }
 }

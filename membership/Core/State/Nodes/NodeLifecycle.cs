@@ -21,6 +21,7 @@ internal sealed class NodeLifecycle(StateContext context, NodeTable nodes, Fence
         node.ApiUrl = join.ApiUrl;
         node.FeatureLevel = understands;
         node.LeaseExpiredFor = TimeSpan.Zero;
+        node.IsReleasedByLease = false;
         node.BaseGuard = context.FeatureLevel >= FeatureLevels.Fencing
             ? TimeSpan.FromMilliseconds(join.SelfFencingMs)
             : TimeSpan.Zero;

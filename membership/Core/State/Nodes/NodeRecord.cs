@@ -81,6 +81,9 @@ public sealed class NodeRecord
     /// <summary>For how long its last lease had been over when it was declared down; zero if that is not known.</summary>
     internal TimeSpan LeaseExpiredFor { get; set; }
 
+    /// <summary>A group has gone on without this incarnation on its expired lease, so its members may still run.</summary>
+    internal bool IsReleasedByLease { get; set; }
+
     /// <summary>Why it was declared down; empty while up.</summary>
     public string DownReason { get; internal set; } = "";
 

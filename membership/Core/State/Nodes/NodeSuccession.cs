@@ -107,7 +107,9 @@ internal sealed class NodeSuccession(
             lifecycle.MarkDown(node, EventReasons.DaemonRestarted(context.FeatureLevel), 0);
         }
 
-        lifecycle.MarkFenced(node, Evidence.ProcessExited, operation?.Id ?? default, "");
+        // The daemon is not asked about members that their groups no longer wait for.
+        bool sawNoExit = node.IsReleasedByLease && !rebooted && !groups.AnybodyWaitsFor(node);
+        lifecycle.MarkFenced(node, sawNoExit ? Evidence.LeaseExpired : Evidence.ProcessExited, operation?.Id ?? default, "");
         if (operation is not null)
         {
             if (running is not null)

@@ -54,6 +54,7 @@ internal static class SavedForms
         SelfFencingMs = (uint)node.BaseGuard.TotalMilliseconds,
         ExtendedGuardMs = (uint)node.ExtendedGuard.TotalMilliseconds,
         LeaseExpiredMs = (uint)node.LeaseExpiredFor.TotalMilliseconds,
+        ReleasedByLease = node.IsReleasedByLease,
     };
 
     /// <summary>By key.</summary>
@@ -100,6 +101,7 @@ internal static class SavedForms
         node.BaseGuard = TimeSpan.FromMilliseconds(saved.SelfFencingMs);
         node.ExtendedGuard = TimeSpan.FromMilliseconds(saved.ExtendedGuardMs);
         node.LeaseExpiredFor = TimeSpan.FromMilliseconds(saved.LeaseExpiredMs);
+        node.IsReleasedByLease = saved.ReleasedByLease;
         node.SetLabels(saved.Labels);
     }
 

@@ -24,14 +24,18 @@ export function lastFailover(events) {
   const steps = [{ key: 'down', text: `Declared down: ${why}`, ms: silentMs }];
   const add = (key, event, text) => event && steps.push({ key, text, ms: Math.max(steps.at(-1).ms, since(event)) });
 
-  const begun = find('fence-attempt-started', data => data.node === node);
-  add('fence', begun, begun && `${begun.data.executor} begins to switch it off`);
-  const fenced = find('node-fenced', data => data.node === node && data.incarnation === incarnation);
-  add('off', fenced, fenced && `Proven stopped: ${evidence[fenced.data.evidence] ?? fenced.data.evidence}`);
   const stopped = stoppedWith(events, end, down);
   const ready = stopped.map(group => later.find(event => event.data.kind === 'group-ready' && event.data.group === group));
-  if (stopped.length > 0 && ready.every(Boolean)) add('ready', ready.sort((one, other) => since(one) - since(other)).at(-1), `${listed(stopped)} ${stopped.length === 1 ? 'grants' : 'grant'} again`);
-  const isOver = Boolean(fenced) && ready.every(Boolean);
+  const isGranting = stopped.length > 0 && ready.every(Boolean);
+
+  // Lock spaces that accept an expired lease go on before the node is fenced, and that ends the failover.
+  const untilGranting = event => (isGranting && ready.every(each => later.indexOf(each) < later.indexOf(event)) ? null : event);
+  const begun = untilGranting(find('fence-attempt-started', data => data.node === node));
+  add('fence', begun, begun && `${begun.data.executor} begins to switch it off`);
+  const fenced = untilGranting(find('node-fenced', data => data.node === node && data.incarnation === incarnation));
+  add('off', fenced, fenced && `Proven stopped: ${evidence[fenced.data.evidence] ?? fenced.data.evidence}`);
+  if (isGranting) add('ready', ready.sort((one, other) => since(one) - since(other)).at(-1), `${listed(stopped)} ${stopped.length === 1 ? 'grants' : 'grant'} again`);
+  const isOver = isGranting || (Boolean(fenced) && stopped.length === 0);
   const back = find('node-up', data => data.node === node);
   return { node, at: down.time, origin, groups: stopped, steps, isOver, backMs: back ? since(back) : null };
 }
