@@ -45,12 +45,12 @@ public sealed record MembershipSnapshot(
     /// <summary>Who votes.</summary>
     public QuorumSnapshot Quorum { get; init; } = QuorumSnapshot.None;
 
-    /// <summary>All groups that ever had members, ordered by name (ordinal).</summary>
+    /// <summary>The groups that have had members and are not forgotten, ordered by name (ordinal).</summary>
     public IReadOnlyList<GroupSnapshot> Groups { get; init; } = [];
 
     /// <summary>A node by its number; null when it is not known.</summary>
     public NodeSnapshot? Find(NodeId node) => Nodes.FirstOrDefault(each => each.Id == node);
 
-    /// <summary>A group by its name; null when nobody ever joined it.</summary>
+    /// <summary>A group by its name; null if it was never joined, or is forgotten.</summary>
     public GroupSnapshot? Find(string group) => Groups.FirstOrDefault(each => each.Name == group);
 }

@@ -24,6 +24,7 @@ namespace Cluster.Api.Contract;
 [JsonDerivedType(typeof(GroupStopData), "group-stop")]
 [JsonDerivedType(typeof(GroupStartData), "group-start")]
 [JsonDerivedType(typeof(GroupReadyData), "group-ready")]
+[JsonDerivedType(typeof(GroupsForgottenData), "groups-forgotten")]
 [JsonDerivedType(typeof(SettingsChangedData), "settings-changed")]
 [JsonDerivedType(typeof(VotersChangedData), "voters-changed")]
 [JsonDerivedType(typeof(ClusterAssembledData), "cluster-assembled")]

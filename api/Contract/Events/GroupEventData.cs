@@ -20,6 +20,10 @@ public sealed record GroupStartData(
 /// <param name="Generation">The generation.</param>
 public sealed record GroupReadyData(string Group, ulong Generation) : EventData;
 
+/// <summary>Empty groups are no longer listed. One that is joined again continues with greater generations.</summary>
+/// <param name="Groups">Their names.</param>
+public sealed record GroupsForgottenData(IReadOnlyList<string> Groups) : EventData;
+
 /// <summary>A group member in an event.</summary>
 /// <param name="Member">The id of this group membership: the log index of its join.</param>
 /// <param name="Slot">Its slot number.</param>

@@ -46,6 +46,8 @@ internal static class EventProjection
         Kind.GroupStart => ("group-start", Group(e.GroupStart.Group), Started(e)),
         Kind.GroupReady => ("group-ready", Group(e.GroupReady.Group),
             new GroupReadyData(e.GroupReady.Group, e.GroupReady.Generation) { Epoch = e.Epoch }),
+        Kind.GroupsForgotten => ("groups-forgotten", "groups",
+            new GroupsForgottenData([.. e.GroupsForgotten.Groups]) { Epoch = e.Epoch }),
         Kind.NodeAdded => ("node-added", Node(e.NodeAdded.Name), Added(e)),
         Kind.NodeRemoved => ("node-removed", Node(e.NodeRemoved.Name),
             new NodeRemovedData(e.NodeRemoved.Name, e.NodeRemoved.Node, DocumentMap.Optional(e.NodeRemoved.Who)) { Epoch = e.Epoch }),

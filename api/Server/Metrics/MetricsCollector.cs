@@ -18,7 +18,7 @@ internal sealed partial class MetricsCollector : IDisposable
     private const int MostRecordedSeries = 500;
 
     /// <summary>What is observed tells the state, a few series for each node and lock space, and alerts go by it.</summary>
-    private const int MostObservedSeries = 20_000;
+    private const int MostObservedSeries = 40_000;
 
     // Where the recorder of a distribution gives no advice: from 0.5 ms to 10 s, or powers of four.
     private static readonly double[] SecondsBounds =

@@ -74,6 +74,13 @@ internal sealed class FailoverSpans(string cluster, Func<bool> isTeller)
             case ClusterEvent.KindOneofCase.GroupReady when _stopped.Remove(next.GroupReady.Group, out var stopped):
                 Tell(stopped.Operation, $"{next.GroupReady.Group} stopped", stopped.At, at, ("cluster.group", next.GroupReady.Group));
                 break;
+            case ClusterEvent.KindOneofCase.GroupsForgotten:
+                foreach (string group in next.GroupsForgotten.Groups)
+                {
+                    _stopped.Remove(group);
+                }
+
+                break;
             default:
                 break;
         }

@@ -35,6 +35,10 @@ internal static class SnapshotFolding
                 Phase = GroupPhase.Starting,
             }),
             Kind.GroupReady => snapshot.Group(e.GroupReady.Group, group => group with { Phase = GroupPhase.Ready }),
+            Kind.GroupsForgotten => snapshot with
+            {
+                Groups = [.. snapshot.Groups.ExceptBy(e.GroupsForgotten.Groups, group => group.Name)],
+            },
             _ => snapshot,
         };
     }

@@ -87,10 +87,15 @@ public static class Refounding
         }
 
         ulong leftOut = (plan.Founding.Number - former) * Founding.GenerationsLeftOut;
-        foreach (SavedGroup group in saved.Groups)
+        foreach (SavedGroup group in saved.Groups.Concat(saved.ForgottenGroups))
         {
+            // Since the copy it may have been forgotten, and have returned above the floor.
+            group.Generation = Math.Max(group.Generation, saved.GenerationFloor);
             Stop(group, leftOut);
         }
+
+        // Until it is first raised, Founding.Forgotten is the floor.
+        saved.GenerationFloor += saved.GenerationFloor == 0 ? 0 : leftOut;
 
         foreach (SavedDevice device in saved.Devices)
         {

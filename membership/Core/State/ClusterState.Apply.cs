@@ -106,6 +106,7 @@ public sealed partial class ClusterState
         Command.KindOneofCase.GroupAck => _generations.Acknowledge(command.GroupAck),
         Command.KindOneofCase.GroupExpel => _groupDepartures.Expel(command.GroupExpel),
         Command.KindOneofCase.GroupReport => _groupJoins.Report(command.GroupReport),
+        Command.KindOneofCase.GroupForget => _groups.Forget(command.GroupForget),
         Command.KindOneofCase.FeatureRaise => _features.Raise(command.FeatureRaise),
         Command.KindOneofCase.SettingsChange => _settingsChanges.Change(command.SettingsChange),
         Command.KindOneofCase.ClusterAssemble => _assembly.Assemble(command.ClusterAssemble),

@@ -116,6 +116,13 @@ public sealed partial class ClusterState
     /// <summary>Canaries for the simulator; never set in production.</summary>
     internal KernelMutations KernelMutations { get => _context.KernelMutations; init => _context.KernelMutations = value; }
 
+    /// <summary>For tests; never set in production.</summary>
+    internal ForgettingMutations ForgettingMutations
+    {
+        get => _context.ForgettingMutations;
+        set => _context.ForgettingMutations = value;
+    }
+
     /// <summary>Canaries for the simulator; never set in production.</summary>
     internal ToleranceMutations ToleranceMutations
     {

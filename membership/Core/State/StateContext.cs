@@ -18,6 +18,8 @@ internal sealed class StateContext(MembershipMutations mutations, uint understoo
 
     public KernelMutations KernelMutations { get; set; }
 
+    public ForgettingMutations ForgettingMutations { get; set; }
+
     public ToleranceMutations ToleranceMutations { get; set; }
 
     public EngineTraits Engine { get; set; } = EngineTraits.Of(ConsensusEngine.BuiltIn);

@@ -46,6 +46,13 @@ internal sealed class FailoverTimes(long sinceUnixMs, Action<string, TimeSpan> r
             case ClusterEvent.KindOneofCase.GroupReady when _stoppedAt.Remove(next.GroupReady.Group, out long stopped):
                 record("groups", Between(stopped, next));
                 break;
+            case ClusterEvent.KindOneofCase.GroupsForgotten:
+                foreach (string group in next.GroupsForgotten.Groups)
+                {
+                    _stoppedAt.Remove(group);
+                }
+
+                break;
             default:
                 break;
         }

@@ -50,6 +50,7 @@ public sealed class EventProjectionTests
         """{"votersChanged":{"voters":[1,2],"votes":[1,3],"outgoing":[1],"learners":[5]}}""",
         "quorum",
         """{"kind":"voters-changed","voters":[{"id":1,"votes":1},{"id":2,"votes":3}],"outgoing":[{"id":1,"votes":1}],"learners":[5],"epoch":9}""")]
+    [InlineData("""{"groupsForgotten":{"groups":["a"]}}""", "groups", """{"kind":"groups-forgotten","groups":["a"],"epoch":9}""")]
     [InlineData("""{"clusterAssembled":{}}""", "cluster", """{"kind":"cluster-assembled","epoch":9}""")]
     public void What_an_event_says_is_in_its_document(string source, string subject, string data)
     {

@@ -119,6 +119,7 @@ internal sealed class ScriptedCluster(InMemoryCluster inner)
     public MembershipSnapshot SnapshotAt(ScriptedNode self) => Read(() => inner.SnapshotAt(self.Inner) with
     {
         Nodes = [.. _nodes.Select(node => node.Snapshot)],
+        HoldsLease = self.Inner.Lease.IsHeld,
         Groups =
         [
             .. inner.Groups.Values.OrderBy(group => group.Name, StringComparer.Ordinal)

@@ -73,6 +73,21 @@ public sealed class FirstUseTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task No_file_stays_of_a_space_that_was_left_or_that_the_cluster_has_forgotten()
+    {
+        await _lockds.StartAsync(settings => settings with { Spaces = ["listed"] });
+        string socket = _lockds.SocketOf(1);
+        string[] kept = [$"{socket}.listed.joined", $"{socket}.other", $"{socket}.other.s.joined"];
+        Array.ForEach([.. kept, $"{socket}.gone.joined", $"{socket}.gone.no-replay"], path => File.WriteAllText(path, ""));
+        await _lockds.StartAsync(settings => settings with { LeaveAfter = Soon });
+
+        await TakeAndGoAsync(1, "gone-too");
+
+        await Eventually.Holds(() => Directory.GetFiles(Path.GetDirectoryName(socket)!, "*gone*") is [], "the files to go");
+        Assert.All(kept, path => Assert.True(File.Exists(path)));
+    }
+
+    [Fact]
     public async Task A_space_is_not_left_while_it_masters_another_nodes_lock()
     {
         await _lockds.StartAsync(settings => settings with { LeaveAfter = Soon });

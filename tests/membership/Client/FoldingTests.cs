@@ -47,7 +47,7 @@ public sealed class FoldingTests
                 ClusterEvent.KindOneofCase.NodeUp, ClusterEvent.KindOneofCase.NodeDown, ClusterEvent.KindOneofCase.NodeLeft,
                 ClusterEvent.KindOneofCase.NodeFenced, ClusterEvent.KindOneofCase.NodeAdded, ClusterEvent.KindOneofCase.NodeRemoved,
                 ClusterEvent.KindOneofCase.NodeChanged, ClusterEvent.KindOneofCase.GroupStop, ClusterEvent.KindOneofCase.GroupStart,
-                ClusterEvent.KindOneofCase.GroupReady,
+                ClusterEvent.KindOneofCase.GroupReady, ClusterEvent.KindOneofCase.GroupsForgotten,
                 ClusterEvent.KindOneofCase.SettingsChanged, ClusterEvent.KindOneofCase.VotersChanged,
             },
             kinds.ToHashSet());

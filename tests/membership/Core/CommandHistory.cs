@@ -61,6 +61,11 @@ internal sealed partial class CommandHistory(ulong seed, uint level = FeatureLev
             return OfSuspicion(node, life);
         }
 
+        if (state.FeatureLevel >= FeatureLevels.Tolerance && group is { Phase: GroupPhase.Empty } && _random.Chance(0.3))
+        {
+            return new Command { GroupForget = new GroupForget { Groups = { s_groups } } };
+        }
+
         switch (Below(14))
         {
             case 0 or 1:

@@ -14,6 +14,7 @@ public sealed class SavedStateTests
     [
         SavedState.NodesFieldNumber,
         SavedState.GroupsFieldNumber,
+        SavedState.ForgottenGroupsFieldNumber,
         SavedState.IdempotencyKeysFieldNumber,
         SavedState.ProposersFieldNumber,
         SavedState.OperationsFieldNumber,

@@ -7,7 +7,7 @@ public sealed record HistoryQuery
     private static readonly SortedDictionary<string, string[]> s_families = new(StringComparer.Ordinal)
     {
         ["fence"] = ["devices-changed", "readiness-changed"],
-        ["group"] = [],
+        ["group"] = ["groups-forgotten"],
         ["history"] = [],
         ["node"] = ["voters-changed", "cluster-assembled"],
         ["settings"] = [],

@@ -1,5 +1,6 @@
 using System.Collections;
 using Cluster.Client;
+using Cluster.Membership;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Locks.UserSpace.Server;
@@ -22,8 +23,11 @@ internal sealed class ServedSpaces(
     ILogger logger,
     CancellationToken stop) : IReadOnlyCollection<ServedSpace>
 {
-    /// <summary>The cluster never forgets a group, so clients create none once it knows so many.</summary>
-    public const int MaxGroups = 1024;
+    /// <summary>The upper bound of <c>--max-spaces</c>.</summary>
+    public const int MaxJoined = 1024;
+
+    // Clients create no group while the cluster lists so many.
+    private const int MaxGroups = 4096;
 
     // Each join that ends at once has stopped the other members twice, so it is not repeated sooner.
     private const long RejoinAfterMs = 5000;
@@ -121,6 +125,7 @@ internal sealed class ServedSpaces(
         while (!stop.IsCancellationRequested)
         {
             Sweep();
+            _marks.DropForgotten(membership.Current);
             await Task.Delay(interval, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
@@ -158,7 +163,7 @@ internal sealed class ServedSpaces(
         return isReplay && _marks.Has(name) && membership.Current.Find(name) is not null ? null
             : IsDraining ? new SpaceUse(Departure.Reason)
             : membership.Current is { Groups.Count: >= MaxGroups } cluster && cluster.Find(name) is null
-            ? new SpaceUse($"lock space '{name}' is not created: the cluster has {MaxGroups} groups; use one of them, or --space")
+            ? new SpaceUse($"lock space '{name}' is not created: the cluster has {MaxGroups} groups; lower --leave-after")
             : TryMakeRoom() ? null
             : new SpaceUse(
                 $"lock space '{name}' is not joined: {settings.MaxSpaces} others are in use at this lockd; raise --max-spaces");
@@ -172,7 +177,7 @@ internal sealed class ServedSpaces(
             return true;
         }
 
-        if (onDemand.Where(entry => entry.IsUnused).MinBy(entry => entry.UsedAtMs) is not { } oldest)
+        if (onDemand.Where(entry => entry.IsUnused).MinBy(entry => (IsStopped(entry), entry.UsedAtMs)) is not { } oldest)
         {
             return false;
         }
@@ -258,13 +263,16 @@ internal sealed class ServedSpaces(
                 {
                     Leave(entry, "it has ended");
                 }
-                else if (now - entry.UsedAtMs >= settings.LeaveAfter.TotalMilliseconds)
+                else if (now - entry.UsedAtMs >= settings.LeaveAfter.TotalMilliseconds && !IsStopped(entry))
                 {
                     Leave(entry, "it is unused");
                 }
             }
         }
     }
+
+    // A member that leaves a stopped group blocks its share of the names until the next generation.
+    private bool IsStopped(SpaceEntry entry) => membership.Current.Find(entry.Name) is { Phase: GroupPhase.Stopped };
 
     // Uses begin under the gate, so an unused lock space stays so.
     private void Leave(SpaceEntry entry, string why)

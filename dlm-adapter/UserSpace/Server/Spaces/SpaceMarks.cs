@@ -1,3 +1,4 @@
+using Cluster.Client;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Locks.UserSpace.Server;
@@ -10,8 +11,15 @@ internal sealed class SpaceMarks
 {
     private const string Suffix = ".joined";
 
+    // A daemon that has just restarted may not list all groups yet.
+    private const int SweepsUntilForgotten = 10;
+
     private readonly Lock _gate = new();
     private readonly HashSet<string> _paths = [];
+
+    // The marks of former lockds that no client has returned to, and for how many sweeps their groups have been missing.
+    private readonly Dictionary<string, int> _inherited;
+    private readonly ReplayFiles _replayFiles;
     private readonly string _socket;
     private readonly ILogger _logger;
 
@@ -19,6 +27,8 @@ internal sealed class SpaceMarks
     {
         (_socket, _logger) = (Path.GetFullPath(socketPath), logger);
         Try(() => _paths.UnionWith(Directory.GetFiles(Path.GetDirectoryName(_socket)!, $"*{Suffix}")));
+        _inherited = All().Where(space => !IsOfOtherSocket(space)).ToDictionary(space => space, _ => 0);
+        _replayFiles = new ReplayFiles(socketPath, logger);
     }
 
     /// <summary>Reads no file, so a socket loop may ask.</summary>
@@ -46,10 +56,37 @@ internal sealed class SpaceMarks
         lock (_gate)
         {
             _ = isJoined ? _paths.Add(path) : _paths.Remove(path);
+            _inherited.Remove(space);
+        }
+
+        if (!isJoined)
+        {
+            _replayFiles.SetBarred(space, isBarred: false); // Nothing is left to replay.
         }
 
         Try(isJoined ? () => File.WriteAllText(path, "") : () => File.Delete(path));
     }
+
+    /// <summary>Deletes the marks of former lockds whose groups the cluster has forgotten, and that so have no holder.</summary>
+    public void DropForgotten(MembershipSnapshot cluster)
+    {
+        // Under the gate, or a join in between would lose its mark.
+        lock (_gate)
+        {
+            foreach ((string space, int missing) in _inherited.ToArray())
+            {
+                _inherited[space] = cluster.HoldsLease && cluster.Find(space) is null ? missing + 1 : 0;
+                if (_inherited[space] >= SweepsUntilForgotten)
+                {
+                    Set(space, isJoined: false);
+                }
+            }
+        }
+    }
+
+    // Another socket's name may begin with this one's.
+    private bool IsOfOtherSocket(string space) =>
+        space.Index().Any(each => each.Item == '.' && Path.Exists($"{_socket}.{space[..each.Index]}"));
 
     private string PathOf(string space) => $"{_socket}.{space}{Suffix}";
 

@@ -29,7 +29,7 @@ internal sealed class SpaceOptions
         "Maximum number of lock spaces that are joined on first use; 0 serves only those of --space.",
         Defaults.MaxSpaces,
         0,
-        ServedSpaces.MaxGroups);
+        ServedSpaces.MaxJoined);
 
     private readonly DurationOption _leaveAfter = new("--leave-after")
     {

@@ -68,6 +68,11 @@ internal sealed class GroupJoins(
         (string kind, bool requiresKind) = context.FeatureLevel >= FeatureLevels.Kinds
             ? (join.Kind, join.RequiresKind)
             : ("", false);
+        if (groups.Forgotten.Find(join.Group) is { } former && GroupKinds.RefusalOf(former, kind, requiresKind) is { } taken)
+        {
+            return context.Refused(OutcomeCode.Conflict, taken);
+        }
+
         GroupRecord group = groups.Find(join.Group) ?? groups.Add(join.Group, join.RequiredEvidence, kind);
         if (GroupKinds.RefusalOf(group, kind, requiresKind) is { } otherKind)
         {

@@ -14,6 +14,8 @@ internal sealed class GroupTable(StateContext context, NodeTable nodes)
 
     public InterimRules Interim => field ??= new InterimRules(nodes);
 
+    public ForgottenGroups Forgotten { get; } = new();
+
     public GroupRecord? Find(string name) => _groups.GetValueOrDefault(name);
 
     public static bool IsGroupName(string name) =>
@@ -101,7 +103,13 @@ internal sealed class GroupTable(StateContext context, NodeTable nodes)
     /// </summary>
     public GroupRecord Add(string name, Evidence requiredEvidence, string kind)
     {
-        GroupRecord group = new(name, requiredEvidence) { Generation = context.Founding.Forgotten, Kind = kind };
+        Generation last = new(Math.Max(Forgotten.Take(name), context.Founding.Forgotten.Value));
+        if (Mutants.IsOn(context.ForgettingMutations, ForgettingMutations.DropGenerationWithGroup))
+        {
+            last = context.Founding.Forgotten;
+        }
+
+        GroupRecord group = new(name, requiredEvidence) { Generation = last, Kind = kind };
         foreach (NodeRecord node in nodes.All)
         {
             bool isOfBefore = node.Incarnation != Incarnation.None && context.IsFromBefore(node);
@@ -124,10 +132,40 @@ internal sealed class GroupTable(StateContext context, NodeTable nodes)
         return group;
     }
 
+    /// <summary>Holders and orphans belong to a present or a departed member, and an empty group has neither.</summary>
+    public CommandOutcome Forget(GroupForget forget)
+    {
+        GroupsForgottenEvent forgotten = new();
+        foreach (GroupRecord group in forget.Groups.Select(Find).OfType<GroupRecord>())
+        {
+            bool isUnused = group.Phase == GroupPhase.Empty;
+            if (Mutants.IsOn(context.ForgettingMutations, ForgettingMutations.ForgetAwaitingGroup))
+            {
+                isUnused = group.Members.Count == 0;
+            }
+
+            if (isUnused)
+            {
+                _groups.Remove(group.Name);
+                Forgotten.Add(group);
+                forgotten.Groups.Add(group.Name);
+            }
+        }
+
+        if (forgotten.Groups.Count == 0)
+        {
+            return context.Refused(OutcomeCode.Stale, "none of the groups to forget is empty");
+        }
+
+        context.Emit(new ClusterEvent { GroupsForgotten = forgotten });
+        return context.Accepted();
+    }
+
     public void Save(SavedState saved) => saved.Groups.AddRange(_groups.Values.Select(SavedForms.Of));
 
     public void Restore(SavedState saved)
     {
+        Forgotten.Restore(saved);
         _groups.Clear();
         foreach (SavedGroup group in saved.Groups)
         {

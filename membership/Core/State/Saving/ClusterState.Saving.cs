@@ -92,10 +92,14 @@ public sealed partial class ClusterState
         }
     }
 
-    /// <summary>The events come last. In one step: large blocks of memory cost more than what is written to them.</summary>
+    /// <summary>
+    /// The events and the forgotten groups come last. In one step: large blocks of memory cost more than what is written to them.
+    /// </summary>
     private byte[] Join(List<byte[]> pieces)
     {
-        byte[] all = new byte[pieces.Sum(piece => (long)piece.Length) + Events.SavedBytes];
+        SavedState tail = _groups.Forgotten.Save();
+        int tailBytes = tail.CalculateSize();
+        byte[] all = new byte[pieces.Sum(piece => (long)piece.Length) + Events.SavedBytes + tailBytes];
         int at = 0;
         foreach (byte[] piece in pieces)
         {
@@ -103,7 +107,8 @@ public sealed partial class ClusterState
             at += piece.Length;
         }
 
-        Events.SaveTo(all.AsSpan(at));
+        Events.SaveTo(all.AsSpan(at..^tailBytes));
+        tail.WriteTo(all.AsSpan(^tailBytes..));
         return all;
     }
 }

@@ -9,7 +9,7 @@ public sealed class TypeForwardTests
     private static readonly string[] s_new =
     [
         "Invariant", "Crc32C", "EventsReflection", "DepartureCause",
-        "SilenceCause", "NearMiss", "NodeSuspectedEvent", "NodeReturnedEvent",
+        "SilenceCause", "NearMiss", "NodeSuspectedEvent", "NodeReturnedEvent", "GroupsForgottenEvent",
     ];
 
     [Fact]

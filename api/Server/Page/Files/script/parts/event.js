@@ -32,6 +32,7 @@ const told = {
   'group-stop': data => ['warn', `Lock space ${data.group} stopped: ${data.reason}`],
   'group-start': data => ['step', `Lock space ${data.group} recovers with ${listed(data.members.map(member => member.node)) || 'no members'}`],
   'group-ready': data => ['good', `Lock space ${data.group} grants again`],
+  'groups-forgotten': data => ['step', 'Unused lock spaces were forgotten', listed(data.groups)],
   'settings-changed': data => ['step', `Settings were changed${by(data.who)}`],
   'voters-changed': data => ['step', `The voters have changed: there are ${data.voters.length}`],
   'cluster-assembled': data => ['good', `The cluster is assembled${by(data.who)}`],
