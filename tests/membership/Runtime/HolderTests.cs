@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Cluster.Client;
 using Cluster.Client.Processes;
 using Cluster.Membership;
+using Cluster.Membership.Protocol;
 using Cluster.Runtime.Tests.Support;
 
 namespace Cluster.Runtime.Tests;
@@ -80,6 +81,21 @@ public sealed class HolderTests : IDisposable
         Assert.Equal(2, other.Changes().OfType<GroupChange.Started>().Last().Members.Count);
         _process.Kill();
         await cluster[2].WaitUntilUpAsync();
+    }
+
+    [Fact]
+    public async Task On_an_expired_lease_the_group_goes_on_without_a_device_and_the_policy_still_applies()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(withDevices: false);
+        (Member other, _) = await BeginAsync(cluster, LateHolder.Kill, Evidence.LeaseExpired);
+
+        FenceOpen fence = new() { Node = 2, Kind = FenceKind.Off, Reason = "test", Requester = "ann" };
+        Assert.True((await cluster[1].Runtime.SubmitAsync(new Command { FenceOpen = fence }, CancellationToken.None)).Accepted);
+
+        await Eventually.Holds(
+            () => other.Changes().OfType<GroupChange.Started>().Last().Departed.Count == 1, "a generation without n2");
+        await Eventually.Ends(_process.WaitForExitAsync(), "the holder to be killed");
+        Assert.DoesNotContain(cluster[1].Seen(), each => each.NodeFenced is not null);
     }
 
     [Fact]
@@ -216,13 +232,15 @@ public sealed class HolderTests : IDisposable
     private static Task<GroupStall?> StallAtAsync(TestNode node) =>
         node.Runtime.ReadAsync((core, _) => core.State.FindGroup("g")!.Stall, CancellationToken.None);
 
-    private async Task<(Member Other, Member Server)> BeginAsync(TestCluster cluster, LateHolder action)
+    private async Task<(Member Other, Member Server)> BeginAsync(
+        TestCluster cluster, LateHolder action, Evidence evidence = Evidence.ConfirmedByHuman)
     {
+        GroupJoinOptions options = s_options with { RequiredEvidence = evidence };
         await Eventually.Holds(
             () => cluster.Nodes.All(node => node.Runtime.Status.FeatureLevel == FeatureLevels.Understood), "the newest level");
-        Member other = await Member.JoinAsync(cluster, cluster[1], s_options);
+        Member other = await Member.JoinAsync(cluster, cluster[1], options);
         Member server = await Member.JoinAsync(
-            cluster, cluster[2], s_options with { Holders = new HolderPolicy(action, TimeSpan.FromMilliseconds(100)) });
+            cluster, cluster[2], options with { Holders = new HolderPolicy(action, TimeSpan.FromMilliseconds(100)) });
         await other.ReadyWithAsync(2);
         Assert.True(server.Stay.TracksHolders);
         await server.Stay.AddHolderAsync(Holder, CancellationToken.None);

@@ -156,7 +156,7 @@ public sealed class CheckerTests
         _story.Until("somebody holds a lock", () => (holder = _world.Machines.SelectMany(machine => machine.Holders).FirstOrDefault(h => h.Holds(0))) is not null);
         ToyLockHolder other = _world.Machines.SelectMany(machine => machine.Holders).First(h => h != holder && h.Group == holder!.Group);
 
-        Broken("S8", () => new ExclusionChecker(_world).Granted(other, 0, 1));
+        Broken("S8", () => new ExclusionChecker(_world, _world.Checks.Facts).Granted(other, 0, 1));
     }
 
     [Fact]

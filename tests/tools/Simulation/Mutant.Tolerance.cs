@@ -89,6 +89,18 @@ internal sealed partial record Mutant
         {
             Tolerance = ToleranceMutations.RebootWithoutLimit,
         }.In(Disturbance.RebootLoop),
+        new("lease-taken-by-every-group", "S3", "takes an expired lease as evidence in a group that demands more")
+        {
+            Tolerance = ToleranceMutations.LeaseClearsEveryGroup,
+            World = SeedClass.Swarm,
+            Suits = static plan => plan.HasLeaseGroup,
+        },
+        new("fence-awaited-despite-lease", "L2", "lets a group that accepts an expired lease wait for fencing")
+        {
+            Tolerance = ToleranceMutations.AwaitFenceDespiteLease,
+            World = SeedClass.Swarm,
+            Suits = static plan => plan.HasLeaseGroup,
+        },
         new Mutant("repeats-charged-to-others", "L2", "lets one node's reboots fill the window for all")
         {
             Tolerance = ToleranceMutations.ChargeRepeatsToOthers,

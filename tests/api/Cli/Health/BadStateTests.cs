@@ -113,6 +113,25 @@ public sealed class BadStateTests
         await RunAsync(api, 4, "status", "--ignore", "no-fence-device");
     }
 
+    [Theory]
+    [InlineData(Evidence.LeaseExpired, 0, AttentionSeverity.Warning)]
+    [InlineData(Evidence.ConfirmedByHuman, 1, AttentionSeverity.Serious)]
+    public async Task Devices_are_missed_only_if_a_lock_space_needs_fencing(Evidence other, int items, AttentionSeverity ofDown)
+    {
+        FakeCluster cluster = BadStates.Make("no fence device");
+        cluster.Groups =
+        [
+            LockAnswers.Group("jobs") with { RequiredEvidence = Evidence.LeaseExpired },
+            LockAnswers.Group("other") with { RequiredEvidence = other },
+        ];
+        Assert.Equal(items, (await cluster.ReadAsync(default)).Attention.Count);
+
+        BadStates.All["node down"].Arrange(cluster);
+
+        ClusterDocument seen = await cluster.ReadAsync(default);
+        Assert.Equal(ofDown, Assert.Single(seen.Attention, item => item.Cause == AttentionCauses.NodeDown).Severity);
+    }
+
     [Fact]
     public async Task Arbiters_and_a_cluster_of_one_need_no_fence_device()
     {

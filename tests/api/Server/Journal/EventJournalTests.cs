@@ -39,6 +39,14 @@ public sealed class EventJournalTests
         Lines(new EventJournal(EventPosition.Start), s_failover));
 
     [Fact]
+    public void A_lock_space_that_accepts_an_expired_lease_is_not_logged_as_waiting() => Assert.Contains(
+        "5771 Information Lock space jobs stopped: n3 is down",
+        Lines(
+            new EventJournal(EventPosition.Start),
+            s_failover[1],
+            At(19, 2, new() { GroupStop = new() { Group = "jobs", Reason = "n3 is down", AcceptsExpiredLease = true } })));
+
+    [Fact]
     public void A_suspicion_and_its_end_get_a_line_each() => Assert.Equal(
         [
             "5758 Warning Node n3 is suspect: silent for 0.8 s; it keeps its locks if it returns",

@@ -5,7 +5,7 @@ using Cluster.Simulation.Worlds;
 namespace Cluster.Simulation.Checkers;
 
 /// <summary>S8: no two processes that truly live, and can reach what they share, hold one resource.</summary>
-internal sealed class ExclusionChecker(World world) : Checker(world)
+internal sealed class ExclusionChecker(World world, Facts facts) : Checker(world)
 {
     public override string Rule => "S8";
 
@@ -13,7 +13,7 @@ internal sealed class ExclusionChecker(World world) : Checker(world)
     {
         foreach (Machine machine in World.Machines.Where(machine => !machine.IsCutOff))
         {
-            foreach (ToyClient client in machine.Clients)
+            foreach (ToyClient client in machine.Clients.Where(each => !facts.IsLeftToItsLease(each.Server)))
             {
                 if (client.IsHolding && client.Server.Group == holder.Group && client.Resource == resource)
                 {
@@ -23,7 +23,8 @@ internal sealed class ExclusionChecker(World world) : Checker(world)
 
             foreach (ToyLockHolder other in machine.Holders)
             {
-                if (other != holder && other.Alive && other.Group == holder.Group && other.Holds(resource))
+                if (other != holder && other.Alive && other.Group == holder.Group && other.Holds(resource)
+                    && !facts.IsLeftToItsLease(other))
                 {
                     Fail($"{holder.Endpoint} takes {holder.Group}/{resource}, which {other.Endpoint} holds");
                 }

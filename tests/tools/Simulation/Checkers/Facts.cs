@@ -10,6 +10,7 @@ internal sealed class Facts
     private readonly SortedDictionary<string, ToyLockHolder> _processes = new(StringComparer.Ordinal);
     private readonly SortedDictionary<ulong, int> _bootOfLife = [];
     private readonly SortedSet<ulong> _confirmed = [];
+    private readonly SortedSet<string> _leftToLease = new(StringComparer.Ordinal);
 
     public void Started(ToyLockHolder holder) => _processes.Add(holder.Endpoint, holder);
 
@@ -44,4 +45,9 @@ internal sealed class Facts
     public void Confirmed(ulong incarnation) => _confirmed.Add(incarnation);
 
     public bool IsConfirmed(ulong incarnation) => _confirmed.Contains(incarnation);
+
+    public void LeaveToItsLease(ToyLockHolder process) => _leftToLease.Add(process.Endpoint);
+
+    /// <summary>Its group accepts an expired lease, and that has expired: it and its clients count as fenced.</summary>
+    public bool IsLeftToItsLease(ToyLockHolder process) => _leftToLease.Contains(process.Endpoint);
 }

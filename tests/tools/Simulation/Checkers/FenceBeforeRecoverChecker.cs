@@ -55,7 +55,7 @@ internal sealed class FenceBeforeRecoverChecker(World world, Facts facts) : Chec
     public override void PowerActing(FenceOrder order, Daemon executor, Machine target)
     {
         bool letsIn = order.Action == AttemptAction.SwitchOn && target.IsCutOff && target.Bmcs.Any(bmc => bmc.CutsOff && order.Devices.Contains(bmc.Name));
-        foreach (ToyLockHolder holder in letsIn ? target.Holders : [])
+        foreach (ToyLockHolder holder in letsIn ? target.Holders.Where(each => !facts.IsLeftToItsLease(each)) : [])
         {
             if (holder is { Alive: true, MemberKnown: true, Left: false, HasEnded: false } && _evidence.ContainsKey(holder.Incarnation.Value))
             {
@@ -93,6 +93,11 @@ internal sealed class FenceBeforeRecoverChecker(World world, Facts facts) : Chec
             }
 
             ToyLockHolder process = facts.Process(member.Endpoint);
+            if (facts.IsLeftToItsLease(process))
+            {
+                continue;
+            }
+
             if (process.Alive && !process.Left && !process.Machine.IsCutOff)
             {
                 Fail(

@@ -209,7 +209,7 @@ internal sealed class IntentChecker(World world, Facts facts) : Checker(world)
             case Evidence.ProcessExited:
                 foreach (ToyLockHolder process in facts.ProcessesOf(fenced.Incarnation))
                 {
-                    if (process.Alive && process.MemberKnown && !process.Left)
+                    if (process.Alive && process.MemberKnown && !process.Left && !facts.IsLeftToItsLease(process))
                     {
                         Fail($"all processes of i{fenced.Incarnation} of {machine.Name} count as ended, but {process.Endpoint} is alive");
                     }
@@ -217,6 +217,7 @@ internal sealed class IntentChecker(World world, Facts facts) : Checker(world)
 
                 break;
             case Evidence.LeaseExpired when _arbiters.Contains(fenced.Node):
+            case Evidence.LeaseExpired when facts.ProcessesOf(fenced.Incarnation).Any(facts.IsLeftToItsLease):
                 break;
             case Evidence.SelfFenced when World.Plan.Watchdog is null:
                 Fail($"i{fenced.Incarnation} of {machine.Name} counts as stopped by its own watchdog, but no machine here has one");
