@@ -18,7 +18,7 @@ public sealed class LockSeedTests
         Assert.All(spaces, space => Assert.True(space.IsFinishing && space.Grants >= LockWorkload.Resources.Length));
         Assert.InRange(spaces.Sum(space => space.Grants), 2_000, int.MaxValue);
         Assert.InRange(spaces.Sum(space => space.BlockingNotices), 500, int.MaxValue);
-        Assert.InRange(spaces.Sum(space => space.RemasteredLocks), 10, int.MaxValue);
+        Assert.InRange(spaces.Sum(space => space.RemasteredLocks), 20, int.MaxValue);
         Assert.InRange(members.Sum(member => member.Core.Counters.TreesTaken), 5, int.MaxValue);
         Assert.InRange(members.Sum(member => member.Workload.UnrecordedGrants), 20, int.MaxValue);
         Assert.InRange(members.Sum(member => member.Workload.Adoptions), 20, int.MaxValue);

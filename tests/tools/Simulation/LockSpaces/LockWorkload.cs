@@ -1,5 +1,6 @@
 using Cluster.Locks;
 using Cluster.Locks.Hosting;
+using Cluster.Locks.Mastering;
 using Cluster.Locks.Mastering.Tests.Simulation;
 using Cluster.Simulation.Worlds;
 
@@ -65,6 +66,14 @@ internal sealed class LockWorkload(LockMember member, UserLocks users, LockSpace
     private void Use(SimulatedLock used)
     {
         UserLock entry = used.Entry;
+
+        // A lock is held for a third of a second, and a failover takes several: hardly any would be left to re-master.
+        bool isFailingOver = space.Members.Any(each => each.Core.State == LockSpaceState.Ended && space.Includes(each));
+        if (isFailingOver && entry.IsHeld && random.Chance(0.95))
+        {
+            return;
+        }
+
         if (random.Chance(entry.IsAsking ? 0.03 : 0.6))
         {
             Release(used);
