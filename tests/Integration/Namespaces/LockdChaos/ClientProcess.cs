@@ -55,6 +55,9 @@ internal sealed class ClientProcess : IDisposable
         return wasStopped;
     }
 
+    /// <inheritdoc cref="NodeProcess.SignalAsync"/>
+    public Task<bool> SignalAsync(string signal) => _process.SignalAsync(signal);
+
     public async Task EndAsync()
     {
         await File.WriteAllTextAsync(_client.StopFile, "");

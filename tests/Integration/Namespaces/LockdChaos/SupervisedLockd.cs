@@ -27,6 +27,9 @@ internal sealed class SupervisedLockd : IAsyncDisposable
     /// <summary>The newest process, which may have exited.</summary>
     public NodeProcess Current => _current;
 
+    /// <summary>How many of its processes have printed <c>ready</c>.</summary>
+    public int Starts => File.ReadLines(Log).Count(line => line == "ready");
+
     public ConcurrentQueue<int> ExitCodes { get; } = [];
 
     public async ValueTask DisposeAsync()
@@ -52,7 +55,7 @@ internal sealed class SupervisedLockd : IAsyncDisposable
         NodeProcess process = new(
             Node, Log, RepositoryLayout.Program("dlm-adapter/UserSpace/Server", "lockd"),
             "--membership-socket", Node.MembersSocket, "--client-socket", Node.LockdSocket,
-            "--listen", $"{Node.Hosts[0]}:{Node.LockdPort}", "--space", LocalCluster.UserSpaceSpace, "--evidence", "ObservedOff");
+            "--listen", $"0.0.0.0:{Node.LockdPort}", "--space", LocalCluster.UserSpaceSpace, "--evidence", "ObservedOff");
         _started.Add(process);
         return process;
     }
