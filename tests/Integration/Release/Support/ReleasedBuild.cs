@@ -37,7 +37,7 @@ internal sealed class ReleasedBuild
     }
 
     /// <summary>Compiles one source file against the assemblies of released programs.</summary>
-    /// <param name="source">The file's name in <c>StoredData</c>.</param>
+    /// <param name="source">The file's path from <c>StoredData</c>.</param>
     /// <param name="folder">Where to build.</param>
     /// <param name="name">The assembly's name. That of a test project gives it the internals which that project sees.</param>
     /// <param name="programs">The programs whose assemblies it uses.</param>
