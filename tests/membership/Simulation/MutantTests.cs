@@ -11,7 +11,7 @@ public sealed class MutantTests
     private const int MaxTries = 200;
 
     private static readonly string[] s_promises =
-        ["S1", "S2", "S3", "S4", "S5", "S6", "S7", "S8", "S9", "L1", "L2", "L3", "L4", "L5"];
+        ["S1", "S2", "S3", "S4", "S5", "S6", "S7", "S8", "S9", "L1", "L2", "L3", "L4", "L5", "L6"];
 
     public static TheoryData<string> All => [.. Mutant.All.Select(mutant => mutant.Name)];
 
@@ -32,6 +32,7 @@ public sealed class MutantTests
         { "L3", "oldest-member-blamed" },
         { "L4", "log-stall-unrecorded" },
         { "L5", "tolerance-ignored" },
+        { "L6", "paused-holder-awaited" },
     };
 
     [Tier(Tier.Shipped)]

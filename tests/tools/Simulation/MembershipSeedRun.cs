@@ -1,5 +1,6 @@
 using Cluster.Simulation.Faults;
 using Cluster.Simulation.Machines;
+using Cluster.Simulation.Sessions;
 using Cluster.Simulation.Worlds;
 
 namespace Cluster.Simulation;
@@ -51,7 +52,11 @@ internal static class MembershipSeedRun
             new StateReader(world).Start();
             new DeviceSetup(world).Start();
             new LostOutcome(world).Start();
-            if (plan.Class == SeedClass.Disturbances)
+            if (plan is { Class: SeedClass.Disturbances, HasSessions: true })
+            {
+                new ContainmentStory(world).Run();
+            }
+            else if (plan.Class == SeedClass.Disturbances)
             {
                 DisturbanceStory.Run(world);
             }

@@ -286,6 +286,7 @@ internal sealed partial record Mutant
         .. OfEvidence(),
         .. OfPartialFaults(),
         .. OfLocks(),
+        .. OfSessions(),
         .. OfRestarts(),
         .. OfKernels(),
         .. OfTolerance(),

@@ -11,6 +11,14 @@ internal static class SeedRun
     /// <summary>From here on every seed is a whole cluster with a tolerance, and likewise among those with real locks.</summary>
     public const ulong FirstWithTolerance = FirstWithLocks / 2;
 
+    /// <summary>From here on, with real locks and a tolerance, one lock manager serves client processes as lockd does.</summary>
+    public const ulong FirstWithSessions = (2 * FirstWithLocks) + FirstWithTolerance;
+
+    public static bool HasSessions(ulong seed) => seed >= FirstWithSessions && HasTolerance(seed);
+
+    /// <summary>The seed itself if it has sessions, or else the one of that number among those that do.</summary>
+    public static ulong WithSessions(ulong seed) => HasSessions(seed) ? seed : FirstWithSessions + (seed % FirstWithTolerance);
+
     public static bool HasTolerance(ulong seed) => seed % FirstWithLocks >= FirstWithTolerance;
 
     /// <summary>The seed itself if it has a tolerance, or else the one of that number among those that do.</summary>

@@ -5,6 +5,7 @@ using Cluster.Simulation.Holders;
 using Cluster.Simulation.LockSpaces;
 using Cluster.Simulation.Machines;
 using Cluster.Simulation.Network;
+using Cluster.Simulation.Sessions;
 using Cluster.Simulation.Worlds;
 
 namespace Cluster.Simulation.Checkers;
@@ -28,6 +29,7 @@ internal sealed class CheckerSet
         Restarts = new RestartChecker(world, Facts);
         Disturbances = new DisturbanceChecker(world);
         Kernels = new KernelChecker(world);
+        Containment = new ContainmentChecker(world);
         LockSpaces = world.Plan.HasLocks ? [.. world.Plan.Groups.Select(group => new LockSpaceChecker(world, group))] : [];
         _all =
         [
@@ -56,6 +58,7 @@ internal sealed class CheckerSet
             Restarts,
             Disturbances,
             Kernels,
+            Containment,
             .. LockSpaces,
         ];
     }
@@ -110,6 +113,9 @@ internal sealed class CheckerSet
 
     /// <summary>Which kernels have released their lock space.</summary>
     public KernelChecker Kernels { get; }
+
+    /// <summary>Which requests of client processes must be answered.</summary>
+    public ContainmentChecker Containment { get; }
 
     /// <summary>The lock spaces of real cores; none where the lock managers are models.</summary>
     public IReadOnlyList<LockSpaceChecker> LockSpaces { get; }

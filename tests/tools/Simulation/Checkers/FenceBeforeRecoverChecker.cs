@@ -76,9 +76,15 @@ internal sealed class FenceBeforeRecoverChecker(World world, Facts facts) : Chec
     private void Check(GroupStartEvent start)
     {
         List<GroupMemberInfo> gone = [.. start.Departed];
+        List<GroupMemberInfo> kept = [.. start.Members];
         foreach (GroupMemberInfo member in _members.GetValueOrDefault(start.Group) ?? [])
         {
-            if (!start.Members.Any(present => present.Member == member.Member) && !gone.Any(departed => departed.Member == member.Member))
+            if (World.Plan.HasSessionsIn(start.Group) && start.Unfenced.Any(each => each.Member.Member == member.Member))
+            {
+                kept.Add(member); // An interim generation gives nothing of it away, which the ledger of locks checks.
+            }
+            else if (!start.Members.Any(present => present.Member == member.Member)
+                && !gone.Any(departed => departed.Member == member.Member))
             {
                 gone.Add(member);
             }
@@ -112,7 +118,7 @@ internal sealed class FenceBeforeRecoverChecker(World world, Facts facts) : Chec
             RequireEvidence(start, member);
         }
 
-        _members[start.Group] = [.. start.Members];
+        _members[start.Group] = kept;
     }
 
     private void RequireEvidence(GroupStartEvent start, GroupMemberInfo member)

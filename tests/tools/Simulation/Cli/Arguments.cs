@@ -8,7 +8,7 @@ internal sealed record Arguments
     public const string Usage =
         """
         usage: ./cluster sim [--seeds N | --minutes M] [--from S | --seed S] [--jobs J] [--mutant NAME | --mutants]
-                             [--locks] [--tolerance] [--record] [--every N] [--check-determinism all|sample|none]
+                             [--locks] [--tolerance] [--sessions] [--record] [--every N] [--check-determinism all|sample|none]
                              [--trace] [--list-mutants]
 
           --seeds N              how many seeds to run (default 200; at most so many for each mutant, default 2000)
@@ -17,6 +17,7 @@ internal sealed record Arguments
           --seed S               the same as --from S --seeds 1
           --locks                run the real lock core in whole clusters: count the seeds from 10000000000000
           --tolerance            run whole clusters with a tolerance: add 5000000000000 to the seeds
+          --sessions             run both, with clients that outlive their lock server: count from 25000000000000
           --every N              run only every Nth seed; 24 from seed 20 gives the worlds with partial faults
           --jobs J               how many seeds run at once (default: one per CPU)
           --mutant NAME          run with this mutant, a deliberate bug; success means that it is caught
@@ -41,6 +42,9 @@ internal sealed record Arguments
 
     /// <summary>Whether seeds count from <see cref="SeedRun.FirstWithTolerance"/>.</summary>
     public bool Tolerance { get; init; }
+
+    /// <summary>Whether seeds count from <see cref="SeedRun.FirstWithSessions"/>.</summary>
+    public bool Sessions { get; init; }
 
     public ulong Stride { get; init; } = 1;
 
@@ -89,6 +93,7 @@ internal sealed record Arguments
                 "--mutants" => parsed with { Mutants = true },
                 "--locks" => parsed with { Locks = true },
                 "--tolerance" => parsed with { Tolerance = true },
+                "--sessions" => parsed with { Sessions = true },
                 "--record" => parsed with { Record = true },
                 "--check-determinism" => parsed with { DeterminismEvery = Every(Value()) },
                 "--trace" => parsed with { Trace = true },
@@ -118,9 +123,9 @@ internal sealed record Arguments
             throw new FormatException("--record needs --mutants or --mutant, and excludes --minutes and --trace");
         }
 
-        if ((parsed.Locks || parsed.Tolerance) && (parsed.Mutants || parsed.Record))
+        if ((parsed.Locks || parsed.Tolerance || parsed.Sessions) && (parsed.Mutants || parsed.Record))
         {
-            string flag = parsed.Locks ? "--locks" : "--tolerance";
+            string flag = parsed.Locks ? "--locks" : parsed.Tolerance ? "--tolerance" : "--sessions";
             throw new FormatException($"{flag} can't be used with --mutants or --record, which use recorded seeds: leave it out");
         }
 

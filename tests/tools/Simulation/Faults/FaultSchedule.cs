@@ -1,4 +1,5 @@
 using Cluster.Simulation.Faults.Partial;
+using Cluster.Simulation.Sessions;
 using Cluster.Simulation.Worlds;
 
 namespace Cluster.Simulation.Faults;
@@ -118,6 +119,8 @@ internal sealed class FaultSchedule(Site world)
         SeedClass.Many => Few,
         SeedClass.MemberFaults => [new MemberFault()],
         SeedClass.LogStalls => [new LargePacketLoss()],
+        SeedClass.MemberSwarm when plan.HasSessions =>
+            [.. Membership, new MemberFault(), new ServerRestart(), new UnfencedNode()],
         SeedClass.MemberSwarm => [.. Membership, new MemberFault()],
         _ when plan.DelaysUnfencing => [new LateLetIn()],
         _ when plan.Devices.CutsOff => [.. Membership, new LateLetIn()],

@@ -90,6 +90,8 @@ internal sealed class ToyLockHolder
     /// <summary>Null for a member that reports nothing, and acknowledges without the others.</summary>
     public PeerModel? Peers { get; }
 
+    public bool TakesInterim => _world.Plan.HasSessionsIn(Group) && !_world.Mutant.DeclinesInterim;
+
     public long HangsUntil { get; private set; } = long.MinValue;
 
     public bool Hangs => Machine.Paused || _world.Now < HangsUntil;
@@ -241,6 +243,11 @@ internal sealed class ToyLockHolder
     /// <summary>The lock core needs the answer to the join, which may come after the group's first changes.</summary>
     private void FeedLocks()
     {
+        if (MemberKnown && !_ended && _world.Plan.HasSessionsIn(Group))
+        {
+            _locks ??= new LockMember(_world, this); // Its group may not change before it has taken over the former's holders.
+        }
+
         while (MemberKnown && !_ended && _changesForLocks.TryDequeue(out ClusterEvent? change))
         {
             (_locks ??= new LockMember(_world, this)).Follow(change);
@@ -404,6 +411,7 @@ internal sealed class ToyLockHolder
             ProcessId = ProcessId,
             ProcessStart = ProcessStart,
             Reports = Peers is not null || _world.Plan.HasLocks,
+            TakesInterim = TakesInterim,
         };
 
         // The daemon takes the answer even when the process is gone: it must tell the group that the member ended.

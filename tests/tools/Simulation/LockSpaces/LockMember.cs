@@ -7,6 +7,7 @@ using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Cluster.Simulation.Holders;
 using Cluster.Simulation.Machines;
+using Cluster.Simulation.Sessions;
 using Cluster.Simulation.Worlds;
 
 namespace Cluster.Simulation.LockSpaces;
@@ -36,6 +37,8 @@ internal sealed class LockMember
         _users = new UserLocks(Core, new HostCounters([])) { KeepsOrphans = process.Group != world.Plan.Groups[0] };
         Workload = new LockWorkload(this, _users, _space, world.Stream($"users of {process.Endpoint}"));
         _space.Joined(this);
+        Server = world.Plan.HasSessionsIn(process.Group) ? new LockServer(world, this, _users, Machine.LockNode!) : null;
+        Server?.Start();
     }
 
     public ToyLockHolder Process { get; }
@@ -43,6 +46,9 @@ internal sealed class LockMember
     public LockSpaceCore Core { get; }
 
     public LockWorkload Workload { get; }
+
+    /// <summary>Null unless it serves client processes. Its own users then make only the last requests.</summary>
+    public LockServer? Server { get; }
 
     public bool HoldsLease => Machine.Clock.Now < Process.LeaseDeadline;
 
@@ -57,11 +63,17 @@ internal sealed class LockMember
     {
         if (change.GroupStart is { } start && start.Members.Any(member => member.Member == Core.Self.Value))
         {
-            Step(now => Core.Start(new Generation(start.Generation), MembersOf(start.Members), MembersOf(start.Departed), now));
+            UnfencedMember[] unfenced =
+                [.. start.Unfenced.Select(each => new UnfencedMember(MembersOf([each.Member])[0], new(each.LastGeneration)))];
+            Step(now => Core.Start(new(start.Generation), MembersOf(start.Members), MembersOf(start.Departed), unfenced, now));
         }
         else if (change.GroupStop is { } stop && !stop.Departed.Contains(Core.Self.Value))
         {
-            Step(now => Core.Stop(new Generation(stop.Generation), [.. stop.Departed.Select(id => new MemberId(id))], now));
+            Step(now =>
+            {
+                Core.Stop(new Generation(stop.Generation), [.. stop.Departed.Select(id => new MemberId(id))], now);
+                Core.NoteUnfenced([.. stop.Unfenced.Select(id => new MemberId(id))]);
+            });
             if (_world.Mutant.RecoversBeforeStart && Core.Members.Any(member => stop.Departed.Contains(member.Id.Value)))
             {
                 GroupMember[] gone = [.. Core.Members.Where(member => stop.Departed.Contains(member.Id.Value))];
@@ -75,7 +87,11 @@ internal sealed class LockMember
     {
         if (!_users.IsEnded && _space.Includes(this))
         {
-            Workload.Act();
+            Server?.Tick();
+            if (Server is null || _space.IsFinishing)
+            {
+                Workload.Act();
+            }
         }
 
         Step(now =>
@@ -101,6 +117,7 @@ internal sealed class LockMember
         }
 
         MasteredAtEnd = [.. LockWorkload.Resources.SelectMany(Core.LocksOn).Select(each => each.Id)];
+        Server?.End();
         _users.End("its process ends");
         Core.End("its process ends");
         Core.Effects.Clear();
@@ -128,6 +145,7 @@ internal sealed class LockMember
         }
 
         input(now);
+        Server?.StoreTestimonies();
         CarryOut();
     }
 
@@ -139,8 +157,8 @@ internal sealed class LockMember
         return new LockSpaceOptions
         {
             Self = process.Id,
-            Policy = process.Group == world.Plan.Groups[0]
-                ? MasteringPolicy.Directory
+            Policy = process.Group == world.Plan.Groups[0] ? MasteringPolicy.Directory
+                : world.Plan.HasSessions ? MasteringPolicy.DirectoryIfAllCan
                 : ofAll.Pick([MasteringPolicy.DirectoryIfAllCan, MasteringPolicy.LowestSlot]),
             IdleResource = TimeSpan.FromMilliseconds(ofAll.Pick([100, 10_000])),
             Moving = ofAll.Pick([eager, MovingOptions.Off]),
@@ -165,7 +183,10 @@ internal sealed class LockMember
             "",
             Reports: true,
             [.. stalled.Unreachable.Select(peer => peer.Value).Order()],
-            [.. stalled.Awaited.Select(peer => peer.Value).Order()]);
+            [.. stalled.Awaited.Select(peer => peer.Value).Order()])
+        {
+            TakesInterim = Process.TakesInterim,
+        };
         daemon.Input(now => daemon.Core.MemberReported(report, now));
     }
 

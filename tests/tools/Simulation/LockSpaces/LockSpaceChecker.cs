@@ -58,13 +58,14 @@ internal sealed class LockSpaceChecker(World world, string group) : Checker(worl
         {
             _departing.AddRange(stop.Departed.Select(id => new MemberId(id)));
         }
-        else if (first && clusterEvent.GroupStart?.Group == group)
+        else if (first && clusterEvent.GroupStart is { } start && start.Group == group)
         {
-            _departing.ForEach(Ledger.Departed);
-            RemasteredLocks += _departing.SelectMany(id => Find(id)?.MasteredAtEnd ?? [])
+            List<MemberId> purged = _departing.FindAll(id => !start.Unfenced.Any(kept => kept.Member.Member == id.Value));
+            purged.ForEach(Ledger.Departed);
+            RemasteredLocks += purged.SelectMany(id => Find(id)?.MasteredAtEnd ?? [])
                 .Count(held => Find(held.Owner)?.Holds(held) == true);
-            _departed.UnionWith(_departing);
-            _departing.Clear();
+            _departed.UnionWith(purged);
+            _departing.RemoveAll(purged.Contains);
         }
     }
 
@@ -81,10 +82,6 @@ internal sealed class LockSpaceChecker(World world, string group) : Checker(worl
 
     public void Completed(LockMember member, UserLock entry, LockCompletion completion)
     {
-        World.Trace.Mix(completion.Token.Value);
-        World.Trace.Line(
-            member.Process.Machine.Number,
-            $"{group}/{entry.Resource} {entry.Id}: {completion.Status} {completion.Mode} {completion.Token}");
         if (completion.Status == LockStatus.Granted)
         {
             RequireLease(member);
@@ -92,8 +89,17 @@ internal sealed class LockSpaceChecker(World world, string group) : Checker(worl
 
         if (Includes(member))
         {
-            Ledger.Completed(completion, new RecordedValue("", IsValid: true));
+            Record(member.Process.Machine, entry, completion);
         }
+    }
+
+    /// <summary>A user learns how its request or conversion has ended.</summary>
+    public void Record(Machine machine, UserLock entry, LockCompletion completion)
+    {
+        World.Trace.Mix(completion.Token.Value);
+        World.Trace.Line(
+            machine.Number, $"{group}/{entry.Resource} {entry.Id}: {completion.Status} {completion.Mode} {completion.Token}");
+        Ledger.Completed(completion, new RecordedValue("", IsValid: true));
     }
 
     public void Noticed(LockMember member, BlockingNotice notice)
@@ -119,7 +125,7 @@ internal sealed class LockSpaceChecker(World world, string group) : Checker(worl
         return waiting.Length == 0 ? null : $"lock requests are not granted: {string.Join("; ", waiting)}";
     }
 
-    private void RequireLease(LockMember member)
+    public void RequireLease(LockMember member)
     {
         if (!member.HoldsLease || !Includes(member))
         {

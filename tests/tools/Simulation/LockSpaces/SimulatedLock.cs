@@ -15,19 +15,18 @@ internal sealed class SimulatedLock(LockMember member, LockSpaceChecker space, U
     /// <summary>Each lock has a process of its own, so an adopter gets the orphan of the same entry.</summary>
     internal override int AdoptsFrom => entry.Number;
 
+    public static LockStatus StatusOf(UserLock failed, LockFailure failure, string text) => failure switch
+    {
+        LockFailure.NotAvailable when failed.Flags.HasFlag(LockFlags.NoQueue) => LockStatus.Again,
+        LockFailure.Canceled when failed.CancelTried => LockStatus.Canceled,
+        LockFailure.Deadlock when failed.IsHeld => LockStatus.Deadlock,
+        _ => throw new Violation($"{failed} on {failed.Resource} failed without cause, as {failure} {text}"),
+    };
+
     protected internal override void OnGranted(LockGrant held) => Complete(LockStatus.Granted, held);
 
-    protected internal override void OnFailed(LockFailure failure, string text, LockGrant? held)
-    {
-        LockStatus status = failure switch
-        {
-            LockFailure.NotAvailable when entry.Flags.HasFlag(LockFlags.NoQueue) => LockStatus.Again,
-            LockFailure.Canceled when entry.CancelTried => LockStatus.Canceled,
-            LockFailure.Deadlock when entry.IsHeld => LockStatus.Deadlock,
-            _ => throw new Violation($"{entry} on {entry.Resource} failed without cause, as {failure} {text}"),
-        };
-        Complete(status, held ?? default);
-    }
+    protected internal override void OnFailed(LockFailure failure, string text, LockGrant? held) =>
+        Complete(StatusOf(entry, failure, text), held ?? default);
 
     protected internal override void OnBlocking(LockMode mode) => space.Noticed(member, new BlockingNotice(entry.Id, mode));
 

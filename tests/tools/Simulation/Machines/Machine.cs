@@ -4,6 +4,7 @@ using Cluster.Membership.Protocol;
 using Cluster.Simulation.Disks;
 using Cluster.Simulation.Holders;
 using Cluster.Simulation.Power;
+using Cluster.Simulation.Sessions;
 using Cluster.Simulation.Worlds;
 
 namespace Cluster.Simulation.Machines;
@@ -129,6 +130,9 @@ internal sealed partial class Machine : Host
     /// <summary>The kernel of this boot, in worlds that mount its lock space.</summary>
     public ToyKernel? Kernel { get; private set; }
 
+    /// <summary>The clients and files of its lock servers in this boot, in worlds with sessions.</summary>
+    public LockNode? LockNode { get; private set; }
+
     /// <summary>It is being shut down in order.</summary>
     public bool IsStopping => _stopping;
 
@@ -240,6 +244,7 @@ internal sealed partial class Machine : Host
     protected override void Booted()
     {
         Kernel = _world.Plan.HasKernels ? new ToyKernel(_world, this) : null;
+        LockNode = _world.Plan.HasSessions ? new LockNode(_world, this) : null;
         foreach (string group in _world.Plan.Groups)
         {
             StartHolderLater(group);
@@ -261,6 +266,8 @@ internal sealed partial class Machine : Host
         _stopping = false;
         _newestOfBoot = null;
         Kernel = null;
+        LockNode?.PowerOff();
+        LockNode = null;
         Watchdog?.PowerCut();
         foreach (ToyLockHolder holder in _processes.ToArray())
         {

@@ -25,6 +25,7 @@ internal sealed class SeedPlan
         // Chosen by the seed's number, so that all other worlds keep their random draws.
         Class = (seed % 96) switch
         {
+            _ when HasSessions => seed % 2 == 1 ? SeedClass.Disturbances : SeedClass.MemberSwarm,
             20 or 68 => SeedClass.MemberFaults,
             44 => SeedClass.LogStalls,
             92 => SeedClass.MemberSwarm,
@@ -44,7 +45,7 @@ internal sealed class SeedPlan
         ReadsState = Class is SeedClass.Swarm or SeedClass.Shifts && seed % 10 == 6;
         NodeCount = random.Chance(0.6) ? 3 : 5;
         NodeCount = Class is SeedClass.TwoNodes or SeedClass.Standoffs || (Class == SeedClass.Restarts && seed % 288 == 172) ? 2 : NodeCount;
-        NodeCount = Class == SeedClass.Disturbances && seed % 10 == 1 ? 2 : NodeCount;
+        NodeCount = Class == SeedClass.Disturbances && seed % 10 == 1 && !HasSessions ? 2 : NodeCount;
         Timing = (random.Chance(0.65) ? MembershipTiming.Lan : MembershipTiming.Fast) with
         {
             StartupGrace = TimeSpan.FromSeconds(random.Between(1, 4)),
@@ -64,7 +65,7 @@ internal sealed class SeedPlan
         _userSpaceEvidence = random.Chance(0.5) ? Evidence.ObservedOff : Evidence.ConfirmedByHuman;
         Nodes = [.. Enumerable.Range(1, NodeCount).Select(number => new ConfiguredNode(new NodeId((uint)number), $"n{number}"))];
         Voters = [.. Nodes.Select(node => node.Id)];
-        Watchdog = WatchdogPlan.Draw(seed, Class, FencingLevels, NodeCount == 2 ? false : guarded);
+        Watchdog = WatchdogPlan.Draw(seed, Class, FencingLevels, NodeCount == 2 || HasSessions ? false : guarded);
         Mishap = MishapPlan.Draw(seed, Class, isEligible: Watchdog is null && !ReplacesDisks);
         FaultsEnd = Mishap == Mishap.None ? FaultsEnd : SimTime.Seconds(18);
 
@@ -115,6 +116,9 @@ internal sealed class SeedPlan
     /// <summary>The lock managers run the real lock core in place of a model.</summary>
     public bool HasLocks => Seed >= SeedRun.FirstWithLocks;
 
+    /// <summary>The second group's locks are held by client processes, which keep them through restarts of its members.</summary>
+    public bool HasSessions => SeedRun.HasSessions(Seed);
+
     /// <summary>The cluster begins with a tolerance.</summary>
     public bool HasTolerance => SeedRun.HasTolerance(Seed);
 
@@ -135,6 +139,7 @@ internal sealed class SeedPlan
     /// same way.
     /// </summary>
     public bool Resumes => Class == SeedClass.Restarts
+        || (HasSessions && Seed % 4 == 0)
         || (Class == SeedClass.Disturbances && Watchdog is null)
         || ((Seed % 48 is 28 or 40 || HasTolerance)
             && Watchdog is null && Mishap == Mishap.None && !Devices.CutsOff && !DelaysGrants
@@ -144,7 +149,8 @@ internal sealed class SeedPlan
     public bool LosesOutcome => Class == SeedClass.ColdStarts && Seed % 8 == 2;
 
     /// <summary>Each machine also mounts a lock space of its kernel. Chosen in the same way.</summary>
-    public bool HasKernels => Resumes && (Seed % 96 == 88 || Seed % 384 == 364 || (HasTolerance && Seed % 8 == 3));
+    public bool HasKernels =>
+        Resumes && !HasSessions && (Seed % 96 == 88 || Seed % 384 == 364 || (HasTolerance && Seed % 8 == 3));
 
     /// <summary>Stalls of the core beside a running watchdog are its only fault. Chosen in the same way.</summary>
     public bool StallsCores => Seed % 32 == 24 && Watchdog is { HasWorstTiming: false, IsAlone: true };
@@ -229,7 +235,9 @@ internal sealed class SeedPlan
         || (Class == SeedClass.Disturbances && Seed % 3 != 0);
 
     /// <summary>Whether the locks of a group's members are used by client processes, which outlive them.</summary>
-    public bool HasClients(string group) => MembersReport && group == s_groups[1];
+    public bool HasClients(string group) => (MembersReport || HasSessions) && group == s_groups[1];
+
+    public bool HasSessionsIn(string group) => HasSessions && HasClients(group);
 
     /// <summary>Short enough to happen, long enough for every timing that <see cref="Faults.SettingsTurn"/> brings into force.</summary>
     public static TimeSpan NoQuorumStopAfter { get; } = TimeSpan.FromSeconds(2);
