@@ -22,6 +22,7 @@ public sealed class PythonClientTests
         using Workplace place = await Workplace.CreateAsync("grpc_python_plugin");
         await InstallAsync(place);
         await place.RunAsync(place.Example("developing/grpc.md", "--grpc_out"));
+        File.WriteAllText(place["example.py"], place.Example("developing/grpc.md", "import grpc"));
         await RunAsync(place, place["root/usr/lib/python3/dist-packages"], "test_locks.FaultTests test_grpc");
     }
 

@@ -1,7 +1,7 @@
-"""A long-lived program that uses grpcio as the manual's page on gRPC does."""
+"""A long-lived program that uses grpcio as example.py does, which is taken from the manual's page on gRPC."""
 
 import contextlib
-import os
+import runpy
 import signal
 import time
 import unittest
@@ -9,7 +9,6 @@ import uuid
 
 import grpc
 from lock_service_pb2 import LockRequest, UnlockRequest
-from lock_service_pb2_grpc import LockServiceStub
 from support import DEADLINE, start_lockds
 
 
@@ -21,19 +20,36 @@ class GrpcTests(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.here, cls.there = start_lockds(cls, "--grpc-socket", "grpc.sock")
-        channel = grpc.insecure_channel(f"unix:{os.getcwd()}/grpc.sock", [("grpc.default_authority", "localhost")])
-        cls.addClassCleanup(channel.close)
-        cls.stub = LockServiceStub(channel)
+        cls.stub = runpy.run_path("example.py")["locks"]
 
     def hold(self, request):
-        call = self.stub.Lock(request, wait_for_ready=True)
+        call = self.stub.Lock(request)
         self.addCleanup(call.cancel)
         welcome = next(call).welcome
         self.assertTrue(next(call).HasField("granted"))
         return welcome
 
     def unlock(self, **name):
-        self.assertTrue(self.stub.Unlock(UnlockRequest(**name), wait_for_ready=True, timeout=DEADLINE).is_done)
+        self.assertTrue(self.stub.Unlock(UnlockRequest(**name), timeout=DEADLINE).is_done)
+
+    def test_the_example_keeps_and_releases_its_lock_through_a_restart(self):
+        for how in (signal.SIGTERM, signal.SIGKILL):
+
+            def work(*_, how=how):
+                self.here.restart(how)
+                self.assertTrue(self.here.is_busy("volume-7"))
+
+            runpy.run_path("example.py", {"print": work})
+            self.there.take_and_release("volume-7")
+
+    def test_a_repeated_request_does_not_wait_for_its_own_grant(self):
+        request = request_for("repeated")
+        self.hold(request)
+        self.here.restart(signal.SIGKILL)
+        self.assertRaisesRegex(grpc.RpcError, "unlock it", next, self.stub.Lock(request, timeout=DEADLINE))
+        self.assertTrue(self.there.is_busy("repeated"))
+        self.unlock(id=request.id)
+        self.there.take_and_release("repeated")
 
     def test_a_call_that_is_cancelled_or_times_out_at_any_moment_leaks_nothing(self):
         self.unlock(id="never locked")
