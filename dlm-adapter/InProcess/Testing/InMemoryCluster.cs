@@ -8,7 +8,8 @@ namespace Cluster.Locks.InProcess.Testing;
 /// <summary>
 /// A cluster for tests of code that takes locks: no daemon, no socket and no disk. Its members are the real in-process manager,
 /// connected by an <see cref="InMemoryLink"/>. The test takes the place of failure detection and of the fence device: nothing
-/// that a failed node held is granted before <see cref="InMemoryNode.Fence"/>. Thread-safe.
+/// that a failed node held is granted before <see cref="InMemoryNode.Fence"/>, unless its lock space accepts an expired lease.
+/// Thread-safe.
 /// </summary>
 public sealed class InMemoryCluster : IAsyncDisposable
 {

@@ -6,12 +6,15 @@ namespace Cluster.Locks.InProcess.Testing;
 
 /// <summary>
 /// A group of an <see cref="InMemoryCluster"/>. It stops at each change of its members, and starts the next generation only when
-/// the nodes of all failed members are fenced (S3).
+/// the nodes of all failed members are fenced (S3), unless it accepts an expired lease.
 /// </summary>
 /// <param name="name">Its name.</param>
 /// <param name="gate">The cluster's gate, which the cluster holds in its own calls.</param>
 internal sealed class InMemoryGroup(string name, Lock gate)
 {
+    private readonly List<InMemoryMember> _failed = [];
+
+    // Those of the failed members that the group waits for.
     private readonly List<InMemoryMember> _unfenced = [];
     private readonly HashSet<InMemoryMember> _recovering = [];
     private InMemoryMember[] _started = [];
@@ -60,15 +63,20 @@ internal sealed class InMemoryGroup(string name, Lock gate)
         if (failed.Length > 0)
         {
             Members.RemoveAll(failed.Contains);
+            _failed.AddRange(failed);
             _unfenced.AddRange(failed);
             Stop([.. failed.Select(member => member.Id)], $"{node.Name} is down");
         }
 
-        InMemoryMember[] own = [.. _unfenced.Where(member => member.Self.Node == node.Id)];
-        if (node.State == NodeLifeState.Fenced && own.Length > 0)
+        InMemoryMember[] own = [.. _failed.Where(member => member.Self.Node == node.Id)];
+        if (node.State == NodeLifeState.Fenced)
         {
-            _unfenced.RemoveAll(own.Contains);
+            _failed.RemoveAll(own.Contains);
             Array.ForEach(own, member => member.End($"node {node.Name} was fenced"));
+        }
+
+        if ((node.State == NodeLifeState.Fenced || _evidence == Evidence.LeaseExpired) && _unfenced.RemoveAll(own.Contains) > 0)
+        {
             StartUnlessUnfenced();
         }
     }

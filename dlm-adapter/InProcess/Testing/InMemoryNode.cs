@@ -94,7 +94,8 @@ public sealed class InMemoryNode
 
     /// <summary>
     /// Cuts the node off and declares it down. Its lease lapses, but its holders are not notified: they may still be acting. What
-    /// its members held or mastered waits for <see cref="Fence"/>, even if they release it or leave. A repeat does nothing.
+    /// its members held or mastered waits for <see cref="Fence"/>, even if they release it or leave. A lock space that accepts
+    /// an expired lease goes on at once. A repeat does nothing.
     /// </summary>
     public void Fail()
     {

@@ -39,6 +39,23 @@ public sealed class InMemoryClusterTests
     }
 
     [Fact]
+    public async Task A_space_that_accepts_an_expired_lease_goes_on_before_the_fence()
+    {
+        await using InMemoryCluster cluster = new();
+        LockSpaceSettings settings = s_settings with { RequiredEvidence = Evidence.LeaseExpired };
+        InMemoryNode victim = cluster.AddNode("n1");
+        LockSpace survivor = await cluster.AddNode("n2").JoinAsync(settings);
+        HeldLock held = await LockAsync(await victim.JoinAsync(settings), LockMode.EX);
+
+        victim.Fail();
+        Assert.True((await LockAsync(survivor, LockMode.EX)).Token > held.Token);
+        Assert.Equal((false, false), (held.IsValid, held.Lost.IsCancellationRequested));
+
+        victim.Fence();
+        Assert.True(held.Lost.IsCancellationRequested);
+    }
+
+    [Fact]
     public async Task A_fenced_holder_is_signalled_first_and_each_failed_node_needs_its_own_fence()
     {
         await using InMemoryCluster cluster = new();
