@@ -78,8 +78,9 @@ public sealed class FirstUseTests : IAsyncDisposable
         await _lockds.StartAsync(settings => settings with { Spaces = ["listed"] });
         string socket = _lockds.SocketOf(1);
         string[] kept = [$"{socket}.listed.joined", $"{socket}.other", $"{socket}.other.s.joined"];
-        Array.ForEach([.. kept, $"{socket}.gone.joined", $"{socket}.gone.no-replay"], path => File.WriteAllText(path, ""));
-        await _lockds.StartAsync(settings => settings with { LeaveAfter = Soon });
+        string[] gone = [$"{socket}.gone.joined", $"{socket}.gone.no-replay", $"{socket}.gone.testimony"];
+        Array.ForEach([.. kept, .. gone], path => File.WriteAllText(path, ""));
+        await _lockds.StartAsync(settings => settings with { LeaveAfter = Soon, AllowedSpaces = ["gone-too"] });
 
         await TakeAndGoAsync(1, "gone-too");
 

@@ -293,6 +293,7 @@ internal sealed class ServedSpaces(
 
                 await space.Holders.RetryReleases().ConfigureAwait(false);
                 await space.Host.DisposeAsync().ConfigureAwait(false);
+                _marks.NoteLeft(entry.Name);
             },
             CancellationToken.None);
     }

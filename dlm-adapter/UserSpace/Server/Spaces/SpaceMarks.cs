@@ -17,8 +17,8 @@ internal sealed class SpaceMarks
     private readonly Lock _gate = new();
     private readonly HashSet<string> _paths = [];
 
-    // The marks of former lockds that no client has returned to, and for how many sweeps their groups have been missing.
-    private readonly Dictionary<string, int> _inherited;
+    // The lock spaces that have files here but no member, and for how many sweeps their groups have been missing.
+    private readonly Dictionary<string, int> _leftovers;
     private readonly ReplayFiles _replayFiles;
     private readonly string _socket;
     private readonly ILogger _logger;
@@ -27,7 +27,7 @@ internal sealed class SpaceMarks
     {
         (_socket, _logger) = (Path.GetFullPath(socketPath), logger);
         Try(() => _paths.UnionWith(Directory.GetFiles(Path.GetDirectoryName(_socket)!, $"*{Suffix}")));
-        _inherited = All().Where(space => !IsOfOtherSocket(space)).ToDictionary(space => space, _ => 0);
+        _leftovers = All().Where(space => !IsOfOtherSocket(space)).ToDictionary(space => space, _ => 0);
         _replayFiles = new ReplayFiles(socketPath, logger);
     }
 
@@ -56,7 +56,7 @@ internal sealed class SpaceMarks
         lock (_gate)
         {
             _ = isJoined ? _paths.Add(path) : _paths.Remove(path);
-            _inherited.Remove(space);
+            _leftovers.Remove(space);
         }
 
         if (!isJoined)
@@ -67,17 +67,30 @@ internal sealed class SpaceMarks
         Try(isJoined ? () => File.WriteAllText(path, "") : () => File.Delete(path));
     }
 
-    /// <summary>Deletes the marks of former lockds whose groups the cluster has forgotten, and that so have no holder.</summary>
+    /// <summary>After a member has left. The files that it has kept for a successor go when the group is forgotten.</summary>
+    public void NoteLeft(string space)
+    {
+        if (Has(space) || TestimonyOf(space).Exists)
+        {
+            lock (_gate)
+            {
+                _leftovers[space] = 0;
+            }
+        }
+    }
+
+    /// <summary>Deletes the files of former members whose groups the cluster has forgotten, and that so have no holder.</summary>
     public void DropForgotten(MembershipSnapshot cluster)
     {
         // Under the gate, or a join in between would lose its mark.
         lock (_gate)
         {
-            foreach ((string space, int missing) in _inherited.ToArray())
+            foreach ((string space, int missing) in _leftovers.ToArray())
             {
-                _inherited[space] = cluster.HoldsLease && cluster.Find(space) is null ? missing + 1 : 0;
-                if (_inherited[space] >= SweepsUntilForgotten)
+                _leftovers[space] = cluster.HoldsLease && cluster.Find(space) is null ? missing + 1 : 0;
+                if (_leftovers[space] >= SweepsUntilForgotten)
                 {
+                    TestimonyOf(space).Save([]);
                     Set(space, isJoined: false);
                 }
             }
@@ -87,6 +100,8 @@ internal sealed class SpaceMarks
     // Another socket's name may begin with this one's.
     private bool IsOfOtherSocket(string space) =>
         space.Index().Any(each => each.Item == '.' && Path.Exists($"{_socket}.{space[..each.Index]}"));
+
+    private TestimonyFile TestimonyOf(string space) => new(_socket, space, _logger);
 
     private string PathOf(string space) => $"{_socket}.{space}{Suffix}";
 

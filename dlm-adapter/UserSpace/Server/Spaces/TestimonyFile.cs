@@ -13,6 +13,8 @@ internal sealed partial class TestimonyFile(string socketPath, string space, ILo
 
     private readonly string _path = $"{socketPath}.{space}.testimony";
 
+    public bool Exists => File.Exists(_path);
+
     /// <summary>Joins the lock spaces whose other members need a former lockd's testimony, even if no client returns.</summary>
     public static Task DeliverAllAsync(string socketPath, ServedSpaces spaces, ILogger logger, CancellationToken stop) =>
         Task.WhenAll(spaces.Marked.Select(name => new TestimonyFile(socketPath, name, logger).DeliverAsync(spaces, stop)));
