@@ -11,10 +11,11 @@ internal sealed class UseExchange(LockSpaceView view, ReliableChannel channel, L
 
     private MonotonicTime _wakeAt = MonotonicTime.DistantFuture;
 
-    /// <summary>False if the lock's member is of an earlier release, or has been silent for the timeout already.</summary>
+    /// <summary>False if the lock's member is of an earlier release, has departed, or has been silent for the timeout.</summary>
     public bool TryAsk(ulong asking, LockId obstacle, LockMode wanted)
     {
         if (!view.Abilities.Has(obstacle.Owner, Abilities.UseQuestions)
+            || (obstacle.Owner != view.Self && !channel.IsLinked(obstacle.Owner))
             || view.Now - channel.SilentSince(obstacle.Owner) >= AnswerTimeout)
         {
             return false;

@@ -1,4 +1,5 @@
 using Cluster.Locks.Contract;
+using Cluster.Locks.UserSpace.Client;
 using Microsoft.Extensions.Time.Testing;
 using static Cluster.Locks.UserSpace.Tests.TwoSpaces;
 
@@ -54,6 +55,21 @@ public sealed class FreeLockTests
         Assert.Equal(1, cache.Count);
 
         await Take(spaces.Other, "f", LockMode.PW, Try with { Range = new LockRange(50, 59) });
+        Assert.Equal(0, cache.Count);
+    }
+
+    [Fact]
+    public async Task A_cached_lock_gives_way_after_a_restart_of_its_lockd()
+    {
+        await using RestartingCluster cluster = await RestartingCluster.StartAsync(2);
+        LockdClient client = await cluster[0].ConnectAsync();
+        await using LockCache cache = new(client, new() { Time = new FakeTimeProvider() });
+        await (await Take(cache, "r", LockMode.EX)).DisposeAsync();
+        await cluster[0].RestartAsync(isKilled: true);
+        await Take(client, "new", LockMode.EX);
+        Assert.Equal(1, cache.Count);
+
+        await Take(await cluster[1].ConnectAsync(), "r", LockMode.EX, Try);
         Assert.Equal(0, cache.Count);
     }
 

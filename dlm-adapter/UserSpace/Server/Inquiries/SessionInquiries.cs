@@ -86,7 +86,7 @@ internal sealed class SessionInquiries(Session session, Hello hello)
 
     /// <inheritdoc cref="SessionUses.Ask"/>
     public LockUse? AskUse(ulong lockNumber, UseQuestion question) =>
-        hello.AnswersGlimpses ? _uses.Ask(++_lastQuestion, lockNumber, question) : LockUse.Unknown;
+        Hello.AnswersGlimpses ? _uses.Ask(++_lastQuestion, lockNumber, question) : LockUse.Unknown;
 
     private void TakeAnswer(ulong question, WriterAnswer answer)
     {

@@ -2,13 +2,15 @@ using Cluster.Locks.Hosting;
 
 namespace Cluster.Locks.Mastering.Tests;
 
-/// <summary>Users on three real cores, whose messages pass the codec when the test says so. Member 1 masters all.</summary>
+/// <summary>Users on three real cores, whose messages pass the codec when the test says so.</summary>
 internal sealed class TryBench
 {
     private readonly Dictionary<LockSpaceCore, UserLocks> _users = [];
 
-    public TryBench(ulong releasedMember = 0, UserLockMutations mutations = default)
+    public TryBench(
+        ulong releasedMember = 0, UserLockMutations mutations = default, MasteringPolicy policy = MasteringPolicy.LowestSlot)
     {
+        Space = new(policy);
         for (ulong member = 1; member <= 3; member++)
         {
             Abilities lacking = member == releasedMember ? Abilities.UseQuestions : Abilities.None;
@@ -25,7 +27,7 @@ internal sealed class TryBench
         Space.Started();
     }
 
-    public LockSpaceDriver Space { get; } = new(MasteringPolicy.LowestSlot);
+    public LockSpaceDriver Space { get; }
 
     public UserLocks this[ulong member] => _users[Space[member]];
 

@@ -123,6 +123,21 @@ public sealed class UserTryTests
     }
 
     [Fact]
+    public void A_holder_that_waits_to_be_fenced_is_not_awaited()
+    {
+        TryBench bench = new(policy: MasteringPolicy.Directory);
+        bench.Hold(1, LockMode.NL);
+        User holder = bench.Hold(2, LockMode.EX);
+        bench.Space.Kill(2);
+        bench.Space.StopAll(1, 2);
+        bench.Space.Do(1, core => core.NoteUnfenced([holder.Id.Owner]));
+        User trier = bench.Ask(1, LockMode.EX);
+        bench.Pass(20);
+
+        Assert.Equal([Refused], trier.Reports);
+    }
+
+    [Fact]
     public void A_try_that_is_given_up_between_attempts_leaves_nothing()
     {
         TryBench bench = new();
