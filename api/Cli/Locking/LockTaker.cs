@@ -21,6 +21,8 @@ internal sealed class LockTaker(LockJob job, ulong frontStart, Action<string> wa
     private static readonly TimeSpan s_answerTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_lastAnswerTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_statusTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_glimpseTimeout = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan s_briefStop = TimeSpan.FromMilliseconds(500);
 
     private readonly long _started = Stopwatch.GetTimestamp();
 
@@ -114,30 +116,45 @@ internal sealed class LockTaker(LockJob job, ulong frontStart, Action<string> wa
                 $"Can't lock '{job.Name}': this command runs under that lock, and would wait for itself. Remove the inner lock.");
         }
 
-        if (await ReadStatusAsync(cancellation).ConfigureAwait(false) is { State: LockSpaceState.Stopped } status
-            && await HasHolderFailedAsync(cancellation).ConfigureAwait(false))
+        // A node that is down keeps its locks until it is fenced, but the job does not run there.
+        IReadOnlyList<GlimpsedWriter> writers = await ReadWritersAsync(cancellation).ConfigureAwait(false);
+        bool isConfirmed = writers.Any(writer => writer.Outcome != GlimpseOutcome.Failed);
+        if (!isConfirmed && await FindLastingStopAsync(cancellation).ConfigureAwait(false) is { } status)
         {
             return Outage(status);
         }
 
+        // A try never waits, so the health status does not show the orphan that refuses it.
+        string cause = isConfirmed || writers.Count == 0 ? "" : " It is an orphan, or its holder has lost its session.";
         string when = job.Timeout == TimeSpan.Zero ? "at once" : $"within {job.Timeout.TotalSeconds} s";
         return new CliException(
             job.ConflictExitCode,
-            $"Lock '{job.Name}' was not granted {when}. 'clusterctl locks {job.Space} --resources' shows its holders.");
+            $"Lock '{job.Name}' was not granted {when}.{cause} 'clusterctl locks {job.Space} --resources' shows its holders.");
     }
 
-    // A node that is down keeps its locks until it is fenced, but the job does not run there.
-    private async Task<bool> HasHolderFailedAsync(CancellationToken cancellation)
+    private async Task<IReadOnlyList<GlimpsedWriter>> ReadWritersAsync(CancellationToken cancellation)
     {
         try
         {
-            LockGlimpse seen = await Client!.GlimpseAsync(job.Name, s_statusTimeout, cancellation).ConfigureAwait(false);
-            return seen.Writers.Any(writer => writer.Outcome == GlimpseOutcome.Failed);
+            return (await Client!.GlimpseAsync(job.Name, s_glimpseTimeout, cancellation).ConfigureAwait(false)).Writers;
         }
         catch (Exception e) when (e is LockTimeoutException or NotSupportedException)
         {
-            return false;
+            return [];
         }
+    }
+
+    // Each join and leave stops a lock space for a moment, which is no outage.
+    private async Task<LockSpaceStatus?> FindLastingStopAsync(CancellationToken cancellation)
+    {
+        if (await ReadStatusAsync(cancellation).ConfigureAwait(false) is not { State: LockSpaceState.Stopped })
+        {
+            return null;
+        }
+
+        await Task.Delay(s_briefStop, cancellation).ConfigureAwait(false);
+        LockSpaceStatus? later = await ReadStatusAsync(cancellation).ConfigureAwait(false);
+        return later is { State: LockSpaceState.Stopped } ? later : null;
     }
 
     private async Task<LockSpaceStatus?> ReadStatusAsync(CancellationToken cancellation)

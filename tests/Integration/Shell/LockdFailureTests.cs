@@ -74,6 +74,28 @@ public sealed class LockdFailureTests(LockServer server) : IClassFixture<LockSer
             grep -c 'waits for' complaints
             """));
 
+    // The first lockd masters both locks, and the second one fails.
+    [Theory]
+    [InlineData("--exclusive")]
+    [InlineData("--shared")]
+    public async Task The_lock_of_a_failed_member_is_no_conflict_but_a_survivors_is(string mode) => Assert.Equal(
+        ["125", "42"],
+        await server.RunAsync($"""
+            {Start("--replay-window 60")}
+            clusterctl lock theirs --mode NL -- bash -c 'touch mastered; await test -e finish' &
+            await test -e mastered
+            master=$lockd
+            CLUSTER_LOCKD_SOCKET=$PWD/second.sock serve
+            trap 'touch finish; kill -9 $master $lockd || true' EXIT
+            clusterctl lock theirs {mode} --socket second.sock -- bash -c 'touch taken; await test -e finish' &
+            await test -e taken
+            kill -9 $lockd; wait $lockd || true
+            lockd=
+            await sh -c 'clusterctl locks $CLUSTER_LOCK_SPACE --json | grep -q "start of the next generation"'
+            code clusterctl lock theirs --no-wait -E 42 -- echo ran
+            code next --no-wait -E 42
+            """));
+
     // The stopped front stands for one that can't kill a process.
     [Fact]
     public async Task The_lock_waits_for_the_front_when_the_keeper_and_lockd_are_killed() => Assert.Equal(

@@ -66,7 +66,8 @@ public sealed class ProcessTreeTests(LockServer server) : IClassFixture<LockServ
             await test -e ready
             kill -STOP $! && kill -9 "$(cat parent)" $!
             await sh -c 'clusterctl locks default --orphaned | grep -q $name'
-            code next --no-wait
+            code next --no-wait 2> complaint
+            grep -q 'is an orphan' complaint
             sleep 1 && clusterctl status >&2
             next &
             await sh -c 'clusterctl status --json | grep -q orphan-blocks'
