@@ -92,6 +92,7 @@ internal sealed class LockClient(World world, Machine machine, LockNode node, Ra
         if (_session?.TryResume() == true)
         {
             _unreported.Clear();
+            Registrations.FindAll(each => each.Server != node.Server!.Member.Process).ForEach(former => former.LetGo());
         }
         else if (_session is not null || (world.Now - _connectedAt > s_replayWindow && Registrations.Count > 0))
         {

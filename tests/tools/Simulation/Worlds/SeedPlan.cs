@@ -256,7 +256,7 @@ internal sealed class SeedPlan
         group != s_groups[1] ? Evidence.ConfirmedByHuman : HasLeaseGroup ? Evidence.LeaseExpired : _userSpaceEvidence;
 
     /// <summary>One group accepts an expired lease. Chosen by seed number, so other worlds keep their draws.</summary>
-    public bool HasLeaseGroup => HasTolerance && Seed % 10 == 8;
+    public bool HasLeaseGroup => HasTolerance && !HasSessions && Seed % 10 == 8;
 
     /// <summary>What a group's members say of late members when they join.</summary>
     public LateMember FateIn(string group) => group == s_groups[1] ? GroupFate : LateMember.Unspecified;

@@ -162,7 +162,7 @@ internal sealed class Failures(World world, Stage stage)
     /// <summary>A wait by the slowest clock, with 300 ms for the verdict, and some rounds of any election.</summary>
     private long Bound(Machine victim, long wait)
     {
-        bool elects = world.Leader == victim || world.Plan.Quorum.TwoNode;
+        bool elects = victim.Daemon is { Leads: true } || world.Plan.Quorum.TwoNode;
         long election = elects ? 6 * SimTime.Of(world.Plan.Timing.ElectionTimeoutMax) : 0;
         return (long)((wait + election + SimTime.Ms(300)) / SimClock.SlowestRate);
     }
