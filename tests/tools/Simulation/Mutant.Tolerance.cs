@@ -89,6 +89,19 @@ internal sealed partial record Mutant
         {
             Tolerance = ToleranceMutations.RebootWithoutLimit,
         }.In(Disturbance.RebootLoop),
+        new Mutant("one-end-of-cut-believed", "L3", "takes a link that only one end reports for a cut")
+        {
+            Tolerance = ToleranceMutations.BelieveOneEndOfCut,
+            Rules = ["L5"],
+        }.In(Disturbance.OneSidedMemberCut),
+        new Mutant("short-cut-rushed", "L5", "expels one side of a cut before the tolerance has passed")
+        {
+            Tolerance = ToleranceMutations.RushShortCut,
+        }.In(Disturbance.BriefMemberCut),
+        new Mutant("rejoined-across-cut", "L6", "lets the side that gave way join again while its cut lasts")
+        {
+            Tolerance = ToleranceMutations.RejoinAcrossCut,
+        }.In(Disturbance.LastingMemberCut),
         new("lease-taken-by-every-group", "S3", "takes an expired lease as evidence in a group that demands more")
         {
             Tolerance = ToleranceMutations.LeaseClearsEveryGroup,

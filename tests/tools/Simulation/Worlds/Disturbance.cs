@@ -62,4 +62,16 @@ internal enum Disturbance
 
     /// <summary>A machine fails after every boot, and another fails meanwhile.</summary>
     RebootLoop,
+
+    /// <summary>Two sides of lock managers lose each other for just under the tolerance.</summary>
+    BriefMemberCut,
+
+    /// <summary>Only one side reports the other as unreachable, for less than the deadline of a blamed member.</summary>
+    OneSidedMemberCut,
+
+    /// <summary>Two sides of lock managers lose each other for long, as behind a firewall.</summary>
+    LastingMemberCut,
+
+    /// <summary>Their daemons lose each other too.</summary>
+    SiteCut,
 }

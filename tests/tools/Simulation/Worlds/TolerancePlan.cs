@@ -40,8 +40,14 @@ internal static class TolerancePlan
         // A watchdog resets a machine whose daemon has crashed, or has had no lease for longer than the tolerance.
         bool isUnguarded = plan.Watchdog is null;
         bool waitsForQuorum = isUnguarded && plan.Quorum.NoQuorum == NoQuorumPolicy.Freeze;
+
+        // Chosen by seed number, so that other worlds keep their draws. Both ends of a real lock link notice a one-way cut.
+        bool cutsMembers = plan.Seed % 16 == 9 && isUnguarded && plan is { NodeCount: > 2, MembersReport: true };
         return [.. Enum.GetValues<Disturbance>().Where(each => each switch
         {
+            Disturbance.BriefMemberCut or Disturbance.LastingMemberCut or Disturbance.SiteCut => cutsMembers,
+            Disturbance.OneSidedMemberCut => cutsMembers && !plan.HasLocks,
+            _ when cutsMembers => false,
             Disturbance.Crash or Disturbance.UnearnedOff or Disturbance.RebootLoop => isUnguarded,
             Disturbance.PowerOff or Disturbance.PausedReadsOff => plan.Watchdog is not { IsAlone: true },
             Disturbance.TwoPauses or Disturbance.Maintenance => waitsForQuorum,

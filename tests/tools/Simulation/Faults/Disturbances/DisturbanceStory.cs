@@ -15,7 +15,7 @@ internal static class DisturbanceStory
         {
             Machine victim = Victim.Any(world, stage.Random);
             world.Trace.Line(victim.Number, $"disturbance {next}");
-            StepOf(next, new Silences(world, stage), new Failures(world, stage))(victim);
+            StepOf(next, new Silences(world, stage), new Failures(world, stage), new MemberCuts(world, stage))(victim);
             stage.Settle();
 
             // A node that is silent for most of the time would be flapping.
@@ -26,7 +26,7 @@ internal static class DisturbanceStory
         while (world.Now < world.FaultsEnd);
     }
 
-    private static Action<Machine> StepOf(Disturbance disturbance, Silences silences, Failures failures) => disturbance switch
+    private static Action<Machine> StepOf(Disturbance kind, Silences silences, Failures failures, MemberCuts cuts) => kind switch
     {
         Disturbance.Pause => silences.Pause,
         Disturbance.Cut => silences.Cut,
@@ -48,6 +48,10 @@ internal static class DisturbanceStory
         Disturbance.RebootLoop => failures.RebootLoop,
         Disturbance.SlowElection => _ => failures.SlowElection(),
         Disturbance.LateReturn => _ => failures.LateReturn(),
-        _ => throw new ArgumentOutOfRangeException(nameof(disturbance)),
+        Disturbance.BriefMemberCut => cuts.Brief,
+        Disturbance.OneSidedMemberCut => cuts.OneSided,
+        Disturbance.LastingMemberCut => witness => cuts.Lasting(witness, cutsDaemons: false),
+        Disturbance.SiteCut => witness => cuts.Lasting(witness, cutsDaemons: true),
+        _ => throw new ArgumentOutOfRangeException(nameof(kind)),
     };
 }
