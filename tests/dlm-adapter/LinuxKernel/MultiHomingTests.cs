@@ -1,4 +1,5 @@
 using Cluster.Client;
+using Cluster.Locks.Hosting;
 using Cluster.Locks.LinuxKernel.Core;
 using Cluster.Locks.LinuxKernel.Kernel;
 using Cluster.Locks.LinuxKernel.Spaces;
@@ -59,6 +60,14 @@ public sealed class MultiHomingTests
     [InlineData("--protocol udp --address 10.0.0.1", false)]
     public void The_addresses_must_fit_the_protocol(string options, bool fits) =>
         Assert.Equal(fits, Program.Command().Parse(options).Errors.Count == 0);
+
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("sctp:10.0.0.1,10.1.0.1", true)]
+    [InlineData("10.2.0.1", false)]
+    public void Only_a_single_address_can_keep_posix_locks_on_one_network(string given, bool isWide) => Assert.Equal(
+        isWide ? ListenScope.Node : ListenScope.NodeIfFirst,
+        new DaemonSettings("", KernelAddress.Parse(given), default, default).PosixScope);
 
     [Theory]
     [InlineData("sctp:10.0.0.2,10.1.0.2", true)]
