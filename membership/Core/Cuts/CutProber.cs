@@ -16,7 +16,7 @@ internal sealed class CutProber(NodeId self, ClusterState state)
 
     private IEnumerable<MemberCut> Own => state.Cuts.Where(cut => cut.From == self.Value);
 
-    public void Tick(MonotonicTime now, List<CutProbe> probes)
+    public void Tick(MonotonicTime now, List<CutProbe> probes, Func<Command, ulong> submit)
     {
         if (now < _probeAt || _requests.Count > 0)
         {
@@ -26,23 +26,51 @@ internal sealed class CutProber(NodeId self, ClusterState state)
         _probeAt = now + s_interval;
         foreach (MemberCut cut in Own)
         {
-            // Only a member with a key is known to speak TCP.
-            NodeRecord node = state.FindNode(new NodeId(cut.To))!;
-            bool listens = state.Groups.SelectMany(group => group.Members).Select(each => each.Member)
-                .Any(member => member.Node == node.Id && member.Endpoint == cut.Endpoint && member.KeyFingerprint.Length > 0);
-            probes.Add(new CutProbe(node.Id, cut.Endpoint, node.Addresses, listens));
+            if (ProbeOf(cut) is { } probe)
+            {
+                probes.Add(probe);
+            }
+            else
+            {
+                End(cut, submit);
+            }
         }
     }
 
     public void Passed(CutProbe probe, Func<Command, ulong> submit)
     {
-        if (Own.Any(cut => cut.To == probe.Node.Value && cut.Endpoint == probe.Endpoint))
+        foreach (MemberCut cut in Own.Where(each => each.To == probe.Node.Value && ProbeOf(each)?.Endpoint == probe.Endpoint))
         {
-            CutReport report = new() { From = self.Value, To = probe.Node.Value, Endpoint = probe.Endpoint, IsOpen = true };
-            _requests.Add(submit(new Command { RequiredLevel = FeatureLevels.Tolerance, CutReport = report }));
+            End(cut, submit);
         }
     }
 
     /// <summary>A request of this node is decided.</summary>
     public void Answered(ulong request) => _requests.Remove(request);
+
+    /// <summary>
+    /// An endpoint that no member has any more may never answer, as when a wrong address or port has been corrected. The probe
+    /// then goes to the node's next member of the same group. Null if the cut no longer matters.
+    /// </summary>
+    private CutProbe? ProbeOf(MemberCut cut)
+    {
+        NodeRecord node = state.FindNode(new NodeId(cut.To))!;
+        GroupRecord[] lost = [.. cut.Groups.Select(state.FindGroup).OfType<GroupRecord>()];
+        GroupMember? target = MembersIn(state.Groups).FirstOrDefault(member => member.Endpoint == cut.Endpoint)
+            ?? MembersIn(lost).FirstOrDefault();
+
+        // Only a member with a key is known to speak TCP.
+        return target is not null ? new CutProbe(node.Id, target.Endpoint, node.Addresses, target.KeyFingerprint.Length > 0)
+            : lost.Length == 0 || node.IsDraining ? null
+            : new CutProbe(node.Id, cut.Endpoint, node.Addresses, MustAccept: false);
+
+        IEnumerable<GroupMember> MembersIn(IEnumerable<GroupRecord> groups) =>
+            groups.SelectMany(group => group.Members).Select(each => each.Member).Where(member => member.Node == node.Id);
+    }
+
+    private void End(MemberCut cut, Func<Command, ulong> submit)
+    {
+        CutReport report = new() { From = cut.From, To = cut.To, Endpoint = cut.Endpoint, IsOpen = true };
+        _requests.Add(submit(new Command { RequiredLevel = FeatureLevels.Tolerance, CutReport = report }));
+    }
 }

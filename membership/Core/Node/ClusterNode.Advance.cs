@@ -61,7 +61,7 @@ public sealed partial class ClusterNode
         _cuts.Tick(now, _wallClockMs, isCurrent, _grantor.IsGranting(now));
         if (isCurrent)
         {
-            _cutProber.Tick(now, Effects.CutProbes);
+            _cutProber.Tick(now, Effects.CutProbes, SubmitInternal);
         }
 
         if (!_rules.ArePending)

@@ -27,6 +27,12 @@ internal sealed class CutDriver
 
     public NodeDriver Driver { get; }
 
+    /// <summary>Of the members that join from now on.</summary>
+    public int Port { get; set; } = 7300;
+
+    /// <summary>Whether the members acknowledge the generation that a join starts.</summary>
+    public bool Acknowledges { get; set; } = true;
+
     public ClusterState State => Driver.Node.State;
 
     public uint[] Fenced => [.. Driver.Proposed.Select(each => each.FenceOpen?.Node).OfType<uint>().Distinct().Order()];
@@ -43,7 +49,7 @@ internal sealed class CutDriver
                 Group = group,
                 Node = node,
                 Incarnation = State.FindNode(new NodeId(node))!.Incarnation.Value,
-                Endpoint = $"n{node}:7300",
+                Endpoint = $"n{node}:{Port}",
                 Nonce = ++_nonce,
                 KeyFingerprint = "key",
                 RequiredEvidence = Evidence.ConfirmedByHuman,
@@ -55,7 +61,7 @@ internal sealed class CutDriver
         }
 
         GroupRecord joined = State.FindGroup(group)!;
-        foreach (ulong member in MembersOn(joined, NodesIn(group)))
+        foreach (ulong member in MembersOn(joined, Acknowledges ? NodesIn(group) : []))
         {
             Driver.Commit(new() { GroupAck = new() { Group = group, Generation = joined.Generation.Value, Member = member } });
         }

@@ -147,6 +147,57 @@ public sealed class CutTests
     }
 
     [Fact]
+    public void A_cut_ends_when_its_lock_manager_answers_at_another_endpoint()
+    {
+        CutDriver cuts = Resolved();
+        cuts.Port = 7400;
+        cuts.Join("a", 2);
+        Assert.Equal([1U], cuts.NodesIn("a"));
+        cuts.Driver.Commit(new Command { CutReport = new() { From = 2, To = 1, Endpoint = "n1:7300", IsOpen = true } });
+
+        cuts.Join("a", 2);
+        cuts.Run(2);
+        CutProbe probe = cuts.Driver.CutProbes[^1];
+        cuts.Driver.Node.CutProbePassed(probe, cuts.Driver.Now);
+        cuts.Run(0.1);
+
+        Assert.Equal(("n2:7400", true), (probe.Endpoint, probe.MustAccept));
+        Assert.Empty(cuts.State.Cuts);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_silent_endpoint_is_given_up_with_its_group_or_by_a_drain(bool drains)
+    {
+        CutDriver cuts = Resolved();
+        cuts.Leave("a", cuts.State.FindGroup("a")!.Members.Single().Member.Id);
+        cuts.Run(2);
+        Assert.Contains(cuts.State.Cuts, cut => cut.From == 1);
+
+        cuts.Driver.Commit(drains
+            ? new Command { NodeConfigure = new() { Node = 2, Draining = true, Who = "ann" } }
+            : new Command { GroupForget = new() { Groups = { "a" } } });
+        cuts.Run(2);
+
+        Assert.DoesNotContain(cuts.State.Cuts, cut => cut.From == 1);
+    }
+
+    [Fact]
+    public void A_joiner_does_not_cost_the_only_member_its_locks()
+    {
+        CutDriver cuts = new();
+        cuts.Join("a", 3);
+        cuts.Acknowledges = false;
+        cuts.Join("a", 2);
+
+        cuts.Cut([2], [3]);
+        cuts.Run(7);
+
+        Assert.Equal([3U], cuts.NodesIn("a"));
+    }
+
+    [Fact]
     public void A_node_that_has_given_way_does_so_again()
     {
         CutDriver cuts = Resolved();

@@ -66,7 +66,8 @@ internal static class CutSides
 
     /// <summary>
     /// The nodes that stay, and then the others. The node that is cut off from the fewest stays, which is one of the larger side;
-    /// on a tie it is the one with the lowest number. Those that it can't reach give way, and the choice goes on among the rest.
+    /// on a tie it is one that has served a generation, and then the one with the lowest number. Those that it can't reach give
+    /// way, and the choice goes on among the rest.
     /// </summary>
     private static List<NodeId> Rank(List<CutLink> links, Predicate<NodeId> hasLost)
     {
@@ -79,11 +80,15 @@ internal static class CutSides
             open[other].Add(one);
         }
 
+        SortedSet<NodeId> serving = new(links
+            .SelectMany(link => new[] { link.Group.MemberMap[link.Loser.Id], link.Group.MemberMap[link.Peer.Id] })
+            .Where(end => end.Acknowledged != Generation.Zero).Select(end => end.Member.Node));
         List<NodeId> staying = [];
         List<NodeId> losing = [];
         while (open.Count > 0)
         {
-            NodeId kept = open.Keys.MinBy(node => (hasLost(node), open[node].Count(open.ContainsKey), node.Value));
+            NodeId kept = open.Keys.MinBy(
+                node => (hasLost(node), open[node].Count(open.ContainsKey), !serving.Contains(node), node.Value));
             staying.Add(kept);
             losing.AddRange(open[kept].Where(open.ContainsKey));
             losing.ForEach(node => open.Remove(node));

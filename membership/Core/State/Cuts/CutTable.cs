@@ -80,8 +80,9 @@ internal sealed class CutTable(StateContext context, NodeTable nodes, GroupTable
         || (cut.From, cut.To, cut.Endpoint) == (member.Node.Value, join.Node, join.Endpoint);
 
     // Also while the group is empty, or it would change sides whenever a lock manager restarts. A drain hands it over.
+    // That the loser was not reached at one endpoint says nothing about another.
     private bool IsLost(MemberCut cut, GroupJoin join) =>
-        cut.Loser == join.Node && cut.Groups.Contains(join.Group)
+        cut.Loser == join.Node && cut.Groups.Contains(join.Group) && (cut.From == join.Node || cut.Endpoint == join.Endpoint)
         && !NodeOf(cut.From == cut.Loser ? cut.To : cut.From)!.IsDraining;
 
     private MemberCut FindOrAdd(uint from, uint to, string endpoint, uint loser)
