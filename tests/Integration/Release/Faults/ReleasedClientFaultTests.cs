@@ -1,3 +1,4 @@
+using System.Globalization;
 using Cluster.Locks;
 using Cluster.Locks.Contract;
 using Cluster.Locks.UserSpace.Client;
@@ -55,6 +56,11 @@ public sealed class ReleasedClientFaultTests(ITestOutputHelper output) : IAsyncD
         await HoldThroughAsync(client, "clusterd-restarted", isKept: true, Home.RestartDaemonInPlaceAsync);
         await HoldThroughAsync(client, "paused", replays, () => client.SignalAsync("STOP"), RestartLockdAsync, KillLockdAsync);
         await ExitInDoubtAsync();
+        if (replays)
+        {
+            await RunCommandThroughRestartsAsync((await ReleasedBuild.GetAsync(commit)).Programs.Clusterctl);
+        }
+
         Assert.Empty((await Home.GetAsync("/v1/fencing/operations")).Items("operations"));
         await LoseNodeAsync(client, _nodes[2]);
     }
@@ -103,6 +109,25 @@ public sealed class ReleasedClientFaultTests(ITestOutputHelper output) : IAsyncD
         await AssertOnlyBlockedAsync("exits");
         await client.SignalAsync("KILL");
         await AssertPassesOnAsync("exits", token);
+    }
+
+    /// <summary>A service under <c>clusterctl lock</c> keeps its released program for as long as it runs.</summary>
+    private async Task RunCommandThroughRestartsAsync(string clusterctl)
+    {
+        const string Script = "echo $CLUSTER_LOCK_TOKEN >token; echo ready; while [ -e token ]; do sleep 0.1; done";
+        await using Service command = new(
+            clusterctl, _folder.Path, "lock", "command", "--socket", Home.LockdSocket, "--space", LocalCluster.UserSpaceSpace,
+            "--", "sh", "-c", Script);
+        await command.ReadyAsync();
+        ulong token = ulong.Parse(await File.ReadAllTextAsync(_folder["token"], Stop), CultureInfo.InvariantCulture);
+        await KillLockdAsync();
+        await RestartLockdAsync();
+        await AssertOnlyBlockedAsync("command");
+
+        command.AssertRunning();
+        File.Delete(_folder["token"]);
+        Assert.True(await command.ExitCodeAsync() == 0, command.Tail);
+        await AssertPassesOnAsync("command", token);
     }
 
     /// <summary>The cluster has no fence device, so the node stays unfenced until the test confirms that it is off.</summary>
