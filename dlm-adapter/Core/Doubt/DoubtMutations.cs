@@ -20,4 +20,7 @@ internal enum DoubtMutations
 
     /// <summary>Trust a record that had no room for a grant (S8).</summary>
     FullRecordTrusted = 1 << 4,
+
+    /// <summary>Release a process on its report from a member that protects sessions of which it does not know (S3).</summary>
+    LastReportTrusted = 1 << 5,
 }

@@ -179,6 +179,22 @@ internal sealed class GrantRecord
         return _formers.FindAll(each => !needed.Contains((each.Member, each.Process.Id, each.Process.StartTicks)));
     }
 
+    /// <summary>
+    /// Whether a process must stay registered for a former member although it reports its last session there. It does not count
+    /// those that have a key, or that the member has restored in its absence.
+    /// </summary>
+    public bool ProtectsUncounted(MemberId former, RecordedProcess process)
+    {
+        bool protects = _unprotected.Exists(each =>
+            each.Protector == former && each.Process.IsSame(process) && (each.Key != 0 || each.Name.Member != former));
+        if (Mutants.IsOn(_mutations, DoubtMutations.LastReportTrusted))
+        {
+            protects = false;
+        }
+
+        return protects;
+    }
+
     /// <summary>The daemon has confirmed the release.</summary>
     public void Released(RecordedRegistration former)
     {

@@ -23,6 +23,7 @@ internal sealed class HolderRelease
     private readonly ulong _scope;
     private readonly ulong _member;
     private readonly string _stopSocket;
+    private readonly (string Socket, string Space) _place;
     private readonly List<ulong> _unconfirmed = [];
     private int _open;
 
@@ -31,8 +32,9 @@ internal sealed class HolderRelease
 
     private volatile Task _releasing = Task.CompletedTask;
 
-    private HolderRelease(ulong scope, ulong member, string stopSocket)
+    private HolderRelease(ulong scope, ulong member, string stopSocket, (string Socket, string Space) place)
     {
+        _place = place;
         _stopSocket = stopSocket;
         _scope = scope;
         _member = member;
@@ -41,8 +43,12 @@ internal sealed class HolderRelease
     /// <summary>A session that was just opened sends nothing before this has ended: the release would cover its locks.</summary>
     public Task Releasing => _releasing;
 
+    // Under the gate. The member may have restored the sessions with an earlier one, so its registration protects those too.
+    private bool IsUnused =>
+        _open == 0 && !s_scopes.Values.Any(other => other._open > 0 && other._place == _place && other._member < _member);
+
     /// <summary>Counts a new session, before its first request. Null: this lockd does not register holders.</summary>
-    public static HolderRelease? Open(Welcome welcome)
+    public static HolderRelease? Open(Welcome welcome, string socketPath, string space)
     {
         if (welcome.HolderScope == 0)
         {
@@ -53,7 +59,8 @@ internal sealed class HolderRelease
         {
             if (!s_scopes.TryGetValue(welcome.HolderScope, out HolderRelease? known))
             {
-                s_scopes.Add(welcome.HolderScope, known = new(welcome.HolderScope, welcome.Member, welcome.StopSocket));
+                known = new(welcome.HolderScope, welcome.Member, welcome.StopSocket, (socketPath, space));
+                s_scopes.Add(welcome.HolderScope, known);
             }
 
             known._open++;
@@ -97,7 +104,7 @@ internal sealed class HolderRelease
             {
                 _lastClosed = lastClosed;
                 request.Sessions.AddRange(_unconfirmed.Take(MaxSessionsPerMessage));
-                request.IsLast = _open == 0;
+                request.IsLast = IsUnused;
             }
 
             ServerMessage? answer = await TryAskAsync(socketPath, request).ConfigureAwait(false);
@@ -123,7 +130,7 @@ internal sealed class HolderRelease
     {
         lock (s_gate)
         {
-            if (_open > 0)
+            if (!IsUnused)
             {
                 return Task.FromResult(false);
             }

@@ -140,6 +140,22 @@ public sealed class GrantRecordTests
     }
 
     [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_last_report_does_not_cover_a_session_that_was_restored_in_its_absence(bool isMutant)
+    {
+        (GrantRecord first, RecordedSession session) = Begin();
+        first.Write(session, 0, Entry(1));
+        GrantRecord second = new(_memory);
+        Assert.False(second.ProtectsUncounted(s_first, s_process));
+        second.Protect(second.Unplaced[0], new(8));
+
+        GrantRecord third = new(_memory, isMutant ? DoubtMutations.LastReportTrusted : default);
+
+        Assert.Equal(!isMutant, third.ProtectsUncounted(new(8), s_process));
+    }
+
+    [Theory]
     [InlineData(false, 0)]
     [InlineData(true, 2)]
     public void Sub_locks_go_with_their_parent(bool isMutant, int left)

@@ -49,7 +49,7 @@ internal sealed class ResumableConnection
         _options = options;
         _windowMs = welcome.ReplayWindowMs;
         _ledger = hello.CanResume && _windowMs > 0 ? new ReplayLedger() : null;
-        Holders = new SessionHolders(socketPath);
+        Holders = new SessionHolders(socketPath, hello.Space);
     }
 
     public SessionHolders Holders { get; }

@@ -6,7 +6,7 @@ namespace Cluster.Locks.UserSpace.Client;
 /// The members that may have registered this process as a holder for one client: that of its session, and each that has
 /// welcomed a replay since. None is released before another has confirmed the replay, or the user has disposed the locks.
 /// </summary>
-internal sealed class SessionHolders(string socketPath)
+internal sealed class SessionHolders(string socketPath, string space)
 {
     private readonly Lock _gate = new();
     private readonly List<(Welcome Session, HolderRelease Release)> _open = [];
@@ -16,7 +16,8 @@ internal sealed class SessionHolders(string socketPath)
     {
         lock (_gate)
         {
-            if (!_open.Exists(each => IsSame(each.Session, session)) && HolderRelease.Open(session) is { } release)
+            if (!_open.Exists(each => IsSame(each.Session, session))
+                && HolderRelease.Open(session, socketPath, space) is { } release)
             {
                 _open.Add((session, release));
                 return release.Releasing;

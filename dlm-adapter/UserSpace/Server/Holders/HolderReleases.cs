@@ -41,6 +41,11 @@ internal sealed class HolderReleases(IMembershipClient membership, OpenSessions 
                 : "other sessions of this process may still use locks of that member";
         }
 
+        if (grants.ProtectsUncounted(new MemberId(request.Member), client.Holder))
+        {
+            return null; // The keeper releases it when those sessions are restored or have ended.
+        }
+
         await membership.ReleaseHolderAsync(new MemberId(request.Member), client.Holder, stop).ConfigureAwait(false);
         Log.FormerHolderReleased(logger, client.Identity.Id, request.Member);
         return null;
@@ -67,6 +72,6 @@ internal sealed class HolderReleases(IMembershipClient membership, OpenSessions 
 
         bool IsNamed(SessionName name, ulong key) => (key != 0 && key == request.Key)
             || (name.Member.Value == request.Member
-                && (numbers.Contains(name.Number) || (request.IsLast && own is null)));
+                && (numbers.Contains(name.Number) || (request.IsLast && own is null && key == 0)));
     }
 }

@@ -175,6 +175,52 @@ public sealed class DoubtTests
         cluster[0].Relay.Heal();
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_report_of_a_last_session_keeps_one_that_has_a_key_or_is_of_an_earlier_lockd(bool hasKey)
+    {
+        await using RestartingCluster cluster = await RestartingCluster.StartAsync(2);
+        await using RawClient working = await RawClient.GreetedAsync(cluster[0].Socket, key: hasKey ? 1ul : 0);
+        await working.TakeAsync(1, "kept", Mode.Ex);
+        await (hasKey ? Task.CompletedTask : cluster[0].RestartAsync(isKilled: true));
+        await using RawClient done = await RawClient.GreetedAsync(cluster[0].Socket);
+        await done.TakeAsync(1, "done", Mode.Ex);
+        await cluster[0].StopAsync(isKilled: true);
+        TaskCompletionSource mayJoin = new();
+        cluster[0].Daemon.Joining = mayJoin.Task;
+        Task starting = cluster[0].StartAsync();
+
+        await using RawClient report = new(cluster[0].Socket);
+        report.Send(new ClientMessage { ReleaseHolder = new() { Member = done.Welcome.Member, IsLast = true } });
+        Assert.True((await report.ReceiveAsync()).HolderReleased.IsDone);
+        mayJoin.SetResult();
+        await starting;
+
+        LockdClient rival = await cluster[1].ConnectAsync();
+        await cluster.EndsAsync(rival.LockAsync("done", LockMode.EX), "the released lock");
+        await AssertHeldAsync(cluster, rival, "kept");
+    }
+
+    [Fact]
+    public async Task The_library_reports_no_last_session_while_it_uses_one_of_an_earlier_lockd()
+    {
+        await using RestartingCluster cluster = await RestartingCluster.StartAsync(1);
+        HeldLock lost = await (await cluster[0].ConnectAsync(TimeSpan.Zero)).LockAsync("lost", LockMode.EX);
+        await cluster[0].RestartAsync(isKilled: true);
+        LockdClient later = await cluster[0].ConnectAsync(TimeSpan.Zero);
+        await cluster.EndsAsync(later.LockAsync("later", LockMode.EX), "another lock");
+        await cluster[0].RestartAsync(isKilled: true, losesGrants: true);
+        int before = cluster[0].Relay.Accepted;
+
+        await later.DisposeAsync();
+
+        await Eventually.Holds(() => cluster[0].Relay.Accepted > before + 1, "the report to be repeated", cluster.Describe);
+        Assert.Equal("s", Assert.Single(cluster[0].Daemon.Waiting));
+        await lost.DisposeAsync();
+        await cluster.EndsAsync((await cluster[0].ConnectAsync()).LockAsync("lost", LockMode.EX), "the lock");
+    }
+
     private static Task<LockNotAvailableException> AssertHeldAsync(RestartingCluster cluster, LockdClient asker, string name) =>
         Assert.ThrowsAsync<LockNotAvailableException>(() => cluster.EndsAsync(
             asker.LockAsync(name, LockMode.CR, new() { Flags = LockFlags.NoQueue, Range = new LockRange(0, 10) }), "a denial"));

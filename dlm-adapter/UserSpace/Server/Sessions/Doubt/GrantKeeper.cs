@@ -90,6 +90,10 @@ internal sealed class GrantKeeper : IDisposable
         }
     }
 
+    /// <inheritdoc cref="GrantRecord.ProtectsUncounted"/>
+    public bool ProtectsUncounted(MemberId former, HolderProcess process) =>
+        Array.Exists(All(), record => record.Read(grants => grants.ProtectsUncounted(former, SpaceRecord.ToRecorded(process))));
+
     /// <summary>Ends the unplaced sessions that match. Afterwards any other that does is among the open sessions.</summary>
     public void EndUnplaced(Func<RecordedSession, bool> isReleased)
     {
