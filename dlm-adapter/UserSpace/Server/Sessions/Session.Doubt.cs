@@ -105,7 +105,7 @@ internal sealed partial class Session
         {
             if (Traits == SessionTraits.None && _lost is null)
             {
-                space.Lost.Add(_lost = new LostLocks(this, grace));
+                space.Lost.Add(_lost = new LostLocks(this, grace, _mastered ?? Task.CompletedTask));
             }
 
             return _lost;

@@ -45,6 +45,11 @@ internal sealed partial class Session
 
     private async ValueTask<bool> TakeAsync(TakeLock request)
     {
+        if (Traits == SessionTraits.None && LostLocks.GraceBefore(this, request) is { IsCompleted: false } grace)
+        {
+            await Task.WhenAny(grace, Ending).ConfigureAwait(false);
+        }
+
         while (!TryTake(request))
         {
             if (Process.HasEnded())

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.Json;
 using Cluster.Locks.Contract;
 using Cluster.Locks.Inspection;
@@ -132,6 +133,31 @@ public sealed class DoubtTests
         again.Send(new ClientMessage { Goodbye = new Goodbye() });
         await cluster.EndsAsync(waiter, "the rival");
         await AssertHeldAsync(cluster, rival, "other");
+    }
+
+    [Theory]
+    [InlineData(true, LockFlags.None, false)]
+    [InlineData(true, LockFlags.NoQueue, false)]
+    [InlineData(true, LockFlags.None, true)]
+    [InlineData(false, LockFlags.NoQueue, false)]
+    public async Task It_gets_the_lost_lock_only_after_the_grace_also_by_a_try(bool isRestarted, LockFlags flags, bool isBarred)
+    {
+        TimeSpan grace = TimeSpan.FromMilliseconds(500);
+        await using RestartingCluster cluster = await RestartingCluster.StartAsync(1, s => s with { FarewellTimeout = grace });
+        RawClient lost = await RawClient.GreetedAsync(cluster[0].Socket);
+        await lost.TakeAsync(1, "job", Mode.Ex);
+        await (isRestarted ? cluster[0].StopAsync(isKilled: true) : Task.CompletedTask);
+        await (isBarred ? File.WriteAllTextAsync($"{cluster[0].Socket}.s.no-replay", "") : Task.CompletedTask);
+        long lostAt = Stopwatch.GetTimestamp();
+        await lost.DisposeAsync();
+        await (isRestarted ? cluster[0].StartAsync() : Eventually.Holds(() => cluster[0].Daemon.Calls == "add evict", "a break"));
+
+        await using RawClient again = await RawClient.GreetedAsync(cluster[0].Socket);
+        again.Send(new ClientMessage { TakeLock = new() { Lock = 1, Resource = "job", Mode = Mode.Ex, Flags = (uint)flags } });
+
+        Assert.NotNull((await again.ReceiveAsync()).Granted);
+        Assert.True(Stopwatch.GetElapsedTime(lostAt) > 0.9 * grace);
+        again.Send(new ClientMessage { Goodbye = new Goodbye() });
     }
 
     [Fact]

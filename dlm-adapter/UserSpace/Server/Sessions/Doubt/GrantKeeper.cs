@@ -158,7 +158,8 @@ internal sealed class GrantKeeper : IDisposable
         }
 
         _known.UnionWith(grants.Unplaced.Select(each => each.Name.Member).Append(grants.Member));
-        return _records[space] = new SpaceRecord(space, file, grants);
+        Task grace = Task.Delay(grants.Unplaced.Count > 0 ? _replay.Grace : TimeSpan.Zero, CancellationToken.None);
+        return _records[space] = new SpaceRecord(space, file, grants) { Grace = grace };
     }
 
     private bool NeedsJoin(SpaceRecord record) =>

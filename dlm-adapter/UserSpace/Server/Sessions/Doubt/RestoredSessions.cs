@@ -59,7 +59,7 @@ internal sealed class RestoredSessions(
 
             ReplayLog.InDoubt(logger, session.Locks, process.Id, record.Name, session.Number);
             sessions.TryAdd(session);
-            session.NoteLoss(terms.Recovered);
+            session.NoteLoss(record.Grace);
             _running.Add(Task.Run(() => RunAsync(session, terms, onProtected), CancellationToken.None));
         }
     }

@@ -15,6 +15,9 @@ internal sealed class SpaceRecord(string name, GrantFile file, GrantRecord grant
 
     public GrantRecord Grants => grants;
 
+    /// <summary>Ends when the former lockd's clients have had their time to stop; see <see cref="LostLocks"/>.</summary>
+    public required Task Grace { get; init; }
+
     /// <summary>The member that continues it; null before the join.</summary>
     public LockSpaceHost? Host { get; set; }
 
