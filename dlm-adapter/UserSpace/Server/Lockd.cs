@@ -208,7 +208,7 @@ public sealed class Lockd : IAsyncDisposable
     private async Task<bool> UntilUnusedAsync(TimeSpan timeout)
     {
         long giveUp = Environment.TickCount64 + (long)timeout.TotalMilliseconds;
-        while (_open.All().Any(each => each.HoldsAny && !each.IsHandedOver && !(_replay!.IsHandingOver && each.CanBeLeft)))
+        while (_open.All().Any(each => each.HoldsAny && !each.IsHandedOver && (!_replay!.IsHandingOver || each.DelaysRestart())))
         {
             if (Environment.TickCount64 >= giveUp)
             {

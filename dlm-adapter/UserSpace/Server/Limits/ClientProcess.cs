@@ -40,6 +40,9 @@ internal sealed class ClientProcess(ProcessIdentity identity, string? remoteName
     /// <summary>Locks held and requests that wait.</summary>
     public int Locks => Volatile.Read(ref _locks);
 
+    /// <summary>Whether a signal or a debugger has stopped it.</summary>
+    public bool IsPaused() => ProcessStat.TryRead($"/proc/{Identity.Id}") is { State: 'T' or 't' };
+
     public void CountLocks(int change) => Interlocked.Add(ref _locks, change);
 
     private string? ReadCommand() => BestEffort.Read(() =>

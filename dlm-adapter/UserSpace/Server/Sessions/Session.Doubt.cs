@@ -45,6 +45,9 @@ internal sealed partial class Session
     /// <summary>Whether the next lockd learns of its release as well as this one would.</summary>
     public bool CanBeLeft => Record is { IsWhole: true } && (_isInDoubt || Traits != SessionTraits.None);
 
+    /// <summary>Whether a restart waits for its release. The lock space waits too, so not for a paused process (L6).</summary>
+    public bool DelaysRestart() => !CanBeLeft && !(Record is { IsWhole: true } && client.IsPaused());
+
     /// <summary>Takes the recorded locks. Under the gate, while the core takes replays.</summary>
     public void Restore(SpaceRecord record, RecordedSession entry, Task recovered)
     {

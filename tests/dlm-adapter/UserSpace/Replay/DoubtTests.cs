@@ -161,6 +161,20 @@ public sealed class DoubtTests
     }
 
     [Fact]
+    public async Task A_restart_does_not_linger_for_a_paused_client_that_cannot_report()
+    {
+        await using RestartingCluster cluster =
+            await RestartingCluster.StartAsync(1, given => given with { LingerTimeout = 2 * Eventually.Deadline });
+        await using HolderProcess paused = await HolderProcess.StartAsync(cluster[0].Socket, LockHolder.Inherited);
+        using Process signal = Process.Start("sh", ["-c", $"kill -STOP {paused.Id}"]);
+        await signal.WaitForExitAsync();
+
+        await Eventually.Ends(cluster[0].RestartAsync(isKilled: false), "the restart", cluster.Describe);
+
+        await AssertHeldAsync(cluster, await cluster[0].ConnectAsync(), LockHolder.Inherited);
+    }
+
+    [Fact]
     public async Task A_lock_that_another_thread_may_still_replay_is_not_given_to_its_process()
     {
         await using RestartingCluster cluster = await RestartingCluster.StartAsync(1);
