@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Net.Sockets;
 using Cluster.Api.Cli.Http;
 using Cluster.Locks;
 using Cluster.Locks.Contract;
@@ -17,7 +16,6 @@ internal sealed class LockTaker(LockJob job, ulong frontStart, Action<string> wa
     private static readonly TimeSpan s_socketTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan s_socketPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan s_warnAfter = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan s_slowRefusal = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan s_answerTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_lastAnswerTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_statusTimeout = TimeSpan.FromSeconds(1);
@@ -62,15 +60,16 @@ internal sealed class LockTaker(LockJob job, ulong frontStart, Action<string> wa
     {
         LockdClientOptions session = new() { HeirStartTicks = EndsWithTree ? 0 : frontStart };
         TimeSpan limit = IsEndless ? s_socketTimeout : job.Timeout;
+        bool wasRefused = false; // One refusal is not final: a new socket gets its permissions a moment after its name.
         for (bool hasWarned = false; ; await Task.Delay(s_socketPause, cancellation).ConfigureAwait(false))
         {
-            TimeSpan began = Elapsed;
             try
             {
                 return await LockdClient.ConnectAsync(job.Socket, job.Space, session, cancellation).ConfigureAwait(false);
             }
-            catch (LockdConnectException e) when (Elapsed < limit && MayPass(e, Elapsed - began))
+            catch (LockdConnectException e) when (Elapsed < limit && (e.MayRetry || !wasRefused))
             {
+                wasRefused = !e.MayRetry;
                 if (!hasWarned && Elapsed >= s_warnAfter)
                 {
                     hasWarned = true;
@@ -79,14 +78,6 @@ internal sealed class LockTaker(LockJob job, ulong frontStart, Action<string> wa
             }
         }
     }
-
-    // lockd refuses at once what it will never accept, and late while it is still joining.
-    private static bool MayPass(LockdConnectException failure, TimeSpan took) => failure.InnerException switch
-    {
-        SocketException cause => cause.SocketErrorCode != SocketError.AccessDenied,
-        IOException => true,
-        _ => took >= s_slowRefusal,
-    };
 
     // Null: no answer in time.
     private async Task<HeldLock?> AskAsync(LockFlags flags, TimeSpan? timeout, CancellationToken cancellation)

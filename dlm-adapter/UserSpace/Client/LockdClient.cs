@@ -83,7 +83,10 @@ public sealed partial class LockdClient : ILockSpace
             if (answer.KindCase != ServerMessage.KindOneofCase.Welcome)
             {
                 string reason = answer.Refused?.Reason ?? $"it answered {answer.KindCase} to the greeting; is this lockd's socket?";
-                throw new LockdConnectException($"lockd at {socketPath} refused a session in lock space '{space}': {reason}");
+                throw new LockdConnectException($"lockd at {socketPath} refused a session in lock space '{space}': {reason}")
+                {
+                    MayRetry = answer.Refused is { MayRetry: true },
+                };
             }
 
             connected = true;
@@ -94,12 +97,18 @@ public sealed partial class LockdClient : ILockSpace
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
             throw new LockdConnectException(
-                $"lockd at {socketPath} did not answer within {options.ConnectTimeout.TotalSeconds:F1} s; is it stopped?");
+                $"lockd at {socketPath} did not answer within {options.ConnectTimeout.TotalSeconds:F1} s; is it stopped?")
+            {
+                MayRetry = true,
+            };
         }
         catch (Exception e) when (e is SocketException or IOException or ArgumentException)
         {
             throw new LockdConnectException(
-                $"{ResumableConnection.DescribeUnreachable(socketPath, e)}; is it running, and is this its client socket?", e);
+                $"{ResumableConnection.DescribeUnreachable(socketPath, e)}; is it running, and is this its client socket?", e)
+            {
+                MayRetry = e is IOException or SocketException { SocketErrorCode: not SocketError.AccessDenied },
+            };
         }
         finally
         {
