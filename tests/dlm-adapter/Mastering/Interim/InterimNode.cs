@@ -1,3 +1,4 @@
+using Cluster.Consensus;
 using Cluster.Locks.Mastering.Wire;
 using Cluster.Membership;
 
@@ -35,7 +36,6 @@ internal sealed class InterimNode(InterimGroup group, NodeId id, LockSpaceOption
         _core = new LockSpaceCore(options with { Self = Self.Id });
         Core.Mutate(mutation);
         Core.LoadTestimonies(File);
-        Core.SetLease(group.Now + TimeSpan.FromDays(1), group.Now);
         foreach (InterimLock held in Locks)
         {
             Request(held, held.Held!.Value);
@@ -64,8 +64,13 @@ internal sealed class InterimNode(InterimGroup group, NodeId id, LockSpaceOption
         Locks.RemoveAll(each => each.Held is null);
     }
 
-    public void Step(Random random, bool hearsChanges = true)
+    public void Step(Random random, bool hearsChanges = true, bool renewsLease = true)
     {
+        if (renewsLease)
+        {
+            Core.SetLease(group.Now + TimeSpan.FromMilliseconds(3), group.Now);
+        }
+
         if (Core.NextTick <= group.Now)
         {
             Core.Tick(group.Now);
@@ -97,6 +102,12 @@ internal sealed class InterimNode(InterimGroup group, NodeId id, LockSpaceOption
             Core.Convert(wanted.Id, mode, LockFlags.None, group.Now);
         }
 
+        CarryOut();
+    }
+
+    public void Cancel(InterimLock asking)
+    {
+        Core.Cancel(asking.Id, group.Now);
         CarryOut();
     }
 

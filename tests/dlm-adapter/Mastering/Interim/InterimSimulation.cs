@@ -81,7 +81,8 @@ internal sealed class InterimSimulation
         InterimNode node = _group.Nodes[_random.Next(_group.Nodes.Count)];
         if (node.IsRunning)
         {
-            node.Step(_random, hearsChanges: _lateUntil.GetValueOrDefault(node) < _step);
+            bool renewsLease = ((_step / 150) + node.Id.Value) % 6 != 0;
+            node.Step(_random, hearsChanges: _lateUntil.GetValueOrDefault(node) < _step, renewsLease);
             Act(node);
         }
         else if (!_group.IsDown(node) && _random.Next(30) == 0)
@@ -113,6 +114,10 @@ internal sealed class InterimSimulation
         else if (choice is 8 or 9 && some is { Asked: null })
         {
             node.Ask(choice == 8 && some is { Parent: null, Range: null } ? new InterimLock("below", some) : some, mode);
+        }
+        else if (choice == 10 && some is { Asked: not null })
+        {
+            node.Cancel(some);
         }
     }
 
