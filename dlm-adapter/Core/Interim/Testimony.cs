@@ -29,10 +29,10 @@ internal sealed record Testimony(MemberId Witness, Generation Generation, ulong 
     /// <summary>What the subjects hold in the witness's table, parents before sub-locks.</summary>
     public required LockRecord[] Locks { get; init; }
 
-    /// <summary>Whether it is of the member's last generation. The key rules out a file from an earlier cluster.</summary>
+    /// <summary>Whether it is of the member's last generation. Numbers recur in another cluster, but keys don't.</summary>
     public bool Concerns(UnfencedMember gone) => gone.LastGeneration == Generation
-        && !Array.Exists(Members, each => each.Id == gone.Member.Id && each.Key != gone.Member.KeyFingerprint);
+        && Array.Exists(Members, each => each.Id == gone.Member.Id && each.Key == gone.Member.KeyFingerprint);
 
     /// <summary>Whether it lists all that the witness has granted to the member.</summary>
-    public bool Covers(MemberId member) => Subjects.Contains(member) || !Array.Exists(Members, each => each.Id == member);
+    public bool Covers(MemberId member) => Subjects.Contains(member);
 }

@@ -16,7 +16,10 @@ internal sealed class UnfencedLocks(LockSpaceView view, LockTable table, Resourc
     {
         testimonies.CompleteGeneration();
         List<WithheldTrees> withheld = [];
-        foreach (IGrouping<Generation, UnfencedMember> together in view.Unfenced.GroupBy(gone => gone.LastGeneration))
+
+        // A member that was in no generation can hold only the locks of its predecessor, which is unfenced too.
+        IEnumerable<UnfencedMember> owners = view.Unfenced.Where(gone => gone.LastGeneration != Generation.Zero);
+        foreach (IGrouping<Generation, UnfencedMember> together in owners.GroupBy(gone => gone.LastGeneration))
         {
             MemberId[] unfenced = [.. together.Select(gone => gone.Member.Id)];
             Testimony[] given = [.. testimonies.All.Where(each => each.Generation == together.Key)];

@@ -82,6 +82,8 @@ public sealed class InterimGenerationTests
         _driver.LeaveGroup(members[1]);
         Assert.Equal(GroupPhase.Starting, Group.Phase);
         Assert.Equal([members[2], successor], Departed);
+        Assert.Equal([3UL, 0UL], _driver.LastStart.Unfenced.Select(gone => gone.LastGeneration));
+        Assert.Equal([false, true], SavedForms.ToGroup(SavedForms.Of(Group)).Departed.Select(gone => gone.WasNewcomer));
     }
 
     [Theory]

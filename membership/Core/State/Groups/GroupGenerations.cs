@@ -136,6 +136,7 @@ internal sealed class GroupGenerations(StateContext context, GroupTable groups)
             {
                 RequiresKind = record.RequiresKind,
                 LastGeneration = record.TakesInterim ? group.Generation : Generation.Zero,
+                WasNewcomer = record.IsNewcomer,
             });
     }
 
@@ -215,8 +216,15 @@ internal sealed class GroupGenerations(StateContext context, GroupTable groups)
         bySlot.Sort(static (left, right) => left.Slot.CompareTo(right.Slot));
         start.Members.AddRange(bySlot.Select(SavedForms.Of));
         start.Departed.AddRange(purged.Select(departed => SavedForms.Of(departed.Member)));
-        start.Unfenced.AddRange(unfenced.Select(gone =>
-            new UnfencedMemberInfo { Member = SavedForms.Of(gone.Member), LastGeneration = gone.LastGeneration.Value }));
+        start.Unfenced.AddRange(unfenced.Select(gone => new UnfencedMemberInfo
+        {
+            Member = SavedForms.Of(gone.Member),
+            LastGeneration = gone.WasNewcomer ? 0 : gone.LastGeneration.Value,
+        }));
+        foreach (GroupMemberRecord record in group.Members)
+        {
+            record.IsNewcomer = false;
+        }
 
         // A controller that was away must still learn which members failed, or its kernel would not replay their journals. So a
         // kernel-held group repeats them until all members have acknowledged a generation.

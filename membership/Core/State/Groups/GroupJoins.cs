@@ -111,6 +111,7 @@ internal sealed class GroupJoins(
         }
 
         bool isWatched = context.FeatureLevel >= FeatureLevels.MemberHealth;
+        bool takesInterim = join.TakesInterim && context.FeatureLevel >= FeatureLevels.Tolerance;
         MemberId id = new(context.Index.Value);
         GroupMember member = new(id, GroupTable.LowestFreeSlot(group), node.Id, node.Name, node.Incarnation, join.Endpoint)
         {
@@ -124,7 +125,8 @@ internal sealed class GroupJoins(
                 Health = isWatched && join.Reports ? MemberHealth.Well : null,
                 Kind = kind,
                 RequiresKind = requiresKind,
-                TakesInterim = join.TakesInterim && context.FeatureLevel >= FeatureLevels.Tolerance,
+                TakesInterim = takesInterim,
+                IsNewcomer = takesInterim,
             });
         group.Kind = group.Kind.Length == 0 ? kind : group.Kind;
         generations.Stop(group, [], $"a member joins on {node.Name}");

@@ -81,6 +81,9 @@ public sealed class GroupMemberRecord
     /// <summary>It can serve an interim generation.</summary>
     internal bool TakesInterim { get; set; }
 
+    /// <summary>No generation has started since it joined. Recorded only for a member that takes interim generations.</summary>
+    internal bool IsNewcomer { get; set; }
+
     /// <summary>Drawn by the joining process.</summary>
     public ulong Nonce { get; }
 
@@ -115,4 +118,7 @@ public sealed record DepartedMember(GroupMember Member, bool Clean, int ProcessI
 
     /// <summary>The group's generation when it departed; zero if it took no interim generations.</summary>
     internal Generation LastGeneration { get; init; }
+
+    /// <summary>It was in no generation, so no master has granted it anything.</summary>
+    internal bool WasNewcomer { get; init; }
 }

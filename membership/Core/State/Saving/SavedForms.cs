@@ -173,6 +173,7 @@ internal static class SavedForms
                 Kind = member.Kind,
                 RequiresKind = member.RequiresKind,
                 TakesInterim = member.TakesInterim,
+                IsNewcomer = member.IsNewcomer,
                 Reports = member.Health is not null,
                 Hung = member.Health is { IsHung: true },
                 Unreachable = { member.Health?.Unreachable ?? [] },
@@ -192,6 +193,7 @@ internal static class SavedForms
                 Cause = departed.Cause,
                 RequiresKind = departed.RequiresKind,
                 LastGeneration = departed.LastGeneration.Value,
+                WasNewcomer = departed.WasNewcomer,
             });
         }
 
@@ -217,6 +219,7 @@ internal static class SavedForms
                 Kind = member.Kind,
                 RequiresKind = member.RequiresKind,
                 TakesInterim = member.TakesInterim,
+                IsNewcomer = member.IsNewcomer,
                 Health = member.Reports ? new MemberHealth(member.Hung, [.. member.Unreachable], [.. member.Awaited]) : null,
             };
             group.MemberMap.Add(record.Member.Id, record);
@@ -230,6 +233,7 @@ internal static class SavedForms
                 Cause = departed.Cause,
                 RequiresKind = departed.RequiresKind,
                 LastGeneration = new Generation(departed.LastGeneration),
+                WasNewcomer = departed.WasNewcomer,
             };
             group.DepartedMap.Add(record.Member.Id, record);
         }

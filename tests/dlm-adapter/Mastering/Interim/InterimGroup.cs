@@ -11,6 +11,7 @@ internal sealed class InterimGroup
     private readonly HashSet<NodeId> _down = [];
     private readonly HashSet<NodeId> _withHolders = [];
     private readonly HashSet<MemberId> _acknowledged = [];
+    private readonly HashSet<MemberId> _started = [];
     private Generation _generation;
     private ulong _index;
     private bool _isStopped;
@@ -104,6 +105,9 @@ internal sealed class InterimGroup
         _isStopped = false;
         _acknowledged.Clear();
         _departed.RemoveAll(gone => !unfenced.Contains(gone));
-        _members.ForEach(each => each.Changes.Enqueue(core => core.Start(started, members, departed, unfenced, Now)));
+        _started.UnionWith(members.Select(each => each.Id));
+        UnfencedMember[] named = Array.ConvertAll(
+            unfenced, gone => _started.Contains(gone.Member.Id) ? gone : gone with { LastGeneration = Generation.Zero });
+        _members.ForEach(each => each.Changes.Enqueue(core => core.Start(started, members, departed, named, Now)));
     }
 }

@@ -39,13 +39,40 @@ public sealed class TestimonyTests
         Assert.Equal([true, testifies, false], Ask(4, LockMode.EX, names));
     }
 
-    [Fact]
-    public void Testimonies_about_a_member_with_another_key_do_not_count()
+    [Theory]
+    [InlineData(3UL, "another key")]
+    [InlineData(9UL, "")]
+    public void Testimonies_from_another_cluster_do_not_count(ulong unfenced, string key)
     {
         string name = _space.NameFor(2);
         StopBesideUnfenced();
-        Restart(key: "of another cluster");
+        Restart(new UnfencedMember(LockSpaceDriver.MemberOf(unfenced, 2) with { KeyFingerprint = key }, new Generation(1)));
         Assert.Equal([false], Ask(4, LockMode.EX, name));
+    }
+
+    [Fact]
+    public void An_unfenced_member_that_was_in_no_generation_blocks_nothing()
+    {
+        string name = _space.NameFor(3);
+        Restart(new UnfencedMember(LockSpaceDriver.MemberOf(9, 4), Generation.Zero));
+        Assert.Equal([true], Ask(4, LockMode.EX, name));
+    }
+
+    [Fact]
+    public void The_master_of_a_withheld_tree_makes_no_unrecorded_grant_after_its_last_release()
+    {
+        string[] names = [.. Enumerable.Range(0, 20).Select(each => $"r{each}")];
+        Assert.All(Ask(3, LockMode.PR, names), Assert.True);
+        List<LockId> held = [.. names.Select(name => _space.Request(1, name, LockMode.PR))];
+        _space.DeliverAll();
+        StopBesideUnfenced();
+        Restart();
+        Assert.Contains(names, name => !_space[1].IsMasteredElsewhere(ResourceName.Create(name)));
+
+        Assert.All(held, id => Assert.Equal(LockCallResult.Accepted, _space.Unlock(id)));
+
+        Assert.DoesNotContain(names, name => _space[1].CanGrantAtOnce(ResourceName.Create(name), _space.Now));
+        Assert.All(Ask(1, LockMode.EX, names), Assert.False);
     }
 
     [Fact]
@@ -72,14 +99,14 @@ public sealed class TestimonyTests
         _space.Do(2, core => core.NoteUnfenced([new MemberId(3)]));
     }
 
-    private void Restart(string key = "")
+    private void Restart(UnfencedMember? other = null)
     {
         _space.Add(4, 3);
         _space[4].LoadTestimonies(_space[2].TakeTestimonies());
         _space.Kill(2);
         _space.Kill(3);
         GroupMember[] members = [LockSpaceDriver.MemberOf(1, 0), LockSpaceDriver.MemberOf(4, 3)];
-        UnfencedMember unfenced = new(LockSpaceDriver.MemberOf(3, 2) with { KeyFingerprint = key }, new Generation(1));
+        UnfencedMember unfenced = other ?? new(LockSpaceDriver.MemberOf(3, 2), new Generation(1));
         foreach (ulong member in _space.Members)
         {
             _space.Do(member, core => core.Start(new Generation(2), members, [], [unfenced], _space.Now));
