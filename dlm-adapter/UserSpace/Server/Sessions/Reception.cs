@@ -151,6 +151,11 @@ internal sealed class Reception(
         return new HolderReleased { IsDone = problem is null, Reason = LockdProtocol.Cut(problem ?? "") };
     }
 
+    // It would wait for its own lock, whose grant the caller may never have received.
+    private bool RepeatsGrantedCall(ClientProcess client, Hello hello) =>
+        hello is { Key: not 0, Resume: null }
+        && Array.Exists(sessions.All(), each => each.IsInDoubt && each.Client == client && each.Key == hello.Key);
+
     private async Task<string?> OpenAsync(
         ClientProcess client, Hello hello, IClientLink connection, CancellationToken stop)
     {
@@ -179,6 +184,8 @@ internal sealed class Reception(
 
         string? refusal = (space.Host.Leave.IsRequested || spaces.IsDraining) && hello.Resume is null
             ? Departure.Reason
+            : RepeatsGrantedCall(client, hello)
+            ? "a former lockd has granted a lock under this id; unlock it, and ask again with a new id"
             : limits.TryOpenSession(client, hello.HeirStart);
         if (refusal is null)
         {
