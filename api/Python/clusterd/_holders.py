@@ -19,48 +19,53 @@ class Holders:
         self._reset()
         os.register_at_fork(after_in_child=self._reset)
 
-    def add(self, welcome: Message) -> None:
+    def add(self, space: bytes, welcome: Message) -> None:
         """Counts a session, before it asks for a lock."""
         with self._gate:
-            self._used.add(identity(welcome))
+            self._used[identity(welcome)] = space, welcome
 
-    def remove(self, path: str, welcome: Message, is_confirmed: bool) -> None:
+    def remove(self, path: str, space: bytes, welcome: Message, is_confirmed: bool) -> None:
         """Unless lockd has confirmed the session's end, reports it in the background until that succeeds."""
         with self._gate:
-            self._used.discard(identity(welcome))
+            self._used.pop(identity(welcome), None)
         if not is_confirmed and welcome.number("holder_scope"):
-            threading.Thread(target=self._report, args=(path, welcome), name="lockd release", daemon=True).start()
+            threading.Thread(target=self._report, args=(path, space, welcome), name="lockd release", daemon=True).start()
 
     def _reset(self) -> None:
         self._gate = threading.Lock()
-        self._used: set[tuple[int, int]] = set()
+        self._used: dict[tuple[int, int], tuple[bytes, Message]] = {}
 
-    def _is_last(self, welcome: Message) -> bool:
-        return all(scope != welcome.number("holder_scope") for scope, _ in self._used)
+    def _is_last(self, space: bytes, welcome: Message) -> bool:
+        # A member also protects the sessions that it has restored from the earlier members of its node and lock space.
+        return not any(
+            (used_space, used.text("stop_socket")) == (space, welcome.text("stop_socket"))
+            and used.number("member") <= welcome.number("member")
+            for used_space, used in self._used.values()
+        )
 
-    def _report(self, path: str, welcome: Message) -> None:
+    def _report(self, path: str, space: bytes, welcome: Message) -> None:
         pause, was_declined = 0.05, False
         while True:
             with contextlib.suppress(OSError), contextlib.closing(Connection(path, _LOCKD_TIMEOUT_S)) as lockd:
                 # Only a lockd without a record of the session needs is_last. It is decided after connecting: if this is a
                 # later lockd, the former one can grant nothing more.
                 with self._gate:
-                    is_last = was_declined and self._is_last(welcome)
+                    is_last = was_declined and self._is_last(space, welcome)
                 member, session = welcome.number("member"), welcome.number("session")
                 lockd.send(release_holder=encode("ReleaseHolder", member=member, sessions=session, is_last=is_last))
                 if (answer := lockd.receive()).kind == "HolderReleased":
                     if answer.number("is_done"):
                         return
                     was_declined = True
-            if self._report_to_stopping_daemon(welcome):
+            if self._report_to_stopping_daemon(space, welcome):
                 return
             time.sleep(pause)
             pause = min(2 * pause, 1.0)
 
-    def _report_to_stopping_daemon(self, welcome: Message) -> bool:
+    def _report_to_stopping_daemon(self, space: bytes, welcome: Message) -> bool:
         # No lockd will come, and without the release the node would be fenced. It covers all sessions, so none may be added.
         with contextlib.suppress(OSError), connect(welcome.text("stop_socket"), _DAEMON_TIMEOUT_S) as daemon, self._gate:
-            if self._is_last(welcome):
+            if self._is_last(space, welcome):
                 daemon.sendall(welcome.number("member").to_bytes(8, "little"), socket.MSG_NOSIGNAL)
                 return daemon.recv(1) == b"\x01"
         return False

@@ -125,7 +125,7 @@ class Session:
         connection.send(hello=encode("Hello", version=1, space=self._space, confirm_goodbye=True, can_resume=True, resume=resume))
         answer = _expect(connection, "Welcome")
         if answer.kind == "Welcome":
-            HOLDERS.add(answer)
+            HOLDERS.add(self._space, answer)
             self._welcomes.append(answer)
         return connection, answer
 
@@ -188,7 +188,7 @@ class Session:
         """Gives up all sessions but the one that has taken over the lock."""
         for key, welcome in {identity(each): each for each in self._welcomes}.items():
             if not successor or key != identity(successor):
-                HOLDERS.remove(self._path, welcome, self._is_confirmed)
+                HOLDERS.remove(self._path, self._space, welcome, self._is_confirmed)
         self._welcomes = [successor] if successor else []
 
 

@@ -1,0 +1,35 @@
+"""Releases at a clusterd that stops, which cover the whole process."""
+
+import socket
+import unittest
+
+from clusterd._holders import Holders
+from clusterd._wire import Message, encode
+from support import DEADLINE
+
+
+def welcome(member, session=1):
+    return Message("Welcome", encode("Welcome", member=member, session=session, holder_scope=member, stop_socket=b"stop.sock"))
+
+
+def next_release(daemon):
+    """The member that the next connection releases, or 0."""
+    with daemon.accept()[0] as client:
+        if member := client.recv(8):
+            client.sendall(b"\x01")
+        return int.from_bytes(member, "little")
+
+
+class HolderTests(unittest.TestCase):
+    def test_a_member_is_released_only_after_its_own_sessions_and_those_that_it_may_have_restored(self):
+        holders = Holders()
+        holders.add(b"other", welcome(1))
+        holders.add(b"jobs", welcome(9))
+        with socket.create_server("stop.sock", family=socket.AF_UNIX) as daemon:
+            daemon.settimeout(DEADLINE)
+            for used in (welcome(5, session=2), welcome(3)):
+                holders.add(b"jobs", used)
+                holders.remove("absent.sock", b"jobs", welcome(5), is_confirmed=False)
+                self.assertEqual(0, next_release(daemon))
+                holders.remove("absent.sock", b"jobs", used, is_confirmed=True)
+                self.assertIn(5, (next_release(daemon) for _ in range(DEADLINE)))
