@@ -12,7 +12,8 @@ public sealed class PythonClientTests
     public async Task The_client_takes_locks_and_follows_events()
     {
         using Workplace place = await Workplace.CreateWithoutGrpcAsync();
-        await RunAsync(place, $"{RepositoryLayout.Root}/api/Python", "test_wire test_holders test_locks.LockTests test_membership");
+        await RunAsync(
+            place, $"{RepositoryLayout.Root}/api/Python", "test_wire test_holders test_locks.LockTests test_membership");
     }
 
     [Fact]
