@@ -282,7 +282,8 @@ internal sealed class Daemon : HostProcess
 
         foreach (CutProbe probe in effects.CutProbes)
         {
-            if (_world.LockLinks.Carries(Machine, _world.MachineOf(probe.Node.Value)))
+            Machine peer = _world.MachineOf(probe.Node.Value);
+            if (_world.LockLinks.Carries(Machine, peer) && _world.LockLinks.Carries(peer, Machine))
             {
                 _world.After(SimTime.Ms(1), () => Input(now => Core.CutProbePassed(probe, now)));
             }
