@@ -105,6 +105,21 @@ public sealed class FirstUseTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_space_is_not_left_while_a_members_node_is_suspect()
+    {
+        await _lockds.StartAsync(settings => settings with { LeaveAfter = Soon });
+        await _lockds.StartAsync(settings => settings with { Spaces = ["s"] });
+        LockdClient first = await _lockds.ConnectAsync(0, "s");
+        _lockds.Nodes[0].Suspect(_lockds.Nodes[1], isSuspect: true);
+        await first.DisposeAsync();
+        await TakeAndGoAsync(0, "later");
+        await UntilLeftAsync("later");
+        Assert.Equal(2, _lockds.Cluster.MembersOf("s").Count);
+        _lockds.Nodes[0].Suspect(_lockds.Nodes[1], isSuspect: false);
+        await Eventually.Holds(() => _lockds.Cluster.MembersOf("s").Count == 1, "the first lockd to leave");
+    }
+
+    [Fact]
     public async Task Settings_differ_by_space_and_a_mismatch_ends_only_that_space()
     {
         await _lockds.StartAsync(settings => settings with { Spaces = ["wide"], RequiredEvidence = Evidence.LeaseExpired });

@@ -177,7 +177,7 @@ internal sealed class ServedSpaces(
             return true;
         }
 
-        if (onDemand.Where(entry => entry.IsUnused).MinBy(entry => (IsStopped(entry), entry.UsedAtMs)) is not { } oldest)
+        if (onDemand.Where(entry => entry.IsUnused).MinBy(entry => (IsUnsettled(entry), entry.UsedAtMs)) is not { } oldest)
         {
             return false;
         }
@@ -263,7 +263,7 @@ internal sealed class ServedSpaces(
                 {
                     Leave(entry, "it has ended");
                 }
-                else if (now - entry.UsedAtMs >= settings.LeaveAfter.TotalMilliseconds && !IsStopped(entry))
+                else if (now - entry.UsedAtMs >= settings.LeaveAfter.TotalMilliseconds && !IsUnsettled(entry))
                 {
                     Leave(entry, "it is unused");
                 }
@@ -271,8 +271,16 @@ internal sealed class ServedSpaces(
         }
     }
 
-    // A member that leaves a stopped group blocks its share of the names until the next generation.
-    private bool IsStopped(SpaceEntry entry) => membership.Current.Find(entry.Name) is { Phase: GroupPhase.Stopped };
+    // A member that leaves blocks its share of the names until the next generation, which such a group may have to wait for.
+    private bool IsUnsettled(SpaceEntry entry)
+    {
+        bool isRecovering = membership.Current.Find(entry.Name) is { Phase: not GroupPhase.Ready };
+        ServedSpace space = entry.Joining.Result;
+        lock (space.Host.Gate)
+        {
+            return isRecovering || space.Host.HasSuspect;
+        }
+    }
 
     // Uses begin under the gate, so an unused lock space stays so.
     private void Leave(SpaceEntry entry, string why)
