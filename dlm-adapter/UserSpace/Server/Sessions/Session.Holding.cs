@@ -1,3 +1,4 @@
+using Cluster.Locks.Hosting;
 using Cluster.Locks.UserSpace.Protocol;
 
 namespace Cluster.Locks.UserSpace.Server;
