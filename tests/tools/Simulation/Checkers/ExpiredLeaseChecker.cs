@@ -1,4 +1,3 @@
-using Cluster.Consensus;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Cluster.Simulation.Holders;
@@ -33,7 +32,8 @@ internal sealed class ExpiredLeaseChecker(World world, Facts facts) : Checker(wo
 
         ClusterState state = at.Core.State;
         if (state.FeatureLevel >= FeatureLevels.Tolerance
-            && state.UnprovenMembers(new NodeId(down.Node), new(down.Incarnation)).Any(each => Accepts(each.Group.Name)))
+            && state.Groups.Where(group => Accepts(group.Name)).SelectMany(group => group.Departed)
+                .Any(each => !each.Clean && each.Member.Incarnation.Value == down.Incarnation))
         {
             Fail($"a group that accepts an expired lease waits for {down.Name}, which is down");
         }
