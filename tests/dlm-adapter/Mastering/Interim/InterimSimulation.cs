@@ -1,3 +1,4 @@
+using Cluster.Consensus;
 using Cluster.Membership;
 
 namespace Cluster.Locks.Mastering.Tests.Interim;
