@@ -111,7 +111,7 @@ internal sealed partial class FailoverRun(RunningGuests running)
     private async Task KillDuringRecoveryAsync(Guest first, Guest second, Guest survivor)
     {
         // The second is a latecomer when quorum is regained, and the guests' grace for their first boot is minutes long.
-        await running.CtlAsync(survivor, "settings", "set", "timing.startupGrace=30s");
+        await running.CtlAsync(survivor, "settings", "set", "timing.startupGrace=30s", "--who", "the test");
 
         // A recovery takes milliseconds. It can't end while the kernels can't talk, so the second death falls into it.
         await second.RunAsync(
