@@ -69,6 +69,11 @@ internal sealed class LockClient(World world, Machine machine, LockNode node, Ra
             return;
         }
 
+        if (Registrations.Count == 0)
+        {
+            _connectedAt = world.Now; // It has no session to lose yet.
+        }
+
         if (_session is null || _session.Server != node.Server)
         {
             Reconnect();
@@ -94,7 +99,7 @@ internal sealed class LockClient(World world, Machine machine, LockNode node, Ra
             _unreported.Clear();
             Registrations.FindAll(each => each.Server != node.Server!.Member.Process).ForEach(former => former.LetGo());
         }
-        else if (_session is not null || (world.Now - _connectedAt > s_replayWindow && Registrations.Count > 0))
+        else if (_session is not null || world.Now - _connectedAt > s_replayWindow)
         {
             _session = null;
             Checker.Lost(this);
