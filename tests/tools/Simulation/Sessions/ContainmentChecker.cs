@@ -9,9 +9,8 @@ using Cluster.Simulation.Worlds;
 namespace Cluster.Simulation.Sessions;
 
 /// <summary>
-/// L6, by what the clients themselves hold and want. An answer on a resource is owed while a running client waits for it, no
-/// holder is in a waiter's way, and no paused client may hold it. It must come within 3 s, not counting the time for which a
-/// running machine has no lock server. No such server is expelled, and no client loses its session.
+/// L6, by what the clients themselves hold and want. Each of the <see cref="OwedAnswers"/> must come within 3 s, not counting
+/// the time for which a running machine has no lock server. No such server is expelled, and no client loses its session.
 /// </summary>
 internal sealed class ContainmentChecker(World world) : Checker(world)
 {
@@ -118,8 +117,7 @@ internal sealed class ContainmentChecker(World world) : Checker(world)
         }
     }
 
-    private static bool IsInTheWay(UserLock holder, UserLock waiter) => holder != waiter && holder.IsHeld
-        && !LockCompatibility.AreCompatible(holder.IsAsking ? holder.Before : holder.Mode, waiter.Asked);
+    private bool MayNeedLostNode(string name) => _sinceLoss.Count > 0 && !_sinceLoss.GetValueOrDefault(name);
 
     private string NewName() => $"r{++_numbers}";
 
@@ -132,7 +130,10 @@ internal sealed class ContainmentChecker(World world) : Checker(world)
         }
 
         long passed = running.All(machine => machine.LockNode?.Server is not null) ? s_interval : 0;
-        foreach (UserLock waiter in FindOwed())
+        OwedAnswers owed = new(
+            running: [.. Clients.Where(client => !client.IsPaused).SelectMany(client => client.Locks)],
+            paused: [.. Clients.Where(client => client.IsPaused).SelectMany(client => client.PossibleLocks)]);
+        foreach (UserLock waiter in owed.Waiters.Where(each => !MayNeedLostNode(each.Resource)))
         {
             if ((_owedFor[waiter] = _owedFor.GetValueOrDefault(waiter) + passed) > s_bound)
             {
@@ -143,16 +144,4 @@ internal sealed class ContainmentChecker(World world) : Checker(world)
 
         World.After(s_interval, Inspect);
     }
-
-    // A holder in the way of one waiter excuses all on that resource, because they queue.
-    private IEnumerable<UserLock> FindOwed() =>
-        from entry in Clients.SelectMany(client => client.Locks)
-        group entry by entry.Resource into locks
-        let waiters = locks.Where(each => each.IsAsking).ToArray()
-        where waiters.Length > 0
-            && (_sinceLoss.Count == 0 || _sinceLoss.GetValueOrDefault(locks.Key))
-            && !waiters.Any(waiter => locks.Any(holder => IsInTheWay(holder, waiter)))
-            && !Clients.Any(client => client.IsPaused && client.MayHold(locks.Key))
-        from waiter in waiters
-        select waiter;
 }

@@ -39,6 +39,9 @@ internal sealed class LockClient(World world, Machine machine, LockNode node, Ra
     /// <summary>What it holds or has requested.</summary>
     public List<UserLock> Locks { get; } = [];
 
+    /// <summary>The locks that a server must reckon with, which knows only what this process has sent.</summary>
+    public IEnumerable<UserLock> PossibleLocks => Locks.Concat(_unreported);
+
     /// <summary>The members for which the daemon has listed it as a holder.</summary>
     public List<ToyClient> Registrations { get; } = [];
 
@@ -47,9 +50,6 @@ internal sealed class LockClient(World world, Machine machine, LockNode node, Ra
     private LockLedger Ledger => Checker.Space.Ledger;
 
     private MemberId Owner => new(FirstOwner + (ulong)ProcessId);
-
-    /// <summary>Whether a server that knows only what this process has sent must reckon with a lock of it there.</summary>
-    public bool MayHold(string resource) => Locks.Concat(_unreported).Any(each => each.Resource == resource);
 
     public void Exit(string why)
     {
