@@ -97,7 +97,7 @@ public class KernelNetworkTests(SharedGuests shared)
 
         await OnAllAsync(running, "while [ -n \"$(ls /sys/kernel/dlm)\" ]; do sleep 0.3; done");
         await running.UntilAsync(
-            "empty lock spaces", running.Guests[0], seen => RunningGuests.Spaces(seen).All(group => group.Members.Count == 0));
+            "empty or forgotten lock spaces", running.Guests[0], seen => seen.Groups.All(group => group.Members.Count == 0));
     }
 
     private static Task<string[]> OnAllAsync(RunningGuests running, string script) =>
