@@ -21,6 +21,7 @@ internal sealed class GrpcLockService(GrpcCalls calls, Func<HttpContext, GrpcCal
         GrpcCall call = await OpenAsync(context, new ClientMessage { Hello = hello }, key).ConfigureAwait(false);
         using var life = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, call.Link.Aborted);
         using var waiting = CancellationTokenSource.CreateLinkedTokenSource(life.Token);
+        Queue<ServerMessage> unsent = [];
         bool isGranted = false;
         try
         {
@@ -45,7 +46,12 @@ internal sealed class GrpcLockService(GrpcCalls calls, Func<HttpContext, GrpcCal
                     isGranted = true;
                 }
 
-                await responseStream.WriteAsync(message, life.Token).ConfigureAwait(false);
+                // gRPC repeats only a call that has had no answer, and a caller with an id needs none before the grant.
+                unsent.Enqueue(message);
+                while ((isGranted || key == 0) && unsent.TryDequeue(out ServerMessage? next))
+                {
+                    await responseStream.WriteAsync(next, life.Token).ConfigureAwait(false);
+                }
             }
 
             if (!call.Link.IsLeaving)

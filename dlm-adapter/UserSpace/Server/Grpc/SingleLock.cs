@@ -41,13 +41,16 @@ internal static class SingleLock
     /// <summary>The status with which a message ends the call; null if the message is passed on.</summary>
     public static RpcException? EndOf(ServerMessage message, bool hasId) => message.KindCase switch
     {
-        ServerMessage.KindOneofCase.Refused when message.Refused.MayRetry && hasId =>
-            Error(StatusCode.Unavailable, message.Refused.Reason),
+        ServerMessage.KindOneofCase.Refused when message.Refused.MayRetry && hasId => RetryLater(message.Refused.Reason),
         ServerMessage.KindOneofCase.Refused => Error(StatusCode.FailedPrecondition, message.Refused.Reason),
-        ServerMessage.KindOneofCase.Ended => Error(StatusCode.Unavailable, message.Ended.Reason),
+        ServerMessage.KindOneofCase.Ended => RetryLater(message.Ended.Reason),
         ServerMessage.KindOneofCase.Failed => Error(CodeOf(message.Failed), message.Failed.Text),
         _ => null,
     };
+
+    // gRPC makes five attempts at most, after random pauses. They must not all reach the lockd that is stopping (gRFC A6).
+    private static RpcException RetryLater(string reason) =>
+        new(Error(StatusCode.Unavailable, reason).Status, new Metadata { { "grpc-retry-pushback-ms", "2000" } });
 
     private static StatusCode CodeOf(Failed failed) => failed.Failure switch
     {

@@ -9,7 +9,7 @@ import uuid
 
 import grpc
 from lock_service_pb2 import LockRequest, UnlockRequest
-from support import DEADLINE, start_lockds
+from support import DEADLINE, in_thread, start_lockds
 
 
 def request_for(name):
@@ -41,6 +41,15 @@ class GrpcTests(unittest.TestCase):
 
             runpy.run_path("example.py", {"print": work})
             self.there.take_and_release("volume-7")
+
+    def test_the_example_goes_on_waiting_through_a_restart(self):
+        for how in (signal.SIGTERM, signal.SIGKILL):
+            with self.there.locks.lock("volume-7") as held:
+                example = in_thread(runpy.run_path, "example.py")
+                self.assertTrue(held.wanted.wait(DEADLINE))
+                self.here.restart(how)
+                self.here.take_and_release("unrelated")
+            self.assertGreater(example.result(DEADLINE)["granted"].held.token, held.token)
 
     def test_a_repeated_request_does_not_wait_for_its_own_grant(self):
         request = request_for("repeated")
