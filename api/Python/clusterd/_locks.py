@@ -13,7 +13,7 @@ from ._wire import encode
 _NO_QUEUE = 1
 _MAX_NAME_BYTES = 64
 _RELEASE_TIMEOUT_S = 2.0
-_LAST_TRY_TIMEOUT_S = 2.0
+_LAST_TRY_TIMEOUT_S = 5.0
 
 
 class Mode(enum.IntEnum):
