@@ -19,6 +19,9 @@ internal sealed class HandoverSteward(
     /// <summary>How long one leads before it hands over for this reason, and before it tries again.</summary>
     internal static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
 
+    /// <summary>How long it leads first if lock managers wait: their cut is resolved only by a leader that hears both.</summary>
+    private static readonly TimeSpan s_pauseWhileLocksWait = TimeSpan.FromSeconds(3);
+
     private static readonly TimeSpan s_maxStep = TimeSpan.FromSeconds(1);
 
     private readonly SortedDictionary<(NodeId Prober, NodeId Target), MonotonicTime> _reached = [];
@@ -38,7 +41,7 @@ internal sealed class HandoverSteward(
     public void Reset()
     {
         Forget();
-        _notBefore = log.Status.LeaderSince + Pause;
+        _notBefore = log.Status.LeaderSince + s_pauseWhileLocksWait;
     }
 
     /// <summary>A member says that it reached another.</summary>
@@ -70,6 +73,11 @@ internal sealed class HandoverSteward(
 
         _cutSince ??= now;
         if (now < _notBefore || now < _cutSince + (2 * Step) || log.Configuration.IsJoint || state.OpenOperations.Count > 0)
+        {
+            return;
+        }
+
+        if (now < log.Status.LeaderSince + Pause && !AreLocksWaiting())
         {
             return;
         }
@@ -110,6 +118,9 @@ internal sealed class HandoverSteward(
             }
         }
     }
+
+    private bool AreLocksWaiting() => state.FeatureLevel >= FeatureLevels.Tolerance
+        && state.Groups.SelectMany(CutSides.Complaints).Any(link => _cutOff.Exists(node => node.Id == link.To.Member.Node));
 
     private bool IsRecent(MonotonicTime at, MonotonicTime now) => now - at <= settings.Timing.LeaseBound;
 

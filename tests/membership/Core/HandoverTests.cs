@@ -46,6 +46,21 @@ public class HandoverTests
         Assert.Equal(handed + 1, driver.Log.Transfers.Count);
     }
 
+    [Theory]
+    [InlineData(5U, 1)]
+    [InlineData(3U, 0)]
+    public void A_new_leader_hands_over_sooner_if_lock_managers_wait_for_that_node(uint unreachable, int transfers)
+    {
+        CutDriver cuts = new();
+        NodeDriver driver = cuts.Driver;
+        cuts.Join("a", 1, 3, 5);
+        cuts.Report([1], [unreachable]);
+
+        driver.Run(TimeSpan.FromSeconds(5), () => Answer(driver, heard: [2, 3, 4], reaches: (_, _) => true));
+
+        Assert.Equal(transfers, driver.Log.Transfers.Count);
+    }
+
     [Fact]
     public void Nobody_is_handed_leadership_who_does_not_reach_every_other_member()
     {
