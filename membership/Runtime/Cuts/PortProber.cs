@@ -10,9 +10,10 @@ namespace Cluster.Runtime.Cuts;
 /// <summary>Carries out <see cref="CutProbe"/>s: it connects over every path at once, sends nothing, and closes.</summary>
 internal sealed class PortProber(NameCache names, Action<CutProbe> passed, ILogger logger)
 {
-    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(1);
-
     private readonly OwnedTasks _running = new(logger);
+
+    /// <summary>For the lookups, and again for the connections.</summary>
+    public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>Never waits.</summary>
     public void Start(CutProbe probe) => _running.Own(Task.Run(async () =>
@@ -40,7 +41,7 @@ internal sealed class PortProber(NameCache names, Action<CutProbe> passed, ILogg
         IPAddress[][] found = await Task.WhenAll(probe.NodeAddresses.Prepend(endpoint).Select(FindAsync)).ConfigureAwait(false);
         IPAddress[] ofNode = [.. found.Skip(1).SelectMany(addresses => addresses)];
         bool isAtNode = found[0].Any(own => ofNode.Any(each => each.GetAddressBytes().SequenceEqual(own.GetAddressBytes())));
-        using CancellationTokenSource deadline = new(s_timeout);
+        using CancellationTokenSource deadline = new(Timeout);
         bool[] answers = await Task.WhenAll(found[0].Union(isAtNode ? ofNode : [])
             .Select(each => AnswersAsync(new(each, target.Port), probe.MustAccept, deadline.Token))).ConfigureAwait(false);
         return answers.Contains(true);
@@ -62,7 +63,7 @@ internal sealed class PortProber(NameCache names, Action<CutProbe> passed, ILogg
 
     private async Task<IPAddress[]> FindAsync(string endpoint)
     {
-        using CancellationTokenSource deadline = new(s_timeout);
+        using CancellationTokenSource deadline = new(Timeout);
         try
         {
             return PeerAddress.TryParse(endpoint, out PeerAddress address)

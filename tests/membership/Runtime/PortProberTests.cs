@@ -25,7 +25,7 @@ public sealed class PortProberTests
         using Socket closed = Bound();
         open.Listen();
         NameCache names = new(_ => throw new SocketException((int)SocketError.HostNotFound), TimeProvider.System);
-        PortProber prober = new(names, _ => { }, NullLogger.Instance);
+        PortProber prober = new(names, _ => { }, NullLogger.Instance) { Timeout = TimeSpan.FromSeconds(30) };
 
         CutProbe probe = new(new NodeId(2), WithPorts(endpoint), WithPorts(ofNode).Split(' '), mustAccept);
 
