@@ -68,7 +68,7 @@ public sealed class ProcessTreeTests(LockServer server) : IClassFixture<LockServ
             await sh -c 'clusterctl locks default --orphaned | grep -q $name'
             code next --no-wait 2> complaint
             grep -q 'is an orphan' complaint
-            sleep 1 && clusterctl status >&2
+            sleep 1 && await clusterctl status >&2
             next &
             await sh -c 'clusterctl status --json | grep -q orphan-blocks'
             code clusterctl status | tail -1
