@@ -17,10 +17,13 @@ internal sealed class LockTaker(LockJob job, ulong frontStart, Action<string> wa
     private static readonly TimeSpan s_socketPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan s_warnAfter = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_answerTimeout = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan s_lastAnswerTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_maxOverrun = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_statusTimeout = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan s_glimpseTimeout = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan s_glimpseTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_briefStop = TimeSpan.FromMilliseconds(500);
+
+    // A try waits this long for a silent holder. The status names its member only after twice that time.
+    private static readonly TimeSpan s_slowRefusal = TimeSpan.FromMilliseconds(500);
 
     private readonly long _started = Stopwatch.GetTimestamp();
 
@@ -33,6 +36,11 @@ internal sealed class LockTaker(LockJob job, ulong frontStart, Action<string> wa
 
     private bool IsEndless => job.Timeout == Timeout.InfiniteTimeSpan;
 
+    // For the greeting and the last try, which a short --timeout must not cut off.
+    private TimeSpan AnswerTimeout => job.Timeout <= TimeSpan.Zero
+        ? s_answerTimeout
+        : new(Math.Clamp((job.Timeout + s_maxOverrun - Elapsed).Ticks, s_maxOverrun.Ticks, s_answerTimeout.Ticks));
+
     /// <exception cref="CliException">A conflict or an outage, with its exit code.</exception>
     public async Task<HeldLock> TakeAsync(CancellationToken cancellation)
     {
@@ -44,25 +52,25 @@ internal sealed class LockTaker(LockJob job, ulong frontStart, Action<string> wa
             return held;
         }
 
+        TimeSpan triedAt = Elapsed;
         try
         {
-            TimeSpan limit = left > s_lastAnswerTimeout ? s_lastAnswerTimeout : s_answerTimeout;
-            return await AskAsync(LockFlags.NoQueue, limit, cancellation).ConfigureAwait(false)
+            return await AskAsync(LockFlags.NoQueue, AnswerTimeout, cancellation).ConfigureAwait(false)
                 ?? throw Outage(await ReadStatusAsync(cancellation).ConfigureAwait(false));
         }
         catch (LockNotAvailableException)
         {
-            throw await ExplainRefusalAsync(cancellation).ConfigureAwait(false);
+            throw await ExplainRefusalAsync(wasSlow: Elapsed - triedAt >= s_slowRefusal, cancellation).ConfigureAwait(false);
         }
     }
 
     private async Task<LockdClient> ConnectAsync(CancellationToken cancellation)
     {
-        LockdClientOptions session = new() { HeirStartTicks = EndsWithTree ? 0 : frontStart };
         TimeSpan limit = IsEndless ? s_socketTimeout : job.Timeout;
         bool wasRefused = false; // One refusal is not final: a new socket gets its permissions a moment after its name.
         for (bool hasWarned = false; ; await Task.Delay(s_socketPause, cancellation).ConfigureAwait(false))
         {
+            LockdClientOptions session = new() { HeirStartTicks = EndsWithTree ? 0 : frontStart, ConnectTimeout = AnswerTimeout };
             try
             {
                 return await LockdClient.ConnectAsync(job.Socket, job.Space, session, cancellation).ConfigureAwait(false);
@@ -98,7 +106,7 @@ internal sealed class LockTaker(LockJob job, ulong frontStart, Action<string> wa
         }
     }
 
-    private async Task<CliException> ExplainRefusalAsync(CancellationToken cancellation)
+    private async Task<CliException> ExplainRefusalAsync(bool wasSlow, CancellationToken cancellation)
     {
         if (IsEndless)
         {
@@ -107,16 +115,18 @@ internal sealed class LockTaker(LockJob job, ulong frontStart, Action<string> wa
                 $"Can't lock '{job.Name}': this command runs under that lock, and would wait for itself. Remove the inner lock.");
         }
 
-        // A node that is down keeps its locks until it is fenced, but the job does not run there.
+        // A node that is silent or down keeps its locks until it is fenced, but the job may not run there.
         IReadOnlyList<GlimpsedWriter> writers = await ReadWritersAsync(cancellation).ConfigureAwait(false);
-        bool isConfirmed = writers.Any(writer => writer.Outcome != GlimpseOutcome.Failed);
-        if (!isConfirmed && await FindLastingStopAsync(cancellation).ConfigureAwait(false) is { } status)
+        bool isConfirmed = writers.Any(writer => writer.Outcome is GlimpseOutcome.Answered or GlimpseOutcome.TooOld);
+        if (!isConfirmed && await FindLastingWaitAsync(wasSlow, cancellation).ConfigureAwait(false) is { } status)
         {
             return Outage(status);
         }
 
         // A try never waits, so the health status does not show the orphan that refuses it.
-        string cause = isConfirmed || writers.Count == 0 ? "" : " It is an orphan, or its holder has lost its session.";
+        string cause = isConfirmed || writers.Count == 0 ? ""
+            : writers.Any(writer => writer.Outcome == GlimpseOutcome.Silent) ? " Its holder does not answer, and may be paused."
+            : " It is an orphan, or its holder has lost its session.";
         string when = job.Timeout == TimeSpan.Zero ? "at once" : $"within {job.Timeout.TotalSeconds} s";
         return new CliException(
             job.ConflictExitCode,
@@ -136,16 +146,16 @@ internal sealed class LockTaker(LockJob job, ulong frontStart, Action<string> wa
     }
 
     // Each join and leave stops a lock space for a moment, which is no outage.
-    private async Task<LockSpaceStatus?> FindLastingStopAsync(CancellationToken cancellation)
+    private async Task<LockSpaceStatus?> FindLastingWaitAsync(bool isSuspected, CancellationToken cancellation)
     {
-        if (await ReadStatusAsync(cancellation).ConfigureAwait(false) is not { State: LockSpaceState.Stopped })
+        if (!isSuspected && await ReadStatusAsync(cancellation).ConfigureAwait(false) is not { WaitsFor.Length: > 0 })
         {
             return null;
         }
 
         await Task.Delay(s_briefStop, cancellation).ConfigureAwait(false);
         LockSpaceStatus? later = await ReadStatusAsync(cancellation).ConfigureAwait(false);
-        return later is { State: LockSpaceState.Stopped } ? later : null;
+        return later is { WaitsFor.Length: > 0 } ? later : null;
     }
 
     private async Task<LockSpaceStatus?> ReadStatusAsync(CancellationToken cancellation)

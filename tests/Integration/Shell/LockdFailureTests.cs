@@ -67,7 +67,7 @@ public sealed class LockdFailureTests(LockServer server) : IClassFixture<LockSer
             serve
             trap 'touch finish; kill -9 $master $lockd' EXIT
             clusterctl lock free -- true
-            kill -STOP $master
+            kill -STOP $master; await grep -q '^State:.T' /proc/$master/status
             code clusterctl lock free --no-wait -E 0 -- echo ran 2>> complaints &
             code clusterctl lock free --timeout 3 -E 0 -- echo ran 2>> complaints
             wait $!
@@ -94,6 +94,25 @@ public sealed class LockdFailureTests(LockServer server) : IClassFixture<LockSer
             await sh -c 'clusterctl locks $CLUSTER_LOCK_SPACE --json | grep -q "start of the next generation"'
             code clusterctl lock theirs --no-wait -E 42 -- echo ran
             code next --no-wait -E 42
+            """));
+
+    [Fact]
+    public async Task A_paused_holder_is_a_conflict_but_one_on_a_silent_member_is_not() => Assert.Equal(
+        ["42", "125"],
+        await server.RunAsync($"""
+            {Start("")}
+            kill -STOP $(cat parent); await grep -q '^State:.T' /proc/$(cat parent)/status
+            code next --no-wait -E 42
+            kill -CONT $(cat parent)
+            clusterctl lock theirs --mode NL -- bash -c 'touch mastered; await test -e finish' &
+            await test -e mastered
+            master=$lockd
+            CLUSTER_LOCKD_SOCKET=$PWD/second.sock serve
+            trap 'touch finish; kill -9 $master $lockd || true' EXIT
+            clusterctl lock theirs --socket second.sock -- bash -c 'touch taken; await test -e finish' &
+            await test -e taken
+            kill -STOP $lockd; await grep -q '^State:.T' /proc/$lockd/status
+            code clusterctl lock theirs --no-wait -E 42 -- echo ran
             """));
 
     // The stopped front stands for one that can't kill a process.
