@@ -48,8 +48,16 @@ internal sealed class LockArguments(string[] words, Option[] known)
             return null; // a mistyped option
         }
 
-        // "lock -- true now" has more likely lost its name, an empty variable, than it means the lock "true".
-        return isSeparated || !isMarked || name.StartsWith('-') ? [.. _options, Separator, name, .. words[_at..]] : [.. _options];
+        // "lock -- echo rm x" has more likely lost its name, an empty variable, than it means the lock "echo".
+        return isSeparated || !isMarked || !IsProgram(name) ? [.. _options, Separator, name, .. words[_at..]] : [.. _options];
+    }
+
+    private static bool IsProgram(string name)
+    {
+        string folders = name.Contains('/') ? "." : Environment.GetEnvironmentVariable("PATH") ?? "/bin:/usr/bin";
+        return folders.Split(':', StringSplitOptions.RemoveEmptyEntries)
+            .Select(folder => Path.Combine(folder, name))
+            .Any(path => File.Exists(path) && new FileInfo(path).UnixFileMode.HasFlag(UnixFileMode.UserExecute));
     }
 
     private bool TryTakeSeparator()

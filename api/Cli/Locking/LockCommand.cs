@@ -102,6 +102,7 @@ internal sealed class LockCommand(CliConsole console)
             _name, _command, _mode, _shared, _exclusive, _noWait, _timeout, _conflictCode, _inShell, _linger, _close, _killAfter,
             _pidNamespace, _stopOnDrain, _space, _socket, _verbose, _noFork,
         };
+        command.Validators.Add(RefuseDescriptor);
 
         // Synchronous, so that the parser installs no signal handlers.
         command.SetAction(result =>
@@ -113,6 +114,19 @@ internal sealed class LockCommand(CliConsole console)
                 : LockFront.Run(job, console.Error);
         });
         return command;
+    }
+
+    // The form "flock 9".
+    private void RefuseDescriptor(CommandResult result)
+    {
+        if (result.GetResult(_command) is not { Tokens.Count: > 0 }
+            && result.GetResult(_name) is { Tokens: [{ Value: { Length: > 0 } name }] }
+            && name.All(char.IsAsciiDigit))
+        {
+            result.AddError(
+                $"Can't lock file descriptor {name}: a lock needs a name and a command. To lock a whole script, begin it with: "
+                + "[ \"${CLUSTER_LOCK_NAME-}\" = NAME ] || exec clusterctl lock NAME \"$0\" \"$@\"");
+        }
     }
 
     private LockJob Read(ParseResult result)

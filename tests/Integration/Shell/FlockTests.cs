@@ -16,6 +16,8 @@ public sealed class FlockTests(LockServer server) : IClassFixture<LockServer>
     [InlineData("$lock -s $name $lock --wait=0.1 -E 9 $name echo both")]
     [InlineData("$lock $name $lock -n -w 600 $name echo both")]
     [InlineData("$lock -- -$name echo a")]
+    [InlineData("$lock -n -- $PWD/$name echo a")]
+    [InlineData("$lock -- $name -c 'echo a'")]
     [InlineData("$lock @$name echo a")]
     [InlineData("$lock $name ./plain 'a b' c")]
     [InlineData("PATH=$PWD/bin:$PATH $lock $name other a")]
