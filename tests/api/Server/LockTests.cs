@@ -36,6 +36,17 @@ public sealed class LockTests
         Assert.Contains("cluster_lock_wait_duration_seconds_count{group=\"disks\"} 12", metrics);
     }
 
+    [Fact]
+    public async Task No_series_stays_of_a_forgotten_space()
+    {
+        await using ApiFixture api = await StartAsync((_, _) => LockAnswers.Member());
+        Assert.Contains("_bucket{group=\"disks\"", await api.Client.GetStringAsync("/metrics"), StringComparison.Ordinal);
+
+        api.Cluster.Groups.Clear();
+
+        Assert.DoesNotContain("group=\"disks\"", await api.Client.GetStringAsync("/metrics"), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(null, 1)]
     [InlineData("the kernel's recovery of locks", 0)]
