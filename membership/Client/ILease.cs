@@ -20,4 +20,10 @@ public interface ILease
     /// not disposed: who still acts for the former incarnation must never find it true (S5).
     /// </summary>
     bool IsHeld { get; }
+
+    /// <summary>
+    /// True when the deadline is so long past that the node may have been declared down without learning of it. A member of a
+    /// group that accepts an expired lease should then give up what it holds. False does not prove that it still holds it.
+    /// </summary>
+    bool IsOverdue => false;
 }

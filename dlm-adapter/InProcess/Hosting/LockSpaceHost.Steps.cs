@@ -17,6 +17,7 @@ internal sealed partial class LockSpaceHost
 
     private MonotonicTime _leaseGiven = MonotonicTime.DistantPast;
     private bool _broken;
+    private bool _wasOverdue;
 
     // Steps under way. Each may go on to use the core, so nothing stays unrecorded within one.
     private int _steps;
@@ -205,7 +206,19 @@ internal sealed partial class LockSpaceHost
                 reportedAt = Stopwatch.GetTimestamp();
                 _duties.ReportHealth();
                 ReportLoad();
+                EndHoldersIfOverdue();
             }
+        }
+    }
+
+    // Only at the second check in a row: a process that wakes from a pause has yet to read the renewals.
+    private void EndHoldersIfOverdue()
+    {
+        bool wasOverdue = _wasOverdue;
+        _wasOverdue = AcceptsExpiredLease && _lease.IsOverdue;
+        if (wasOverdue && _wasOverdue && GetStatus().Counters.Held > 0)
+        {
+            _options.EndHolders(this, "this node's lease is overdue, so the lock space may have gone on without it");
         }
     }
 

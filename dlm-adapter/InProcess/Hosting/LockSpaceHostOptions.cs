@@ -42,6 +42,9 @@ internal sealed record LockSpaceHostOptions
     /// <summary>Users come and go while this member stays, so their persistent locks can outlive them.</summary>
     public bool KeepsOrphans { get; init; }
 
+    /// <summary>Reports to all holders, with the reason, that their locks are lost. Called outside the gate.</summary>
+    public Action<LockSpaceHost, string> EndHolders { get; init; } = static (host, reason) => host.End(reason);
+
     /// <summary>With one, the member takes interim generations.</summary>
     public ITestimonyStore? Testimonies { get; init; }
 

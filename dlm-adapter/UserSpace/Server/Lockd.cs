@@ -271,6 +271,7 @@ public sealed class Lockd : IAsyncDisposable
             Advertise = settings.Advertise,
             ValueBlockSize = rules.ValueBlockSize,
             KeepsOrphans = true,
+            EndHolders = _open.EndHolders,
             Testimonies = new TestimonyFile(settings.ClientSocket, space, _logger),
             DeadlockInterval = rules.DeadlockInterval,
             GraceAfterExit = settings.FarewellTimeout,

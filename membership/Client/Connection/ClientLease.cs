@@ -9,6 +9,7 @@ namespace Cluster.Client.Connection;
 internal sealed class ClientLease : ILease
 {
     private long _deadline = MonotonicTime.DistantPast.Nanoseconds;
+    private long _overdueAt = long.MaxValue;
     private volatile bool _blocked = true;
 
     /// <inheritdoc/>
@@ -26,17 +27,31 @@ internal sealed class ClientLease : ILease
         }
     }
 
+    /// <inheritdoc/>
+    public bool IsOverdue => BootTime.Now.Nanoseconds > Volatile.Read(ref _overdueAt);
+
     /// <summary>Renews; an older deadline is ignored.</summary>
-    public void Extend(long deadlineNanoseconds)
+    public void Extend(long deadlineNanoseconds, uint overdueAfterMs)
     {
         if (deadlineNanoseconds > Volatile.Read(ref _deadline))
         {
             Volatile.Write(ref _deadline, deadlineNanoseconds);
         }
+
+        // A daemon that has just restarted has no deadline, and may not have applied its log yet.
+        if (deadlineNanoseconds > 0)
+        {
+            long overdueAt = overdueAfterMs == 0 ? long.MaxValue : Deadline.Nanoseconds + (overdueAfterMs * 1_000_000L);
+            Volatile.Write(ref _overdueAt, overdueAt);
+        }
     }
 
     /// <summary>Forgets the deadline: another incarnation begins, with leases of its own.</summary>
-    public void Reset() => Volatile.Write(ref _deadline, MonotonicTime.DistantPast.Nanoseconds);
+    public void Reset()
+    {
+        Volatile.Write(ref _deadline, MonotonicTime.DistantPast.Nanoseconds);
+        Volatile.Write(ref _overdueAt, long.MaxValue);
+    }
 
     /// <summary>
     /// Whether the lease may be used at all: the node is a member, and nobody in this process can still be acting for a former

@@ -89,7 +89,7 @@ internal sealed partial class ClientSession
         Enter(new Incarnation(update.Incarnation), reason);
         if (update.Incarnation != 0)
         {
-            Lease.Extend(update.DeadlineNs);
+            Lease.Extend(update.DeadlineNs, update.OverdueAfterMs);
         }
     }
 

@@ -222,6 +222,9 @@ public sealed partial class ClusterNode
     /// </summary>
     public bool IsStoppedWithoutQuorum => _stop.IsStopped;
 
+    /// <inheritdoc cref="OverdueLease.After"/>
+    public TimeSpan? LeaseOverdueAfter => OverdueLease.After(_options.Self, State, Settings, State.Configuration);
+
     /// <summary>Advances time. To be called at least every few milliseconds.</summary>
     /// <param name="now">This machine's clock.</param>
     /// <param name="wallClockMs">Unix milliseconds. Entries are stamped with it; no lease and no evidence depends on it.</param>

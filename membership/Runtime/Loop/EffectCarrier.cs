@@ -30,6 +30,7 @@ internal sealed class EffectCarrier(
     private static readonly TimeSpan s_waitsPause = TimeSpan.FromSeconds(5);
 
     private readonly VoterLinks _voters = new(links.Self, links.KeepConnected);
+    private LogIndex _overdueAsOf;
     private NodeRuntimeStatus _status = new(default, Incarnation.None, MonotonicTime.DistantPast, false, 0, 0, FeatureLevels.First);
     private volatile string? _refusal;
     private LogStall? _stall;
@@ -285,7 +286,10 @@ internal sealed class EffectCarrier(
     private void PublishLease(ClusterNode node, MonotonicTime now, string? ended, string? stopped)
     {
         LeaseView old = lease.Current;
+        TimeSpan? overdueAfter = node.State.AppliedIndex == _overdueAsOf ? old.OverdueAfter : node.LeaseOverdueAfter;
+        _overdueAsOf = node.State.AppliedIndex;
         if (node.LeaseDeadline == old.Deadline
+            && overdueAfter == old.OverdueAfter
             && node.LocalIncarnation == old.Incarnation
             && node.IsResuming == old.IsResuming
             && node.IsStoppedWithoutQuorum == old.IsStopped
@@ -300,6 +304,7 @@ internal sealed class EffectCarrier(
             Incarnation = node.LocalIncarnation,
             IsResuming = node.IsResuming,
             Deadline = node.LeaseDeadline,
+            OverdueAfter = overdueAfter,
             IsStopped = node.IsStoppedWithoutQuorum,
             AwaitsLease = node.IsGuarded && node.LeaseDeadline == MonotonicTime.DistantPast,
         };

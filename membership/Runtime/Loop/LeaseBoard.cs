@@ -21,6 +21,9 @@ internal sealed record LeaseView(
 {
     public static readonly LeaseView None = new(Incarnation.None, MonotonicTime.DistantPast, Incarnation.None, "");
 
+    /// <inheritdoc cref="ClusterNode.LeaseOverdueAfter"/>
+    public TimeSpan? OverdueAfter { get; init; }
+
     /// <summary>The life in which stays can be held now; <see cref="Incarnation.None"/> for none.</summary>
     public Incarnation Open => IsStopped || AwaitsLease ? Incarnation.None : Incarnation;
 }

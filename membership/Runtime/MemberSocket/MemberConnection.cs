@@ -76,7 +76,7 @@ internal sealed class MemberConnection(Socket socket, EventFeed events, LeaseBoa
             }
 
             // Before the answers: whoever learns that it joined must find the incarnation that it joined in.
-            if (ended || now.Deadline != _told.Deadline || now.Open != _told.Open)
+            if (ended || now.Deadline != _told.Deadline || now.Open != _told.Open || now.OverdueAfter != _told.OverdueAfter)
             {
                 Put(frames, new ServerMessage { Lease = ToMessage(now) });
             }
@@ -136,6 +136,7 @@ internal sealed class MemberConnection(Socket socket, EventFeed events, LeaseBoa
     {
         Incarnation = view.Open.Value,
         DeadlineNs = view.Open == Incarnation.None ? 0 : Math.Max(0, view.Deadline.Nanoseconds),
+        OverdueAfterMs = (uint)(view.OverdueAfter?.TotalMilliseconds ?? 0),
     };
 
     private async Task WriteAsync(ReadOnlyMemory<byte> frames, CancellationToken cancellation)

@@ -13,6 +13,8 @@ internal sealed class ScriptedLease(InMemoryLease inner) : ILease
 
     public bool IsHeld => !_ended && inner.IsHeld;
 
+    public bool IsOverdue { get; set; }
+
     public void RunOut() => inner.Lapse();
 
     public void Renew() => inner.Renew();

@@ -116,6 +116,27 @@ public sealed class ExpiredLeaseTests
         Assert.False(Waits("locks"));
     }
 
+    [Theory]
+    [InlineData(FeatureLevels.Tolerance, 3, 6, 0u, 10)]
+    [InlineData(FeatureLevels.Tolerance, 3, 30, 0u, 30)]
+    [InlineData(FeatureLevels.Tolerance, 3, 6, 15_000u, 25)]
+    [InlineData(FeatureLevels.Tolerance, 2, 6, 0u, null)]
+    [InlineData(FeatureLevels.Tolerance, 1, 6, 0u, null)]
+    [InlineData(FeatureLevels.Tolerance - 1, 3, 6, 0u, null)]
+    public void A_lease_is_overdue_only_if_the_others_can_go_on(uint level, int voters, int tolerance, uint graceMs, int? seconds)
+    {
+        Begin(level);
+        if (graceMs > 0)
+        {
+            _driver.Apply(new Command { NodeRestart = new() { Node = 3, Incarnation = _driver.Life(3), GraceMs = graceMs } });
+        }
+
+        ClusterSettings settings = new() { Timing = new() { Tolerance = TimeSpan.FromSeconds(tolerance) } };
+        ClusterConfiguration configuration = new([.. _driver.State.Nodes.Take(voters).Select(node => node.Id)]);
+
+        Assert.Equal(seconds, (int?)OverdueLease.After(new NodeId(1), _driver.State, settings, configuration)?.TotalSeconds);
+    }
+
     private void Begin(uint level = FeatureLevels.Tolerance, ToleranceMutations mutant = ToleranceMutations.None)
     {
         _driver = new StateDriver(mutant);

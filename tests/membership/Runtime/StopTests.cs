@@ -41,14 +41,15 @@ public class StopTests
     {
         await using TestCluster cluster = await StartAsync(NoQuorumPolicy.Freeze);
         TestNode lonely = cluster[1];
+        await Eventually.Holds(() => lonely.Runtime.Lease.Current.OverdueAfter is not null, "the newest feature level");
         Member member = await Member.JoinAsync(cluster, lonely, "g");
         await member.ReadyWithAsync(1);
 
         await Task.WhenAll(cluster[2].KillAsync(), cluster[3].KillAsync());
-        await Eventually.Holds(() => !member.Client.Lease.IsHeld, "the lease to run out");
+        await Eventually.Holds(() => member.Client.Lease is { IsHeld: false, IsOverdue: true }, "the lease to be overdue");
         await Task.WhenAll(cluster[2].StartAsync(), cluster[3].StartAsync());
 
-        await Eventually.Holds(() => member.Client.Lease.IsHeld, "the lease to be held again");
+        await Eventually.Holds(() => member.Client.Lease is { IsHeld: true, IsOverdue: false }, "the lease to be held again");
         Assert.DoesNotContain(member.Changes(), change => change is GroupChange.Ended);
     }
 

@@ -64,6 +64,16 @@ internal sealed class OpenSessions
         return new EndedSessionsReport { Ended = chosen.Length, Held = chosen.Sum(session => session.Held) };
     }
 
+    /// <summary>Ends the sessions that hold locks in a lock space. Those that only wait go on.</summary>
+    public void EndHolders(LockSpaceHost space, string reason)
+    {
+        foreach (Session session in In(space).Where(each => each is { IsEnded: false, HoldsAny: true }))
+        {
+            session.End(reason);
+            session.Evict();
+        }
+    }
+
     /// <summary>Lets nobody in any more, if everybody was sent away and <paramref name="nothingElse"/> holds.</summary>
     public bool TryClose(Func<bool> nothingElse)
     {
