@@ -1,3 +1,5 @@
+using Cluster.Membership;
+
 namespace Cluster.Client;
 
 /// <summary>A process of this machine for which a group member holds something.</summary>
@@ -20,4 +22,12 @@ public readonly record struct HolderProcess(int Id, ulong StartTicks)
     /// released (<see cref="IMembershipClient.ReleaseHolderAsync"/>) from member 0.
     /// </summary>
     public ulong HeirStartTicks { get; init; }
+
+    /// <summary>
+    /// For a process whose holdings a member has taken over in its absence: the former member by which the process knows them.
+    /// It is named and released apart from the same process with another origin. When the process reports to a stopping daemon,
+    /// only its report on that former member releases it. None by default; set it only with
+    /// <see cref="IGroupMembership.TracksOrigins"/>.
+    /// </summary>
+    public MemberId Origin { get; init; }
 }

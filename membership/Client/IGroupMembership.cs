@@ -47,6 +47,9 @@ public interface IGroupMembership : IAsyncDisposable
     /// </summary>
     bool TracksHolders => false;
 
+    /// <summary>Whether the daemon tells holders apart by their <see cref="HolderProcess.Origin"/>.</summary>
+    bool TracksOrigins => false;
+
     /// <summary>Reports whom this member waits for; see <see cref="GroupJoinOptions.ReportsHealth"/>. Never blocks.</summary>
     void Report(MemberReport report)
     {

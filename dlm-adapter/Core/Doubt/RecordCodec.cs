@@ -21,8 +21,8 @@ internal static class RecordCodec
         Conversion = 1 << 6,
     }
 
-    public const int RegistrationBytes = 36;
-    public const int SessionBytes = 85;
+    public const int RegistrationBytes = 44;
+    public const int SessionBytes = 93;
 
     // Without the contents of names and values.
     private const int LockBytes = 60;
@@ -38,12 +38,16 @@ internal static class RecordCodec
         Put(ref to, process.Id);
         Put(ref to, process.StartTicks);
         Put(ref to, process.HeirStartTicks);
+        Put(ref to, process.Origin.Value);
     }
 
     public static RecordedRegistration ReadRegistration(ReadOnlySpan<byte> from, int slot)
     {
         from = from[sizeof(ulong)..];
-        return new(new(Take<ulong>(ref from)), new(Take<int>(ref from), Take<ulong>(ref from), Take<ulong>(ref from)), slot);
+        return new(
+            new(Take<ulong>(ref from)),
+            new(Take<int>(ref from), Take<ulong>(ref from), Take<ulong>(ref from), new(Take<ulong>(ref from))),
+            slot);
     }
 
     public static void WriteSession(Span<byte> to, ulong stamp, RecordedSession session)

@@ -51,6 +51,7 @@ internal sealed partial class ClientSession
     private void TakeWelcome(Welcome welcome)
     {
         _tracksHolders = welcome.TracksHolders;
+        _tracksOrigins = welcome.TracksOrigins;
         _checksKinds = welcome.ChecksKinds;
         _hasKernelGroups = welcome.KernelGroups;
         EventPosition after = welcome.EventsAfter.ToPosition();
@@ -169,6 +170,7 @@ internal sealed partial class ClientSession
             {
                 Inspect = join.Inspect,
                 TracksHolders = join.HasHolders && _tracksHolders,
+                TracksOrigins = _tracksOrigins,
                 KernelNonce = join.KernelNonce,
                 AdoptedAt = result.AdoptedAt,
             };

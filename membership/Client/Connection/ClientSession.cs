@@ -24,6 +24,7 @@ internal sealed partial class ClientSession : IDisposable
     private bool _connected;
     private bool _watchingLease;
     private volatile bool _tracksHolders;
+    private volatile bool _tracksOrigins;
     private volatile bool _checksKinds;
     private bool _hasKernelGroups;
 
@@ -116,6 +117,7 @@ internal sealed partial class ClientSession : IDisposable
                     ProcessStart = holder.StartTicks,
                     LingerMs = (uint)Math.Clamp(Math.Ceiling(holder.Linger.TotalMilliseconds), 0, uint.MaxValue),
                     HeirStart = holder.HeirStartTicks,
+                    Origin = holder.Origin.Value,
                 },
             },
             cancellation).ConfigureAwait(false);

@@ -54,6 +54,9 @@ internal sealed class GroupStay(ClientSession session, string group, MemberId id
     public bool TracksHolders { get; init; }
 
     /// <inheritdoc/>
+    public bool TracksOrigins { get; init; }
+
+    /// <inheritdoc/>
     public void Report(MemberReport report) => session.Post(new ClientMessage
     {
         Report = new Report

@@ -150,6 +150,7 @@ internal sealed class MemberRequests(
     {
         uint user = client.User;
         var member = new MemberId(change.Member);
+        var origin = new MemberId(change.Origin);
         var named = new ProcessIdentity(change.ProcessId, change.ProcessStart);
         ProcessIdentity[] found = PidNamespace.Find(client.Process, named);
         if (found.Length == 0 && change is { Change: Client.Protocol.ChangeHolder.Types.Change.Release, LingerMs: > 0 })
@@ -165,16 +166,17 @@ internal sealed class MemberRequests(
             Client.Protocol.ChangeHolder.Types.Change.Add => Add(),
             Client.Protocol.ChangeHolder.Types.Change.Release when change.Member == 0 => ReleaseByHeir(),
             Client.Protocol.ChangeHolder.Types.Change.Release when Holder.IsGuardLinger(linger) =>
-                Each(host.Holders.TryReleaseGuard),
-            Client.Protocol.ChangeHolder.Types.Change.Release => Each(host.Holders.TryRelease),
-            Client.Protocol.ChangeHolder.Types.Change.Evict => Each(host.Holders.TryEvict),
+                Each(process => host.Holders.TryReleaseGuard(member, process, user)),
+            Client.Protocol.ChangeHolder.Types.Change.Release =>
+                Each(process => host.Holders.TryRelease(member, process, user, origin)),
+            Client.Protocol.ChangeHolder.Types.Change.Evict =>
+                Each(process => host.Holders.TryEvict(member, process, user, origin)),
             _ => "this daemon does not know that change of a holder; upgrade it",
         };
         return new RequestResult { Request = change.Request, Accepted = refusal is null, Detail = refusal ?? "" };
 
         // Only the one that was meant is among the member's holders. One that has ended is dropped without a request.
-        string? Each(Func<MemberId, ProcessIdentity, uint, bool> apply) =>
-            Array.TrueForAll(found, process => apply(member, process, user)) ? null : foreign;
+        string? Each(Predicate<ProcessIdentity> apply) => Array.TrueForAll(found, apply) ? null : foreign;
 
         string? ReleaseByHeir()
         {
@@ -199,6 +201,7 @@ internal sealed class MemberRequests(
             Holder holder = new(member, process, user, KillableGroup(client, policy), policy)
             {
                 Linger = linger,
+                Origin = origin,
                 Heir = change.HeirStart == 0 ? null : Holder.HeirOf(process, change.HeirStart),
             };
 

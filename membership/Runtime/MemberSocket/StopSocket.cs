@@ -89,6 +89,7 @@ internal sealed partial class StopSocket(
             await stream.ReadExactlyAsync(request, timeout.Token).ConfigureAwait(false);
             var member = new MemberId(BinaryPrimitives.ReadUInt64LittleEndian(request));
             bool isDone = !isServing(member) && holders.TryRelease(member, holder, Root);
+            holders.ReleaseByOrigin(member, holder);
             await stream.WriteAsync(new[] { isDone ? (byte)1 : (byte)0 }, timeout.Token).ConfigureAwait(false);
         }
         catch (Exception e) when (e is IOException or SocketException or OperationCanceledException)

@@ -20,8 +20,10 @@ internal sealed record Holder(MemberId Member, ProcessIdentity Process, uint Use
     /// <summary>Whether it stands for what its member keeps until the node stops, and not for leases.</summary>
     public bool IsGuard => IsGuardLinger(Linger);
 
-    /// <summary>A process can be a guard and an ordinary holder of one member; each is released by itself.</summary>
-    public (ProcessIdentity Process, bool IsGuard) Key => (Process, IsGuard);
+    /// <inheritdoc cref="HolderProcess.Origin"/>
+    public MemberId Origin { get; init; }
+
+    public HolderKey Key => new(Process, IsGuard, Origin);
 
     /// <summary>Answers for its descendants after its end; see <see cref="HolderProcess.HeirStartTicks"/>.</summary>
     public ProcessIdentity? Heir { get; init; }

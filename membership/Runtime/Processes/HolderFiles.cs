@@ -11,7 +11,7 @@ namespace Cluster.Runtime.Processes;
 /// evicted, named
 /// <c>MEMBER-PID-START-UID-GID-ACTION-TIMEOUT</c>, in a folder named after the boot. Nothing is synced: the end of a process
 /// loses no file, and whatever loses the page cache also ends the holders. A holder that lingers has <c>-LINGER</c> appended,
-/// and one with an heir <c>-LINGER-PID-START</c>.
+/// and one with an heir <c>-LINGER-PID-START</c>. One with an origin ends in <c>+ORIGIN</c>.
 /// </summary>
 internal sealed class HolderFiles(string dataDirectory, string bootId)
 {
@@ -60,14 +60,15 @@ internal sealed class HolderFiles(string dataDirectory, string bootId)
     {
         try
         {
-            string name = Path.GetFileName(path);
-            ulong[] parts = [.. name.Split('-').Select(part => ulong.Parse(part, CultureInfo.InvariantCulture))];
+            string[] name = Path.GetFileName(path).Split('+', 2);
+            ulong[] parts = [.. name[0].Split('-').Select(part => ulong.Parse(part, CultureInfo.InvariantCulture))];
             var policy = new HolderPolicy((LateHolder)parts[5], TimeSpan.FromMilliseconds((long)parts[6]));
             var process = new ProcessIdentity((int)parts[1], parts[2]);
             return new Holder(new MemberId(parts[0]), process, (uint)parts[3], (uint)parts[4], policy)
             {
                 Linger = TimeSpan.FromMilliseconds((long)parts.ElementAtOrDefault(7)),
                 Heir = parts.Length > 8 ? new ProcessIdentity((int)parts[8], parts[9]) : null,
+                Origin = new MemberId(name.Length > 1 ? ulong.Parse(name[1], CultureInfo.InvariantCulture) : 0),
             };
         }
         catch (Exception e) when (e is FormatException or OverflowException or IndexOutOfRangeException)
@@ -81,5 +82,6 @@ internal sealed class HolderFiles(string dataDirectory, string bootId)
         $"{holder.Member.Value}-{holder.Process.Id}-{holder.Process.StartTicks}-{holder.User}-{holder.Group}-"
         + $"{(int)holder.Policy.Action}-{(long)holder.Policy.Timeout.TotalMilliseconds}"
         + $"{(holder.Linger > TimeSpan.Zero || holder.Heir is not null ? $"-{(long)holder.Linger.TotalMilliseconds}" : "")}"
-        + $"{(holder.Heir is { } heir ? $"-{heir.Id}-{heir.StartTicks}" : "")}"));
+        + $"{(holder.Heir is { } heir ? $"-{heir.Id}-{heir.StartTicks}" : "")}"
+        + $"{(holder.Origin.Value != 0 ? $"+{holder.Origin.Value}" : "")}"));
 }

@@ -23,7 +23,7 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
     private static readonly TimeSpan s_actAgain = TimeSpan.FromSeconds(5);
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<MemberId, Dictionary<(ProcessIdentity, bool), Entry>> _members = [];
+    private readonly Dictionary<MemberId, Dictionary<HolderKey, Entry>> _members = [];
     private readonly CancellationTokenSource _stop = new();
     private readonly HolderFiles _files;
     private readonly FenceRequest _fence;
@@ -116,8 +116,8 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
 
     /// <summary>One with an heir is released only while it lives: afterwards its member can't know what it has left.</summary>
     /// <returns>False if the holder is of another user's member.</returns>
-    public bool TryRelease(MemberId member, ProcessIdentity process, uint user) =>
-        TryChange(member, (process, false), user, entry =>
+    public bool TryRelease(MemberId member, ProcessIdentity process, uint user, MemberId origin = default) =>
+        TryChange(member, new(process, Origin: origin), user, entry =>
         {
             if (entry.Holder.Heir is null || !process.HasEnded())
             {
@@ -127,7 +127,19 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
 
     /// <returns>False if the guard is of another user's member.</returns>
     public bool TryReleaseGuard(MemberId member, ProcessIdentity process, uint user) =>
-        TryChange(member, (process, true), user, entry => Remove(entry.Holder));
+        TryChange(member, new(process, IsGuard: true), user, entry => Remove(entry.Holder));
+
+    /// <summary>A process uses nothing of a former member any more: releases it from those that have taken that over.</summary>
+    public void ReleaseByOrigin(MemberId origin, ProcessIdentity process)
+    {
+        lock (_gate)
+        {
+            foreach (MemberId successor in origin.Value == 0 ? [] : _members.Keys.ToArray())
+            {
+                TryRelease(successor, process, user: 0, origin);
+            }
+        }
+    }
 
     /// <summary>An heir has ended what its holders have left: releases those that have ended, in that user's members.</summary>
     public void ReleaseByHeir(ProcessIdentity heir, uint user)
@@ -163,13 +175,14 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
     {
         lock (_gate)
         {
-            return _members.Values.Any(entries => entries.ContainsKey((process, false)));
+            return _members.Values.Any(entries => entries.Keys.Any(key => key.Process == process && !key.IsGuard));
         }
     }
 
     /// <summary>Starts a holder's timeout.</summary>
     /// <returns>False if the holder is of another user's member.</returns>
-    public bool TryEvict(MemberId member, ProcessIdentity process, uint user) => TryChange(member, (process, false), user, Evict);
+    public bool TryEvict(MemberId member, ProcessIdentity process, uint user, MemberId origin = default) =>
+        TryChange(member, new(process, Origin: origin), user, Evict);
 
     /// <summary>The process ids of a member's holders that have not ended, in order.</summary>
     public int[] Living(MemberId member)
@@ -228,7 +241,7 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
     [LoggerMessage(1081, LogLevel.Warning, "Process {Id} has not released the locks of member {Member}: {Action}")]
     private static partial void LogLate(ILogger logger, int id, ulong member, string action);
 
-    private bool TryChange(MemberId member, (ProcessIdentity, bool) key, uint user, Action<Entry> change)
+    private bool TryChange(MemberId member, HolderKey key, uint user, Action<Entry> change)
     {
         lock (_gate)
         {
@@ -252,8 +265,7 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
         && ((_dropsGuards && entry.Holder.IsGuard)
             || Time.GetElapsedTime(entry.SeenEndedAt ??= Time.GetTimestamp()) >= entry.Holder.Linger);
 
-    private Entry? Find(MemberId member, (ProcessIdentity, bool) key) =>
-        _members.GetValueOrDefault(member)?.GetValueOrDefault(key);
+    private Entry? Find(MemberId member, HolderKey key) => _members.GetValueOrDefault(member)?.GetValueOrDefault(key);
 
     private Entry[] EntriesOf(MemberId member) => _members.TryGetValue(member, out var entries) ? [.. entries.Values] : [];
 
@@ -265,7 +277,7 @@ internal sealed partial class HolderRegistry : IAsyncDisposable
 
     private void Remove(Holder holder)
     {
-        Dictionary<(ProcessIdentity, bool), Entry> entries = _members[holder.Member];
+        Dictionary<HolderKey, Entry> entries = _members[holder.Member];
         entries.Remove(holder.Key);
         if (entries.Count == 0)
         {

@@ -25,6 +25,9 @@ internal sealed class HolderDaemon(IMembershipClient inner) : IMembershipClient
     /// <summary>How many of the next releases are refused.</summary>
     public int ReleasesToFail { get; set; }
 
+    /// <summary>False: the cluster is below feature level 12.</summary>
+    public bool TracksOrigins { get; set; } = true;
+
     public HolderPolicy? Policy { get; private set; }
 
     /// <summary>The calls about holders so far: add, evict and release, with spaces between them.</summary>
@@ -93,6 +96,8 @@ internal sealed class HolderDaemon(IMembershipClient inner) : IMembershipClient
         public ChannelReader<GroupChange> Changes => inner.Changes;
 
         public bool TracksHolders => true;
+
+        public bool TracksOrigins => daemon.TracksOrigins;
 
         public Task AddHolderAsync(Holder process, CancellationToken cancellation) => daemon.Locked(() =>
         {

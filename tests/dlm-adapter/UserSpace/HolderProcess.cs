@@ -36,6 +36,14 @@ internal sealed class HolderProcess : IAsyncDisposable
     /// <summary>SIGKILL.</summary>
     public void Kill() => _process.Kill();
 
+    /// <summary>SIGSTOP.</summary>
+    public async Task PauseAsync()
+    {
+        using Process signal = Process.Start("sh", ["-c", $"kill -STOP {Id}"]);
+        await signal.WaitForExitAsync();
+        await Eventually.Holds(() => File.ReadLines($"/proc/{Id}/status").Contains("State:\tT (stopped)"), "the process to stop");
+    }
+
     public async Task<string?> NextLineAsync(string what) => await Eventually.Ends(_process.StandardOutput.ReadLineAsync(), what);
 
     /// <summary>What the process and its children print until all have ended.</summary>

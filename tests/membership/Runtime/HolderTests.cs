@@ -53,6 +53,24 @@ public sealed class HolderTests : IDisposable
     }
 
     [Fact]
+    public async Task A_holder_with_an_origin_is_released_by_itself()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync();
+        (Member other, Member server) = await BeginAsync(cluster, LateHolder.Wait);
+        MembershipClient successor = await cluster.ConnectAsync(cluster[2]);
+        HolderProcess inDoubt = Holder with { Origin = new(1) };
+        Assert.True(server.Stay.TracksOrigins);
+        await server.Stay.AddHolderAsync(inDoubt, CancellationToken.None);
+
+        await successor.ReleaseHolderAsync(server.Stay.Id, Holder, CancellationToken.None);
+        await server.Stay.LeaveAsync(CancellationToken.None);
+
+        Assert.Equal(GroupStallCause.Holder, (await Eventually.Gives(() => StallAtAsync(cluster[1]), "the wait")).Cause);
+        await successor.ReleaseHolderAsync(server.Stay.Id, inDoubt, CancellationToken.None);
+        await other.ReadyWithAsync(1);
+    }
+
+    [Fact]
     public async Task A_holder_that_the_daemon_cannot_find_is_refused()
     {
         await using TestCluster cluster = await TestCluster.StartAsync();

@@ -11,8 +11,10 @@ namespace Cluster.Runtime.Tests;
 
 public sealed class StopSocketTests
 {
-    [Fact]
-    public async Task A_holder_releases_itself_and_a_process_that_is_none_is_not_heard()
+    [Theory]
+    [InlineData(7, 5)]
+    [InlineData(5, 7)]
+    public async Task A_holder_releases_itself_by_each_member_that_it_knows_and_is_not_heard_afterwards(uint first, uint second)
     {
         using TemporaryFolder folder = new();
         using CancellationTokenSource stop = new(TimeSpan.FromSeconds(30));
@@ -20,23 +22,29 @@ public sealed class StopSocketTests
             new(new(folder.Path, "boot"), (_, _, _) => Task.FromResult(false), NullLogger.Instance);
         MemberId member = new(7);
         HolderPolicy policy = new(LateHolder.Wait, TimeSpan.FromHours(1));
-        Assert.Null(registry.Add(new(member, ProcessIdentity.Of(Environment.ProcessId)!.Value, 0, 0, policy)));
+        Holder holder = new(member, ProcessIdentity.Of(Environment.ProcessId)!.Value, 0, 0, policy);
+        Holder inDoubt = holder with { Origin = new(5) };
+        Assert.Null(registry.Add(holder));
+        Assert.Null(registry.Add(inDoubt));
         string path = Path.Combine(folder.Path, "m");
         Task running = new StopSocket(path, registry, _ => false, NullLogger.Instance).RunAsync(stop.Token);
 
-        Assert.True(await IsReleasedAsync());
+        Assert.True(await IsReleasedAsync(0));
+        Assert.True(await IsReleasedAsync(first));
+        Assert.Equal(first == member.Value ? inDoubt : holder, Assert.Single(new HolderFiles(folder.Path, "boot").Load()));
+        Assert.True(await IsReleasedAsync(second));
         Assert.Empty(registry.Living(member));
-        Assert.False(await IsReleasedAsync());
+        Assert.False(await IsReleasedAsync(second));
 
         await stop.CancelAsync();
         await running;
 
-        async Task<bool> IsReleasedAsync()
+        async Task<bool> IsReleasedAsync(ulong known)
         {
             using Socket socket = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
             await socket.ConnectAsync(new UnixDomainSocketEndPoint($"{path}.stop"), stop.Token);
             byte[] bytes = new byte[sizeof(ulong)];
-            BinaryPrimitives.WriteUInt64LittleEndian(bytes, member.Value);
+            BinaryPrimitives.WriteUInt64LittleEndian(bytes, known);
             try
             {
                 await socket.SendAsync(bytes, stop.Token);

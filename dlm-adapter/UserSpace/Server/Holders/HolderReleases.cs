@@ -67,7 +67,7 @@ internal sealed class HolderReleases(IMembershipClient membership, OpenSessions 
 
         await Task.WhenAll(named.Select(session => session.Closed.Task)).WaitAsync(stop).ConfigureAwait(false);
         return (own?.Holders ?? named.FirstOrDefault()?.Holders) is { } holders
-            ? await holders.WhenSettled(client.Holder).WaitAsync(stop).ConfigureAwait(false)
+            ? await holders.WhenSettled(named.FirstOrDefault()?.Holder ?? client.Holder).WaitAsync(stop).ConfigureAwait(false)
             : null;
 
         bool IsNamed(SessionName name, ulong key) => (key != 0 && key == request.Key)

@@ -92,18 +92,7 @@ internal sealed class HolderTickets(
                 entry.Release = ReleaseAsync(ticket.Process, entry);
                 entry.Evicted.Clear();
             }
-
-            Readmit(ticket);
-        }
-    }
-
-    /// <summary>Undoes <see cref="Evict"/>.</summary>
-    public void Readmit(HolderTicket ticket)
-    {
-        lock (_gate)
-        {
-            if (_entries.TryGetValue(ticket.Process, out Entry? entry)
-                && entry.Evicted.Remove(ticket) && entry.Evicted.Count == 0 && !ended.IsCancellationRequested)
+            else if (entry.Evicted.Remove(ticket) && entry.Evicted.Count == 0 && !ended.IsCancellationRequested)
             {
                 // The process has reacted, and its other sessions are in order. Registering again stops the holder timeout.
                 _ = CallAsync("register", ticket.Process, group.AddHolderAsync, CancellationToken.None);

@@ -1,3 +1,4 @@
+using Cluster.Client;
 using Cluster.Client.Processes;
 using Cluster.Locks.Hosting;
 using Cluster.Locks.Mastering;
@@ -30,6 +31,14 @@ internal sealed partial class Session
             }
         }
     }
+
+    /// <summary>
+    /// How its process is registered for it. A client in doubt does not know this member: its report on this one must not
+    /// release the session (S3), and its report on the one that it knows must.
+    /// </summary>
+    public HolderProcess Holder => Space.GroupMembership.TracksOrigins && NameInDoubt is { } known
+        ? client.Holder with { Origin = known.Member }
+        : client.Holder;
 
     /// <summary>From the Hello.</summary>
     public ulong Key { get; init; }
@@ -74,7 +83,7 @@ internal sealed partial class Session
     /// <summary>Registers the process of a restored session. Null, or why that failed.</summary>
     public async Task<string?> ProtectAsync()
     {
-        HolderTicket ticket = Holders.Take(Client.Holder, isRecorded: true);
+        HolderTicket ticket = Holders.Take(Holder, isRecorded: true);
         if (await ticket.Registration.ConfigureAwait(false) is { } problem)
         {
             Holders.Return(ticket);
@@ -161,10 +170,14 @@ internal sealed partial class Session
     }
 
     // Under the gate, when the replay is accepted.
-    private void EndDoubt(List<ReplayedLock> account)
+    private void EndDoubt(List<ReplayedLock> account, HolderTicket ticket)
     {
-        _isInDoubt = false;
-        Holders.Readmit(_ticket!);
+        if (_ticket is { } inDoubt)
+        {
+            Holders.Return(inDoubt);
+        }
+
+        (_isInDoubt, _ticket) = (false, ticket);
         foreach (ReplayedLock each in account)
         {
             if (!_locks.TryGetValue(each.Take.Lock, out SessionLock? known))

@@ -21,13 +21,13 @@ internal sealed partial class Session
     {
         ReplayedLock[] restored = _wasAttached ? [] : [.. account.Where(each => each.Held is not null)];
         HolderTicket? ticket = null;
-        if (restored.Length > 0)
+        if (restored.Length > 0 && Replay!.RefusalOf(Former!.Member, _topPlace, restored) is { } reason)
         {
-            if (Replay!.RefusalOf(Former!.Member, _topPlace, restored) is { } reason)
-            {
-                return Final(reason);
-            }
+            return Final(reason);
+        }
 
+        if (restored.Length > 0 || _isInDoubt)
+        {
             ticket = Holders.Take(Client.Holder, isRecorded: Record is not null);
             if (await ticket.Registration.ConfigureAwait(false) is { } problem)
             {
@@ -39,16 +39,21 @@ internal sealed partial class Session
         List<TakeLock> requests;
         lock (Space.Gate) // The first recovery must find all of the locks and their conversions, or none.
         {
-            (_ticket, _wasUsed) = (ticket ?? _ticket, true);
+            (_ticket, _wasUsed) = (_isInDoubt ? _ticket : ticket ?? _ticket, true);
             string? refusal = _isEnded ? null : _wasAttached ? ReleaseUnlisted(account) : Restore(restored);
             if (refusal is not null || _isEnded)
             {
+                if (_isInDoubt)
+                {
+                    Holders.Return(ticket!);
+                }
+
                 return _isHandedOver ? new Refused { Reason = SessionReplay.Restarts } : Final(refusal ?? EndReason!);
             }
 
             if (_isInDoubt)
             {
-                EndDoubt(account);
+                EndDoubt(account, ticket!);
             }
 
             bool isSameSession = _wasAttached;

@@ -59,9 +59,9 @@ public sealed class DoubtTests
     public async Task A_lock_in_doubt_shows_its_process_and_ends_with_it()
     {
         await using RestartingCluster cluster = await RestartingCluster.StartAsync(2);
-        await using HolderProcess holder = await HolderProcess.StartAsync(cluster[0].Relay.Path, "r", LockFlags.Persistent);
-        await cluster[0].StopAsync(isKilled: true);
-        await cluster[0].StartAsync(heals: false);
+        await using HolderProcess holder = await HolderProcess.StartAsync(cluster[0].Socket, "r", LockFlags.Persistent);
+        await holder.PauseAsync();
+        await cluster[0].RestartAsync(isKilled: true);
         await cluster.UntilReadyAsync();
         LockdClient other = await cluster[1].ConnectAsync();
         await AssertHeldAsync(cluster, other, "r");
@@ -166,8 +166,7 @@ public sealed class DoubtTests
         await using RestartingCluster cluster =
             await RestartingCluster.StartAsync(1, given => given with { LingerTimeout = 2 * Eventually.Deadline });
         await using HolderProcess paused = await HolderProcess.StartAsync(cluster[0].Socket, LockHolder.Inherited);
-        using Process signal = Process.Start("sh", ["-c", $"kill -STOP {paused.Id}"]);
-        await signal.WaitForExitAsync();
+        await paused.PauseAsync();
 
         await Eventually.Ends(cluster[0].RestartAsync(isKilled: false), "the restart", cluster.Describe);
 
@@ -221,6 +220,7 @@ public sealed class DoubtTests
     public async Task The_report_of_a_last_session_keeps_one_that_has_a_key_or_is_of_an_earlier_lockd(bool hasKey)
     {
         await using RestartingCluster cluster = await RestartingCluster.StartAsync(2);
+        cluster[0].Daemon.TracksOrigins = hasKey;
         await using RawClient working = await RawClient.GreetedAsync(cluster[0].Socket, key: hasKey ? 1ul : 0);
         await working.TakeAsync(1, "kept", Mode.Ex);
         await (hasKey ? Task.CompletedTask : cluster[0].RestartAsync(isKilled: true));
@@ -243,9 +243,28 @@ public sealed class DoubtTests
     }
 
     [Fact]
+    public async Task Without_a_record_the_report_of_a_last_session_keeps_one_of_an_earlier_lockd()
+    {
+        await using RestartingCluster cluster = await RestartingCluster.StartAsync(1);
+        await using RawClient working = await RawClient.GreetedAsync(cluster[0].Socket);
+        await working.TakeAsync(1, "kept", Mode.Ex);
+        await cluster[0].RestartAsync(isKilled: true);
+        await using RawClient done = await RawClient.GreetedAsync(cluster[0].Socket);
+        await done.TakeAsync(1, "done", Mode.Ex);
+        await cluster[0].RestartAsync(isKilled: true, losesGrants: true);
+
+        await using RawClient report = new(cluster[0].Socket);
+        report.Send(new ClientMessage { ReleaseHolder = new() { Member = done.Welcome.Member, IsLast = true } });
+
+        Assert.True((await report.ReceiveAsync()).HolderReleased.IsDone);
+        Assert.Equal((1, "s"), (cluster[0].Daemon.Holders, Assert.Single(cluster[0].Daemon.Waiting)));
+    }
+
+    [Fact]
     public async Task The_library_reports_no_last_session_while_it_uses_one_of_an_earlier_lockd()
     {
         await using RestartingCluster cluster = await RestartingCluster.StartAsync(1);
+        cluster[0].Daemon.TracksOrigins = false;
         HeldLock lost = await (await cluster[0].ConnectAsync(TimeSpan.Zero)).LockAsync("lost", LockMode.EX);
         await cluster[0].RestartAsync(isKilled: true);
         LockdClient later = await cluster[0].ConnectAsync(TimeSpan.Zero);

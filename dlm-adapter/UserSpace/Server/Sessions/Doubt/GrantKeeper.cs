@@ -204,11 +204,12 @@ internal sealed class GrantKeeper : IDisposable
         foreach (RecordedRegistration former in record.Read(grants => grants.Releasable()))
         {
             ClientProcess client = new(SpaceRecord.IdentityOf(former.Process)) { HeirStartTicks = former.Process.HeirStartTicks };
+            HolderProcess holder = client.Holder with { Origin = former.Process.Origin };
             using CancellationTokenSource deadline = CancellationTokenSource.CreateLinkedTokenSource(stop);
             deadline.CancelAfter(HolderTickets.DaemonTimeout);
             try
             {
-                await _membership.ReleaseHolderAsync(former.Member, client.Holder, deadline.Token).ConfigureAwait(false);
+                await _membership.ReleaseHolderAsync(former.Member, holder, deadline.Token).ConfigureAwait(false);
                 record.Change(grants => grants.Released(former));
             }
             catch (Exception e) when (e is OperationCanceledException or MembershipException or ObjectDisposedException)

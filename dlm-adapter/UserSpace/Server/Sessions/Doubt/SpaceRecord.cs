@@ -29,7 +29,8 @@ internal sealed class SpaceRecord(string name, GrantFile file, GrantRecord grant
 
     public RecordedSession[] Unplaced => Read(static each => each.Unplaced.ToArray());
 
-    public static RecordedProcess ToRecorded(HolderProcess holder) => new(holder.Id, holder.StartTicks, holder.HeirStartTicks);
+    public static RecordedProcess ToRecorded(HolderProcess holder) =>
+        new(holder.Id, holder.StartTicks, holder.HeirStartTicks, holder.Origin);
 
     public static ProcessIdentity IdentityOf(RecordedProcess process) => new(process.Id, process.StartTicks);
 
