@@ -40,8 +40,9 @@ internal sealed class ClientProcess(ProcessIdentity identity, string? remoteName
     /// <summary>Locks held and requests that wait.</summary>
     public int Locks => Volatile.Read(ref _locks);
 
-    /// <summary>Whether a signal or a debugger has stopped it.</summary>
-    public bool IsPaused() => ProcessStat.TryRead($"/proc/{Identity.Id}") is { State: 'T' or 't' };
+    /// <summary>Whether a signal, a debugger or its cgroup has stopped it.</summary>
+    public bool IsPaused() =>
+        ProcessStat.TryRead($"/proc/{Identity.Id}") is { State: 'T' or 't' } || CgroupFreezer.IsFrozen($"/proc/{Identity.Id}");
 
     public void CountLocks(int change) => Interlocked.Add(ref _locks, change);
 
