@@ -12,8 +12,8 @@ namespace Cluster.Runtime.Tests;
 public sealed class StopSocketTests
 {
     [Theory]
-    [InlineData(7, 5)]
-    [InlineData(5, 7)]
+    [InlineData(7u, 5u)]
+    [InlineData(5u, 7u)]
     public async Task A_holder_releases_itself_by_each_member_that_it_knows_and_is_not_heard_afterwards(uint first, uint second)
     {
         using TemporaryFolder folder = new();

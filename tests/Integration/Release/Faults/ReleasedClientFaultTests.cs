@@ -59,6 +59,7 @@ public sealed class ReleasedClientFaultTests(ITestOutputHelper output) : IAsyncD
         if (replays)
         {
             await RunCommandThroughRestartsAsync((await ReleasedBuild.GetAsync(commit)).Programs.Clusterctl);
+            await StopDaemonInDoubtAsync(_nodes[2]);
         }
 
         Assert.Empty((await Home.GetAsync("/v1/fencing/operations")).Items("operations"));
@@ -128,6 +129,28 @@ public sealed class ReleasedClientFaultTests(ITestOutputHelper output) : IAsyncD
         File.Delete(_folder["token"]);
         Assert.True(await command.ExitCodeAsync() == 0, command.Tail);
         await AssertPassesOnAsync("command", token);
+    }
+
+    /// <summary>The client reports to the stopping daemon on the first lockd, and knows nothing of the second.</summary>
+    private async Task StopDaemonInDoubtAsync(Node node)
+    {
+        using ReleasedClient client = new(_program, node);
+        ulong token = await client.LockAsync("stops");
+        await client.SignalAsync("STOP");
+        await node.Lockd!.KillAsync();
+        await node.StartLockdAsync();
+        await AssertOnlyBlockedAsync("stops");
+        await node.Lockd.KillAsync();
+
+        Task stopping = node.Daemon!.StopAsync();
+        await client.SignalAsync("CONT");
+        await Eventually.Holds(async () => await client.AskAsync("state stops") == "lost", "the client to see its loss");
+        await client.AskAsync("unlock stops");
+        await stopping;
+
+        await AssertPassesOnAsync("stops", token);
+        await node.StartDaemonAsync();
+        await node.StartLockdAsync();
     }
 
     /// <summary>The cluster has no fence device, so the node stays unfenced until the test confirms that it is off.</summary>
