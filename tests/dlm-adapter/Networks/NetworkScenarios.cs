@@ -21,6 +21,7 @@ internal sealed class NetworkScenarios(TwoNetworks networks, ThreeManagers manag
             networks.Create();
             await (scenario switch
             {
+                "untimed" => all.UntimedAsync(),
                 "idle" => all.IdleAsync(),
                 "faults" => all.FaultsAsync(),
                 "busy" => all.BusyAsync(),
@@ -37,6 +38,17 @@ internal sealed class NetworkScenarios(TwoNetworks networks, ThreeManagers manag
             await Console.Error.WriteLineAsync($"{e}\n{managers.Logger}");
             return 1;
         }
+    }
+
+    private async Task UntimedAsync()
+    {
+        // The probe of a joiner has a timeout of 2 s.
+        await managers.StartAsync(probesJoiners: false);
+        networks.Drop(0);
+        await managers.RoundAsync();
+        await Eventually.Holds(() => networks.HasConnections(1), "links on the second network");
+        TwoNetworks.Heal();
+        await ReturnAsync();
     }
 
     private async Task IdleAsync()

@@ -18,7 +18,7 @@ internal sealed class ThreeManagers(TwoNetworks networks, TemporaryFolder folder
 {
     private static readonly KernelSpace s_mount = new("fs", "dlm.fs", Fcntl.Space, IsAdopted: false);
 
-    private readonly ScriptedCluster _cluster = new() { AsksAdmission = true };
+    private readonly ScriptedCluster _cluster = new();
     private readonly List<ScriptedNode> _nodes = [];
     private readonly List<ILockSpace> _inProcess = [];
     private readonly List<ILockSpace> _clients = [];
@@ -28,8 +28,9 @@ internal sealed class ThreeManagers(TwoNetworks networks, TemporaryFolder folder
 
     public CapturingLogger Logger { get; } = new();
 
-    public async Task StartAsync(int knownNetworks = 2)
+    public async Task StartAsync(int knownNetworks = 2, bool probesJoiners = true)
     {
+        _cluster.AsksAdmission = probesJoiners;
         _nodes.AddRange(TwoNetworks.Nodes.Select(node => _cluster.AddNode($"n{node}")));
         Configure(knownNetworks);
         foreach (ScriptedNode node in _nodes)

@@ -7,10 +7,11 @@ public sealed class TwoNetworkTests
 {
     [Tier(Tier.Default)]
     [Fact]
-    public Task All_three_managers_leave_a_failed_network_and_return() => RunAsync("idle", "ipv4");
+    public Task All_three_managers_leave_a_failed_network_and_return() => RunAsync("untimed", "ipv4");
 
     [Tier(Tier.Full)]
     [Theory]
+    [InlineData("idle", "ipv4")]
     [InlineData("idle", "ipv6")]
     [InlineData("idle", "names")]
     [InlineData("faults", "ipv4")]
