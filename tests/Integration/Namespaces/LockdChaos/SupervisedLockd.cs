@@ -55,7 +55,8 @@ internal sealed class SupervisedLockd : IAsyncDisposable
         NodeProcess process = new(
             Node, Log, RepositoryLayout.Program("dlm-adapter/UserSpace/Server", "lockd"),
             "--membership-socket", Node.MembersSocket, "--client-socket", Node.LockdSocket,
-            "--listen", $"0.0.0.0:{Node.LockdPort}", "--space", LocalCluster.UserSpaceSpace, "--evidence", "ObservedOff");
+            "--listen", $"{Node.Hosts[0]}:{Node.LockdPort}", "--networks", "all",
+            "--space", LocalCluster.UserSpaceSpace, "--evidence", "ObservedOff");
         _started.Add(process);
         return process;
     }
