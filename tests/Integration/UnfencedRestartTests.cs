@@ -63,7 +63,7 @@ public sealed class UnfencedRestartTests : IAsyncDisposable
         HeldLock[] passed = await Eventually.Ends(Task.WhenAll(rivals), "the locks of n3", Tails);
         Promise.Kept(passed.Zip(lost).All(each => each.First.Token > each.Second.Token), "a token has not grown");
         Assert.All(kept, held => Assert.True(held.IsValid));
-        Assert.False(HasTestimony(n1) || HasTestimony(n2));
+        await Eventually.Holds(() => !HasTestimony(n1) && !HasTestimony(n2), "the testimonies to be deleted", Tails);
 
         async Task AssertAsBeforeAsync(LockdClient client)
         {

@@ -24,10 +24,13 @@ public sealed partial class LockSpaceCore
     internal void TestifyBeforeEnd() => _witness.TestifyLast(_view.Peers);
 
     /// <summary>
-    /// What to store for the next member on this node, before any message is sent; null if that has not changed, and empty if
-    /// nothing is to be kept. Losing it is safe, but more is withheld then.
+    /// What to store for the next member on this node; null if that has not changed, and empty if nothing is to be kept.
+    /// Any thread may read it. Storing it late or never is safe, but more may be withheld then.
     /// </summary>
-    internal byte[]? TakeTestimonies() => _testimonies.TakeChanged();
+    internal Testimony[]? TakeChangedTestimonies() => _testimonies.TakeChanged();
+
+    /// <summary><see cref="TakeChangedTestimonies"/> as bytes.</summary>
+    internal byte[]? TakeTestimonies() => TakeChangedTestimonies() is { } all ? Wire.TestimonyCodec.Encode(all) : null;
 
     /// <summary>Takes what the former member on this node has stored, before the first start.</summary>
     /// <exception cref="Wire.LockMessageFormatException">The bytes are damaged; the core can go on without them.</exception>

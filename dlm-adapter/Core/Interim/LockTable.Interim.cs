@@ -16,7 +16,7 @@ public sealed partial class LockTable
     internal bool Withholds(LockId id) => IsWithheld is not null && TryGetRoot(id, out ResourceName root) && IsWithheld(root);
 
     /// <summary>The locks that these owners hold, parents first, each in the mode that its owner may rely on.</summary>
-    internal List<LockRecord> HeldBy(Func<MemberId, bool> isWanted)
+    internal List<LockRecord> HeldBy(ReadOnlySpan<MemberId> owners)
     {
         List<LockRecord> found = [];
         List<LockRecord> tree = [];
@@ -27,9 +27,15 @@ public sealed partial class LockTable
             {
                 tree.Clear();
                 TryCopyResource(resource, long.MaxValue, tree);
-                found.AddRange(tree.Where(one => one.State != TableLockState.Waiting && isWanted(one.Id.Owner)).Select(Settle));
+                foreach (LockRecord one in tree)
+                {
+                    if (one.State != TableLockState.Waiting && owners.Contains(one.Id.Owner))
+                    {
+                        found.Add(Settle(one));
+                    }
+                }
             }
-            else if (!root.IsIdle && isWanted(root.Holder.Owner))
+            else if (!root.IsIdle && owners.Contains(root.Holder.Owner))
             {
                 found.Add(new LockRecord(
                     root.Name, root.Holder, Parent: default, TableLockState.Granted, root.Granted, root.Granted, root.Flags,

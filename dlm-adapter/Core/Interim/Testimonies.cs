@@ -27,8 +27,8 @@ internal sealed class Testimonies(LockSpaceView view, ReliableChannel channel)
     /// <exception cref="LockMessageFormatException">The bytes are not testimonies; nothing was added.</exception>
     public void Load(ReadOnlySpan<byte> bytes) => Array.ForEach(TestimonyCodec.Decode(bytes), Learn);
 
-    /// <summary>All of them as bytes, if they have changed since the last call.</summary>
-    public byte[]? TakeChanged()
+    /// <summary>All of them, if they have changed since the last call.</summary>
+    public Testimony[]? TakeChanged()
     {
         if (!_isChanged)
         {
@@ -36,7 +36,7 @@ internal sealed class Testimonies(LockSpaceView view, ReliableChannel channel)
         }
 
         _isChanged = false;
-        return TestimonyCodec.Encode(All);
+        return [.. All];
     }
 
     public void BeginGeneration()

@@ -27,7 +27,7 @@ internal sealed record Testimony(MemberId Witness, Generation Generation, ulong 
     public required (ResourceName Root, MemberId Member)[] Referrals { get; init; }
 
     /// <summary>What the subjects hold in the witness's table, parents before sub-locks.</summary>
-    public required LockRecord[] Locks { get; init; }
+    public required IReadOnlyList<LockRecord> Locks { get; init; }
 
     /// <summary>Whether it is of the member's last generation. Numbers recur in another cluster, but keys don't.</summary>
     public bool Concerns(UnfencedMember gone) => gone.LastGeneration == Generation

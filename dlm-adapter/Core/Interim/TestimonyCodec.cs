@@ -6,8 +6,25 @@ namespace Cluster.Locks.Mastering.Wire;
 /// <summary>Testimonies as bytes, for other members and for the next member on this node.</summary>
 internal static class TestimonyCodec
 {
-    public static byte[] Encode(IEnumerable<Testimony> all) =>
-        new Proto.Testimonies { All = { all.Select(Write) } }.ToByteArray();
+    private const int PieceEntries = 256;
+
+    public static byte[] Encode(IEnumerable<Testimony> all)
+    {
+        List<byte> whole = [];
+        foreach (byte[] piece in EncodeInPieces(all))
+        {
+            whole.AddRange(piece);
+        }
+
+        return [.. whole];
+    }
+
+    /// <summary>
+    /// The same bytes in small pieces. Protocol Buffers merges concatenated messages, so a large testimony never has to exist as
+    /// one object for each lock, which the garbage collector would copy while all threads wait.
+    /// </summary>
+    public static IEnumerable<byte[]> EncodeInPieces(IEnumerable<Testimony> all) => all.SelectMany(given =>
+        Split(given).Select(piece => piece.ToByteArray()).Prepend(Prefix(Split(given).Sum(piece => piece.CalculateSize()))));
 
     /// <exception cref="LockMessageFormatException">The bytes are malformed, or a value is out of its bounds.</exception>
     public static Testimony[] Decode(ReadOnlySpan<byte> bytes)
@@ -22,7 +39,39 @@ internal static class TestimonyCodec
         }
     }
 
-    private static Proto.Testimony Write(Testimony given) => new()
+    private static byte[] Prefix(int length)
+    {
+        const int Field = Proto.Testimonies.AllFieldNumber;
+        byte[] prefix = new byte[CodedOutputStream.ComputeTagSize(Field) + CodedOutputStream.ComputeLengthSize(length)];
+        using CodedOutputStream output = new(prefix);
+        output.WriteTag(Field, WireFormat.WireType.LengthDelimited);
+        output.WriteLength(length);
+        return prefix;
+    }
+
+    private static IEnumerable<Proto.Testimony> Split(Testimony given)
+    {
+        yield return WriteHead(given);
+        foreach (ResourceName[] roots in given.Mastered.Chunk(PieceEntries))
+        {
+            yield return new() { Mastered = { roots.Select(root => root.Text) } };
+        }
+
+        foreach ((ResourceName Root, MemberId Member)[] some in given.Referrals.Chunk(PieceEntries))
+        {
+            yield return new()
+            {
+                Referrals = { some.Select(each => new Proto.Referral { Root = each.Root.Text, Member = each.Member.Value }) },
+            };
+        }
+
+        foreach (Proto.MovedLock[] locks in given.Locks.Select(held => MoveCodec.Write(new MovedLock(held))).Chunk(PieceEntries))
+        {
+            yield return new() { Locks = { locks } };
+        }
+    }
+
+    private static Proto.Testimony WriteHead(Testimony given) => new()
     {
         Witness = given.Witness.Value,
         Generation = given.Generation.Value,
@@ -30,9 +79,6 @@ internal static class TestimonyCodec
         Members = { given.Members.Select(m => new Proto.Participant { Id = m.Id.Value, Weight = (uint)m.Weight, Key = m.Key }) },
         Subjects = { given.Subjects.Select(member => member.Value) },
         Served = { given.Served.Select(member => member.Value) },
-        Mastered = { given.Mastered.Select(root => root.Text) },
-        Referrals = { given.Referrals.Select(each => new Proto.Referral { Root = each.Root.Text, Member = each.Member.Value }) },
-        Locks = { given.Locks.Select(held => MoveCodec.Write(new MovedLock(held))) },
     };
 
     private static Testimony Read(Proto.Testimony wire) => new(new(wire.Witness), new(wire.Generation), wire.Serial)

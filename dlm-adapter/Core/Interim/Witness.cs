@@ -69,7 +69,7 @@ internal sealed class Witness(
             Served = served,
             Mastered = [.. table.ResourceNames().Where(staysHere)],
             Referrals = [.. directory.Entries.Concat(mover.InTransit).Where(each => MustBeNamed(each.Member))],
-            Locks = [.. table.HeldBy(owner => subjects.Contains(owner))],
+            Locks = table.HeldBy(subjects),
         });
 
         bool MustBeNamed(MemberId member) => member != view.Self && !served.Contains(member);

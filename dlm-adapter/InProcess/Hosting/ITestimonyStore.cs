@@ -8,6 +8,9 @@ internal interface ITestimonyStore
     /// <summary>Gives a new core what is stored.</summary>
     void LoadInto(LockSpaceCore core);
 
-    /// <summary>Replaces what is stored; see <see cref="LockSpaceCore.TakeTestimonies"/>. Called under the gate.</summary>
-    void Save(byte[] testimonies);
+    /// <summary>Begins to replace what is stored. Called under the gate, so it does not wait.</summary>
+    void Save(Testimony[] testimonies);
+
+    /// <summary>Waits a limited time for the last <see cref="Save"/> to be carried out.</summary>
+    Task FlushAsync();
 }

@@ -142,7 +142,7 @@ internal sealed partial class LockSpaceHost
 
     private void SaveTestimonies()
     {
-        if (Core.TakeTestimonies() is { } changed)
+        if (Core.TakeChangedTestimonies() is { } changed)
         {
             _options.Testimonies?.Save(changed);
         }

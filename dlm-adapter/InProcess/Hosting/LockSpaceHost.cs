@@ -165,7 +165,11 @@ internal sealed partial class LockSpaceHost : IAsyncDisposable
     public LockSpaceStatus GetStatus() => Inspector.GetStatus();
 
     /// <inheritdoc cref="GroupDuties.DisposeAsync"/>
-    public ValueTask DisposeAsync() => _duties.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        await _duties.DisposeAsync().ConfigureAwait(false);
+        await (_options.Testimonies?.FlushAsync() ?? Task.CompletedTask).ConfigureAwait(false);
+    }
 
     private static LockSpaceOptions OptionsOfCore(LockSpaceHostOptions options, MemberId self) => new()
     {

@@ -10,8 +10,15 @@ namespace Cluster.Locks.UserSpace.Server;
 internal sealed partial class TestimonyFile(string socketPath, string space, ILogger logger) : ITestimonyStore
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TaskScheduler s_writer = new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler;
 
     private readonly string _path = $"{socketPath}.{space}.testimony";
+    private Testimony[]? _unwritten;
+    private volatile Task _written = Task.CompletedTask;
+
+    /// <summary>Runs the writes in order. All files share one, so a slow disk blocks only one thread.</summary>
+    public TaskScheduler Writer { get; init; } = s_writer;
 
     public bool Exists => File.Exists(_path);
 
@@ -27,8 +34,20 @@ internal sealed partial class TestimonyFile(string socketPath, string space, ILo
         }
     });
 
-    public void Save(byte[] testimonies) => DeleteUnless(() =>
+    public void Save(Testimony[] testimonies)
     {
+        if (Interlocked.Exchange(ref _unwritten, testimonies) is null)
+        {
+            _written = Task.Factory.StartNew(WriteNewest, CancellationToken.None, TaskCreationOptions.None, Writer);
+        }
+    }
+
+    public async Task FlushAsync() =>
+        await _written.WaitAsync(FlushTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    private void WriteNewest() => DeleteUnless(() =>
+    {
+        Testimony[] testimonies = Interlocked.Exchange(ref _unwritten, null)!;
         if (testimonies.Length == 0)
         {
             File.Delete(_path);
@@ -38,7 +57,16 @@ internal sealed partial class TestimonyFile(string socketPath, string space, ILo
         string draft = AtomicFile.DraftOf(_path);
         using (FileStream file = ReplayFiles.CreatePrivate(draft))
         {
-            file.Write(testimonies);
+            foreach (byte[] piece in TestimonyCodec.EncodeInPieces(testimonies))
+            {
+                if (Volatile.Read(ref _unwritten) is [])
+                {
+                    File.Delete(draft); // The node is fenced, and the recovery needs the CPU.
+                    return;
+                }
+
+                file.Write(piece);
+            }
         }
 
         AtomicFile.Commit(draft, _path, Durability.Unsynced);

@@ -23,6 +23,9 @@ internal sealed class InterimNode(InterimGroup group, NodeId id, LockSpaceOption
 
     public byte[] File { get; set; } = [];
 
+    /// <summary>What a kill may leave in place of <see cref="File"/>, which is written in the background.</summary>
+    public List<byte[]> EarlierFiles { get; } = [[]];
+
     public List<InterimLock> Locks { get; } = [];
 
     public Queue<Action<LockSpaceCore>> Changes { get; } = [];
@@ -130,7 +133,12 @@ internal sealed class InterimNode(InterimGroup group, NodeId id, LockSpaceOption
 
     private void CarryOut()
     {
-        File = Core.TakeTestimonies() ?? File;
+        if (Core.TakeTestimonies() is { } changed)
+        {
+            EarlierFiles.Add(File);
+            File = changed;
+        }
+
         foreach (OutgoingMessage message in Core.Effects.Messages)
         {
             group.Nodes.Find(each => each.IsRunning && each.Self.Id == message.To)?.Deliver(Self.Id, message.Message);

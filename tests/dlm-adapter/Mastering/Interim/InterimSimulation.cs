@@ -146,7 +146,13 @@ internal sealed class InterimSimulation
     private void Kill(InterimNode node)
     {
         node.Exit(testifies: _random.Next(4) == 0);
-        node.File = _random.Next(8) == 0 ? [] : node.File;
+        node.File = _random.Next(8) switch
+        {
+            0 => [],
+            1 => node.EarlierFiles[^1],
+            2 => node.EarlierFiles[_random.Next(node.EarlierFiles.Count)],
+            _ => node.File,
+        };
         if (_random.Next(3) == 0)
         {
             node.Locks.Clear(); // Its users have exited too, so the others may go on before it is back.

@@ -1,5 +1,7 @@
 using Cluster.Locks.Mastering.Wire;
+using Cluster.Locks.UserSpace.Server;
 using Cluster.Membership;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Cluster.Locks.Mastering.Tests.Interim;
 
@@ -84,6 +86,36 @@ public sealed class TestimonyTests
         Assert.All(
             Enumerable.Range(1, whole.Length - 1),
             length => Assert.Throws<LockMessageFormatException>(() => _space[4].LoadTestimonies(whole.AsSpan(0, length))));
+    }
+
+    [Fact]
+    public async Task Saving_does_not_wait_for_the_disk_and_the_newest_state_is_written()
+    {
+        StopBesideUnfenced();
+        Testimony[] given = _space[2].TakeChangedTestimonies()!;
+        DirectoryInfo folder = Directory.CreateTempSubdirectory();
+        TaskFactory disk = new(new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler);
+        TestimonyFile file = new($"{folder.FullName}/socket", "jobs", NullLogger.Instance) { Writer = disk.Scheduler! };
+
+        await SaveWhileBusyAsync([], given);
+        Assert.Equal(TestimonyCodec.Encode(given), await File.ReadAllBytesAsync(Assert.Single(folder.GetFiles()).FullName));
+        await SaveWhileBusyAsync(given, []);
+        Assert.Empty(folder.GetFiles());
+        folder.Delete();
+
+        async Task SaveWhileBusyAsync(Testimony[] first, Testimony[] second)
+        {
+            await OnDisk(() =>
+            {
+                bool existed = file.Exists;
+                file.Save(first);
+                file.Save(second);
+                Assert.Equal(existed, file.Exists);
+            });
+            await OnDisk(() => { });
+        }
+
+        Task OnDisk(Action work) => disk.StartNew(work, CancellationToken.None, TaskCreationOptions.None, file.Writer);
     }
 
     private List<bool> Ask(ulong member, LockMode mode, params string[] names)
