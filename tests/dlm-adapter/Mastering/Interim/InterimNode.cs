@@ -37,6 +37,7 @@ internal sealed class InterimNode(InterimGroup group, NodeId id, LockSpaceOption
         MemberId former = Self.Id;
         Self = group.NewMember(id);
         _core = new LockSpaceCore(options with { Self = Self.Id });
+        Changes.Clear();
         Core.Mutate(mutation);
         Core.LoadTestimonies(File);
         foreach (InterimLock held in Locks)
@@ -63,7 +64,6 @@ internal sealed class InterimNode(InterimGroup group, NodeId id, LockSpaceOption
 
         _core = null;
         _inbox.Clear();
-        Changes.Clear();
         Locks.RemoveAll(each => each.Held is null);
     }
 
