@@ -18,29 +18,34 @@ public sealed partial class LockTable
     /// <summary>The locks that these owners hold, parents first, each in the mode that its owner may rely on.</summary>
     internal List<LockRecord> HeldBy(ReadOnlySpan<MemberId> owners)
     {
-        List<LockRecord> found = [];
-        List<LockRecord> tree = [];
+        // Records are large, so they are made only when their number is known.
+        List<TableLock> unpacked = [];
+        List<int> packed = [];
         for (int place = 0; place < _roots.Count; place++)
         {
             ref TableRoot root = ref _roots[place];
             if (root.Unpacked is { } resource)
             {
-                tree.Clear();
-                TryCopyResource(resource, long.MaxValue, tree);
-                foreach (LockRecord one in tree)
-                {
-                    if (one.State != TableLockState.Waiting && owners.Contains(one.Id.Owner))
-                    {
-                        found.Add(Settle(one));
-                    }
-                }
+                FindHeld(resource, owners, unpacked);
             }
             else if (!root.IsIdle && owners.Contains(root.Holder.Owner))
             {
-                found.Add(new LockRecord(
-                    root.Name, root.Holder, Parent: default, TableLockState.Granted, root.Granted, root.Granted, root.Flags,
-                    LockAttributes.None, root.Told, root.Operation, root.Token, TimeLeft: null));
+                packed.Add(place);
             }
+        }
+
+        List<LockRecord> found = new(unpacked.Count + packed.Count);
+        foreach (TableLock held in unpacked)
+        {
+            found.Add(Settle(ToRecord(held)));
+        }
+
+        foreach (int place in packed)
+        {
+            ref TableRoot root = ref _roots[place];
+            found.Add(new LockRecord(
+                root.Name, root.Holder, Parent: default, TableLockState.Granted, root.Granted, root.Granted, root.Flags,
+                LockAttributes.None, root.Told, root.Operation, root.Token, TimeLeft: null));
         }
 
         return found;
@@ -67,6 +72,27 @@ public sealed partial class LockTable
         retained.Set(LockAttributes.UsesValue, (record.Attributes & LockAttributes.UsesValue) != 0);
         resource.Hold(retained);
         resource.Granted.AddTail(retained);
+    }
+
+    private static void FindHeld(TableResource resource, ReadOnlySpan<MemberId> owners, List<TableLock> into)
+    {
+        FindInQueue(resource.Granted.Head, owners, into);
+        FindInQueue(resource.Queued?.Converting.Head, owners, into);
+        for (TableResource? below = resource.Tree?.FirstChild; below is not null; below = below.Tree!.Next)
+        {
+            FindHeld(below, owners, into);
+        }
+    }
+
+    private static void FindInQueue(TableLock? head, ReadOnlySpan<MemberId> owners, List<TableLock> into)
+    {
+        for (TableLock? held = head; held is not null; held = held.Next)
+        {
+            if (owners.Contains(held.Id.Owner))
+            {
+                into.Add(held);
+            }
+        }
     }
 
     private bool Withholds(TableResource resource) =>

@@ -40,6 +40,7 @@ public sealed class TestimonyCostTests(ITestOutputHelper output)
 
     private long Measure(string what, Action work)
     {
+        GC.Collect();
         (TimeSpan cpu, long bytes) = (Environment.CpuUsage.TotalTime, GC.GetAllocatedBytesForCurrentThread());
         work();
         (cpu, bytes) = (Environment.CpuUsage.TotalTime - cpu, GC.GetAllocatedBytesForCurrentThread() - bytes);
