@@ -1,3 +1,4 @@
+using Cluster.Locks;
 using Cluster.Simulation.Faults;
 using Cluster.Simulation.Machines;
 using Cluster.Simulation.Power;
@@ -29,7 +30,7 @@ internal sealed class ContainmentStory(World world)
         Restart(first);
         do
         {
-            Random.Pick<Action>([RestartSome, ChangePaths, RestartBesideUnfenced, RestartBesideUnfenced])();
+            Random.Pick<Action>([RestartSome, RestartInConversion, ChangePaths, RestartBesideUnfenced, RestartBesideUnfenced])();
             _stage.Settle();
             world.Checks.Containment.AllNodesBack();
         }
@@ -70,6 +71,32 @@ internal sealed class ContainmentStory(World world)
         Machine machine = Random.Pick(Running);
         PauseHolder(machine, world.Now + Random.LogMs(100, 20_000));
         Restart(Random.Chance(0.25) ? Running : [machine]);
+    }
+
+    /// <summary>A server ends with a conversion in flight that may let a waiter in. Both clients keep what they have.</summary>
+    private void RestartInConversion()
+    {
+        Machine machine = Random.Pick(Running);
+        IEnumerable<LockClient[]> pairs =
+            from holder in machine.LockNode!.Clients
+            where !holder.IsPaused
+            from held in holder.Locks
+            where held is { IsHeld: true, IsAsking: true } && held.Mode == held.Asked
+            from waiter in Running.Where(each => each != machine).SelectMany(each => each.LockNode!.Clients)
+            where waiter.Locks.Exists(wanted => wanted.IsAsking && wanted.Resource == held.Resource
+                && !LockCompatibility.AreCompatible(held.Before, wanted.Asked)
+                && LockCompatibility.AreCompatible(held.Asked, wanted.Asked))
+            select new[] { holder, waiter };
+        for (long end = world.Now + s_watch; world.RunOne(end);)
+        {
+            if (pairs.FirstOrDefault() is { } both)
+            {
+                Array.ForEach(both, client => client.PausedUntil = Math.Max(client.PausedUntil, world.Now + s_watch));
+                break;
+            }
+        }
+
+        Restart(machine);
     }
 
     /// <summary>To the lock cores, the loss of a network is that every link drops what it is given, and is then reset.</summary>
