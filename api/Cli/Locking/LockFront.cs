@@ -76,6 +76,11 @@ internal static class LockFront
 
         if (isInterrupted && report.Code == LockJob.Signalled + Signals.Interrupt)
         {
+            if (report.Complaint.Length > 0)
+            {
+                errors.WriteLine(report.Complaint);
+            }
+
             Signals.DieOf(Signals.Interrupt); // A shell leaves its loop only if the child died of the signal.
         }
 
