@@ -215,6 +215,7 @@ public sealed partial class LockSpaceCore
         Enter(now);
         _search.Tick();
         _mover.Tick();
+        _witness.Tick();
         _watch.Tick();
         _inquirer.Tick();
         Uses.Tick();

@@ -39,6 +39,15 @@ internal sealed class Witness(
         Testify(departed, served: [.. view.Peers.Except(departed)], root => _departed.Contains(directory.MemberFor(root)));
     }
 
+    /// <summary>A testimony withholds the trees that were in transit, so it is renewed when one has arrived.</summary>
+    public void Tick()
+    {
+        if (mover.HasMovedLate)
+        {
+            TestifyEarly();
+        }
+    }
+
     /// <summary>Testifies as its last act in the generation.</summary>
     public void TestifyLast(MemberId[] subjects)
     {

@@ -49,6 +49,9 @@ internal sealed class TreeMover(
 
     public int TreesMoving => _moves.Count;
 
+    /// <summary>Whether a tree has changed its master since <see cref="EndMovesWith"/>.</summary>
+    public bool HasMovedLate { get; private set; }
+
     /// <summary>The trees that are between two tables, each with every member that may have locks in it.</summary>
     public IEnumerable<(ResourceName Root, MemberId Member)> InTransit =>
         _moves.Where(move => move.Value.IsSent).SelectMany(move => move.Value.Members.Select(member => (move.Key, member)))
@@ -60,7 +63,7 @@ internal sealed class TreeMover(
         unsettled.BeginGeneration(_moves.Keys.Concat(pausedTrees.EndAll()));
         _moves.Clear();
         _arriving.Clear();
-        _disconnected = [];
+        (_disconnected, HasMovedLate) = ([], false);
         usage.Clear();
     }
 
@@ -73,8 +76,17 @@ internal sealed class TreeMover(
     /// <summary>No tree leaves any more, and none is taken whose move involves these members.</summary>
     public void EndMovesWith(MemberId[] departed)
     {
-        _disconnected = departed;
+        (_disconnected, HasMovedLate) = (departed, false);
         GiveUpMoves(onlySlow: false);
+    }
+
+    private void NoteMoved()
+    {
+        if (_disconnected.Length > 0)
+        {
+            HasMovedLate = true;
+            view.Arm(view.Now);
+        }
     }
 
     public void BeginMove(ResourceName root, MemberId to)
@@ -252,6 +264,7 @@ internal sealed class TreeMover(
         if (_moves.Remove(root))
         {
             TreesGiven++;
+            NoteMoved();
         }
 
         pausedTrees.Resume(root, master);
@@ -272,6 +285,7 @@ internal sealed class TreeMover(
     public void ServeTakeOver(MemberId master, LockMessageBody.TakeOver taken)
     {
         directory.ChangeMaster(taken.Resource, taken.Former, master);
+        NoteMoved();
         if (master == view.Self)
         {
             sender.OnMasterIs(taken.Resource, view.Self, directory.TokenFloor);
@@ -302,6 +316,7 @@ internal sealed class TreeMover(
 
         table.AddResource(root);
         TreesTaken++;
+        NoteMoved();
         foreach (MemberId member in tree.Members)
         {
             channel.Send(member, new LockMessageBody.Moved(root));

@@ -1,4 +1,5 @@
 using Cluster.Consensus;
+using Cluster.Locks.Mastering.Wire;
 using Cluster.Membership;
 
 namespace Cluster.Locks.Mastering.Tests.Interim;
@@ -177,11 +178,22 @@ internal sealed class InterimSimulation
         restarted.ForEach(node => node.Exit());
         restarted.ForEach(node => _group.Depart(node, isDown: false));
         StartAll();
-        _group.Violations.AddRange(before.Except(FindGrantable()).Select(probe => $"L6: a restart has blocked {probe}"));
+        _group.Violations.AddRange(before.Except(FindGrantable()).Select(DescribeBlocked));
         if (before.Count > 0 && restarted.Count > 0 && _group.Nodes.Exists(_group.IsDown))
         {
             _group.Seen.Add(restarted.Count == Survivors.Count ? "restart of all survivors" : "restart of some survivors");
         }
+    }
+
+    private string DescribeBlocked(string probe)
+    {
+        ResourceName root = ResourceName.Create(probe.Split(' ')[0]);
+        IEnumerable<string> known = TestimonyCodec.Decode(Survivors[0].File).Select(given =>
+            $"{given.Witness} in {given.Generation} about [{string.Join(' ', given.Subjects)}]"
+            + $" serves [{string.Join(' ', given.Served)}], is master: {given.Mastered.Contains(root)},"
+            + $" refers to [{string.Join(' ', given.Referrals.Where(each => each.Root == root).Select(each => each.Member))}],"
+            + $" lists [{string.Join(' ', given.Locks.Where(held => held.Resource == root).Select(held => held.Granted))}]");
+        return $"L6: a restart has blocked {probe}\n  {string.Join("\n  ", known)}";
     }
 
     private HashSet<string> FindGrantable()
