@@ -26,11 +26,9 @@ public sealed class OverdueLeaseTests : IAsyncDisposable
         HeldLock[] lost = [await holder.LockAsync("r", LockMode.EX), await lenient.LockAsync("r", LockMode.EX)];
         Task<HeldLock> next = waiter.LockAsync("r", LockMode.EX).AsTask();
 
-        _lockds.Nodes[0].Lease.RunOut();
         _lockds.Nodes[0].Lease.IsOverdue = true;
         await Eventually.Holds(() => lost.All(held => held.Lost.IsCancellationRequested), "both holders to be notified");
         _lockds.Nodes[0].Lease.IsOverdue = false;
-        _lockds.Nodes[0].Lease.Renew();
 
         Assert.False(next.IsCompleted);
         await lost[0].DisposeAsync();
