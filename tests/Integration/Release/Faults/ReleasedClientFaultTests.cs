@@ -61,6 +61,10 @@ public sealed class ReleasedClientFaultTests(ITestOutputHelper output) : IAsyncD
             await RunCommandThroughRestartsAsync((await ReleasedBuild.GetAsync(commit)).Programs.Clusterctl);
             await StopDaemonInDoubtAsync(_nodes[2]);
         }
+        else
+        {
+            await client.AskAsync("reconnect"); // Its lockd was killed once more.
+        }
 
         Assert.Empty((await Home.GetAsync("/v1/fencing/operations")).Items("operations"));
         await LoseNodeAsync(client, _nodes[2]);
