@@ -1,4 +1,5 @@
 using Cluster.Membership;
+using Cluster.Membership.Protocol;
 using Cluster.Simulation.Holders;
 using Cluster.Simulation.Machines;
 using Cluster.Simulation.Worlds;
@@ -36,6 +37,13 @@ internal sealed class MemberCuts(World world, Stage stage)
 
     public void Lasting(Machine witness, bool cutsDaemons)
     {
+        // One side has no leader until the transfer. It must not stop for that sooner than with the default settings.
+        if (cutsDaemons && world.Plan.Quorum.NoQuorum == NoQuorumPolicy.Stop)
+        {
+            stage.ChangeTolerance(ClusterSettings.Default.Quorum.NoQuorumStopAfter);
+            stage.Settle();
+        }
+
         (Machine[] staying, Machine[] losing) = DrawSides(witness);
         foreach (ToyLockHolder holder in losing.SelectMany(machine => machine.Holders))
         {
