@@ -173,6 +173,10 @@ internal sealed class InterimSimulation
     private void CompareAroundRestart()
     {
         StartAll();
+
+        // An unused tree is given back to its directory member. If that is down, the tree is blocked without any restart.
+        Survivors.ForEach(node => node.ReleaseAll());
+        Settle();
         HashSet<string> before = FindGrantable();
         List<InterimNode> restarted = Survivors.FindAll(_ => _random.Next(3) > 0);
         restarted.ForEach(node => node.Exit());
