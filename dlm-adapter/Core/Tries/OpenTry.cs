@@ -10,7 +10,7 @@ internal sealed class OpenTry(ulong number, TryTerms terms, MonotonicTime since)
 
     public TryTerms Terms => terms;
 
-    public MonotonicTime Since => since;
+    public MonotonicTime Since { get; } = since;
 
     /// <summary>The refusal that is being checked; null while the master has the try.</summary>
     public LockCompletion? Refusal { get; set; }

@@ -1,5 +1,4 @@
 using Cluster.Tests.DevCluster;
-using Cluster.Tests.Support;
 
 namespace Cluster.Integration.Tests.Languages;
 
