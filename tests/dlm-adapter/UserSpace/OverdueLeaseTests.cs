@@ -1,4 +1,5 @@
 using System.Net;
+using Cluster.Client;
 using Cluster.Locks.Contract;
 using Cluster.Locks.InProcess;
 using Cluster.Locks.UserSpace.Client;
@@ -34,6 +35,26 @@ public sealed class OverdueLeaseTests : IAsyncDisposable
         await lost[0].DisposeAsync();
         Assert.True((await Eventually.Ends(next, "the waiter's lock")).Token > lost[0].Token);
         Assert.Equal((true, false, false), (kept.IsValid, idle.Lost.IsCancellationRequested, lockd.Ended.IsCompleted));
+    }
+
+    [Theory]
+    [InlineData(LateHolder.Kill, "add evict release")]
+    [InlineData(LateHolder.Fence, "add release")]
+    public async Task A_holder_that_goes_on_may_be_killed_but_gets_no_node_fenced(LateHolder action, string calls)
+    {
+        HolderDaemon? daemon = null;
+        await _lockds.StartAsync(
+            settings => settings with { RequiredEvidence = Evidence.LeaseExpired, Holders = new(action, TimeSpan.FromSeconds(1)) },
+            client => daemon = new HolderDaemon(client));
+        LockdClient holder = await _lockds.ConnectAsync(0, "s");
+        HeldLock held = await holder.LockAsync("r", LockMode.EX);
+
+        _lockds.Nodes[0].Lease.IsOverdue = true;
+        await Eventually.Holds(() => held.Lost.IsCancellationRequested, "the holder to be notified");
+        await holder.DisposeAsync();
+
+        await Eventually.Holds(() => daemon!.Holders == 0, "the holder's release");
+        Assert.Equal(calls, daemon!.Calls);
     }
 
     private Task<LockSpace> JoinAsync(string name, Evidence evidence) => LockManager.JoinAsync(

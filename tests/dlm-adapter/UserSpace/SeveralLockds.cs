@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
+using Cluster.Client;
 using Cluster.Locks.Tests.Support;
 using Cluster.Locks.UserSpace.Client;
 using Cluster.Locks.UserSpace.Server;
@@ -19,12 +20,14 @@ internal sealed class SeveralLockds : IAsyncDisposable
 
     public CapturingLogger Logger { get; } = new();
 
-    public async Task<Lockd> StartAsync(Func<LockdSettings, LockdSettings>? adjust = null)
+    public async Task<Lockd> StartAsync(
+        Func<LockdSettings, LockdSettings>? adjust = null, Func<IMembershipClient, IMembershipClient>? wrap = null)
     {
         LockdSettings settings = new() { ClientSocket = SocketOf(Nodes.Count), Listen = new IPEndPoint(IPAddress.Loopback, 0) };
         settings = adjust?.Invoke(settings) ?? settings;
         Nodes.Add(Cluster.AddNode($"n{Nodes.Count + 1}"));
-        _lockds.Add(await Lockd.StartAsync(Cluster.Connect(Nodes[^1]), settings, Logger, CancellationToken.None));
+        IMembershipClient client = Cluster.Connect(Nodes[^1]);
+        _lockds.Add(await Lockd.StartAsync(wrap?.Invoke(client) ?? client, settings, Logger, CancellationToken.None));
         return _lockds[^1];
     }
 

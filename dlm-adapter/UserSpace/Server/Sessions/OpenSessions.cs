@@ -56,7 +56,7 @@ internal sealed class OpenSessions
             foreach (Session session in chosen)
             {
                 session.End("an operator has ended this session");
-                session.Evict();
+                session.Evict(isOrdered: true);
                 Log.SessionEndedByOperator(logger, session.Number, session.Process.Id, space.Name, session.Locks);
             }
         }
@@ -69,6 +69,7 @@ internal sealed class OpenSessions
     {
         foreach (Session session in In(space).Where(each => each is { IsEnded: false, HoldsAny: true }))
         {
+            session.SpareNode();
             session.End(reason);
             session.Evict();
         }

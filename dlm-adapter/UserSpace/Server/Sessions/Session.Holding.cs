@@ -1,3 +1,4 @@
+using Cluster.Client;
 using Cluster.Locks.Hosting;
 using Cluster.Locks.UserSpace.Protocol;
 
@@ -11,6 +12,7 @@ internal sealed partial class Session
 {
     private volatile HolderTicket? _ticket; // changes under the space's gate; its registration has ended
     private bool _wasUsed;
+    private volatile bool _sparesNode;
 
     public HolderTickets Holders => space.Holders;
 
@@ -32,12 +34,15 @@ internal sealed partial class Session
         }
     }
 
+    /// <summary>The session ends through no fault of its process, so only an operator's order may get the node fenced.</summary>
+    public void SpareNode() => _sparesNode = space.Settings.Holders.Action == LateHolder.Fence;
+
     /// <summary>After <see cref="End"/>: if the session still holds locks, the lock space's holder timeout starts.</summary>
-    public void Evict()
+    public void Evict(bool isOrdered = false)
     {
         lock (Space.Gate) // The ticket must not be returned in between.
         {
-            if (_ticket is { } ticket && HoldsAny)
+            if (_ticket is { } ticket && HoldsAny && (isOrdered || !_sparesNode))
             {
                 Holders.Evict(ticket);
             }
