@@ -51,7 +51,6 @@ internal sealed partial class ClientSession
     private void TakeWelcome(Welcome welcome)
     {
         _tracksHolders = welcome.TracksHolders;
-        _tracksOrigins = welcome.TracksOrigins;
         _checksKinds = welcome.ChecksKinds;
         _hasKernelGroups = welcome.KernelGroups;
         EventPosition after = welcome.EventsAfter.ToPosition();
@@ -170,7 +169,7 @@ internal sealed partial class ClientSession
             {
                 Inspect = join.Inspect,
                 TracksHolders = join.HasHolders && _tracksHolders,
-                TracksOrigins = _tracksOrigins,
+                TracksOrigins = result.TracksOrigins,
                 KernelNonce = join.KernelNonce,
                 AdoptedAt = result.AdoptedAt,
             };

@@ -24,7 +24,6 @@ internal sealed partial class ClientSession : IDisposable
     private bool _connected;
     private bool _watchingLease;
     private volatile bool _tracksHolders;
-    private volatile bool _tracksOrigins;
     private volatile bool _checksKinds;
     private bool _hasKernelGroups;
 

@@ -68,7 +68,6 @@ internal sealed class MemberHandshake(IMemberHost host)
             Name = host.Self.Name,
             Snapshot = snapshot,
             TracksHolders = true,
-            TracksOrigins = host.FeatureLevel >= FeatureLevels.Tolerance,
             ChecksKinds = true,
             KernelGroups = true,
             Restarts = true,

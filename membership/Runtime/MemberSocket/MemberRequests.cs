@@ -87,6 +87,7 @@ internal sealed class MemberRequests(
                 Member = outcome.Accepted ? outcome.Id : 0,
                 Incarnation = incarnation.Value,
                 AdoptedAt = outcome.Accepted && join.Adopts ? outcome.Index : 0,
+                TracksOrigins = host.FeatureLevel >= FeatureLevels.Tolerance,
             };
         }
         finally
