@@ -49,7 +49,7 @@ internal sealed class LockArguments(string[] words, Option[] known)
         }
 
         // "lock -- echo rm x" has more likely lost its name, an empty variable, than it means the lock "echo".
-        return isSeparated || !isMarked || !IsProgram(name) ? [.. _options, Separator, name, .. words[_at..]] : [.. _options];
+        return !isMarked || !IsProgram(name) ? [.. _options, Separator, name, .. words[_at..]] : [.. _options];
     }
 
     private static bool IsProgram(string name)

@@ -118,7 +118,8 @@ internal sealed class LockTaker(LockJob job, ulong frontStart, Action<string> wa
         // A node that is silent or down keeps its locks until it is fenced, but the job may not run there.
         IReadOnlyList<GlimpsedWriter> writers = await ReadWritersAsync(cancellation).ConfigureAwait(false);
         bool isConfirmed = writers.Any(writer => writer.Outcome is GlimpseOutcome.Answered or GlimpseOutcome.TooOld);
-        if (!isConfirmed && await FindLastingWaitAsync(wasSlow, cancellation).ConfigureAwait(false) is { } status)
+        bool isSuspected = wasSlow || writers.Count == 0; // A glimpse does not ask shared holders.
+        if (!isConfirmed && await FindLastingWaitAsync(isSuspected, cancellation).ConfigureAwait(false) is { } status)
         {
             return Outage(status);
         }

@@ -56,6 +56,7 @@ public sealed class LockCommandTests(LockServer server) : IClassFixture<LockServ
     [InlineData("x", "Required argument missing")]
     [InlineData("-- echo ran", "Required argument missing")]
     [InlineData("-- /usr/bin/env echo ran", "Required argument missing")]
+    [InlineData("-- env -- echo ran", "Required argument missing")]
     [InlineData("-n 9", "Can't lock file descriptor 9")]
     [InlineData("--no-wiat x echo ran", "Unknown option '--no-wiat'")]
     [InlineData("x -u -- echo ran", "Unknown option '-u'")]
