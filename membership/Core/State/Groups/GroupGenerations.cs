@@ -172,10 +172,10 @@ internal sealed class GroupGenerations(StateContext context, GroupTable groups)
         }
     }
 
-    public void TryStart(GroupRecord group)
+    public void TryStart(GroupRecord group, bool wasEmpty = false)
     {
         // A recovery would wait for the suspect node and grant nothing, whereas a stopped group serves its last generation.
-        if (group.Phase != GroupPhase.Stopped || (group.Generation != Generation.Zero && groups.HasSuspect(group)))
+        if (group.Phase != GroupPhase.Stopped || (!wasEmpty && groups.HasSuspect(group)))
         {
             return;
         }

@@ -129,8 +129,9 @@ internal sealed class GroupJoins(
                 IsNewcomer = takesInterim,
             });
         group.Kind = group.Kind.Length == 0 ? kind : group.Kind;
+        bool wasEmpty = group.Phase == GroupPhase.Empty;
         generations.Stop(group, [], $"a member joins on {node.Name}");
-        generations.TryStart(group);
+        generations.TryStart(group, wasEmpty);
         return context.Accepted(member.Id.Value);
     }
 
