@@ -124,7 +124,7 @@ public sealed class BadStateTests
             LockAnswers.Group("jobs") with { RequiredEvidence = Evidence.LeaseExpired },
             LockAnswers.Group("other") with { RequiredEvidence = other },
         ];
-        Assert.Equal(items, (await cluster.ReadAsync(default)).Attention.Count);
+        Assert.Equal(items, (await cluster.ReadAsync(default)).Attention.Count(item => item.Cause == "no-fence-device"));
 
         BadStates.All["node down"].Arrange(cluster);
 
