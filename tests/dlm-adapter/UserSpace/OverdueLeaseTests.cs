@@ -43,8 +43,9 @@ public sealed class OverdueLeaseTests : IAsyncDisposable
     public async Task A_holder_that_goes_on_may_be_killed_but_gets_no_node_fenced(LateHolder action, string calls)
     {
         HolderDaemon? daemon = null;
+        HolderPolicy policy = new(action, TimeSpan.FromSeconds(1));
         await _lockds.StartAsync(
-            settings => settings with { RequiredEvidence = Evidence.LeaseExpired, Holders = new(action, TimeSpan.FromSeconds(1)) },
+            settings => settings with { RequiredEvidence = Evidence.LeaseExpired, Holders = policy },
             client => daemon = new HolderDaemon(client));
         LockdClient holder = await _lockds.ConnectAsync(0, "s");
         HeldLock held = await holder.LockAsync("r", LockMode.EX);
