@@ -27,7 +27,7 @@ public sealed class ReleasedPlugInTests
         await using PowerSocketMock socket = new(second.Daemon!);
 
         JsonElement agent = await first.GetAsync("/v1/fencing/agents/acme-socket");
-        Assert.Equal(["address", "port", "token"], agent.Items("parameters").Select(parameter => parameter.Text("name")));
+        Assert.Equal(["address", "port", "token", "alreadyOff"], agent.Items("parameters").Select(each => each.Text("name")));
         await first.CtlAsync(
             "device", "add", "socket", "--agent", "acme-socket", "--targets", "n2", "--who", "operator",
             "--param", "address=127.0.0.1", "--param", $"port={socket.Port}", "--param", $"token=file:{token}");

@@ -45,15 +45,16 @@ public sealed class RollingUpgradeTests
     {
         string[] add = ["device", "add", "vm", "--agent", "exec", "--targets", "n2", "-p", "agent=fence_dummy"];
         Exception refused = await Assert.ThrowsAnyAsync<Exception>(
-            () => node.Programs.CtlAsync([.. node.Endpoint, .. add, "-p", "alreadyOff=confirm"]));
+            () => node.Programs.CtlAsync([.. node.Endpoint, .. add, "-p", "alreadyOff=confirm", "--who", "operator"]));
         Assert.Contains("needs feature level 12", refused.Message, StringComparison.Ordinal);
     }
 
     /// <summary>A released clusterctl reads and changes the settings, and loses none that it does not know.</summary>
     private static async Task AssertSettingsWorkAsync(Node node, ProgramSet released)
     {
-        await ProgramSet.Current.CtlAsync([.. node.Endpoint, "settings", "set", "timing.tolerance=8s"]);
-        foreach (string command in (string[])["settings set timing.leaseMs=1900", "settings show", "settings history", "events"])
+        await ProgramSet.Current.CtlAsync([.. node.Endpoint, "settings", "set", "timing.tolerance=8s", "--who", "operator"]);
+        string[] commands = ["settings set timing.leaseMs=1900 --who operator", "settings show", "settings history", "events"];
+        foreach (string command in commands)
         {
             Assert.NotEmpty(await released.CtlAsync([.. node.Endpoint, .. command.Split(' ')]));
         }
