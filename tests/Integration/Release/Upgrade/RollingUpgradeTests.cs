@@ -53,7 +53,7 @@ public sealed class RollingUpgradeTests
     private static async Task AssertSettingsWorkAsync(Node node, ProgramSet released)
     {
         await ProgramSet.Current.CtlAsync([.. node.Endpoint, "settings", "set", "timing.tolerance=8s", "--who", "operator"]);
-        string[] commands = ["settings set timing.leaseMs=1900 --who operator", "settings show", "settings history", "events"];
+        string[] commands = ["settings set timing.leaseMs=4500 --who operator", "settings show", "settings history", "events"];
         foreach (string command in commands)
         {
             Assert.NotEmpty(await released.CtlAsync([.. node.Endpoint, .. command.Split(' ')]));
@@ -61,7 +61,7 @@ public sealed class RollingUpgradeTests
 
         string settings = await ProgramSet.Current.CtlAsync([.. node.Endpoint, "--json", "settings", "show"]);
         Assert.Matches("\"toleranceMs\": ?8000", settings);
-        Assert.Matches("\"leaseMs\": ?1900", settings);
+        Assert.Matches("\"leaseMs\": ?4500", settings);
     }
 
     private static async Task RollAsync(WorkingCluster cluster, ProgramSet programs)
