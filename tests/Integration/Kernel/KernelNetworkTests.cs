@@ -46,7 +46,8 @@ public class KernelNetworkTests(SharedGuests shared)
         foreach (NodeDocument node in nodes)
         {
             string added = node.Addresses[0].Replace("10.77.", "10.78.", StringComparison.Ordinal);
-            await running.CtlAsync(n1, "nodes", "set", node.Name, "--address", node.Addresses[0], "--address", added);
+            await running.CtlAsync(
+                n1, "nodes", "set", node.Name, "--address", node.Addresses[0], "--address", added, "--who", "operator");
         }
 
         Assert.Matches(
@@ -77,7 +78,7 @@ public class KernelNetworkTests(SharedGuests shared)
         await OnAllAsync(running, $"cp /run/with-tcp {Service}; svc restart cluster-dlmd; svc wait cluster-dlmd");
         foreach (NodeDocument node in nodes)
         {
-            await running.CtlAsync(n1, "nodes", "set", node.Name, "--address", node.Addresses[0]);
+            await running.CtlAsync(n1, "nodes", "set", node.Name, "--address", node.Addresses[0], "--who", "operator");
         }
 
         await running.MountEverywhereAsync();
