@@ -45,7 +45,9 @@ public sealed class StallTests
         await AssertNothingLostAsync(cluster, watch);
     }
 
+    /// <summary>The nodes get 1 ms between two collections, in which a busy machine may not schedule them at all.</summary>
     [Fact]
+    [Tier(Tier.Full)]
     public async Task No_lease_is_lost_while_the_garbage_collector_runs_again_and_again()
     {
         await using TestCluster cluster = await StartAsync();
