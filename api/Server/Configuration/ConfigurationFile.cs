@@ -116,6 +116,7 @@ internal static partial class ConfigurationFile
         LogConfiguration log = ReadLog(root.Map("log"));
         HookConfiguration? hooks = ReadHooks(root.Map("hooks"), directory);
         ArchiveConfiguration? archive = ReadArchive(root);
+        KubernetesConfiguration? kubernetes = KubernetesSection.Read(root, directory, Environment.GetEnvironmentVariable);
         PoisonPillConfiguration? pills = ReadPoisonPill(root, root.Has("watchdog"));
         WatchdogConfiguration? watchdog = ReadWatchdog(root, quorum, pills is not null);
         LogLevel level = root.Word("logLevel", LogLevels) ?? LogLevel.Information;
@@ -152,6 +153,7 @@ internal static partial class ConfigurationFile
             Log = log,
             Hooks = hooks,
             Archive = archive,
+            Kubernetes = kubernetes,
             Watchdog = watchdog,
             PoisonPill = pills,
             LogLevel = level,

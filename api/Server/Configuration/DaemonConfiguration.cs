@@ -92,6 +92,9 @@ internal sealed record DaemonConfiguration
     /// <summary>Where the history is archived; null for nowhere.</summary>
     public ArchiveConfiguration? Archive { get; init; }
 
+    /// <summary>The Kubernetes cluster whose workers the nodes are; null for none.</summary>
+    public KubernetesConfiguration? Kubernetes { get; init; }
+
     /// <summary>What resets this machine when the node may not live on; null for nothing.</summary>
     public WatchdogConfiguration? Watchdog { get; init; }
 

@@ -34,6 +34,11 @@ internal sealed class TrustedServer : IDisposable
         {
             MaxResponseHeadersLength = LongestHeadersKb,
             SslOptions = Handshake(address, trust),
+
+            // A request that times out does not close an HTTP/2 connection, so only a ping finds that its server has died.
+            KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
+            KeepAlivePingDelay = TimeSpan.FromSeconds(2),
+            KeepAlivePingTimeout = BoundedHttpClient.ConnectLimit,
         };
         _client = new BoundedHttpClient(handler, address);
     }
@@ -44,9 +49,12 @@ internal sealed class TrustedServer : IDisposable
     /// <summary>Sends a request and reads the whole answer, whatever its status; redirects are failures.</summary>
     /// <exception cref="HttpFailure">There is no answer that can be used.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellation"/> was signalled.</exception>
-    public async Task<HttpAnswer> SendAsync(HttpRequestMessage request, CancellationToken cancellation)
+    public Task<HttpAnswer> SendAsync(HttpRequestMessage request, CancellationToken cancellation) =>
+        SendAsync(request, Remaining, cancellation);
+
+    /// <summary>The same within the caller's own time limit, for a connection that outlasts one action.</summary>
+    public async Task<HttpAnswer> SendAsync(HttpRequestMessage request, TimeSpan remaining, CancellationToken cancellation)
     {
-        var remaining = Remaining;
         if (remaining <= TimeSpan.Zero)
         {
             throw OutOfTime();

@@ -8,13 +8,25 @@ using Cluster.Fencing.Http;
 namespace Cluster.Fencing.Kubernetes;
 
 /// <summary>The few verbs of the API that an action needs, with the service account's token.</summary>
-internal sealed class KubeApi(TrustedServer server, string token, CancellationToken cancellation)
+/// <remarks>Every call throws <see cref="HttpFailure"/> when it gets no usable answer.</remarks>
+public sealed class KubeApi
 {
+    internal const int LongestAnswer = 8 * 1024 * 1024;
+
     private const int Page = 200;
     private const int MostPages = 100;
     private const int LongestMessage = 300;
 
-    public TimeSpan Remaining => server.Remaining;
+    private readonly TrustedServer _server;
+    private readonly string _token;
+    private readonly Deadline _deadline;
+    private readonly CancellationToken _cancellation;
+
+    internal KubeApi(TrustedServer server, string token, TimeSpan deadline, CancellationToken cancellation) =>
+        (_server, _token, _deadline, _cancellation) = (server, token, new Deadline(deadline), cancellation);
+
+    /// <summary>What is left of the time for all calls together.</summary>
+    public TimeSpan Remaining => _deadline.Remaining;
 
     /// <summary>An object; null when there is none.</summary>
     public async Task<JsonObject?> GetAsync(string path)
@@ -84,7 +96,14 @@ internal sealed class KubeApi(TrustedServer server, string token, CancellationTo
     public async Task<JsonObject> CreateAsync(string path, JsonObject body) =>
         Parse(Require(await SendAsync(HttpMethod.Post, path, body, "application/json").ConfigureAwait(false), "create", path), path);
 
-    public Task PauseAsync(TimeSpan wanted) => Task.Delay(wanted < Remaining ? wanted : Remaining, cancellation);
+    /// <summary>The same; null when an object of that name exists.</summary>
+    public Task<JsonObject?> TryCreateAsync(string path, JsonObject body) => WriteAsync(HttpMethod.Post, "create", path, body);
+
+    /// <summary>Replaces an object; null when another client changed it since it was read.</summary>
+    public Task<JsonObject?> ReplaceAsync(string path, JsonObject body) => WriteAsync(HttpMethod.Put, "replace", path, body);
+
+    /// <summary>Waits, at most until the deadline.</summary>
+    public Task PauseAsync(TimeSpan wanted) => Task.Delay(wanted < Remaining ? wanted : Remaining, _cancellation);
 
     /// <summary>A text somewhere in an object; empty when it is not there.</summary>
     public static string Text(JsonNode? node, params string[] way)
@@ -97,10 +116,17 @@ internal sealed class KubeApi(TrustedServer server, string token, CancellationTo
         return node is JsonValue value && value.TryGetValue(out string? text) ? text : "";
     }
 
+    private async Task<JsonObject?> WriteAsync(HttpMethod method, string verb, string path, JsonObject body)
+    {
+        var answer = await SendAsync(method, path, body, "application/json").ConfigureAwait(false);
+        return answer.Status == HttpStatusCode.Conflict ? null : Parse(Require(answer, verb, path), path);
+    }
+
     private async Task<HttpAnswer> SendAsync(HttpMethod method, string path, JsonObject? body, string? type)
     {
-        using var request = new HttpRequestMessage(method, path);
-        request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token);
+        // With HTTP/2, parallel requests need no further TLS handshake. A server without it gets HTTP/1.1.
+        using var request = new HttpRequestMessage(method, path) { Version = HttpVersion.Version20 };
+        request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", _token);
         request.Headers.Accept.Add(new MediaTypeWithQualityHeaderValue("application/json"));
         if (body is not null)
         {
@@ -108,7 +134,7 @@ internal sealed class KubeApi(TrustedServer server, string token, CancellationTo
             request.Content.Headers.ContentType = new MediaTypeHeaderValue(type!);
         }
 
-        return await server.SendAsync(request, cancellation).ConfigureAwait(false);
+        return await _server.SendAsync(request, Remaining, _cancellation).ConfigureAwait(false);
     }
 
     private string Require(HttpAnswer answer, string verb, string path)
@@ -133,7 +159,7 @@ internal sealed class KubeApi(TrustedServer server, string token, CancellationTo
     {
         try
         {
-            var message = Text(JsonNode.Parse(body), "message").Replace(token, "***", StringComparison.Ordinal);
+            var message = Text(JsonNode.Parse(body), "message").Replace(_token, "***", StringComparison.Ordinal);
             var line = string.Join(' ', message.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
             return line.Length == 0 ? "" : $": {(line.Length <= LongestMessage ? line : line[..LongestMessage])}";
         }

@@ -11,8 +11,6 @@ namespace Cluster.Fencing.Kubernetes;
 /// </summary>
 internal sealed class KubernetesAgent(KubernetesOptions options, ISecretSource secrets) : IFenceAgent
 {
-    private const int LongestAnswer = 8 * 1024 * 1024;
-
     /// <inheritdoc />
     public Task<FenceResult> ExecuteAsync(FenceRequest request, CancellationToken cancellation) => ConnectedAsync(
         request.Deadline,
@@ -72,8 +70,9 @@ internal sealed class KubernetesAgent(KubernetesOptions options, ISecretSource s
         try
         {
             var token = options.Token(secrets);
-            using var server = new TrustedServer(options.Server, $"The API server {options.Server.Authority}", options.Trust, LongestAnswer, deadline);
-            return await act(new KubeApi(server, token, cancellation)).ConfigureAwait(false);
+            using var server = new TrustedServer(
+                options.Server, $"The API server {options.Server.Authority}", options.Trust, KubeApi.LongestAnswer, deadline);
+            return await act(new KubeApi(server, token, server.Remaining, cancellation)).ConfigureAwait(false);
         }
         catch (HttpFailure error)
         {

@@ -9,17 +9,15 @@ internal sealed record KubernetesOptions(
 {
     public const string DefaultServer = "https://kubernetes.default.svc";
 
-    private const string AccountFolder = "/var/run/secrets/kubernetes.io/serviceaccount";
-
     private static readonly string[] EvidenceWords = ["human", "volumes-detached"];
 
     public static readonly IReadOnlyList<FenceParameter> Parameters =
     [
         new("server", Required: false, Secret: false, DefaultServer, "Address of the API server, https."),
-        new("tokenFile", Required: false, Secret: false, $"{AccountFolder}/token",
+        new("tokenFile", Required: false, Secret: false, KubeAccess.PodTokenFile,
             "File with the service account's token. Read for each action, because tokens are renewed."),
         new("token", Required: false, Secret: true, null, "Reference to a token, in place of tokenFile."),
-        new("caFile", Required: false, Secret: false, $"{AccountFolder}/ca.crt", "PEM file with the CA certificates for the API server."),
+        new("caFile", Required: false, Secret: false, KubeAccess.PodCaFile, "PEM file with the CA certificates for the API server."),
         new("fingerprint", Required: false, Secret: false, null, "SHA-256 fingerprint of the server's certificate, in place of caFile."),
         new("node", Required: false, Secret: false, "the target's name", "The target's Kubernetes node name."),
         new("evidence", Required: false, Secret: false, "human",
@@ -57,8 +55,8 @@ internal sealed record KubernetesOptions(
         return new KubernetesOptions(
             device.Name,
             Address(read, read.Optional("server", DefaultServer)),
-            trust is { Fingerprints.Count: 0, AuthorityFile: null } ? trust with { AuthorityFile = $"{AccountFolder}/ca.crt" } : trust,
-            tokenFile.Length > 0 ? tokenFile : $"{AccountFolder}/token",
+            trust is { Fingerprints.Count: 0, AuthorityFile: null } ? trust with { AuthorityFile = KubeAccess.PodCaFile } : trust,
+            tokenFile.Length > 0 ? tokenFile : KubeAccess.PodTokenFile,
             token.Length > 0 ? token : null,
             node.Length > 0 ? node : null,
             read.OneOf("evidence", EvidenceWords) == "volumes-detached",
@@ -165,8 +163,5 @@ internal sealed record KubernetesOptions(
         : throw new FenceConfigurationException($"Fence device '{Device}': the service account's token is empty or malformed. Check 'tokenFile' or 'token'.");
 
     private static Uri Address(FenceParameterReader read, string text) =>
-        Uri.TryCreate(text.TrimEnd('/') + "/", UriKind.Absolute, out var address) && address.Scheme == Uri.UriSchemeHttps
-        && address.UserInfo.Length == 0 && address.Query.Length == 0 && address.Fragment.Length == 0
-            ? address
-            : throw read.Wrong("server", "is not an API server address. Write https://HOST:PORT.");
+        KubeAccess.AddressOf(text) ?? throw read.Wrong("server", "is not an API server address. Write https://HOST:PORT.");
 }
