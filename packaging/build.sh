@@ -1,17 +1,19 @@
 #!/usr/bin/env bash
-# Builds the Debian, Python and NuGet packages: ./cluster package [--out DIR] [--only debian|nuget|python]. Callers read each line
-# that it prints as a package.
-# Exit codes: 0 done, 1 failed, 2 wrong usage, 3 the compiler, runtime or SBOM tool could not be fetched.
+# Builds the Debian, Python and NuGet packages, the image and the chart: ./cluster package [--out DIR] [--only KIND]. Callers read
+# each line that it prints as a package.
+# Exit codes: 0 done, 1 failed, 2 wrong usage, 3 the compiler, runtime, SBOM tool or image's libraries could not be fetched.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 usage() {
   cat <<'TEXT'
-usage: ./cluster package [--out DIR] [--only debian|nuget|python]
+usage: ./cluster package [--out DIR] [--only debian|kubernetes|nuget|python]
 
   Builds clusterd_VERSION_amd64.deb with clusterd, lockd, cluster-dlmd and clusterctl, and clusterd-plugins_VERSION_amd64.deb,
   which only nodes with third-party fencing plug-ins need; then the Python client's wheel, which the first package also holds,
   and the NuGet packages of the libraries, for which DIR is a local feed. Prints their paths. DIR defaults to artifacts/.
+
+  For Kubernetes it builds the OCI image clusterd_VERSION_amd64.oci.tar and the Helm chart cluster-VERSION.tgz.
 
   Beside the Debian packages goes clusterd_VERSION.cdx.json, the SBOM of their programs. SHA256SUMS covers it and all
   packages of this version in DIR.
@@ -26,7 +28,8 @@ while [ $# -gt 0 ]; do
       out=$2
       shift 2 ;;
     --only)
-      [[ ${2:-} =~ ^(debian|nuget|python)$ ]] || { echo "cluster: --only needs debian, nuget or python" >&2; exit 2; }
+      [[ ${2:-} =~ ^(debian|kubernetes|nuget|python)$ ]] ||
+        { echo "cluster: --only needs debian, kubernetes, nuget or python" >&2; exit 2; }
       only=$2
       shift 2 ;;
     -h | --help | '-?') usage; exit 0 ;;
@@ -44,8 +47,8 @@ write_checksums() (
   cd "$out"
   LC_ALL=C
   shopt -s nullglob
-  sha256sum Cluster.*."$version".{nupkg,snupkg} clusterd*_"$version"{.cdx.json,_amd64.deb} clusterd_client-"$version"-*.whl \
-    >SHA256SUMS
+  sha256sum Cluster.*."$version".{nupkg,snupkg} clusterd*_"$version"{.cdx.json,_amd64.deb,_amd64.oci.tar} \
+    clusterd_client-"$version"-*.whl cluster*-"$version".tgz >SHA256SUMS
 )
 
 if [[ $only == nuget || $only == python ]]; then
@@ -58,6 +61,20 @@ command -v jq >/dev/null || { echo "cluster: jq is needed to write the packages'
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
+
+# package_for_kubernetes PROGRAMS_DIR
+package_for_kubernetes() {
+  packaging/image.sh "$1" "$out/clusterd_${version}_amd64.oci.tar"
+  packaging/chart.sh "$out/cluster-$version.tgz"
+  printf '%s\n' "$out/clusterd_${version}_amd64.oci.tar" "$out/cluster-$version.tgz"
+}
+
+if [ "$only" = kubernetes ]; then
+  packaging/programs.sh "$work" lockd clusterctl clusterd clusterd-plugins
+  package_for_kubernetes "$work"
+  write_checksums
+  exit 0
+fi
 tree=$work/clusterd
 plugins=$work/clusterd-plugins
 docs=$tree/usr/share/doc/clusterd
@@ -128,5 +145,10 @@ package clusterd-plugins "$plugins"
 cp "$work/sbom" "$out/clusterd_$version.cdx.json"
 cp "$wheel" "$out/"
 echo "$out/${wheel##*/}"
-[ "$only" = debian ] || packaging/nuget/pack.sh "$out"
+if [ "$only" != debian ]; then
+  packaging/nuget/pack.sh "$out"
+  mkdir "$work/programs"
+  ln -s {"$tree","$plugins"}/usr/lib/clusterd/* "$work/programs/"
+  package_for_kubernetes "$work/programs"
+fi
 write_checksums
