@@ -42,6 +42,9 @@ public static class AttentionCauses
     /// <summary>A node has failed again after each reboot.</summary>
     public const string RebootLoop = "reboot-loop";
 
+    /// <summary>A stopped machine's pods are not released, or a node that has rejoined is still tainted.</summary>
+    public const string ReleasePending = "release-pending";
+
     /// <summary>A node is down and not proven stopped.</summary>
     public const string NodeDown = "node-down";
 
@@ -127,6 +130,6 @@ public static class AttentionCauses
         VoterLostLog, NotHeard, NeverJoined, NodeDown, NodeFenced, VoterLeft, FencingFailed, FencingHeld, AwaitsUnfencing,
         NoFenceDevice, FenceNotProbed, FenceDegraded, FenceNotReady, GroupWaiting, GroupStalled, CutOff, ConnectionRefused,
         NameNotResolved, LinkDown, LinkTls, LinkRejected, ListensOnLoopback, CertificateExpired, ClockRate, SlowDisk,
-        LogDisk, Watchdog, Restarting, NodeSuspect, RebootLoop,
+        LogDisk, Watchdog, Restarting, NodeSuspect, RebootLoop, ReleasePending,
     ];
 }

@@ -135,6 +135,7 @@ public static class FeatureLevels
             or Command.KindOneofCase.PathReport or Command.KindOneofCase.FenceOverride or Command.KindOneofCase.FenceHold
             or Command.KindOneofCase.FenceWindowPassed or Command.KindOneofCase.NodeGuard => Fencing,
         Command.KindOneofCase.NodeStable => Tolerance,
+        Command.KindOneofCase.WorkloadDeclare or Command.KindOneofCase.ReleaseReport => Tolerance,
         Command.KindOneofCase.ArchiveMark => Archive,
         Command.KindOneofCase.GuardExtend => Tolerance,
         Command.KindOneofCase.CutResolve or Command.KindOneofCase.CutReport => Tolerance,

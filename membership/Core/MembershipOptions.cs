@@ -20,6 +20,15 @@ public sealed record MembershipOptions
     /// <summary>Where this node's REST API is reached; told to the others at the join.</summary>
     public string ApiUrl { get; init; } = "";
 
+    /// <summary>The default of <see cref="ReleaseWait"/>.</summary>
+    public static TimeSpan DefaultReleaseWait { get; } = TimeSpan.FromSeconds(60);
+
+    /// <summary>This machine runs an orchestrator's workload, and the shell carries out a <see cref="ReleaseDuty"/>.</summary>
+    public bool HasWorkload { get; init; }
+
+    /// <summary>How long this node, as leader, lets a power-on wait for a release.</summary>
+    public TimeSpan ReleaseWait { get; init; } = DefaultReleaseWait;
+
     /// <summary>
     /// Random number drawn by the shell at each start of the process; tells this life from every other. Each further life of the same
     /// process adds one, so that the lives of one process can be told from those of another.

@@ -57,6 +57,8 @@ internal static class NodeFactory
             Nodes = founders,
             Name = options.Own.Name,
             ApiUrl = options.ApiUrl,
+            HasWorkload = options.HasWorkload,
+            ReleaseWait = options.ReleaseWait,
             Nonce = nonce,
             Resumes = resumes,
             BootId = BootIdOf(options),

@@ -79,6 +79,12 @@ public sealed record NodeRuntimeOptions
     /// <summary>Where this node's REST API is reached; told to the others at the join.</summary>
     public string ApiUrl { get; init; } = "";
 
+    /// <inheritdoc cref="MembershipOptions.HasWorkload"/>
+    public bool HasWorkload { get; init; }
+
+    /// <inheritdoc cref="MembershipOptions.ReleaseWait"/>
+    public TimeSpan ReleaseWait { get; init; } = MembershipOptions.DefaultReleaseWait;
+
     /// <summary>
     /// Identifies the boot of this machine; null reads /proc/sys/kernel/random/boot_id. To be given only where processes stand
     /// for machines: whoever gives a new one vouches that nothing of the former life still runs.

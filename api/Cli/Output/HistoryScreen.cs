@@ -4,7 +4,7 @@ using Spectre.Console;
 
 namespace Cluster.Api.Cli.Output;
 
-/// <summary>The fence ledger: each operation, and below it its attempts.</summary>
+/// <summary>The fence ledger: each operation, and below it its attempts and release steps.</summary>
 internal static class HistoryScreen
 {
     public static void Write(IAnsiConsole console, FenceOperationPage page)
@@ -29,8 +29,14 @@ internal static class HistoryScreen
             Number(operation.Id), Time(operation.OpenedAt, "yyyy-MM-dd HH:mm:ss"), operation.Node, Words.Of(operation.Kind),
             $"{operation.Requester}: {operation.Reason}", Words.Of(operation.Evidence), Outcome(operation),
         ];
+        Queue<ReleaseStepDocument> steps = new(operation.Release ?? []);
         foreach (FenceAttemptDocument attempt in operation.Attempts)
         {
+            while (steps.Count > 0 && steps.Peek().At <= attempt.StartedAt)
+            {
+                yield return Row(steps.Dequeue());
+            }
+
             string devices = attempt.Device ?? (attempt.Devices.Count > 0 ? string.Join(", ", attempt.Devices) : "its devices");
             yield return
             [
@@ -39,7 +45,15 @@ internal static class HistoryScreen
                 attempt.Evidence == Evidence.None ? "" : Words.Of(attempt.Evidence), Outcome(attempt),
             ];
         }
+
+        foreach (ReleaseStepDocument step in steps)
+        {
+            yield return Row(step);
+        }
     }
+
+    private static string[] Row(ReleaseStepDocument step) =>
+        ["", Time(step.At, "           HH:mm:ss"), "", "release", step.Detail, "", step.Step];
 
     private static string Outcome(FenceOperationDocument operation)
     {

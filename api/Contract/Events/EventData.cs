@@ -19,6 +19,7 @@ namespace Cluster.Api.Contract;
 [JsonDerivedType(typeof(FenceClosedData), "fence-closed")]
 [JsonDerivedType(typeof(FenceHeldBackData), "fence-held-back")]
 [JsonDerivedType(typeof(FenceReleasedData), "fence-released")]
+[JsonDerivedType(typeof(WorkloadReleaseData), "workload-release")]
 [JsonDerivedType(typeof(FenceDevicesChangedData), "devices-changed")]
 [JsonDerivedType(typeof(FenceReadinessChangedData), "readiness-changed")]
 [JsonDerivedType(typeof(GroupStopData), "group-stop")]

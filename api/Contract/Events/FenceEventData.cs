@@ -63,6 +63,13 @@ public sealed record FenceHeldBackData(ulong Operation, string Node, string Caus
 /// <param name="Reason">Why.</param>
 public sealed record FenceReleasedData(ulong Operation, string Node, string? Who, string Reason) : EventData;
 
+/// <summary>The release of a stopped machine's pods has taken a step.</summary>
+/// <param name="Operation">The fence operation.</param>
+/// <param name="Node">The target's name.</param>
+/// <param name="Step">As in the operation's <c>release</c>.</param>
+/// <param name="Detail">What was done, or why not; may be empty.</param>
+public sealed record WorkloadReleaseData(ulong Operation, string Node, string Step, string Detail) : EventData;
+
 /// <summary>Fence devices or their topology were changed.</summary>
 /// <param name="Device">The device; absent for the topology.</param>
 /// <param name="Version">The version that the change made.</param>

@@ -52,4 +52,7 @@ public sealed record FenceOperationDocument
 
     /// <summary>All attempts, in order.</summary>
     public required IReadOnlyList<FenceAttemptDocument> Attempts { get; init; }
+
+    /// <summary>The steps that release the target's pods, in order; absent without any. They can follow the closing.</summary>
+    public IReadOnlyList<ReleaseStepDocument>? Release { get; init; }
 }

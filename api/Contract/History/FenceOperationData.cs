@@ -50,6 +50,9 @@ public sealed record FenceOperationData : HistoryEntryData
     /// <summary>All attempts, in order.</summary>
     public required IReadOnlyList<FenceAttemptDocument> Attempts { get; init; }
 
+    /// <summary>The steps that release the target's pods, in order; absent without any. They can follow the closing.</summary>
+    public IReadOnlyList<ReleaseStepDocument>? Release { get; init; }
+
     /// <summary>The ledger's document in this form.</summary>
     public static FenceOperationData Of(FenceOperationDocument operation) => new()
     {
@@ -69,5 +72,6 @@ public sealed record FenceOperationData : HistoryEntryData
         OpenedAt = operation.OpenedAt,
         ClosedAt = operation.ClosedAt,
         Attempts = operation.Attempts,
+        Release = operation.Release,
     };
 }

@@ -29,6 +29,12 @@ public sealed record NodeDocument
     /// <summary>Whether the cluster has ended that loop by leaving it powered off.</summary>
     public bool LeftOff { get; init; }
 
+    /// <summary>Whether its pods are released in Kubernetes once its machine is proven stopped.</summary>
+    public bool HasWorkload { get; init; }
+
+    /// <summary>What such a release still lacks; absent if nothing.</summary>
+    public WorkloadDocument? PendingRelease { get; init; }
+
     /// <summary>
     /// True when its state is only the last known one. <c>absent</c> then means unknown: a daemon replays its log only with quorum.
     /// </summary>

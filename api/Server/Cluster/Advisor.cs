@@ -14,7 +14,8 @@ internal static class Advisor
     public static ClusterDocument Judge(ClusterDocument known, LocalFacts facts)
     {
         ClusterDocument view = PresentView.Of(known, facts);
-        IEnumerable<AttentionDocument> replicated = [.. NodeAdvice.Of(view), .. CutAdvice.Of(view), .. GroupAdvice.Of(view)];
+        IEnumerable<AttentionDocument> replicated =
+            [.. NodeAdvice.Of(view), .. ReleaseAdvice.Of(view), .. CutAdvice.Of(view), .. GroupAdvice.Of(view)];
         IEnumerable<AttentionDocument> all =
         [
             .. MachineAdvice.Watchdog(view),

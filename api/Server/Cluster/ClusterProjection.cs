@@ -102,6 +102,8 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
         Suspect = suspicion,
         RebootLoop = record is { IsInRebootLoop: true, State: not NodeLifeState.Left },
         LeftOff = record.IsLeftOff,
+        HasWorkload = record.HasWorkload,
+        PendingRelease = ReleaseProjection.PendingOf(record, state),
         NearMisses = record.NearMisses.Count == 0 ? null : [.. record.NearMisses.Select(DocumentMap.Of)],
         Incarnation = record.Incarnation.Value,
         Voting = state.Configuration.IsVoter(record.Id),

@@ -61,6 +61,8 @@ internal static class EventProjection
             new FenceHeldBackData(e.FenceHeldBack.Operation, e.FenceHeldBack.Name, e.FenceHeldBack.Cause, e.FenceHeldBack.Detail) { Epoch = e.Epoch }),
         Kind.FenceReleased => ("fence-released", Operation(e.FenceReleased.Operation),
             new FenceReleasedData(e.FenceReleased.Operation, e.FenceReleased.Name, DocumentMap.Optional(e.FenceReleased.Who), e.FenceReleased.Reason) { Epoch = e.Epoch }),
+        Kind.WorkloadRelease =>
+            ("workload-release", Operation(e.WorkloadRelease.Operation), ReleaseProjection.Of(e.WorkloadRelease, e.Epoch)),
         Kind.DevicesChanged => ("devices-changed", "fencing",
             new FenceDevicesChangedData(DocumentMap.Optional(e.DevicesChanged.Device), e.DevicesChanged.Version, e.DevicesChanged.Removed, DocumentMap.Optional(e.DevicesChanged.Who)) { Epoch = e.Epoch }),
         Kind.ReadinessChanged => ("readiness-changed", Node(e.ReadinessChanged.Name),

@@ -36,6 +36,7 @@ internal static class OperationProjection
             OpenedAt = DocumentMap.Time(operation.OpenedAtUnixMs),
             ClosedAt = DocumentMap.OptionalTime(operation.ClosedAtUnixMs),
             Attempts = attempts,
+            Release = ReleaseProjection.StepsOf(operation.Release),
         };
     }
 

@@ -65,7 +65,7 @@ internal sealed class ClusterMetrics
             "cluster.node.flags",
             () => Of(now => now.Nodes.SelectMany(Flags)),
             null,
-            "1 when a node has the flag: voting, maintenance, draining, suspect, reboot-loop");
+            "1 when a node has the flag: voting, maintenance, draining, suspect, reboot-loop, release-pending");
     }
 
     /// <summary>What was read last; null when the node did not answer.</summary>
@@ -132,6 +132,7 @@ internal sealed class ClusterMetrics
         Flag(node, "draining", node.Draining),
         Flag(node, "suspect", node.Suspect is not null),
         Flag(node, "reboot-loop", node.RebootLoop),
+        Flag(node, "release-pending", node.PendingRelease is not null),
     ];
 
     private static Measurement<int> Flag(NodeDocument node, string flag, bool set) => new(

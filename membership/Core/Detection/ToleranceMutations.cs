@@ -67,6 +67,18 @@ public enum ToleranceMutations : long
     /// <summary>Count each of one node's fences against the other nodes (breaks L2).</summary>
     ChargeRepeatsToOthers = 1L << 41,
 
+    /// <summary>Release the workload of a machine that was only cut off (breaks S10).</summary>
+    ReleaseOnAnyEvidence = 1L << 44,
+
+    /// <summary>Release the workload of a node that has rejoined (breaks S10).</summary>
+    KeepOwingAfterRejoin = 1L << 45,
+
+    /// <summary>Power a machine on without waiting for the release of its workload (breaks S10).</summary>
+    PowerOnAheadOfRelease = 1L << 46,
+
+    /// <summary>Keep a machine off for as long as its release is owed (breaks L2).</summary>
+    AwaitReleaseForEver = 1L << 47,
+
     /// <summary>Take an expired lease as evidence in groups that demand more (breaks S3).</summary>
     LeaseClearsEveryGroup = 1L << 56,
 

@@ -9,7 +9,13 @@ namespace Cluster.Membership;
 /// phase again, so a timeout is never early.
 /// </summary>
 internal sealed class DrillSteward(
-    NodeId self, SettingsInForce settings, ClusterState state, DutyLog log, Contacts contacts, LeaseGrantor grantor)
+    NodeId self,
+    SettingsInForce settings,
+    ClusterState state,
+    DutyLog log,
+    Contacts contacts,
+    LeaseGrantor grantor,
+    TimeSpan releaseWait)
 {
     private static readonly TimeSpan s_proposeAgain = TimeSpan.FromSeconds(1);
 
@@ -82,7 +88,7 @@ internal sealed class DrillSteward(
         DrillPhase.DrillFencing => (2 * (AttemptSpan(drill, node) + (4 * settings.Timing.LeaseBound))) + s_margin,
         DrillPhase.DrillChecking =>
             settings.Timing.StartupGrace + settings.Timing.Tolerance + (4 * settings.Timing.LeaseBound) + s_margin,
-        _ => TimeSpan.FromMilliseconds(drill.Request.BootTimeoutMs),
+        _ => TimeSpan.FromMilliseconds(drill.Request.BootTimeoutMs) + (node.HasWorkload ? releaseWait : TimeSpan.Zero),
     };
 
     private TimeSpan AttemptSpan(FenceDrill drill, NodeRecord node)

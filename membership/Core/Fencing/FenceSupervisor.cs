@@ -20,6 +20,7 @@ internal sealed class FenceSupervisor(
     AttemptPlanner planner,
     QuorumGuard guard,
     LateUnfencing lateUnfencing,
+    WorkloadSteward workloads,
     LateSwitchOffs lateSwitchOffs)
 {
     private static readonly TimeSpan s_proposeAgain = TimeSpan.FromSeconds(1);
@@ -206,6 +207,11 @@ internal sealed class FenceSupervisor(
         Incarnation ownLife)
     {
         bool on = operation.Phase == FencePhase.SwitchingOn;
+        if (on && operation.Kind == FenceKind.Reboot && workloads.KeepsOff(operation.Node, now))
+        {
+            return;
+        }
+
         if (!on && MayStillBeLetIn(operation, now))
         {
             if (operation.Node == self)

@@ -86,6 +86,12 @@ public static class Refounding
             }
         }
 
+        foreach (SavedOperation operation in saved.Operations.Where(each => each.Release is not null))
+        {
+            // The machine may have run again since the copy was made (S10).
+            operation.Release.IsFinished = true;
+        }
+
         ulong leftOut = (plan.Founding.Number - former) * Founding.GenerationsLeftOut;
         foreach (SavedGroup group in saved.Groups.Concat(saved.ForgottenGroups))
         {

@@ -56,6 +56,9 @@ public sealed partial class ClusterNode
     /// <summary>Why a device's "off" would be no evidence in an attempt; null if it would be.</summary>
     public Distrust? DistrustOf(FenceOrder order, DeviceUse use) => _evidence.Judge(order, use);
 
+    /// <summary>The workloads that this node is to release now (S10). The result shares nothing with the node.</summary>
+    public ReleaseDuty ReleaseDutyAt(MonotonicTime now) => _workloads.Duty(Log.Status.Leader, _isMember && IsQuorate(now));
+
     /// <summary>Gives the orders that are due, and follows them until their outcome is judged.</summary>
     private void TickOrders(MonotonicTime now)
     {

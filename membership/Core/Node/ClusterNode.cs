@@ -39,6 +39,7 @@ public sealed partial class ClusterNode
     private readonly RestartAnnouncer _restart;
     private readonly GuardTeller _guard;
     private readonly GuardExtender _extender;
+    private readonly WorkloadSteward _workloads;
     private readonly AttemptOrders _orders;
     private readonly Compactor _compactor;
     private readonly Listener _listener;
@@ -108,6 +109,7 @@ public sealed partial class ClusterNode
         _inquiry = new PowerInquiry(options, State, duties, levels, _witness);
         _lateUnfencing = new LateUnfencing(State, _settings, planner, options.Mutations);
         _lateSwitchOffs = new LateSwitchOffs(State, planner);
+        _workloads = new WorkloadSteward(options, State);
         PeerSilence silence = new(options.Self, _settings, State, duties, _contacts);
         _standoff = new TwoNodeStandoff(
             options, _settings, State, duties, new TwoNodeLog(log), _grantor, _holder, _contacts, _formerLeases, levels, silence,
@@ -115,7 +117,7 @@ public sealed partial class ClusterNode
         QuorumGuard guard = new(duties, _settings, State);
         _supervisor = new FenceSupervisor(
             options.Self, options, _settings, State, duties, _grantor, _assembly, _standoff, planner, guard, _lateUnfencing,
-            _lateSwitchOffs);
+            _workloads, _lateSwitchOffs);
         if (Mutants.IsOn(options.Mutations, MembershipMutations.ActBeforeCommit))
         {
             _supervisor.Ahead = Effects.FenceOrders;
@@ -141,7 +143,7 @@ public sealed partial class ClusterNode
         _stability = new StabilityWatch(options.Self, State, duties, _grantor);
         _emptyGroups = new EmptyGroupWatch(options.Self, State, duties, _grantor);
         _copies = new CopyWatch(options.Self, _settings, State, duties, _contacts, _grantor);
-        _drills = new DrillSteward(options.Self, _settings, State, duties, _contacts, _grantor);
+        _drills = new DrillSteward(options.Self, _settings, State, duties, _contacts, _grantor, options.ReleaseWait);
         _stalls = new LogStallWatch(options.Self, _settings, State, duties, options.Mutations);
         _compactor = new Compactor(options.Compaction, options.Nonce, State, duties);
         _stop = new NoQuorumStop(_settings, options);

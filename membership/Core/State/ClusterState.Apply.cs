@@ -44,6 +44,7 @@ public sealed partial class ClusterState
             }
         }
 
+        int firstEvent = events.Count;
         CommandOutcome outcome = _features.RefuseTooNew(command) ?? Dispatch(command);
         if (outcome.Accepted)
         {
@@ -51,6 +52,7 @@ public sealed partial class ClusterState
             _nodeDepartures.Follow(command);
         }
 
+        _releases.Follow(events, firstEvent);
         _drills.Follow(command, outcome, this);
         if (command.Request != 0)
         {
@@ -99,6 +101,8 @@ public sealed partial class ClusterState
         Command.KindOneofCase.FenceAttemptStart => _attempts.Start(command.FenceAttemptStart),
         Command.KindOneofCase.FenceAttemptEnd => _attempts.End(command.FenceAttemptEnd),
         Command.KindOneofCase.FenceConfirm => _fenceRequests.Confirm(command.FenceConfirm),
+        Command.KindOneofCase.WorkloadDeclare => _releases.Declare(command.WorkloadDeclare),
+        Command.KindOneofCase.ReleaseReport => _releases.Report(command.ReleaseReport),
         Command.KindOneofCase.CutResolve => _cutRules.Resolve(command.CutResolve),
         Command.KindOneofCase.CutReport => _cuts.Report(command.CutReport),
         Command.KindOneofCase.GroupJoin => _cuts.Refuse(command.GroupJoin) ?? _groupJoins.Join(command.GroupJoin),

@@ -73,6 +73,9 @@ public sealed partial class ClusterState
     /// <summary>The operations that are not closed, oldest first.</summary>
     public IReadOnlyCollection<FenceOperation> OpenOperations => _ledger.OpenOperations;
 
+    /// <summary>The operations whose <see cref="FenceOperation.Release"/> is not finished, oldest first.</summary>
+    public IReadOnlyCollection<FenceOperation> Releases => _ledger.Releases;
+
     /// <summary>Finds an operation.</summary>
     public FenceOperation? FindOperation(OperationId id) => _ledger.Find(id);
 

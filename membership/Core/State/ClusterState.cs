@@ -44,6 +44,7 @@ public sealed partial class ClusterState
     private readonly FenceRequests _fenceRequests;
     private readonly FenceAttempts _attempts;
     private readonly FencingUpkeep _upkeep;
+    private readonly ReleaseRules _releases;
     private readonly StopSigns _signs;
     private readonly NodeSuccession _succession;
     private readonly NodeJoins _nodeJoins;
@@ -93,9 +94,10 @@ public sealed partial class ClusterState
         _fenceRequests = new FenceRequests(_context, _nodes, _voters, _ledger, _keys, _groups, _quorum, lifecycle, _unfencing);
         _attempts = new FenceAttempts(_context, _nodes, _ledger, _holds, _loops, _devices.Trust, _groups, lifecycle, _unfencing);
         _upkeep = new FencingUpkeep(_context, _nodes, _devices, _unfencing);
+        _releases = new ReleaseRules(_context, _nodes, _ledger);
         _signs = new StopSigns(_context, _nodes, _devices.Topology);
         _succession = new NodeSuccession(_context, _nodes, _ledger, _loops, _groups, kernel, lifecycle);
-        FenceDisproof disproof = new(_context, _ledger, _devices.Trust, _succession);
+        FenceDisproof disproof = new(_context, _ledger, _devices.Trust, _succession, _releases);
         _nodeJoins = new NodeJoins(
             _context, _nodes, _ledger, _groups, _features, _watchdogs, lifecycle, _unfencing, _succession, disproof);
         _nodeDepartures = new NodeDepartures(

@@ -60,6 +60,9 @@ internal static class NodeAdvice
             $"start clusterd on {node.Name}; if it runs, see there why it can't join: clusterctl status"),
         { State: NodeState.Down or NodeState.Fenced } when operation is { Held: { } held } => Held(node, operation, held),
         { State: NodeState.Down } => Down(node, operation),
+        { PendingRelease.State: WorkloadDocument.Owed }
+            when operation is { Phase: FenceOperationPhase.SwitchingOn, Attempts: [.., { Evidence: not Evidence.None }] } =>
+            Fenced(node, "it is powered on once its pods are released, or after a minute", "wait").InProgress(),
         { State: NodeState.Fenced } when operation is { Phase: FenceOperationPhase.SwitchingOn } => Fenced(
             node,
             $"it is being powered on again{LastFailure(operation)}",

@@ -3,7 +3,8 @@ using Cluster.Membership.Protocol;
 namespace Cluster.Membership;
 
 /// <summary>What the join of a fenced node shows about the evidence that it was stopped.</summary>
-internal sealed class FenceDisproof(StateContext context, FenceLedger ledger, TrustTable trust, NodeSuccession succession)
+internal sealed class FenceDisproof(
+    StateContext context, FenceLedger ledger, TrustTable trust, NodeSuccession succession, ReleaseRules releases)
 {
     /// <summary>Why a fenced node may not join before its machine has rebooted; null when it may.</summary>
     public CommandOutcome? RefuseWhoRunsOn(NodeRecord node, NodeJoin join)
@@ -51,6 +52,7 @@ internal sealed class FenceDisproof(StateContext context, FenceLedger ledger, Tr
         }
 
         string devices = Disprove(node);
+        releases.Disprove(node);
         return context.Refused(
             OutcomeCode.NotProvenStopped,
             $"{node.Name} can't join yet: {devices} reported it off, but its machine has not rebooted since, so its previous "

@@ -8,10 +8,13 @@ internal sealed class FenceLedger(StateContext context, SettingsTable settings)
 {
     private readonly SortedDictionary<ulong, FenceOperation> _operations = [];
     private readonly SortedDictionary<ulong, FenceOperation> _openOperations = [];
+    private readonly SortedDictionary<ulong, FenceOperation> _releases = [];
 
     public IReadOnlyCollection<FenceOperation> All => _operations.Values;
 
     public IReadOnlyCollection<FenceOperation> OpenOperations => _openOperations.Values;
+
+    public IReadOnlyCollection<FenceOperation> Releases => _releases.Values;
 
     public FenceOperation? Find(OperationId id) => _operations.GetValueOrDefault(id.Value);
 
@@ -203,6 +206,20 @@ internal sealed class FenceLedger(StateContext context, SettingsTable settings)
         }
     }
 
+    /// <summary>To be called after each change of an operation's release.</summary>
+    public void ReleaseChanged(FenceOperation operation)
+    {
+        operation.Saved = null;
+        if (operation.Release is { IsFinished: false })
+        {
+            _releases[operation.Id.Value] = operation;
+        }
+        else
+        {
+            _releases.Remove(operation.Id.Value);
+        }
+    }
+
     public void Trim()
     {
         int surplus = _operations.Count - settings.Values.Limits.OperationsRetained;
@@ -211,7 +228,9 @@ internal sealed class FenceLedger(StateContext context, SettingsTable settings)
             return;
         }
 
-        List<ulong> oldest = [.. All.Where(each => each.Phase == FencePhase.Closed).Take(surplus).Select(each => each.Id.Value)];
+        IEnumerable<FenceOperation> done =
+            All.Where(each => each is { Phase: FencePhase.Closed, Release: null or { IsFinished: true } });
+        List<ulong> oldest = [.. done.Take(surplus).Select(each => each.Id.Value)];
         foreach (ulong id in oldest)
         {
             _operations.Remove(id);
@@ -226,7 +245,7 @@ internal sealed class FenceLedger(StateContext context, SettingsTable settings)
             all.Add(operation.Saved ?? SavedElement.Of(SavedState.OperationsFieldNumber, SavedOperations.Of(operation)));
             if (operation.Phase == FencePhase.Closed)
             {
-                // Nothing about it changes any more.
+                // Only its release can still change.
                 operation.Saved = all[^1];
             }
         }
@@ -238,9 +257,11 @@ internal sealed class FenceLedger(StateContext context, SettingsTable settings)
     {
         _operations.Clear();
         _openOperations.Clear();
+        _releases.Clear();
         foreach (SavedOperation form in saved.Operations)
         {
             FenceOperation operation = SavedOperations.ToOperation(form);
+            ReleaseChanged(operation);
             _operations.Add(operation.Id.Value, operation);
             if (operation.Phase != FencePhase.Closed)
             {

@@ -53,6 +53,9 @@ public sealed class FenceOperation
     /// <summary>The strongest evidence gathered.</summary>
     public Evidence Evidence { get; internal set; }
 
+    /// <summary>The release of the target's workload, which can outlast the operation; null for none. Do not change it.</summary>
+    public WorkloadRelease? Release { get; internal set; }
+
     /// <summary>All attempts, in order.</summary>
     public IReadOnlyList<FenceAttempt> Attempts => AttemptList;
 

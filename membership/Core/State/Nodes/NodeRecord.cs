@@ -123,6 +123,9 @@ public sealed class NodeRecord
     /// <summary>Whether the cluster has ended its reboot loop by not switching it on again.</summary>
     public bool IsLeftOff { get; internal set; }
 
+    /// <summary>Whether its machine runs a workload to release (S10). It holds until a later daemon declares otherwise.</summary>
+    public bool HasWorkload { get; internal set; }
+
     /// <summary>Which of <see cref="ClusterState.FencesInWindow"/> had this node as their target.</summary>
     internal IReadOnlyList<ulong> FencesInWindow { get; set; } = [];
 

@@ -41,6 +41,7 @@ internal static class SavedForms
         FencesInARow = (uint)node.FencesInARow,
         IsInRebootLoop = node.IsInRebootLoop,
         IsLeftOff = node.IsLeftOff,
+        HasWorkload = node.HasWorkload,
         FencesInWindow = { node.FencesInWindow },
         Resumptions = node.Resumptions,
         SuspectIndex = node.SuspectIndex,
@@ -88,6 +89,7 @@ internal static class SavedForms
         node.FencesInARow = (int)saved.FencesInARow;
         node.IsInRebootLoop = saved.IsInRebootLoop;
         node.IsLeftOff = saved.IsLeftOff;
+        node.HasWorkload = saved.HasWorkload;
         node.FencesInWindow = [.. saved.FencesInWindow];
         node.Resumptions = saved.Resumptions;
         node.SuspectIndex = saved.SuspectIndex;

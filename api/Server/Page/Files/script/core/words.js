@@ -76,3 +76,15 @@ export const look = (words, word) => words[word] ?? { word: word ?? 'unknown', t
 const ranks = { viewer: 1, operator: 2, admin: 3 };
 
 export const may = (me, role) => (ranks[me?.role] ?? 0) >= ranks[role];
+
+export const releaseSteps = {
+  owed: { word: 'Pods are to be released', tone: 'step' },
+  delayed: { word: 'Release delayed', tone: 'bad' },
+  checked: { word: 'Identity and boot checked', tone: 'step' },
+  tainted: { word: 'Tainted as out of service', tone: 'step' },
+  'pods-deleted': { word: 'Pods deleted', tone: 'good' },
+  skipped: { word: 'Release skipped', tone: 'step' },
+  refused: { word: 'Release refused', tone: 'bad' },
+  'powered-on': { word: 'Powered on early', tone: 'bad' },
+  untainted: { word: 'Taint removed', tone: 'good' },
+};

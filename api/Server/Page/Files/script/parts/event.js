@@ -2,7 +2,7 @@
 
 import { h } from '../core/dom.js';
 import { dayOf, ended, isToday, listed, silence, span, timeOf } from '../core/format.js';
-import { evidence, failures, readiness, results } from '../core/words.js';
+import { evidence, failures, look, readiness, releaseSteps, results } from '../core/words.js';
 import { mark } from './mark.js';
 
 const by = who => (who ? ` by ${who}` : '');
@@ -26,6 +26,10 @@ const told = {
   'fence-closed': data => ['step', `Fencing of ${data.node} has ended: ${(results[data.outcome]?.word ?? data.outcome).toLowerCase()}`],
   'fence-held-back': data => ['bad', `Fencing of ${data.node} is held back: ${data.detail}`],
   'fence-released': data => ['step', `Fencing of ${data.node} continues${by(data.who)}: ${data.reason}`],
+  'workload-release': data => {
+    const { tone, word } = look(releaseSteps, data.step);
+    return [tone, `${data.node}: ${word.toLowerCase()}`, data.detail];
+  },
   'devices-changed': data => ['step', `${data.device ? `Fence device ${data.device}` : 'The fencing topology'} was ${data.removed ? 'removed' : 'changed'}${by(data.who)}`],
   'readiness-changed': data => [readiness[data.readiness]?.tone ?? 'step',
       `Fencing of ${data.node}: ${(readiness[data.readiness]?.word ?? data.readiness).toLowerCase()}${data.because ? `: ${data.because}` : ''}`],

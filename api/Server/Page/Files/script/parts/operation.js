@@ -2,7 +2,7 @@
 
 import { h } from '../core/dom.js';
 import { dayOf, isToday, listed, sentence, span, timeOf } from '../core/format.js';
-import { evidence, failures, kinds, look, results } from '../core/words.js';
+import { evidence, failures, kinds, look, releaseSteps, results } from '../core/words.js';
 import { mark, status } from './mark.js';
 
 const when = text => h('time', { datetime: text, title: `${dayOf(text)}, ${timeOf(text)}` }, isToday(text) ? timeOf(text) : `${dayOf(text)}, ${timeOf(text)}`);
@@ -26,18 +26,31 @@ export function operationCard(operation) {
 
 /** The steps in words, in order. */
 export function operationSteps(operation) {
+  const release = (operation.release ?? []).map((each, index) => [each.at, releaseStep(each, index, operation.openedAt)]);
+  // Takes the release steps up to a time, or all that are left.
+  const until = time => {
+    const later = time ? release.findIndex(([at]) => new Date(at) > new Date(time)) : -1;
+    return release.splice(0, later < 0 ? release.length : later).map(([, item]) => item);
+  };
   return h('ol.timeline', { key: 'steps' },
     step('opened', 'step', when(operation.openedAt), h('strong', {}, kinds[operation.kind] ?? operation.kind), ` ordered by ${operation.requester}: ${operation.reason}`),
-    operation.attempts.map(attempt => attemptStep(attempt, operation.openedAt)),
+    operation.attempts.flatMap(attempt => [...until(attempt.startedAt), attemptStep(attempt, operation.openedAt)]),
+    until(operation.closedAt),
     operation.overriddenBy && step('override', 'step', null, `${operation.overriddenBy} overrode the hold: ${operation.overrideReason}`),
     operation.held && step('held', 'bad', null, h('strong', {}, 'Held back. '), sentence(operation.held.detail)),
     operation.phase === 'closed' && step('closed', standing(operation).tone, after(operation.openedAt, operation.closedAt),
-      h('strong', {}, standing(operation).word), operation.evidence !== 'none' && `: ${evidence[operation.evidence] ?? operation.evidence}`));
+      h('strong', {}, standing(operation).word), operation.evidence !== 'none' && `: ${evidence[operation.evidence] ?? operation.evidence}`),
+    until());
 }
 
 const after = (from, to) => `+${span(Math.max(0, new Date(to) - new Date(from)))}`;
 
 const step = (key, tone, time, ...text) => h('li', { key }, mark(tone), h('div', {}, text), h('span.when', {}, time));
+
+function releaseStep({ step: kind, at, detail }, index, openedAt) {
+  const { tone, word } = look(releaseSteps, kind);
+  return step(`release ${index}`, tone, after(openedAt, at), h('strong', {}, word), detail && h('p.quiet', {}, sentence(detail)));
+}
 
 function attemptStep(attempt, openedAt) {
   const order = `${attempt.action === 'on' ? 'Switch on' : 'Switch off'} by ${attempt.device ?? (listed(attempt.devices) || 'its devices')}`;

@@ -1,0 +1,100 @@
+using Cluster.Consensus;
+using Cluster.Membership.Protocol;
+
+namespace Cluster.Membership;
+
+/// <summary>A node's part in releases: it declares its workload, knows whether it acts, and times the power-on (S10).</summary>
+internal sealed class WorkloadSteward(MembershipOptions options, ClusterState state)
+{
+    // Kept on followers too, so that changes of leader do not prolong the wait.
+    private readonly List<(OperationId Operation, NodeId Node, MonotonicTime Since)> _owed = [];
+    private LogIndex _observed;
+    private ulong _request;
+
+    /// <param name="now">This machine's clock.</param>
+    /// <param name="own">What the state knows of this node, while it is a member; null otherwise.</param>
+    /// <param name="submit">Brings a command to the leader.</param>
+    public void Tick(MonotonicTime now, NodeRecord? own, Func<Command, ulong> submit)
+    {
+        Observe(now);
+        if (own is null || _request != 0 || own.HasWorkload == options.HasWorkload
+            || state.FeatureLevel < FeatureLevels.Tolerance)
+        {
+            return;
+        }
+
+        _request = submit(new Command
+        {
+            WorkloadDeclare = new() { Node = own.Id.Value, Incarnation = own.Incarnation.Value, HasWorkload = !own.HasWorkload },
+        });
+    }
+
+    /// <summary>A request of this node is decided.</summary>
+    public void Answered(ulong request) => _request = request == _request ? 0 : _request;
+
+    /// <summary>Whether a reboot's power-on must wait. The wait is bounded, as the orchestrator may need that machine.</summary>
+    public bool KeepsOff(NodeId node, MonotonicTime now)
+    {
+        Observe(now);
+        int at = _owed.FindIndex(each => each.Node == node);
+        bool waits = at >= 0
+            && now < _owed[at].Since + options.ReleaseWait
+            && !state.FindOperation(_owed[at].Operation)!.Release!.Has(ReleaseStepKind.PoweredOn);
+        if (Mutants.IsOn(options.ToleranceMutations, ToleranceMutations.PowerOnAheadOfRelease))
+        {
+            waits = false;
+        }
+
+        if (Mutants.IsOn(options.ToleranceMutations, ToleranceMutations.AwaitReleaseForEver))
+        {
+            waits = at >= 0;
+        }
+
+        return waits;
+    }
+
+    /// <summary>The leader learns of evidence first, so it acts if it can. Otherwise the first member that can does.</summary>
+    public ReleaseDuty Duty(NodeId leader, bool isCurrent)
+    {
+        NodeRecord? actor = state.FindNode(leader) is { } leading && CanAct(leading)
+            ? leading
+            : state.Nodes.FirstOrDefault(CanAct);
+        return isCurrent && options.HasWorkload && actor?.Id == options.Self
+            ? new(true, [.. state.Releases.Where(each => each.Release!.IsOwed).Select(Describe)])
+            : new(false, []);
+    }
+
+    private static bool CanAct(NodeRecord node) =>
+        node is { HasWorkload: true, State: NodeLifeState.Up, IsSuspect: false, IsRestarting: false };
+
+    private static OwedRelease Describe(FenceOperation operation)
+    {
+        WorkloadRelease release = operation.Release!;
+        return new OwedRelease(
+            operation.Id,
+            operation.NodeName,
+            release.BootId,
+            [.. release.Identities],
+            release.Evidence,
+            release.WasTainted,
+            IsHeldOff: release.Evidence != Evidence.SelfFenced && !release.Has(ReleaseStepKind.PoweredOn));
+    }
+
+    private void Observe(MonotonicTime now)
+    {
+        if (_observed == state.AppliedIndex || _owed.Count + state.Releases.Count == 0)
+        {
+            return;
+        }
+
+        _observed = state.AppliedIndex;
+        _owed.RemoveAll(each => state.FindOperation(each.Operation)?.Release is not { IsOwed: true });
+        foreach (FenceOperation operation in state.Releases)
+        {
+            if (operation.Release!.IsOwed && !_owed.Exists(each => each.Operation == operation.Id))
+            {
+                _owed.Add((operation.Id, operation.Node, now));
+            }
+        }
+    }
+}
