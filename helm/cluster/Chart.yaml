@@ -1,6 +1,6 @@
 apiVersion: v2
 name: cluster
-description: Cluster membership, fencing and quorum, one daemon a pod
+description: Cluster membership, fencing and quorum, with one daemon for each worker or in a StatefulSet
 type: application
 version: 0.8.0
 appVersion: "0.8.0"

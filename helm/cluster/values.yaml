@@ -1,6 +1,22 @@
 # What the chart installs, with every value. docs/operating/kubernetes.md describes what to do before and after.
 # Secrets are named here and made by you; none is ever written into these values.
 
+# Fixed at install.
+#   statefulset  a fixed number of unprivileged pods, with the programs that lock as their sidecars
+#   workers      a daemon and a lock server on each Node of nodeSelector. A failed Node's pods are released once it is fenced
+#                (docs/operating/kubernetes-workers.md)
+mode: statefulset
+
+workers:                      # only for mode workers
+  fenceNotReadyAfter: ""      # e.g. 5m: also fence a Node that stays NotReady for so long while its daemon runs
+  lockd:
+    args: []                  # more options, e.g. [--allow-space, "jobs-*"] (docs/reference/lockd.md)
+    resources:
+      requests: { cpu: 100m, memory: 96Mi }   # with a memory limit, also give --max-memory
+  issuer:                     # the pod that holds the key of the certificate authority
+    nodeSelector: {}          # the workers if left out
+    tolerations: []
+
 nameOverride: ""
 fullnameOverride: ""          # the pods, and so the nodes of the cluster, are called by it: FULLNAME-0, FULLNAME-1, ...
 
@@ -15,7 +31,7 @@ replicas: 3
 evenReplicasReason: ""
 
 image:
-  repository: cluster         # built by helm/Dockerfile; put your registry in front
+  repository: cluster         # built by './cluster package'; put your registry in front
   tag: ""                     # the chart's appVersion if left out
   digest: ""                  # sha256:...; if set, the tag is ignored
   pullPolicy: IfNotPresent
@@ -27,9 +43,9 @@ peerTls:
   secretName: ""              # holds ca.crt, and POD.crt and POD.key of each pod; FULLNAME-peers if left out
 
 api:
-  # What callers by the network may do without an access token: none, viewer, operator or admin (docs/operating/access.md). 'helm test' and a Prometheus
-  # without a token need viewer.
-  anonymous: viewer
+  # What callers by the network may do without an access token: none, viewer, operator or admin (docs/operating/access.md).
+  # If left out, it is none in mode workers, where no network policy guards the API. Otherwise it is viewer, as 'helm test' needs.
+  anonymous: ""
   maxConnections: 800         # each may cost 400 KB before it is authenticated: raise it together with the memory limit
   ipv6: true                  # listen on IPv6 and IPv4; false where the kernel was started without IPv6
 
@@ -55,7 +71,7 @@ machines:
 
 fencing:
   onDown: reboot              # or "off", in quotes: helm reads the bare word as false
-  # Fence devices as in the daemon's file. The target is the device's machine, one of machines.nodes.
+  # Fence devices as in the daemon's file. The target is the device's machine, one of machines.nodes, or a worker.
   # Secrets are references into the secret below. With machines: { nodes: [worker-a, worker-b, worker-c], pinned: true }:
   #   - name: bmc-a
   #     agent: ipmi
@@ -86,8 +102,15 @@ storage:
 # Containers beside the daemon that use its locks and groups. They find its socket for members in /run/cluster by mounting the volume `run` there.
 sidecars: []
 extraVolumes: []
-# How long a pod may take to stop: what these containers take, and then 15 s for the daemon's graceful leave. A pod that is killed before that is fenced.
+# How long a pod may take to stop: what these containers take, and then 15 s for the daemon's graceful leave.
 terminationGracePeriodSeconds: 60
+
+# The kubelet restarts a daemon that fails this probe. Allow more than timing.tolerance.
+livenessProbe: { enabled: true, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
+# A daemon is ready while it is a member with a lease, whatever its fence devices report.
+readinessProbe: { periodSeconds: 5, timeoutSeconds: 5, failureThreshold: 2 }
+# A machine is not fenced for a silent daemon while its kubelet answers on this port.
+kubeletPort: 10250
 
 resources:
   requests: { cpu: 100m, memory: 128Mi }
@@ -98,11 +121,11 @@ antiAffinity: required
 zoneSpread: true              # over zones as evenly as can be
 nodeSelector: {}
 tolerations: []
-priorityClassName: ""
+priorityClassName: ""         # in mode workers, system-node-critical if left out
 podAnnotations: {}
 podLabels: {}
 
-# RollingUpdate: an upgrade replaces the pods one at a time, and is refused unless all are ready.
+# RollingUpdate: an upgrade replaces the pods one at a time. In mode statefulset it is refused unless all are ready.
 # OnDelete: an upgrade restarts no pod; delete them yourself. Pinned pods always use OnDelete.
 updateStrategy: RollingUpdate
 

@@ -25,6 +25,13 @@
 {{- end -}}
 {{- end -}}
 {{- $old := lookup "v1" "ConfigMap" .Release.Namespace (include "cluster.fullname" .) -}}
+{{- if dig "data" "clusterd.yaml" "" $old -}}
+{{- fail "mode can't go from workers to statefulset: it is fixed at install. Set mode: workers, or uninstall first" -}}
+{{- end -}}
+{{- $workers := default dict .Values.workers -}}
+{{- if or $workers.fenceNotReadyAfter ($workers.lockd).args ($workers.issuer).nodeSelector ($workers.issuer).tolerations -}}
+{{- fail "the values under workers have no effect in mode statefulset; set mode: workers, or leave them out" -}}
+{{- end -}}
 {{- if and $old $old.data (ne (len $old.data) (int .Values.replicas)) -}}
 {{- fail (printf "replicas can't go from %d to %d: the initial members are fixed at bootstrap. Use 'clusterctl join' and 'clusterctl leave'" (len $old.data) (int .Values.replicas)) -}}
 {{- end -}}

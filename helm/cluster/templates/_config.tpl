@@ -3,6 +3,14 @@
 {{- default "built-in" (default dict .Values.consensus).engine -}}
 {{- end -}}
 
+{{- define "cluster.anonymous" -}}
+{{- default (ternary "viewer" "none" (empty (include "cluster.workers" .))) .Values.api.anonymous -}}
+{{- end -}}
+
+{{- define "cluster.kubeletPort" -}}
+{{- default 10250 .Values.kubeletPort | int -}}
+{{- end -}}
+
 {{/* The daemon's file of one pod. Called with root and the pod's number. */}}
 {{- define "cluster.config" -}}
 {{- $root := .root -}}
@@ -38,13 +46,23 @@ api:
     certificate: /etc/cluster/pki/{{ $self }}.crt
     key: /etc/cluster/pki/{{ $self }}.key
   {{- end }}
-  anonymous: {{ $values.api.anonymous }}
+  anonymous: {{ include "cluster.anonymous" $root }}
   maxConnections: {{ int $values.api.maxConnections }}
   advertise: "{{ include "cluster.scheme" $root }}://{{ $self }}.{{ include "cluster.domain" $root }}:7200"
   # Apart from the members' socket: who opens this one is an admin, and can have a fence agent send the daemon's secrets anywhere.
   socket: /run/cluster-admin/api.sock
 members:
   socket: /run/cluster/members.sock
+{{- include "cluster.settings" $root }}
+{{- end -}}
+
+{{/* The part of the daemon's file that both modes have. */}}
+{{- define "cluster.settings" -}}
+{{- $root := . -}}
+{{- $values := .Values -}}
+{{- if include "cluster.workers" . -}}
+{{- $values = merge (toJson .Values | fromJson) (dict "quorum" (dict "votersWanted" 5)) -}}
+{{- end -}}
 {{- if kindIs "map" $values.timing }}
 timing: {{ toJson $values.timing }}
 {{- else }}

@@ -1,5 +1,10 @@
 {{/* Names, labels and addresses. */}}
 
+{{/* Not empty in mode workers. Values that --reuse-values keeps from an older chart name no mode. */}}
+{{- define "cluster.workers" -}}
+{{- if eq (default "" .Values.mode) "workers" }}true{{ end -}}
+{{- end -}}
+
 {{- define "cluster.name" -}}
 {{- default .Chart.Name .Values.nameOverride | trunc 40 | trimSuffix "-" -}}
 {{- end -}}

@@ -56,6 +56,10 @@ spec:
           valueFrom: { fieldRef: { fieldPath: metadata.name } }
         - name: CLUSTER_MACHINE
           valueFrom: { fieldRef: { fieldPath: spec.nodeName } }
+        # Not in the file: a container of an older release may restart with that, and would refuse the key.
+        - name: CLUSTER_KUBELET_HOST
+          valueFrom: { fieldRef: { fieldPath: status.hostIP } }
+        - { name: CLUSTER_KUBELET_PORT, value: {{ include "cluster.kubeletPort" $root | quote }} }
         # For clusterctl by 'kubectl exec'.
         - { name: CLUSTER_ENDPOINT, value: "unix:/run/cluster-admin/api.sock" }
         {{- if ne $values.peerTls.mode "plain" }}
@@ -63,27 +67,7 @@ spec:
         {{- end }}
         # The runtime's own sockets for debuggers; the root file system is read-only.
         - { name: DOTNET_EnableDiagnostics, value: "0" }
-      ports:
-        - { name: peer, containerPort: 7100, protocol: TCP }
-        - { name: pulse, containerPort: 7100, protocol: UDP }
-        - { name: api, containerPort: 7200, protocol: TCP }
-      # A long log takes its time to be read. The other containers wait for this, so it asks for no quorum.
-      startupProbe:
-        httpGet: { path: /healthz/live, port: api, scheme: {{ include "cluster.scheme" $root | upper }} }
-        periodSeconds: 2
-        timeoutSeconds: 2
-        failureThreshold: 150
-      # Patient: a daemon that is killed is declared down, and its node is fenced.
-      livenessProbe:
-        httpGet: { path: /healthz/live, port: api, scheme: {{ include "cluster.scheme" $root | upper }} }
-        periodSeconds: 10
-        timeoutSeconds: 5
-        failureThreshold: 6
-      readinessProbe:
-        httpGet: { path: /healthz/ready, port: api, scheme: {{ include "cluster.scheme" $root | upper }} }
-        periodSeconds: 5
-        timeoutSeconds: 2
-        failureThreshold: 2
+      {{- include "cluster.portsAndProbes" $root | nindent 6 }}
       resources:
         {{- toYaml $values.resources | nindent 8 }}
       securityContext:

@@ -1,3 +1,4 @@
+{{- if not (include "cluster.workers" .) }}
 {{- include "cluster.checks" . -}}
 apiVersion: v1
 kind: ConfigMap
@@ -15,3 +16,4 @@ data:
   {{ include "cluster.pod" (dict "root" $ "number" $number) }}.yaml: |
     {{- include "cluster.config" (dict "root" $ "number" $number) | nindent 4 }}
   {{- end }}
+{{- end }}

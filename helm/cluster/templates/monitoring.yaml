@@ -25,7 +25,12 @@ spec:
       path: /metrics
       interval: {{ include "cluster.scrapeInterval" .interval }}
       scheme: {{ include "cluster.scheme" $ }}
-      {{- if ne $.Values.peerTls.mode "plain" }}
+      {{- if include "cluster.workers" $ }}
+      tlsConfig:
+        ca:
+          configMap: { name: {{ $name }}-members, key: ca.crt }
+        serverName: {{ $name }}.{{ $.Release.Namespace }}.svc
+      {{- else if ne $.Values.peerTls.mode "plain" }}
       tlsConfig:
         ca:
           secret: { name: {{ include "cluster.peerSecret" $ }}, key: ca.crt }

@@ -1,4 +1,4 @@
-{{- if .Values.podDisruptionBudget.enabled }}
+{{- if and .Values.podDisruptionBudget.enabled (not (include "cluster.workers" .)) }}
 # Whoever drains machines takes one pod at a time: a second would cost the majority of three.
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -1,3 +1,4 @@
+{{- if not (include "cluster.workers" .) }}
 {{- /*
 One StatefulSet of all pods, or, where pods are pinned, one of a single pod for each Kubernetes node.
 */}}
@@ -47,4 +48,5 @@ spec:
         resources:
           requests:
             storage: {{ $.Values.storage.size }}
+{{- end }}
 {{- end }}

@@ -1,3 +1,4 @@
+{{- if not (include "cluster.workers" .) }}
 {{- $endpoint := printf "https://%s:7200" (include "cluster.fullname" .) }}
 {{- if eq .Values.peerTls.mode "plain" }}
   {{- /* Without TLS a daemon answers to its own name only, for fear of DNS rebinding. */}}
@@ -48,3 +49,4 @@ spec:
         secretName: {{ include "cluster.peerSecret" . }}
         items: [{ key: ca.crt, path: ca.crt }]
   {{- end }}
+{{- end }}

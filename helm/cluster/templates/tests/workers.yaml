@@ -1,0 +1,30 @@
+{{- if include "cluster.workers" . }}
+# 'helm test' asks a worker whether the cluster has a quorum.
+apiVersion: v1
+kind: Pod
+metadata:
+  name: {{ include "cluster.fullname" . }}-test
+  labels:
+    {{- include "cluster.labels" (dict "root" . "component" "test") | nindent 4 }}
+  annotations:
+    helm.sh/hook: test
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+spec:
+  {{- include "cluster.workers.pod" . | nindent 2 }}
+  restartPolicy: Never
+  automountServiceAccountToken: false
+  {{- with .Values.nodeSelector }}
+  nodeSelector: {{ toJson . }}
+  {{- end }}
+  tolerations: [{ operator: Exists, effect: NoSchedule }]
+  securityContext: { runAsUser: 0, runAsGroup: 0 }
+  containers:
+    - name: clusterctl
+      {{- include "cluster.workers.container" (list .) | nindent 6 }}
+      command: [clusterctl]
+      args: [quorum, --endpoint, "unix:/run/cluster-admin/api.sock"]
+      volumeMounts:
+        - { name: admin, mountPath: /run/cluster-admin, readOnly: true }
+  volumes:
+    - { name: admin, hostPath: { path: /run/cluster-admin, type: Directory } }
+{{- end }}

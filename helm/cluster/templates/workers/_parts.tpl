@@ -1,0 +1,76 @@
+{{/* The daemons' common file. Enrollment adds each worker's name, address, certificate and peers. */}}
+{{- define "cluster.workers.config" -}}
+cluster: {{ include "cluster.id" . | quote }}
+api:
+  anonymous: {{ include "cluster.anonymous" . }}
+  maxConnections: {{ int .Values.api.maxConnections }}
+  socket: /run/cluster-admin/api.sock
+members:
+  socket: /run/cluster/members.sock
+  restartGrace: 60s
+kubernetes:
+  kubeletPort: {{ include "cluster.kubeletPort" . }}
+  {{- with (.Values.workers).fenceNotReadyAfter }}
+  fenceNotReadyAfter: {{ quote . }}
+  {{- end }}
+{{- include "cluster.settings" . }}
+{{- end -}}
+
+{{/* For what belongs to no namespace. No namespace has a dot, so two releases never share it. */}}
+{{- define "cluster.workers.globalName" -}}
+{{ .Release.Namespace }}.{{ include "cluster.fullname" . }}
+{{- end -}}
+
+{{- define "cluster.workers.hostFolder" -}}
+/var/lib/cluster-{{ .Release.Namespace }}-{{ include "cluster.fullname" . }}
+{{- end -}}
+
+{{/* The options by which 'clusterctl kubernetes' finds the release. */}}
+{{- define "cluster.workers.release" -}}
+--name, {{ include "cluster.fullname" . | quote }}, --namespace, {{ quote .Release.Namespace }}
+{{- end -}}
+
+{{/* What all pods have. They need neither the pod network nor the cluster's DNS. */}}
+{{- define "cluster.workers.pod" -}}
+hostNetwork: true
+dnsPolicy: Default
+enableServiceLinks: false
+{{- with .Values.imagePullSecrets }}
+imagePullSecrets: {{ toJson . }}
+{{- end }}
+{{- end -}}
+
+{{/* What all containers have. Called with a list: root, and then the capabilities. */}}
+{{- define "cluster.workers.container" -}}
+image: {{ include "cluster.image" (first .) | quote }}
+imagePullPolicy: {{ (first .).Values.image.pullPolicy }}
+terminationMessagePolicy: FallbackToLogsOnError
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  seccompProfile: { type: RuntimeDefault }
+  capabilities:
+    drop: [ALL]
+    {{- with rest . }}
+    add: {{ toJson . }}
+    {{- end }}
+{{- end -}}
+
+{{/* A binding, and its role up to the rules. Called with root, kind, name, account and, for a Role elsewhere, namespace. */}}
+{{- define "cluster.workers.role" -}}
+{{- $labels := include "cluster.labels" (dict "root" .root "component" "rbac") | fromYaml -}}
+{{- $metadata := merge (pick . "name" "namespace") (dict "labels" $labels) -}}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: {{ .kind }}Binding
+metadata:
+  {{- toYaml $metadata | nindent 2 }}
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: {{ .kind }}, name: {{ quote .name }} }
+subjects:
+  - { kind: ServiceAccount, name: {{ quote .account }}, namespace: {{ quote .root.Release.Namespace }} }
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: {{ .kind }}
+metadata:
+  {{- toYaml $metadata | nindent 2 }}
+{{- end -}}

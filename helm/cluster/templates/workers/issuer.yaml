@@ -1,0 +1,58 @@
+{{- if include "cluster.workers" . }}
+{{- $name := include "cluster.fullname" . }}
+{{- $labels := include "cluster.labels" (dict "root" . "component" "issuer") }}
+{{- $selector := set (include "cluster.selectorLabels" . | fromYaml) "app.kubernetes.io/component" "issuer" }}
+{{- $issuer := default dict (.Values.workers).issuer }}
+{{- range $kind, $suffix := dict "Secret" "ca" "ConfigMap" "members" }}
+---
+# The issuer fills it. It outlasts the release, as the data on the workers does.
+apiVersion: v1
+kind: {{ $kind }}
+metadata:
+  name: {{ $name }}-{{ $suffix }}
+  labels:
+    {{- $labels | nindent 4 }}
+  annotations:
+    helm.sh/resource-policy: keep
+{{- end }}
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: {{ $name }}-issuer
+  labels:
+    {{- $labels | nindent 4 }}
+---
+# Signs the workers' certificates, and adds and removes members. Fencing and locks do not need it.
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: {{ $name }}-issuer
+  labels:
+    {{- $labels | nindent 4 }}
+spec:
+  replicas: 1
+  selector:
+    matchLabels: {{ toJson $selector }}
+  template:
+    metadata:
+      labels: {{ toJson (merge dict $selector (default dict .Values.podLabels)) }}
+    spec:
+      {{- include "cluster.workers.pod" . | nindent 6 }}
+      serviceAccountName: {{ $name }}-issuer
+      priorityClassName: {{ default "system-cluster-critical" .Values.priorityClassName }}
+      {{- with default .Values.nodeSelector $issuer.nodeSelector }}
+      nodeSelector: {{ toJson . }}
+      {{- end }}
+      {{- with $issuer.tolerations }}
+      tolerations: {{ toJson . }}
+      {{- end }}
+      securityContext: { runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001 }
+      containers:
+        - name: issuer
+          {{- include "cluster.workers.container" (list .) | nindent 10 }}
+          command: [clusterctl, kubernetes, issuer]
+          args: [{{ include "cluster.workers.release" . }}, --cluster-id, {{ include "cluster.id" . | quote }}]
+          resources:
+            requests: { cpu: 50m, memory: 32Mi }
+{{- end }}

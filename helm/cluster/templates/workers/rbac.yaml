@@ -1,0 +1,36 @@
+{{- if include "cluster.workers" . }}
+{{- /* docs/operating/kubernetes-workers.md gives the reason for each rule, and a test compares the two. */}}
+{{- $name := include "cluster.fullname" . }}
+{{- $global := include "cluster.workers.globalName" . }}
+{{- $worker := dict "root" . "account" $name }}
+{{- $issuer := dict "root" . "account" (printf "%s-issuer" $name) }}
+{{ include "cluster.workers.role" (merge (dict "kind" "ClusterRole" "name" $global) $worker) }}
+rules:
+  - { apiGroups: [""], resources: [nodes], verbs: [get, list, patch] }
+  - { apiGroups: [""], resources: [pods], verbs: [list, delete] }
+  - { apiGroups: [storage.k8s.io], resources: [volumeattachments], verbs: [list] }
+  - { apiGroups: [certificates.k8s.io], resources: [certificatesigningrequests], verbs: [create, get] }
+{{ include "cluster.workers.role" (merge (dict "kind" "Role" "name" $global "namespace" "default") $worker) }}
+rules:
+  - { apiGroups: [""], resources: [events], verbs: [create] }
+{{ include "cluster.workers.role" (merge (dict "kind" "Role" "name" $name) $worker) }}
+rules:
+  - { apiGroups: [""], resources: [configmaps], resourceNames: [{{ $name }}-members], verbs: [get] }
+  - { apiGroups: [apps], resources: [daemonsets], resourceNames: [{{ $name }}], verbs: [get] }
+{{ include "cluster.workers.role" (merge (dict "kind" "ClusterRole" "name" (printf "%s.issuer" $global)) $issuer) }}
+rules:
+  - { apiGroups: [""], resources: [nodes], verbs: [list] }
+  - { apiGroups: [certificates.k8s.io], resources: [certificatesigningrequests], verbs: [list] }
+  - apiGroups: [certificates.k8s.io]
+    resources: [certificatesigningrequests/approval, certificatesigningrequests/status]
+    verbs: [patch]
+  - apiGroups: [certificates.k8s.io]
+    resources: [signers]
+    resourceNames: [cluster.internal/{{ $global }}]
+    verbs: [approve, sign]
+{{ include "cluster.workers.role" (merge (dict "kind" "Role" "name" $issuer.account) $issuer) }}
+rules:
+  - { apiGroups: [""], resources: [secrets], resourceNames: [{{ $name }}-ca], verbs: [get, patch] }
+  - { apiGroups: [""], resources: [configmaps], resourceNames: [{{ $name }}-members], verbs: [get, patch] }
+  - { apiGroups: [apps], resources: [daemonsets], resourceNames: [{{ $name }}], verbs: [get] }
+{{- end }}
