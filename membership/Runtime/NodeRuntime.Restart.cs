@@ -10,6 +10,10 @@ namespace Cluster.Runtime;
 public sealed partial class NodeRuntime
 {
     private static readonly TimeSpan s_minRestartTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_handOverTimeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>After <see cref="StopAsync"/>: it stayed a member for <see cref="NodeRuntimeOptions.HandsOver"/>.</summary>
+    public bool HasHandedOver { get; private set; }
 
     /// <summary>
     /// Has the cluster commit an announcement of the restart, and transfers leadership. The node goes on working until
@@ -70,6 +74,66 @@ public sealed partial class NodeRuntime
 
         RuntimeLog.StopsForKernel(_logger, lockSpaces, grace.TotalSeconds);
         return true;
+    }
+
+    /// <summary>
+    /// Lock managers that were signalled along with the daemon get time to exit. What remains then is recorded in the data
+    /// folder already, so to the next daemon this is a crash. The announcement only spares the others an election and a verdict.
+    /// </summary>
+    /// <returns>False if the node is to leave instead.</returns>
+    private async Task<bool> TryHandOverAsync(CancellationToken cancellation)
+    {
+        MonotonicTime start = BootTime.Now;
+        while (true)
+        {
+            (string members, bool isForGood, bool hasHolders) = await ReadAsync(
+                (node, _) => (
+                    LocalMembersOf(node),
+                    node.IsGuarded || node.State.FindNode(_options.Self) is { IsDraining: true },
+                    node.State.Groups.SelectMany(group => group.Departed)
+                        .Any(each => !each.Clean && each.Member.Incarnation == node.Incarnation && each.Holders.Count > 0)),
+                cancellation).ConfigureAwait(false);
+            if (members.Length == 0 || isForGood)
+            {
+                return false;
+            }
+
+            if ((hasHolders && _members.ProcessIds.Length == 0)
+                || BootTime.Now - start > (IsQuorate ? s_handOverTimeout : s_memberPatience))
+            {
+                RuntimeLog.HandsOver(_logger, members);
+                break;
+            }
+
+            await Task.Delay(s_memberPause, cancellation).ConfigureAwait(false);
+        }
+
+        HasHandedOver = true;
+        if (await TryAnnounceAsync(cancellation).ConfigureAwait(false) is { } problem)
+        {
+            RuntimeLog.RestartNotAnnounced(_logger, problem);
+        }
+
+        return true;
+    }
+
+    /// <returns>Why the restart is not announced; null if it is.</returns>
+    private async Task<string?> TryAnnounceAsync(CancellationToken cancellation)
+    {
+        if (!IsQuorate || _options.RestartGrace <= TimeSpan.Zero)
+        {
+            return IsQuorate ? "it has no grace" : "this node has no quorum";
+        }
+
+        try
+        {
+            Task<RestartRefusal?> preparing = PrepareRestartAsync(_options.RestartGrace, isDry: false);
+            return (await preparing.WaitAsync(s_minRestartTimeout, cancellation).ConfigureAwait(false))?.Reason;
+        }
+        catch (TimeoutException)
+        {
+            return "they have not confirmed it in time";
+        }
     }
 
     private RestartRefusal? RecordRestart(bool isAnnounced) =>

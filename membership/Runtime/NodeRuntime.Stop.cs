@@ -90,6 +90,11 @@ public sealed partial class NodeRuntime
                 return true;
             }
 
+            if (_options.HandsOver && await TryHandOverAsync(cancellation).ConfigureAwait(false))
+            {
+                return false;
+            }
+
             string remaining = await WaitForMembersAsync(cancellation).ConfigureAwait(false);
             if (remaining.Length > 0)
             {
@@ -206,7 +211,7 @@ public sealed partial class NodeRuntime
 
                 if (releases is null)
                 {
-                    releases = _members.TakeReleasesAsync(over.Token);
+                    releases = _members.TakeReleasesAsync(_options.StopSocketPath, over.Token);
                     RuntimeLog.WaitsForMembers(_logger, members);
                 }
 

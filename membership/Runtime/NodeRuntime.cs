@@ -96,7 +96,7 @@ public sealed partial class NodeRuntime : IAsyncDisposable
                 _logThread, _snapshots, _board, _links, _feed, _lease, _fences, _exits, _ports, _timings, _logger);
             StoredTiming timing = TimingStore.Begin(options.DataDirectory, options.Timing);
             _memberships = new MembershipFile(options.DataDirectory, NodeFactory.BootIdOf(options), _logger);
-            Incarnation resumes = _memberships.TakeOver();
+            Incarnation resumes = _memberships.TakeOver(keepsEnded: options.HandsOver);
             ClusterNode node = NodeFactory.Make(
                 options, founders, timing, nonce, recovered, BootTime.Now, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), Inbox, resumes);
             if (node.IsResuming)

@@ -121,6 +121,15 @@ public sealed record NodeRuntimeOptions
     /// </summary>
     public TimeSpan RestartGrace { get; init; }
 
+    /// <summary>
+    /// Whether a stop leaves local members and their holders to the next daemon on this boot, which resumes the incarnation
+    /// even if only holders are left. A node that is drained or guarded stops for good all the same.
+    /// </summary>
+    public bool HandsOver { get; init; }
+
+    /// <summary>Where holders reach a daemon that stops for good; null: beside the member socket.</summary>
+    public string? StopSocketPath { get; init; }
+
     /// <summary>Writes to disk go to segments of this many bytes.</summary>
     public int LogSegmentBytes { get; init; } = 16 * 1024 * 1024;
 

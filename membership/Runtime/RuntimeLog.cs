@@ -168,6 +168,12 @@ internal static partial class RuntimeLog
     [LoggerMessage(1111, LogLevel.Warning, "Stopping without a graceful leave, because the kernel still has lock spaces ({LockSpaces}): this node is fenced unless clusterd is back within {Seconds} s. Unmount before you stop it")]
     public static partial void StopsForKernel(ILogger logger, string lockSpaces, double seconds);
 
+    [LoggerMessage(1120, LogLevel.Information, "Stopping as a member, so that the next clusterd on this boot keeps: {Members}")]
+    public static partial void HandsOver(ILogger logger, string members);
+
+    [LoggerMessage(1121, LogLevel.Warning, "The restart is not announced to the other nodes: {Reason}")]
+    public static partial void RestartNotAnnounced(ILogger logger, string reason);
+
     [LoggerMessage(1112, LogLevel.Warning, "The kernel still has lock spaces ({LockSpaces}), and no restart can be announced for them: {Reason}")]
     public static partial void NoRestartForKernel(ILogger logger, string lockSpaces, string reason);
 

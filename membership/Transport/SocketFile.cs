@@ -22,6 +22,9 @@ public sealed class SocketFile(string path)
     /// <summary>Whether only owner and group may connect. If false, the umask decides.</summary>
     public bool IsRestricted { get; init; } = true;
 
+    /// <summary>The permissions of a socket that is not restricted; null leaves them to the umask.</summary>
+    public UnixFileMode? Mode { get; init; }
+
     /// <summary>The error when a file with content is at the path.</summary>
     public string NotASocketError { get; init; } = $"can't listen at {path}: it is a file, not a socket; choose another path";
 
@@ -58,6 +61,10 @@ public sealed class SocketFile(string path)
             if (IsRestricted)
             {
                 Restrict(path);
+            }
+            else if (Mode is { } mode && !OperatingSystem.IsWindows())
+            {
+                File.SetUnixFileMode(path, mode);
             }
 
             socket.Listen(backlog);

@@ -58,6 +58,12 @@ internal sealed unsafe class KeeperLink(int input, int output, int frontGroup, u
 
     public void Send(Signal signal) => Write([(byte)signal.Number, signal.IsFromKeyboard ? (byte)1 : (byte)0]);
 
+    /// <summary>The keeper's first message, before it requests the lock: its process id at lockd, or 0 without one.</summary>
+    public void SendHolder(int process) => Write(BitConverter.GetBytes(process));
+
+    /// <summary>After the keeper's end, and before its report; 0 if it had no session.</summary>
+    public int ReceiveHolder() => Read(sizeof(int)) is { Length: sizeof(int) } bytes ? BitConverter.ToInt32(bytes) : 0;
+
     public void Send(KeeperReport report) =>
         Write([(byte)report.Code, report.MayLeaveOrphan ? (byte)1 : (byte)0, .. Encoding.UTF8.GetBytes(report.Complaint)]);
 

@@ -109,7 +109,8 @@ internal sealed class LockCommand(CliConsole console)
         {
             LockJob job = Read(result);
             OwnProcess.RestartWithSignalsBlocked();
-            return KeeperLink.Inherit() is { } link
+            KeeperLink? link = KeeperLink.Inherit();
+            return link is not null || LockTaker.EndsWithTree
                 ? new LockKeeper(job, link, console.Error).Run()
                 : LockFront.Run(job, console.Error);
         });

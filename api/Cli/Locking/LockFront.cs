@@ -19,7 +19,7 @@ namespace Cluster.Api.Cli.Locking;
 /// The keeper: its lock is persistent and stays as an orphan. This process inherits them, kills them, and unlocks. It is the
 /// keeper's heir (<see cref="LockdClientOptions.HeirStartTicks"/>): if lockd ends too, clusterd waits for this process instead.
 /// </item>
-/// <item>Both: the orphan stays, because no process is left to prove the command's end.</item>
+/// <item>Both: no process is left to prove the command's end, so the orphan stays; in a container, until that ends.</item>
 /// <item>
 /// A keeper that is PID 1 of a namespace needs no orphan: the kernel kills and reaps all other processes of the namespace
 /// before that one counts as ended (pid_namespaces(7)). It is not the default, because it hides the machine's processes.
@@ -68,10 +68,11 @@ internal static class LockFront
             }
         }
 
-        KeeperReport report = link.TryReceiveReport() ?? CleanUp(job, children, keeper, code.Value);
+        int holder = link.ReceiveHolder(); // In a container, lockd knows the keeper by another number.
+        KeeperReport report = link.TryReceiveReport() ?? CleanUp(job, children, holder, code.Value);
         if (report.MayLeaveOrphan && !job.InPidNamespace)
         {
-            ReleaseOrphanAsync(job, keeper, s_orphanAfterLoss).GetAwaiter().GetResult(); // The unlock may not have arrived.
+            ReleaseOrphanAsync(job, holder, s_orphanAfterLoss).GetAwaiter().GetResult(); // The unlock may not have arrived.
         }
 
         if (isInterrupted && report.Code == LockJob.Signalled + Signals.Interrupt)

@@ -12,19 +12,20 @@ namespace Cluster.Api.Cli.Locking;
 
 /// <summary>
 /// The process that holds the lock and is the ancestor of all of the command's processes; <see cref="LockFront"/> has the
-/// argument. One thread starts, signals and reaps them. Other threads wake it with SIGCHLD.
+/// argument. One thread starts, signals and reaps them. Other threads wake it with SIGCHLD. As PID 1 of a container it
+/// needs no front, and has no link.
 /// </summary>
-internal sealed class LockKeeper(LockJob job, KeeperLink link, TextWriter errors)
+internal sealed class LockKeeper(LockJob job, KeeperLink? link, TextWriter errors)
 {
     /// <summary>Not "clusterctl", so that killing all processes of that name spares it.</summary>
     public const string ProcessName = "lock-keeper";
 
-    private static readonly int[] s_awaited = [Signals.Child, Signals.Terminate];
     private static readonly TimeSpan s_warningTimeout = TimeSpan.FromMilliseconds(200);
 
     // After Ctrl-C: for those that clean up. A script's background processes ignore it, and must not hold up the prompt.
     private static readonly TimeSpan s_lingerWhenInterrupted = TimeSpan.FromSeconds(3);
 
+    private readonly int[] _awaited = link is null ? [Signals.Child, .. Signals.Passed] : [Signals.Child, Signals.Terminate];
     private readonly ConcurrentQueue<Signal> _signals = new();
     private readonly Children _children = new();
     private volatile bool _hasFrontEnded;
@@ -35,19 +36,22 @@ internal sealed class LockKeeper(LockJob job, KeeperLink link, TextWriter errors
     public int Run()
     {
         OwnProcess.SetName(ProcessName);
-        new Thread(Listen) { IsBackground = true }.Start();
+        if (link is not null)
+        {
+            new Thread(Listen) { IsBackground = true }.Start();
+        }
 
         // Nothing is disposed on an exception: the lock must not be released while the command may run.
         KeeperReport report = TakeAndRun();
         _client?.DisposeAsync().AsTask().GetAwaiter().GetResult();
-        link.Send(_client is { IsGoodbyeUnconfirmed: true } ? report with { MayLeaveOrphan = true } : report);
-        return report.Code;
+        link?.Send(_client is { IsGoodbyeUnconfirmed: true } ? report with { MayLeaveOrphan = true } : report);
+        return link is null && report.Complaint.Length > 0 ? throw new CliException(report.Code, report.Complaint) : report.Code;
     }
 
     private KeeperReport TakeAndRun()
     {
         using CancellationTokenSource giveUp = new();
-        LockTaker taker = new(job, link.FrontStart, Warn);
+        LockTaker taker = new(job, link, Warn);
         Task<HeldLock> taking = taker.TakeAsync(giveUp.Token);
         taking.ConfigureAwait(false).GetAwaiter().OnCompleted(Signals.Wake);
         Signal? stop = null;
@@ -199,7 +203,7 @@ internal sealed class LockKeeper(LockJob job, KeeperLink link, TextWriter errors
         int Spawn(params string[] before)
         {
             byte[][] arguments = [.. before.Select(Encoding.UTF8.GetBytes), .. OwnProcess.Arguments()[^job.Command.Count..]];
-            return Launch.Spawn(arguments[0], arguments, variables, link.FrontGroup == 0 ? null : link.FrontGroup, blocked: []);
+            return Launch.Spawn(arguments[0], arguments, variables, link?.FrontGroup > 0 ? link.FrontGroup : null, blocked: []);
         }
     }
 
@@ -207,7 +211,7 @@ internal sealed class LockKeeper(LockJob job, KeeperLink link, TextWriter errors
     private Signal? NextSignal(TimeSpan timeout)
     {
         Signal? next = _signals.TryDequeue(out Signal posted) ? posted
-            : Signals.Wait(s_awaited, timeout) is { Number: Signals.Terminate } direct ? direct
+            : Signals.Wait(_awaited, timeout) is { Number: not Signals.Child } direct ? direct
             : null;
         _isTerminated |= next is { Number: Signals.Terminate };
         _interrupts += next is { Number: Signals.Interrupt } or { IsFromKeyboard: true } ? 1 : 0;
@@ -216,7 +220,7 @@ internal sealed class LockKeeper(LockJob job, KeeperLink link, TextWriter errors
 
     private void Listen()
     {
-        while (link.ReceiveSignal() is { } signal)
+        while (link!.ReceiveSignal() is { } signal)
         {
             Post(signal);
         }

@@ -10,7 +10,7 @@ namespace Cluster.Api.Cli.Locking;
 /// Gets the keeper its lock. Only a refusal by the lock's master is a conflict: a wait that has merely run out may be an outage,
 /// so it ends with a try.
 /// </summary>
-internal sealed class LockTaker(LockJob job, ulong frontStart, Action<string> warn)
+internal sealed class LockTaker(LockJob job, KeeperLink? link, Action<string> warn)
 {
     // Without --timeout. Long enough for a boot, and jobs with a wrong path do not pile up.
     private static readonly TimeSpan s_socketTimeout = TimeSpan.FromSeconds(30);
@@ -32,7 +32,8 @@ internal sealed class LockTaker(LockJob job, ulong frontStart, Action<string> wa
 
     public TimeSpan Elapsed => Stopwatch.GetElapsedTime(_started);
 
-    private static bool EndsWithTree => Environment.ProcessId == 1;
+    /// <summary>Whether this is PID 1, which the kernel lets end only after all other processes of its namespace.</summary>
+    public static bool EndsWithTree => Environment.ProcessId == 1;
 
     private bool IsEndless => job.Timeout == Timeout.InfiniteTimeSpan;
 
@@ -44,7 +45,15 @@ internal sealed class LockTaker(LockJob job, ulong frontStart, Action<string> wa
     /// <exception cref="CliException">A conflict or an outage, with its exit code.</exception>
     public async Task<HeldLock> TakeAsync(CancellationToken cancellation)
     {
-        Client = await ConnectAsync(cancellation).ConfigureAwait(false);
+        try
+        {
+            Client = await ConnectAsync(cancellation).ConfigureAwait(false);
+        }
+        finally
+        {
+            link?.SendHolder(Client?.ProcessId ?? 0);
+        }
+
         TimeSpan left = job.Timeout - Elapsed;
         bool waits = IsEndless ? !EnclosingLocks.Exclude(job) : left > TimeSpan.Zero;
         if (waits && await AskAsync(LockFlags.None, IsEndless ? null : left, cancellation).ConfigureAwait(false) is { } held)
@@ -67,10 +76,11 @@ internal sealed class LockTaker(LockJob job, ulong frontStart, Action<string> wa
     private async Task<LockdClient> ConnectAsync(CancellationToken cancellation)
     {
         TimeSpan limit = IsEndless ? s_socketTimeout : job.Timeout;
+        ulong heirStart = EndsWithTree ? 0 : link!.FrontStart;
         bool wasRefused = false; // One refusal is not final: a new socket gets its permissions a moment after its name.
         for (bool hasWarned = false; ; await Task.Delay(s_socketPause, cancellation).ConfigureAwait(false))
         {
-            LockdClientOptions session = new() { HeirStartTicks = EndsWithTree ? 0 : frontStart, ConnectTimeout = AnswerTimeout };
+            LockdClientOptions session = new() { HeirStartTicks = heirStart, ConnectTimeout = AnswerTimeout };
             try
             {
                 return await LockdClient.ConnectAsync(job.Socket, job.Space, session, cancellation).ConfigureAwait(false);

@@ -56,6 +56,12 @@ internal sealed record DaemonConfiguration
     /// <summary>How long the other nodes wait for this node's daemon when it restarts.</summary>
     public TimeSpan RestartGrace { get; init; } = DefaultRestartGrace;
 
+    /// <summary>From <c>--hand-over</c>.</summary>
+    public bool HandsOver { get; init; }
+
+    /// <summary>From <c>--stop-socket</c>.</summary>
+    public string? StopSocket { get; init; }
+
     public static TimeSpan DefaultRestartGrace => TimeSpan.FromSeconds(15);
 
     /// <summary>

@@ -103,7 +103,7 @@ internal sealed partial class Daemon
         await heap.ConfigureAwait(false);
         await differences.ConfigureAwait(false);
         await spans.ConfigureAwait(false);
-        return left;
+        return left || runtime.HasHandedOver;
     }
 
     /// <summary>What <c>systemctl status</c> shows.</summary>

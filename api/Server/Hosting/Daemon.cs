@@ -80,7 +80,7 @@ internal sealed partial class Daemon : IAsyncDisposable
     /// <param name="serving">Called when everything serves, with the API's addresses.</param>
     /// <param name="stop">Ends the node.</param>
     /// <param name="hurry">Cuts the farewell short: the cluster will declare the node down.</param>
-    /// <returns>True when the node left in good order or was no member; false when the cluster will declare it down and fence it, unless it has <see cref="HandedOver"/>.</returns>
+    /// <returns>True when the node left in good order, was no member, or stays one for <c>--hand-over</c>; false when the cluster will declare it down and fence it, unless it has <see cref="HandedOver"/>.</returns>
     public async Task<bool> RunAsync(Action<IReadOnlyCollection<string>> serving, Task stop, CancellationToken hurry)
     {
         using var levels = new LogLevelSwitch(_configuration.LogLevel, TimeProvider.System);
@@ -193,6 +193,8 @@ internal sealed partial class Daemon : IAsyncDisposable
         IsGuarded = guard is not null,
         RestartInPlace = restarter.AskAsync,
         RestartGrace = _configuration.RestartGrace,
+        HandsOver = _configuration.HandsOver,
+        StopSocketPath = _configuration.StopSocket,
         BeforeStart = runtime =>
         {
             if (_configuration.MemberGroup is { } group)

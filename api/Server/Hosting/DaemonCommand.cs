@@ -37,6 +37,16 @@ internal static class DaemonCommand
             Description = "For the service manager: reset this machine if a daemon has exited with its watchdog armed and "
                 + "without leaving the cluster. Does not read the configuration.",
         };
+        var handOver = new Option<bool>("--hand-over")
+        {
+            Description = "For containers: if locks are held on this node and it is not drained, a stop keeps them for the next "
+                + "clusterd on this boot instead of leaving the cluster. Has no effect on a stop with a watchdog.",
+        };
+        var stopSocket = new Option<string?>("--stop-socket")
+        {
+            Description = "Where lockd's clients release locks while clusterd leaves. Default: members.socket plus '.stop'.",
+            HelpName = "PATH",
+        };
         var root = new RootCommand("clusterd: the cluster daemon of one node. Prints 'ready' once it is serving; SIGTERM or SIGINT stops it gracefully.")
         {
             config,
@@ -44,6 +54,8 @@ internal static class DaemonCommand
             check,
             restart,
             afterExit,
+            handOver,
+            stopSocket,
         };
         root.Validators.Add(result =>
         {
@@ -56,7 +68,15 @@ internal static class DaemonCommand
         root.SetAction((result, _) => result.GetValue(afterExit)
             ? Task.FromResult(GuardHost.AfterExit(GuardMeans.Machine, ReportCritical) ? 0 : Failed)
             : RunAsync(
-                result.GetRequiredValue(config), result.GetValue(level), result.GetValue(check), result.GetValue(restart)));
+                result.GetRequiredValue(config),
+                loaded => loaded with
+                {
+                    LogLevel = result.GetValue(level) is { } word ? ConfigurationFile.LogLevelWords[word] : loaded.LogLevel,
+                    HandsOver = result.GetValue(handOver),
+                    StopSocket = result.GetValue(stopSocket) is { } path ? Path.GetFullPath(path) : null,
+                },
+                result.GetValue(check),
+                result.GetValue(restart)));
         return root;
     }
 
@@ -64,16 +84,12 @@ internal static class DaemonCommand
     private static void ReportCritical(string line) =>
         Console.Error.WriteLine(Environment.GetEnvironmentVariable("JOURNAL_STREAM") is null ? line : $"<2>{line}");
 
-    private static async Task<int> RunAsync(string file, string? level, bool check, bool restart)
+    private static async Task<int> RunAsync(
+        string file, Func<DaemonConfiguration, DaemonConfiguration> applyOptions, bool check, bool restart)
     {
         try
         {
-            DaemonConfiguration configuration = ConfigurationFile.Load(file);
-            if (level is not null)
-            {
-                configuration = configuration with { LogLevel = ConfigurationFile.LogLevelWords[level] };
-            }
-
+            DaemonConfiguration configuration = applyOptions(ConfigurationFile.Load(file));
             return await (restart ? RestartAsync(configuration, check) : check ? CheckAsync(configuration) : ServeAsync(configuration)).ConfigureAwait(false);
         }
         catch (ConfigurationException error)

@@ -7,6 +7,12 @@ namespace Cluster.Locks.UserSpace.Client;
 public sealed partial class LockdClient
 {
     /// <summary>
+    /// This process's id in lockd's PID namespace, as <see cref="OrphanedLock.ProcessId"/> would have it. In a container it
+    /// differs from <see cref="Environment.ProcessId"/>.
+    /// </summary>
+    public int ProcessId { get; }
+
+    /// <summary>
     /// Reports that this process has ended all that was left by the exited clients whose heir it is (<see
     /// cref="LockdClientOptions.HeirStartTicks"/>), so that clusterd does not wait for its exit. Call it before taking a lock:
     /// after a restart of lockd, nothing is granted while clusterd waits. Their orphans stay.

@@ -27,6 +27,7 @@ public sealed partial class LockdClient : ILockSpace
     {
         Name = space;
         ValueBlockSize = (int)welcome.ValueBlockSize;
+        ProcessId = welcome.Process > 0 ? welcome.Process : Environment.ProcessId;
         _hasRanges = welcome.HasRanges;
         _takesInquiries = welcome.TakesInquiries;
         _connection = connection;

@@ -53,8 +53,23 @@ internal sealed class ClientOptions
         "Maximum size of the unread messages of one session; beyond it the session is ended.",
         Defaults.MaxQueuedBytes / Mib);
 
+    private readonly Option<string?> _socketMode = new Option<string?>("--socket-mode")
+    {
+        Description = "The permissions of --client-socket and --grpc-socket. Default: as the umask allows.",
+        HelpName = "MODE",
+    }.AcceptOnlyFromAmong("600", "660", "666");
+
+    private readonly Option<string?> _stopSocket = new("--stop-socket")
+    {
+        Description = "The --stop-socket of clusterd, at the path where clients see it.",
+        HelpName = "PATH",
+    };
+
     public Option[] All =>
-        [_lateHolder, _holderTimeout, _maxLocks, _maxSessions, _maxMemory, _maxQueued, _replayWindow, _noticeTimeout];
+    [
+        _lateHolder, _holderTimeout, _maxLocks, _maxSessions, _maxMemory, _maxQueued, _replayWindow, _noticeTimeout, _socketMode,
+        _stopSocket,
+    ];
 
     public static DurationOption HolderTimeout() => new("--holder-timeout")
     {
@@ -79,6 +94,8 @@ internal sealed class ClientOptions
         Holders = new HolderPolicy(
             Enum.Parse<LateHolder>(parsed.GetRequiredValue(_lateHolder), ignoreCase: true),
             _holderTimeout.Read(parsed)),
+        SocketMode = parsed.GetValue(_socketMode) is { } mode ? (UnixFileMode)Convert.ToInt32(mode, 8) : null,
+        StopSocket = parsed.GetValue(_stopSocket) is { Length: > 0 } path ? Path.GetFullPath(path) : null,
         ReplayWindow = _replayWindow.Read(parsed),
         NoticeTimeout = _noticeTimeout.Read(parsed),
         MaxLocksPerProcess = parsed.GetValue(_maxLocks),

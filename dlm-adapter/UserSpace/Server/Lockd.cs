@@ -105,7 +105,8 @@ public sealed class Lockd : IAsyncDisposable
             HolderReleases releases = new(membership, lockd._open, lockd._grants, logger);
             lockd._succession = new Succession(membership, settings, lockd._spaces, lockd._replay, lockd._grants, logger);
             Reception reception = new(lockd._spaces, lockd._open, limits, releases, lockd._replay, logger);
-            lockd._sessions = new SessionListener(settings.ClientSocket, reception, settings.FarewellTimeout, logger);
+            lockd._sessions = new SessionListener(
+                settings.ClientSocket, settings.SocketMode, reception, settings.FarewellTimeout, logger);
             RemoteAdmission remote = new(
                 name => lockd._spaces.SettingsOf(name).RequiredEvidence, name => lockd._spaces.Find(name)?.Host);
             lockd._grpc = await GrpcServer.StartAsync(settings, reception, remote, limits.Queues, logger).ConfigureAwait(false);

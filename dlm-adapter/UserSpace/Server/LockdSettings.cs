@@ -71,6 +71,12 @@ public sealed record LockdSettings
     /// <summary>The path of the daemon's member socket. Without it, clients can't release their locks to a daemon that stops.</summary>
     public string? MemberSocket { get; init; }
 
+    /// <summary>The daemon's <c>--stop-socket</c>, as clients see it; null: beside <see cref="MemberSocket"/>.</summary>
+    internal string? StopSocket { get; init; }
+
+    /// <summary>The permissions of the clients' Unix sockets; null: the umask decides.</summary>
+    internal UnixFileMode? SocketMode { get; init; }
+
     /// <summary>How long a session may be without a connection, also through a restart of lockd. Zero: not at all.</summary>
     public TimeSpan ReplayWindow { get; init; } = TimeSpan.FromSeconds(15);
 

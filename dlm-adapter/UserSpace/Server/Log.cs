@@ -121,6 +121,15 @@ internal static partial class Log
         Message = "Can't note the joined lock spaces beside {Socket}, so --max-spaces may refuse a replay: {Reason}")]
     public static partial void SpaceMarksFailed(ILogger logger, string socket, string reason);
 
+    [LoggerMessage(EventId = 4221, Level = LogLevel.Information, Message = "Serving no locks until this node's drain is ended")]
+    public static partial void AwaitsEndOfDrain(ILogger logger);
+
+    [LoggerMessage(
+        EventId = 4222,
+        Level = LogLevel.Information,
+        Message = "Released the orphans of process {ProcessId} in lock space {Space}: its PID namespace has ended")]
+    public static partial void OrphansEnded(ILogger logger, int processId, string space);
+
     [LoggerMessage(EventId = 4211, Level = LogLevel.Information, Message = "Connecting to the daemon at {Socket}")]
     public static partial void Connecting(ILogger logger, string socket);
 }

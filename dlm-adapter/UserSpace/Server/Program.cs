@@ -103,6 +103,11 @@ internal static class Program
         SpaceOptions spaces = new();
         ClientOptions clients = new();
         Array.ForEach([.. spaces.All, .. clients.All], root.Options.Add);
+        Option<bool> stay = new("--stay")
+        {
+            Description = "For containers: wait for clusterd without a time limit, and wait out a drain instead of exiting.",
+        };
+        root.Options.Add(stay);
         GrpcOptions grpc = new();
         grpc.AddTo(root);
         root.SetAction(async (parsed, cancellation) =>
@@ -123,15 +128,14 @@ internal static class Program
             };
             settings = spaces.Apply(parsed, settings);
             settings = clients.Apply(parsed, settings);
-            return await RunAsync(parsed.GetRequiredValue(membershipSocket), settings, logLevel.Read(parsed), cancellation)
-                .ConfigureAwait(false);
+            return await RunAsync(settings, parsed.GetValue(stay), logLevel.Read(parsed), cancellation).ConfigureAwait(false);
         });
         return root;
     }
 
-    private static async Task<int> RunAsync(
-        string membershipSocket, LockdSettings settings, LogLevel logLevel, CancellationToken cancellation)
+    private static async Task<int> RunAsync(LockdSettings settings, bool stays, LogLevel logLevel, CancellationToken cancellation)
     {
+        string membershipSocket = settings.MemberSocket!;
         using ILoggerFactory loggers = ConsoleLog.Create(logLevel);
         ILogger logger = loggers.CreateLogger("lockd");
         if (!ProcessIdentity.IsProcOwn)
@@ -148,8 +152,18 @@ internal static class Program
         try
         {
             using CancellationTokenSource start = CancellationTokenSource.CreateLinkedTokenSource(cancellation, left.Token);
-            start.CancelAfter(StartTimeout);
-            return await ServeAsync(membershipSocket, settings, logger, signal.Task, start.Token).ConfigureAwait(false);
+            start.CancelAfter(stays ? Timeout.InfiniteTimeSpan : StartTimeout);
+            while (true)
+            {
+                int code = await ServeAsync(membershipSocket, settings, logger, signal.Task, start.Token).ConfigureAwait(false);
+                if (code != 0 || !stays || signal.Task.IsCompleted)
+                {
+                    return code;
+                }
+
+                Log.AwaitsEndOfDrain(logger);
+                await WaitOutDrainAsync(membershipSocket, start.Token).ConfigureAwait(false);
+            }
         }
         catch (Exception e) when (e is IOException or MembershipException or ArgumentException or OperationCanceledException)
         {
@@ -193,6 +207,16 @@ internal static class Program
 
                 return 0;
             }
+        }
+    }
+
+    private static async Task WaitOutDrainAsync(string membershipSocket, CancellationToken cancellation)
+    {
+        MembershipClient membership = await MembershipClient.ConnectAsync(membershipSocket, cancellation).ConfigureAwait(false);
+        await using (membership.ConfigureAwait(false))
+        {
+            await membership.SnapshotsAsync(cancellation)
+                .AnyAsync(seen => seen.Find(seen.Self) is { IsDraining: false }, cancellation).ConfigureAwait(false);
         }
     }
 

@@ -22,6 +22,14 @@ internal readonly record struct ProcessIdentity(int Id, ulong StartTicks)
     public static ProcessIdentity? Of(int id) =>
         Look(id, out ulong start, out bool dead) == Sight.Seen && !dead ? new ProcessIdentity(id, start) : null;
 
+    /// <summary>A process's number in each PID namespace, from the reader's down to its own; none if it can't be seen.</summary>
+    public static int[] NumbersOf(int id)
+    {
+        string? line = BestEffort.Read(() => File.ReadLines($"/proc/{id.ToString(CultureInfo.InvariantCulture)}/status")
+            .FirstOrDefault(each => each.StartsWith("NSpid:", StringComparison.Ordinal)));
+        return [.. (line ?? "").Split('\t').Skip(1).Select(number => int.Parse(number, CultureInfo.InvariantCulture))];
+    }
+
     /// <summary>
     /// True when nothing of this process runs any more: its number is free or another's, or all of it is dead and only its parent
     /// has not collected it yet. What can't be seen counts as running: the end must be proven.

@@ -70,7 +70,8 @@ internal sealed class MemberSocketServer : IAsyncDisposable
     public void RefuseJoins() => _refusing = true;
 
     /// <inheritdoc cref="StopSocket.RunAsync"/>
-    public Task TakeReleasesAsync(CancellationToken stop) => new StopSocket(_path, _host.Holders, _sessions.Has, _logger).RunAsync(stop);
+    public Task TakeReleasesAsync(string? path, CancellationToken stop) =>
+        new StopSocket(_path, _host.Holders, _sessions.Has, _logger) { Path = path }.RunAsync(stop);
 
     /// <summary>Closes the socket and all connections.</summary>
     public async ValueTask DisposeAsync()

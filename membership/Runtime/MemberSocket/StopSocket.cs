@@ -27,10 +27,13 @@ internal sealed partial class StopSocket(
 
     private static readonly TimeSpan s_requestTimeout = TimeSpan.FromSeconds(2);
 
+    /// <summary>Null: beside the member socket.</summary>
+    public string? Path { get; init; }
+
     /// <summary>Serves until it is stopped. Never fails: without it the node only waits for its holders to exit.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        string path = $"{memberSocket}.stop";
+        string path = Path ?? $"{memberSocket}.stop";
         var connections = new OwnedTasks(logger);
         try
         {

@@ -16,7 +16,7 @@ internal static class PidNamespace
     /// <returns>More than one only if processes of several namespaces share the number and the start time.</returns>
     public static ProcessIdentity[] Find(int observer, ProcessIdentity named)
     {
-        int depth = NumbersOf(observer).Length - 1;
+        int depth = ProcessIdentity.NumbersOf(observer).Length - 1;
         if (depth <= 0)
         {
             return named.Id <= 0 || named.HasEnded() ? [] : [named];
@@ -28,20 +28,12 @@ internal static class PidNamespace
                 .Select(path => int.TryParse(Path.GetFileName(path), CultureInfo.InvariantCulture, out int id) ? id : 0)
                 .Select(id => new ProcessIdentity(id, named.StartTicks))
                 .Where(process => process.Id > 0 && ProcessIdentity.Of(process.Id) == process)
-                .Where(process => NumbersOf(process.Id).ElementAtOrDefault(depth) == named.Id),
+                .Where(process => ProcessIdentity.NumbersOf(process.Id).ElementAtOrDefault(depth) == named.Id),
         ];
 
         // A namespace gives a number to one process only.
         return found.Length > 1 && NamespaceOf(observer) is { } own
             && Array.FindAll(found, process => NamespaceOf(process.Id) == own) is [var only] ? [only] : found;
-    }
-
-    // NSpid (proc(5)): its number in each namespace, from the reader's down to its own.
-    private static int[] NumbersOf(int id)
-    {
-        string? line = BestEffort.Read(() => File.ReadLines(PathOf(id, "status"))
-            .FirstOrDefault(each => each.StartsWith("NSpid:", StringComparison.Ordinal)));
-        return [.. (line ?? "").Split('\t').Skip(1).Select(number => int.Parse(number, CultureInfo.InvariantCulture))];
     }
 
     private static string? NamespaceOf(int id) => BestEffort.Read(() => new FileInfo(PathOf(id, "ns/pid")).LinkTarget);

@@ -41,12 +41,14 @@ internal sealed partial class MembershipFile(string dataDirectory, string bootId
     }
 
     /// <summary>Takes over what the former daemon left. To be called once, with the data folder locked.</summary>
+    /// <param name="keepsEnded">Whether members count whose process has ended: their holders may wait for a successor.</param>
     /// <returns>The incarnation to resume; none if there is nothing to keep, or it is of another boot or folder.</returns>
-    public Incarnation TakeOver()
+    public Incarnation TakeOver(bool keepsEnded = false)
     {
         lock (_gate)
         {
-            if (Read() is { } found && IsOwn(found) && (found.IsAnnounced || found.Members.Any(IsRunning)))
+            if (Read() is { } found && IsOwn(found)
+                && (found.IsAnnounced || found.Members.Any(member => keepsEnded || IsRunning(member))))
             {
                 (_kept.Incarnation, _kept.IsAnnounced) = (found.Incarnation, found.IsAnnounced);
                 _kept.Members.AddRange(found.Members);

@@ -10,6 +10,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -42,6 +43,7 @@ internal sealed class GrpcServer : IAsyncDisposable
         // Empty: neither the environment nor a file that lies about can add a listener.
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new() { ContentRootPath = AppContext.BaseDirectory });
         builder.WebHost.UseKestrelCore().UseKestrelHttpsConfiguration().ConfigureKestrel(Configure);
+        builder.Services.Configure<SocketTransportOptions>(options => options.CreateBoundListenSocket = Bind);
         builder.Services.AddSingleton<IHostLifetime>(new NoLifetime());
         builder.Services.Configure<HostOptions>(options => options.ShutdownTimeout = ShutdownTimeout);
         builder.Services.AddGrpc(options => options.MaxReceiveMessageSize = LockdProtocol.MaxMessageBytes);
@@ -89,6 +91,18 @@ internal sealed class GrpcServer : IAsyncDisposable
         await _app.StopAsync().ConfigureAwait(false);
         await _app.DisposeAsync().ConfigureAwait(false);
         _stop.Dispose();
+    }
+
+    // Before the socket listens, so that no client gets in under other permissions.
+    private Socket Bind(System.Net.EndPoint address)
+    {
+        Socket socket = SocketTransportOptions.CreateDefaultBoundListenSocket(address);
+        if (address is UnixDomainSocketEndPoint && _lockd.SocketMode is { } mode)
+        {
+            File.SetUnixFileMode(_settings.Socket!, mode);
+        }
+
+        return socket;
     }
 
     private void Configure(KestrelServerOptions options)

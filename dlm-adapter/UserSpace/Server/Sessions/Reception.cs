@@ -35,7 +35,8 @@ internal sealed class Reception(
         {
             int id = PeerCredentials.Of(socket).Process;
             string? refusal = id <= 0
-                ? "lockd cannot see the client's process (another pid namespace?) and would miss its exit; run both in one"
+                ? "lockd cannot see the client's process (another pid namespace?) and would miss its exit; "
+                    + "run lockd in the host's"
                 : ProcessIdentity.Of(id) is not { } process
                 ? "lockd cannot see the client's process in /proc; if that is mounted with hidepid, run lockd as root"
                 : await AdmitAsync(process, remoteName: null, connection, stop).ConfigureAwait(false);
@@ -167,7 +168,11 @@ internal sealed class Reception(
         using SpaceUse use = await spaces.UseAsync(hello.Space, stop, isReplay: hello.Resume is not null).ConfigureAwait(false);
         if (use.Space is not { } space)
         {
-            Refuse(connection, client.Identity.Id, use.Refusal!, use.MayRetry);
+            if (!replay.TryRefuseWhileDown(client, hello, connection))
+            {
+                Refuse(connection, client.Identity.Id, use.Refusal!, use.MayRetry);
+            }
+
             return null;
         }
 

@@ -18,25 +18,26 @@ internal sealed class SessionListener : IAsyncDisposable
     private readonly RunningTasks _serving = new();
     private readonly Task _accepting;
 
-    public SessionListener(string path, Reception reception, TimeSpan farewellTimeout, ILogger logger)
+    public SessionListener(string path, UnixFileMode? mode, Reception reception, TimeSpan farewellTimeout, ILogger logger)
     {
         _reception = reception;
         _farewellTimeout = farewellTimeout;
         _logger = logger;
-        _listener = SocketFileAt(path).Listen(backlog: 512);
+        _listener = SocketFileAt(path, mode).Listen(backlog: 512);
         _loop = new SocketLoop();
         _accepting = new AcceptLoop(_listener) { Failed = e => Log.AcceptFailed(logger, e), Pause = TimeSpan.FromSeconds(0.1) }
             .RunAsync(socket => _serving.Add(Task.Run(() => ServeAsync(socket))), _stopAccepting.Token);
     }
 
-    /// <summary>The file of the clients' socket. Its folder's permissions and the umask decide who may connect.</summary>
-    public static SocketFile SocketFileAt(string path)
+    /// <summary>The file of the clients' socket. Its folder's permissions and its mode decide who may connect.</summary>
+    public static SocketFile SocketFileAt(string path, UnixFileMode? mode = null)
     {
         string cannot = $"cannot listen for clients on {path}";
         return new SocketFile(path)
         {
             CreatesFolder = false,
             IsRestricted = false,
+            Mode = mode,
             NotASocketError = $"{cannot}: it is a file, not a socket; choose another path",
             InUseError = $"{cannot}: another process listens there; stop it or choose another path",
             ListenError = e => $"{cannot}: {e.Message}; check that its folder exists and is writable",

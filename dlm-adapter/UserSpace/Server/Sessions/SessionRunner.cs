@@ -60,6 +60,7 @@ internal sealed class SessionRunner(
             TakesInquiries = true,
             NoticeTimeoutMs = session.Notices?.TimeoutMs ?? 0,
             HolderScope = session.Holders.Scope,
+            Process = session.Process.Id,
             StopSocket = replay.StopSocket,
             ReplayWindowMs = (uint)Math.Clamp(session.Replay?.Window.TotalMilliseconds ?? 0, 0, int.MaxValue),
         },
@@ -69,6 +70,7 @@ internal sealed class SessionRunner(
     {
         try
         {
+            ClientContainer? container = session.Client.HeirStartTicks == 0 ? null : ClientContainer.Of(session.Process);
             SessionEnd end;
             using (session.Space.Loss.Token.Register(() => EndWithSpace(session)))
             {
@@ -76,7 +78,7 @@ internal sealed class SessionRunner(
             }
 
             session.Links?.Close();
-            await FinishAsync(session, connection, end).ConfigureAwait(false);
+            await FinishAsync(session, connection, end, container).ConfigureAwait(false);
         }
         finally
         {
@@ -126,7 +128,7 @@ internal sealed class SessionRunner(
         }
     }
 
-    private async Task FinishAsync(Session session, IClientLink? connection, SessionEnd end)
+    private async Task FinishAsync(Session session, IClientLink? connection, SessionEnd end, ClientContainer? container)
     {
         LockSpaceHost space = session.Space;
         if (end.Orderly)
@@ -152,7 +154,14 @@ internal sealed class SessionRunner(
 
         if (!session.HoldsAny || await WaitUntilUnusedAsync(session).ConfigureAwait(false))
         {
-            Close(session, end.Reason);
+            if (container is null)
+            {
+                Close(session, end.Reason);
+            }
+            else if (await container.ReleaseOrphansAsync(session, () => Close(session, end.Reason)).ConfigureAwait(false))
+            {
+                Log.OrphansEnded(logger, session.Process.Id, space.Name);
+            }
         }
         else if (session.Holders.IsTracking)
         {

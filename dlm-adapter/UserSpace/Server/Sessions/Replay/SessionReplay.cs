@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Cluster.Client;
 using Cluster.Locks.Hosting;
 using Cluster.Locks.UserSpace.Protocol;
+using Cluster.Membership;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Locks.UserSpace.Server;
@@ -27,7 +28,8 @@ internal sealed class SessionReplay(IMembershipClient membership, LockdSettings 
     public ReplayFiles Files => _files;
 
     /// <summary>Where clients find a clusterd that stops (member.proto); empty if that is not known.</summary>
-    public string StopSocket { get; } = settings.MemberSocket is { } path ? $"{Path.GetFullPath(path)}.stop" : "";
+    public string StopSocket { get; } =
+        settings.StopSocket ?? (settings.MemberSocket is { } path ? $"{Path.GetFullPath(path)}.stop" : "");
 
     /// <summary>How long a client has to stop using the locks that it has lost.</summary>
     public TimeSpan Grace => settings.FarewellTimeout;
@@ -81,6 +83,26 @@ internal sealed class SessionReplay(IMembershipClient membership, LockdSettings 
             return false;
         }
 
+        return true;
+    }
+
+    /// <summary>
+    /// Refuses a replay that can never succeed, although its lock space is not joined. A node that is down rejoins only after its
+    /// holders have let go, so they must not try for the rest of their window.
+    /// </summary>
+    public bool TryRefuseWhileDown(ClientProcess client, Hello hello, IClientLink link)
+    {
+        const string Reason = "this node has been down since the locks were granted";
+        MembershipSnapshot now = membership.Current;
+        if (hello.Resume is not { } former
+            || now.Position.Index <= former.Member
+            || now.Find(now.Self) is not { State: NodeLifeState.Down })
+        {
+            return false;
+        }
+
+        Log.ClientRefused(logger, client.Identity.Id, Reason);
+        link.TrySend(new ServerMessage { Refused = Session.Final(Reason) });
         return true;
     }
 
