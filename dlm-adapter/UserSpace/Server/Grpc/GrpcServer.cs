@@ -163,7 +163,8 @@ internal sealed class GrpcServer : IAsyncDisposable
         {
             return context.Features.Get<GrpcCaller>() ?? throw GrpcStatus.Error(
                 StatusCode.FailedPrecondition,
-                "lockd cannot see the client's process and would miss its exit; run both in one pid namespace, without hidepid");
+                "lockd cannot see the client's process and would miss its exit; run lockd in the host's pid namespace, "
+                    + "without hidepid");
         }
 
         return _certificates!.NameOf(context.Connection.ClientCertificate) is { } name
