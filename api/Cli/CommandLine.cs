@@ -12,6 +12,7 @@ using Cluster.Api.Cli.Demo;
 using Cluster.Api.Cli.Demo.Gfs2;
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Cli.Import;
+using Cluster.Api.Cli.Kubernetes;
 using Cluster.Api.Cli.Locking;
 using Cluster.Api.Cli.Output;
 using Cluster.Api.Cli.Setup;
@@ -63,6 +64,7 @@ internal static class CommandLine
             new PkiCommand(common, console).Build(),
             new DiskCommand(common, console).Build(),
             new ImportCommand(common, console).Build(),
+            new KubernetesCommand(console).Build(),
             new DemoCommands(common, console, guestsWithKernel).Build(),
             new CompletionCommand(console).Build(),
         };

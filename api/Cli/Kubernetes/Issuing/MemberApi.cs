@@ -1,0 +1,82 @@
+using System.Net;
+using System.Security.Cryptography.X509Certificates;
+using Cluster.Api.Cli.Http;
+using Cluster.Api.Contract;
+using Cluster.Transport.Security;
+
+namespace Cluster.Api.Cli.Kubernetes.Issuing;
+
+/// <summary>The issuer's connection to the cluster, as an admin. It stays with one member until that one fails.</summary>
+internal sealed class MemberApi(int port, RoundLog log) : IDisposable
+{
+    private const int MaxTries = 3;
+
+    private ApiClient? _client;
+    private X509Certificate2? _user;
+    private X509Certificate2? _root;
+    private int _turn;
+
+    public static Task ChangeAsync(ApiClient api, string name, NodeChangeRequest change, CancellationToken cancellation) =>
+        api.SendAsync(
+            HttpMethod.Patch,
+            $"/v1/nodes/{name}",
+            change with { Who = Installation.Requester },
+            ApiJson.Default.NodeChangeRequest,
+            ApiJson.Default.NodeDocument,
+            cancellation);
+
+    /// <returns>Null if no member with quorum answered. Changes may follow only a read that succeeded.</returns>
+    public async Task<IReadOnlyList<NodeDocument>?> ReadAsync(
+        Roster roster, CertificateAuthority authority, CancellationToken cancellation)
+    {
+        for (int tries = Math.Min(MaxTries, roster.Members.Count); tries > 0; tries--)
+        {
+            try
+            {
+                _client ??= Connect(roster.Members[_turn % roster.Members.Count], authority);
+                (NodeList list, _) = await _client
+                    .GetListAsync("/v1/nodes?consistency=linearizable", ApiJson.Default.NodeList, cancellation)
+                    .ConfigureAwait(false);
+                return list.Nodes;
+            }
+            catch (CliException error)
+            {
+                log.Write(error.Message);
+                Dispose();
+                _turn = (_turn + 1) % roster.Members.Count;
+            }
+        }
+
+        return null;
+    }
+
+    public Task AddAsync(string name, string address, CancellationToken cancellation) => _client!.PostAsync(
+        "/v1/nodes",
+        new NodeAddRequest { Who = Installation.Requester, Name = name, Addresses = [address] },
+        ApiJson.Default.NodeAddRequest,
+        ApiJson.Default.NodeDocument,
+        null,
+        cancellation);
+
+    public Task ChangeAsync(string name, NodeChangeRequest change, CancellationToken cancellation) =>
+        ChangeAsync(_client!, name, change, cancellation);
+
+    public Task RemoveAsync(string name, CancellationToken cancellation) => _client!.DeleteAsync(
+        $"/v1/nodes/{name}?who={Installation.Requester}&confirm={name}", ApiJson.Default.NodeDocument, cancellation);
+
+    public void Dispose()
+    {
+        _client?.Dispose();
+        _user?.Dispose();
+        _root?.Dispose();
+        _client = null;
+    }
+
+    private ApiClient Connect(RosterEntry member, CertificateAuthority authority)
+    {
+        _user = authority.IssueUser(Installation.Requester, "admin", CertificateAuthority.DefaultUserDays, DateTimeOffset.UtcNow);
+        _root = X509CertificateLoader.LoadCertificate(authority.Certificate.RawData);
+        var address = new IPEndPoint(IPEndPoint.Parse(member.Address).Address, port);
+        return new ApiClient(Endpoint.Parse($"https://{address}"), new Access(null, _user, [_root]));
+    }
+}
