@@ -36,6 +36,7 @@ internal sealed class PeerLinks : IAsyncDisposable
     private readonly AddressFile _addresses;
     private readonly IDisposable _ownNames;
     private TimeSpan _heartbeat;
+    private volatile bool _isListed;
 
     /// <summary>Listens, and prepares the links; they connect with the first message.</summary>
     /// <exception cref="CertificateException">The certificates can't be used.</exception>
@@ -68,7 +69,7 @@ internal sealed class PeerLinks : IAsyncDisposable
             MaxQueuedFrames = 4096,
             MaxBackoff = TimeSpan.FromMilliseconds(200),
             ReaderThreads = MaxReaderThreads,
-            Upgrade = _credentials is null ? null : new PeerTls(_credentials, _table.NameOf, _table.IsFree).UpgradeAsync,
+            Upgrade = _credentials is null ? null : new PeerTls(_credentials, _table.NameOf, IsFree).UpgradeAsync,
             History = () => _admission.History.Value,
             Admission = _admission.RefusalOf,
         };
@@ -78,7 +79,9 @@ internal sealed class PeerLinks : IAsyncDisposable
         _peersFile = PeersFile.Of(options.DataDirectory);
         _addresses = new AddressFile(options.DataDirectory, Names);
         _addresses.Load();
-        _table.Update(PeersFile.Merge(options.Nodes, KnownPeers()));
+        IReadOnlyList<NodePeer> known = KnownPeers();
+        _isListed = options.IsFounder || known.Any(node => node.Id == _own.Id);
+        _table.Update(PeersFile.Merge(options.Nodes, known));
         Listen();
         _pulse.Start();
         _ownNames = Names.Keep(() => _own.Addresses.Select(address => address.Host));
@@ -205,6 +208,7 @@ internal sealed class PeerLinks : IAsyncDisposable
     {
         NodePeer[] nodes = [.. peers.Select(WithAddresses).Where(static node => node.Addresses.Count > 0)];
         Close(_table.Update(nodes));
+        _isListed |= Array.Exists(nodes, node => node.Id == _own.Id);
         RuntimeLog.PeersChanged(_logger, string.Join(", ", nodes.Select(node => node.ToString())));
 
         // Where this machine listens is its own configuration's to say; an address that the cluster was told of is listened at too, if it is this machine's.
@@ -330,6 +334,12 @@ internal sealed class PeerLinks : IAsyncDisposable
     });
 
     private void NotListening(PeerAddress address, string problem) => RuntimeLog.NotListening(_logger, address.ToString(), problem);
+
+    /// <summary>
+    /// Until a joining node finds itself listed, its list is older than its admission. The leader may have replaced a node of
+    /// that list, under the same name.
+    /// </summary>
+    private bool IsFree(string name) => !_isListed || _table.IsFree(name);
 
     private NodePeer WithAddresses(NodePeer node) => node.Addresses.Count > 0
         ? node

@@ -47,6 +47,16 @@ public sealed class JoiningNodeTests : IDisposable
         await Eventually.Holds(() => one.Links.Status.Count == 0, "it to be forgotten");
     }
 
+    [Fact]
+    public async Task A_joining_node_hears_the_node_that_has_replaced_an_initial_member()
+    {
+        await using var four = new LinkEnd(_root, _n4, [_n1], Issue("n4"), joined: true);
+        await using var leader = new LinkEnd(_root, _n1 with { Id = new NodeId(3) }, [_n4], Issue("n1"));
+
+        await leader.ReachesAsync(four, "the message of n1 under its new id");
+        await four.ReachesAsync(leader, "the answer");
+    }
+
     [Theory]
     [InlineData("n4", "other-ca", "is not signed by this cluster's CA")]
     [InlineData("n2", "ca", "it is that of n2, which is known here under an id other than 4")]

@@ -13,7 +13,9 @@ internal sealed class LinkEnd : IAsyncDisposable
     private readonly NodeId _self;
     private ulong _probe;
 
-    public LinkEnd(string root, NodePeer self, IEnumerable<NodePeer> others, PeerTlsFiles? tls = null, NameCache? names = null)
+    public LinkEnd(
+        string root, NodePeer self, IEnumerable<NodePeer> others, PeerTlsFiles? tls = null, NameCache? names = null,
+        bool joined = false)
     {
         _self = self.Id;
         string data = Path.Combine(root, self.Name);
@@ -23,6 +25,7 @@ internal sealed class LinkEnd : IAsyncDisposable
             ClusterId = "test",
             Self = self.Id,
             Nodes = [self, .. others],
+            IsFounder = !joined,
             DataDirectory = data,
             MemberSocketPath = "unused",
             PeerTls = tls,
