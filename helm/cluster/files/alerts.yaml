@@ -112,6 +112,19 @@ groups:
             See 'clusterctl fence history {{ $labels.node }}', fix the machine and power it on.
           runbook_url: docs/alerts.md#clusternoderebootloop
 
+      - alert: ClusterReleasePending
+        expr: |
+          max by (job, namespace, node) (
+            cluster_node_flags{flag="release-pending"} and on (job, namespace, instance) cluster_quorate == 1) == 1
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "The release of {{ $labels.node }} in Kubernetes is stuck"
+          description: >-
+            The pods of {{ $labels.node }} are not released, or it has rejoined and is still tainted.
+            Run 'clusterctl status' for the cause.
+          runbook_url: docs/alerts.md#clusterreleasepending
+
       - alert: ClusterNodeDown
         expr: |
           max by (job, namespace, node) (cluster_node_state{state=~"down|fenced"} and on (job, namespace, instance) cluster_quorate == 1) == 1

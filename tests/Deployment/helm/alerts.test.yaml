@@ -203,6 +203,18 @@ tests:
         exp_samples:
           - { labels: '{alertname="ClusterNodeRebootLoop",node="n3"}', value: 1 }
 
+  - name: only a release that stays pending raises an alert
+    interval: 30s
+    input_series:
+      - { series: 'cluster_quorate{job="c",instance="n1"}', values: '1x240' }
+      - { series: 'cluster_node_flags{job="c",instance="n1",node="n2",flag="release-pending"}', values: '0x8 1 1 0x10' }
+      - { series: 'cluster_node_flags{job="c",instance="n1",node="n3",flag="release-pending"}', values: '0 0 1x20' }
+    promql_expr_test:
+      - expr: 'count by (alertname, node) (ALERTS{alertstate="firing"})'
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{alertname="ClusterReleasePending",node="n3"}', value: 1 }
+
   - name: a node is down, told by two; another one is in maintenance
     interval: 30s
     input_series:

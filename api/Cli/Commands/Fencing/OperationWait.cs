@@ -39,7 +39,7 @@ internal sealed class OperationWait(ApiClient api, TextWriter progress)
                     await TellAsync($"{api.Endpoint.Text} does not answer; trying again. Follow the operation on any other node: clusterctl fence history {operation.Node}").ConfigureAwait(false);
                 }
 
-                foreach (string step in Steps(operation))
+                foreach (string step in Steps(operation).Concat(operation.Release?.Select(Describe) ?? []))
                 {
                     await TellAsync(step).ConfigureAwait(false);
                 }
@@ -58,6 +58,9 @@ internal sealed class OperationWait(ApiClient api, TextWriter progress)
     private static IEnumerable<string> Steps(FenceOperationDocument operation) => operation.Held is { } held
         ? [.. operation.Attempts.Select(Words.Attempt), Words.Safe($"held back ({Words.Of(held.Cause)}): {held.Detail}")]
         : operation.Attempts.Select(Words.Attempt);
+
+    private static string Describe(ReleaseStepDocument step) =>
+        Words.Safe($"release of its pods: {step.Step}{(step.Detail.Length > 0 ? $" ({step.Detail})" : "")}");
 
     private Task TellAsync(string line) => _told.Add(line) ? progress.WriteLineAsync(line) : Task.CompletedTask;
 }

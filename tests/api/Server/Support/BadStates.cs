@@ -58,6 +58,12 @@ internal static class BadStates
             LoseQuorum(cluster);
             cluster.Nodes[1] = cluster.Nodes[1] with { Suspect = new(DateTime.UtcNow, SuspicionDocument.TwoNode, 6000) };
         }, 4, 4),
+        ["release delayed"] = new(ReleasePending, "the pods of n3 are not yet released", Third(node =>
+            node with { State = NodeState.Fenced, PendingRelease = new(7, WorkloadDocument.Owed, "no answer") })),
+        ["release refused"] = new(ReleasePending, "the pods of n3 will not be released", Third(node =>
+            node with { State = NodeState.Fenced, PendingRelease = new(7, WorkloadDocument.Refused, "another machine") })),
+        ["still tainted"] = new(ReleasePending, "n3 is still out of service", Third(node =>
+            node with { PendingRelease = new(7, WorkloadDocument.Tainted) })),
         ["reboot loop"] = new(RebootLoop, "n3 is in a reboot loop", Third(node => node with { RebootLoop = true })),
         ["left off"] = new(RebootLoop, "n3 is left off", Third(node =>
             node with { State = NodeState.Fenced, RebootLoop = true, LeftOff = true })),

@@ -8,7 +8,8 @@ import { search, switcher } from '../parts/search.js';
 const kinds = {
   all: () => true,
   nodes: kind => kind.startsWith('node-') || kind === 'voters-changed',
-  fencing: kind => kind.startsWith('fence-') || kind === 'node-fenced' || kind === 'readiness-changed' || kind === 'devices-changed',
+  fencing: kind => kind.startsWith('fence-')
+    || ['node-fenced', 'readiness-changed', 'devices-changed', 'workload-release'].includes(kind),
   locks: kind => kind.startsWith('group-'),
 };
 
