@@ -11,7 +11,7 @@ public sealed class MutantTests
     private const int MaxTries = 200;
 
     private static readonly string[] s_promises =
-        ["S1", "S2", "S3", "S4", "S5", "S6", "S7", "S8", "S9", "L1", "L2", "L3", "L4", "L5", "L6"];
+        ["S1", "S2", "S3", "S4", "S5", "S6", "S7", "S8", "S9", "S10", "L1", "L2", "L3", "L4", "L5", "L6"];
 
     public static TheoryData<string> All => [.. Mutant.All.Select(mutant => mutant.Name)];
 
@@ -27,6 +27,7 @@ public sealed class MutantTests
         { "S7", "sync-skipped" },
         { "S8", "ready-before-all-acknowledged" },
         { "S9", "unseen-device-trusted" },
+        { "S10", "powered-on-before-release" },
         { "L1", "majority-fenced" },
         { "L2", "grace-without-end" },
         { "L3", "oldest-member-blamed" },

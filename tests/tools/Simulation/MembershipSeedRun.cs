@@ -52,6 +52,7 @@ internal static class MembershipSeedRun
             new StateReader(world).Start();
             new DeviceSetup(world).Start();
             new LostOutcome(world).Start();
+            new Orchestrator(world).Start();
             if (plan is { Class: SeedClass.Disturbances, HasSessions: true })
             {
                 new ContainmentStory(world).Run();

@@ -289,6 +289,7 @@ internal sealed partial record Mutant
         .. OfSessions(),
         .. OfRestarts(),
         .. OfKernels(),
+        .. OfReleases(),
         .. OfTolerance(),
         new("acknowledge-before-persisted", "S7, etcd #14370", "votes and acknowledges before the write is on disk")
         {

@@ -29,6 +29,7 @@ internal sealed class CheckerSet
         Restarts = new RestartChecker(world, Facts);
         Disturbances = new DisturbanceChecker(world);
         Kernels = new KernelChecker(world);
+        Releases = new ReleaseChecker(world);
         Containment = new ContainmentChecker(world);
         LockSpaces = world.Plan.HasLocks ? [.. world.Plan.Groups.Select(group => new LockSpaceChecker(world, group))] : [];
         _all =
@@ -58,6 +59,7 @@ internal sealed class CheckerSet
             Restarts,
             Disturbances,
             Kernels,
+            Releases,
             Containment,
             .. LockSpaces,
         ];
@@ -113,6 +115,9 @@ internal sealed class CheckerSet
 
     /// <summary>Which kernels have released their lock space.</summary>
     public KernelChecker Kernels { get; }
+
+    /// <summary>Which workloads may be released.</summary>
+    public ReleaseChecker Releases { get; }
 
     /// <summary>Which requests of client processes must be answered.</summary>
     public ContainmentChecker Containment { get; }

@@ -64,6 +64,8 @@ internal sealed class Daemon : HostProcess
                 Nonce = nonce,
                 BootId = machine.BootId,
                 Identities = machine.Identities,
+                HasWorkload = world.Plan.HasWorkloads && machine.Number != Orchestrator.Outsider,
+                ReleaseWait = Orchestrator.ReleaseWait,
                 SelfFencing = machine.Watchdog?.Guard ?? TimeSpan.Zero,
                 FeatureLevel = world.Plan.FeatureLevel,
                 Timing = world.Plan.Timing,

@@ -174,6 +174,11 @@ internal sealed class Recovery(World world)
             }
         }
 
+        if (leader.Core.State.Releases.FirstOrDefault() is { } pending)
+        {
+            return $"the release of {pending.NodeName} is not finished: {pending.Release}";
+        }
+
         return MissingVoters(leader)
             ?? MissingInGroups(leader)
             ?? world.Checks.LockSpaces.Select(space => space.Finish()).FirstOrDefault(waiting => waiting is not null);

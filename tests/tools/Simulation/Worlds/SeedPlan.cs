@@ -258,6 +258,9 @@ internal sealed class SeedPlan
     /// <summary>One group accepts an expired lease. Chosen by seed number, so other worlds keep their draws.</summary>
     public bool HasLeaseGroup => HasTolerance && !HasSessions && Seed % 10 == 8;
 
+    /// <summary>Its machines run the workload of an <see cref="Orchestrator"/>. Chosen in the same way.</summary>
+    public bool HasWorkloads => HasTolerance && !HasLocks && Seed % 8 == 6 && Mishap == Mishap.None;
+
     /// <summary>What a group's members say of late members when they join.</summary>
     public LateMember FateIn(string group) => group == s_groups[1] ? GroupFate : LateMember.Unspecified;
 

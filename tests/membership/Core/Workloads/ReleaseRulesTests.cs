@@ -1,0 +1,189 @@
+using Cluster.Membership.Protocol;
+using static Cluster.Membership.Protocol.ReleaseStepKind;
+
+namespace Cluster.Membership.Tests;
+
+public sealed class ReleaseRulesTests
+{
+    private readonly StateDriver _driver = new();
+
+    public ReleaseRulesTests()
+    {
+        _driver.AllJoinAtNewestLevel();
+        _driver.Apply(new Command { WorkloadDeclare = new() { Node = 3, Incarnation = _driver.Life(3), HasWorkload = true } });
+    }
+
+    private ClusterState State => _driver.State;
+
+    [Theory]
+    [InlineData(3u, Evidence.ObservedOff, true)]
+    [InlineData(3u, Evidence.SelfFenced, true)]
+    [InlineData(3u, Evidence.FabricCut, false)]
+    [InlineData(3u, Evidence.None, false)]
+    [InlineData(2u, Evidence.ObservedOff, false)]
+    public void Only_a_stopped_machine_with_a_workload_is_released(uint node, Evidence evidence, bool isOwed) =>
+        Assert.Equal(isOwed, Fence(evidence, node).Release is { IsOwed: true, BootId: "b1" });
+
+    [Theory]
+    [InlineData("b1")]
+    [InlineData("b2")]
+    public void A_node_that_returns_unfenced_is_not_released(string boot)
+    {
+        _driver.Down(3);
+
+        Assert.True(_driver.Join(3, nonce: 9, boot).Accepted);
+        Assert.Null(Assert.Single(State.Operations).Release);
+    }
+
+    [Fact]
+    public void Locks_do_not_wait()
+    {
+        _driver.JoinGroup(1, 1);
+        _driver.JoinGroup(3, 3);
+
+        Assert.True(Fence().Release!.IsOwed);
+        Assert.Equal(GroupPhase.Starting, State.FindGroup("locks")!.Phase);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_confirmation_releases_with_or_without_an_open_operation(bool isMaintained)
+    {
+        _driver.Configure(new NodeConfigure { Node = 3, Maintenance = isMaintained });
+        _driver.Down(3);
+        Assert.Empty(State.Releases);
+
+        _driver.Confirm(3);
+
+        Assert.True(Assert.Single(State.Operations) is { Result: "confirmed", Release.IsOwed: true });
+    }
+
+    [Theory]
+    [InlineData(Evidence.ConfirmedByHuman, FencePhase.Closed)]
+    [InlineData(Evidence.ObservedOff, FencePhase.SeekingEvidence)]
+    public void A_confirmed_suspect_is_released_once_it_is_down(Evidence demanded, FencePhase phase)
+    {
+        _driver.JoinGroup(3, 3, demanded);
+        _driver.Apply(new Command { NodeSuspect = new() { Node = 3, Incarnation = _driver.Life(3) } });
+        _driver.Confirm(3);
+        Assert.Empty(State.Releases);
+
+        _driver.Down(3);
+
+        Assert.Equal(phase, Assert.Single(State.Releases).Phase);
+    }
+
+    [Fact]
+    public void A_confirmation_after_a_fabric_cut_releases()
+    {
+        PowerOn(Fence(Evidence.FabricCut));
+        _driver.Confirm(3);
+
+        Assert.Equal(Evidence.ConfirmedByHuman, Assert.Single(State.Releases).Release!.Evidence);
+    }
+
+    [Theory]
+    [InlineData("b1", Refused)]
+    [InlineData("b2", Skipped)]
+    public void A_machine_that_is_heard_again_is_no_longer_released(string boot, ReleaseStepKind end)
+    {
+        FenceOperation operation = Fence();
+        _driver.Join(3, nonce: 9, boot);
+
+        Assert.Equal([Owed, end], Steps(operation));
+        Assert.False(operation.Release!.IsOwed);
+    }
+
+    [Fact]
+    public void Repeats_add_nothing_and_a_snapshot_has_the_steps_after_the_closing()
+    {
+        FenceOperation operation = Fence();
+        PowerOn(operation);
+        Assert.True(Assert.Single(_driver.Copy().Releases).Release!.IsOwed);
+
+        Report(operation, Delayed, Delayed, Untainted, (ReleaseStepKind)99, Tainted, Tainted, PodsDeleted, Refused);
+
+        ClusterState copy = _driver.Copy();
+        Assert.Equal([Owed, PoweredOn, Delayed, Tainted, PodsDeleted], Steps(Assert.Single(copy.Releases)));
+        Assert.True(copy.FindNode("n3")!.HasWorkload);
+    }
+
+    [Fact]
+    public void A_second_failure_takes_the_taint_over()
+    {
+        FenceOperation first = Fence();
+        Report(first, PodsDeleted);
+        _driver.Join(3, nonce: 9, "b2");
+        FenceOperation second = Fence();
+        Assert.Equal([first, second], State.Releases);
+
+        Report(second, Tainted);
+        Report(first, Untainted);
+
+        Assert.True(Assert.Single(State.Releases).Release is { IsOwed: true, BootId: "b2" });
+    }
+
+    [Fact]
+    public void The_ledger_keeps_an_operation_until_its_taint_is_removed()
+    {
+        Settings settings = new() { Limits = new() { OperationsRetained = 100 } };
+        Assert.True(_driver.Apply(new Command { SettingsChange = new() { Who = "ann", Settings = settings } }).Accepted);
+        FenceOperation operation = Fence();
+        Report(operation, PodsDeleted);
+        PowerOn(operation);
+        for (ulong nonce = 10; nonce < 120; nonce++)
+        {
+            _driver.Down(2);
+            _driver.Join(2, nonce);
+        }
+
+        Assert.NotNull(State.FindOperation(operation.Id));
+        Report(operation, Untainted);
+        _driver.Down(2);
+        Assert.Null(State.FindOperation(operation.Id));
+    }
+
+    [Fact]
+    public void A_removal_ends_the_release()
+    {
+        PowerOn(Fence());
+
+        Assert.True(_driver.Remove(3).Accepted);
+        Assert.Empty(State.Releases);
+    }
+
+    [Fact]
+    public void Evidence_from_before_a_recovery_releases_nothing()
+    {
+        Fence();
+        _driver.Refound(new RefoundingPlan { Founding = Founding.Of(1, 77), Voters = [new(1)], Survivor = new(1), Who = "ann" });
+
+        Assert.Empty(State.Releases);
+    }
+
+    private static ReleaseStepKind[] Steps(FenceOperation operation) => [.. operation.Release!.Steps.Select(step => step.Kind)];
+
+    private FenceOperation Fence(Evidence evidence = Evidence.ObservedOff, uint node = 3)
+    {
+        _driver.Down(node);
+        FenceOperation operation = State.Operations.Last();
+        _driver.Start(operation.Id.Value, 1, executor: 1);
+        Assert.True(_driver.End(operation.Id.Value, 1, true, evidence).Accepted);
+        return operation;
+    }
+
+    private void PowerOn(FenceOperation operation)
+    {
+        _driver.Start(operation.Id.Value, 2, executor: 1, AttemptAction.SwitchOn);
+        Assert.True(_driver.End(operation.Id.Value, 2, true).Accepted);
+    }
+
+    private void Report(FenceOperation operation, params ReleaseStepKind[] steps)
+    {
+        foreach (ReleaseStepKind step in steps)
+        {
+            _driver.Apply(new Command { ReleaseReport = new() { Operation = operation.Id.Value, Step = step } });
+        }
+    }
+}
