@@ -74,7 +74,7 @@ build_base() {
   ln -s ../../../etc/ssl/certs base/usr/lib/ssl/certs
   ln -s certs/ca-certificates.crt base/usr/lib/ssl/cert.pem
   rm -rf base/usr/share/{man,lintian,gcc,gdb,ca-certificates,initramfs-tools} base/usr/lib/*/gconv base/usr/sbin/update-ca-*
-  find base/usr/share/doc -mindepth 2 ! -name copyright -delete
+  find base/usr/share/doc -mindepth 2 -maxdepth 2 ! -name copyright -exec rm -r {} +
   for applet in $(base/usr/bin/busybox --list); do [ -e "base/usr/bin/$applet" ] || ln -s busybox "base/usr/bin/$applet"; done
   ln -s ../run base/var/run
   printf '%s\n' root:x:0:0::/root:/bin/sh cluster:x:10001:10001::/var/lib/cluster:/bin/sh >base/etc/passwd

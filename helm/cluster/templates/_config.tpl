@@ -7,10 +7,6 @@
 {{- default (ternary "viewer" "none" (empty (include "cluster.workers" .))) .Values.api.anonymous -}}
 {{- end -}}
 
-{{- define "cluster.kubeletPort" -}}
-{{- default 10250 .Values.kubeletPort | int -}}
-{{- end -}}
-
 {{/* The daemon's file of one pod. Called with root and the pod's number. */}}
 {{- define "cluster.config" -}}
 {{- $root := .root -}}

@@ -56,10 +56,10 @@ spec:
           valueFrom: { fieldRef: { fieldPath: metadata.name } }
         - name: CLUSTER_MACHINE
           valueFrom: { fieldRef: { fieldPath: spec.nodeName } }
-        # Not in the file: a container of an older release may restart with that, and would refuse the key.
-        - name: CLUSTER_KUBELET_HOST
-          valueFrom: { fieldRef: { fieldPath: status.hostIP } }
-        - { name: CLUSTER_KUBELET_PORT, value: {{ include "cluster.kubeletPort" $root | quote }} }
+        {{- /* The agent `kubernetes` alone powers nothing off. */}}
+        {{- if or $values.fencing.devices (not $values.fencing.kubernetes.enabled) }}
+        {{- include "cluster.kubeletVariables" $root | nindent 8 }}
+        {{- end }}
         # For clusterctl by 'kubectl exec'.
         - { name: CLUSTER_ENDPOINT, value: "unix:/run/cluster-admin/api.sock" }
         {{- if ne $values.peerTls.mode "plain" }}

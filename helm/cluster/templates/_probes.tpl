@@ -28,3 +28,9 @@ readinessProbe:
   timeoutSeconds: {{ default 5 $ready.timeoutSeconds }}
   failureThreshold: {{ default 2 $ready.failureThreshold }}
 {{- end -}}
+
+{{/* Where the others ask whether the machine of a silent daemon runs, so that a failed probe does not power it off. */}}
+{{- define "cluster.kubeletVariables" -}}
+- { name: HOST_IP, valueFrom: { fieldRef: { fieldPath: status.hostIP } } }
+- { name: CLUSTER_KUBELET, value: "$(HOST_IP):{{ default 10250 .Values.kubeletPort | int }}" }
+{{- end -}}

@@ -7,12 +7,7 @@ api:
   socket: /run/cluster-admin/api.sock
 members:
   socket: /run/cluster/members.sock
-  restartGrace: 60s
-kubernetes:
-  kubeletPort: {{ include "cluster.kubeletPort" . }}
-  {{- with (.Values.workers).fenceNotReadyAfter }}
-  fenceNotReadyAfter: {{ quote . }}
-  {{- end }}
+kubernetes: { {{- with (.Values.workers).fenceNotReadyAfter }} fenceNotReadyAfter: {{ quote . }} {{ end -}} }
 {{- include "cluster.settings" . }}
 {{- end -}}
 

@@ -26,7 +26,8 @@ spec:
   selector:
     matchLabels:
       {{- include "cluster.selectorLabels" . | nindent 6 }}
-  minReadySeconds: 5
+  # Time for lockd to join its lock spaces again.
+  minReadySeconds: 10
   updateStrategy:
     type: {{ .Values.updateStrategy }}
     # A pod that is down for another reason counts too, so a rollout never stops a second voter.
@@ -77,8 +78,9 @@ spec:
           {{- include "cluster.workers.container" (list . "IPC_LOCK" "SYS_NICE") | nindent 10 }}
           command: [clusterd]
           args: [--config, /var/lib/cluster/clusterd.yaml, --hand-over, --stop-socket, /run/lockd/stop.sock]
-          # For clusterctl by 'kubectl exec'.
           env:
+            {{- include "cluster.kubeletVariables" . | nindent 12 }}
+            # For clusterctl by 'kubectl exec'.
             - { name: CLUSTER_ENDPOINT, value: "unix:/run/cluster-admin/api.sock" }
             - { name: CLUSTER_CA, value: /var/lib/cluster/pki/ca.crt }
           {{- include "cluster.portsAndProbes" . | nindent 10 }}
