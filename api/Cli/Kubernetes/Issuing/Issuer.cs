@@ -85,7 +85,7 @@ internal sealed class Issuer(KubeConnection kubernetes, Installation installatio
             await log.TryAsync(() => signer.DenyAsync(api, request, reason)).ConfigureAwait(false);
         }
 
-        return applicants;
+        return [.. applicants.OrderBy(applicant => applicant.Name, StringComparer.Ordinal)];
     }
 
     private Roster? Bootstrap(List<Applicant> applicants, JsonObject[] nodes)

@@ -95,7 +95,7 @@ public sealed class WorkerEnrollmentTests : IDisposable
         string name = MemberNames.Of(node);
         var common = (YamlMappingNode)YamlFile.Parse($$"""
             cluster: test
-            quorum: { twoNode: true }
+            quorum: { votersWanted: 5 }
             fencing:
               devices:
                 - { name: bmc, agent: ipmi, targets: [{{node}}, later], parameters: { password: "file:/bmc" } }
