@@ -67,7 +67,9 @@ public class KernelNetworkTests(SharedGuests shared)
         // Frames for the first network go to a port that the switch does not have.
         await OnAllAsync(
             running, "for n in 1 2 3; do ip neigh replace 10.78.0.$n lladdr 52:54:00:77:00:63 nud permanent dev eth0; done");
-        await OnAllAsync(running, $"echo $NODE >>{Volume.Gfs2.Folder}/second-network");
+
+        // GFS2 itself does not make appends from different nodes atomic.
+        await OnAllAsync(running, $"(flock 1; echo $NODE) >>{Volume.Gfs2.Folder}/second-network");
         locks.AssertWaiting("when the first network failed");
         await locks.ReleaseAsync();
         Assert.Equal("n1\nn2\nn3\n", await n2.RunAsync($"sort {Volume.Gfs2.Folder}/second-network", Cancellation));
