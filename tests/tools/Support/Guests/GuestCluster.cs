@@ -128,6 +128,7 @@ public sealed class GuestCluster : IAsyncDisposable
         AttemptDeadline = options.AttemptDeadline,
         AnonymousRole = options.AnonymousRole,
         MoreConfiguration = options.MoreConfiguration,
+        WithIdentities = options.WithIdentities,
         WithLockd = options.WithLockd,
         WithWorkload = options.WithWorkload,
     };

@@ -22,6 +22,15 @@ public sealed record GuestClusterOptions
     /// <summary>The size of each shared disk. Its file is sparse.</summary>
     public int SharedDiskMiB { get; init; } = 1024;
 
+    /// <summary>Each guest's own disk: the folder whose files it starts with, and its size.</summary>
+    public (string? Files, int MiB) OwnDisk { get; init; } = (null, 256);
+
+    /// <summary>An address and TCP port in 10.0.2.0/24 at which guests reach a loopback port of the host, whatever is cut.</summary>
+    public (string InGuests, int Port)? HostService { get; init; }
+
+    /// <summary>Each guest has a system UUID, which its BMC reports.</summary>
+    public bool WithIdentities { get; init; }
+
     /// <summary>Each guest's memory.</summary>
     public int MemoryMiB { get; init; } = 768;
 

@@ -70,7 +70,9 @@ internal sealed class GuestFiles
         NodeDefinition node = guest.Node;
         Directory.CreateDirectory(Path.Combine(node.Folder, "jobs"));
         string disk = Path.Combine(node.Folder, "disk.img");
-        SystemCommand.Run("mke2fs", ["-q", "-t", "ext4", "-E", "lazy_journal_init,root_owner=0:0", disk, "256M"]);
+        string[] files = _options.OwnDisk.Files is { } folder ? ["-d", folder] : [];
+        SystemCommand.Run(
+            "mke2fs", ["-q", "-t", "ext4", "-E", "lazy_journal_init,root_owner=0:0", .. files, disk, $"{_options.OwnDisk.MiB}M"]);
         File.WriteAllText(Path.Combine(node.Folder, "machine"), Machine(guest));
         WriteServices(node);
         return $"""
@@ -95,6 +97,9 @@ internal sealed class GuestFiles
 
         // The host's page cache plays the disk: all guests see a write once it is acknowledged, and it survives their power.
         const string Disk = "if=none,format=raw,cache=unsafe,file.locking=off";
+        string service = _options.HostService is var (address, port)
+            ? $",guestfwd=tcp:{address}-cmd:{Value($"socat -lf /dev/null STDIO TCP:127.0.0.1:{port},nodelay")}"
+            : "";
         List<string> options =
         [
             $"-accel tcg -cpu Westmere -m {_options.MemoryMiB} -nodefaults -display none -no-reboot -serial stdio",
@@ -104,7 +109,7 @@ internal sealed class GuestFiles
             "-device virtserialport,chardev=host",
             $"-netdev stream,id=guests,server=off,addr.type=unix,addr.path={NetworkSocket}",
             $"-device virtio-net-pci,netdev=guests,romfile=,mac={GuestNetwork.MacOf(guest.Node.Id)}",
-            $"-netdev user,id=api,restrict=on,ipv6=off,hostfwd=tcp:127.0.0.1:{guest.Node.ApiPort}-:{guest.Node.ApiPort}",
+            $"-netdev user,id=api,restrict=on,ipv6=off,hostfwd=tcp:127.0.0.1:{guest.Node.ApiPort}-:{guest.Node.ApiPort}{service}",
             "-device virtio-net-pci,netdev=api,romfile=",
             "-virtfs local,path=..,mount_tag=host,security_model=none",
             $"-drive id=root,{Disk},readonly=on,file={Value($"{GuestImage.Folder}/root.img")} -device virtio-blk-pci,drive=root",
@@ -116,6 +121,11 @@ internal sealed class GuestFiles
             options.Add($"-device virtio-blk-pci,drive=shared{number},share-rw=on");
         }
 
+        if (_options.WithIdentities)
+        {
+            options.Add($"-uuid {guest.Node.SystemGuid}");
+        }
+
         options.AddRange(_shares.Select((share, number) =>
             $"-virtfs local,path={Value(share)},mount_tag=share{number},security_model=none,readonly=on,multidevs=remap"));
         return options;
@@ -125,7 +135,7 @@ internal sealed class GuestFiles
     {
         StringBuilder script = new();
         void Add(string line) => script.Append(line).Append('\n');
-        Add($"export NODE_ID={guest.Node.Id} DOTNET_ROOT={Quote(_runtime ?? "")}");
+        Add($"export NODE_ID={guest.Node.Id} API_PORT={guest.Node.ApiPort} DOTNET_ROOT={Quote(_runtime ?? "")}");
 
         // For development builds: under emulation, compiling a method again costs more than it gains.
         Add("export DOTNET_EnableWriteXorExecute=0 DOTNET_TC_CallCounting=0 DOTNET_EnableDiagnostics=0");

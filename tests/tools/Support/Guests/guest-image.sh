@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# Builds what guests boot from: guest-image.sh DIR KERNEL... (6.1, 6.12). What is up to date is kept.
+# Builds what guests boot from: guest-image.sh DIR KERNEL... [worker] (6.1, 6.12). What is up to date is kept.
 # Debian 12's packages are downloaded and unpacked in DIR, never installed: no maintainer script runs, and no root is needed.
 #   DIR/root, DIR/root.img   the tools, as a folder and as a disk
 #   DIR/KERNEL               vmlinux, initrd and the modules
+#   DIR/worker               containerd and what else a Kubernetes worker needs beside its kubelet
 #   DIR/debs                 the downloads
 set -euo pipefail
 [[ $# -ge 2 && -n $1 ]] || { echo "usage: guest-image.sh DIR KERNEL..." >&2; exit 2; }
@@ -18,7 +19,7 @@ tools=(bash dash coreutils util-linux mount procps grep sed findutils diffutils 
 boot_modules=(virtio_pci virtio_blk virtio_net virtio_console 9pnet_virtio 9p crc32c_generic ext4 overlay configfs dlm)
 module_folders=(fs/{dlm,gfs2,ocfs2,configfs,quota,ext4,jbd2,'mbcache.*',overlayfs,9p,netfs,fscache} net/{9p,core}
   net/{sctp,'ipv4/udp_tunnel.*','ipv6/ip6_udp_tunnel.*'}
-  drivers/{virtio,md,dax,watchdog,'block/virtio*','char/virtio*','net/virtio*','net/net_failover*'} crypto lib)
+  drivers/{virtio,md,dax,watchdog,'block/virtio*','char/virtio*','net/virtio*','net/veth.*','net/net_failover*'} crypto lib)
 
 fail() {
   echo "cluster: can't build the guests' image: $1" >&2
@@ -121,6 +122,29 @@ INIT
   rm -rf "${kernel:?}"/{initrd.d,boot}
 }
 
+build_worker() {
+  local debs deb tool layer
+  rm -rf worker && mkdir -p worker/{bin,lib,cni,images,all/layer/bin}
+  debs=$(download containerd crun libyajl2 containernetworking-plugins)
+  for deb in $debs; do dpkg-deb -x "$deb" worker/all; done
+  mv worker/all/usr/bin/{containerd,containerd-shim-runc-v2,ctr,crun} worker/bin/
+  mv worker/all/usr/lib/x86_64-linux-gnu/libyajl* worker/lib/
+  mv worker/all/usr/lib/cni/{ptp,host-local,loopback} worker/cni/
+
+  # The image of the tests' workloads, and of each pod's sandbox.
+  cp root/bin/busybox worker/all/layer/bin/
+  for tool in sh sleep; do ln -s busybox "worker/all/layer/bin/$tool"; done
+  tar -c --owner 0 --group 0 -f worker/all/layer.tar -C worker/all/layer bin
+  layer=$(sha256sum <worker/all/layer.tar)
+  cat >worker/all/config.json <<END
+{ "architecture": "amd64", "os": "linux", "config": { "Cmd": ["/bin/sleep", "365d"] },
+  "rootfs": { "type": "layers", "diff_ids": ["sha256:${layer%% *}"] } }
+END
+  echo '[{ "Config": "config.json", "RepoTags": ["busybox:test"], "Layers": ["layer.tar"] }]' >worker/all/manifest.json
+  tar -c -f worker/images/busybox.tar -C worker/all manifest.json config.json layer.tar
+  rm -rf worker/all
+}
+
 # update PART COMMAND...: the stamp is written last, so an interrupted build is repeated.
 update() {
   local part=$1
@@ -138,4 +162,6 @@ trap 'rm -rf files partial payload' EXIT
 stamp=$({ declare -p tools && declare -f build_root && cat "$packaged"/{libcmap.*,dlm-helper}; } | sha256sum)
 update tools build_root
 stamp=$({ declare -p boot_modules module_folders && declare -f build_kernel; } | sha256sum)
-for kernel in "$@"; do update "kernel-$kernel" build_kernel "$kernel"; done
+for kernel in "$@"; do [ "$kernel" = worker ] || update "kernel-$kernel" build_kernel "$kernel"; done
+stamp=$(declare -f build_worker | sha256sum)
+[[ " $* " != *" worker "* ]] || update worker build_worker
