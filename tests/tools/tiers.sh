@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154
 # ./cluster test: what each tier installs and builds before the runner starts. ./cluster sources this file, and defines
-# need, need_conda, build, guests, servers and $configuration. See docs/internals/testing.md.
+# need, need_conda, need_control_plane, build, guests, servers, workers and $configuration. See docs/internals/testing.md.
 
 readonly last_release=80adadd2 parts_table=tests/tools/Runner/parts.tsv packages=$PWD/artifacts/packages
 runner_wrapper=() runner_options=()
@@ -37,8 +37,8 @@ install_for() {
     python3-setuptools python3-wheel python3-venv
   need_conda grpcurl grpcurl
   [ "$1" != shipped ] || return 0
-  need systemd-container etcd-server pcs pacemaker-cli-utils pgbouncer corosync strace
-  need_conda kube-apiserver kubernetes-server=1.34 kubernetes-client=1.34
+  need systemd-container pcs pacemaker-cli-utils pgbouncer corosync strace
+  need_control_plane
 }
 
 # images_for [PART]: prepares what the part boots; without a part, what any does.
@@ -47,6 +47,7 @@ images_for() {
   boots=$(awk -F'\t' -v part="$1" '!/^#/ && (part == "" || $1 == part) { print $2 }' "$parts_table")
   if [[ $boots == *guests* ]]; then guests 6.1 6.12 || echo "cluster: the tests in guests are skipped" >&2; fi
   if [[ $boots == *servers* ]]; then guests 6.1 && servers || echo "cluster: the tests on servers are skipped" >&2; fi
+  if [[ $boots == *workers* ]]; then workers || echo "cluster: the tests under kubelets are skipped" >&2; fi
 }
 
 # The upgrade test would build the release by itself, while no other suite can run. This uses idle CPU time until then, with a

@@ -25,6 +25,11 @@ if (args is [GuestTool.Command, .. string[] demo])
     return await DemoGuests.RunAsync(demo);
 }
 
+if (args is [KubernetesDemo.Command, ..])
+{
+    return await KubernetesDemo.RunAsync(args.Contains("--alone"), args.Contains("--keep"));
+}
+
 const string Usage = "usage: cluster-bench consensus|detection|disturbance|scale|fencing|locks|api|kernel [OPTIONS]; --help after one of them for its options";
 using PosixSignalRegistration interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, End);
 using PosixSignalRegistration term = PosixSignalRegistration.Create(PosixSignal.SIGTERM, End);

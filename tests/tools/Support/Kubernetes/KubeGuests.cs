@@ -30,6 +30,9 @@ public sealed class KubeGuests : IAsyncDisposable
         : !File.Exists(Path.Combine(GuestImage.Folder, "worker.stamp")) ? "the guests lack containerd; run './cluster guests'"
         : GuestImage.Missing("6.1");
 
+    /// <summary>Another worker.</summary>
+    public Guest Beside(Guest worker) => Workers[worker.Node.Id % Workers.Count];
+
     /// <summary>Returns when all Nodes are ready.</summary>
     /// <param name="folder">Holds the guests' disks and logs.</param>
     /// <param name="image">The archive of another image for all workers.</param>
@@ -68,7 +71,7 @@ public sealed class KubeGuests : IAsyncDisposable
     /// <summary>Waits until each worker has a Node that is ready and has no taint.</summary>
     public Task UntilNodesAreReadyAsync(CancellationToken cancellation) => GuestWait.UntilAsync(
         async () => (await Api.ListAsync("/api/v1/nodes")).Count(node => node.IsReady() && !node.Each("spec.taints").Any())
-            == Workers.Count(worker => worker.IsUp) && Workers.All(worker => worker.IsUp),
+            == Workers.Count && Workers.All(worker => worker.IsUp),
         () => "all Nodes ready and untainted",
         cancellation);
 
