@@ -33,7 +33,8 @@ internal static class KubernetesDemo
             Console.WriteLine($"booting 3 emulated workers with kubelet and containerd; their logs are in {folder.Path}");
             await release.BootAsync(stop.Token);
             Console.WriteLine($"to look around: kubectl --kubeconfig {guests.Api.ConfigFile} get pods -A -o wide");
-            bool isOk = await (isAlone ? ShowAloneAsync(guests, stop.Token) : ShowAsync(release, stop.Token)).WaitAsync(stop.Token);
+            bool isOk = await (isAlone ? ShowAloneAsync(guests, stop.Token) : ShowAsync(release, stop.Token))
+                .WaitAsync(stop.Token);
             if (keep)
             {
                 Console.WriteLine("the cluster keeps running; Ctrl-C stops it");

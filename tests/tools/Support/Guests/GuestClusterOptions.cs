@@ -25,7 +25,7 @@ public sealed record GuestClusterOptions
     /// <summary>Each guest's own disk: the folder whose files it starts with, and its size.</summary>
     public (string? Files, int MiB) OwnDisk { get; init; } = (null, 256);
 
-    /// <summary>An address and TCP port in 10.0.2.0/24 at which guests reach a loopback port of the host, whatever is cut.</summary>
+    /// <summary>An endpoint in 10.0.2.0/24 at which guests reach a loopback port of the host, whatever is cut.</summary>
     public (string InGuests, int Port)? HostService { get; init; }
 
     /// <summary>Each guest has a system UUID, which its BMC reports.</summary>

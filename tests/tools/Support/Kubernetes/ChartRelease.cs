@@ -119,7 +119,8 @@ public sealed class ChartRelease(KubeGuests guests, string folder) : IDisposable
     {
         int count = guests.Workers.Count;
         await GuestWait.UntilAsync(
-            async () => (await guests.PodsAsync(Daemons)).Count(pod => pod.IsReady()) == count, () => "ready daemons", cancellation);
+            async () => (await guests.PodsAsync(Daemons)).Count(pod => pod.IsReady()) == count,
+            () => "ready daemons", cancellation);
         foreach (Guest worker in guests.Workers)
         {
             await UntilAsync(

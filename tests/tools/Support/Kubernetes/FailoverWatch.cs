@@ -62,7 +62,8 @@ public sealed class FailoverWatch(KubeGuests guests, StatefulWriter writer, Json
         Note(FailoverStep.PoweredOff, isOff, $"{name} is powered off");
         Note(FailoverStep.Tainted, node.IsOutOfService(), $"{name} is tainted as out of service");
         Note(FailoverStep.Deleted, isDeleted, "its pod is deleted");
-        Note(FailoverStep.Scheduled, isDeleted && now?.Worker() is { Length: > 0 }, $"the new pod is scheduled on {now?.Worker()}");
+        Note(
+            FailoverStep.Scheduled, isDeleted && now?.Worker() is { Length: > 0 }, $"the new pod is scheduled on {now?.Worker()}");
         Note(FailoverStep.PoweredOn, isOn, $"{name} is powered on");
         Note(FailoverStep.Writing, writer.Log.LastWorker != name, "the new pod writes");
         Note(FailoverStep.Untainted, Has(FailoverStep.Tainted) && !node.IsOutOfService(), $"{name} is back, without the taint");

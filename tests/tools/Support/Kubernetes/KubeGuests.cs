@@ -11,7 +11,8 @@ namespace Cluster.Tests.Support.Kubernetes;
 /// </summary>
 public sealed class KubeGuests : IAsyncDisposable
 {
-    private static readonly string[] s_programs = [.. KubeServer.Needs, "kube-controller-manager", "kube-scheduler", "kubelet", "socat"];
+    private static readonly string[] s_programs =
+        [.. KubeServer.Needs, "kube-controller-manager", "kube-scheduler", "kubelet", "socat"];
 
     private GuestCluster? _machines;
 
@@ -92,8 +93,10 @@ public sealed class KubeGuests : IAsyncDisposable
     /// <summary>The Nodes and pods, and the ends of the containers' logs.</summary>
     public async Task<string> DiagnoseAsync() => _machines is null ? "" : string.Join(
         '\n',
-        Workers.SelectMany(worker => Directory.GetFiles(Path.Combine(worker.Node.Folder, "pods"), "*.log", SearchOption.AllDirectories))
-            .Select(log => $"--- {Path.GetRelativePath(Machines.Folder, log)}\n{string.Join('\n', File.ReadLines(log).TakeLast(40))}")
+        Workers.SelectMany(worker =>
+            Directory.GetFiles(Path.Combine(worker.Node.Folder, "pods"), "*.log", SearchOption.AllDirectories))
+            .Select(log =>
+                $"--- {Path.GetRelativePath(Machines.Folder, log)}\n{string.Join('\n', File.ReadLines(log).TakeLast(40))}")
             .Prepend(await KubectlAsync("get nodes,pods --all-namespaces --output wide")));
 
     /// <inheritdoc/>

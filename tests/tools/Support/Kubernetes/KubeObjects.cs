@@ -9,7 +9,8 @@ public static class KubeObjects
     public static string Text(this JsonNode item, string path) => At(item, path)?.ToString() ?? "";
 
     /// <summary>The elements of the array at a path; none if it is missing.</summary>
-    public static IEnumerable<JsonNode> Each(this JsonNode item, string path) => At(item, path)?.AsArray().OfType<JsonNode>() ?? [];
+    public static IEnumerable<JsonNode> Each(this JsonNode item, string path) =>
+        At(item, path)?.AsArray().OfType<JsonNode>() ?? [];
 
     public static string Name(this JsonNode item) => item.Text("metadata.name");
 
@@ -20,7 +21,8 @@ public static class KubeObjects
     public static bool IsTerminating(this JsonNode pod) => pod.Text("metadata.deletionTimestamp") != "";
 
     public static bool IsReady(this JsonNode item) => !item.IsTerminating()
-        && item.Each("status.conditions").Any(condition => condition.Text("type") == "Ready" && condition.Text("status") == "True");
+        && item.Each("status.conditions")
+            .Any(condition => condition.Text("type") == "Ready" && condition.Text("status") == "True");
 
     public static bool IsOutOfService(this JsonNode node) =>
         node.Each("spec.taints").Any(taint => taint.Text("key") == "node.kubernetes.io/out-of-service");

@@ -23,7 +23,8 @@ public class KubeServer : IAsyncDisposable
 
     public KubeServer()
     {
-        X509ChainPolicy trust = new() { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        X509ChainPolicy trust =
+            new() { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
         trust.CustomTrustStore.ImportFromPem(WriteCertificate());
         _http = new(new SocketsHttpHandler { UseProxy = false, SslOptions = { CertificateChainPolicy = trust } })
         {
@@ -57,7 +58,8 @@ public class KubeServer : IAsyncDisposable
             $"--listen-peer-urls=http://127.0.0.1:{FreePorts.Take()}");
         Start(
             "kube-apiserver", $"--etcd-servers={store}", "--bind-address=127.0.0.1", "--advertise-address=127.0.0.1",
-            $"--secure-port={Port}", $"--tls-cert-file={_folder["server.crt"]}", $"--tls-private-key-file={_folder["server.key"]}",
+            $"--secure-port={Port}", $"--tls-cert-file={_folder["server.crt"]}",
+            $"--tls-private-key-file={_folder["server.key"]}",
             "--endpoint-reconciler-type=none", "--authorization-mode=RBAC", $"--token-auth-file={tokens}",
             "--service-cluster-ip-range=10.0.2.128/25", $"--service-account-issuer={Address}",
             $"--service-account-key-file={key}", $"--service-account-signing-key-file={key}");

@@ -1,0 +1,119 @@
+using System.Text.Json.Nodes;
+using Cluster.Tests.DevCluster.Guests;
+using Cluster.Tests.Support.Guests;
+using Cluster.Tests.Support.Kubernetes;
+using static Cluster.Integration.Tests.Kubelets.SharedWorkers;
+
+namespace Cluster.Integration.Tests.Kubelets;
+
+/// <summary>Each action hits the worker on which a pod holds a lock, since that daemon can't simply leave.</summary>
+[Tier(Tier.Full)]
+[Collection(nameof(SharedWorkers))]
+public sealed class OrdinaryActionTests(SharedWorkers workers)
+{
+    private const string InRelease = $"-n {ChartRelease.Name}";
+
+    /// <summary>Longer than a hung worker keeps its power.</summary>
+    private static readonly TimeSpan s_pastTolerance = TimeSpan.FromSeconds(20);
+
+    [Fact]
+    public Task Drain() => ActAsync(async (_, guests, worker) =>
+    {
+        await guests.KubectlAsync($"drain {worker.Name} --ignore-daemonsets --delete-emptydir-data --timeout=3m");
+        await Task.Delay(s_pastTolerance, Cancellation);
+        await guests.KubectlAsync($"uncordon {worker.Name}");
+    });
+
+    [Fact]
+    public Task Rollout_and_rollback() => ActAsync(async (release, guests, worker) =>
+    {
+        await ReplacingAsync(
+            guests, worker, _ => release.HelmAsync("upgrade", release.Chart, "--reuse-values", "--set", "podLabels.round=two"));
+        await ReplacingAsync(guests, worker, _ => release.HelmAsync("rollback"));
+    });
+
+    [Theory]
+    [InlineData("--wait=false")]
+    [InlineData("--force --grace-period=0")]
+    public Task A_deleted_pod(string options) => ActAsync((_, guests, worker) =>
+        ReplacingAsync(guests, worker, pod => guests.KubectlAsync($"{InRelease} delete pod {pod} {options}")));
+
+    [Fact]
+    public Task An_evicted_pod() => ActAsync((_, guests, worker) => ReplacingAsync(guests, worker, pod =>
+    {
+        string file = Path.Combine(guests.Machines.Folder, "eviction.json");
+        File.WriteAllText(file, $$"""{ "apiVersion": "policy/v1", "kind": "Eviction", "metadata": { "name": "{{pod}}" } }""");
+        return guests.KubectlAsync($"create --raw /api/v1/namespaces/{ChartRelease.Name}/pods/{pod}/eviction -f {file}");
+    }));
+
+    [Fact]
+    public Task A_failed_liveness_probe() => ActAsync(async (_, guests, worker) =>
+    {
+        await worker.RunAsync(
+            "daemon=$(pgrep --exact clusterd); kill -STOP $daemon; while [ -d /proc/$daemon ]; do sleep 1; done", Cancellation);
+        Assert.Contains("failed liveness probe", await guests.KubectlAsync($"{InRelease} events"), StringComparison.Ordinal);
+    });
+
+    [Fact]
+    public Task A_restart_of_the_kubelet() => ActAsync((_, _, worker) => worker.RunAsync(
+        $"""
+        svc stop kubelet; sleep {s_pastTolerance.TotalSeconds}; svc start kubelet
+        until curl -sf http://127.0.0.1:10248/healthz; do sleep 2; done
+        """,
+        Cancellation));
+
+    [Fact]
+    public Task Scale_down_and_up() => ActAsync(async (release, guests, worker) =>
+    {
+        await guests.KubectlAsync($"label node {worker.Name} fenced-");
+        await release.UntilAsync(
+            "the member's removal",
+            guests.Beside(worker),
+            "/v1/cluster",
+            cluster => cluster.Each("nodes").All(node => node.Text("name") != worker.Name),
+            Cancellation);
+        await new LockingPods(guests).UntilWritingAsync();
+        await guests.KubectlAsync($"label node {worker.Name} {ChartRelease.Selected}");
+    });
+
+    [Fact]
+    public Task Uninstall_and_install() => ActAsync(async (release, guests, _) =>
+    {
+        await release.HelmAsync("uninstall");
+        await GuestWait.UntilAsync(
+            async () => await guests.PodsAsync(ChartRelease.Daemons) is [], () => "no daemons", Cancellation);
+        await release.HelmAsync("install", release.Chart, "--values", release.Values);
+        await release.UntilHealthyAsync(Cancellation);
+        await guests.Api.RunAsync("helm", "test", ChartRelease.Name, "--namespace", ChartRelease.Name);
+    });
+
+    /// <summary>Runs an action on the name of a worker's daemon pod, and waits until another pod is ready in its place.</summary>
+    private static async Task ReplacingAsync(KubeGuests guests, Guest worker, Func<string, Task> action)
+    {
+        async Task<JsonNode?> ReadyPodAsync() =>
+            (await guests.PodsAsync(ChartRelease.Daemons)).SingleOrDefault(pod => pod.Worker() == worker.Name && pod.IsReady());
+        JsonNode? old = null;
+        await GuestWait.UntilAsync(async () => (old = await ReadyPodAsync()) is not null, () => "a ready pod", Cancellation);
+        await action(old!.Name());
+        await GuestWait.UntilAsync(
+            async () => await ReadyPodAsync() is { } pod && pod.Uid() != old!.Uid(), () => "the next pod", Cancellation);
+    }
+
+    /// <summary>The fixture checks that no machine was switched.</summary>
+    private Task ActAsync(Func<ChartRelease, KubeGuests, Guest, Task> action) => workers.RunAsync(async (release, guests) =>
+    {
+        LockingPods pods = new(guests);
+        (Guest holder, _) = await pods.RunAsync();
+        (string writer, DateTime began) = (pods.Writes.Lines[^1], DateTime.UtcNow);
+
+        await action(release, guests, holder);
+
+        await release.UntilHealthyAsync(Cancellation);
+        await pods.UntilWritingAsync();
+        JsonNode ledger = await release.UntilAsync("the ledger", holder, "/v1/fencing/operations", _ => true, Cancellation);
+        Assert.DoesNotContain(
+            ledger.Each("operations").SelectMany(operation => operation.Each("attempts")),
+            attempt => (DateTime)attempt["startedAt"]! > began);
+        Log($"healthy after {(DateTime.UtcNow - began).TotalSeconds:0} s; the same holder: {pods.Writes.Lines[^1] == writer}");
+    });
+}

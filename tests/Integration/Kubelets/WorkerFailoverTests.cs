@@ -1,0 +1,107 @@
+using System.Text.Json.Nodes;
+using Cluster.Tests.DevCluster.Guests;
+using Cluster.Tests.Support.Guests;
+using Cluster.Tests.Support.Kubernetes;
+using static Cluster.Integration.Tests.Kubelets.SharedWorkers;
+
+namespace Cluster.Integration.Tests.Kubelets;
+
+[Tier(Tier.Full)]
+[Collection(nameof(SharedWorkers))]
+public sealed class WorkerFailoverTests(SharedWorkers workers)
+{
+    private const int Rounds = 5;
+
+    [Fact]
+    public Task A_hung_workers_pod_is_scheduled_elsewhere_within_two_seconds_of_the_evidence() => workers.RunAsync(
+        async (release, guests) =>
+        {
+            StatefulWriter writer = new(guests);
+            List<double> delays = [];
+            for (int round = 0; round < Rounds; round++)
+            {
+                await release.UntilHealthyAsync(Cancellation);
+                Guest leader = await release.LeaderAsync(Cancellation);
+                Guest worker = round == 1 ? leader : guests.Workers.Where(other => other != leader).ElementAt(round % 2);
+                await writer.RunOnAsync(worker, Cancellation);
+                await Task.WhenAll(guests.Workers.Select(each => each.SetClockAsync(Cancellation)));
+                Assert.Equal(leader, await release.LeaderAsync(Cancellation));
+                Log($"{worker.Name} hangs, and {leader.Name} leads");
+
+                FailoverWatch watch = new(guests, writer, (await writer.PodAsync())!, Log);
+                worker.Power.Hang();
+                Assert.True(await watch.RunAsync(GuestWait.Deadline, Cancellation), "the failover did not end");
+
+                Assert.Empty(watch.Faults);
+                JsonNode operation =
+                    await release.OperationAsync(worker, seen => Steps(seen).Contains("untainted"), Cancellation);
+                Assert.Equal("observed-off", operation.Text("evidence"));
+                Assert.Superset(new HashSet<string> { "checked", "tainted", "pods-deleted" }, Steps(operation));
+                delays.Add((watch.Steps[FailoverStep.Scheduled] - watch.EvidenceOf(operation)).TotalSeconds);
+                Log($"evidence at {watch.EvidenceOf(operation).TotalSeconds:0.00} s, scheduled {delays[^1]:0.00} s later");
+            }
+
+            Assert.All(delays, delay => Assert.InRange(delay, 0, 2));
+            Assert.Contains("out-of-service", await guests.KubectlAsync("events"), StringComparison.Ordinal);
+        },
+        powerCycles: Rounds);
+
+    /// <summary>The worker is cut off, but keeps writing: a pod that was started elsewhere would show as an overlap.</summary>
+    [Fact]
+    public Task With_a_broken_BMC_nothing_is_tainted_or_deleted_until_an_operator_confirms() => workers.RunAsync(
+        async (release, guests) =>
+        {
+            StatefulWriter writer = new(guests);
+            Guest leader = await release.LeaderAsync(Cancellation), worker = guests.Beside(leader);
+            await writer.RunOnAsync(worker, Cancellation);
+            FailoverWatch watch = new(guests, writer, (await writer.PodAsync())!, Log);
+            guests.Machines.Network.BmcsReachable = false;
+            guests.Machines.Network.Isolate(worker);
+            await release.OperationAsync(worker, HasFailed, Cancellation);
+            await watch.RunAsync(TimeSpan.FromSeconds(10), Cancellation);
+            Assert.Empty(watch.Steps);
+
+            worker.Power.Off();
+            await watch.RunAsync(TimeSpan.FromSeconds(10), Cancellation);
+            Assert.Equal([FailoverStep.PoweredOff], watch.Steps.Keys);
+
+            Assert.Equal(0, (await ChartRelease.CtlAsync(leader, "confirm", worker.Name, "--who", "operator", "--yes")).ExitCode);
+            await GuestWait.UntilAsync(() => writer.Log.LastWorker != worker.Name, () => "the pod elsewhere", Cancellation);
+            guests.Machines.Network.Heal();
+            guests.Machines.Network.BmcsReachable = true;
+            worker.Power.On();
+            Assert.True(await watch.RunAsync(GuestWait.Deadline, Cancellation), "the failover did not end");
+            Assert.Empty(watch.Faults);
+        },
+        powerCycles: 1);
+
+    [Fact]
+    public Task With_two_BMCs_exchanged_readiness_says_so_and_nothing_is_switched() => workers.RunAsync(async (release, guests) =>
+    {
+        (Guest n1, Guest n2, Guest n3) = (guests["n1"], guests["n2"], guests["n3"]);
+        release.WriteValues([n1, n3, n2]);
+        await release.HelmAsync("upgrade", release.Chart, "--values", release.Values);
+        await release.UntilAsync(
+            "two wrong targets",
+            n1,
+            "/v1/fencing/readiness",
+            list => list.Each("nodes").Count(node => node.Text("readiness") != "ready"
+                && node.Each("paths").Any(path => path.Text("failure") == "wrong-target")) == 2,
+            Cancellation);
+        Log((await ChartRelease.CtlAsync(n1, "readiness")).Output);
+
+        n3.Power.Hang();
+        await release.OperationAsync(n3, HasFailed, Cancellation);
+        Assert.False((await guests.NodeAsync(n3)).IsOutOfService());
+
+        n3.Power.Resume();
+        await release.OperationAsync(n3, operation => operation.Text("closedAt") != "", Cancellation);
+        release.WriteValues(guests.Workers);
+        await release.HelmAsync("rollback");
+    });
+
+    private static bool HasFailed(JsonNode operation) =>
+        operation.Text("closedAt") == "" && operation.Each("attempts").Any(attempt => attempt.Text("failure") != "");
+
+    private static HashSet<string> Steps(JsonNode operation) => [.. operation.Each("release").Select(step => step.Text("step"))];
+}
