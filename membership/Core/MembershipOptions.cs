@@ -20,6 +20,12 @@ public sealed record MembershipOptions
     /// <summary>Where this node's REST API is reached; told to the others at the join.</summary>
     public string ApiUrl { get; init; } = "";
 
+    /// <summary>
+    /// The IP address and port of the kubelet that runs this daemon; empty for none. While that kubelet answers, this node's
+    /// silence does not get it fenced.
+    /// </summary>
+    public string Kubelet { get; init; } = "";
+
     /// <summary>The default of <see cref="ReleaseWait"/>.</summary>
     public static TimeSpan DefaultReleaseWait { get; } = TimeSpan.FromSeconds(60);
 

@@ -32,6 +32,7 @@ public static class Words
         HoldCause.Quorum => "quorum",
         HoldCause.Attempts => "attempts",
         HoldCause.TwoNode => "two-node",
+        HoldCause.Kubelet => "kubelet",
         _ => "",
     };
 

@@ -57,6 +57,7 @@ internal static class NodeFactory
             Nodes = founders,
             Name = options.Own.Name,
             ApiUrl = options.ApiUrl,
+            Kubelet = options.Kubelet,
             HasWorkload = options.HasWorkload,
             ReleaseWait = options.ReleaseWait,
             Nonce = nonce,

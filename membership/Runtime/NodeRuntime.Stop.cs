@@ -68,6 +68,7 @@ public sealed partial class NodeRuntime
         await _links.DisposeAsync().ConfigureAwait(false);
         await _fences.DisposeAsync().ConfigureAwait(false);
         await _ports.StopAsync().ConfigureAwait(false);
+        await _kubelets.DisposeAsync().ConfigureAwait(false);
         await _exits.DisposeAsync().ConfigureAwait(false);
         await _holders.DisposeAsync().ConfigureAwait(false);
         await _timings.DisposeAsync().ConfigureAwait(false);

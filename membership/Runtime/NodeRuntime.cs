@@ -55,6 +55,7 @@ public sealed partial class NodeRuntime : IAsyncDisposable
     private readonly MemberSocketServer _members;
     private readonly Inspector _inspector;
     private readonly PortProber _ports;
+    private readonly KubeletProber _kubelets;
     private readonly JoinAdmission _admission;
     private readonly Lock _gate = new();
     private Task? _stopped;
@@ -92,8 +93,9 @@ public sealed partial class NodeRuntime : IAsyncDisposable
             _links = new PeerLinks(options, nonce, Inbox, _stalls, _logger);
             _timings = new TimingStore(options.DataDirectory, stored => Inbox.Post(new TimingStoredCall(stored)), _logger);
             _ports = new PortProber(options.Names, probe => Inbox.Post(new CutProbePassedCall(probe)), _logger);
+            _kubelets = new KubeletProber((probe, isRefusal) => Inbox.Post(new KubeletAnsweredCall(probe, isRefusal)), _logger);
             _effects = new EffectCarrier(
-                _logThread, _snapshots, _board, _links, _feed, _lease, _fences, _exits, _ports, _timings, _logger);
+                _logThread, _snapshots, _board, _links, _feed, _lease, _fences, _exits, _ports, _kubelets, _timings, _logger);
             StoredTiming timing = TimingStore.Begin(options.DataDirectory, options.Timing);
             _memberships = new MembershipFile(options.DataDirectory, NodeFactory.BootIdOf(options), _logger);
             Incarnation resumes = _memberships.TakeOver(keepsEnded: options.HandsOver);

@@ -58,7 +58,7 @@ internal static class HistoryScreen
     private static string Outcome(FenceOperationDocument operation)
     {
         string released = operation.OverriddenBy is { } who ? $"; hold overridden by {who}: {operation.OverrideReason}" : "";
-        return operation.Held is { } held ? $"held back ({Words.Of(held.Cause)}): {held.Detail}{released}"
+        return operation.Held is { } held ? $"held back ({Words.Of(held)}): {held.Detail}{released}"
             : operation.ClosedAt is { } end ? string.Create(CultureInfo.InvariantCulture, $"{operation.Result} after {(end - operation.OpenedAt).TotalSeconds:0.0} s{released}")
             : $"{operation.Result ?? Words.Of(operation.Phase)}{released}";
     }

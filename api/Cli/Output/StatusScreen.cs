@@ -75,7 +75,7 @@ internal static class StatusScreen
                 + $"asked by {Screen.Text(operation.Requester)}: {Screen.Text(operation.Reason)}"));
             if (operation.Held is { } held)
             {
-                console.MarkupLine($"  [yellow]held back ({Words.Of(held.Cause)}): {Screen.Text(held.Detail)}[/]");
+                console.MarkupLine($"  [yellow]held back ({Words.Of(held)}): {Screen.Text(held.Detail)}[/]");
             }
 
             if (operation.Attempts.Count > 0)

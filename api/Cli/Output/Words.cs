@@ -10,6 +10,8 @@ internal static class Words
         where TEnum : struct, Enum =>
         JsonNamingPolicy.KebabCaseLower.ConvertName(value.ToString());
 
+    public static string Of(FenceHoldDocument held) => held.KubeletAnswers == true ? "kubelet" : Of(held.Cause);
+
     public static string Attempt(FenceAttemptDocument attempt)
     {
         string what = $"attempt {attempt.Number}: {Of(attempt.Action)} by {attempt.Device ?? "its devices"} from {attempt.Executor}";

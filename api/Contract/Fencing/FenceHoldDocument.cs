@@ -5,7 +5,14 @@ namespace Cluster.Api.Contract;
 /// <summary>Why a fence operation is held.</summary>
 /// <param name="Cause">The cause, as a code.</param>
 /// <param name="Detail">A human-readable sentence.</param>
-public sealed record FenceHoldDocument(FenceHoldCause Cause, string Detail);
+public sealed record FenceHoldDocument(FenceHoldCause Cause, string Detail)
+{
+    /// <summary>
+    /// True if it is held because the target's kubelet answers; absent otherwise. The cause is then <c>attempts</c>, which
+    /// earlier clients know as a hold that an operator can override.
+    /// </summary>
+    public bool? KubeletAnswers { get; init; }
+}
 
 /// <summary>Why a fence operation is held.</summary>
 [JsonConverter(typeof(KebabCaseConverter<FenceHoldCause>))]

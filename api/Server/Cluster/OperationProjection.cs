@@ -29,7 +29,10 @@ internal static class OperationProjection
             Requester = operation.Requester,
             Phase = DocumentMap.Of(operation.Phase),
             Result = DocumentMap.Optional(operation.Result),
-            Held = operation.Hold == HoldCause.None ? null : new FenceHoldDocument(DocumentMap.Of(operation.Hold), operation.HoldDetail),
+            Held = operation.Hold == HoldCause.None ? null : new(DocumentMap.Of(operation.Hold), operation.HoldDetail)
+            {
+                KubeletAnswers = operation.Hold == HoldCause.Kubelet ? true : null,
+            },
             OverriddenBy = DocumentMap.Optional(operation.OverriddenBy),
             OverrideReason = DocumentMap.Optional(operation.OverrideReason),
             Evidence = DocumentMap.Of(operation.Evidence),

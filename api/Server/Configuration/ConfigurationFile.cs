@@ -141,6 +141,7 @@ internal static partial class ConfigurationFile
             MemberSocket = memberSocket,
             MemberGroup = memberGroup,
             RestartGrace = restartGrace,
+            Kubelet = PodEnvironment.KubeletOf(Environment.GetEnvironmentVariable(PodEnvironment.KubeletVariable)),
             Timing = timing,
             Fencing = policy,
             Quorum = quorum,

@@ -22,6 +22,9 @@ internal sealed record DaemonConfiguration
     /// <inheritdoc cref="PodEnvironment.PlacementIn"/>
     public string? Placement { get; init; }
 
+    /// <summary>The IP address and port of the kubelet that runs this daemon; empty for none.</summary>
+    public string Kubelet { get; init; } = "";
+
     public required string Cluster { get; init; }
 
     public required NodeEntry Self { get; init; }

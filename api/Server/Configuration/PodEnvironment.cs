@@ -1,4 +1,6 @@
+using System.Net;
 using Cluster.Fencing.Driver;
+using Cluster.Runtime;
 
 namespace Cluster.Api.Server.Configuration;
 
@@ -10,6 +12,7 @@ internal sealed record PodEnvironment(MachineName? Machine, IReadOnlyList<string
 {
     public const string MachineVariable = "CLUSTER_MACHINE";
     public const string PlacementVariable = "CLUSTER_PLACEMENT";
+    public const string KubeletVariable = "CLUSTER_KUBELET";
 
     private const string PlacementLine = $"# {PlacementVariable}=";
 
@@ -56,6 +59,13 @@ internal sealed record PodEnvironment(MachineName? Machine, IReadOnlyList<string
         return new PodEnvironment(
             machine.Length > 0 ? MachineName.Of(machine) : null, identities.GetValueOrDefault(machine), placement);
     }
+
+    /// <summary>The endpoint in <see cref="KubeletVariable"/>; empty for none. A name would make fencing depend on DNS.</summary>
+    /// <exception cref="ConfigurationException">It is malformed.</exception>
+    public static string KubeletOf(string? value) => string.IsNullOrEmpty(value) ? ""
+        : PeerAddress.TryParse(value, out PeerAddress address) && IPAddress.TryParse(address.Host, out _) ? address.ToString()
+        : throw new ConfigurationException(
+            $"{KubeletVariable} is no IP address with a port; give it the pod's status.hostIP, as in 192.0.2.1:10250");
 
     /// <summary>What the node publishes: the machine's name, if there is one, and these.</summary>
     public IReadOnlyList<string> Published(IReadOnlyList<string> identities) =>

@@ -187,6 +187,7 @@ internal sealed partial class Daemon : IAsyncDisposable
         Compaction = _configuration.Log.Compaction,
         LogSegmentBytes = _configuration.Log.SegmentBytes,
         ApiUrl = _configuration.Api.Advertise.ToString().TrimEnd('/'),
+        Kubelet = _configuration.Kubelet,
         BootId = bootId,
         Identities = Identities(),
         SelfFencing = guard?.Promise ?? TimeSpan.Zero,

@@ -32,4 +32,7 @@ public enum AllowanceKind
 
     /// <summary>A fence operation is open for it. Only its lease is waited for.</summary>
     Fence,
+
+    /// <summary>Its kubelet answers, so only its pod is away.</summary>
+    Kubelet,
 }

@@ -13,6 +13,7 @@ internal sealed class Allowances(
     DutyLog log,
     Contacts contacts,
     Assembly assembly,
+    KubeletWatch kubelets,
     MonotonicTime processStart)
 {
     private MonotonicTime? _quorumSeenAt;
@@ -31,6 +32,33 @@ internal sealed class Allowances(
     }
 
     public (SilenceAllowance Allowance, bool IsUsedUp) Judge(NodeRecord node, Silence silence, MonotonicTime now)
+    {
+        (SilenceAllowance allowance, bool isUsedUp) = JudgeDaemon(node, silence, now);
+        if (silence.Length > kubelets.AskAfter && allowance.Length is not null)
+        {
+            kubelets.Ask(node, now);
+        }
+        else
+        {
+            kubelets.Forget(node.Id);
+        }
+
+        switch (kubelets.VerdictOn(node))
+        {
+            case KubeletVerdict.Running:
+                TimeSpan limit = AbsenceLimit.Of(node.Id, state, settings.Timing);
+                return (allowance.Extend(AllowanceKind.Kubelet, limit), isUsedUp && silence.Length > limit);
+            case KubeletVerdict.Lost:
+                // A grace is for the daemon. Its machine has had the tolerance.
+                return (SilenceAllowance.Plain(silence.Tolerance), true);
+            case KubeletVerdict.Pending when allowance.Kind != AllowanceKind.Flapping:
+                return (allowance, false);
+            default:
+                return (allowance, isUsedUp);
+        }
+    }
+
+    private (SilenceAllowance Allowance, bool IsUsedUp) JudgeDaemon(NodeRecord node, Silence silence, MonotonicTime now)
     {
         SilenceAllowance allowance = Replicated(node, silence.Tolerance);
         if (allowance.Kind != AllowanceKind.Fence && AwaitsAssembly(node))

@@ -199,6 +199,7 @@ internal sealed class Detector(
         AllowanceKind.Stopped when node.Confirmation is { } confirmation => $"and {confirmation.Who} confirms that it is stopped",
         AllowanceKind.Stopped when node.IsReportedStopped => $"and {node.SignOfDeath}",
         AllowanceKind.Flapping => "and it keeps falling silent",
+        AllowanceKind.Kubelet => "though its kubelet answers",
         _ => "no other member reaches it",
     };
 

@@ -50,7 +50,8 @@ internal sealed class SuspicionReporter(NodeId self, SettingsInForce settings, C
         long silentMs = (long)(length + _election).TotalMilliseconds;
         _election = TimeSpan.Zero;
         bool isNear = length > (timing.Tolerance > TimeSpan.Zero && !node.IsSuspect ? timing.LeaseBound : timing.Lease / 2);
-        bool isExpected = node.IsRestarting || allowance.Kind is AllowanceKind.Restart or AllowanceKind.Startup;
+        bool isExpected = node.IsRestarting
+            || allowance.Kind is AllowanceKind.Restart or AllowanceKind.Startup or AllowanceKind.Kubelet;
         if (isNear && !isExpected && state.FeatureLevel >= FeatureLevels.Tolerance && silentMs > (_nearMiss?.SilentMs ?? 0))
         {
             TimeSpan? allowed = allowance.Length < timing.LeaseBound ? timing.LeaseBound : allowance.Length;
@@ -63,7 +64,8 @@ internal sealed class SuspicionReporter(NodeId self, SettingsInForce settings, C
     public void Suspect(NodeRecord node, Silence silence, MonotonicTime now, long wallClockMs)
     {
         bool isDue = HasBudget(now) || silence.Length > silence.Tolerance / 2;
-        if (silence.Tolerance > TimeSpan.Zero && !node.IsSuspect && !_isCutLasting && MayPropose && isDue)
+        bool isAwaited = silence.Tolerance > TimeSpan.Zero || silence.Allowance.Kind == AllowanceKind.Kubelet;
+        if (isAwaited && !node.IsSuspect && !_isCutLasting && MayPropose && isDue)
         {
             TimeSpan length = silence.Length > settings.Timing.LeaseBound ? silence.Length : settings.Timing.LeaseBound;
             NodeSuspect suspect = new()

@@ -28,6 +28,15 @@ public enum ToleranceMutations : long
     /// <summary>Leave a node suspect when it is heard again (breaks L4).</summary>
     NeverEndSuspicion = 1L << 6,
 
+    /// <summary>Take a silent daemon in a pod for a failed machine (breaks L5).</summary>
+    NeverAskKubelet = 1L << 8,
+
+    /// <summary>Wait for a machine whose kubelet has stopped answering (breaks L2).</summary>
+    TrustOldKubeletAnswer = 1L << 9,
+
+    /// <summary>As a new leader, fence a node before its kubelet could answer (breaks L5).</summary>
+    RushUnaskedKubelet = 1L << 10,
+
     /// <summary>End the wait on an "off" that its device has not earned (breaks L5).</summary>
     EndWaitOnUnearnedOff = 1L << 16,
 

@@ -15,7 +15,8 @@ internal sealed class FenceGovernor(
     ClusterState state,
     DutyLog log,
     QuorumGuard guard,
-    TwoNodeStandoff standoff)
+    TwoNodeStandoff standoff,
+    KubeletWatch kubelets)
 {
     private static readonly TimeSpan s_proposeAgain = TimeSpan.FromSeconds(1);
 
@@ -100,13 +101,26 @@ internal sealed class FenceGovernor(
             return true;
         }
 
-        if (cause is HoldCause.Window or HoldCause.Attempts || IsPostponedForLong(operation, now))
+        if (cause is HoldCause.Window or HoldCause.Attempts or HoldCause.Kubelet || IsPostponedForLong(operation, now))
         {
             _heldByMe.Add(operation.Id.Value);
             Propose(operation, new FenceHold { Operation = operation.Id.Value, Cause = cause, Detail = detail }, now, wallClockMs);
         }
 
         return false;
+    }
+
+    /// <summary>Whether the target's kubelet may yet answer. What a former leader has begun to carry out does not wait.</summary>
+    public bool AwaitsKubelet(FenceOperation operation)
+    {
+        bool awaits = KubeletOf(operation) == KubeletVerdict.Pending
+            && (operation.Attempts.Count == 0 || operation.Hold == HoldCause.Kubelet);
+        if (Mutants.IsOn(options.ToleranceMutations, ToleranceMutations.RushUnaskedKubelet))
+        {
+            awaits = false;
+        }
+
+        return awaits;
     }
 
     /// <summary>Whether an operation that may not go on now waits because the majority needs its target.</summary>
@@ -155,6 +169,11 @@ internal sealed class FenceGovernor(
             return (HoldCause.Attempts, $"{failures} attempts have failed; after {policy.AttemptsMax}, an operator must decide");
         }
 
+        if (KubeletOf(operation) == KubeletVerdict.Running)
+        {
+            return (HoldCause.Kubelet, $"the kubelet of {operation.NodeName} answers, so its machine has not failed");
+        }
+
         // What this node did by its own intent, and is about to record, has begun to act already.
         int begun = state.FencesAgainst(operation.Node) + (standoff.IsAboutToCount ? 1 : 0);
         if (FenceHolds.IsGoverned(operation) && state.IsFull(begun))
@@ -164,6 +183,8 @@ internal sealed class FenceGovernor(
 
         return (HoldCause.None, "");
     }
+
+    private KubeletVerdict KubeletOf(FenceOperation operation) => kubelets.VerdictOn(state.FindNode(operation.Node)!);
 
     /// <summary>Since an operator last let it go on. An attempt whose executor was lost says nothing of the devices.</summary>
     private static int FailuresOf(FenceOperation operation)

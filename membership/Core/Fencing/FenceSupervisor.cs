@@ -19,6 +19,7 @@ internal sealed class FenceSupervisor(
     TwoNodeStandoff standoff,
     AttemptPlanner planner,
     QuorumGuard guard,
+    KubeletWatch kubelets,
     LateUnfencing lateUnfencing,
     WorkloadSteward workloads,
     LateSwitchOffs lateSwitchOffs)
@@ -34,7 +35,7 @@ internal sealed class FenceSupervisor(
     /// <summary>Takes orders before they are committed: only for the mistake that does so.</summary>
     public List<FenceOrder>? Ahead { get; set; }
 
-    private FenceGovernor Governor => _governor ??= new FenceGovernor(self, options, settings, state, log, guard, standoff);
+    private FenceGovernor Governor => _governor ??= new(self, options, settings, state, log, guard, standoff, kubelets);
 
     /// <summary>A new tenure begins.</summary>
     public void Reset()
@@ -102,6 +103,11 @@ internal sealed class FenceSupervisor(
         {
             care = new FenceCare { NextAt = now };
             _cares.Add(operation.Id.Value, care);
+        }
+
+        if (!letsIn)
+        {
+            kubelets.Ask(target, now);
         }
 
         Observe(operation, care, Math.Max(levels, 1), now);
@@ -219,6 +225,11 @@ internal sealed class FenceSupervisor(
                 standoff.HandOver(now);
             }
 
+            return;
+        }
+
+        if (!on && Governor.AwaitsKubelet(operation))
+        {
             return;
         }
 

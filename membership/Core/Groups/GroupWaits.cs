@@ -92,7 +92,7 @@ internal static class GroupWaits
 
     private static string Held(string what, FenceOperation operation)
     {
-        string then = operation.Hold is HoldCause.Window or HoldCause.Attempts ? "; an operator can override that" : "";
+        string then = operation.Hold is HoldCause.Quorum or HoldCause.TwoNode ? "" : "; an operator can override that";
         return $"{what}; operation {operation.Id.Value} is held back ({Words.Of(operation.Hold)}): {operation.HoldDetail}{then}";
     }
 }

@@ -77,6 +77,7 @@ internal sealed class Joiner(MembershipOptions options, ClusterState state, Duty
             Nonce = Nonce,
             BootId = options.BootId,
             ApiUrl = options.ApiUrl,
+            Kubelet = options.Kubelet,
             Replaces = own.Incarnation.Value,
             FeatureLevel = options.FeatureLevel,
             KnowsOfFence = own is { State: NodeLifeState.Fenced, Evidence: Evidence.ObservedOff },

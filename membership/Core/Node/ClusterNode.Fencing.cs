@@ -22,6 +22,14 @@ public sealed partial class ClusterNode
         Advance(now);
     }
 
+    /// <summary>Reports that a kubelet has answered, or that its machine has refused the connection.</summary>
+    public void KubeletAnswered(KubeletProbe probe, bool isRefusal, MonotonicTime now)
+    {
+        Begin(now);
+        _kubelets.Answered(probe, isRefusal, now);
+        _peerKubelet.Answered(probe, isRefusal, now);
+    }
+
     /// <summary>To be called just before a device is asked for a node's power state. Changes nothing.</summary>
     /// <returns>Null if there is no such node.</returns>
     public ReadingStart? BeginReading(DeviceKey device, string target) => _witness.Begin(device, target);

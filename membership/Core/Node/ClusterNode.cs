@@ -21,6 +21,9 @@ public sealed partial class ClusterNode
     private readonly LateSwitchOffs _lateSwitchOffs;
     private readonly LeaseHolder _holder;
     private readonly Detector _detector;
+    private readonly KubeletWatch _kubelets;
+    private readonly KubeletWatch _peerKubelet;
+    private readonly KubeletReporter _ownKubelet;
     private readonly TwoNodeStandoff _standoff;
     private readonly FenceSupervisor _supervisor;
     private readonly FeatureSteward _features;
@@ -100,7 +103,10 @@ public sealed partial class ClusterNode
         _assemblyNews = new AssemblyNews(State, duties, _reads, _contacts, _assembly);
         _grantor = new LeaseGrantor(options.Self, _settings, State, duties, _contacts, _assembly, options.Mutations);
         _holder = new LeaseHolder(options.Self, _settings, State, duties, options.Mutations);
-        Allowances allowances = new(options, _settings, State, duties, _contacts, _assembly, now);
+        _kubelets = new KubeletWatch(_settings, State, Effects.KubeletProbes);
+        _peerKubelet = new KubeletWatch(_settings, State, Effects.KubeletProbes);
+        _ownKubelet = new KubeletReporter(options, State);
+        Allowances allowances = new(options, _settings, State, duties, _contacts, _assembly, _kubelets, now);
         _detector = new Detector(options.Self, options, _settings, State, duties, _contacts, _grantor, _formerLeases, allowances);
         TargetLevels levels = new(options, _settings, State);
         AttemptPlanner planner = new(options.Self, options, _settings, State, _contacts, levels, _grantor);
@@ -113,11 +119,11 @@ public sealed partial class ClusterNode
         PeerSilence silence = new(options.Self, _settings, State, duties, _contacts);
         _standoff = new TwoNodeStandoff(
             options, _settings, State, duties, new TwoNodeLog(log), _grantor, _holder, _contacts, _formerLeases, levels, silence,
-            new FenceTurns(options, _settings, State, silence), _inquiry);
+            new FenceTurns(options, _settings, State, silence), _inquiry, _peerKubelet);
         QuorumGuard guard = new(duties, _settings, State);
         _supervisor = new FenceSupervisor(
-            options.Self, options, _settings, State, duties, _grantor, _assembly, _standoff, planner, guard, _lateUnfencing,
-            _workloads, _lateSwitchOffs);
+            options.Self, options, _settings, State, duties, _grantor, _assembly, _standoff, planner, guard, _kubelets,
+            _lateUnfencing, _workloads, _lateSwitchOffs);
         if (Mutants.IsOn(options.Mutations, MembershipMutations.ActBeforeCommit))
         {
             _supervisor.Ahead = Effects.FenceOrders;

@@ -65,6 +65,9 @@ public sealed class NodeEffects
     /// <summary>Connections that the shell is asked to try; see <see cref="ClusterNode.CutProbePassed"/>.</summary>
     public List<CutProbe> CutProbes { get; } = [];
 
+    /// <summary>Kubelets that the shell is to ask. One that stays silent needs no report.</summary>
+    public List<KubeletProbe> KubeletProbes { get; } = [];
+
     /// <summary>Set when the cluster refused this node's join: what it answered. The node asks again.</summary>
     public string? JoinRefused { get; set; }
 
@@ -98,7 +101,7 @@ public sealed class NodeEffects
     /// </summary>
     public bool HasNews =>
         Events.Count + Outcomes.Count + Reads.Count + FenceOrders.Count + FenceCancels.Count + ExitQuestions.Count > 0
-        || PowerQuestions.Count + PowerQuestionCancels.Count + CutProbes.Count > 0
+        || PowerQuestions.Count + PowerQuestionCancels.Count + CutProbes.Count + KubeletProbes.Count > 0
         || Restored is not null
         || EventsDroppedThrough is not null
         || IncarnationEnded is not null
@@ -127,6 +130,7 @@ public sealed class NodeEffects
         EventsDroppedThrough = null;
         ExitQuestions.Clear();
         CutProbes.Clear();
+        KubeletProbes.Clear();
         IncarnationEnded = null;
         StaysEnded = null;
         JoinRefused = null;

@@ -65,9 +65,12 @@ internal sealed class FenceTurns(MembershipOptions options, SettingsInForce sett
         }
     }
 
+    /// <summary>By how much this node must act later than its peer.</summary>
+    public TimeSpan TurnAgainst(NodeRecord peer) => IsFirst(peer) ? TimeSpan.Zero : Delay;
+
     public TimeSpan WaitFor(NodeRecord peer)
     {
-        bool isFirst = state.FindNode(options.Self) is { } own && FirstTurn.IsOf(own, peer, settings.Values.Quorum);
+        bool isFirst = IsFirst(peer);
         if (Mutants.IsOn(options.Mutations, MembershipMutations.NoTurns))
         {
             isFirst = true;
@@ -85,6 +88,9 @@ internal sealed class FenceTurns(MembershipOptions options, SettingsInForce sett
     }
 
     private static TimeSpan Max(TimeSpan one, TimeSpan other) => one > other ? one : other;
+
+    private bool IsFirst(NodeRecord peer) =>
+        state.FindNode(options.Self) is { } own && FirstTurn.IsOf(own, peer, settings.Values.Quorum);
 
     private TimeSpan WaitFor(NodeRecord peer, bool isFirst)
     {

@@ -41,6 +41,12 @@ internal sealed partial class TwoNodeStandoff
             return $"operation {operation!.Id.Value} is held back: {operation.HoldDetail}";
         }
 
+        if (inquiry.PeerSign is null
+            && kubelet.VerdictOn(peer) is (KubeletVerdict.Running or KubeletVerdict.Pending) and var seen)
+        {
+            return seen == KubeletVerdict.Running ? "its kubelet answers, so it is not fenced" : "its kubelet is being asked";
+        }
+
         bool isGoverned = operation is null || FenceHolds.IsGoverned(operation);
         return isGoverned && _window.IsFull(peer.Id, now)
             ? $"the limit on automatic fencing within {state.Settings.Values.Fencing.Window.TotalSeconds:0.###} s is reached"

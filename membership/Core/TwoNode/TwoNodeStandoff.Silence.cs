@@ -24,6 +24,7 @@ internal sealed partial class TwoNodeStandoff
         {
             silence.End(peer, _heard.ContainsKey(node), now);
             inquiry.SilentPeer = NodeId.None;
+            kubelet.Forget(node);
         }
 
         _heard[node] = now;
@@ -92,6 +93,14 @@ internal sealed partial class TwoNodeStandoff
         {
             _askAgainAt = now + settings.Timing.HeartbeatInterval;
             messages.Add(new Ping(options.Self, peer, options.Self, _intent.Attempt));
+        }
+    }
+
+    private void AskKubelet(MonotonicTime now)
+    {
+        if (state.FindNode(_partner) is { Kubelet.Length: > 0 } peer && now - silence.Since > kubelet.AskAfter)
+        {
+            kubelet.Ask(peer, now, turns.TurnAgainst(peer));
         }
     }
 

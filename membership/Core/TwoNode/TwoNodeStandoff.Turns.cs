@@ -15,7 +15,8 @@ internal sealed partial class TwoNodeStandoff
             return null;
         }
 
-        TimeSpan? allowed = !peer.IsMaintained && MayAct(peer.Id, ownLife) ? Patience(peer) - silence.Since : null;
+        bool isSpared = peer.IsMaintained || kubelet.VerdictOn(peer) == KubeletVerdict.Running;
+        TimeSpan? allowed = !isSpared && MayAct(peer.Id, ownLife) ? Patience(peer) - silence.Since : null;
         return new SilentPeer(peer.Id, now - silence.Since, allowed);
     }
 

@@ -35,7 +35,8 @@ internal sealed partial class TwoNodeStandoff(
     TargetLevels targetLevels,
     PeerSilence silence,
     FenceTurns turns,
-    PowerInquiry inquiry)
+    PowerInquiry inquiry,
+    KubeletWatch kubelet)
 {
     private static readonly TimeSpan s_reportGrace = TimeSpan.FromSeconds(2);
     private Phase _phase;
@@ -146,6 +147,7 @@ internal sealed partial class TwoNodeStandoff(
         turns.NoticeSettings(log.Status.IsLeader, log.Status.IsLeader ? log.Status.ConfirmedAt : holder.GrantedAsOf, now);
         silence.Record(HasQuorum(now), now, submit);
         inquiry.SilentPeer = turns.HasTolerance && Opponent(now) is { } peer && MayAct(peer.Id, ownLife) ? peer.Id : NodeId.None;
+        AskKubelet(now);
         _window.Tick(now);
         switch (_phase)
         {

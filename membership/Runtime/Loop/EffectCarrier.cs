@@ -24,6 +24,7 @@ internal sealed class EffectCarrier(
     FenceRunner fences,
     ExitProver exits,
     PortProber ports,
+    KubeletProber kubelets,
     TimingStore timings,
     ILogger logger)
 {
@@ -99,6 +100,11 @@ internal sealed class EffectCarrier(
         foreach (CutProbe probe in effects.CutProbes)
         {
             ports.Start(probe);
+        }
+
+        foreach (KubeletProbe probe in effects.KubeletProbes)
+        {
+            kubelets.Start(probe);
         }
 
         // Last, so that whoever learns an outcome finds its consequences published.

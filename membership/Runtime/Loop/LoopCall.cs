@@ -190,6 +190,12 @@ internal sealed class CutProbePassedCall(CutProbe probe) : NodeCall
     public override void Run(NodeLoop loop, MonotonicTime now) => loop.Node.CutProbePassed(probe, now);
 }
 
+/// <summary>A silent node's kubelet has answered, or its machine has refused the connection.</summary>
+internal sealed class KubeletAnsweredCall(KubeletProbe probe, bool isRefusal) : NodeCall
+{
+    public override void Run(NodeLoop loop, MonotonicTime now) => loop.Node.KubeletAnswered(probe, isRefusal, now);
+}
+
 /// <summary>A snapshot is a file, or could not be made one.</summary>
 internal sealed class SnapshotFinishedCall(SnapshotMeta snapshot, bool saved) : NodeCall
 {

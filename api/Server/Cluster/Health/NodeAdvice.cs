@@ -120,6 +120,7 @@ internal static class NodeAdvice
         string detail = groups.Length == 0
             ? "its lease has expired, and it is in no lock space"
             : $"its lease has expired, and requests for locks that involve it wait in {Advice.Few(groups)}";
+        detail += suspicion.Allowance == "kubelet" ? "; its kubelet answers, so check the pod of clusterd" : "";
         string fence = $"clusterctl fence {name} --reason TEXT";
         return suspicion.WaitMs is { } wait
             ? Advice.Warning(
@@ -211,6 +212,9 @@ internal static class NodeAdvice
             isDown ? held.Detail : $"{held.Detail}; {TooWeak(node)}",
             held.Cause switch
             {
+                _ when held.KubeletAnswers == true =>
+                    $"bring the pod of clusterd on {node.Name} back: it joins once the node's lock holders have let go. "
+                        + $"If it can't join, have the machine powered off: {release}" + (isDown ? $"; or, {Confirm(node)}" : ""),
                 FenceHoldCause.Window =>
                     $"wait until the window has passed; or, if you are sure that this is no fencing storm, run: {release}",
                 FenceHoldCause.Attempts =>

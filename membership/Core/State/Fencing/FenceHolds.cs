@@ -65,6 +65,7 @@ internal sealed class FenceHolds(StateContext context, SettingsTable settings, N
             || operation.Running is not null
             || hold.Cause == HoldCause.None
             || !Enum.IsDefined(hold.Cause)
+            || (hold.Cause == HoldCause.Kubelet && context.FeatureLevel < FeatureLevels.Tolerance)
             || operation.Hold != (hold.Released ? hold.Cause : HoldCause.None))
         {
             return context.Refused(
@@ -125,7 +126,7 @@ internal sealed class FenceHolds(StateContext context, SettingsTable settings, N
             case HoldCause.Window:
                 operation.IsWindowWaived = true;
                 break;
-            case HoldCause.Attempts:
+            case HoldCause.Attempts or HoldCause.Kubelet:
             default:
                 break;
         }

@@ -37,10 +37,13 @@ internal sealed class InterimRules(NodeTable nodes)
     {
         DepartedMember[] unfenced = UnfencedOf(group);
         bool hasIdleMember = group.Members.Any(member => member.Acknowledged != group.Generation);
-        bool freesLocks = group.Departed.Count > unfenced.Length && unfenced.Any(gone => gone.LastGeneration < group.Generation);
+        bool freesLocks = group.Departed.Count > unfenced.Length
+            && unfenced.Any(gone => gone.LastGeneration < group.Generation || MayStayUnfenced(gone));
         bool awaitsProcess = group.Departed.Any(gone => !gone.Clean && IsUp(gone));
         return group.Members.Count > 0 && !awaitsProcess && (hasIdleMember || freesLocks) ? unfenced : [];
     }
+
+    private bool MayStayUnfenced(DepartedMember gone) => nodes.Find(gone.Member.Node) is { Kubelet.Length: > 0 };
 
     private bool IsUp(DepartedMember gone) => nodes.IsStillUp(gone.Member.Node, gone.Member.Incarnation);
 }

@@ -19,6 +19,7 @@ internal sealed class NodeLifecycle(StateContext context, NodeTable nodes, Fence
         (node.Resumptions, node.RestartIndex, node.RestartGrace) = (0, 0, TimeSpan.Zero);
         node.BootId = join.BootId;
         node.ApiUrl = join.ApiUrl;
+        node.Kubelet = context.FeatureLevel >= FeatureLevels.Tolerance ? join.Kubelet : "";
         node.FeatureLevel = understands;
         node.LeaseExpiredFor = TimeSpan.Zero;
         node.IsReleasedByLease = false;

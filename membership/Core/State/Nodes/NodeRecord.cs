@@ -63,6 +63,9 @@ public sealed class NodeRecord
     /// <summary>Where its REST API is reached.</summary>
     public string ApiUrl { get; internal set; } = "";
 
+    /// <summary>The IP address and port of the kubelet that runs its daemon; empty for none.</summary>
+    public string Kubelet { get; internal set; } = "";
+
     /// <summary>The highest feature level that the daemon of that life understands.</summary>
     public uint FeatureLevel { get; internal set; } = FeatureLevels.First;
 

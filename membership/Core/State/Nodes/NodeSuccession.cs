@@ -43,6 +43,9 @@ internal sealed class NodeSuccession(
         }
 
         bool rebooted = node.HasRebooted(join);
+
+        // A later boot's kubelet must not hold back the fence that this join may have to wait for.
+        node.Kubelet = rebooted ? "" : node.Kubelet;
         if (rebooted && node is { IsSuspect: true, IsRestarting: false, SignOfDeath: "" })
         {
             // The wait ends even if a group demands more evidence than this join gives.

@@ -20,6 +20,7 @@ internal static class SavedForms
         Nonce = node.Nonce,
         BootId = node.BootId,
         ApiUrl = node.ApiUrl,
+        Kubelet = node.Kubelet,
         DownReason = node.DownReason,
         Evidence = node.Evidence,
         ConfirmedBy = node.ConfirmedBy,
@@ -69,6 +70,7 @@ internal static class SavedForms
         node.Nonce = saved.Nonce;
         node.BootId = saved.BootId;
         node.ApiUrl = saved.ApiUrl;
+        node.Kubelet = saved.Kubelet;
         node.DownReason = saved.DownReason;
         node.Evidence = saved.Evidence;
         node.ConfirmedBy = saved.ConfirmedBy;
