@@ -74,6 +74,16 @@ public sealed class PlacementTests
     public void A_malformed_variable_is_refused_by_name(string machine, string placement, string error) => Assert.Contains(
         error, Assert.Throws<ConfigurationException>(() => Read(machine, placement)).Message, StringComparison.Ordinal);
 
+    [Fact]
+    public void The_kubelet_is_named_by_an_IP_address_and_a_port()
+    {
+        Assert.Equal("", PodEnvironment.KubeletOf(null));
+        Assert.Equal("192.0.2.1:10250", PodEnvironment.KubeletOf("192.0.2.1:10250"));
+        Assert.Equal("[2001:db8::1]:10250", PodEnvironment.KubeletOf("2001:db8::1:10250"));
+        Assert.Throws<ConfigurationException>(() => PodEnvironment.KubeletOf("worker:10250"));
+        Assert.Throws<ConfigurationException>(() => PodEnvironment.KubeletOf("192.0.2.1"));
+    }
+
     private static MachineName? Published(PodEnvironment pod) =>
         MachineName.Of(new FenceNode("pod") { Identities = pod.Published([Uuid]) });
 

@@ -37,6 +37,18 @@ internal sealed partial record Mutant
         {
             Tolerance = ToleranceMutations.RushMaintenance,
         }.In(Disturbance.Maintenance, IsMajority),
+        new Mutant("kubelet-ignored", "L5", "takes a silent daemon in a pod for a failed machine")
+        {
+            Tolerance = ToleranceMutations.NeverAskKubelet,
+        }.In(Disturbance.PodAway),
+        new Mutant("kubelet-trusted-for-ever", "L2", "waits for a machine whose kubelet has stopped answering")
+        {
+            Tolerance = ToleranceMutations.TrustOldKubeletAnswer,
+        }.In(Disturbance.FailureWithoutPod),
+        new Mutant("kubelet-not-awaited", "L5", "as a new leader, fences before the kubelet could answer")
+        {
+            Tolerance = ToleranceMutations.RushUnaskedKubelet,
+        }.In(Disturbance.PodGone),
         new Mutant("flapping-tolerated", "L2", "gives a flapping node the whole tolerance each time")
         {
             Tolerance = ToleranceMutations.TolerateFlapping,

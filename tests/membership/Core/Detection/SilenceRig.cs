@@ -8,9 +8,10 @@ namespace Cluster.Membership.Tests;
 internal sealed class SilenceRig
 {
     public SilenceRig(
-        int size = 3, double tolerance = 6, ToleranceMutations mutations = default, uint level = FeatureLevels.Understood)
+        int size = 3, double tolerance = 6, ToleranceMutations mutations = default, uint level = FeatureLevels.Understood,
+        Func<MembershipOptions, MembershipOptions>? configure = null)
     {
-        Cluster = new StallCluster(size, TimingOf(tolerance), level, mutations);
+        Cluster = new StallCluster(size, TimingOf(tolerance), level, mutations, configure);
         Cluster.Run(7);
         Target = Cluster.Followers[0];
     }

@@ -50,6 +50,7 @@ internal sealed class CheckerSet
             new NodeListChecker(world, Facts),
             new DrainChecker(world),
             new MaintenanceChecker(world),
+            new KubeletChecker(world),
             new JoinTokenChecker(world),
             new VoterChecker(world),
             .. Of(world, Facts),

@@ -61,6 +61,7 @@ internal sealed class Daemon : HostProcess
                 Nodes = world.Plan.Nodes,
                 Name = machine.Name,
                 ApiUrl = "http://" + machine.Name,
+                Kubelet = TolerancePlan.HasKubelets(world.Plan) ? machine.Name : "",
                 Nonce = nonce,
                 BootId = machine.BootId,
                 Identities = machine.Identities,
@@ -280,6 +281,11 @@ internal sealed class Daemon : HostProcess
         foreach (PowerQuestion question in effects.PowerQuestions)
         {
             _world.Inquiry.Ask(question, this);
+        }
+
+        foreach (KubeletProbe probe in effects.KubeletProbes)
+        {
+            SimulatedKubelet.Ask(_world, probe, this, _random);
         }
 
         foreach (CutProbe probe in effects.CutProbes)

@@ -74,4 +74,13 @@ internal enum Disturbance
 
     /// <summary>Their daemons lose each other too.</summary>
     SiteCut,
+
+    /// <summary>A daemon under a kubelet is killed or frozen for much longer than the tolerance.</summary>
+    PodAway,
+
+    /// <summary>Its machine hangs or loses power meanwhile.</summary>
+    FailureWithoutPod,
+
+    /// <summary>It stays away while a lock space needs a recovery, and the leader changes.</summary>
+    PodGone,
 }

@@ -34,9 +34,19 @@ internal static class TolerancePlan
     /// <summary>The one that a world begins with, by which a mutant chooses its seeds.</summary>
     public static Disturbance FirstIn(SeedPlan plan) => new RandomStream(plan.Seed * 0x8CB92BA72F3D8DD7UL).Pick(AllIn(plan));
 
+    /// <summary>Whether the daemons run in pods. Chosen by seed number, so that other worlds keep their draws.</summary>
+    public static bool HasKubelets(SeedPlan plan) => plan.Seed % 34 == 15
+        && plan is { Class: SeedClass.Disturbances, HasSessions: false, Watchdog: null, Quorum.NoQuorum: NoQuorumPolicy.Freeze };
+
     /// <summary>Those whose outcome is promised in a world.</summary>
     public static List<Disturbance> AllIn(SeedPlan plan)
     {
+        if (HasKubelets(plan))
+        {
+            Disturbance last = plan.Quorum.TwoNode ? Disturbance.Cut : Disturbance.PodGone;
+            return [Disturbance.PodAway, Disturbance.FailureWithoutPod, Disturbance.Hang, Disturbance.PowerOff, last];
+        }
+
         // A watchdog resets a machine whose daemon has crashed, or has had no lease for longer than the tolerance.
         bool isUnguarded = plan.Watchdog is null;
         bool waitsForQuorum = isUnguarded && plan.Quorum.NoQuorum == NoQuorumPolicy.Freeze;
@@ -47,6 +57,7 @@ internal static class TolerancePlan
         {
             Disturbance.BriefMemberCut or Disturbance.LastingMemberCut or Disturbance.SiteCut => cutsMembers,
             Disturbance.OneSidedMemberCut => cutsMembers && !plan.HasLocks,
+            Disturbance.PodAway or Disturbance.FailureWithoutPod or Disturbance.PodGone => false,
             _ when cutsMembers => false,
             Disturbance.Crash or Disturbance.UnearnedOff or Disturbance.RebootLoop => isUnguarded,
             Disturbance.PowerOff or Disturbance.PausedReadsOff => plan.Watchdog is not { IsAlone: true },

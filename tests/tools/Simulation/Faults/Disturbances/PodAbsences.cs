@@ -1,0 +1,71 @@
+using Cluster.Membership;
+using Cluster.Membership.Protocol;
+using Cluster.Simulation.Holders;
+using Cluster.Simulation.Machines;
+using Cluster.Simulation.Worlds;
+
+namespace Cluster.Simulation.Faults;
+
+/// <summary>A daemon under a kubelet is away unannounced. That costs no power (L5), and hides no failure (L2).</summary>
+internal sealed class PodAbsences(World world, Stage stage)
+{
+    private static readonly long s_forEver = SimTime.Seconds(3_600);
+
+    public void Away(Machine victim)
+    {
+        long span = (2 * stage.Tolerance) + stage.Random.Ms(3_000, 12_000);
+        if (stage.Random.Chance(0.5))
+        {
+            victim.CrashProcess(span);
+        }
+        else
+        {
+            victim.PauseProcess(span);
+        }
+
+        stage.Wait(span);
+    }
+
+    public void Failure(Machine victim)
+    {
+        Incarnation incarnation = victim.Daemon!.Core.Incarnation;
+        victim.CrashProcess(s_forEver);
+        stage.Wait(stage.Tolerance + stage.Random.Ms(3_000, 6_000));
+        world.Checks.Disturbances.Forfeit(victim);
+        if (stage.Random.Chance(0.7))
+        {
+            victim.Pause(s_forEver);
+        }
+        else
+        {
+            victim.PowerOff("disturbance");
+        }
+
+        // One of two nodes commits its verdict only after its turn, the fence and an election.
+        long turn = world.Plan.Quorum.TwoNode ? SimTime.Of(world.Plan.Quorum.TwoNodeDelay) + SimTime.Seconds(3) : 0;
+        long bound = (long)((stage.Tolerance + turn + SimTime.Ms(300)) / SimClock.SlowestRate);
+        stage.Expect("L2", $"{victim.Name}, which failed, is down", bound, () => world.Checks.Disturbances.IsDown(incarnation));
+    }
+
+    public void Gone(Machine victim)
+    {
+        Incarnation incarnation = victim.Daemon!.Core.Incarnation;
+        ToyLockHolder holder = stage.Other(victim).Holders[0];
+        world.Checks.Disturbances.Forfeit(victim);
+        world.Checks.Disturbances.Forfeit(holder);
+        victim.CrashProcess(s_forEver);
+        holder.Exit("it is restarted");
+        long bound = SimTime.Of(4 * stage.Settings.Timing.StartupGrace) + SimTime.Seconds(3);
+        stage.Expect("L2", $"{victim.Name} is declared down", bound, () => world.Checks.Disturbances.IsDown(incarnation));
+        stage.Leader.Machine.PauseProcess(SimTime.Seconds(1));
+        stage.Wait(stage.Tolerance + SimTime.Seconds(4));
+        victim.Revive();
+
+        // An exit is too little evidence for such a group, so the node can't join again without a fence.
+        if (world.Plan.HasKernels || world.Plan.Groups.Any(group => world.Plan.RequiredEvidence(group) > Evidence.ProcessExited))
+        {
+            FenceOpen open = new() { Node = victim.Id.Value, Kind = FenceKind.Reboot, Reason = "held", Requester = "operator" };
+            stage.Leader.Submit(new Command { FenceOpen = open }, static _ => { });
+        }
+    }
+}
