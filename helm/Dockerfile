@@ -1,4 +1,4 @@
-# The image of the daemon, its command line and the lock server, for the chart beside it. From the repository's root:
+# The chart's image on a base of your choice; './cluster package' builds one without Docker. From the repository's root:
 #
 #   docker build -f helm/Dockerfile --build-arg SDK=IMAGE --build-arg RUNTIME=IMAGE -t cluster:0.8.0 .
 #

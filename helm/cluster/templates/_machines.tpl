@@ -24,11 +24,6 @@
 {{- dict "nodes" $nodes "pinned" (not (empty (include "cluster.pinned" .))) "identities" $identities | toJson -}}
 {{- end -}}
 
-{{/* A Node's name as a member's, which has at most 63 characters. MemberNames.Of does the same. */}}
-{{- define "cluster.memberName" -}}
-{{- if gt (len .) 63 }}{{ trunc 54 . }}-{{ sha256sum . | trunc 8 }}{{ else }}{{ . }}{{ end -}}
-{{- end -}}
-
 {{/* fencing.devices as a JSON list, with each machine among the targets replaced by its pod. */}}
 {{- define "cluster.devices" -}}
 {{- $pods := dict -}}
@@ -38,7 +33,7 @@
 {{- $devices := list -}}
 {{- range .Values.fencing.devices -}}
 {{- $targets := list -}}
-{{- range .targets }}{{ $targets = append $targets (default (include "cluster.memberName" .) (get $pods .)) }}{{ end -}}
+{{- range .targets }}{{ $targets = append $targets (default . (get $pods .)) }}{{ end -}}
 {{- $devices = append $devices (set (deepCopy .) "targets" (uniq $targets)) -}}
 {{- end -}}
 {{- toJson $devices -}}

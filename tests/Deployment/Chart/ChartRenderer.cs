@@ -65,7 +65,7 @@ internal static class ChartRenderer
     }
 
     /// <summary>Runs helm with an empty environment and home, so that it finds no real cluster and no plug-in.</summary>
-    private static async Task<ProcessResult> HelmAsync(params string[] arguments)
+    public static async Task<ProcessResult> HelmAsync(params string[] arguments)
     {
         Assert.SkipUnless(Programs.Installed("helm"), Programs.Missing("helm"));
         using TemporaryFolder home = new();

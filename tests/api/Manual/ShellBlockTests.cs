@@ -16,6 +16,7 @@ public sealed class ShellBlockTests
         ["PythonClientTests"] = "developing/python",
         ["PythonMemberTests"] = "reference/member-protocol",
         ["QuickStartTests"] = "operating/quick-start:5",
+        ["WorkerInstallTests"] = "operating/kubernetes-workers:2",
         ["GuideTests"] = "operating/kubernetes:3",
         ["FencingPageTests"] = "fencing/agents fencing/devices:2 fencing/drill fencing/evidence fencing/exec fencing/ipmi "
             + "fencing/operations:3 fencing/pacemaker fencing/redfish fencing/webhook operating/hooks",
@@ -33,6 +34,7 @@ public sealed class ShellBlockTests
     private static readonly (string Start, string Reason)[] s_notRun =
     [
         ("./cluster ", "it builds the checkout, or runs the tests themselves"),
+        ("kubectl -n locks exec daemonset/", "it needs running pods"),
         ("LOCKD_OPTIONS=", "it is a line of lockd.env, which lockd's CommandLineTests parses"),
         ("clusterctl demo\n", "InstalledDemoTests runs the command, but does not read it from the page"),
         ("for pod in ", "it needs running pods"),

@@ -27,7 +27,7 @@ public sealed class YamlExampleTests
             "- name" => FencingFile.Of(YamlFile.Parse($"devices:\n{code}", place), place),
 
             // For Kubernetes, Helm and Prometheus.
-            "apiVersion" or "machines" or "scrape_configs" => YamlFile.Parse(code, place),
+            "apiVersion" or "machines" or "mode" or "scrape_configs" => YamlFile.Parse(code, place),
             var first => ConfigurationFile.Parse(
                 code + string.Join('\n', s_required.Where(line => !line.StartsWith($"{first}:", StringComparison.Ordinal))),
                 place),

@@ -19,7 +19,6 @@
   (list "peerTls.secretName" .peerTls.secretName "the issuer makes the certificates")
   (list "consensus.engine" (ne (include "cluster.engine" $) "built-in") "only built-in has members that do not vote")
   (list "quorum.twoNode" (.quorum).twoNode "the number of workers is not fixed")
-  (list "quorum.noQuorum" (eq (default "" (.quorum).noQuorum) "stop") "an uninstall would stop the last workers")
   (list "groups.lateMember" (eq (default "" (.groups).lateMember) "fence") "a pod that starts slowly would get its worker fenced")
   (list "machines" (or (.machines).nodes (.machines).pinned (.machines).identities) "each daemon identifies its own machine")
   (list "fencing.kubernetes" .fencing.kubernetes.enabled "pods are released only after their machine has stopped")

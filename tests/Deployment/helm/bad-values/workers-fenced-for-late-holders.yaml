@@ -1,0 +1,3 @@
+# refused: late-holder
+mode: workers
+workers: { lockd: { args: [--late-holder, fence] } }

@@ -1,0 +1,3 @@
+# refused: fenceNotReadyAfter
+mode: workers
+workers: { fenceNotReadyAfter: 5s }

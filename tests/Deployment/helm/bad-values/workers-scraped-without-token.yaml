@@ -1,0 +1,3 @@
+# refused: tokenSecret
+mode: workers
+monitoring: { serviceMonitor: { enabled: true } }

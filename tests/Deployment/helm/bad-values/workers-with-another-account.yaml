@@ -1,0 +1,3 @@
+# refused: serviceAccount
+mode: workers
+serviceAccount: { name: other }

@@ -1,0 +1,3 @@
+# refused: networkPolicy
+mode: workers
+networkPolicy: { apiFrom: [{ podSelector: {} }] }

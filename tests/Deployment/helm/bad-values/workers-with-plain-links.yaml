@@ -1,0 +1,3 @@
+# refused: always use TLS
+mode: workers
+peerTls: { mode: plain }

@@ -1,0 +1,3 @@
+# refused: replicas
+mode: workers
+replicas: 5

@@ -1,0 +1,2 @@
+# refused: set mode: workers
+workers: { fenceNotReadyAfter: 5m }
