@@ -91,7 +91,8 @@ public sealed partial class ClusterState
         _cutRules = new CutRules(_context, _nodes, _ledger, _groups, _generations, _cuts);
         NodeLifecycle lifecycle = new(_context, _nodes, _ledger, _generations);
         _unfencing = new UnfencingRules(_context, _nodes, _ledger, _keys, _devices.Trust, _devices.Topology);
-        _fenceRequests = new FenceRequests(_context, _nodes, _voters, _ledger, _keys, _groups, _quorum, lifecycle, _unfencing);
+        LimitedFences limited = new(_context, _settings, _ledger, _holds);
+        _fenceRequests = new(_context, _nodes, _voters, _ledger, _keys, limited, _groups, _quorum, lifecycle, _unfencing);
         _attempts = new FenceAttempts(_context, _nodes, _ledger, _holds, _loops, _devices.Trust, _groups, lifecycle, _unfencing);
         _upkeep = new FencingUpkeep(_context, _nodes, _devices, _unfencing);
         _releases = new ReleaseRules(_context, _nodes, _ledger);

@@ -10,6 +10,7 @@ internal sealed class FenceRequests(
     VoterTable voters,
     FenceLedger ledger,
     FenceKeys keys,
+    LimitedFences limited,
     GroupTable groups,
     QuorumRules quorum,
     NodeLifecycle lifecycle,
@@ -65,6 +66,11 @@ internal sealed class FenceRequests(
             return context.Refused(OutcomeCode.WrongState, $"{node.Name} is in maintenance: only an operator can fence it");
         }
 
+        if (limited.Refuse(open, node) is { } refusal)
+        {
+            return refusal;
+        }
+
         if (Tolerated(node, open) is { } done)
         {
             if (open.IdempotencyKey.Length > 0)
@@ -112,6 +118,7 @@ internal sealed class FenceRequests(
             }
 
             operation = ledger.Open(node, open.Kind, open.Reason, open.Requester, open.IdempotencyKey);
+            limited.Count(open, operation);
         }
         else if (open is { Kind: FenceKind.Reboot, Requester: not FenceOperation.ByCluster }
             && operation.Requester == FenceOperation.ByCluster)
