@@ -90,6 +90,9 @@ public static class AttentionCauses
     /// <summary>A request waits for a lock whose process has ended.</summary>
     public const string OrphanBlocks = "orphan-blocks";
 
+    /// <summary>A node's pods could not be released if it failed, or its Kubernetes Node is out of service.</summary>
+    public const string Kubernetes = "kubernetes";
+
     /// <summary>Nothing listens at a peer's address.</summary>
     public const string ConnectionRefused = "connection-refused";
 
@@ -129,7 +132,7 @@ public static class AttentionCauses
         NoQuorum, Bootstrap, WaitForAll, NotJoined, JoinRefused, CommitsStopped, LogStalled, VoterChangeBlocked, OrphanBlocks,
         VoterLostLog, NotHeard, NeverJoined, NodeDown, NodeFenced, VoterLeft, FencingFailed, FencingHeld, AwaitsUnfencing,
         NoFenceDevice, FenceNotProbed, FenceDegraded, FenceNotReady, GroupWaiting, GroupStalled, CutOff, ConnectionRefused,
-        NameNotResolved, LinkDown, LinkTls, LinkRejected, ListensOnLoopback, CertificateExpired, ClockRate, SlowDisk,
+        NameNotResolved, LinkDown, LinkTls, LinkRejected, ListensOnLoopback, CertificateExpired, ClockRate, SlowDisk, Kubernetes,
         LogDisk, Watchdog, Restarting, NodeSuspect, RebootLoop, ReleasePending,
     ];
 }

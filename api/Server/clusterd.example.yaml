@@ -147,6 +147,14 @@ hooks:
 #   schema: cluster_archive   # each cluster has its own
 #   retentionMonths: 24       # minimum number of whole months to keep; default: keep everything
 
+# Releases a fenced machine's pods (docs/fencing/kubernetes-workload.md). The same on every node. In a pod, {} is enough.
+# kubernetes:
+#   server: https://10.0.0.10:6443
+#   caFile: /etc/cluster/kubernetes-ca.crt
+#   tokenFile: /etc/cluster/secrets/kubernetes
+#   nodeNames: { n1: worker-a }   # default: the node's name in lower case
+#   fenceNotReadyAfter: 5m        # default: never
+
 logLevel: information         # trace, debug, information (or info), warning, error, critical; 'clusterctl log-level' changes it while the daemon runs
 logFormat: text               # or json: one object per line, with the event's id and its values
 

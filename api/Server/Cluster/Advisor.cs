@@ -25,6 +25,7 @@ internal static class Advisor
             .. LinkAdvice.Of(view, facts),
             .. ReadinessAdvice.Of(view),
             .. OrphanAdvice.Of(view, facts),
+            .. facts.Kubernetes,
         ];
         AttentionDocument[] attention = [.. all.OrderBy(each => each.Stale).ThenByDescending(each => each.Severity)];
         return view with { Healthy = attention.Length == 0, Attention = attention };

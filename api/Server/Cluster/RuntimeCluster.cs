@@ -35,6 +35,9 @@ internal sealed partial class RuntimeCluster(
 
     private OrphanWatch? _orphans;
 
+    /// <summary>What the last survey of Kubernetes has found.</summary>
+    public IReadOnlyList<AttentionDocument> Kubernetes { get; set; } = [];
+
     /// <inheritdoc/>
     public string Name => name;
 
@@ -72,6 +75,7 @@ internal sealed partial class RuntimeCluster(
             Peers = runtime.Peers.ToDictionary(peer => peer.Node.Value),
             Votes = votes,
             WaitsForOrphans = _orphans?.Found,
+            Kubernetes = Kubernetes,
             Condition = runtime.Condition,
             Watchdog = guard?.Document(),
             Exposure = guard?.Exposure ?? default,

@@ -57,6 +57,7 @@ internal sealed partial class Daemon
         await app.StartAsync(hurry).ConfigureAwait(false);
         await using var hooks = new DisposedOnce(Hooks(cluster, loggers));
         Task archiving = archive?.RunAsync(cluster, following.Token) ?? Task.CompletedTask;
+        Task workload = Kubernetes.WorkloadService.RunAsync(_configuration, runtime, cluster, log, following.Token);
         Task heap = HeapKeeper.RunAsync(following.Token);
         Task differences = Settings.FileSettingsWarning.RunAsync(_configuration, runtime, log, following.Token);
         _restarter = restarter;
@@ -100,6 +101,7 @@ internal sealed partial class Daemon
         await fencing.ConfigureAwait(false);
         await signs.ConfigureAwait(false);
         await archiving.ConfigureAwait(false);
+        await workload.ConfigureAwait(false);
         await heap.ConfigureAwait(false);
         await differences.ConfigureAwait(false);
         await spans.ConfigureAwait(false);

@@ -173,6 +173,7 @@ internal sealed partial class Daemon : IAsyncDisposable
         Self = new NodeId(_configuration.Self.Id),
         Nodes = [.. _configuration.Nodes.Select(node => new NodePeer(new NodeId(node.Id), node.Name, node.Addresses))],
         IsFounder = _configuration.IsFounder,
+        HasWorkload = _configuration.Kubernetes is not null,
         Arbiters = [.. _configuration.Nodes.Where(node => node.IsArbiter).Select(node => new NodeId(node.Id))],
         AbsentFounders = [.. _configuration.Nodes.Where(node => node.IsAbsent).Select(node => new NodeId(node.Id))],
         DataDirectory = _configuration.DataDirectory,

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Cluster.Fencing.Kubernetes;
 
 /// <summary>
@@ -14,8 +12,7 @@ internal sealed record CutRecord(string Since, IReadOnlyList<Attachment> Attachm
     public string Text => string.Join(',', [Since, .. Attachments.Select(each => $"{each.Driver}/{each.Name}/{each.Volume}")]);
 
     /// <summary>The record of a cut that begins now.</summary>
-    public static CutRecord Begin() =>
-        new(DateTime.UtcNow.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture), []);
+    public static CutRecord Begin() => new(KubeApi.Timestamp(DateTimeOffset.UtcNow), []);
 
     /// <summary>Reads the annotation; null when it is missing or damaged.</summary>
     public static CutRecord? Parse(string text)

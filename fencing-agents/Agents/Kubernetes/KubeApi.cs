@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
@@ -115,6 +116,10 @@ public sealed class KubeApi
 
         return node is JsonValue value && value.TryGetValue(out string? text) ? text : "";
     }
+
+    /// <summary>A time, as the API server stores it.</summary>
+    internal static string Timestamp(DateTimeOffset time) =>
+        time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
     private async Task<JsonObject?> WriteAsync(HttpMethod method, string verb, string path, JsonObject body)
     {

@@ -20,11 +20,32 @@ internal sealed class NodeObject(JsonObject json)
     /// <summary>Where it is kept that the cordon is ours.</summary>
     public const string Cordoned = "fencing.cluster/cordoned";
 
+    /// <summary>Where the <see cref="TaintMark"/> is kept.</summary>
+    public const string MarkKey = "fencing.cluster/fenced-boot";
+
+    private const string Shutdown = "nodeshutdown";
+
     public string Name => KubeApi.Text(json, "metadata", "name");
 
     public string Version => KubeApi.Text(json, "metadata", "resourceVersion");
 
     public string SystemUuid => KubeApi.Text(json, "status", "nodeInfo", "systemUUID");
+
+    public string BootId => KubeApi.Text(json, "status", "nodeInfo", "bootID");
+
+    /// <summary>The value of the taint that evicts its pods, or that <see cref="Taint"/> will give it.</summary>
+    public string TaintValue => Evicting is { } taint ? KubeApi.Text(taint, "value") : Shutdown;
+
+    /// <summary>The mark of a taint that a daemon has set; null without a taint, and under any other.</summary>
+    public TaintMark? Mark =>
+        TaintMark.Parse(KubeApi.Text(json, "metadata", "annotations", MarkKey)) is { } mark
+        && KubeApi.Text(Evicting, "timeAdded") == mark.Since
+            ? mark
+            : null;
+
+    public bool HasForeignTaint => Evicting is not null && Mark is null;
+
+    private JsonNode? Evicting => Taints().FirstOrDefault(taint => IsOurs(taint) && KubeApi.Text(taint, "effect") == "NoExecute");
 
     public bool IsCordoned => json["spec"]?["unschedulable"] is JsonValue value && value.TryGetValue(out bool yes) && yes;
 
@@ -65,9 +86,20 @@ internal sealed class NodeObject(JsonObject json)
         }
 
         var taints = new JsonArray([.. Taints().Where(taint => !IsOurs(taint)).Select(taint => taint!.DeepClone())]);
-        taints.Add((JsonNode)new JsonObject { ["key"] = OutOfService, ["value"] = "nodeshutdown", ["effect"] = "NoExecute", ["timeAdded"] = record.Since });
+        taints.Add((JsonNode)NewTaint(record.Since));
         return Patch(annotations, new JsonObject { ["unschedulable"] = true, ["taints"] = taints });
     }
+
+    /// <summary>The patch that taints it. Under a foreign taint it only confirms that the node is as it was read.</summary>
+    public JsonObject Taint(TaintMark mark) => HasForeignTaint
+        ? Patch(new JsonObject { [MarkKey] = null }, [])
+        : Patch(
+            new JsonObject { [MarkKey] = mark.Text },
+            new JsonObject { ["taints"] = new JsonArray([.. OtherTaints(), NewTaint(mark.Since)]) });
+
+    /// <summary>The patch that takes back <see cref="Taint"/>, for a node that has a <see cref="Mark"/>.</summary>
+    public JsonObject Untaint() =>
+        Patch(new JsonObject { [MarkKey] = null }, new JsonObject { ["taints"] = new JsonArray([.. OtherTaints()]) });
 
     /// <summary>The patch that notes what could not be cut.</summary>
     public JsonObject NoteUncut(IEnumerable<string> names) => Patch(new JsonObject { [UncutKey] = string.Join(',', names) }, []);
@@ -75,7 +107,8 @@ internal sealed class NodeObject(JsonObject json)
     /// <summary>The patch that takes back what <see cref="Cut"/> and <see cref="Cordon"/> did.</summary>
     public JsonObject Release()
     {
-        var spec = new JsonObject { ["taints"] = new JsonArray([.. Taints().Where(taint => !IsOurs(taint)).Select(taint => taint!.DeepClone())]) };
+        var kept = Taints().Where(taint => !IsOurs(taint) || Mark is not null);
+        var spec = new JsonObject { ["taints"] = new JsonArray([.. kept.Select(taint => taint!.DeepClone())]) };
         if (json["metadata"]?["annotations"]?[Cordoned] is not null)
         {
             spec["unschedulable"] = null;
@@ -92,6 +125,11 @@ internal sealed class NodeObject(JsonObject json)
     };
 
     private JsonArray Taints() => json["spec"]?["taints"] as JsonArray ?? [];
+
+    private IEnumerable<JsonNode> OtherTaints() => Taints().Where(taint => taint != Evicting).Select(taint => taint!.DeepClone());
+
+    private static JsonObject NewTaint(string since) =>
+        new() { ["key"] = OutOfService, ["value"] = Shutdown, ["effect"] = "NoExecute", ["timeAdded"] = since };
 
     private static bool IsOurs(JsonNode? taint) => KubeApi.Text(taint, "key") == OutOfService;
 }

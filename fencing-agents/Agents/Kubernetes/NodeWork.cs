@@ -21,9 +21,17 @@ internal static class NodeWork
     /// those of a daemon set, which come back at once.
     /// </summary>
     public static List<(string Path, string Uid)> Deletable(IEnumerable<JsonObject> pods) =>
-        [.. pods.Where(pod => !StandsForNode(pod)).Select(pod => (
-            $"api/v1/namespaces/{Uri.EscapeDataString(KubeApi.Text(pod, "metadata", "namespace"))}/pods/{Uri.EscapeDataString(KubeApi.Text(pod, "metadata", "name"))}",
-            KubeApi.Text(pod, "metadata", "uid")))];
+        [.. pods.Where(pod => !StandsForNode(pod)).Select(PlaceOf)];
+
+    /// <summary>The pods that a kubelet refuses to start under the out-of-service taint, those of StatefulSets first.</summary>
+    public static List<(string Path, string Uid)> Evicted(IEnumerable<JsonObject> pods, string taintValue) =>
+    [
+        .. pods
+            .Where(pod => !IsMirror(pod))
+            .Where(pod => !(pod["spec"]?["tolerations"] as JsonArray ?? []).Any(each => Tolerates(each, taintValue)))
+            .OrderByDescending(pod => IsOwnedBy(pod, "StatefulSet"))
+            .Select(PlaceOf),
+    ];
 
     /// <summary>The volume attachments of a node.</summary>
     public static async Task<List<JsonObject>> AttachmentsAsync(KubeApi api, string node)
@@ -32,7 +40,20 @@ internal static class NodeWork
         return attachments.FindAll(attachment => KubeApi.Text(attachment, "spec", "nodeName") == node);
     }
 
-    private static bool StandsForNode(JsonObject pod) =>
-        pod["metadata"]?["annotations"]?[Mirror] is not null
-        || (pod["metadata"]?["ownerReferences"] as JsonArray ?? []).Any(owner => KubeApi.Text(owner, "kind") == "DaemonSet");
+    private static (string Path, string Uid) PlaceOf(JsonObject pod) => (
+        $"api/v1/namespaces/{Uri.EscapeDataString(KubeApi.Text(pod, "metadata", "namespace"))}"
+            + $"/pods/{Uri.EscapeDataString(KubeApi.Text(pod, "metadata", "name"))}",
+        KubeApi.Text(pod, "metadata", "uid"));
+
+    private static bool Tolerates(JsonNode? toleration, string value) =>
+        KubeApi.Text(toleration, "effect") is "" or "NoExecute"
+        && KubeApi.Text(toleration, "key") is "" or NodeObject.OutOfService
+        && (KubeApi.Text(toleration, "operator") == "Exists" || KubeApi.Text(toleration, "value") == value);
+
+    private static bool StandsForNode(JsonObject pod) => IsMirror(pod) || IsOwnedBy(pod, "DaemonSet");
+
+    private static bool IsMirror(JsonObject pod) => pod["metadata"]?["annotations"]?[Mirror] is not null;
+
+    private static bool IsOwnedBy(JsonObject pod, string kind) =>
+        (pod["metadata"]?["ownerReferences"] as JsonArray ?? []).Any(owner => KubeApi.Text(owner, "kind") == kind);
 }

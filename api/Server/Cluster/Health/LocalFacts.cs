@@ -28,6 +28,9 @@ internal sealed record LocalFacts
     /// <summary>By lock space, as its members have last reported them.</summary>
     public IReadOnlyDictionary<string, LockWaitDocument[]>? WaitsForOrphans { get; init; }
 
+    /// <summary>What the last survey of Kubernetes has found.</summary>
+    public IReadOnlyList<AttentionDocument> Kubernetes { get; init; } = [];
+
     /// <summary>Null if the node has none.</summary>
     public WatchdogDocument? Watchdog { get; init; }
 

@@ -1,0 +1,189 @@
+using Cluster.Api.Contract;
+using Cluster.Api.Server.Cluster;
+using Cluster.Consensus;
+using Cluster.Fencing;
+using Cluster.Fencing.Http;
+using Cluster.Fencing.Kubernetes;
+using Cluster.Membership;
+using Cluster.Membership.Protocol;
+using FenceKind = Cluster.Membership.Protocol.FenceKind;
+
+namespace Cluster.Api.Server.Kubernetes;
+
+/// <summary>
+/// All that is not urgent: checks for the status, untainting, Events and NotReady Nodes. Every voter looks, which also keeps its
+/// connection open for when it leads. Only the node on duty changes anything.
+/// </summary>
+internal sealed partial class NodeSurvey(WorkloadContext context, NodeId self, RuntimeCluster cluster)
+{
+    private const double MaxPauseSeconds = 15;
+
+    private readonly ReleaseEvents _events = new();
+    private readonly NotReadyWatch? _notReady =
+        context.Configuration.FenceNotReadyAfter is { } limit ? new(limit, TimeProvider.System) : null;
+
+    private IReadOnlyList<string> _missing = [];
+    private Deadline _nextReview = new(TimeSpan.Zero);
+    private Deadline _next = new(TimeSpan.Zero);
+    private double _pauseSeconds;
+    private View? _last;
+
+    public Task RunAsync(CancellationToken cancellation) => context.RepeatAsync(RoundAsync, cancellation);
+
+    private async Task RoundAsync(CancellationToken cancellation)
+    {
+        Task applied = context.Runtime.NextApplied;
+        View view = await context.Runtime.ReadAsync(Read, cancellation).ConfigureAwait(false);
+        bool isNews = _last is null || view.DiffersFrom(_last);
+        if (isNews || _next.Passed)
+        {
+            List<AttentionDocument> found = view.Looks ? await LookAsync(view, cancellation).ConfigureAwait(false) : [];
+            foreach (AttentionDocument item in found.Where(each => cluster.Kubernetes.All(old => old.Problem != each.Problem)))
+            {
+                LogFinding(context.Log, item.Problem, item.Remedy);
+            }
+
+            // Most findings follow a reboot and end within seconds.
+            bool isFresh = isNews || cluster.Kubernetes.Count == 0;
+            _pauseSeconds = found.Count == 0 ? MaxPauseSeconds : isFresh ? 1 : Math.Min(_pauseSeconds * 1.3, MaxPauseSeconds);
+            (cluster.Kubernetes, _last, _next) = (found, view, new Deadline(TimeSpan.FromSeconds(_pauseSeconds)));
+        }
+
+        await applied.WaitAsync(_next.Remaining, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        // A release that has just become owed goes first.
+        await Task.Delay(TimeSpan.FromSeconds(1), cancellation).ConfigureAwait(false);
+    }
+
+    private View Read(ClusterNode node, MonotonicTime now)
+    {
+        bool acts = node.ReleaseDutyAt(now).IsMine;
+        return new View(
+            acts || node.State.Voters.Contains(self),
+            acts,
+            node.IsQuorate(now) ? Worker.AllOf(node.State) : [],
+            acts ? ReleaseEvents.Of(node.State, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()) : [],
+            node.Settings.Fencing.OnDown);
+    }
+
+    private async Task<List<AttentionDocument>> LookAsync(View view, CancellationToken cancellation)
+    {
+        List<AttentionDocument> found = [];
+        IReadOnlyList<KubeNode>? nodes = null;
+        try
+        {
+            KubeApi api = context.Begin(cancellation);
+            nodes = await context.ListNodesAsync(api).ConfigureAwait(false);
+            TimeSpan answeredFor = context.Contact.Answered();
+            List<(Worker Worker, KubeNode Node)> matched = Match(view.Workers, nodes, found);
+            foreach (Worker worker in (_notReady?.Overdue(matched, nodes, answeredFor) ?? []).Where(_ => view.Acts))
+            {
+                found.Add(await FenceAsync(worker, view.OnDown, api, cancellation).ConfigureAwait(false));
+            }
+
+            await ReviewAsync(api, found).ConfigureAwait(false);
+            foreach ((Worker worker, KubeNode node) in matched)
+            {
+                if (await WorkerCheck.UntaintAsync(worker, node, view.Acts).ConfigureAwait(false) is { } stays)
+                {
+                    found.Add(stays);
+                }
+                else if (view.Acts && (node.Mark?.Operation ?? worker.TaintedBy) is > 0 and var operation)
+                {
+                    string detail = node.Mark is null ? "the taint is gone" : $"removed the taint in boot {node.BootId}";
+                    await context.ReportAsync(operation, worker.Name, ReleaseStepKind.Untainted, detail, cancellation)
+                        .ConfigureAwait(false);
+                }
+            }
+
+            await _events.CreateAsync(api, view.Events, context.NodeOf).ConfigureAwait(false);
+        }
+        catch (HttpFailure error)
+        {
+            if (nodes is null)
+            {
+                context.Contact.Failed();
+            }
+
+            found.Add(Item("a request to Kubernetes failed", error.Message, "check the API server and the section 'kubernetes'"));
+        }
+
+        return found;
+    }
+
+    private List<(Worker, KubeNode)> Match(Worker[] workers, IReadOnlyList<KubeNode> nodes, List<AttentionDocument> found)
+    {
+        List<(Worker Worker, KubeNode Node)> matched = [];
+        ILookup<string, KubeNode> byName = nodes.ToLookup(node => node.Name);
+        foreach (Worker worker in workers)
+        {
+            KubeNode? node = byName[context.NodeOf(worker.Name)].FirstOrDefault();
+            if (WorkerCheck.Mismatch(worker, node) is { } mismatch)
+            {
+                found.Add(mismatch);
+            }
+            else
+            {
+                matched.Add((worker, node!));
+            }
+        }
+
+        return matched;
+    }
+
+    private async Task ReviewAsync(KubeApi api, List<AttentionDocument> found)
+    {
+        if (_missing.Count > 0 || _nextReview.Passed)
+        {
+            _missing = await KubeNode.MissingRightsAsync(api).ConfigureAwait(false);
+            _nextReview = new Deadline(TimeSpan.FromMinutes(5));
+        }
+
+        if (_missing.Count > 0)
+        {
+            found.Add(Item(
+                "clusterd lacks rights in Kubernetes",
+                $"it may not {string.Join(", ", _missing)}",
+                "grant them to its service account"));
+        }
+    }
+
+    private async Task<AttentionDocument> FenceAsync(Worker worker, FenceKind kind, KubeApi api, CancellationToken cancellation)
+    {
+        // An operation ends the node's lease at once, so one that can't succeed would block the locks of a working member.
+        ClusterDocument status = await cluster.ReadAsync(cancellation).ConfigureAwait(false);
+        string detail = "it is not fenced, because no fence device is ready for it";
+        if (status.Nodes.Any(node => node.Id == worker.Id && node.ReadinessCause is null or AttentionCauses.FenceDegraded)
+            && api.Remaining > TimeSpan.Zero)
+        {
+            FenceOpen open = new()
+            {
+                Node = worker.Id,
+                Incarnation = worker.Incarnation,
+                Kind = kind,
+                Reason = $"its Kubernetes Node was NotReady for {context.Configuration.FenceNotReadyAfter?.TotalSeconds} s",
+                Requester = FenceOperation.ByCluster,
+                Limited = true,
+            };
+            CommandOutcome? outcome = await context.SubmitAsync(new() { FenceOpen = open }, cancellation).ConfigureAwait(false);
+            detail = outcome is { Accepted: false } refusal ? refusal.Detail : "its fencing was requested";
+        }
+
+        return Advice.Warning(
+            AttentionCauses.Kubernetes, worker.Name, $"{worker.Name} stays NotReady", detail, "check its kubelet");
+    }
+
+    private static AttentionDocument Item(string headline, string detail, string remedy) =>
+        Advice.Warning(AttentionCauses.Kubernetes, "kubernetes", headline, detail, remedy);
+
+    [LoggerMessage(6102, LogLevel.Warning, "Kubernetes: {Problem}; {Remedy}")]
+    private static partial void LogFinding(ILogger log, string problem, string remedy);
+
+    private sealed record View(bool Looks, bool Acts, Worker[] Workers, NodeEvent[] Events, FenceKind OnDown)
+    {
+        public bool DiffersFrom(View other) =>
+            (Looks, Acts) != (other.Looks, other.Acts)
+            || !Workers.SequenceEqual(other.Workers)
+            || !Events.SequenceEqual(other.Events);
+    }
+}

@@ -1,0 +1,98 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json.Nodes;
+
+namespace Cluster.Fencing.Kubernetes;
+
+/// <summary>A Node as it was read, and the calls that release its workload. A change applies only to that very version.</summary>
+public sealed class KubeNode
+{
+    private readonly KubeApi _api;
+    private readonly NodeObject _seen;
+
+    private KubeNode(KubeApi api, JsonObject json) => (_api, _seen) = (api, new NodeObject(json));
+
+    /// <summary>Its name.</summary>
+    public string Name => _seen.Name;
+
+    /// <summary>The machine's UUID, as its kubelet last reported it.</summary>
+    public string SystemUuid => _seen.SystemUuid;
+
+    /// <summary>The boot in which its kubelet last reported.</summary>
+    public string BootId => _seen.BootId;
+
+    /// <summary>Whether its condition Ready is true.</summary>
+    public bool IsReady => _seen.IsReady;
+
+    /// <summary>Whether it is unschedulable.</summary>
+    public bool IsCordoned => _seen.IsCordoned;
+
+    /// <summary>Null unless it has an out-of-service taint that a daemon has set.</summary>
+    public TaintMark? Mark => _seen.Mark;
+
+    /// <summary>Whether it has an out-of-service taint of a person or of another program.</summary>
+    public bool HasForeignTaint => _seen.HasForeignTaint;
+
+    /// <summary>Reads all Nodes.</summary>
+    public static async Task<IReadOnlyList<KubeNode>> ListAsync(KubeApi api)
+    {
+        ArgumentNullException.ThrowIfNull(api);
+        return (await api.ListAsync("api/v1/nodes").ConfigureAwait(false)).ConvertAll(json => new KubeNode(api, json));
+    }
+
+    /// <summary>Reads, in one round trip, a Node and those of its pods that the taint evicts, StatefulSets' first.</summary>
+    public static async Task<(KubeNode? Node, IReadOnlyList<(string Path, string Uid)> Pods)> ReadAsync(KubeApi api, string name)
+    {
+        ArgumentNullException.ThrowIfNull(api);
+        var (reading, listing) = (api.GetAsync(NodeWork.PathOf(name)), NodeWork.PodsAsync(api, name));
+        await Task.WhenAll(reading, listing).ConfigureAwait(false);
+        if (await reading.ConfigureAwait(false) is not { } json)
+        {
+            return (null, []);
+        }
+
+        var node = new KubeNode(api, json);
+        return (node, NodeWork.Evicted(await listing.ConfigureAwait(false), node._seen.TaintValue));
+    }
+
+    /// <summary>The rights that the service account lacks for all this, as in "patch nodes".</summary>
+    public static async Task<IReadOnlyList<string>> MissingRightsAsync(KubeApi api) =>
+        await AccessReview.MissingToReleaseAsync(api).ConfigureAwait(false);
+
+    /// <summary>Whether a machine with these identities can't be this Node's.</summary>
+    public bool IsOtherThan(IReadOnlyList<string> identities) =>
+        MachineIdentity.Judge(SystemUuid, new KnownMachine(identities, "", [])).Verdict == ProbeVerdict.Bad;
+
+    /// <summary>Makes sure that it is tainted out of service; false if it has changed since it was read.</summary>
+    public Task<bool> TaintAsync(ulong operation) => _api.MergeAsync(
+        NodeWork.PathOf(Name),
+        _seen.Taint(new TaintMark(Mark?.Since ?? KubeApi.Timestamp(DateTimeOffset.UtcNow), operation, BootId)));
+
+    /// <summary>Removes a daemon's taint; false if it has none, or has changed since it was read.</summary>
+    public async Task<bool> UntaintAsync() =>
+        Mark is not null && await _api.MergeAsync(NodeWork.PathOf(Name), _seen.Untaint()).ConfigureAwait(false);
+
+    /// <summary>Names the pods and attachments that are left from before the taint.</summary>
+    public async Task<IReadOnlyList<string>> LeftoversAsync()
+    {
+        var pods = NodeWork.Evicted(await NodeWork.PodsAsync(_api, Name).ConfigureAwait(false), _seen.TaintValue);
+        var attachments = await NodeWork.AttachmentsAsync(_api, Name).ConfigureAwait(false);
+        return
+        [
+            .. pods.Select(pod => pod.Path.Split('/')).Select(path => $"pod {path[^3]}/{path[^1]}"),
+            .. attachments.Where(each => !IsInUse(each)).Select(each => $"attachment {Attachment.From(each).Name}"),
+        ];
+    }
+
+    // A pod that tolerates the taint keeps its volume. The kubelet calls that PREFIX/DRIVER^HANDLE, and Kubernetes names the
+    // attachment by a hash of handle, driver and Node.
+    private bool IsInUse(JsonObject json)
+    {
+        var attachment = Attachment.From(json);
+        var prefix = $"kubernetes.io/csi/{attachment.Driver}^";
+        return KubeApi.Text(json, "metadata", "deletionTimestamp").Length == 0 && _seen.VolumesInUse
+            .Where(volume => volume.StartsWith(prefix, StringComparison.Ordinal))
+            .Select(volume => SHA256.HashData(Encoding.UTF8.GetBytes($"{volume[prefix.Length..]}{attachment.Driver}{Name}")))
+            .Any(hash => attachment.Name == $"csi-{Convert.ToHexStringLower(hash)}");
+    }
+}
