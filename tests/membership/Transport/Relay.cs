@@ -24,7 +24,7 @@ internal sealed class Relay : IAsyncDisposable
     public Relay(EndPoint to)
     {
         _to = to;
-        _listening.Bind(Ends.AnyPort);
+        _listening.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         _listening.Listen();
         _accepting = AcceptAsync();
     }

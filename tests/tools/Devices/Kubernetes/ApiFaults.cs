@@ -9,6 +9,9 @@ public sealed class ApiFaults
     /// <summary>Lets somebody else change the node just before so many patches.</summary>
     public int Conflicts { get; set; }
 
+    /// <summary>Runs between a client's read of a node and its patch.</summary>
+    public Action? BeforePatch { get; set; }
+
     /// <summary>What the account may not do, as <c>patch nodes</c>.</summary>
     public IReadOnlyList<string> Forbidden { get; set; } = [];
 

@@ -85,6 +85,10 @@ public sealed class SimulatedApiServer : IAsyncDisposable
     public void AddPod(string node, string name, string? owner = null, bool mirror = false, JsonObject? volume = null) =>
         With(objects => objects.AddPod(node, name, owner, mirror, volume));
 
+    /// <summary>Gives the pod that was added last a toleration.</summary>
+    public void Tolerate(JsonNode toleration) =>
+        With(objects => objects.Pods[^1]["spec"]!["tolerations"] = new JsonArray(toleration));
+
     /// <summary>Adds an attached volume to a node: the attachment of the PersistentVolume <c>pv-NAME</c>.</summary>
     public void AddAttachment(string node, string name, string driver = "csi.example", bool hasFinalizer = true) =>
         With(objects => objects.AddAttachment(node, name, driver, hasFinalizer));
@@ -224,6 +228,7 @@ public sealed class SimulatedApiServer : IAsyncDisposable
             return Refuse(404, $"nodes \"{name}\" not found");
         }
 
+        Faults.BeforePatch?.Invoke();
         var patch = JsonNode.Parse(text)!.AsObject();
         if (patch["spec"]?["taints"] is not null && patch["metadata"]?["resourceVersion"] is null)
         {

@@ -1,0 +1,101 @@
+using System.Text.Json.Nodes;
+using Cluster.Fencing.Http;
+using Cluster.Fencing.Kubernetes;
+using Cluster.Membership;
+using Cluster.Membership.Protocol;
+using static Cluster.Membership.Protocol.ReleaseStepKind;
+
+namespace Cluster.Api.Server.Tests.Workload;
+
+public sealed class ReleaseAttemptTests : StandInCluster
+{
+    [Fact]
+    public async Task The_pods_are_deleted_after_two_reads_and_the_taint()
+    {
+        Server.AddPod("n1", "static", mirror: true);
+        Server.AddPod("n2", "db-1", "StatefulSet");
+
+        Assert.Equal([Checked, Tainted, PodsDeleted], await ReleaseAsync(Owed));
+
+        Assert.Equal(["GET", "GET", "PATCH", "DELETE", "GET", "GET"], Server.Requests.Select(each => each.Split(' ')[0]));
+        Assert.Equal((true, "static", "db-1"), (Server.IsTainted("n1"), Server.PodsOf("n1")[0], Server.PodsOf("n2")[0]));
+    }
+
+    [Fact]
+    public async Task The_pods_of_StatefulSets_come_first()
+    {
+        Server.AddPod("n2", "web", "ReplicaSet");
+        Server.AddPod("n2", "db-1", "StatefulSet");
+
+        Assert.Equal(["db-1", "web"], (await KubeNode.ReadAsync(Api, "n2")).Pods.Select(pod => pod.Path.Split('/')[^1]));
+    }
+
+    [Theory]
+    [InlineData("""{ "operator": "Exists" }""", 1)]
+    [InlineData("""{ "key": "node.kubernetes.io/out-of-service", "value": "nodeshutdown", "tolerationSeconds": 5 }""", 1)]
+    [InlineData("""{ "key": "node.kubernetes.io/out-of-service", "value": "other" }""", 0)]
+    [InlineData("""{ "operator": "Exists", "effect": "NoSchedule" }""", 0)]
+    [InlineData("""{ "key": "node.kubernetes.io/unreachable", "operator": "Exists", "effect": "NoExecute" }""", 0)]
+    public async Task A_pod_stays_only_if_the_kubelet_would_start_it_again(string toleration, int left)
+    {
+        Server.Tolerate(JsonNode.Parse(toleration)!);
+
+        await ReleaseAsync(Owed);
+
+        Assert.Equal(left, Server.PodsOf("n1").Length);
+    }
+
+    [Theory]
+    [InlineData("n1", "old", OtherUuid, Refused)]
+    [InlineData("n1", "", Uuid, Refused)]
+    [InlineData("n1", "older", Uuid, Skipped)]
+    [InlineData("n9", "old", Uuid, Skipped)]
+    public async Task Evidence_of_another_machine_or_boot_changes_nothing(
+        string name, string boot, string uuid, ReleaseStepKind step)
+    {
+        Assert.Equal([step], await ReleaseAsync(Owed with { NodeName = name, BootId = boot, Identities = [uuid] }));
+        AssertUntouched();
+    }
+
+    [Fact]
+    public async Task A_daemon_that_is_overtaken_by_a_new_boot_changes_nothing()
+    {
+        Server.Faults.BeforePatch = () => Report("n1", "new");
+
+        Assert.Equal([Skipped], await ReleaseAsync(Owed));
+        AssertUntouched();
+    }
+
+    [Fact]
+    public async Task A_machine_that_may_run_gets_time_to_report_after_an_outage_or_a_pause()
+    {
+        OwedRelease owed = Owed with { IsHeldOff = false };
+        Contact.Answered();
+        Contact.Failed();
+        foreach (int second in (int[])[30, 59, 100, 129])
+        {
+            Time.Seconds = second;
+            Assert.Equal([Delayed], await ReleaseAsync(owed));
+        }
+
+        AssertUntouched();
+        Time.Seconds++;
+        Assert.Contains(PodsDeleted, await ReleaseAsync(owed));
+    }
+
+    [Fact]
+    public async Task A_later_try_finishes_despite_conflicts_a_new_token_and_a_late_pod()
+    {
+        Server.Faults.Forbidden = ["delete pods"];
+        await Assert.ThrowsAsync<HttpFailure>(() => ReleaseAsync(Owed));
+        (Server.Faults.Forbidden, Server.Faults.Conflicts, Server.Faults.Replacements) = ([], 2, 1);
+        await File.WriteAllTextAsync(Folder["token"], Server.Token = "renewed", TestContext.Current.CancellationToken);
+
+        Assert.Equal([PodsDeleted], await ReleaseAsync(Owed with { IsTainted = true }));
+
+        Assert.Empty(Server.PodsOf("n1"));
+        Assert.Equal(2, Server.Node("n1")["spec"]!["taints"]!.AsArray().Count);
+    }
+
+    private void AssertUntouched() => Assert.Equal((false, 1), (Server.IsTainted("n1"), Server.PodsOf("n1").Length));
+}
