@@ -131,6 +131,23 @@ public sealed class ContainerTests
         """);
 
     [Fact]
+    [Tier(Tier.Full)]
+    public Task While_the_kubelet_answers_a_lock_outlasts_the_tolerance_and_the_grace() => RunAsync(3, $$"""
+        for each in 1 2 3; do TOLERANCE=10s configure $each; done
+        python3 -m http.server --bind 127.0.0.1 ${ports[6]} &> /dev/null &
+        export CLUSTER_KUBELET=127.0.0.1:${ports[6]}
+        up n1 n2 n3
+        pod first n1 {{Locked}}; works first
+        pod second n2 {{Locked}}
+        is_kept n2
+        stop TERM lockd-n1 clusterd-n1
+        lockd n1; sleep 90; clusterd n1
+        await grep -qi resumed lockd-n1.log
+        is_kept n2
+        kill -9 $(init_of first); works second
+        """);
+
+    [Fact]
     public Task Lockd_waits_out_a_drain() => RunAsync(1, $"""
         up n1
         await ctl n1 drain n1
@@ -153,11 +170,12 @@ public sealed class ContainerTests
         Script script = place.Start($"""
             export CLUSTERCTL='{ProgramPaths.Clusterctl}' RUNTIME='{RuntimeEnvironment.GetRuntimeDirectory()}/../../..'
             CLUSTERD='{ProgramPaths.Clusterd}' LOCKD='{ProgramPaths.Lockd}' WORKERS={workers}
-            ports=({string.Join(' ', FreePorts.Take(6))})
+            ports=({string.Join(' ', FreePorts.Take(7))})
             . '{RepositoryLayout.Root}/tests/Integration/Containers/workers.sh'
             {commands}
             """);
 
         Assert.True(await script.ExitAsync(TimeSpan.FromMinutes(8)) == 0, script.ToString());
+        TestContext.Current.TestOutputHelper?.WriteLine(script.ToString());
     }
 }

@@ -78,7 +78,7 @@ up() {
 
 # stop SIGNAL CONTAINER...: leaves their exit codes in $codes.
 stop() {
-  local code
+  local code began=$SECONDS
   codes=
   for name in "${@:2}"; do kill "-$1" "${started[$name]}"; done
   for name in "${@:2}"; do
@@ -86,6 +86,7 @@ stop() {
     wait "${started[$name]}" && code=0 || code=$?
     codes+=$code
   done
+  echo "$*: exit codes $codes after $((SECONDS - began)) s"
 }
 
 # pod NAME NODE COMMAND: an ordinary user in namespaces of its own, with lockd's folder read-only.
