@@ -9,7 +9,7 @@ internal sealed partial record Mutant
     private static IEnumerable<Mutant> OfReleases() =>
     [
         OfRelease(
-            "released-on-any-evidence", "S10", "releases a machine that was only cut off", ToleranceMutations.ReleaseOnAnyEvidence),
+            "released-on-any-evidence", "S10", "releases a node that is only cut off", ToleranceMutations.ReleaseOnAnyEvidence),
         OfRelease(
             "released-after-rejoin", "S10", "releases a node that has rejoined", ToleranceMutations.KeepOwingAfterRejoin),
         OfRelease(
