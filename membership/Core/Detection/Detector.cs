@@ -101,7 +101,13 @@ internal sealed class Detector(
         if (probe.From == log.Status.Leader && probe.Count is { } count
             && state.FindNode(probe.Target) is { } node && node.Incarnation == count.Incarnation)
         {
-            SilenceOf(node).Learn(count, AllowanceOf(node), now);
+            SilenceAllowance allowance = SilenceAllowance.Of(node, state, settings.Timing.Tolerance);
+            if (count.KubeletAnswers)
+            {
+                allowance = allowance.Extend(AllowanceKind.Kubelet, AbsenceLimit.Of(node.Id, state, settings.Timing));
+            }
+
+            SilenceOf(node).Learn(count, allowance, now);
         }
     }
 
@@ -114,8 +120,8 @@ internal sealed class Detector(
 
     /// <inheritdoc cref="ClusterNode.AllowanceOf"/>
     public SilenceAllowance AllowanceOf(NodeRecord node) =>
-        _countedUntil is not null && node.Id != self
-        && _silences.TryGetValue(node.Id, out Silence? silence) && silence.Incarnation == node.Incarnation
+        node.Id != self && _silences.TryGetValue(node.Id, out Silence? silence) && silence.Incarnation == node.Incarnation
+        && (_countedUntil is not null || (node.IsSuspect && silence.Allowance.Kind == AllowanceKind.Kubelet))
             ? silence.Allowance
             : SilenceAllowance.Of(node, state, settings.Timing.Tolerance);
 

@@ -38,7 +38,10 @@ internal sealed class Silence(Incarnation incarnation, SettingsInForce settings,
     public SilenceAllowance Allowance { get; set; }
 
     public SilenceCount ToCount() =>
-        new(incarnation, _suspectIndex, (uint)Math.Min(Length.TotalMilliseconds, uint.MaxValue), (uint)(_debt * Thousand));
+        new(incarnation, _suspectIndex, (uint)Math.Min(Length.TotalMilliseconds, uint.MaxValue), (uint)(_debt * Thousand))
+        {
+            KubeletAnswers = Allowance.Kind == AllowanceKind.Kubelet,
+        };
 
     /// <summary>On a follower: takes the leader's count.</summary>
     public void Learn(SilenceCount count, SilenceAllowance allowance, MonotonicTime now)

@@ -5,4 +5,8 @@ namespace Cluster.Membership;
 /// <param name="SuspectIndex">Its suspicion; 0 for none.</param>
 /// <param name="SilentMs">The length of the present silence, without the time in which there was no quorum.</param>
 /// <param name="DebtPermille">What is left of its former silences, in thousandths of the tolerance.</param>
-public readonly record struct SilenceCount(Incarnation Incarnation, ulong SuspectIndex, uint SilentMs, uint DebtPermille);
+public readonly record struct SilenceCount(Incarnation Incarnation, ulong SuspectIndex, uint SilentMs, uint DebtPermille)
+{
+    /// <summary>Whether its kubelet answers, for status. A new leader asks for itself.</summary>
+    public bool KubeletAnswers { get; init; }
+}

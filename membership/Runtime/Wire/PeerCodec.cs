@@ -69,6 +69,7 @@ internal static partial class PeerCodec
                     SuspectIndex = count.SuspectIndex,
                     SilentMs = count.SilentMs,
                     DebtPermille = count.DebtPermille,
+                    KubeletAnswers = count.KubeletAnswers,
                 };
                 break;
             case Ping ping:
@@ -120,6 +121,9 @@ internal static partial class PeerCodec
         {
             Count = envelope.ProbeAsk is { Incarnation: not 0 } ask
                 ? new SilenceCount(new Incarnation(ask.Incarnation), ask.SuspectIndex, ask.SilentMs, ask.DebtPermille)
+                {
+                    KubeletAnswers = ask.KubeletAnswers,
+                }
                 : null,
         },
         PeerEnvelope.KindOneofCase.PingAsk => new Ping(from, to, new NodeId(envelope.PingAsk.Origin), envelope.PingAsk.Probe),

@@ -50,7 +50,7 @@ internal sealed class KubeletWatch(SettingsInForce settings, ClusterState state,
 
         TimeSpan passed = now - watch.CountedAt;
         watch.CountedAt = now;
-        watch.Left = passed <= settings.Timing.StallThreshold
+        watch.Left = passed <= settings.Timing.StallThreshold || watch.Left <= TimeSpan.Zero
             ? watch.Left - passed
             : Max(watch.Left, SilenceAllowance.MarginOf(settings.Timing));
         if (now >= watch.AskAgainAt)

@@ -86,10 +86,13 @@ public sealed class KubeletTests
     }
 
     [Fact]
-    public void A_confirmation_ends_the_wait()
+    public void Every_member_shows_the_wait_and_a_confirmation_ends_it()
     {
         KubeletRig rig = new();
         rig.StopDaemon(10);
+        Assert.All(
+            rig.Nodes.Cluster.Machines.Where(each => each.IsRunning),
+            each => Assert.Equal(TimeSpan.FromMinutes(5), each.Node.AllowanceOf(rig.Nodes.Record).Length));
         rig.Nodes.Commit(new Command { FenceConfirm = new() { Node = rig.Nodes.Target.Id.Value, Who = "ann" } });
 
         Assert.Equal(NodeLifeState.Fenced, rig.Nodes.Record.State);
