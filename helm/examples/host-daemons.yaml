@@ -1,4 +1,4 @@
-# The account with which daemons that are installed on the hosts release a fenced Node's pods (docs/fencing/kubernetes.md).
+# The account with which daemons on the hosts release a fenced Node's pods (docs/fencing/kubernetes-workload.md).
 apiVersion: v1
 kind: ServiceAccount
 metadata: { name: clusterd, namespace: kube-system }
