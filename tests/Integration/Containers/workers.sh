@@ -58,7 +58,7 @@ daemon() {
 clusterd() { daemon clusterd "$1" "$CLUSTERD" --config "$1/clusterd.yaml" --hand-over --stop-socket /run/lockd/stop.sock; }
 
 lockd() {
-  daemon lockd "$1" "$LOCKD" --membership-socket "$1/members.sock" --client-socket /run/lockd/lockd.sock \
+  daemon lockd "$1" "$LOCKD" --membership-socket "$PWD/$1/members.sock" --client-socket /run/lockd/lockd.sock \
     --grpc-socket /run/lockd/grpc.sock --stop-socket /run/lockd/stop.sock --socket-mode 666 --listen 127.0.0.1:0 \
     --replay-window 600 --stay
 }
