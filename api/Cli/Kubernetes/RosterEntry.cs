@@ -7,8 +7,7 @@ namespace Cluster.Api.Cli.Kubernetes;
 /// <param name="Name">Its member's name.</param>
 /// <param name="Address">Its peer address, as IP:PORT.</param>
 /// <param name="Key">Its key's fingerprint. A key lasts as long as the data folder, so another one means lost data.</param>
-/// <param name="Retiring">Whether it is drained because its Node is not selected.</param>
-internal sealed record RosterEntry(uint Id, string Name, string Address, string Key, bool Retiring = false)
+internal sealed record RosterEntry(uint Id, string Name, string Address, string Key)
 {
     public static string FingerprintOf(ECDsa key) => Convert.ToHexStringLower(SHA256.HashData(key.ExportSubjectPublicKeyInfo()));
 }

@@ -25,11 +25,16 @@ public sealed class EnrollmentTests(ControlPlane kubernetes) : IClassFixture<Con
 
         await site.StartAsync("d");
         await site.ShowsAsync("d", $"{Three} d=4:up", voters: 3);
-        await site.KubectlAsync("delete", "node", site.NodeOf("d"));
+        await kubernetes.RunAsync("kubectl", "delete", "node", site.NodeOf("d"));
         await site.LogsAsync("issuer", "issuer", "d.scale has no selected Node");
-        await site.ShowsAsync("a", $"{Three} d=4:up", voters: 3);
+        await site.ShowsAsync("a", $"{Three} d=4:up:drained", voters: 3);
         await site.StopAsync("d");
         await site.ShowsAsync("a", Three, voters: 3);
+
+        await site.KubectlAsync("label", "node", site.NodeOf("c"), "site-");
+        await site.ShowsAsync("c", $"{Three}:drained", voters: 3);
+        await site.KubectlAsync("label", "node", site.NodeOf("c"), "site=scale");
+        await site.ShowsAsync("c", Three, voters: 3);
 
         // The majority goes at once, while no issuer runs.
         Assert.Equal(0, await site["issuer"].StopAsync("issuer"));

@@ -81,7 +81,8 @@ internal sealed class WorkerSite(ControlPlane kubernetes, string space) : IDispo
     public Task ShowsAsync(string worker, string members, int voters) => UntilAsync($"{members}, {voters} vote", async () =>
     {
         JsonNode[] nodes = await NodesAsync(worker);
-        IEnumerable<string> shown = nodes.Select(n => $"{n.Text("name").Split('.')[0]}={n.Text("id")}:{n.Text("state")}");
+        IEnumerable<string> shown = nodes.Select(n => $"{n.Text("name").Split('.')[0]}={n.Text("id")}:{n.Text("state")}"
+            + (n.Text("draining") == "true" ? ":drained" : ""));
         return $"{string.Join(' ', shown.Order())}, {nodes.Count(node => node.Text("voting") == "true")} vote";
     });
 
@@ -98,7 +99,7 @@ internal sealed class WorkerSite(ControlPlane kubernetes, string space) : IDispo
             pod.Dispose();
         }
 
-        foreach (string log in Directory.GetFiles(_folder.Path, "*.log", SearchOption.AllDirectories).Order())
+        foreach (string log in _pods.Keys.SelectMany(machine => Directory.GetFiles(_folder[machine], "*.log")).Order())
         {
             TestContext.Current.TestOutputHelper?.WriteLine($"{log}:\n{string.Join('\n', File.ReadLines(log).TakeLast(30))}");
         }

@@ -141,9 +141,9 @@ internal sealed class Issuer(KubeConnection kubernetes, Installation installatio
             IssuerStep.Add(var name, var address) =>
                 (cluster.AddAsync(name, address, cancellation), $"Added {name} at {address}."),
             IssuerStep.Move(var name, var address) =>
-                (cluster.ChangeAsync(name, new() { Addresses = [address] }, cancellation), $"Moved {name} to {address}."),
+                (cluster.MoveAsync(name, address, cancellation), $"Moved {name} to {address}."),
             IssuerStep.Drain(var name, var on) =>
-                (cluster.ChangeAsync(name, new() { Draining = on }, cancellation), $"{(on ? "Draining" : "Keeping")} {name}."),
+                (cluster.DrainAsync(name, on, cancellation), $"{(on ? "Draining" : "Keeping")} {name}."),
             IssuerStep.Remove(var name) => (cluster.RemoveAsync(name, cancellation), $"Removed {name}."),
             IssuerStep.Sign(var applicant) =>
                 (signer.SignAsync(api, applicant, authority), $"Issued a certificate for {applicant.Name}."),

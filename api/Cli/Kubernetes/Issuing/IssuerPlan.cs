@@ -14,6 +14,9 @@ namespace Cluster.Api.Cli.Kubernetes.Issuing;
 /// <param name="Selected">The member names of the selected Nodes.</param>
 internal sealed record IssuerPlan(Roster Roster, IReadOnlyList<NodeDocument>? Members, IReadOnlySet<string> Selected)
 {
+    /// <summary>Marks a drain that is not an operator's, and so ends when the Node is selected again.</summary>
+    public const string DrainLabel = "kubernetes-unselected";
+
     /// <summary>The first roster; null while a worker that has yet to ask may have the data of a cluster.</summary>
     /// <param name="applicants">The workers that have asked.</param>
     /// <param name="alive">The member names of the selected Nodes whose kubelet reports.</param>
@@ -67,16 +70,13 @@ internal sealed record IssuerPlan(Roster Roster, IReadOnlyList<NodeDocument>? Me
 
         if (Selected.Contains(entry.Name))
         {
-            return !entry.Retiring ? null
-                : member.Draining ? new Drain(entry.Name, On: false)
-                : new Publish(entry with { Retiring = false });
+            return member.Labels.ContainsKey(DrainLabel) ? new Drain(entry.Name, On: false) : null;
         }
 
         // A drained member gives up its vote before its daemon exits, so any number of them can go at once.
         return member is { State: NodeState.Left, Draining: true, Voting: true }
                 ? new Wait($"{entry.Name} has left. It is removed once it has given up its vote.")
             : IsStopped(member) ? new Remove(entry.Name)
-            : !entry.Retiring ? new Publish(entry with { Retiring = true })
             : !member.Draining ? new Drain(entry.Name, On: true)
             : new Wait($"{entry.Name} has no selected Node. It is removed once it has left or is fenced.");
     }

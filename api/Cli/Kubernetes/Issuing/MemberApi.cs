@@ -16,14 +16,23 @@ internal sealed class MemberApi(int port, RoundLog log) : IDisposable
     private X509Certificate2? _root;
     private int _turn;
 
-    public static Task ChangeAsync(ApiClient api, string name, NodeChangeRequest change, CancellationToken cancellation) =>
-        api.SendAsync(
-            HttpMethod.Patch,
-            $"/v1/nodes/{name}",
-            change with { Who = Installation.Requester },
-            ApiJson.Default.NodeChangeRequest,
-            ApiJson.Default.NodeDocument,
-            cancellation);
+    /// <summary>Changes the drain and its label at once. A drain that an operator has begun gets no label.</summary>
+    public static async Task DrainAsync(ApiClient api, string name, bool on, CancellationToken cancellation)
+    {
+        (NodeDocument member, _) =
+            await api.GetAsync($"/v1/nodes/{name}", ApiJson.Default.NodeDocument, cancellation).ConfigureAwait(false);
+        Dictionary<string, string> labels = new(member.Labels);
+        if (!on)
+        {
+            labels.Remove(IssuerPlan.DrainLabel);
+        }
+        else if (!member.Draining)
+        {
+            labels[IssuerPlan.DrainLabel] = "true";
+        }
+
+        await ChangeAsync(api, name, new() { Draining = on, Labels = labels }, cancellation).ConfigureAwait(false);
+    }
 
     /// <returns>Null if no member with quorum answered. Changes may follow only a read that succeeded.</returns>
     public async Task<IReadOnlyList<NodeDocument>?> ReadAsync(
@@ -58,8 +67,10 @@ internal sealed class MemberApi(int port, RoundLog log) : IDisposable
         null,
         cancellation);
 
-    public Task ChangeAsync(string name, NodeChangeRequest change, CancellationToken cancellation) =>
-        ChangeAsync(_client!, name, change, cancellation);
+    public Task MoveAsync(string name, string address, CancellationToken cancellation) =>
+        ChangeAsync(_client!, name, new() { Addresses = [address] }, cancellation);
+
+    public Task DrainAsync(string name, bool on, CancellationToken cancellation) => DrainAsync(_client!, name, on, cancellation);
 
     public Task RemoveAsync(string name, CancellationToken cancellation) => _client!.DeleteAsync(
         $"/v1/nodes/{name}?who={Installation.Requester}&confirm={name}", ApiJson.Default.NodeDocument, cancellation);
@@ -71,6 +82,15 @@ internal sealed class MemberApi(int port, RoundLog log) : IDisposable
         _root?.Dispose();
         _client = null;
     }
+
+    private static async Task ChangeAsync(ApiClient api, string name, NodeChangeRequest change, CancellationToken cancellation) =>
+        await api.SendAsync(
+            HttpMethod.Patch,
+            $"/v1/nodes/{name}",
+            change with { Who = Installation.Requester },
+            ApiJson.Default.NodeChangeRequest,
+            ApiJson.Default.NodeDocument,
+            cancellation).ConfigureAwait(false);
 
     private ApiClient Connect(RosterEntry member, CertificateAuthority authority)
     {

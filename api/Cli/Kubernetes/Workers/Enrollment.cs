@@ -16,7 +16,7 @@ internal sealed record Enrollment(
     public bool IsCurrent(Roster? roster, string authority, DateTimeOffset now)
     {
         using var certificate = X509Certificate2.CreateFromPem(Certificate);
-        return roster?.Find(Self.Name) is { } entry && Self == entry with { Retiring = false } && authority == Authority
+        return roster?.Find(Self.Name) == Self && authority == Authority
             && now < certificate.NotBefore + ((certificate.NotAfter - certificate.NotBefore) / 2);
     }
 }

@@ -57,7 +57,7 @@ internal sealed class EnrollmentClient(Installation installation, StateFolder fo
             _request = null;
             log.Write($"Received a certificate for {name}, which is node {entry.Id} at {entry.Address}.");
             string former = stored?.Authority == authority ? stored.FormerAuthority : stored?.Authority ?? "";
-            return new Enrollment(node, roster.Initial, entry with { Retiring = false }, certificate, authority, former);
+            return new Enrollment(node, roster.Initial, entry, certificate, authority, former);
         }
 
         string reason = refusal is null ? "the CA or the members have changed since" : KubeApi.Text(refusal, "message");

@@ -78,7 +78,7 @@ internal sealed class Worker(KubeConnection kubernetes, Installation installatio
 
         using var own = new ApiClient(Endpoint.Parse($"unix:{socket}"), new Access(null, null, null));
         own.Deadline = s_shortDeadline;
-        await MemberApi.ChangeAsync(own, stored.Self.Name, new() { Draining = true }, cancellation).ConfigureAwait(false);
+        await MemberApi.DrainAsync(own, stored.Self.Name, on: true, cancellation).ConfigureAwait(false);
         log.Write($"Draining {stored.Self.Name}, because its Node is not selected.");
         return true;
     });

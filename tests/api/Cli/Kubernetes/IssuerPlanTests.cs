@@ -62,7 +62,7 @@ public sealed class IssuerPlanTests
         Type expected = isRemoved ? typeof(IssuerStep.Remove) : typeof(IssuerStep.Wait);
         NodeDocument drained = Member(state) with { Draining = true, Voting = false };
 
-        Assert.IsType(expected, Step(s_entry with { Retiring = true }, [drained], isSelected: false));
+        Assert.IsType(expected, Step(s_entry, [drained], isSelected: false));
         Assert.IsType(expected, Step(s_entry, [Member(state)], s_new with { Key = "after-a-wipe" }));
         Assert.Null(Step(s_entry, [Member(state)]));
     }
@@ -70,14 +70,12 @@ public sealed class IssuerPlanTests
     [Fact]
     public void A_member_without_a_node_gives_up_its_vote_first_and_stays_if_the_node_returns()
     {
-        RosterEntry retiring = s_entry with { Retiring = true };
-        NodeDocument drained = Member(NodeState.Up) with { Draining = true };
+        Dictionary<string, string> labels = new() { [IssuerPlan.DrainLabel] = "true" };
+        NodeDocument drained = Member(NodeState.Up) with { Draining = true, Labels = labels };
 
-        Assert.Equal(new IssuerStep.Publish(retiring), Step(s_entry, [Member(NodeState.Up)], isSelected: false));
-        Assert.Equal(new IssuerStep.Drain("b", true), Step(retiring, [Member(NodeState.Up)], isSelected: false));
-        Assert.IsType<IssuerStep.Wait>(Step(retiring, [drained with { State = NodeState.Left }], isSelected: false));
-        Assert.Equal(new IssuerStep.Drain("b", false), Step(retiring, [drained]));
-        Assert.Equal(new IssuerStep.Publish(s_entry), Step(retiring, [Member(NodeState.Up)]));
+        Assert.Equal(new IssuerStep.Drain("b", true), Step(s_entry, [Member(NodeState.Up)], isSelected: false));
+        Assert.IsType<IssuerStep.Wait>(Step(s_entry, [drained with { State = NodeState.Left }], isSelected: false));
+        Assert.Equal(new IssuerStep.Drain("b", false), Step(s_entry, [drained]));
     }
 
     [Fact]

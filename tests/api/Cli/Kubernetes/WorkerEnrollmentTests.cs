@@ -78,7 +78,7 @@ public sealed class WorkerEnrollmentTests : IDisposable
         DateTimeOffset now = DateTimeOffset.UtcNow;
         using var authority = CertificateAuthority.Create("test", 1000, now);
         Enrollment own = s_enrollment with { Certificate = authority.Sign(NodeKey.Draw("a").RequestPem, "a", [], 100, now) };
-        var roster = new Roster(s_initial, [s_initial with { Retiring = true }]);
+        var roster = new Roster(s_initial, [s_initial]);
 
         Assert.True(own.IsCurrent(roster, "ca", now.AddDays(49)));
         Assert.False(own.IsCurrent(roster, "ca", now.AddDays(51)));
