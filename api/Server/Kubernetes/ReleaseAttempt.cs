@@ -24,16 +24,16 @@ internal sealed class ReleaseAttempt(KubeApi api, OwedRelease owed, ApiContact c
     public async Task<(ReleaseStepKind Step, string Detail)> RunAsync(string name)
     {
         HashSet<string> deleted = new(StringComparer.Ordinal);
-        bool isTainted = false;
-        while (true)
+        int passes = 0;
+        while (passes < 2)
         {
             var (node, listed) = await KubeNode.ReadAsync(api, name).ConfigureAwait(false);
 
             // The scheduler may have bound a pod just before the taint. One with a finalizer is still listed.
             (string Path, string Uid)[] pods = [.. listed.Where(pod => !deleted.Contains(pod.Uid))];
-            if (isTainted && pods.Length == 0)
+            if (passes > 0 && pods.Length == 0)
             {
-                return (ReleaseStepKind.PodsDeleted, $"deleted {deleted.Count} {(deleted.Count == 1 ? "pod" : "pods")}");
+                break;
             }
 
             if (node is null)
@@ -52,16 +52,18 @@ internal sealed class ReleaseAttempt(KubeApi api, OwedRelease owed, ApiContact c
             }
 
             Task deleting = Task.WhenAll(pods.Select(pod => api.DeleteAsync(pod.Path, pod.Uid)));
-            if (!isTainted && !owed.IsTainted)
+            if (passes == 0 && !owed.IsTainted)
             {
                 report(ReleaseStepKind.Checked, $"Node {name} has the stopped boot {owed.BootId}");
                 report(ReleaseStepKind.Tainted, $"{(node.HasForeignTaint ? "found" : "set")} the out-of-service taint");
             }
 
-            isTainted = true;
+            passes++;
             await deleting.ConfigureAwait(false);
             deleted.UnionWith(pods.Select(pod => pod.Uid));
         }
+
+        return (ReleaseStepKind.PodsDeleted, $"deleted {deleted.Count} {(deleted.Count == 1 ? "pod" : "pods")}");
     }
 
     private (ReleaseStepKind, string)? Objection(KubeNode node, TimeSpan answeredFor)

@@ -13,6 +13,9 @@ internal sealed record HttpAnswer(HttpStatusCode Status, string Body)
     /// <summary>How long the server asks to be left alone; null if it does not.</summary>
     public TimeSpan? RetryAfter { get; init; }
 
+    /// <summary>The time by the server's clock; null if it sent none.</summary>
+    public DateTimeOffset? Date { get; init; }
+
     public bool IsSuccess => (int)Status is >= 200 and < 300;
 
     /// <summary>The status with its standard reason phrase, e.g. <c>503 (Service Unavailable)</c>; never the server's own.</summary>

@@ -74,6 +74,7 @@ internal sealed class TrustedServer : IDisposable
             return new HttpAnswer(response.StatusCode, await ReadAsync(response, limit.Token).ConfigureAwait(false))
             {
                 RetryAfter = HttpAnswer.RetryAfterOf(response.Headers),
+                Date = response.Headers.Date,
             };
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)

@@ -29,10 +29,14 @@ public sealed class KubeApi
     /// <summary>What is left of the time for all calls together.</summary>
     public TimeSpan Remaining => _deadline.Remaining;
 
+    /// <summary>The server's clock at the last <see cref="GetAsync"/>, or else this machine's.</summary>
+    internal DateTimeOffset ServerTime { get; private set; } = DateTimeOffset.UtcNow;
+
     /// <summary>An object; null when there is none.</summary>
     public async Task<JsonObject?> GetAsync(string path)
     {
         var answer = await SendAsync(HttpMethod.Get, path, null, null).ConfigureAwait(false);
+        ServerTime = answer.Date ?? ServerTime;
         return answer.Status == HttpStatusCode.NotFound ? null : Parse(Require(answer, "read", path), path);
     }
 

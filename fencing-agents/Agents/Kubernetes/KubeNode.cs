@@ -52,7 +52,7 @@ public sealed class KubeNode
         }
 
         var node = new KubeNode(api, json);
-        return (node, NodeWork.Evicted(await listing.ConfigureAwait(false), node._seen.TaintValue));
+        return (node, NodeWork.Evicted(await listing.ConfigureAwait(false), node._seen));
     }
 
     /// <summary>The rights that the service account lacks for all this, as in "patch nodes".</summary>
@@ -66,7 +66,7 @@ public sealed class KubeNode
     /// <summary>Makes sure that it is tainted out of service; false if it has changed since it was read.</summary>
     public Task<bool> TaintAsync(ulong operation) => _api.MergeAsync(
         NodeWork.PathOf(Name),
-        _seen.Taint(new TaintMark(Mark?.Since ?? KubeApi.Timestamp(DateTimeOffset.UtcNow), operation, BootId)));
+        _seen.Taint(new TaintMark(Mark?.Since ?? KubeApi.Timestamp(_api.ServerTime), operation, BootId)));
 
     /// <summary>Removes a daemon's taint; false if it has none, or has changed since it was read.</summary>
     public async Task<bool> UntaintAsync() =>
@@ -75,7 +75,7 @@ public sealed class KubeNode
     /// <summary>Names the pods and attachments that are left from before the taint.</summary>
     public async Task<IReadOnlyList<string>> LeftoversAsync()
     {
-        var pods = NodeWork.Evicted(await NodeWork.PodsAsync(_api, Name).ConfigureAwait(false), _seen.TaintValue);
+        var pods = NodeWork.Evicted(await NodeWork.PodsAsync(_api, Name).ConfigureAwait(false), _seen);
         var attachments = await NodeWork.AttachmentsAsync(_api, Name).ConfigureAwait(false);
         return
         [

@@ -24,11 +24,14 @@ internal static class NodeWork
         [.. pods.Where(pod => !StandsForNode(pod)).Select(PlaceOf)];
 
     /// <summary>The pods that a kubelet refuses to start under the out-of-service taint, those of StatefulSets first.</summary>
-    public static List<(string Path, string Uid)> Evicted(IEnumerable<JsonObject> pods, string taintValue) =>
+    /// <remarks>
+    /// Those made after the taint never ran, and are left out: a controller whose template names the node makes them without end.
+    /// </remarks>
+    public static List<(string Path, string Uid)> Evicted(IEnumerable<JsonObject> pods, NodeObject node) =>
     [
         .. pods
-            .Where(pod => !IsMirror(pod))
-            .Where(pod => !(pod["spec"]?["tolerations"] as JsonArray ?? []).Any(each => Tolerates(each, taintValue)))
+            .Where(pod => !IsMirror(pod) && node.Mark?.Precedes(KubeApi.Text(pod, "metadata", "creationTimestamp")) != true)
+            .Where(pod => !(pod["spec"]?["tolerations"] as JsonArray ?? []).Any(each => Tolerates(each, node.TaintValue)))
             .OrderByDescending(pod => IsOwnedBy(pod, "StatefulSet"))
             .Select(PlaceOf),
     ];

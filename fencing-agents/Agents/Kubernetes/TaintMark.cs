@@ -8,7 +8,15 @@ namespace Cluster.Fencing.Kubernetes;
 /// <param name="BootId">The boot that was proven stopped.</param>
 public sealed record TaintMark(string Since, ulong Operation, string BootId)
 {
+    // The time is taken before the patch is sent, and API servers' clocks differ a little.
+    private static readonly TimeSpan s_margin = TimeSpan.FromSeconds(15);
+
     internal string Text => $"{Since},{Operation},{BootId}";
+
+    internal bool Precedes(string timestamp) =>
+        DateTimeOffset.TryParse(timestamp, CultureInfo.InvariantCulture, out var time)
+        && DateTimeOffset.TryParse(Since, CultureInfo.InvariantCulture, out var since)
+        && time - since > s_margin;
 
     internal static TaintMark? Parse(string text) =>
         text.Split(',', 3) is [{ Length: > 0 } since, var number, var boot]

@@ -38,7 +38,7 @@ public sealed class ReleaseAttemptTests : StandInCluster
     [InlineData("""{ "key": "node.kubernetes.io/unreachable", "operator": "Exists", "effect": "NoExecute" }""", 0)]
     public async Task A_pod_stays_only_if_the_kubelet_would_start_it_again(string toleration, int left)
     {
-        Server.Tolerate(JsonNode.Parse(toleration)!);
+        Server.ChangeLastPod(pod => pod["spec"]!["tolerations"] = JsonNode.Parse($"[{toleration}]"));
 
         await ReleaseAsync(Owed);
 

@@ -42,6 +42,19 @@ public sealed class WorkerCheckTests : StandInCluster
         Assert.Null(await CheckAsync(s_back));
     }
 
+    [Fact]
+    public async Task A_controller_that_keeps_binding_pods_holds_up_neither_the_release_nor_the_removal()
+    {
+        Server.Faults.Replacements = int.MaxValue;
+        await ReleaseAsync(Owed);
+        Report("n1", "new");
+        Server.ChangeLastPod(pod => pod["metadata"]!["creationTimestamp"] = "2000-01-01T00:00:00Z");
+        await StaysAsync(s_back, "pod apps/db-0");
+
+        Server.ChangeLastPod(pod => pod["metadata"]!["creationTimestamp"] = $"{DateTime.UtcNow.AddMinutes(1):s}Z");
+        Assert.Null(await CheckAsync(s_back));
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -85,9 +85,8 @@ public sealed class SimulatedApiServer : IAsyncDisposable
     public void AddPod(string node, string name, string? owner = null, bool mirror = false, JsonObject? volume = null) =>
         With(objects => objects.AddPod(node, name, owner, mirror, volume));
 
-    /// <summary>Gives the pod that was added last a toleration.</summary>
-    public void Tolerate(JsonNode toleration) =>
-        With(objects => objects.Pods[^1]["spec"]!["tolerations"] = new JsonArray(toleration));
+    /// <summary>Changes the pod that was added last.</summary>
+    public void ChangeLastPod(Action<JsonObject> change) => With(objects => change(objects.Pods[^1]));
 
     /// <summary>Adds an attached volume to a node: the attachment of the PersistentVolume <c>pv-NAME</c>.</summary>
     public void AddAttachment(string node, string name, string driver = "csi.example", bool hasFinalizer = true) =>
