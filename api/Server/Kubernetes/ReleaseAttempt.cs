@@ -80,7 +80,10 @@ internal sealed class ReleaseAttempt(KubeApi api, OwedRelease owed, ApiContact c
 
         if (node.BootId != owed.BootId)
         {
-            return (ReleaseStepKind.Skipped, $"Node {node.Name} has the boot {node.BootId}, not the stopped {owed.BootId}");
+            // No kubelet restarts the pods of a machine that stays off, so an operator must learn of that.
+            return (
+                owed.IsHeldOff ? ReleaseStepKind.Refused : ReleaseStepKind.Skipped,
+                $"Node {node.Name} has the boot {node.BootId}, not the stopped {owed.BootId}");
         }
 
         return owed.IsHeldOff || node.Mark is not null || answeredFor >= ReportTime

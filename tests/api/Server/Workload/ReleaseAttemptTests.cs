@@ -48,7 +48,7 @@ public sealed class ReleaseAttemptTests : StandInCluster
     [Theory]
     [InlineData("n1", "old", OtherUuid, Refused)]
     [InlineData("n1", "", Uuid, Refused)]
-    [InlineData("n1", "older", Uuid, Skipped)]
+    [InlineData("n1", "older", Uuid, Refused)]
     [InlineData("n9", "old", Uuid, Skipped)]
     public async Task Evidence_of_another_machine_or_boot_changes_nothing(
         string name, string boot, string uuid, ReleaseStepKind step)
@@ -62,7 +62,8 @@ public sealed class ReleaseAttemptTests : StandInCluster
     {
         Server.Faults.BeforePatch = () => Report("n1", "new");
 
-        Assert.Equal([Skipped], await ReleaseAsync(Owed));
+        Assert.Equal([Refused], await ReleaseAsync(Owed));
+        Assert.Equal([Skipped], await ReleaseAsync(Owed with { IsHeldOff = false }));
         AssertUntouched();
     }
 
