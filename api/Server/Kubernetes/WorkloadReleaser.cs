@@ -13,25 +13,42 @@ internal sealed class WorkloadReleaser(WorkloadContext context)
     private static readonly TimeSpan s_dutyPoll = TimeSpan.FromMilliseconds(200);
 
     private readonly ConcurrentDictionary<ulong, string> _delays = new();
+    private readonly Dictionary<OperationId, Task> _tries = [];
 
-    public Task RunAsync(CancellationToken cancellation) => context.RepeatAsync(RoundAsync, cancellation);
+    public async Task RunAsync(CancellationToken cancellation)
+    {
+        await context.RepeatAsync(RoundAsync, cancellation).ConfigureAwait(false);
+        await Task.WhenAll(_tries.Values).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
 
     private async Task RoundAsync(CancellationToken cancellation)
     {
+        foreach ((OperationId operation, Task ended) in _tries.Where(each => each.Value.IsCompleted).ToArray())
+        {
+            _tries.Remove(operation);
+            await ended.ConfigureAwait(false);
+        }
+
         Task applied = context.Runtime.NextApplied;
         (ReleaseDuty duty, bool isAnyOwed) = await ReadAsync(cancellation).ConfigureAwait(false);
+        foreach (OwedRelease owed in duty.Owed.Where(each => !_tries.ContainsKey(each.Operation)))
+        {
+            _tries[owed.Operation] = TryAndPauseAsync(owed, cancellation);
+        }
+
         if (!isAnyOwed)
         {
             _delays.Clear();
-            await applied.WaitAsync(cancellation).ConfigureAwait(false);
         }
-        else if (!duty.IsMine)
-        {
-            // The duty can pass to this node without a log entry.
-            await Task.Delay(s_dutyPoll, cancellation).ConfigureAwait(false);
-        }
-        else if (Array.Exists(
-            await Task.WhenAll(duty.Owed.Select(owed => TryAsync(owed, cancellation))).ConfigureAwait(false), isDone => !isDone))
+
+        // A try can end, and the duty can pass to this node, without a log entry.
+        await applied.WaitAsync(isAnyOwed ? s_dutyPoll : Timeout.InfiniteTimeSpan, cancellation)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private async Task TryAndPauseAsync(OwedRelease owed, CancellationToken cancellation)
+    {
+        if (!await TryAsync(owed, cancellation).ConfigureAwait(false))
         {
             await Task.Delay(s_retry, cancellation).ConfigureAwait(false);
         }
