@@ -76,13 +76,16 @@ internal sealed partial class NodeSurvey(WorkloadContext context, NodeId self, R
             nodes = await context.ListNodesAsync(api).ConfigureAwait(false);
             TimeSpan answeredFor = context.Contact.Answered();
             List<(Worker Worker, KubeNode Node)> matched = Match(view.Workers, nodes, found);
-            foreach (Worker worker in (_notReady?.Overdue(matched, nodes, answeredFor) ?? []).Where(_ => view.Acts))
+            foreach (Worker worker in _notReady?.Overdue(matched, nodes, answeredFor) ?? [])
             {
-                found.Add(await FenceAsync(worker, view.OnDown, api, cancellation).ConfigureAwait(false));
+                if (view.Acts && (!worker.IsSilent || worker.HeldFence != 0))
+                {
+                    found.Add(await FenceAsync(worker, view.OnDown, api, cancellation).ConfigureAwait(false));
+                }
             }
 
             await ReviewAsync(api, found).ConfigureAwait(false);
-            foreach ((Worker worker, KubeNode node) in matched)
+            foreach ((Worker worker, KubeNode node) in matched.Where(each => !each.Worker.IsSilent))
             {
                 if (await WorkerCheck.UntaintAsync(worker, node, view.Acts).ConfigureAwait(false) is { } stays)
                 {
@@ -118,13 +121,13 @@ internal sealed partial class NodeSurvey(WorkloadContext context, NodeId self, R
         foreach (Worker worker in workers)
         {
             KubeNode? node = byName[context.NodeOf(worker.Name)].FirstOrDefault();
-            if (WorkerCheck.Mismatch(worker, node) is { } mismatch)
-            {
-                found.Add(mismatch);
-            }
-            else
+            if (WorkerCheck.Mismatch(worker, node) is not { } mismatch)
             {
                 matched.Add((worker, node!));
+            }
+            else if (!worker.IsSilent)
+            {
+                found.Add(mismatch);
             }
         }
 
@@ -153,8 +156,9 @@ internal sealed partial class NodeSurvey(WorkloadContext context, NodeId self, R
         // An operation ends the node's lease at once, so one that can't succeed would block the locks of a working member.
         ClusterDocument status = await cluster.ReadAsync(cancellation).ConfigureAwait(false);
         string detail = "it is not fenced, because no fence device is ready for it";
-        if (status.Nodes.Any(node => node.Id == worker.Id && node.ReadinessCause is null or AttentionCauses.FenceDegraded)
-            && api.Remaining > TimeSpan.Zero)
+        bool hasDevice = status.Nodes.Any(
+            node => node.Id == worker.Id && node.ReadinessCause is null or AttentionCauses.FenceDegraded);
+        if ((hasDevice || worker.HeldFence != 0) && api.Remaining > TimeSpan.Zero)
         {
             FenceOpen open = new()
             {
@@ -165,7 +169,14 @@ internal sealed partial class NodeSurvey(WorkloadContext context, NodeId self, R
                 Requester = FenceOperation.ByCluster,
                 Limited = true,
             };
-            CommandOutcome? outcome = await context.SubmitAsync(new() { FenceOpen = open }, cancellation).ConfigureAwait(false);
+            var lift = new FenceOverride
+            {
+                Operation = worker.HeldFence,
+                Who = FenceOperation.ByNotReadyLimit,
+                Reason = open.Reason,
+            };
+            Command command = worker.HeldFence == 0 ? new() { FenceOpen = open } : new() { FenceOverride = lift };
+            CommandOutcome? outcome = await context.SubmitAsync(command, cancellation).ConfigureAwait(false);
             detail = outcome is { Accepted: false } refusal ? refusal.Detail : "its fencing was requested";
         }
 

@@ -25,8 +25,23 @@ public sealed class LimitedFenceTests
         _fencing.Run(0.2);
 
         Assert.Single(_fencing.State.FencesInWindow);
-        Assert.Contains(limit, _fencing.State.Try(Request(next), 0).Detail, StringComparison.Ordinal);
-        Assert.Empty(_fencing.State.OpenOperations);
+        ClusterState copy = _fencing.State.TakeImage().ToState();
+        Assert.Contains(limit, copy.Try(Request(next), 0).Detail, StringComparison.Ordinal);
+        Assert.Empty(copy.OpenOperations);
+    }
+
+    [Theory]
+    [InlineData(HoldCause.Kubelet, true)]
+    [InlineData(HoldCause.Window, false)]
+    public void The_cluster_overrides_only_the_hold_of_a_kubelet(HoldCause cause, bool isAccepted)
+    {
+        _fencing.Down(3, FenceKind.Reboot);
+        ulong id = _fencing.Operation.Id.Value;
+        _fencing.Driver.Commit(new Command { FenceHold = new() { Operation = id, Cause = cause } });
+        Command command = new() { FenceOverride = new() { Operation = id, Who = FenceOperation.ByNotReadyLimit, Reason = "x" } };
+
+        Assert.Equal(cause, _fencing.Operation.Hold);
+        Assert.Equal(isAccepted, _fencing.State.TakeImage().ToState().Try(command, 0).Accepted);
     }
 
     private static Command Request(uint node) => new()

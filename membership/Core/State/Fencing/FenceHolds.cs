@@ -111,6 +111,14 @@ internal sealed class FenceHolds(StateContext context, SettingsTable settings, N
                 $"overriding the hold on operation {operation.Id.Value} needs a reason and the requester's name; give both");
         }
 
+        // The cluster lifts no limit of its own, also not by a request that arrives after the hold has changed.
+        if (wish.Who == FenceOperation.ByNotReadyLimit
+            && operation.Hold != HoldCause.Kubelet
+            && context.FeatureLevel >= FeatureLevels.Tolerance)
+        {
+            return context.Refused(OutcomeCode.Stale, $"only an operator can override operation {operation.Id.Value} now");
+        }
+
         switch (operation.Hold)
         {
             case HoldCause.None:

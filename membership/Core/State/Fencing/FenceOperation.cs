@@ -9,6 +9,9 @@ public sealed class FenceOperation
     /// <summary>Stands in the place of a person's name where the cluster decides by itself.</summary>
     public const string ByCluster = "cluster";
 
+    /// <summary>The same where it overrides a kubelet's hold. An operator's account may well be named "cluster".</summary>
+    public const string ByNotReadyLimit = "kubernetes.fenceNotReadyAfter";
+
     /// <summary>How many times switching a rebooted node on is tried before the operation is closed without.</summary>
     private const int SwitchOnAttempts = 5;
 

@@ -16,7 +16,7 @@ internal sealed class LimitedFences(StateContext context, SettingsTable settings
             _ when !Applies(open) => null,
             not { State: NodeLifeState.Up, IsSuspect: false, IsRestarting: false, IsDraining: false } =>
                 "it is silent, restarting or draining",
-            _ when ledger.OpenOperations.Count > 0 => "another fence operation is open",
+            _ when ledger.OpenOperations.Any(each => each.Hold != HoldCause.Kubelet) => "another fence operation is open",
             _ when node.FencesInARow >= settings.Values.Fencing.RebootsMax => "it has reached fencing.rebootsMax",
             _ when holds.IsFull(holds.CountAgainst(node.Id)) => "the cluster has reached fencing.windowMax",
             _ => null,
