@@ -16,8 +16,10 @@ public sealed class OrdinaryActionTests(SharedWorkers workers)
     /// <summary>Longer than a hung worker keeps its power.</summary>
     private static readonly TimeSpan s_pastTolerance = TimeSpan.FromSeconds(20);
 
+    private delegate Task Act(ChartRelease release, KubeGuests guests, Guest worker);
+
     [Fact]
-    public Task Drain() => ActAsync(async (_, guests, worker) =>
+    public Task Drain() => ActAsync(keepsLock: false, async (_, guests, worker) =>
     {
         await guests.KubectlAsync($"drain {worker.Name} --ignore-daemonsets --delete-emptydir-data --timeout=3m");
         await Task.Delay(s_pastTolerance, Cancellation);
@@ -25,7 +27,7 @@ public sealed class OrdinaryActionTests(SharedWorkers workers)
     });
 
     [Fact]
-    public Task Rollout_and_rollback() => ActAsync(async (release, guests, worker) =>
+    public Task Rollout_and_rollback() => ActAsync(keepsLock: true, async (release, guests, worker) =>
     {
         await ReplacingAsync(
             guests, worker, _ => release.HelmAsync("upgrade", release.Chart, "--reuse-values", "--set", "podLabels.round=two"));
@@ -35,11 +37,11 @@ public sealed class OrdinaryActionTests(SharedWorkers workers)
     [Theory]
     [InlineData("--wait=false")]
     [InlineData("--force --grace-period=0")]
-    public Task A_deleted_pod(string options) => ActAsync((_, guests, worker) =>
+    public Task A_deleted_pod(string options) => ActAsync(keepsLock: true, (_, guests, worker) =>
         ReplacingAsync(guests, worker, pod => guests.KubectlAsync($"{InRelease} delete pod {pod} {options}")));
 
     [Fact]
-    public Task An_evicted_pod() => ActAsync((_, guests, worker) => ReplacingAsync(guests, worker, pod =>
+    public Task An_evicted_pod() => ActAsync(keepsLock: true, (_, guests, worker) => ReplacingAsync(guests, worker, pod =>
     {
         string file = Path.Combine(guests.Machines.Folder, "eviction.json");
         File.WriteAllText(file, $$"""{ "apiVersion": "policy/v1", "kind": "Eviction", "metadata": { "name": "{{pod}}" } }""");
@@ -47,7 +49,7 @@ public sealed class OrdinaryActionTests(SharedWorkers workers)
     }));
 
     [Fact]
-    public Task A_failed_liveness_probe() => ActAsync(async (_, guests, worker) =>
+    public Task A_failed_liveness_probe() => ActAsync(keepsLock: true, async (_, guests, worker) =>
     {
         await worker.RunAsync(
             "daemon=$(pgrep --exact clusterd); kill -STOP $daemon; while [ -d /proc/$daemon ]; do sleep 1; done", Cancellation);
@@ -55,7 +57,7 @@ public sealed class OrdinaryActionTests(SharedWorkers workers)
     });
 
     [Fact]
-    public Task A_restart_of_the_kubelet() => ActAsync((_, _, worker) => worker.RunAsync(
+    public Task A_restart_of_the_kubelet() => ActAsync(keepsLock: true, (_, _, worker) => worker.RunAsync(
         $"""
         svc stop kubelet; sleep {s_pastTolerance.TotalSeconds}; svc start kubelet
         until curl -sf http://127.0.0.1:10248/healthz; do sleep 2; done
@@ -63,7 +65,7 @@ public sealed class OrdinaryActionTests(SharedWorkers workers)
         Cancellation));
 
     [Fact]
-    public Task Scale_down_and_up() => ActAsync(async (release, guests, worker) =>
+    public Task Scale_down_and_up() => ActAsync(keepsLock: false, async (release, guests, worker) =>
     {
         await guests.KubectlAsync($"label node {worker.Name} fenced-");
         await release.UntilAsync(
@@ -76,8 +78,22 @@ public sealed class OrdinaryActionTests(SharedWorkers workers)
         await guests.KubectlAsync($"label node {worker.Name} {ChartRelease.Selected}");
     });
 
+    /// <summary><c>kubeadm reset</c> stops the kubelet and kills the containers. The Node is deleted only afterwards.</summary>
     [Fact]
-    public Task Uninstall_and_install() => ActAsync(async (release, guests, _) =>
+    public Task Scale_down_in_the_order_of_kubeadm() => ActAsync(keepsLock: false, async (_, guests, worker) =>
+    {
+        await guests.KubectlAsync($"drain {worker.Name} --ignore-daemonsets --delete-emptydir-data --timeout=3m");
+        await worker.RunAsync("svc stop kubelet; echo 1 >/sys/fs/cgroup/kubepods/cgroup.kill; sleep 90", Cancellation);
+        await guests.KubectlAsync($"delete node {worker.Name}");
+        await Task.Delay(s_pastTolerance, Cancellation);
+
+        await worker.RunAsync("svc start kubelet", Cancellation);
+        await guests.UntilNodesAreReadyAsync(Cancellation);
+        await guests.KubectlAsync($"label node {worker.Name} {ChartRelease.Selected}");
+    });
+
+    [Fact]
+    public Task Uninstall_and_install() => ActAsync(keepsLock: true, async (release, guests, _) =>
     {
         await release.HelmAsync("uninstall");
         await GuestWait.UntilAsync(
@@ -100,7 +116,7 @@ public sealed class OrdinaryActionTests(SharedWorkers workers)
     }
 
     /// <summary>The fixture checks that no machine was switched.</summary>
-    private Task ActAsync(Func<ChartRelease, KubeGuests, Guest, Task> action) => workers.RunAsync(async (release, guests) =>
+    private Task ActAsync(bool keepsLock, Act action) => workers.RunAsync(async (release, guests) =>
     {
         LockingPods pods = new(guests);
         (Guest holder, _) = await pods.RunAsync();
@@ -114,6 +130,7 @@ public sealed class OrdinaryActionTests(SharedWorkers workers)
         Assert.DoesNotContain(
             ledger.Each("operations").SelectMany(operation => operation.Each("attempts")),
             attempt => (DateTime)attempt["startedAt"]! > began);
-        Log($"healthy after {(DateTime.UtcNow - began).TotalSeconds:0} s; the same holder: {pods.Writes.Lines[^1] == writer}");
+        Log($"healthy after {(DateTime.UtcNow - began).TotalSeconds:0} s");
+        Assert.Equal(keepsLock, pods.Writes.Lines[^1] == writer);
     });
 }

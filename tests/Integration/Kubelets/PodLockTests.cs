@@ -13,7 +13,7 @@ public sealed class PodLockTests(SharedWorkers workers)
     {
         LockingPods pods = new(guests);
         (Guest holder, Guest waiter) = await pods.RunAsync();
-        await holder.RunAsync("kill -9 $(pgrep --oldest --uid 1000 --exact clusterctl)", Cancellation);
+        await holder.RunAsync("kill -9 $(pgrep --oldest --uid 1000 --exact lock-keeper)", Cancellation);
         await pods.UntilWritingAsync(waiter);
     });
 

@@ -67,6 +67,7 @@ public sealed class ChartRelease(KubeGuests guests, string folder) : IDisposable
         api: { ipv6: false }
         fencing:
           secretName: bmc
+          rebootsMax: 20   # the tests fail each worker several times in a row
           devices:
         """,
         .. guests.Workers.Zip(machines, (worker, machine) => $$"""
