@@ -71,7 +71,9 @@ internal sealed class KubeletWatch(SettingsInForce settings, ClusterState state,
         }
 
         watch.RefusedSince = isRefusal ? watch.RefusedSince ?? now : null;
-        if (now - watch.RefusedSince > s_maxRestart)
+
+        // A worker that is being removed loses its kubelet for good, as by kubeadm reset.
+        if (now - watch.RefusedSince > s_maxRestart && state.FindNode(probe.Node) is not { IsDraining: true })
         {
             return;
         }

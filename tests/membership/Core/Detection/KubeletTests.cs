@@ -86,6 +86,18 @@ public sealed class KubeletTests
     }
 
     [Fact]
+    public void A_drained_worker_may_refuse_for_good_but_not_hang()
+    {
+        KubeletRig rig = new() { Refuses = true };
+        rig.StopDaemon(30);
+        rig.Nodes.Commit(new Command { NodeConfigure = new() { Node = rig.Nodes.Target.Id.Value, Who = "a", Draining = true } });
+        rig.StopDaemon(60);
+        rig.Answers = _ => false;
+
+        Assert.InRange(rig.UntilFenced(), 5, 6.2);
+    }
+
+    [Fact]
     public void Every_member_shows_the_wait_and_a_confirmation_ends_it()
     {
         KubeletRig rig = new();
