@@ -15,7 +15,7 @@ workers:                      # only for mode workers
       requests: { cpu: 100m, memory: 96Mi }   # with a memory limit, also give --max-memory
   issuer:                     # the pod that holds the key of the certificate authority
     nodeSelector: {}          # the workers if left out
-    tolerations: []
+    tolerations: []           # every NoSchedule taint if left out
 
 nameOverride: ""
 fullnameOverride: ""          # the pods, and so the nodes of the cluster, are called by it: FULLNAME-0, FULLNAME-1, ...

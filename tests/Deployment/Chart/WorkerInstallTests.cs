@@ -7,6 +7,9 @@ namespace Cluster.Chart.Tests;
 [Tier(Tier.Full)]
 public sealed class WorkerInstallTests(ControlPlane kubernetes) : IClassFixture<ControlPlane>
 {
+    private const string ToleratedDeadNodes =
+        """jsonpath={.spec.tolerations[?(@.key=="node.kubernetes.io/unreachable")]['value','operator']}""";
+
     private static readonly string s_chart = Path.Combine(RepositoryLayout.Root, "helm", "cluster");
 
     [Fact]
@@ -50,7 +53,8 @@ public sealed class WorkerInstallTests(ControlPlane kubernetes) : IClassFixture<
         await kubernetes.RunAsync("kubectl", "wait", "--for=condition=Established", "crd", "--all");
         await kubernetes.RunAsync("helm", ["lint", "--strict", "--kube-version=1.30.0", .. chart]);
         await kubernetes.RunAsync("helm", ["install", "test", .. chart]);
-        await kubernetes.ApplyAsync(await kubernetes.RunAsync("helm", "get", "hooks", "test"), "--dry-run=server");
+        await kubernetes.ApplyAsync(await kubernetes.RunAsync("helm", "get", "hooks", "test"));
+        Assert.Equal("never", await kubernetes.RunAsync("kubectl", "get", "pod/test-cluster-test", "-o", ToleratedDeadNodes));
         await kubernetes.RunAsync("kubectl", "patch", "secret/test-cluster-ca", "--patch", """{"data":{"ca.key":"a2V5"}}""");
 
         await kubernetes.RunAsync("helm", "upgrade", "test", s_chart, "--reuse-values", "--set", "updateStrategy=RollingUpdate");

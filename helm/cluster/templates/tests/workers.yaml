@@ -16,7 +16,8 @@ spec:
   {{- with .Values.nodeSelector }}
   nodeSelector: {{ toJson . }}
   {{- end }}
-  tolerations: [{ operator: Exists, effect: NoSchedule }]
+  tolerations:
+    {{- include "cluster.workers.tolerations" . | nindent 4 }}
   securityContext: { runAsUser: 0, runAsGroup: 0 }
   containers:
     - name: clusterctl

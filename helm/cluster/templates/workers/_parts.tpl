@@ -35,6 +35,13 @@ imagePullSecrets: {{ toJson . }}
 {{- end }}
 {{- end -}}
 
+{{/* Tolerations for a pod that may run on any worker that is alive. */}}
+{{- define "cluster.workers.tolerations" -}}
+- { operator: Exists, effect: NoSchedule }
+# Matches no taint. It displaces the toleration that Kubernetes adds, with which the pod could be scheduled on a dead Node.
+- { key: node.kubernetes.io/unreachable, value: never, effect: NoExecute }
+{{- end -}}
+
 {{/* What all containers have. Called with a list: root, and then the capabilities. */}}
 {{- define "cluster.workers.container" -}}
 image: {{ include "cluster.image" (first .) | quote }}

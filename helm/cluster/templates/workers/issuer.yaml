@@ -46,6 +46,9 @@ spec:
       {{- end }}
       {{- with $issuer.tolerations }}
       tolerations: {{ toJson . }}
+      {{- else }}
+      tolerations:
+        {{- include "cluster.workers.tolerations" . | nindent 8 }}
       {{- end }}
       securityContext: { runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001 }
       containers:
