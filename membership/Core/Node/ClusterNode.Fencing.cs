@@ -65,7 +65,8 @@ public sealed partial class ClusterNode
     public Distrust? DistrustOf(FenceOrder order, DeviceUse use) => _evidence.Judge(order, use);
 
     /// <summary>The workloads that this node is to release now (S10). The result shares nothing with the node.</summary>
-    public ReleaseDuty ReleaseDutyAt(MonotonicTime now) => _workloads.Duty(Log.Status.Leader, _isMember && IsQuorate(now));
+    public ReleaseDuty ReleaseDutyAt(MonotonicTime now) =>
+        _workloads.Duty(Log.Status.Leader, _isMember && IsQuorate(now), now, _wallClockMs);
 
     /// <summary>Gives the orders that are due, and follows them until their outcome is judged.</summary>
     private void TickOrders(MonotonicTime now)

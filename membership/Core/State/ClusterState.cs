@@ -92,10 +92,11 @@ public sealed partial class ClusterState
         NodeLifecycle lifecycle = new(_context, _nodes, _ledger, _generations);
         _unfencing = new UnfencingRules(_context, _nodes, _ledger, _keys, _devices.Trust, _devices.Topology);
         LimitedFences limited = new(_context, _settings, _ledger, _holds);
-        _fenceRequests = new(_context, _nodes, _voters, _ledger, _keys, limited, _groups, _quorum, lifecycle, _unfencing);
+        _releases = new ReleaseRules(_context, _nodes, _ledger);
+        _fenceRequests = new(
+            _context, _nodes, _voters, _ledger, _keys, limited, _groups, _quorum, lifecycle, _releases, _unfencing);
         _attempts = new FenceAttempts(_context, _nodes, _ledger, _holds, _loops, _devices.Trust, _groups, lifecycle, _unfencing);
         _upkeep = new FencingUpkeep(_context, _nodes, _devices, _unfencing);
-        _releases = new ReleaseRules(_context, _nodes, _ledger);
         _signs = new StopSigns(_context, _nodes, _devices.Topology);
         _succession = new NodeSuccession(_context, _nodes, _ledger, _loops, _groups, kernel, lifecycle);
         FenceDisproof disproof = new(_context, _ledger, _devices.Trust, _succession, _releases);

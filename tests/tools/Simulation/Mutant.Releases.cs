@@ -9,7 +9,10 @@ internal sealed partial record Mutant
     private static IEnumerable<Mutant> OfReleases() =>
     [
         OfRelease(
-            "released-on-any-evidence", "S10", "releases a node that is only cut off", ToleranceMutations.ReleaseOnAnyEvidence),
+            "released-on-any-evidence", "S10", "releases after a mere fabric cut", ToleranceMutations.ReleaseOnAnyEvidence) with
+        {
+            Suits = static plan => plan is { HasWorkloads: true, Devices.CutsOff: true },
+        },
         OfRelease(
             "released-after-rejoin", "S10", "releases a node that has rejoined", ToleranceMutations.KeepOwingAfterRejoin),
         OfRelease(

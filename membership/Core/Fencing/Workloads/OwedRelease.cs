@@ -9,7 +9,9 @@ namespace Cluster.Membership;
 /// <param name="Identities">What the machine reported of itself.</param>
 /// <param name="Evidence">What shows that it stopped.</param>
 /// <param name="IsTainted">The taint is recorded as set.</param>
-/// <param name="IsHeldOff">It did not reset itself, and no power-on has begun. An operator may still have powered it on.</param>
+/// <param name="IsHeldOff">
+/// It did not reset itself, and no power-on has begun. If that is left to an operator, this holds only for the first 20 s.
+/// </param>
 public sealed record OwedRelease(
     OperationId Operation,
     string NodeName,

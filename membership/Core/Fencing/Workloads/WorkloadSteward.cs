@@ -6,6 +6,9 @@ namespace Cluster.Membership;
 /// <summary>A node's part in releases: it declares its workload, knows whether it acts, and times the power-on (S10).</summary>
 internal sealed class WorkloadSteward(MembershipOptions options, ClusterState state)
 {
+    /// <summary>About the least time from a power-on by hand, which the cluster does not see, to running pods.</summary>
+    private static readonly TimeSpan s_fresh = TimeSpan.FromSeconds(20);
+
     // Kept on followers too, so that changes of leader do not prolong the wait.
     private readonly List<(OperationId Operation, NodeId Node, MonotonicTime Since)> _owed = [];
     private LogIndex _observed;
@@ -54,22 +57,27 @@ internal sealed class WorkloadSteward(MembershipOptions options, ClusterState st
     }
 
     /// <summary>The leader learns of evidence first, so it acts if it can. Otherwise the first member that can does.</summary>
-    public ReleaseDuty Duty(NodeId leader, bool isCurrent)
+    public ReleaseDuty Duty(NodeId leader, bool isCurrent, MonotonicTime now, long wallClockMs)
     {
+        Observe(now);
         NodeRecord? actor = state.FindNode(leader) is { } leading && CanAct(leading)
             ? leading
             : state.Nodes.FirstOrDefault(CanAct);
         return isCurrent && options.HasWorkload && actor?.Id == options.Self
-            ? new(true, [.. state.Releases.Where(each => each.Release!.IsOwed).Select(Describe)])
+            ? new(true, [.. _owed.Select(each => Describe(state.FindOperation(each.Operation)!, now - each.Since, wallClockMs))])
             : new(false, []);
     }
 
     private static bool CanAct(NodeRecord node) =>
         node is { HasWorkload: true, State: NodeLifeState.Up, IsSuspect: false, IsRestarting: false };
 
-    private static OwedRelease Describe(FenceOperation operation)
+    private static OwedRelease Describe(FenceOperation operation, TimeSpan knownFor, long wallClockMs)
     {
         WorkloadRelease release = operation.Release!;
+
+        // A daemon that has just started knows the age only by the wall clock, which here can only add caution.
+        bool isFresh = knownFor < s_fresh && wallClockMs - release.Steps[0].AtUnixMs < s_fresh.TotalMilliseconds;
+        bool mayRun = release.Evidence == Evidence.SelfFenced || release.Has(ReleaseStepKind.PoweredOn);
         return new OwedRelease(
             operation.Id,
             operation.NodeName,
@@ -77,7 +85,7 @@ internal sealed class WorkloadSteward(MembershipOptions options, ClusterState st
             [.. release.Identities],
             release.Evidence,
             release.WasTainted,
-            IsHeldOff: release.Evidence != Evidence.SelfFenced && !release.Has(ReleaseStepKind.PoweredOn));
+            IsHeldOff: !mayRun && (isFresh || operation.Phase == FencePhase.SwitchingOn));
     }
 
     private void Observe(MonotonicTime now)

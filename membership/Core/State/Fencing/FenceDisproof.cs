@@ -52,7 +52,7 @@ internal sealed class FenceDisproof(
         }
 
         string devices = Disprove(node);
-        releases.Disprove(node);
+        releases.Refuse(node, "the machine still runs, although its device reported it off");
         return context.Refused(
             OutcomeCode.NotProvenStopped,
             $"{node.Name} can't join yet: {devices} reported it off, but its machine has not rebooted since, so its previous "

@@ -14,6 +14,7 @@ internal sealed class FenceRequests(
     GroupTable groups,
     QuorumRules quorum,
     NodeLifecycle lifecycle,
+    ReleaseRules releases,
     UnfencingRules unfencing)
 {
     public CommandOutcome Open(FenceOpen open)
@@ -167,6 +168,12 @@ internal sealed class FenceRequests(
             return context.Accepted();
         }
 
+        if (node is { State: NodeLifeState.Left, HasWorkload: true })
+        {
+            // It holds no locks, but its pods ran on after its daemon had left.
+            return context.Accepted(releases.Begin(node, null, Evidence.ConfirmedByHuman, confirm.Who).Id.Value);
+        }
+
         if (node.IsSuspect)
         {
             // It may have been granted a lease a moment ago. The leader's NodeDown completes this, and a return voids it.
@@ -198,6 +205,12 @@ internal sealed class FenceRequests(
         node.ConfirmedFrom = isDetailed ? confirm.Whence : "";
         string note = isDetailed ? confirm.Note : "";
         lifecycle.MarkFenced(node, Evidence.ConfirmedByHuman, operation?.Id ?? default, confirm.Who, node.ConfirmedFrom, note);
+        if (node.HasWorkload && operation is { Hold: HoldCause.Kubelet })
+        {
+            releases.Begin(node, operation, Evidence.ConfirmedByHuman, confirm.Who);
+            releases.Refuse(node, "it was confirmed stopped while its kubelet still answered");
+        }
+
         if (operation is not null && !groups.AnybodyWaitsFor(node))
         {
             ledger.Close(operation, "confirmed");

@@ -65,9 +65,20 @@ internal sealed class ReleaseRules(StateContext context, NodeTable nodes, FenceL
         return context.Accepted(report.Operation);
     }
 
-    /// <summary>The machine runs on although its device reported it off.</summary>
-    public void Disprove(NodeRecord node) =>
-        RecordIfOwed(node.Id.Value, ReleaseStepKind.Refused, "the machine still runs, although its device reported it off");
+    /// <summary>Owes the release of a stopped machine, once for each incarnation.</summary>
+    public FenceOperation Begin(NodeRecord node, FenceOperation? operation, Evidence evidence, string who)
+    {
+        operation = Of(node.Id.Value).Find(each => each.Incarnation == node.Incarnation)
+            ?? operation
+            ?? ledger.OpenOperation(node.Id, node.Incarnation)
+            ?? RecordConfirmation(node, who);
+        operation.Release ??= new WorkloadRelease { BootId = node.BootId, Identities = { node.Identities }, Evidence = evidence };
+        Record(operation, ReleaseStepKind.Owed, "");
+        return operation;
+    }
+
+    /// <summary>Ends a release whose machine runs in spite of the evidence.</summary>
+    public void Refuse(NodeRecord node, string reason) => RecordIfOwed(node.Id.Value, ReleaseStepKind.Refused, reason);
 
     /// <summary>Follows the events of one command, so that every path to evidence or to a power-on is covered.</summary>
     public void Follow(List<ClusterEvent> events, int first)
@@ -77,7 +88,7 @@ internal sealed class ReleaseRules(StateContext context, NodeTable nodes, FenceL
             switch (events[at])
             {
                 case { NodeFenced: { } fenced }:
-                    Begin(fenced);
+                    Fenced(fenced);
                     break;
                 case { FenceAttemptStarted: { Action: AttemptAction.SwitchOn } started }:
                     RecordIfOwed(started.Node, ReleaseStepKind.PoweredOn, "before the workload was released");
@@ -93,7 +104,7 @@ internal sealed class ReleaseRules(StateContext context, NodeTable nodes, FenceL
         }
     }
 
-    private void Begin(NodeFencedEvent fenced)
+    private void Fenced(NodeFencedEvent fenced)
     {
         // The order of Evidence is no guide: pods run on after a fabric cut, and after the lock holders have exited.
         bool isStopped = fenced.Evidence is Evidence.ObservedOff or Evidence.SelfFenced or Evidence.ConfirmedByHuman;
@@ -102,30 +113,17 @@ internal sealed class ReleaseRules(StateContext context, NodeTable nodes, FenceL
             isStopped = true;
         }
 
-        if (!isStopped
-            || nodes.Find(new NodeId(fenced.Node)) is not { HasWorkload: true, State: NodeLifeState.Fenced } node
-            || Of(fenced.Node).Exists(each => each.Incarnation == node.Incarnation))
+        if (isStopped && nodes.Find(new NodeId(fenced.Node)) is { HasWorkload: true, State: NodeLifeState.Fenced } node)
         {
-            return;
+            Begin(node, ledger.Find(new OperationId(fenced.Operation)), fenced.Evidence, fenced.Who);
         }
-
-        FenceOperation operation = ledger.Find(new OperationId(fenced.Operation))
-            ?? ledger.OpenOperation(node.Id, node.Incarnation)
-            ?? RecordConfirmation(node, fenced);
-        operation.Release ??= new WorkloadRelease
-        {
-            BootId = node.BootId,
-            Identities = { node.Identities },
-            Evidence = fenced.Evidence,
-        };
-        Record(operation, ReleaseStepKind.Owed, "");
     }
 
     /// <summary>A confirmation can come without an operation, as in maintenance. This one switches nothing.</summary>
-    private FenceOperation RecordConfirmation(NodeRecord node, NodeFencedEvent fenced)
+    private FenceOperation RecordConfirmation(NodeRecord node, string who)
     {
-        FenceOperation operation = ledger.Open(node, FenceKind.Off, "confirmed stopped", fenced.Who, "");
-        operation.Evidence = fenced.Evidence;
+        FenceOperation operation = ledger.Open(node, FenceKind.Off, "confirmed stopped", who, "");
+        operation.Evidence = Evidence.ConfirmedByHuman;
         ledger.Close(operation, "confirmed");
         return operation;
     }

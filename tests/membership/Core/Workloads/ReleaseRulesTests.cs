@@ -75,6 +75,27 @@ public sealed class ReleaseRulesTests
     }
 
     [Fact]
+    public void A_node_that_has_left_is_released_only_by_a_confirmation_and_once()
+    {
+        _driver.Leave(3);
+        Assert.Empty(State.Releases);
+
+        Assert.Equal(_driver.Confirm(3).Id, _driver.Confirm(3).Id);
+        Assert.True(Assert.Single(State.Releases).Release!.IsOwed);
+    }
+
+    [Fact]
+    public void A_confirmation_releases_nothing_while_the_kubelet_answers()
+    {
+        _driver.Down(3);
+        FenceOperation operation = State.Operations.Last();
+        _driver.Apply(new Command { FenceHold = new() { Operation = operation.Id.Value, Cause = HoldCause.Kubelet } });
+
+        Assert.True(_driver.Confirm(3).Accepted);
+        Assert.Equal([Owed, Refused], Steps(operation));
+    }
+
+    [Fact]
     public void A_confirmation_after_a_fabric_cut_releases()
     {
         PowerOn(Fence(Evidence.FabricCut));

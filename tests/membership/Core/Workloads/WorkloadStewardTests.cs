@@ -55,6 +55,10 @@ public sealed class WorkloadStewardTests
         Fail(FenceKind.Off, evidence);
 
         Assert.Equal(("fenced", isHeldOff), (_fencing.Operation.Result, Assert.Single(DutyOf(2).Owed).IsHeldOff));
+
+        // An operator may have powered it on by now.
+        _fencing.Driver.WallClockMs += 21_000;
+        Assert.False(Assert.Single(DutyOf(2).Owed).IsHeldOff);
     }
 
     [Fact]
@@ -69,7 +73,8 @@ public sealed class WorkloadStewardTests
     private ReleaseDuty DutyOf(uint node, uint leader = 1, bool isCurrent = true)
     {
         MembershipOptions options = new() { Self = new(node), Nodes = [], Nonce = 1, BootId = "b1", HasWorkload = true };
-        return new WorkloadSteward(options, _fencing.State).Duty(new(leader), isCurrent);
+        return new WorkloadSteward(options, _fencing.State)
+            .Duty(new(leader), isCurrent, _fencing.Driver.Now, _fencing.Driver.WallClockMs);
     }
 
     private void Fail(FenceKind kind = FenceKind.Reboot, Evidence evidence = Evidence.ObservedOff)
