@@ -35,13 +35,12 @@ public sealed class LimitedFenceTests
     [InlineData(HoldCause.Window, false)]
     public void The_cluster_overrides_only_the_hold_of_a_kubelet(HoldCause cause, bool isAccepted)
     {
-        _fencing.Down(3, FenceKind.Reboot);
-        ulong id = _fencing.Operation.Id.Value;
-        _fencing.Driver.Commit(new Command { FenceHold = new() { Operation = id, Cause = cause } });
+        ClusterState copy = _fencing.State.TakeImage().ToState();
+        ulong id = copy.Try(Request(3), 0).Id;
+        Assert.True(copy.Try(new Command { FenceHold = new() { Operation = id, Cause = cause } }, 0).Accepted);
         Command command = new() { FenceOverride = new() { Operation = id, Who = FenceOperation.ByNotReadyLimit, Reason = "x" } };
 
-        Assert.Equal(cause, _fencing.Operation.Hold);
-        Assert.Equal(isAccepted, _fencing.State.TakeImage().ToState().Try(command, 0).Accepted);
+        Assert.Equal(isAccepted, copy.Try(command, 0).Accepted);
     }
 
     private static Command Request(uint node) => new()
