@@ -75,7 +75,7 @@ internal sealed class KubernetesCommand(CliConsole console)
             Enrollment enrollment = await WorkerOf(result, kubernetes)
                 .EnrollAsync(result.GetRequiredValue(node), address, cancellation).ConfigureAwait(false);
             StateFolder folder = FolderOf(result);
-            StateFolder.Write(folder.ConfigurationFile, WorkerConfiguration.Of(common, enrollment, folder, apiPort));
+            folder.Configure(enrollment.Self.Id, WorkerConfiguration.Of(common, enrollment, folder, apiPort));
         });
     }
 

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Cluster.Tests.Support;
 
 namespace Cluster.Chart.Tests;
@@ -17,7 +18,7 @@ public sealed class EnrollmentTests(ControlPlane kubernetes) : IClassFixture<Con
         await site.AddNodeAsync("d");
         NativePod pod = await site.PrepareAsync("d");
         File.Copy(site["c"].Token, pod.Token, overwrite: true);
-        pod.Start("enroll");
+        site.Enroll(pod);
         await site.LogsAsync("d", "enroll", "a pod on the Node c.scale may ask only for the name c.scale");
         ProcessResult read = await kubernetes.TryAsync(
             "kubectl", "get", "secret", "locks-cluster-ca", "-n", "scale", "--as=system:serviceaccount:scale:locks-cluster");
@@ -104,6 +105,18 @@ public sealed class EnrollmentTests(ControlPlane kubernetes) : IClassFixture<Con
         await site.StartAsync("d");
         await site.ShowsAsync("d", $"{Three} d=4:up", voters: 3);
         Assert.NotEqual(authority, await site.KubectlAsync(secret));
+
+        // Once another cluster is published, a worker of this one stops, and does not start even without the API server.
+        const string Other = """{ "initial": { "id": 1, "name": "z", "address": "127.0.0.1:1", "key": "z" }, "members": [] }""";
+        var patch = new JsonObject { ["data"] = new JsonObject { ["members.json"] = Other } };
+        await site.KubectlAsync("patch", "configmap/locks-cluster-members", "--patch", patch.ToJsonString());
+        await site.KubectlAsync("wait", "--for=delete", $"pod/{site["a"].Name}", "--timeout=100s");
+        NativePod next = await site.PrepareAsync("a");
+        next.ServerPort = FreePorts.Take();
+        site.Enroll(next);
+        await site.LogsAsync("a", "enroll", $"{next.ServerPort} cannot be reached");
+        Assert.NotEqual(0, await next.StopAsync("enroll"));
+        Assert.False(File.Exists(next.Local("/var/lib/cluster/clusterd.yaml")));
     }
 
     /// <summary>With a dead Node, and with two issuers that race for the CA and the bootstrap.</summary>

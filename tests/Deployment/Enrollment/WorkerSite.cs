@@ -24,7 +24,7 @@ internal sealed class WorkerSite(ControlPlane kubernetes, string space) : IDispo
 
     public Task InstallAsync() => kubernetes.RunAsync(
         "helm", "upgrade", "--install", "locks", Path.Combine(RepositoryLayout.Root, "helm", "cluster"), "-n", space,
-        "--create-namespace", "--set", $"mode=workers,timing=vm,quorum.votersWanted=3,nodeSelector.site={space}");
+        "--create-namespace", "--set", $"mode=workers,timing=wan,quorum.votersWanted=3,nodeSelector.site={space}");
 
     /// <summary>Creates a selected Node, or selects it again. It gets a new address.</summary>
     public async Task AddNodeAsync(string worker, string ready = "True")
@@ -56,9 +56,11 @@ internal sealed class WorkerSite(ControlPlane kubernetes, string space) : IDispo
         return pod;
     }
 
+    public void Enroll(NativePod pod) => pod.Start("enroll", "--api-port", $"{_apiPort}", "--peer-port", $"{_peerPort}");
+
     public async Task RunAsync(NativePod pod)
     {
-        pod.Start("enroll", "--api-port", $"{_apiPort}", "--peer-port", $"{_peerPort}");
+        Enroll(pod);
         Assert.Equal(0, await pod.ExitAsync("enroll"));
         pod.Start("clusterd");
         pod.Start("renew");

@@ -98,7 +98,7 @@ internal sealed class Issuer(KubeConnection kubernetes, Installation installatio
         log.Write(roster switch
         {
             null when alive.Count == 0 => "The DaemonSet selects no running Node. Check nodeSelector.",
-            null => $"Waiting for the certificate requests of {awaited}.",
+            null => $"Waiting for the certificate requests of {awaited}. Deselect a Node that can't run its pod.",
             { Members: [] } => "Continuing the cluster whose data the workers have.",
             _ => $"Bootstrapping the cluster on {roster.Initial.Name}.",
         });

@@ -20,10 +20,11 @@ internal sealed record IssuerPlan(Roster Roster, IReadOnlyList<NodeDocument>? Me
     /// <summary>The first roster; null while a worker that has yet to ask may have the data of a cluster.</summary>
     /// <param name="applicants">The workers that have asked.</param>
     /// <param name="alive">The member names of the selected Nodes whose kubelet reports.</param>
-    /// <param name="isOverdue">Whether the others have had their time to ask.</param>
+    /// <param name="isOverdue">Whether the others have had their time to ask. That suffices only to continue a cluster.</param>
     public static Roster? Bootstrap(IReadOnlyList<Applicant> applicants, IReadOnlySet<string> alive, bool isOverdue)
     {
-        if (!isOverdue && !alive.IsSubsetOf(applicants.Select(applicant => applicant.Name)))
+        bool allHaveAsked = alive.IsSubsetOf(applicants.Select(applicant => applicant.Name));
+        if (!allHaveAsked && !isOverdue)
         {
             return null;
         }
@@ -35,7 +36,7 @@ internal sealed record IssuerPlan(Roster Roster, IReadOnlyList<NodeDocument>? Me
         }
 
         Applicant? first = applicants.Where(each => alive.Contains(each.Name)).MinBy(each => each.Name, StringComparer.Ordinal);
-        return first is null ? null : new Roster(first.As(1), [first.As(1)]);
+        return first is null || !allHaveAsked ? null : new Roster(first.As(1), [first.As(1)]);
     }
 
     /// <summary>At most one step for each worker.</summary>

@@ -32,6 +32,14 @@ internal sealed class EnrollmentClient(Installation installation, StateFolder fo
             return stored;
         }
 
+        if (stored is not null && roster is not null && stored.Initial != roster.Initial)
+        {
+            // Its own cluster may have quorum too, and would grant the same locks.
+            folder.Unconfigure();
+            log.Write("This worker has the data of another cluster. Delete its state folder, and reboot it.");
+            return null;
+        }
+
         string name = MemberNames.Of(node);
         using var key = ECDsa.Create();
         key.ImportFromPem(CertificateFolder.ReadText(folder.KeyFile));

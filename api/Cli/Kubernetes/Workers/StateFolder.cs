@@ -7,6 +7,7 @@ namespace Cluster.Api.Cli.Kubernetes.Workers;
 /// <summary>A worker's folder on its host. Each node id has a data folder of its own in it, and none is ever deleted.</summary>
 internal sealed class StateFolder(string path)
 {
+    /// <summary>A link into the data folder, so that no restarted container runs its daemon on an emptied one.</summary>
     public string ConfigurationFile => Path.Combine(path, "clusterd.yaml");
 
     public string AuthorityFile => Path.Combine(Pki, "ca.crt");
@@ -15,18 +16,11 @@ internal sealed class StateFolder(string path)
 
     public string KeyFile => Path.Combine(Pki, "node.key");
 
+    public bool IsConfigured => File.Exists(ConfigurationFile);
+
     private string Pki => Path.Combine(path, "pki");
 
     private string EnrollmentFile => Path.Combine(path, "enrollment.json");
-
-    /// <summary>Replaces a file durably, unless it has that text.</summary>
-    public static void Write(string file, string text)
-    {
-        if (!File.Exists(file) || BoundedFile.ReadText(file, FileLimit.Configuration) != text)
-        {
-            AtomicFile.Write(file, text, Durability.ContentAndNameSynced);
-        }
-    }
 
     public string DataOf(uint id) => Path.Combine(path, $"node-{id}");
 
@@ -43,6 +37,7 @@ internal sealed class StateFolder(string path)
     public void PrepareKey(string name)
     {
         Directory.CreateDirectory(Pki);
+        File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         if (File.Exists(KeyFile) && !File.Exists(CertificateFile))
         {
             return;
@@ -72,6 +67,32 @@ internal sealed class StateFolder(string path)
         Write(EnrollmentFile, JsonSerializer.Serialize(enrollment, EnrollmentJson.Default.Enrollment));
         Write(AuthorityFile, enrollment.Authority + enrollment.FormerAuthority);
         Write(CertificateFile, enrollment.Certificate);
+    }
+
+    public void Configure(uint id, string text)
+    {
+        string file = Path.Combine(DataOf(id), "clusterd.yaml");
+        string draft = AtomicFile.DraftOf(ConfigurationFile);
+        Write(file, text);
+        File.Delete(draft);
+        File.CreateSymbolicLink(draft, Path.GetRelativePath(path, file));
+        AtomicFile.Commit(draft, ConfigurationFile, Durability.ContentAndNameSynced);
+    }
+
+    /// <summary>Keeps the daemon from starting until the issuer has confirmed this worker.</summary>
+    public void Unconfigure()
+    {
+        File.Delete(ConfigurationFile);
+        AtomicFile.SyncFolder(path);
+    }
+
+    /// <summary>Replaces a file durably, unless it has that text.</summary>
+    private static void Write(string file, string text)
+    {
+        if (!File.Exists(file) || BoundedFile.ReadText(file, FileLimit.Configuration) != text)
+        {
+            AtomicFile.Write(file, text, Durability.ContentAndNameSynced);
+        }
     }
 
     /// <summary>A file that is lost when the data folder is emptied.</summary>

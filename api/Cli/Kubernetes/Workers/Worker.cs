@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text.Json.Nodes;
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Cli.Kubernetes.Issuing;
+using Cluster.Fencing.Http;
 using Cluster.Fencing.Kubernetes;
 
 namespace Cluster.Api.Cli.Kubernetes.Workers;
@@ -11,7 +12,7 @@ internal sealed class Worker(KubeConnection kubernetes, Installation installatio
 {
     private static readonly TimeSpan s_deadline = TimeSpan.FromSeconds(30);
 
-    /// <summary>For calls that delay a daemon's start or stop.</summary>
+    /// <summary>For calls that delay a daemon's start.</summary>
     private static readonly TimeSpan s_shortDeadline = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_issuerWait = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan s_answerInterval = TimeSpan.FromSeconds(2);
@@ -33,17 +34,17 @@ internal sealed class Worker(KubeConnection kubernetes, Installation installatio
                 ExitCode.Refused, $"The state folder belongs to the Node {stored.Node}. Delete it, and reboot {node}.");
         }
 
-        Enrollment? usable = stored?.Self.Address == address ? stored : null;
+        Enrollment? Usable() => stored?.Self.Address == address && folder.IsConfigured ? stored : null;
         for (var waited = Stopwatch.StartNew(); ; log.NextRound())
         {
             Enrollment? current = null;
             bool answered = await log.TryAsync(async () =>
             {
-                KubeApi api = kubernetes.Begin(usable is null ? s_deadline : s_shortDeadline, cancellation);
+                KubeApi api = kubernetes.Begin(Usable() is null ? s_deadline : s_shortDeadline, cancellation);
                 current = await _client.AdvanceAsync(api, node, address, stored).ConfigureAwait(false);
                 return true;
             }).ConfigureAwait(false);
-            if ((current ?? (answered && waited.Elapsed < s_issuerWait ? null : usable)) is { } enrollment)
+            if ((current ?? (answered && waited.Elapsed < s_issuerWait ? null : Usable())) is { } enrollment)
             {
                 folder.Save(enrollment);
                 log.Write($"Starting as {enrollment.Self.Name}, node {enrollment.Self.Id}.");
@@ -66,22 +67,48 @@ internal sealed class Worker(KubeConnection kubernetes, Installation installatio
     }
 
     /// <summary>Drains a member whose Node is not selected. Kubernetes stops its pod sooner than the issuer notices.</summary>
-    public Task DepartAsync(string socket, CancellationToken cancellation) => log.TryAsync(async () =>
+    public async Task DepartAsync(string socket, CancellationToken cancellation)
     {
-        Enrollment stored = Stored();
-        KubeApi api = kubernetes.Begin(s_shortDeadline, cancellation);
-        Func<JsonObject, bool> selects = await installation.ReadSelectorAsync(api).ConfigureAwait(false);
-        if (await api.GetAsync($"api/v1/nodes/{stored.Node}").ConfigureAwait(false) is { } node && selects(node))
+        using var own = new ApiClient(Endpoint.Parse($"unix:{socket}"), new Access(null, null, null));
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(s_deadline);
+        try
         {
-            return false;
+            while (!await log.TryAsync(() => TryDepartAsync(own, limit.Token)).ConfigureAwait(false))
+            {
+                await Task.Delay(s_answerInterval, limit.Token).ConfigureAwait(false);
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            log.Write("Stopping without a drain. If the cluster then lacks this vote, select the Node again.");
+        }
+    }
+
+    private async Task<bool> TryDepartAsync(ApiClient own, CancellationToken cancellation)
+    {
+        Enrollment stored;
+        try
+        {
+            stored = Stored();
+            KubeApi api = kubernetes.Begin(s_deadline, cancellation);
+            Func<JsonObject, bool> selects = await installation.ReadSelectorAsync(api).ConfigureAwait(false);
+            if (await api.GetAsync($"api/v1/nodes/{stored.Node}").ConfigureAwait(false) is { } node && selects(node))
+            {
+                return true;
+            }
+        }
+        catch (Exception error) when (error is CliException or HttpFailure { MayPass: false })
+        {
+            // After an uninstall the DaemonSet and the account are gone.
+            log.Write(error.Message);
+            return true;
         }
 
-        using var own = new ApiClient(Endpoint.Parse($"unix:{socket}"), new Access(null, null, null));
-        own.Deadline = s_shortDeadline;
         await MemberApi.DrainAsync(own, stored.Self.Name, on: true, cancellation).ConfigureAwait(false);
         log.Write($"Draining {stored.Self.Name}, because its Node is not selected.");
         return true;
-    });
+    }
 
     private Enrollment Stored() => folder.Read()
         ?? throw new CliException(ExitCode.Refused, "The state folder has lost its contents. Reboot this worker.");
@@ -91,21 +118,17 @@ internal sealed class Worker(KubeConnection kubernetes, Installation installatio
     {
         Enrollment stored = Stored();
         KubeApi api = kubernetes.Begin(s_deadline, cancellation);
-        if (await _client.AdvanceAsync(api, stored.Node, stored.Self.Address, stored).ConfigureAwait(false) is not { } current)
+        Enrollment? current = await _client.AdvanceAsync(api, stored.Node, stored.Self.Address, stored).ConfigureAwait(false);
+        if (!folder.IsConfigured || (current is not null && current.Self.Id != stored.Self.Id))
         {
-            return true;
+            log.Write($"Deleting the pod {pod}, whose daemon is not a member of this cluster any more.");
+            await api.DeleteAsync($"api/v1/namespaces/{installation.Namespace}/pods/{pod}", podUid).ConfigureAwait(false);
         }
-
-        if (current.Self.Id == stored.Self.Id)
+        else if (current is not null)
         {
             folder.Save(current);
         }
-        else
-        {
-            log.Write($"Deleting the pod {pod}, whose daemon was removed. The next one starts as node {current.Self.Id}.");
-            await api.DeleteAsync($"api/v1/namespaces/{installation.Namespace}/pods/{pod}", podUid).ConfigureAwait(false);
-        }
 
-        return false;
+        return current is null;
     }
 }

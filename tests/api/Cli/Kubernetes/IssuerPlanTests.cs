@@ -15,10 +15,10 @@ public sealed class IssuerPlanTests
     private static readonly Applicant s_enrolled = s_new with { Claim = new WorkerClaim(Address, s_initial, 2) };
 
     [Fact]
-    public void The_bootstrap_waits_only_for_living_nodes_and_not_for_ever()
+    public void A_new_cluster_waits_for_every_living_node_and_for_no_dead_one()
     {
-        Assert.Null(IssuerPlan.Bootstrap([s_new], Names("a", "b"), isOverdue: false));
-        Assert.Equal(s_new.As(1), IssuerPlan.Bootstrap([s_new], Names("a", "b"), isOverdue: true)!.Initial);
+        Assert.Null(IssuerPlan.Bootstrap([s_new], Names("a", "b"), isOverdue: true));
+        Assert.Equal(s_initial, IssuerPlan.Bootstrap([s_enrolled], Names("a", "b"), isOverdue: true)!.Initial);
         Assert.Equal(s_new.As(1), IssuerPlan.Bootstrap([s_new with { Node = "a" }, s_new], Names("b"), false)!.Initial);
         Assert.Null(IssuerPlan.Bootstrap([], Names(), isOverdue: true));
     }

@@ -73,6 +73,20 @@ public sealed class WorkerEnrollmentTests : IDisposable
     }
 
     [Fact]
+    public void The_daemon_has_no_configuration_once_its_data_is_gone()
+    {
+        Folder.PrepareKey("a");
+        Folder.Save(s_enrollment);
+        Folder.Configure(1, "first");
+        Folder.Configure(1, "second");
+        Assert.Equal("second", YamlFile.ReadText(Folder.ConfigurationFile, ""));
+
+        Directory.Move(Folder.DataOf(1), _root["damaged"]);
+
+        Assert.Throws<ConfigurationException>(() => YamlFile.ReadText(Folder.ConfigurationFile, ""));
+    }
+
+    [Fact]
     public void A_certificate_is_renewed_at_half_its_time_and_with_the_ca()
     {
         DateTimeOffset now = DateTimeOffset.UtcNow;
