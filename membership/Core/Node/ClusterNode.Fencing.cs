@@ -30,6 +30,9 @@ public sealed partial class ClusterNode
         _peerKubelet.Answered(probe, isRefusal, now);
     }
 
+    /// <summary>Reports all nodes whose Kubernetes Nodes are cordoned. Their kubelets may be stopped without a limit.</summary>
+    public void NoteCordoned(IReadOnlyList<NodeId> nodes) => _kubelets.Cordoned = _peerKubelet.Cordoned = nodes;
+
     /// <summary>To be called just before a device is asked for a node's power state. Changes nothing.</summary>
     /// <returns>Null if there is no such node.</returns>
     public ReadingStart? BeginReading(DeviceKey device, string target) => _witness.Begin(device, target);

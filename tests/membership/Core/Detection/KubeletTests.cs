@@ -98,6 +98,17 @@ public sealed class KubeletTests
     }
 
     [Fact]
+    public void A_worker_may_refuse_for_as_long_as_it_is_cordoned()
+    {
+        KubeletRig rig = new() { Refuses = true };
+        rig.Nodes.Leader.Node.NoteCordoned([rig.Nodes.Target.Id]);
+        rig.StopDaemon(90);
+        rig.Nodes.Leader.Node.NoteCordoned([]);
+
+        Assert.InRange(rig.UntilFenced(), 5, 6.2);
+    }
+
+    [Fact]
     public void Every_member_shows_the_wait_and_a_confirmation_ends_it()
     {
         KubeletRig rig = new();
