@@ -75,6 +75,7 @@ internal sealed partial class NodeSurvey(WorkloadContext context, NodeId self, R
             KubeApi api = context.Begin(cancellation);
             nodes = await context.ListNodesAsync(api).ConfigureAwait(false);
             TimeSpan answeredFor = context.Contact.Answered();
+            await CordonHint.GiveAsync(context, nodes, cancellation).ConfigureAwait(false);
             List<(Worker Worker, KubeNode Node)> matched = Match(view.Workers, nodes, found);
             foreach (Worker worker in _notReady?.Overdue(matched, nodes, answeredFor) ?? [])
             {
