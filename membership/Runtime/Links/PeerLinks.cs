@@ -37,6 +37,7 @@ internal sealed class PeerLinks : IAsyncDisposable
     private readonly IDisposable _ownNames;
     private TimeSpan _heartbeat;
     private volatile bool _isListed;
+    private volatile bool _lacksQuorum;
 
     /// <summary>Listens, and prepares the links; they connect with the first message.</summary>
     /// <exception cref="CertificateException">The certificates can't be used.</exception>
@@ -232,6 +233,9 @@ internal sealed class PeerLinks : IAsyncDisposable
         }
     }
 
+    /// <summary>Takes whether this node has quorum. Without it, its list of nodes may be outdated.</summary>
+    public void NoteQuorum(bool isQuorate) => _lacksQuorum = !isQuorate;
+
     private void EndRefused()
     {
         foreach (PeerLink peer in _table.All)
@@ -337,9 +341,9 @@ internal sealed class PeerLinks : IAsyncDisposable
 
     /// <summary>
     /// Until a joining node finds itself listed, its list is older than its admission. The leader may have replaced a node of
-    /// that list, under the same name.
+    /// that list, under the same name. The same holds for a node that was away, which hears neither a leader nor that node.
     /// </summary>
-    private bool IsFree(string name) => !_isListed || _table.IsFree(name);
+    private bool IsFree(string name) => !_isListed || _table.IsFree(name) || (_lacksQuorum && _table.IsSilent(name));
 
     private NodePeer WithAddresses(NodePeer node) => node.Addresses.Count > 0
         ? node

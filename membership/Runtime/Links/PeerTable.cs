@@ -29,6 +29,10 @@ internal sealed class PeerTable(NodeId self, Func<NodePeer, bool, PeerLink> make
     /// <summary>Whether a name belongs to no node that is known for certain.</summary>
     public bool IsFree(string name) => !Array.Exists(All, peer => !peer.IsProvisional && peer.Node.Name == name);
 
+    /// <summary>Whether no node of that name that is known for certain was heard lately.</summary>
+    public bool IsSilent(string name) => !Array.Exists(All, peer =>
+        !peer.IsProvisional && peer.Node.Name == name && peer.Contact.SilentFor(Environment.TickCount64) < 10 * peer.Patience);
+
     /// <summary>Why an unknown node is not admitted; null admits it, and so it does every known one.</summary>
     public string? RefusalOf(uint node)
     {

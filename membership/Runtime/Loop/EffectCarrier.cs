@@ -351,6 +351,7 @@ internal sealed class EffectCarrier(
         MonotonicTime quorateSince = isBroken ? MonotonicTime.DistantFuture : MonotonicTime.Min(old.QuorateSince, now);
         MonotonicTime leaderSeenAt = MonotonicTime.Max(old.LeaderSeenAt, node.LeaderSeenAt);
         links.History = LinkHistory.Of(node, status.LastIndex);
+        links.NoteQuorum(quorate);
         if (!stateChanged
             && status == old.Log
             && node.Incarnation == old.Incarnation

@@ -57,6 +57,17 @@ public sealed class JoiningNodeTests : IDisposable
         await four.ReachesAsync(leader, "the answer");
     }
 
+    [Fact]
+    public async Task A_member_without_quorum_hears_the_node_that_has_replaced_a_silent_one()
+    {
+        await using var four = new LinkEnd(_root, _n4, [_n1], Issue("n4"));
+        four.Links.NoteQuorum(isQuorate: false);
+        await using var leader = new LinkEnd(_root, _n1 with { Id = new NodeId(5) }, [_n4], Issue("n1"));
+
+        await leader.ReachesAsync(four, "the message of n1 under its new id");
+        await four.ReachesAsync(leader, "the answer");
+    }
+
     [Theory]
     [InlineData("n4", "other-ca", "is not signed by this cluster's CA")]
     [InlineData("n2", "ca", "it is that of n2, which is known here under an id other than 4")]
