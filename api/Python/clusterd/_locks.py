@@ -66,7 +66,10 @@ class Locks:
     """One lock space. Threads and forked children may share the object, which has nothing to close."""
 
     def __init__(self, space: str | None = None, *, socket: str | os.PathLike[str] | None = None, connect_timeout: float = 30):
-        """The defaults are those of `clusterctl lock`. A request waits `connect_timeout` seconds for a lockd that is away."""
+        """The defaults are those of `clusterctl lock`. A request waits `connect_timeout` seconds for a lockd that is away.
+
+        One that has reached lockd waits for the next lockd during the replay window, if that is longer.
+        """
         self._space = space or os.environ.get("CLUSTER_LOCK_SPACE") or "default"
         self._path = os.path.abspath(socket or os.environ.get("CLUSTER_LOCKD_SOCKET") or "/run/lockd/lockd.sock")
         self._connect_timeout = connect_timeout

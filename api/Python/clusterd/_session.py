@@ -76,7 +76,7 @@ class Session:
                     if self.answered.is_set():
                         return
                     self._forget()
-                    deadline = time.monotonic() + self._connect_timeout
+                    deadline = time.monotonic() + max(self._connect_timeout, self._window_s)
                 elif answer.number("may_retry"):
                     self.problem = answer.text("reason")
                 else:

@@ -122,6 +122,19 @@ class FaultTests(unittest.TestCase):
         held.release()
         self.there.take_and_release("late")
 
+    def test_a_waiting_request_outlasts_its_connect_timeout_within_the_replay_window(self):
+        self.here.restart(signal.SIGTERM, "--replay-window", "60")
+        self.here.take_and_release("ready")
+        with self.there.locks.lock("queued") as other:
+            waiter = in_thread(clusterd.Locks("default", socket=self.here.socket, connect_timeout=4).acquire, "queued")
+            self.assertTrue(other.wanted.wait(DEADLINE))
+            self.here.stop()
+            time.sleep(5)
+            self.here.start()
+        held = waiter.result(DEADLINE)
+        held.release()
+        self.assertGreater(held.token, other.token)
+
     def test_the_callback_may_release_when_lockd_stops_for_good(self):
         held = self.here.locks.acquire("stopped", on_lost=lambda _: held.release())
         self.here.stop(signal.SIGINT)
