@@ -55,6 +55,9 @@ internal sealed partial class NodeSurvey(WorkloadContext context, NodeId self, R
         await Task.Delay(TimeSpan.FromSeconds(1), cancellation).ConfigureAwait(false);
     }
 
+    private static Worker[] ReadUnfenced(ClusterNode node, MonotonicTime now) =>
+        node.IsQuorate(now) ? EarlierBoots.Unfenced(node.State) : [];
+
     private View Read(ClusterNode node, MonotonicTime now)
     {
         bool acts = node.ReleaseDutyAt(now).IsMine;
@@ -76,6 +79,8 @@ internal sealed partial class NodeSurvey(WorkloadContext context, NodeId self, R
             nodes = await context.ListNodesAsync(api).ConfigureAwait(false);
             TimeSpan answeredFor = context.Contact.Answered();
             await CordonHint.GiveAsync(context, nodes, cancellation).ConfigureAwait(false);
+            Worker[] unfenced = await context.Runtime.ReadAsync(ReadUnfenced, cancellation).ConfigureAwait(false);
+            context.Boots.Note(nodes, unfenced, context.NodeOf);
             List<(Worker Worker, KubeNode Node)> matched = Match(view.Workers, nodes, found);
             foreach (Worker worker in _notReady?.Overdue(matched, nodes, answeredFor) ?? [])
             {

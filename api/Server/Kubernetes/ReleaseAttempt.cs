@@ -19,9 +19,11 @@ internal sealed class ReleaseAttempt(KubeApi api, OwedRelease owed, ApiContact c
     /// <summary>How long a kubelet gets to report a new boot once the API server is back: three of its status periods.</summary>
     public static readonly TimeSpan ReportTime = TimeSpan.FromSeconds(30);
 
+    /// <param name="name">The Node.</param>
+    /// <param name="earlierBoot">See <see cref="EarlierBoots"/>. It must have been read before the release was.</param>
     /// <returns>The step that it ended with.</returns>
     /// <exception cref="HttpFailure">It must be tried again.</exception>
-    public async Task<(ReleaseStepKind Step, string Detail)> RunAsync(string name)
+    public async Task<(ReleaseStepKind Step, string Detail)> RunAsync(string name, string? earlierBoot)
     {
         HashSet<string> deleted = new(StringComparer.Ordinal);
         int passes = 0;
@@ -41,7 +43,7 @@ internal sealed class ReleaseAttempt(KubeApi api, OwedRelease owed, ApiContact c
                 return (ReleaseStepKind.Skipped, $"Kubernetes has no Node {name}");
             }
 
-            if (Objection(node, contact.Answered()) is { } objection)
+            if (Objection(node, earlierBoot, contact.Answered()) is { } objection)
             {
                 return objection;
             }
@@ -54,7 +56,7 @@ internal sealed class ReleaseAttempt(KubeApi api, OwedRelease owed, ApiContact c
             Task deleting = Task.WhenAll(pods.Select(pod => api.DeleteAsync(pod.Path, pod.Uid)));
             if (passes == 0 && !owed.IsTainted)
             {
-                report(ReleaseStepKind.Checked, $"Node {name} has the stopped boot {owed.BootId}");
+                report(ReleaseStepKind.Checked, $"Node {name} has the stopped boot {node.BootId}");
                 report(ReleaseStepKind.Tainted, $"{(node.HasForeignTaint ? "found" : "set")} the out-of-service taint");
             }
 
@@ -66,7 +68,7 @@ internal sealed class ReleaseAttempt(KubeApi api, OwedRelease owed, ApiContact c
         return (ReleaseStepKind.PodsDeleted, $"deleted {deleted.Count} {(deleted.Count == 1 ? "pod" : "pods")}");
     }
 
-    private (ReleaseStepKind, string)? Objection(KubeNode node, TimeSpan answeredFor)
+    private (ReleaseStepKind, string)? Objection(KubeNode node, string? earlierBoot, TimeSpan answeredFor)
     {
         if (node.IsOtherThan(owed.Identities))
         {
@@ -78,12 +80,11 @@ internal sealed class ReleaseAttempt(KubeApi api, OwedRelease owed, ApiContact c
             return (ReleaseStepKind.Refused, $"it is not known whether the pods of Node {node.Name} ran in the stopped boot");
         }
 
-        if (node.BootId != owed.BootId)
+        bool wasPoweredOff = owed.Evidence == Evidence.ObservedOff && node.BootId == earlierBoot;
+        if (node.BootId != owed.BootId && !wasPoweredOff)
         {
-            // No kubelet restarts the pods of a machine that stays off, so an operator must learn of that.
-            return (
-                owed.IsHeldOff ? ReleaseStepKind.Refused : ReleaseStepKind.Skipped,
-                $"Node {node.Name} has the boot {node.BootId}, not the stopped {owed.BootId}");
+            // That boot may have ended too, so the status shows this until the node rejoins.
+            return (ReleaseStepKind.Refused, $"Node {node.Name} has the boot {node.BootId}, not the stopped {owed.BootId}");
         }
 
         return owed.IsHeldOff || node.Mark is not null || answeredFor >= ReportTime

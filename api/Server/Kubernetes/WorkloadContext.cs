@@ -24,6 +24,8 @@ internal sealed partial class WorkloadContext(KubernetesConfiguration configurat
 
     public ApiContact Contact { get; } = new(TimeProvider.System);
 
+    public EarlierBoots Boots { get; } = new();
+
     public KubeApi Begin(CancellationToken cancellation) => _connection.Begin(s_deadline, cancellation);
 
     public async Task<IReadOnlyList<KubeNode>> ListNodesAsync(KubeApi api)

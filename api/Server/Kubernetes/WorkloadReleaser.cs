@@ -65,6 +65,7 @@ internal sealed class WorkloadReleaser(WorkloadContext context)
         {
             KubeApi api = context.Begin(cancellation);
             string name = await context.FindNodeAsync(api, owed.NodeName).ConfigureAwait(false);
+            string? earlierBoot = context.Boots.Of(owed.NodeName);
 
             // Read again within the deadline, which thereby bounds the age of what the attempt acts on.
             (ReleaseDuty duty, _) = await ReadAsync(cancellation).ConfigureAwait(false);
@@ -74,7 +75,7 @@ internal sealed class WorkloadReleaser(WorkloadContext context)
             }
 
             ReleaseAttempt attempt = new(api, current, context.Contact, (step, detail) => reports.Add(ReportAsync(step, detail)));
-            end = await attempt.RunAsync(name).ConfigureAwait(false);
+            end = await attempt.RunAsync(name, earlierBoot).ConfigureAwait(false);
         }
         catch (HttpFailure error)
         {

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Cluster.Api.Server.Kubernetes;
 using Cluster.Fencing.Http;
 using Cluster.Fencing.Kubernetes;
 using Cluster.Membership;
@@ -63,7 +64,7 @@ public sealed class ReleaseAttemptTests : StandInCluster
         Server.Faults.BeforePatch = () => Report("n1", "new");
 
         Assert.Equal([Refused], await ReleaseAsync(Owed));
-        Assert.Equal([Skipped], await ReleaseAsync(Owed with { IsHeldOff = false }));
+        Assert.Equal([Refused], await ReleaseAsync(Owed with { IsHeldOff = false }));
         AssertUntouched();
     }
 
@@ -96,6 +97,24 @@ public sealed class ReleaseAttemptTests : StandInCluster
 
         Assert.Empty(Server.PodsOf("n1"));
         Assert.Equal(2, Server.Node("n1")["spec"]!["taints"]!.AsArray().Count);
+    }
+
+    [Theory]
+    [InlineData(OtherUuid, "second", Evidence.ObservedOff, PodsDeleted)]
+    [InlineData(OtherUuid, "third", Evidence.ObservedOff, Refused)]
+    [InlineData(OtherUuid, "second", Evidence.SelfFenced, Refused)]
+    [InlineData(Uuid, "second", Evidence.ObservedOff, Refused)]
+    public async Task A_boot_without_a_daemon_is_released_if_it_was_seen_with_a_unique_UUID_before_the_power_off(
+        string uuid, string bootNow, Evidence evidence, ReleaseStepKind end)
+    {
+        Change("n1", $$"""{ "status": { "nodeInfo": { "systemUUID": "{{uuid}}", "bootID": "second" } } }""");
+        EarlierBoots boots = new();
+        boots.Note(await KubeNode.ListAsync(Api), [new Worker(1, "n1", 20, "old", [uuid])], name => name);
+        Report("n1", bootNow);
+
+        ReleaseStepKind[] steps = await ReleaseAsync(Owed with { Identities = [uuid], Evidence = evidence }, boots.Of("n1"));
+
+        Assert.Equal((end, end == PodsDeleted), (steps[^1], Server.IsTainted("n1")));
     }
 
     private void AssertUntouched() => Assert.Equal((false, 1), (Server.IsTainted("n1"), Server.PodsOf("n1").Length));

@@ -58,10 +58,11 @@ public abstract class StandInCluster : IAsyncLifetime
         { "status": { "nodeInfo": { "bootID": "{{boot}}" }, "conditions": [{ "type": "Ready", "status": "{{isReady}}" }] } }
         """);
 
-    protected async Task<ReleaseStepKind[]> ReleaseAsync(OwedRelease owed)
+    protected async Task<ReleaseStepKind[]> ReleaseAsync(OwedRelease owed, string? earlierBoot = null)
     {
         List<ReleaseStepKind> steps = [];
-        var (last, _) = await new ReleaseAttempt(Api, owed, Contact, (step, _) => steps.Add(step)).RunAsync(owed.NodeName);
+        var (last, _) = await new ReleaseAttempt(Api, owed, Contact, (step, _) => steps.Add(step))
+            .RunAsync(owed.NodeName, earlierBoot);
         return [.. steps, last];
     }
 
