@@ -89,7 +89,11 @@ internal sealed class WorkloadReleaser(WorkloadContext context)
             return await ReportAsync(end.Step, end.Detail).ConfigureAwait(false);
         }
 
-        if (_delays.GetValueOrDefault(owed.Operation.Value) != end.Detail
+        // One node reports delays, and none once another has finished the release.
+        (ReleaseDuty after, _) = await ReadAsync(cancellation).ConfigureAwait(false);
+        if (after.IsMine
+            && after.Owed.Any(each => each.Operation == owed.Operation)
+            && _delays.GetValueOrDefault(owed.Operation.Value) != end.Detail
             && await ReportAsync(end.Step, end.Detail).ConfigureAwait(false))
         {
             _delays[owed.Operation.Value] = end.Detail;

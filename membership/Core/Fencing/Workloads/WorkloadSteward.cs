@@ -9,6 +9,9 @@ internal sealed class WorkloadSteward(MembershipOptions options, ClusterState st
     /// <summary>About the least time from a power-on by hand, which the cluster does not see, to running pods.</summary>
     private static readonly TimeSpan s_fresh = TimeSpan.FromSeconds(20);
 
+    /// <summary>After this, all voters try a release, since the acting node alone may be cut off from the orchestrator.</summary>
+    private static readonly TimeSpan s_overdue = TimeSpan.FromSeconds(15);
+
     // Kept on followers too, so that changes of leader do not prolong the wait.
     private readonly List<(OperationId Operation, NodeId Node, MonotonicTime Since)> _owed = [];
     private LogIndex _observed;
@@ -63,9 +66,11 @@ internal sealed class WorkloadSteward(MembershipOptions options, ClusterState st
         NodeRecord? actor = state.FindNode(leader) is { } leading && CanAct(leading)
             ? leading
             : state.Nodes.FirstOrDefault(CanAct);
-        return isCurrent && options.HasWorkload && actor?.Id == options.Self
-            ? new(true, [.. _owed.Select(each => Describe(state.FindOperation(each.Operation)!, now - each.Since, wallClockMs))])
-            : new(false, []);
+        bool isMine = actor?.Id == options.Self;
+        IEnumerable<OwedRelease> owed = _owed
+            .Where(each => isMine || (now - each.Since >= s_overdue && state.Voters.Contains(options.Self)))
+            .Select(each => Describe(state.FindOperation(each.Operation)!, now - each.Since, wallClockMs));
+        return isCurrent && options.HasWorkload ? new(isMine, [.. owed]) : new(false, []);
     }
 
     private static bool CanAct(NodeRecord node) =>

@@ -70,6 +70,21 @@ public sealed class WorkloadStewardTests
         Assert.False(DutyOf(2, isCurrent: false).IsMine);
     }
 
+    [Fact]
+    public void Another_voter_tries_a_release_that_is_overdue()
+    {
+        Fail();
+        MembershipOptions options = new() { Self = new(1), Nodes = [], Nonce = 1, BootId = "b1", HasWorkload = true };
+        WorkloadSteward steward = new(options, _fencing.State);
+        ReleaseDuty After(int seconds, bool isCurrent = true) =>
+            steward.Duty(new(2), isCurrent, _fencing.Driver.Now + TimeSpan.FromSeconds(seconds), _fencing.Driver.WallClockMs);
+
+        Assert.Empty(After(0).Owed);
+        Assert.Empty(After(14).Owed);
+        Assert.True(After(16) is { IsMine: false, Owed.Count: 1 });
+        Assert.Empty(After(16, isCurrent: false).Owed);
+    }
+
     private ReleaseDuty DutyOf(uint node, uint leader = 1, bool isCurrent = true)
     {
         MembershipOptions options = new() { Self = new(node), Nodes = [], Nonce = 1, BootId = "b1", HasWorkload = true };
