@@ -166,6 +166,25 @@ public sealed class ReleaseRulesTests
     }
 
     [Fact]
+    public void Unfencing_is_refused_while_a_reboot_waits()
+    {
+        Fence();
+
+        Assert.Equal(OutcomeCode.Conflict, _driver.Fence(3, kind: FenceKind.On).Code);
+    }
+
+    [Fact]
+    public void Unfencing_is_recorded_as_a_power_on_before_a_device_acts()
+    {
+        _driver.Down(3);
+        _driver.Confirm(3);
+
+        _driver.Start(_driver.Fence(3, kind: FenceKind.On).Id, 1, executor: 1, AttemptAction.SwitchOn);
+
+        Assert.Equal([Owed, PoweredOn], Steps(Assert.Single(State.Releases)));
+    }
+
+    [Fact]
     public void A_removal_ends_the_release()
     {
         PowerOn(Fence());
