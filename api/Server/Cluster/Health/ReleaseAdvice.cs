@@ -5,8 +5,11 @@ namespace Cluster.Api.Server.Cluster;
 /// <summary>Pods that are not released, and taints that are not removed.</summary>
 internal static class ReleaseAdvice
 {
-    public static IEnumerable<AttentionDocument> Of(ClusterDocument view) =>
-        view.Nodes.Where(node => node.PendingRelease is not null).Select(node => Of(node.Name, node.PendingRelease!));
+    /// <summary>A taint is left out if the survey has a finding on its node, since that says why it stays.</summary>
+    public static IEnumerable<AttentionDocument> Of(ClusterDocument view, IReadOnlyList<AttentionDocument> surveyed) => view.Nodes
+        .Where(node => node.PendingRelease is { } release
+            && (release.State != WorkloadDocument.Tainted || surveyed.All(item => item.Subject != node.Name)))
+        .Select(node => Of(node.Name, node.PendingRelease!));
 
     private static AttentionDocument Of(string node, WorkloadDocument release) => release switch
     {
