@@ -42,8 +42,15 @@ internal sealed class ScriptedNode(InMemoryNode inner)
 
     public Task ChangesReleased => _release?.Task ?? Task.CompletedTask;
 
-    public NodeSnapshot Snapshot =>
-        new(Id, Name, Incarnation, inner.State) { IsDraining = IsDraining, IsSuspect = IsSuspect, Addresses = Addresses };
+    public IReadOnlyDictionary<string, string> Labels { get; set; } = new Dictionary<string, string>();
+
+    public NodeSnapshot Snapshot => new(Id, Name, Incarnation, inner.State)
+    {
+        IsDraining = IsDraining,
+        IsSuspect = IsSuspect,
+        Addresses = Addresses,
+        Labels = Labels,
+    };
 
     /// <summary>Its members read no group change until <see cref="ReleaseChanges"/>, as behind a slow daemon.</summary>
     public void HoldBackChanges() => _release = NewSignal();

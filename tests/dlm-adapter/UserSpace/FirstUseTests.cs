@@ -105,6 +105,29 @@ public sealed class FirstUseTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_cordoned_node_leaves_a_space_where_it_only_masters_and_can_lock_there_again()
+    {
+        await _lockds.StartAsync();
+        await _lockds.StartAsync();
+        await _lockds.ConnectAsync(0, "session");
+        await TakeAndGoAsync(0, "orphan", new LockRequestOptions { Flags = LockFlags.Persistent });
+        LockdClient first = await _lockds.ConnectAsync(0, "s");
+        await first.LockAsync("r", LockMode.NL);
+        HeldLock held = await (await _lockds.ConnectAsync(1, "s")).LockAsync("r", LockMode.EX);
+        await first.DisposeAsync();
+
+        _lockds.Nodes[0].Labels = new Dictionary<string, string> { ["kubernetes-cordoned"] = "true" };
+
+        await Eventually.Holds(() => _lockds.Cluster.MembersOf("s").Count == 1, "the first lockd to leave");
+        LockdClient again = await _lockds.ConnectAsync(0, "s");
+        await Assert.ThrowsAsync<LockNotAvailableException>(
+            () => Eventually.Ends(again.LockAsync("r", LockMode.EX, LockRequestOptions.NoQueue).AsTask(), "the refusal"));
+        await held.UnlockAsync();
+        Assert.True((await Eventually.Ends(again.LockAsync("r", LockMode.EX).AsTask(), "the next lock")).Token > held.Token);
+        Assert.All(["session", "orphan"], space => Assert.Single(_lockds.Cluster.MembersOf(space)));
+    }
+
+    [Fact]
     public async Task A_space_is_not_left_while_a_members_node_is_suspect()
     {
         await _lockds.StartAsync(settings => settings with { LeaveAfter = Soon });

@@ -33,6 +33,8 @@ internal sealed class Issuer(KubeConnection kubernetes, Installation installatio
     private static HashSet<string> NamesOf(IEnumerable<JsonObject> nodes) =>
         [.. nodes.Select(node => MemberNames.Of(KubeJson.NameOf(node)))];
 
+    private static bool IsCordoned(JsonObject node) => node["spec"]?["unschedulable"]?.GetValueKind() == JsonValueKind.True;
+
     /// <returns>Whether anything was changed.</returns>
     private async Task<bool> RoundAsync(CancellationToken cancellation)
     {
@@ -111,7 +113,8 @@ internal sealed class Issuer(KubeConnection kubernetes, Installation installatio
         _sinceFirstRequest = null;
         IReadOnlyList<NodeDocument>? members = await cluster.ReadAsync(roster, ca, cancellation).ConfigureAwait(false);
         bool advanced = false;
-        foreach (IssuerStep step in new IssuerPlan(roster, members, NamesOf(nodes)).Steps(applicants))
+        IssuerPlan plan = new(roster, members, NamesOf(nodes)) { Cordoned = NamesOf(nodes.Where(IsCordoned)) };
+        foreach (IssuerStep step in plan.Steps(applicants))
         {
             switch (step)
             {
@@ -144,6 +147,8 @@ internal sealed class Issuer(KubeConnection kubernetes, Installation installatio
                 (cluster.MoveAsync(name, address, cancellation), $"Moved {name} to {address}."),
             IssuerStep.Drain(var name, var on) =>
                 (cluster.DrainAsync(name, on, cancellation), $"{(on ? "Draining" : "Keeping")} {name}."),
+            IssuerStep.Cordon(var member, var on) =>
+                (cluster.CordonAsync(member, on, cancellation), $"{member.Name} is {(on ? "cordoned" : "uncordoned")}."),
             IssuerStep.Remove(var name) => (cluster.RemoveAsync(name, cancellation), $"Removed {name}."),
             IssuerStep.Sign(var applicant) =>
                 (signer.SignAsync(api, applicant, authority), $"Issued a certificate for {applicant.Name}."),

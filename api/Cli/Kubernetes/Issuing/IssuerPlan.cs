@@ -17,6 +17,12 @@ internal sealed record IssuerPlan(Roster Roster, IReadOnlyList<NodeDocument>? Me
     /// <summary>Marks a drain that is not an operator's, and so ends when the Node is selected again.</summary>
     public const string DrainLabel = "kubernetes-unselected";
 
+    /// <summary>Marks a member whose Node is unschedulable. Its lockd leaves the lock spaces that it does not use.</summary>
+    public const string CordonLabel = "kubernetes-cordoned";
+
+    /// <summary>The member names of the unschedulable Nodes.</summary>
+    public IReadOnlySet<string> Cordoned { get; init; } = new HashSet<string>();
+
     /// <summary>The first roster; null while a worker that has yet to ask may have the data of a cluster.</summary>
     /// <param name="applicants">The workers that have asked.</param>
     /// <param name="alive">The member names of the selected Nodes whose kubelet reports.</param>
@@ -52,9 +58,18 @@ internal sealed record IssuerPlan(Roster Roster, IReadOnlyList<NodeDocument>? Me
             }
         }
 
-        foreach (Applicant applicant in applicants.Where(applicant => !busy.Contains(applicant.Name)))
+        foreach (Applicant applicant in applicants.Where(applicant => busy.Add(applicant.Name)))
         {
             yield return Admit(applicant);
+        }
+
+        foreach (RosterEntry entry in Roster.Members.Where(entry => !busy.Contains(entry.Name)))
+        {
+            bool isCordoned = Cordoned.Contains(entry.Name);
+            if (Find(entry.Name) is { } member && member.Labels.ContainsKey(CordonLabel) != isCordoned)
+            {
+                yield return new Cordon(member, isCordoned);
+            }
         }
     }
 

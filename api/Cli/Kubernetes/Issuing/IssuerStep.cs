@@ -1,3 +1,5 @@
+using Cluster.Api.Contract;
+
 namespace Cluster.Api.Cli.Kubernetes.Issuing;
 
 /// <summary>What the issuer does next for one worker. Each step can be repeated.</summary>
@@ -14,6 +16,9 @@ internal abstract record IssuerStep
     public sealed record Move(string Name, string Address) : IssuerStep;
 
     public sealed record Drain(string Name, bool On) : IssuerStep;
+
+    /// <summary>Sets or removes <see cref="IssuerPlan.CordonLabel"/>.</summary>
+    public sealed record Cordon(NodeDocument Member, bool On) : IssuerStep;
 
     public sealed record Remove(string Name) : IssuerStep;
 

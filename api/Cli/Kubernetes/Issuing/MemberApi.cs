@@ -72,6 +72,25 @@ internal sealed class MemberApi(int port, RoundLog log) : IDisposable
 
     public Task DrainAsync(string name, bool on, CancellationToken cancellation) => DrainAsync(_client!, name, on, cancellation);
 
+    /// <summary>Refused if the member has changed since it was read, so no other label is overwritten.</summary>
+    public Task CordonAsync(NodeDocument member, bool on, CancellationToken cancellation)
+    {
+        Dictionary<string, string> labels = new(member.Labels) { [IssuerPlan.CordonLabel] = "true" };
+        if (!on)
+        {
+            labels.Remove(IssuerPlan.CordonLabel);
+        }
+
+        return _client!.SendAsync(
+            HttpMethod.Patch,
+            $"/v1/nodes/{member.Name}",
+            new NodeChangeRequest { Who = Installation.Requester, Labels = labels },
+            ApiJson.Default.NodeChangeRequest,
+            ApiJson.Default.NodeDocument,
+            cancellation,
+            ifMatch: member.Version);
+    }
+
     public Task RemoveAsync(string name, CancellationToken cancellation) => _client!.DeleteAsync(
         $"/v1/nodes/{name}?who={Installation.Requester}&confirm={name}", ApiJson.Default.NodeDocument, cancellation);
 

@@ -32,6 +32,10 @@ internal sealed class ServedSpaces(
     // Each join that ends at once has stopped the other members twice, so it is not repeated sooner.
     private const long RejoinAfterMs = 5000;
 
+    // Set by the Helm chart's issuer. Such a node may be reset next, and its members would then block their lock spaces.
+    private const string CordonLabel = "kubernetes-cordoned";
+    private const long LeaveCordonedAfterMs = 2000;
+
     // Shorter than a client's default connect timeout, so that the client gets the reason.
     private static readonly TimeSpan ClientTimeout = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan JoinTimeout = TimeSpan.FromSeconds(60);
@@ -245,6 +249,8 @@ internal sealed class ServedSpaces(
 
     private void Sweep()
     {
+        MembershipSnapshot seen = membership.Current;
+        bool isCordoned = seen.Find(seen.Self) is { } self && self.Labels.ContainsKey(CordonLabel);
         lock (_gate)
         {
             foreach (string left in _leaving.Where(each => each.Value.IsCompleted).Select(each => each.Key).ToArray())
@@ -255,13 +261,24 @@ internal sealed class ServedSpaces(
             long now = Environment.TickCount64;
             foreach (SpaceEntry entry in _entries.Values.Where(entry => entry.IsOnDemand).ToArray())
             {
-                if (!entry.IsUnused)
+                if (isCordoned && entry.HoldsNothing() && !IsUnsettled(entry))
+                {
+                    if (now - entry.UsedAtMs >= LeaveCordonedAfterMs)
+                    {
+                        Leave(entry, "this node is cordoned");
+                    }
+                }
+                else if (!entry.IsUnused)
                 {
                     entry.Touch();
                 }
                 else if (entry.Joining.Result.Host.Loss.IsLost && now - (entry.EndedAtMs ??= now) >= RejoinAfterMs)
                 {
                     Leave(entry, "it has ended");
+                }
+                else if (isCordoned)
+                {
+                    entry.Touch(); // A release that has waited for a recovery needs time to reach its master.
                 }
                 else if (now - entry.UsedAtMs >= settings.LeaveAfter.TotalMilliseconds && !IsUnsettled(entry))
                 {

@@ -23,6 +23,23 @@ internal sealed class SpaceEntry(string name, bool isOnDemand)
 
     public bool IsUnused => Volatile.Read(ref _uses) == 0 && Joining.IsCompletedSuccessfully && Joining.Result.Host.IsUnused;
 
+    /// <summary>
+    /// True for a working member without a session, lock, orphan or replay to come. It may master other members' locks.
+    /// </summary>
+    public bool HoldsNothing()
+    {
+        if (Volatile.Read(ref _uses) != 0 || !Joining.IsCompletedSuccessfully)
+        {
+            return false;
+        }
+
+        ServedSpace space = Joining.Result;
+        lock (space.Host.Gate)
+        {
+            return space.Host is { LockCount: 0, IsLeaseHeld: true, Loss.IsLost: false, Replay.TakesReplays: false };
+        }
+    }
+
     public void Touch() => Volatile.Write(ref _usedAtMs, Environment.TickCount64);
 
     public void BeginUse() => Interlocked.Increment(ref _uses);

@@ -86,6 +86,19 @@ public sealed class IssuerPlanTests
     }
 
     [Fact]
+    public void A_cordon_is_mirrored_as_a_label_and_delays_no_certificate()
+    {
+        NodeDocument plain = Member(NodeState.Up);
+        NodeDocument labelled = plain with { Labels = new Dictionary<string, string> { ["kubernetes-cordoned"] = "true" } };
+        IssuerPlan plan = new(new Roster(s_initial, [s_entry]), [plain], Names("b")) { Cordoned = Names("b") };
+
+        Assert.Equal(new IssuerStep.Cordon(plain, true), Assert.Single(plan.Steps([])));
+        Assert.IsType<IssuerStep.Sign>(Assert.Single(plan.Steps([s_enrolled])));
+        Assert.Empty((plan with { Members = [labelled] }).Steps([]));
+        Assert.Equal(new IssuerStep.Cordon(labelled, false), Step(s_entry, [labelled]));
+    }
+
+    [Fact]
     public void A_removed_id_is_not_signed_again()
     {
         Assert.Equal(new IssuerStep.Forget("b"), Step(s_entry, [], s_enrolled));
