@@ -65,6 +65,7 @@ public sealed class ChartRelease(KubeGuests guests, string folder) : IDisposable
         timing: wan
         nodeSelector: { fenced: "yes" }
         api: { ipv6: false }
+        readinessProbe: { periodSeconds: 10, timeoutSeconds: 8 }   # a TLS handshake is slow under emulation
         fencing:
           secretName: bmc
           rebootsMax: 20   # the tests fail each worker several times in a row
@@ -128,16 +129,12 @@ public sealed class ChartRelease(KubeGuests guests, string folder) : IDisposable
                 "a healthy cluster",
                 worker,
                 "/v1/cluster",
-                cluster => cluster.Text("healthy") == "true" && cluster.Text("quorum.votersUp") == $"{count}",
+                cluster => cluster.Text("healthy") == "true" && cluster.Text("quorum.votersUp") == $"{count}"
+                    && cluster.Each("nodes").All(node => node.Text("hasWorkload") == "true"
+                        && (node.Text("name") == worker.Name || node.Text("readiness") == "ready")),
                 cancellation);
         }
 
-        await UntilAsync(
-            "working BMCs",
-            guests.Workers[0],
-            "/v1/fencing/readiness",
-            list => list.Each("nodes").All(node => node.Text("readiness") == "ready"),
-            cancellation);
         await guests.UntilNodesAreReadyAsync(cancellation);
     }
 

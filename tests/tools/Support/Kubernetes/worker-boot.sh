@@ -59,4 +59,5 @@ for image in /var/lib/worker/images/*.tar; do
   rm "$image"
   sync
 done
-service kubelet "kubelet --config /etc/kubelet.yaml --kubeconfig /host/kubeconfig --node-ip 10.77.0.$NODE_ID"
+service kubelet "kubelet --config /etc/kubelet.yaml --kubeconfig /host/kubeconfig \
+  --housekeeping-interval 1m --node-ip 10.77.0.$NODE_ID"
