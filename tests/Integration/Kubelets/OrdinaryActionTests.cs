@@ -80,9 +80,15 @@ public sealed class OrdinaryActionTests(SharedWorkers workers)
 
     /// <summary><c>kubeadm reset</c> stops the kubelet and kills the containers. The Node is deleted only afterwards.</summary>
     [Fact]
-    public Task Scale_down_in_the_order_of_kubeadm() => ActAsync(keepsLock: false, async (_, guests, worker) =>
+    public Task Scale_down_in_the_order_of_kubeadm() => ActAsync(keepsLock: false, async (release, guests, worker) =>
     {
         await guests.KubectlAsync($"drain {worker.Name} --ignore-daemonsets --delete-emptydir-data --timeout=3m");
+        await release.UntilAsync(
+            "lock spaces without the drained worker",
+            worker,
+            "/v1/cluster",
+            cluster => cluster.Each("groups").All(group => group.Each("members").All(each => each.Text("node") != worker.Name)),
+            Cancellation);
         await worker.RunAsync("svc stop kubelet; echo 1 >/sys/fs/cgroup/kubepods/cgroup.kill; sleep 90", Cancellation);
         await guests.KubectlAsync($"delete node {worker.Name}");
         await Task.Delay(s_pastTolerance, Cancellation);
