@@ -152,7 +152,7 @@ public sealed class ContainerTests
         up n1
         await ctl n1 drain n1
         await grep -q 'Serving no locks' lockd-n1.log
-        ctl n1 drain n1 --end
+        await ctl n1 drain n1 --end
         pod first n1 {Locked}; works first
         """);
 

@@ -126,10 +126,10 @@ class FaultTests(unittest.TestCase):
         self.here.restart(signal.SIGTERM, "--replay-window", "60")
         self.here.take_and_release("ready")
         with self.there.locks.lock("queued") as other:
-            waiter = in_thread(clusterd.Locks("default", socket=self.here.socket, connect_timeout=4).acquire, "queued")
+            waiter = in_thread(clusterd.Locks("default", socket=self.here.socket, connect_timeout=10).acquire, "queued")
             self.assertTrue(other.wanted.wait(DEADLINE))
             self.here.stop()
-            time.sleep(5)
+            time.sleep(11)
             self.here.start()
         held = waiter.result(DEADLINE)
         held.release()
