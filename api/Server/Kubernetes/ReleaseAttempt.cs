@@ -80,7 +80,8 @@ internal sealed class ReleaseAttempt(KubeApi api, OwedRelease owed, ApiContact c
             return (ReleaseStepKind.Refused, $"it is not known whether the pods of Node {node.Name} ran in the stopped boot");
         }
 
-        bool wasPoweredOff = owed.Evidence == Evidence.ObservedOff && node.BootId == earlierBoot;
+        // A daemon whose log lags can take a later boot for an earlier one. While the machine is held off, there is no later one.
+        bool wasPoweredOff = owed is { Evidence: Evidence.ObservedOff, IsHeldOff: true } && node.BootId == earlierBoot;
         if (node.BootId != owed.BootId && !wasPoweredOff)
         {
             // That boot may have ended too, so the status shows this until the node rejoins.

@@ -76,6 +76,11 @@ internal sealed class WorkloadReleaser(WorkloadContext context)
 
             ReleaseAttempt attempt = new(api, current, context.Contact, (step, detail) => reports.Add(ReportAsync(step, detail)));
             end = await attempt.RunAsync(name, earlierBoot).ConfigureAwait(false);
+            if (!duty.IsMine && end.Step == ReleaseStepKind.Refused)
+            {
+                // A refusal is final, and the node on duty may have seen the boot that this one has missed.
+                end.Step = ReleaseStepKind.Delayed;
+            }
         }
         catch (HttpFailure error)
         {

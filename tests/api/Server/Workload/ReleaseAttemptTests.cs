@@ -117,5 +117,14 @@ public sealed class ReleaseAttemptTests : StandInCluster
         Assert.Equal((end, end == PodsDeleted), (steps[^1], Server.IsTainted("n1")));
     }
 
+    [Fact]
+    public async Task A_boot_without_a_daemon_is_not_released_once_the_machine_may_run_again()
+    {
+        Report("n1", "second");
+
+        Assert.Equal([Refused], await ReleaseAsync(Owed with { Evidence = Evidence.ObservedOff, IsHeldOff = false }, "second"));
+        AssertUntouched();
+    }
+
     private void AssertUntouched() => Assert.Equal((false, 1), (Server.IsTainted("n1"), Server.PodsOf("n1").Length));
 }
