@@ -55,15 +55,14 @@ public sealed class FailoverWatch(KubeGuests guests, StatefulWriter writer, Json
         JsonNode node = await guests.NodeAsync(Worker);
         bool isOff = WasSwitched("off");
         bool isDeleted = now?.Uid() != pod.Uid();
-        string name = Worker.Name;
+        (string name, string next) = (Worker.Name, now?.Worker() ?? "");
 
         Note(FailoverStep.NotReady, !node.IsReady() && !isOff, $"Kubernetes marks {name} as NotReady");
         Note(FailoverStep.Terminating, !isDeleted && now!.IsTerminating() && !isOff, "the pod is Terminating");
         Note(FailoverStep.PoweredOff, isOff, $"{name} is powered off");
         Note(FailoverStep.Tainted, node.IsOutOfService(), $"{name} is tainted as out of service");
         Note(FailoverStep.Deleted, isDeleted, "its pod is deleted");
-        Note(
-            FailoverStep.Scheduled, isDeleted && now?.Worker() is { Length: > 0 }, $"the new pod is scheduled on {now?.Worker()}");
+        Note(FailoverStep.Scheduled, isDeleted && next != "", $"the new pod is scheduled on {next}");
         Note(FailoverStep.PoweredOn, isOn, $"{name} is powered on");
         Note(FailoverStep.Writing, writer.Log.LastWorker != name, "the new pod writes");
         Note(FailoverStep.Untainted, Has(FailoverStep.Tainted) && !node.IsOutOfService(), $"{name} is back, without the taint");

@@ -2,7 +2,7 @@
 # Makes a guest a Kubernetes worker. Its own disk has the programs and images, and becomes /var/lib.
 # There is no kube-proxy and no DNS: only the host network reaches the API server.
 set -euo pipefail
-[ -n "${NODE_ID:-}" ] && [ -d "/host/${NODE:-}/services" ] || { echo "worker-boot.sh runs only in a guest" >&2; exit 2; }
+[[ -n ${NODE_ID:-} && -d /host/${NODE:-}/services ]] || { echo "worker-boot.sh runs only in a guest" >&2; exit 2; }
 
 mount --move /var/lib/cluster /mnt
 mount --move /mnt /var/lib
