@@ -9,7 +9,7 @@ export PATH=$PATH:/usr/sbin:/sbin LC_ALL=C
 umask 022
 
 installed=systemd-sysv,udev,dbus,kmod,openssh-server,procps,lvm2,python3
-offered=(psmisc gfs2-utils ocfs2-tools lvm2-lockd)
+offered=(psmisc gfs2-utils ocfs2-tools lvm2-lockd needrestart rpm libc6)
 
 fail() {
   echo "cluster: can't build the servers' image: $1" >&2
@@ -25,7 +25,7 @@ install_debian() {
   mmdebstrap --mode=root --variant=apt --include="$installed" --aptopt="$work/apt.conf" \
     --dpkgopt='path-exclude=/usr/share/locale/*' --dpkgopt='path-exclude=/usr/share/man/*' \
     --customize-hook="mkdir -p \"\$1/srv/packages/partial\"" \
-    --customize-hook="APT_CONFIG=\$MMDEBSTRAP_APT_CONFIG apt-get install -y --download-only --install-recommends \
+    --customize-hook="APT_CONFIG=\$MMDEBSTRAP_APT_CONFIG apt-get install -y --download-only --reinstall --install-recommends \
       -o Dir::Cache::Archives=\"\$1/srv/packages\" ${offered[*]}" \
     bookworm "$root" "$work/sources.list" </dev/null >"$work/log" 2>&1 || fail "mmdebstrap failed: $(tail "$work/log")"
   rm -f "$root"/etc/apt/{apt.conf.d/*mmdebstrap,sources.list.d/*} "$root"/etc/dpkg/dpkg.cfg.d/*mmdebstrap
