@@ -105,6 +105,11 @@ internal sealed partial class NodeSurvey(WorkloadContext context, NodeId self, R
                 }
             }
 
+            foreach ((_, KubeNode node) in matched.Where(_ => view.Acts && _notReady is not null))
+            {
+                await node.NoteReadyAsync().ConfigureAwait(false);
+            }
+
             await _events.CreateAsync(api, view.Events, context.NodeOf).ConfigureAwait(false);
         }
         catch (HttpFailure error)

@@ -5,7 +5,6 @@ namespace Cluster.Api.Server.Kubernetes;
 /// <summary>Finds the workers whose Nodes stay NotReady by a fault of their own, timed by this daemon's clock.</summary>
 internal sealed class NotReadyWatch(TimeSpan limit, TimeProvider time)
 {
-    private readonly Dictionary<uint, string> _readyBoots = [];
     private Dictionary<ulong, long> _since = [];
 
     /// <param name="workers">Those that match their Nodes.</param>
@@ -14,18 +13,13 @@ internal sealed class NotReadyWatch(TimeSpan limit, TimeProvider time)
     public Worker[] Overdue(
         IReadOnlyList<(Worker Worker, KubeNode Node)> workers, IReadOnlyList<KubeNode> all, TimeSpan answeredFor)
     {
-        foreach ((Worker worker, _) in workers.Where(each => each.Node.IsReady))
-        {
-            _readyBoots[worker.Id] = worker.BootId;
-        }
-
         // A reboot fixes neither a fault that many Nodes share, nor a Node that the last reboot did not make Ready.
         bool areFew = all.Count > 1 && all.Count(node => !node.IsReady) <= Math.Max(1, all.Count / 10);
         Worker[] failing =
         [
             .. from each in workers
                where areFew && each.Node is { IsReady: false, IsCordoned: false, Mark: null, HasForeignTaint: false }
-               where _readyBoots.GetValueOrDefault(each.Worker.Id) == each.Worker.BootId
+               where each.Node.WasReady
                select each.Worker,
         ];
         long now = time.GetTimestamp();

@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 
 namespace Cluster.Fencing.Kubernetes;
 
-/// <summary>A Node as it was read, and the calls that release its workload. A change applies only to that very version.</summary>
+/// <summary>A Node as it was read, and the calls that release its workload. A taint applies only to that very version.</summary>
 public sealed class KubeNode
 {
     private readonly KubeApi _api;
@@ -23,6 +23,9 @@ public sealed class KubeNode
 
     /// <summary>Whether its condition Ready is true.</summary>
     public bool IsReady => _seen.IsReady;
+
+    /// <summary>Whether <see cref="NoteReadyAsync"/> has found it Ready in its present boot.</summary>
+    public bool WasReady => _seen.WasReady;
 
     /// <summary>Whether it is unschedulable.</summary>
     public bool IsCordoned => _seen.IsCordoned;
@@ -62,6 +65,10 @@ public sealed class KubeNode
     /// <summary>Whether a machine with these identities can't be this Node's.</summary>
     public bool IsOtherThan(IReadOnlyList<string> identities) =>
         MachineIdentity.Judge(SystemUuid, new KnownMachine(identities, "", [])).Verdict == ProbeVerdict.Bad;
+
+    /// <summary>If it is Ready, records that on the Node, once for each boot.</summary>
+    public Task NoteReadyAsync() =>
+        IsReady && !WasReady ? _api.MergeAsync(NodeWork.PathOf(Name), _seen.NoteReady()) : Task.CompletedTask;
 
     /// <summary>Makes sure that it is tainted out of service; false if it has changed since it was read.</summary>
     public Task<bool> TaintAsync(ulong operation) => _api.MergeAsync(

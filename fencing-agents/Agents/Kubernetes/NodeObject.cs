@@ -23,6 +23,9 @@ internal sealed class NodeObject(JsonObject json)
     /// <summary>Where the <see cref="TaintMark"/> is kept.</summary>
     public const string MarkKey = "fencing.cluster/fenced-boot";
 
+    /// <summary>Where the last boot is kept in which a daemon saw it Ready.</summary>
+    private const string ReadyBootKey = "fencing.cluster/ready-boot";
+
     private const string Shutdown = "nodeshutdown";
 
     public string Name => KubeApi.Text(json, "metadata", "name");
@@ -67,6 +70,12 @@ internal sealed class NodeObject(JsonObject json)
     /// <summary>Whether the kubelet is heard; that it is not tells of the network as much as of the node.</summary>
     public bool IsReady => (json["status"]?["conditions"] as JsonArray ?? []).Any(condition =>
         KubeApi.Text(condition, "type") == "Ready" && KubeApi.Text(condition, "status") == "True");
+
+    public bool WasReady => BootId.Length > 0 && KubeApi.Text(json, "metadata", "annotations", ReadyBootKey) == BootId;
+
+    /// <summary>The patch that makes <see cref="WasReady"/> true. It names the boot, so it may apply to any version.</summary>
+    public JsonObject NoteReady() =>
+        new() { ["metadata"] = new JsonObject { ["annotations"] = new JsonObject { [ReadyBootKey] = BootId } } };
 
     /// <summary>The patch that cordons it.</summary>
     public JsonObject Cordon() => Patch(IsCordoned ? [] : new JsonObject { [Cordoned] = "true" }, new JsonObject { ["unschedulable"] = true });

@@ -5,7 +5,7 @@ namespace Cluster.Api.Server.Tests.Workload;
 
 public sealed class NotReadyWatchTests : StandInCluster
 {
-    private readonly NotReadyWatch _watch;
+    private NotReadyWatch _watch;
 
     public NotReadyWatchTests() => _watch = new(TimeSpan.FromSeconds(30), Time);
 
@@ -17,6 +17,19 @@ public sealed class NotReadyWatchTests : StandInCluster
 
         Report("n1", "new", isReady: false);
         Assert.DoesNotContain(true, await LookAsync(5));
+    }
+
+    [Theory]
+    [InlineData("old", true)]
+    [InlineData("new", false)]
+    public async Task A_restarted_daemon_waits_the_whole_limit_and_spares_a_boot_that_was_never_Ready(string boot, bool isDue)
+    {
+        await FailAsync();
+        Report("n1", boot, isReady: false);
+        _watch = new(TimeSpan.FromSeconds(30), Time);
+
+        Assert.Equal([false, false, isDue, isDue], await LookAsync(4));
+        Assert.Single(Server.Requests, "PATCH /api/v1/nodes/n1");
     }
 
     [Fact]
@@ -58,12 +71,13 @@ public sealed class NotReadyWatchTests : StandInCluster
     /// <summary>Whether n1 is overdue, at surveys that are 15 s apart.</summary>
     private async Task<List<bool>> LookAsync(int times)
     {
-        IReadOnlyList<KubeNode> nodes = await KubeNode.ListAsync(Api);
         List<bool> overdue = [];
         for (; overdue.Count < times; Time.Seconds += 15)
         {
+            IReadOnlyList<KubeNode> nodes = await KubeNode.ListAsync(Api);
             Worker worker = new(1, "n1", 10, nodes[0].BootId, []);
             overdue.Add(_watch.Overdue([(worker, nodes[0])], nodes, Contact.Answered()).Length > 0);
+            await nodes[0].NoteReadyAsync();
         }
 
         return overdue;
