@@ -46,6 +46,33 @@ public sealed class WorkerFailoverTests(SharedWorkers workers)
         },
         powerCycles: Rounds);
 
+    /// <summary>A hung guest can't write. This one does until its power is off, so an early release would overlap.</summary>
+    [Fact]
+    public Task A_partitioned_worker_keeps_writing_but_never_beside_its_replacement() => workers.RunAsync(
+        async (release, guests) =>
+        {
+            StatefulWriter writer = new(guests);
+            Guest worker = guests.Beside(await release.LeaderAsync(Cancellation));
+            await writer.RunOnAsync(worker, Cancellation);
+            int Written() => writer.Log.Lines.Count(line => line.Split(' ')[0] == worker.Name);
+            int atStart = Written();
+            await GuestWait.UntilAsync(() => Written() > atStart, () => $"a write of {worker.Name}", Cancellation);
+            FailoverWatch watch = new(guests, writer, (await writer.PodAsync())!, Log);
+
+            guests.Machines.Network.Isolate(worker);
+            int atCut = Written();
+            Task<bool> ending = watch.RunAsync(GuestWait.Deadline, Cancellation);
+            await GuestWait.UntilAsync(() => watch.WasSwitched("on"), () => $"the reboot of {worker.Name}", Cancellation);
+            guests.Machines.Network.Heal();
+            Assert.True(await ending, "the failover did not end");
+
+            // One line may have been on its way at the cut.
+            Log($"{worker.Name} wrote {Written() - atCut} lines after the cut");
+            Assert.True(Written() - atCut > 1, "the writer did not outlast the cut");
+            Assert.Empty(watch.Faults);
+        },
+        powerCycles: 1);
+
     /// <summary>The worker is cut off, but keeps writing: a pod that was started elsewhere would show as an overlap.</summary>
     [Fact]
     public Task With_a_broken_BMC_nothing_is_tainted_or_deleted_until_an_operator_confirms() => workers.RunAsync(

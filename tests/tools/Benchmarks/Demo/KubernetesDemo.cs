@@ -74,7 +74,7 @@ internal static class KubernetesDemo
             watch.Faults.Add($"the failover did not end within {s_limit.TotalMinutes} minutes");
         }
 
-        string events = $"events --for node/{watch.Worker.Name}";
+        string events = $"events --for node/{watch.Worker}";
         Console.WriteLine($"\n$ kubectl {events}\n{await guests.KubectlAsync(events)}");
         Console.WriteLine(watch.Faults.Count == 0
             ? "OK: the pod moved only after its machine was off, and no two pods wrote at once"

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Cluster.Tests.DevCluster.Guests;
 
 namespace Cluster.Tests.Support.Kubernetes;
 
@@ -7,14 +6,31 @@ namespace Cluster.Tests.Support.Kubernetes;
 /// Times what becomes of a worker and the <see cref="StatefulWriter"/> on it. It reads only Kubernetes, the power switch and the
 /// shared storage, so it does not depend on what the daemons report.
 /// </summary>
-public sealed class FailoverWatch(KubeGuests guests, StatefulWriter writer, JsonNode pod, Action<string> report)
+public sealed class FailoverWatch(
+    JsonNode pod,
+    SharedLog log,
+    Func<IReadOnlyList<string>> readOrders,
+    Func<Task<JsonNode?>> readPod,
+    Func<Task<JsonNode>> readNode,
+    Action<string> report)
 {
     private readonly Dictionary<FailoverStep, TimeSpan> _steps = [];
-    private readonly int _ordersBefore = guests[pod.Worker()].Power.Done.Count;
+    private readonly int _ordersBefore = readOrders().Count;
+
+    public FailoverWatch(KubeGuests guests, StatefulWriter writer, JsonNode pod, Action<string> report)
+        : this(
+            pod,
+            writer.Log,
+            () => guests[pod.Worker()].Power.Done,
+            writer.PodAsync,
+            () => guests.NodeAsync(guests[pod.Worker()]),
+            report)
+    {
+    }
 
     public DateTime Began { get; } = DateTime.UtcNow;
 
-    public Guest Worker { get; } = guests[pod.Worker()];
+    public string Worker => pod.Worker();
 
     /// <summary>When each step was first seen, counted from <see cref="Began"/>.</summary>
     public IReadOnlyDictionary<FailoverStep, TimeSpan> Steps => _steps;
@@ -43,19 +59,19 @@ public sealed class FailoverWatch(KubeGuests guests, StatefulWriter writer, Json
     public TimeSpan EvidenceOf(JsonNode operation) =>
         (DateTime)operation.Each("release").First(step => step.Text("step") == "owed")["at"]! - Began;
 
-    private bool Has(FailoverStep step) => _steps.ContainsKey(step);
+    /// <summary>Whether the worker was switched <c>on</c> or <c>off</c> since the watch began.</summary>
+    public bool WasSwitched(string state) => readOrders().Skip(_ordersBefore).Contains(state);
 
-    private bool WasSwitched(string state) => Worker.Power.Done.Skip(_ordersBefore).Contains(state);
-
-    private async Task LookAsync()
+    /// <summary>Reads everything once.</summary>
+    public async Task LookAsync()
     {
         // Each effect is read before its cause, so that the time between two readings can't look like a fault.
         bool isOn = WasSwitched("on");
-        JsonNode? now = await writer.PodAsync();
-        JsonNode node = await guests.NodeAsync(Worker);
+        JsonNode? now = await readPod();
+        JsonNode node = await readNode();
         bool isOff = WasSwitched("off");
         bool isDeleted = now?.Uid() != pod.Uid();
-        (string name, string next) = (Worker.Name, now?.Worker() ?? "");
+        (string name, string next) = (Worker, now?.Worker() ?? "");
 
         Note(FailoverStep.NotReady, !node.IsReady() && !isOff, $"Kubernetes marks {name} as NotReady");
         Note(FailoverStep.Terminating, !isDeleted && now!.IsTerminating() && !isOff, "the pod is Terminating");
@@ -64,13 +80,15 @@ public sealed class FailoverWatch(KubeGuests guests, StatefulWriter writer, Json
         Note(FailoverStep.Deleted, isDeleted, "its pod is deleted");
         Note(FailoverStep.Scheduled, isDeleted && next != "", $"the new pod is scheduled on {next}");
         Note(FailoverStep.PoweredOn, isOn, $"{name} is powered on");
-        Note(FailoverStep.Writing, writer.Log.LastWorker != name, "the new pod writes");
+        Note(FailoverStep.Writing, log.LastWorker != name, "the new pod writes");
         Note(FailoverStep.Untainted, Has(FailoverStep.Tainted) && !node.IsOutOfService(), $"{name} is back, without the taint");
 
         Forbid(!isOff && (isDeleted || node.IsOutOfService()), "the workload was released while its machine had power");
         Forbid(isOn && !isDeleted, "the machine was powered on before its pod was deleted");
-        Forbid(writer.Log.HasOverlap, "two pods wrote at once");
+        Forbid(log.HasOverlap, "two pods wrote at once");
     }
+
+    private bool Has(FailoverStep step) => _steps.ContainsKey(step);
 
     private void Note(FailoverStep step, bool isSeen, string text)
     {

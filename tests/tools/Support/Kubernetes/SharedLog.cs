@@ -1,10 +1,15 @@
 namespace Cluster.Tests.Support.Kubernetes;
 
 /// <summary>A file on storage that all workers share. Each writer keeps appending a line that names it.</summary>
-public sealed class SharedLog(KubeGuests guests, string name)
+public sealed class SharedLog(string folder, string name)
 {
     /// <summary>The storage, as a worker sees it.</summary>
     public const string OnWorkers = "/host/shared";
+
+    public SharedLog(KubeGuests guests, string name)
+        : this(guests.Machines.Local.SharedFolder, name)
+    {
+    }
 
     /// <summary>A writer, for a container that has the storage at <c>/data</c> and its Node's name in <c>NODE</c>.</summary>
     public string Script =>
@@ -14,7 +19,7 @@ public sealed class SharedLog(KubeGuests guests, string name)
     {
         get
         {
-            string file = Path.Combine(guests.Machines.Local.SharedFolder, name);
+            string file = Path.Combine(folder, name);
             return File.Exists(file) ? File.ReadAllLines(file) : [];
         }
     }
