@@ -145,7 +145,7 @@ public static class FeatureLevels
         Command.KindOneofCase.GroupReport => MemberHealth,
         Command.KindOneofCase.GroupForget => Tolerance,
         Command.KindOneofCase.NodeRestart or Command.KindOneofCase.NodeResume => Restarts,
-        Command.KindOneofCase.NodeSuspect or Command.KindOneofCase.NodeReturn or Command.KindOneofCase.NodeKubelet => Tolerance,
+        Command.KindOneofCase.NodeSuspect or Command.KindOneofCase.NodeReturn => Tolerance,
         _ => 0,
     };
 }

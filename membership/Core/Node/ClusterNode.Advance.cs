@@ -73,7 +73,6 @@ public sealed partial class ClusterNode
         _handovers.Tick(now, Incarnation, Effects.Messages);
         _settingsSteward.Tick(now, _wallClockMs);
         _workloads.Tick(now, _isMember ? Own : null, SubmitInternal);
-        _ownKubelet.Tick(_isMember ? Own : null, SubmitInternal);
         _guard.Tick(now, _isMember ? Own : null, SubmitInternal);
         _extender.Tick(_isMember ? Own : null, SubmitInternal);
         if (!_isMember && !_hasLeft && !IsResuming)
@@ -204,7 +203,6 @@ public sealed partial class ClusterNode
         _restart.Answered(request, outcome, now);
         _extender.Answered(request, now);
         _witness.Answered(request);
-        _ownKubelet.Answered(request);
         _workloads.Answered(request);
         _stalls.RequestDecided();
         _members.Answered(request, outcome.Accepted);

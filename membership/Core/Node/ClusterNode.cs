@@ -23,7 +23,6 @@ public sealed partial class ClusterNode
     private readonly Detector _detector;
     private readonly KubeletWatch _kubelets;
     private readonly KubeletWatch _peerKubelet;
-    private readonly KubeletReporter _ownKubelet;
     private readonly TwoNodeStandoff _standoff;
     private readonly FenceSupervisor _supervisor;
     private readonly FeatureSteward _features;
@@ -105,7 +104,6 @@ public sealed partial class ClusterNode
         _holder = new LeaseHolder(options.Self, _settings, State, duties, options.Mutations);
         _kubelets = new KubeletWatch(_settings, State, Effects.KubeletProbes);
         _peerKubelet = new KubeletWatch(_settings, State, Effects.KubeletProbes);
-        _ownKubelet = new KubeletReporter(options, State);
         Allowances allowances = new(options, _settings, State, duties, _contacts, _assembly, _kubelets, now);
         _detector = new Detector(options.Self, options, _settings, State, duties, _contacts, _grantor, _formerLeases, allowances);
         TargetLevels levels = new(options, _settings, State);

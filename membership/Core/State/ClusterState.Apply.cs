@@ -86,7 +86,6 @@ public sealed partial class ClusterState
         Command.KindOneofCase.NodeJoin => _nodeJoins.Join(command.NodeJoin),
         Command.KindOneofCase.NodeSuspect => _suspicions.Suspect(command.NodeSuspect),
         Command.KindOneofCase.NodeReturn => _suspicions.Return(command.NodeReturn),
-        Command.KindOneofCase.NodeKubelet => _suspicions.SetKubelet(command.NodeKubelet),
         Command.KindOneofCase.NodeDown => _nodeDepartures.Down(command.NodeDown),
         Command.KindOneofCase.NodeLeave => _nodeDepartures.Leave(command.NodeLeave),
         Command.KindOneofCase.NodeGuard => _watchdogs.Guard(command.NodeGuard),

@@ -116,7 +116,7 @@ public sealed class InterimGenerationTests
     public void A_node_whose_kubelet_may_hold_back_its_fence_does_not_delay_the_recovery_of_another()
     {
         ulong[] members = Form();
-        _driver.Apply(new Command { NodeKubelet = new() { Node = 3, Incarnation = _driver.Life(3), Endpoint = "192.0.2.3:1" } });
+        _driver.Apply(new() { WorkloadDeclare = new() { Node = 3, Incarnation = _driver.Life(3), Kubelet = "192.0.2.3:1" } });
         Assert.Equal("192.0.2.3:1", SavedForms.Of(_driver.Node(3)).Kubelet);
         _driver.Down(3);
         _driver.Down(2);

@@ -3,7 +3,7 @@ using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership;
 
-/// <summary>A node's part in releases: it declares its workload, knows whether it acts, and times the power-on (S10).</summary>
+/// <summary>Declares this node's workload and kubelet, knows whether it acts in releases, and times the power-on (S10).</summary>
 internal sealed class WorkloadSteward(MembershipOptions options, ClusterState state)
 {
     /// <summary>About the least time from a power-on by hand, which the cluster does not see, to running pods.</summary>
@@ -23,7 +23,7 @@ internal sealed class WorkloadSteward(MembershipOptions options, ClusterState st
     public void Tick(MonotonicTime now, NodeRecord? own, Func<Command, ulong> submit)
     {
         Observe(now);
-        if (own is null || _request != 0 || own.HasWorkload == options.HasWorkload
+        if (own is null || _request != 0 || (own.HasWorkload, own.Kubelet) == (options.HasWorkload, options.Kubelet)
             || state.FeatureLevel < FeatureLevels.Tolerance)
         {
             return;
@@ -31,7 +31,13 @@ internal sealed class WorkloadSteward(MembershipOptions options, ClusterState st
 
         _request = submit(new Command
         {
-            WorkloadDeclare = new() { Node = own.Id.Value, Incarnation = own.Incarnation.Value, HasWorkload = !own.HasWorkload },
+            WorkloadDeclare = new()
+            {
+                Node = own.Id.Value,
+                Incarnation = own.Incarnation.Value,
+                HasWorkload = options.HasWorkload,
+                Kubelet = options.Kubelet,
+            },
         });
     }
 

@@ -17,6 +17,7 @@ internal sealed class ReleaseRules(StateContext context, NodeTable nodes, FenceL
         }
 
         nodes[id].HasWorkload = declare.HasWorkload;
+        nodes[id].Kubelet = declare.Kubelet;
         if (!declare.HasWorkload)
         {
             Of(declare.Node).ForEach(Finish);

@@ -76,17 +76,6 @@ internal sealed class NodeSuspicions(StateContext context, NodeTable nodes, Grou
         return context.Accepted();
     }
 
-    public CommandOutcome SetKubelet(NodeKubelet report)
-    {
-        if (!nodes.IsStillUp(new NodeId(report.Node), new Incarnation(report.Incarnation)))
-        {
-            return RefuseEnded(report.Incarnation);
-        }
-
-        nodes[new NodeId(report.Node)].Kubelet = report.Endpoint;
-        return context.Accepted();
-    }
-
     /// <summary>Drops the oldest that is not among the longest. Silences in maintenance are not ranked.</summary>
     private List<NearMiss> Bounded(List<NearMiss> misses)
     {

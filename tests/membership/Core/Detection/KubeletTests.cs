@@ -55,6 +55,23 @@ public sealed class KubeletTests
         Assert.InRange(rig.UntilFenced(), min, max);
     }
 
+    [Theory]
+    [InlineData(false, "")]
+    [InlineData(true, null)]
+    public void A_member_corrects_its_kubelet_and_its_workload_independently(bool hasWorkload, string? kubelet)
+    {
+        KubeletRig rig = new();
+        NodeRecord node = rig.Nodes.Record;
+        string own = $"192.0.2.{node.Id.Value}:10250";
+        ulong before = rig.Nodes.State.AppliedIndex.Value;
+        WorkloadDeclare outdated = new() { Node = node.Id.Value, Incarnation = node.Incarnation.Value };
+        (outdated.HasWorkload, outdated.Kubelet) = (hasWorkload, kubelet ?? own);
+        rig.Nodes.Commit(new Command { WorkloadDeclare = outdated });
+        rig.Run(1);
+
+        Assert.Equal((false, own, before + 2), (node.HasWorkload, node.Kubelet, rig.Nodes.State.AppliedIndex.Value));
+    }
+
     [Fact]
     public void Each_restart_of_the_kubelet_may_take_a_minute()
     {
