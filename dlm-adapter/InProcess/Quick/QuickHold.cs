@@ -40,6 +40,9 @@ internal sealed class QuickHold
     public FencingToken GetToken(long number)
     {
         FencingToken token = Resource?.Show(_token) ?? default;
+
+        // Or arm64 may read the number first, and then the token of this object's next lock.
+        Volatile.ReadBarrier();
         return Is(number) ? token : throw Released();
     }
 
