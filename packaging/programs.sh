@@ -1,9 +1,13 @@
 #!/usr/bin/env bash
-# Builds programs as they are shipped: packaging/programs.sh DIR NAME... (clusterd, lockd, clusterctl, cluster-dlmd, clusterd-plugins). The first four are compiled to machine code: they
+# Builds programs as they are shipped: packaging/programs.sh [--arch ARCH] DIR NAME... (clusterd, lockd, clusterctl, cluster-dlmd, clusterd-plugins). The first four are compiled to machine code: they
 # need no runtime, start at once and take little memory. clusterd-plugins loads plug-ins of others, which only the .NET runtime can; it has that in itself.
-# Programs that CLUSTER_PROGRAMS already holds are taken from there. Exit codes: 0 done, 1 failed, 2 wrong usage, 3 the compiler or the runtime could not be fetched.
+# Programs that CLUSTER_PROGRAMS, or for arm64 CLUSTER_PROGRAMS_ARM64, already holds are taken from there.
+# Exit codes: 0 done, 1 failed, 2 wrong usage, 3 the compiler or the runtime could not be fetched.
 set -euo pipefail
-[ $# -ge 2 ] && [ -n "$1" ] || { echo "usage: packaging/programs.sh DIR NAME..." >&2; exit 2; }
+# shellcheck source=architecture.sh
+source "$(dirname "${BASH_SOURCE[0]}")/architecture.sh"
+if [ "${1:-}" = --arch ]; then use_architecture "${2:-}" && shift 2; else use_architecture amd64; fi
+[ $# -ge 2 ] && [ -n "$1" ] || { echo "usage: packaging/programs.sh [--arch ARCH] DIR NAME..." >&2; exit 2; }
 mkdir -p "$1"
 out=$(cd "$1" && pwd)
 shift
@@ -23,7 +27,7 @@ declare -A projects=(
 run() {
   local verb=$1 name=$2
   shift 2
-  dotnet "$verb" "${projects[$name]}" -c Release -r linux-x64 "$@" --artifacts-path "$PWD/artifacts/programs" -nologo -v quiet \
+  dotnet "$verb" "${projects[$name]}" -c Release -r "$runtime" "$@" --artifacts-path "$PWD/artifacts/programs$suffix" -nologo -v quiet \
     -p:WithoutMutants=true -p:RunAnalyzers=false -p:EnableSourceLink=false "-p:PathMap=$PWD=/clusterd" \
     >"$logs/$name" 2>&1 && return 0
   cat "$logs/$name" >&2
@@ -36,15 +40,23 @@ ship() {
   local name=$1
   run publish "$@"
   # Under another name first: a program that runs can't be written to.
-  cp "artifacts/programs/publish/$(basename "${projects[$name]}" .csproj)/release_linux-x64/$name" "$out/$name.new"
+  cp "artifacts/programs$suffix/publish/$(basename "${projects[$name]}" .csproj)/release_$runtime/$name" "$out/$name.new"
   mv "$out/$name.new" "$out/$name"
   printf '%5d s  %s\n' "$SECONDS" "$name" >&2
 }
 
+take() {
+  # The field e_machine of an ELF header.
+  case $arch$(od -An -tx1 -j 18 -N 2 "$1" 2>/dev/null) in
+    "amd64 b7 00" | "arm64 3e 00") echo "cluster: $1 is not a program for $arch; name a folder with those that are" >&2; exit 2 ;;
+  esac
+  cp "$1" "$out/"
+}
+
 native=()
 for name in "$@"; do
-  if [ -n "${CLUSTER_PROGRAMS:-}" ] && [ -x "$CLUSTER_PROGRAMS/$name" ]; then
-    cp "$CLUSTER_PROGRAMS/$name" "$out/"
+  if [ -n "$compiled" ] && [ -x "$compiled/$name" ]; then
+    take "$compiled/$name"
   elif [ -z "${projects[$name]:-}" ]; then
     echo "cluster: unknown program '$name'; choose from clusterd, lockd, clusterctl, cluster-dlmd, clusterd-plugins" >&2
     exit 2
@@ -55,12 +67,19 @@ for name in "$@"; do
   fi
 done
 
+options=(-p:PublishAot=true)
+if [ -n "$cross" ]; then
+  require_cross_compiler
+  export CLUSTER_CROSS=$cross
+  options+=("-p:CppCompilerAndLinker=$PWD/packaging/cross-gcc" "-p:ObjCopyName=${cross}objcopy")
+fi
+
 # The programs share libraries, so their C# is compiled in turn. The native compiler uses one core for much of its time, and
 # writes only to its own program's folders, so those runs overlap.
-for name in "${native[@]}"; do run build "$name" -p:PublishAot=true; done
+for name in "${native[@]}"; do run build "$name" "${options[@]}"; done
 compilers=() status=0
 for name in "${native[@]}"; do
-  ship "$name" -p:PublishAot=true --no-build &
+  ship "$name" "${options[@]}" --no-build &
   compilers+=($!)
 done
 for compiler in "${compilers[@]}"; do wait "$compiler" || status=$?; done

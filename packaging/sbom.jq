@@ -10,7 +10,7 @@ def runtime_names:
   (if .kind == "native" then "Microsoft.NETCore.App.Runtime.NativeAOT" else "Microsoft.NETCore.App.Runtime" end),
   ([(.assets.project.frameworks[].frameworkReferences | keys[]), .assets.targets[][].frameworkReferences[]?]
     | select(any(. == "Microsoft.AspNetCore.App")) | "Microsoft.AspNetCore.App.Runtime")
-  | . + ".linux-x64";
+  | . + "." + $runtime;
 
 def runtimes: [
   select(.kind != "wheel")

@@ -14,7 +14,7 @@ internal static class Unreachable
         {
             if (error.InnerException is SocketException { SocketErrorCode: SocketError.AccessDenied })
             {
-                return "this user may not open the socket. Use sudo, or become a member of the group that owns it (with the Debian package: cluster)";
+                return "this user may not open the socket. Use sudo, or become a member of the group that owns it (with the package: cluster)";
             }
 
             // Only now: whoever may not look into the folder sees no file either.

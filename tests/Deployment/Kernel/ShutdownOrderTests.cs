@@ -84,7 +84,7 @@ public sealed class ShutdownOrderTests
         await using Container machine = await BootAsync();
 
         ProcessResult result = await machine.TryAsync(
-            "sed 's|/sys/kernel/dlm|/run/mock&|' /mnt/packaging/debian/clusterd/prerm >/run/prerm; sh /run/prerm remove");
+            "sed 's|/sys/kernel/dlm|/run/mock&|' /mnt/packaging/scripts/prerm >/run/prerm; sh /run/prerm remove");
 
         Assert.Equal(1, result.ExitCode);
         Assert.Contains(" lvm_vg", result.Error, StringComparison.Ordinal);

@@ -6,7 +6,7 @@ using Cluster.Tests.Support;
 
 namespace Cluster.Packaging.Tests;
 
-/// <summary>The Debian packages, built once for all tests, when the first one asks.</summary>
+/// <summary>The Debian packages, with the RPMs beside them, built once for all tests, when the first one asks.</summary>
 public sealed class BuiltPackages : IDisposable
 {
     internal const string NewerVersion = "99.0.0";
@@ -37,7 +37,7 @@ public sealed class BuiltPackages : IDisposable
         else
         {
             ProcessResult built = await ProcessRunner.RunAsync(
-                Source("cluster"), ["package", "--only", "debian", "--out", _made.Path], TimeSpan.FromMinutes(10));
+                Source("cluster"), ["package", "--only", "debian,rpm", "--out", _made.Path], TimeSpan.FromMinutes(10));
             Assert.SkipWhen(built.ExitCode == NoRuntime, "the compiler or the .NET runtime can't be fetched here");
             Assert.True(built.ExitCode == 0, built.Output + built.Error);
         }

@@ -33,7 +33,7 @@ public sealed partial class ContentTests(BuiltPackages packages)
 
         Assert.DoesNotContain(root.Entries, entry => Litter().IsMatch(entry));
         Assert.Equal(
-            ["cluster-dlmd", "clusterctl", "clusterd", "cmap", "dlm-helper", "lockd", "restart-after-crash"],
+            ["cluster-dlmd", "clusterctl", "clusterd", "cmap", "dlm-helper", "lockd", "restart-after-crash", "restart-in-place"],
             Directory.GetFileSystemEntries(root["usr/lib/clusterd"]).Select(Path.GetFileName).Order(StringComparer.Ordinal));
 
         // One link leads to corosync's library, which need not be installed.

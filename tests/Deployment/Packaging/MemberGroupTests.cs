@@ -83,7 +83,7 @@ public sealed class MemberGroupTests : IDisposable
         // The second time, there is nothing left to change.
         for (int round = 0; round < 2; round++)
         {
-            string script = BuiltPackages.Source("packaging/debian/clusterd/postinst");
+            string script = BuiltPackages.Source("packaging/scripts/postinst");
             await RunAsync("env", $"DPKG_ROOT={_folder.Path}", "PATH=/usr/sbin:/usr/bin", "sh", script, "configure", "0.6.0");
         }
 
