@@ -65,6 +65,9 @@ public sealed record LocalClusterOptions
     /// <summary>The shell command that starts a node's daemon, without its options.</summary>
     public Func<NodeDefinition, string> DaemonCommand { get; init; } = _ => $"'{ProgramPaths.Clusterd}'";
 
+    /// <summary>The same for its lock server.</summary>
+    public Func<NodeDefinition, string> LockdCommand { get; init; } = _ => $"'{ProgramPaths.Lockd}'";
+
     /// <summary>Further lines for every node's configuration file.</summary>
     public string MoreConfiguration { get; init; } = "";
 

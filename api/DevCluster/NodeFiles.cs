@@ -165,9 +165,9 @@ internal static class NodeFiles
         script.AppendLine($"keep clusterd.log {options.DaemonCommand(node)} --config clusterd.yaml &");
         if (options.WithLockd)
         {
-            string lockd = ProgramPaths.Lockd;
+            string lockd = options.LockdCommand(node);
             script.AppendLine(
-                $"keep lockd.log '{lockd}' --membership-socket \"$PWD/run/members.sock\" --client-socket run/lockd.sock "
+                $"keep lockd.log {lockd} --membership-socket \"$PWD/run/members.sock\" --client-socket run/lockd.sock "
                 + (node.Hosts.Count > 1 ? "--networks all " : "")
                 + $"--listen {node.Hosts[0]}:{node.LockdPort} --space {LocalCluster.UserSpaceSpace} &");
         }

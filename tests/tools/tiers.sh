@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154
 # ./cluster test: what each tier installs and builds before the runner starts. ./cluster sources this file, and defines
-# need, need_conda, need_control_plane, build, guests, servers, workers and $configuration. See docs/internals/testing.md.
+# the need functions, build, guests, servers, workers and $configuration. See docs/internals/testing.md.
 
 readonly last_release=80adadd2 parts_table=tests/tools/Runner/parts.tsv packages=$PWD/artifacts/packages
 runner_wrapper=() runner_options=()
@@ -34,7 +34,7 @@ install_for() {
   need_conda ruff ruff
   [ "$1" != default ] || return 0
   need gcc libc6-dev jq lintian man-db python3-grpcio python3-protobuf protobuf-compiler protobuf-compiler-grpc \
-    python3-setuptools python3-wheel python3-venv
+    python3-setuptools python3-wheel python3-venv rpm
   need_conda grpcurl grpcurl
   [ "$1" != shipped ] || return 0
   need systemd-container pcs pacemaker-cli-utils pgbouncer corosync strace
@@ -64,6 +64,15 @@ use_packages() {
   packaging/build.sh --out "$packages" >/dev/null
   for package in "$packages"/*.deb; do dpkg-deb --extract "$package" "$packages/unpacked"; done
   export CLUSTER_PACKAGES=$packages CLUSTER_PROGRAMS=$packages/unpacked/usr/lib/clusterd
+}
+
+# They take as long again, so only a run that may include their tests builds them.
+use_arm64_packages() {
+  need_arm64_tools
+  echo "cluster: building the arm64 packages in artifacts/packages/arm64" >&2
+  packaging/build.sh --arch arm64 --only debian,rpm --out "$packages/arm64" >/dev/null
+  tests/Integration/Arm64/unpack.sh "$packages/arm64"
+  export CLUSTER_PACKAGES_ARM64=$packages/arm64
 }
 
 # run_tests [TIER [--part NAME] [FILTER]]
@@ -103,6 +112,7 @@ run_tests() {
   [ "$tier $#" != "default 0" ] || begin_release_build
   phase build build "$solution"
   [[ $tier != shipped && $tier != full ]] || phase packages use_packages
+  [[ $tier != full || ${part:-${1:-arm64}} != *[Aa]rm64* ]] || phase arm64-packages use_arm64_packages
   for project in "${projects[@]}"; do
     programs+=("$(dirname "$project")/bin/$configuration/net10.0/$(basename "$project" .csproj)")
   done
