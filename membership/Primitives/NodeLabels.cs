@@ -1,0 +1,8 @@
+namespace Cluster.Membership;
+
+/// <summary>The labels of a node that the programs act on.</summary>
+public static class NodeLabels
+{
+    /// <summary>The node's Kubernetes Node is unschedulable, so the worker may be retired next. Any value counts.</summary>
+    public const string Cordoned = "kubernetes-cordoned";
+}
