@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Cluster.Linux;
 using Cluster.Storage.Devices;
 using Microsoft.Win32.SafeHandles;
 
@@ -8,7 +9,7 @@ namespace Cluster.Storage;
 /// <summary>
 /// Finds out who has a log open without touching its lock: to try the lock, even for a moment, could make a daemon that starts at
 /// that moment refuse. The holder wrote its number into the lock file; proc(5) /proc/locks tells whether that process still
-/// holds a lock.
+/// holds the lock on that file. After a reboot the number may be that of any program, with locks of its own.
 /// </summary>
 internal static class LockHolder
 {
@@ -17,11 +18,13 @@ internal static class LockHolder
     {
         try
         {
-            using SafeFileHandle file = NativeMethods.OpenForReading(Path.Combine(directory, DirectoryDevice.LockName));
+            string path = Path.Combine(directory, DirectoryDevice.LockName);
+            using SafeFileHandle file = NativeMethods.OpenForReading(path);
             byte[] text = new byte[16];
             int read = RandomAccess.Read(file, text, 0);
             return int.TryParse(Encoding.ASCII.GetString(text, 0, read), CultureInfo.InvariantCulture, out int process)
-                && HoldsLock(process)
+                && Libc.statx(Libc.AT_FDCWD, path, 0, Libc.STATX_BASIC_STATS, out Libc.FileStatus status) == 0
+                && HoldsLock(process, status.Inode)
                 ? process
                 : null;
         }
@@ -31,14 +34,16 @@ internal static class LockHolder
         }
     }
 
-    private static bool HoldsLock(int process)
+    private static bool HoldsLock(int process, ulong inode)
     {
-        // "1: FLOCK  ADVISORY  WRITE 4711 fe:00:1234 0 EOF"
+        // "1: FLOCK  ADVISORY  WRITE 4711 fe:00:1234 0 EOF". On Btrfs and overlays the device is not the one that statx reports.
+        string file = string.Create(CultureInfo.InvariantCulture, $":{inode}");
         string number = process.ToString(CultureInfo.InvariantCulture);
         foreach (string line in File.ReadLines("/proc/locks"))
         {
             string[] words = line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
-            if (words.Length > 4 && words[1] == "FLOCK" && words[3] == "WRITE" && words[4] == number)
+            if (words is [_, "FLOCK", _, "WRITE", var owner, var locked, ..]
+                && owner == number && locked.EndsWith(file, StringComparison.Ordinal))
             {
                 return true;
             }

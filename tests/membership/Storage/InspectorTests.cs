@@ -157,6 +157,17 @@ public sealed class InspectorTests
     }
 
     [Fact]
+    public void A_process_with_the_last_holder_s_number_and_a_lock_on_another_file_does_not_use_the_log()
+    {
+        using LogFolder folder = Sample(out _);
+        using var other = new LogFolder();
+        using DirectoryDevice held = DirectoryDevice.Acquire(other.Path);
+
+        Assert.Null(WalInspector.Inspect(folder.Path).InUseBy);
+        Assert.Equal(Environment.ProcessId, LockHolder.Of(other.Path));
+    }
+
+    [Fact]
     public void The_log_in_a_data_folder_is_found_and_what_is_no_log_is_refused()
     {
         using var folder = new LogFolder();
