@@ -56,7 +56,7 @@ public static class YamlFile
             throw Refusal(format.Line, format.Cause);
         }
 
-        var scanner = new Scanner(new StringReader(text));
+        var scanner = new YamlScanner(text);
         try
         {
             return YamlTree.Read(new Parser(scanner)) is { } root

@@ -37,6 +37,8 @@ public sealed class ConfigurationInputTests
     [InlineData("1.2", "12e-1", "+1.20", "!!float 1.2")]
     [InlineData("lease: 900ms", "leaseMs: 900", "leaseMs: 0.9s", "lease: 900 ms", "lease: 0.5sec400ms", "<<: { lease: 900ms }")]
     [InlineData("demo", "!!str demo", "|\n  demo", ">-\n  demo", "\"d\\x65mo\"", "&name demo", "\n  demo # comment")]
+    [InlineData("id: 2,", "id: &two 2,", "id: &two !!int '2' ,", "&key id: 2,", "\"id\":2,")]
+    [InlineData("2000 }", "&many 2000 }", "&many 2000, }")]
     [InlineData("information", "info", "INFO", "Information")]
     [InlineData("cluster:", "\uFEFFcluster:", "%YAML 1.2\n---\ncluster:", "---\n---\n\"cluster\":", "x-any: [1]\ncluster:")]
     [InlineData("\n", "\r\n", "\r", " \t\n")]
