@@ -32,14 +32,18 @@ internal sealed class Notes
 
     public void Dropped(Setting setting, string reason, string advice) => Dropped(setting.Place, setting.Name, reason, advice);
 
+    public void Dropped(Place place, string subject, (string Reason, string Advice) why) =>
+        Dropped(place, subject, why.Reason, why.Advice);
+
     public void Changed(Setting setting, string reason, string advice) => Changed(setting.Place, setting.Name, reason, advice);
 
     /// <summary>Lists something that only serves Pacemaker's management of resources.</summary>
-    public void Resource(Place place, string subject) => Dropped(
+    public void Resource(Place place, string subject, (string Reason, string Advice)? why = null) => Dropped(
         place,
         subject,
-        "This product has no resource manager: it starts, stops and moves no services.",
-        "Run them with systemd or Kubernetes, and let them take a lock; or keep Pacemaker for this cluster.");
+        why ?? (
+            "This product has no resource manager: it starts, stops and moves no services.",
+            "Run them with systemd or Kubernetes, and let them take a lock; or keep Pacemaker for this cluster."));
 
     public void Add(Note note)
     {

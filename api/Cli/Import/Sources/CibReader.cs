@@ -109,7 +109,7 @@ internal sealed class CibReader
         bool isStonith = "stonith".Equals(CibDocument.Text(template ?? resource, "class"), StringComparison.OrdinalIgnoreCase);
         if (!isStonith)
         {
-            _notes.Resource(_cib.PlaceOf(resource), Label(resource));
+            _notes.Resource(_cib.PlaceOf(resource), Label(resource), KernelAdvice(resource));
         }
         else if (resource.Name == "primitive")
         {
@@ -120,6 +120,24 @@ internal sealed class CibReader
         {
             ReadResource(child);
         }
+    }
+
+    private (string Reason, string Advice)? KernelAdvice(XElement resource)
+    {
+        if (resource.Name != "primitive")
+        {
+            return resource.Descendants("primitive").ToList() is [_, ..] members
+                && members.TrueForAll(member => KernelAdvice(member) is not null)
+                ? ("It only starts the kernel's lock manager or its users.", "Follow the advice for each of its members.")
+                : null;
+        }
+
+        XElement template = _cib.Referenced(resource, "template", "template") ?? resource;
+        return KernelLockAdvice.ForResource(
+            CibDocument.Text(template, "type"),
+            name => resource.Elements(Instance).Concat(template.Elements(Instance)).Elements("nvpair")
+                .Where(pair => CibDocument.Text(pair, "name") == name)
+                .Select(pair => CibDocument.Text(pair, "value")).FirstOrDefault());
     }
 
     private void ReadDevice(XElement primitive, XElement? template)

@@ -60,11 +60,7 @@ internal sealed class DlmConfig
                         "Add a device that names its targets to fencing.yaml.");
                     break;
                 case [("lockspace" or "master" or "node") and string word, string name, ..]:
-                    notes.Dropped(
-                        place,
-                        $"{word} {name}",
-                        "It tunes the kernel's DLM, which this product does not drive.",
-                        "GFS2, OCFS2 and lvmlockd need corosync. For your own programs, name lock spaces under 'lockd'.");
+                    notes.Dropped(place, $"{word} {name}", KernelLockAdvice.ForOption(word));
                     break;
                 default:
                     config.Options.Set(line.Split('=', 2, StringSplitOptions.TrimEntries) is [string key, string value]

@@ -86,7 +86,12 @@ internal sealed class PcsReader(PacemakerConfig config, Notes notes)
                 // It may change or remove a device or a level, and passing over that could weaken fencing.
                 throw place.Error($"this command is incomplete, or not one that defines a device or a level. {Expected}");
             case ["resource" or "constraint" or "tag", ..]:
-                notes.Resource(place, $"pcs {string.Join(' ', texts.Take(3).TakeWhile(Setting.IsName))}");
+                notes.Resource(
+                    place,
+                    $"pcs {string.Join(' ', texts.Take(3).TakeWhile(Setting.IsName))}",
+                    KernelLockAdvice.ForResource(
+                        texts is ["resource", "create", _, string type, ..] ? type.Split(':')[^1] : null,
+                        key => texts.Select(text => text.Split('=', 2)).FirstOrDefault(pair => pair[0] == key)?[^1]));
                 break;
             default:
                 string subject = $"pcs {string.Join(' ', texts.Take(2).TakeWhile(Setting.IsName))}";

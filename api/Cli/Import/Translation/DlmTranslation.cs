@@ -113,10 +113,7 @@ internal static class DlmTranslation
                         "Give every node a fence device, or confirm a failed node with 'clusterctl confirm'.");
                     break;
                 default:
-                    cluster.Notes.Dropped(
-                        option,
-                        "It is unknown, or tunes dlm_controld and the kernel's DLM, which this product does not drive.",
-                        "GFS2, OCFS2 and lvmlockd need corosync.");
+                    cluster.Notes.Dropped(option.Place, option.Name, KernelLockAdvice.ForOption(option.Name, option.Value));
                     break;
             }
         }

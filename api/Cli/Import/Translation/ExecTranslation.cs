@@ -48,7 +48,10 @@ internal sealed class ExecTranslation(
         if ((!usesMap && hosts.Map.Count > 0) || (ignoresPlug && fixedPlug is not null))
         {
             notes.Dropped(
-                source.Place, $"the plugs of {source.Id}", "The agent did not use them under Pacemaker either.", "Check that.");
+                source.Place,
+                $"the plugs of {source.Id}",
+                "The agent did not use them under Pacemaker either.",
+                "Check with 'clusterctl readiness' that the device finds each node.");
         }
 
         Dictionary<string, IReadOnlyList<string>> plugs = ignoresPlug ? [] : Plugs(targets, usesMap, fixedPlug);

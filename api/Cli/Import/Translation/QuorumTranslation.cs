@@ -148,8 +148,17 @@ internal static class QuorumTranslation
             case ["logging", ..]:
                 notes.Dropped(key, "The daemon logs to the journal.", "Set logLevel under 'daemon' in cluster.yaml if needed.");
                 break;
+            case ["system" or "qb", ..]:
+                notes.Dropped(key, "It tunes the corosync process.", "Nothing is needed: clusterd's unit sets its priority.");
+                break;
+            case ["uidgid", ..]:
+                notes.Dropped(key, "It grants access to corosync's sockets.", "Add the user to the group of the member socket.");
+                break;
+            case ["resources", ..]:
+                notes.Dropped(key, "It sets up corosync's own watchdog.", "To arm a watchdog, add 'watchdog' to cluster.yaml.");
+                break;
             default:
-                notes.Dropped(key, "The key is unknown, or only concerns the corosync process.", "Check its spelling.");
+                notes.Dropped(key, "The key is unknown.", "Check its spelling.");
                 break;
         }
     }
