@@ -15,7 +15,7 @@ internal static class AddressRules
     /// <summary>Why no peer can connect to it; null if one may.</summary>
     public static string? Fault(string text, PeerAddress address) => Ip(address) switch
     {
-        null => null,
+        null => HostText.IsMistypedIp(address.Host) ? HostText.MistypedIp : null,
         { } ip when ip.IsIPv6Multicast || (ip.AddressFamily == AddressFamily.InterNetwork && IsGroup(ip)) =>
             "is a multicast or broadcast address; write the node's own address",
         _ when IsAmbiguous(text) && address.Port < FirstUnprivilegedPort =>

@@ -55,6 +55,11 @@ internal static partial class ConfigurationFile
             return null;
         }
 
+        if (HostText.IsMistypedIp(advertise.Host))
+        {
+            map.ErrorUnlessInUse("advertise", $"'{advertise.Host}' {HostText.MistypedIp}");
+        }
+
         return new ApiConfiguration(listen, advertise, socket, plain)
         {
             Anonymous = (anonymous ?? (isLoopback ? ApiRole.Viewer : Nobody)) is var role and not Nobody ? role : null,

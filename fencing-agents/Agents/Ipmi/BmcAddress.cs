@@ -21,7 +21,7 @@ internal static class BmcAddress
             return isSamePort ? null : $"contains a port. {Advice($"ipmi://{address}")}";
         }
 
-        if (IPAddress.TryParse(address, out _) || IsHostName(address))
+        if (IPAddress.TryParse(address, out _) || (IsHostName(address) && !HostText.IsMistypedIp(address)))
         {
             return null;
         }

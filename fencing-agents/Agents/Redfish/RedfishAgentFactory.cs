@@ -17,6 +17,11 @@ public sealed class RedfishAgentFactory : IFenceAgentFactory, IServiceAddressing
         if (device is not null)
         {
             RedfishOptions.TargetsOf(device).Check();
+            if (HostText.IsMistypedIp(device.Parameters.GetValueOrDefault("address", "")))
+            {
+                throw new FenceParameterReader(device).Wrong("address", $"{HostText.MistypedIp}.");
+            }
+
             if (device.Parameters.FirstOrDefault(IsPlaceholder) is { Key: { } name } parameter)
             {
                 throw new FenceParameterReader(device).Wrong(

@@ -18,6 +18,11 @@ public sealed class WebhookAgentFactory : IFenceAgentFactory
         if (device is not null)
         {
             WebhookOptions.TargetsOf(device).Check();
+            if (Uri.TryCreate(device.Parameters.GetValueOrDefault("url"), UriKind.Absolute, out var url)
+                && HostText.IsMistypedIp(url.Host))
+            {
+                throw new FenceParameterReader(device).Wrong("url", $"has a host that {HostText.MistypedIp}.");
+            }
         }
 
         var isFabric = device?.Parameters.GetValueOrDefault("effect") == "fabric";

@@ -32,6 +32,7 @@ public sealed class NodeChangeTests
     [InlineData("""{"name":"n4","addresses":["a:1"]}""", "who")]
     [InlineData("""{"who":"Ada","addresses":["a:1"]}""", "name")]
     [InlineData("""{"who":"Ada","name":"N 4","addresses":["a:1"]}""", "N 4")]
+    [InlineData("""{"who":"Ada","name":"n4","addresses":["127.0.0.400:1"]}""", "no valid IP address")]
     [InlineData("""{"who":"Ada","name":"n4"}""", "addresses")]
     [InlineData("""{"who":"Ada","name":"n4","addresses":[null]}""", "addresses")]
     [InlineData("""{"who":"Ada","name":"n4","addresses":["a:1"],"votes":0}""", "votes")]

@@ -111,6 +111,11 @@ internal static class NodeTranslation
             throw bad.Place.Error($"'{bad.Name}' must be one host name or IP address. A comment needs a line of its own.");
         }
 
+        if (Array.Find(addresses, address => HostText.IsMistypedIp(address.Value)) is { } mistyped)
+        {
+            throw mistyped.Place.Error($"'{mistyped.Name}' {HostText.MistypedIp}.");
+        }
+
         // Without a name, Pacemaker takes ring0_addr if that is a host name, and otherwise the machine's own name.
         string name = keys.Take("name")?.Value
             ?? pacemaker.Nodes.Find(node => node.Id == id?.ToString(CultureInfo.InvariantCulture))?.Name

@@ -78,12 +78,16 @@ internal static class NodeChangeEndpoints
         : throw Problems.InvalidBody($"'name' is '{Problems.Shown(name ?? "")}', which is not a valid node name. Use {PeerName.NameRule}.");
 
     public static string[] Addresses(IReadOnlyList<string>? addresses) => addresses is { Count: > 0 } && addresses.All(each => !string.IsNullOrWhiteSpace(each))
-        ? [.. addresses]
+        ? [.. addresses.Select(NotMistyped)]
         : throw Problems.InvalidBody("'addresses' is missing or empty. List the node's peer addresses, e.g. [\"10.0.0.4:7101\"].");
 
     public static IEnumerable<Label> Labels(IReadOnlyDictionary<string, string>? labels) =>
         labels?.OrderBy(label => label.Key, StringComparer.Ordinal)
             .Select(label => new Label { Key = label.Key, Value = RequestBody.Optional(label.Value, "labels." + Problems.Shown(label.Key), 256) }) ?? [];
+
+    private static string NotMistyped(string address) => HostText.IsMistypedIp(address.Split(':')[0])
+        ? throw Problems.InvalidBody($"'addresses' holds '{Problems.Shown(address)}', which {HostText.MistypedIp}.")
+        : address;
 
     private static async Task<Created<NodeDocument>> AddAsync(
         HttpRequest request, ClusterWriter writer, CancellationToken cancellation)
