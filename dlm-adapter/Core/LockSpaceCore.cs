@@ -77,10 +77,12 @@ public sealed partial class LockSpaceCore
         var remastering = new Remastering(_view, _table, locks, _routes, _channel, _directory, peers, unsettled, _inherited);
         _testimonies = new Testimonies(_view, _channel);
         _witness = new Witness(_view, _table, _channel, _directory, _master, _mover, _testimonies);
+        _declarations = new Declarations(_view, locks, _channel, _testimonies);
         var unfenced = new UnfencedLocks(_view, _table, _directory, _testimonies);
         _recovery = new LockSpaceRecovery(
             _view, _table, _channel, _directory, _master, _sender, peers, unsettled, remastering, unfenced);
-        _router = new LockMessageRouter(_view, _channel, _answers, _master, _sender, paused, _mover, _search, _recovery);
+        _router = new LockMessageRouter(
+            _view, _channel, _answers, _master, _sender, paused, _mover, _search, _recovery, _declarations);
         _watch = new PeerWatch(_view, _channel, _recovery);
         _responder = new InquiryResponder(_view, _table, locks);
         _router.Inquirer = _inquirer = new Inquirer(_view, _channel, _responder);
@@ -165,7 +167,7 @@ public sealed partial class LockSpaceCore
         IReadOnlyList<UnfencedMember> unfenced,
         MonotonicTime now)
     {
-        if (State == LockSpaceState.Ended || generation <= Generation)
+        if (State == LockSpaceState.Ended || generation <= Generation || _view.HasDeclared)
         {
             return;
         }
@@ -175,6 +177,7 @@ public sealed partial class LockSpaceCore
         _witness.TestifyLast([.. unfenced.Where(gone => gone.LastGeneration == Generation).Select(gone => gone.Member.Id)]);
         _view.BeginGeneration(generation, members, unfenced);
         _witness.BeginGeneration();
+        _declarations.BeginGeneration();
         _testimonies.BeginGeneration();
         _inherited.NoteDeparted(departed);
         _channel.BeginGeneration();

@@ -64,6 +64,9 @@ internal sealed class LockSpaceView(LockSpaceOptions options)
     /// <summary>The departed members that keep their locks in <see cref="Generation"/>, which is an interim one then.</summary>
     public IReadOnlyList<UnfencedMember> Unfenced { get; private set; } = [];
 
+    /// <summary>It has declared its users' locks, so nothing may be granted or reported any more.</summary>
+    public bool HasDeclared { get; set; }
+
     public InterimMutation InterimMutation { get; set; }
 
     /// <summary>The member with the lowest slot.</summary>
@@ -72,7 +75,9 @@ internal sealed class LockSpaceView(LockSpaceOptions options)
     /// <summary>
     /// The generation is recovered here. It is served after its end too: no member serves the next before all have begun it.
     /// </summary>
-    public bool IsServing => State == LockSpaceState.Granting
+    public bool IsServing => IsRecovered && !HasDeclared;
+
+    public bool IsRecovered => State == LockSpaceState.Granting
         || (State == LockSpaceState.Stopped && LastCompleted == Generation && Generation != Generation.Zero);
 
     /// <summary>A master may serve: its generation is recovered and its node holds the lease at this very moment (S2).</summary>

@@ -26,4 +26,10 @@ internal enum InterimMutation
 
     /// <summary>Withhold a survivor's tree because its directory member is unfenced (L6).</summary>
     WithholdSurvivorsTrees = 1 << 6,
+
+    /// <summary>Go on granting locks to its users after declaring what they hold (S8).</summary>
+    GrantAfterDeclaring = 1 << 7,
+
+    /// <summary>Keep what a member that has declared its locks only waited for (L6).</summary>
+    KeepUndeclaredLocks = 1 << 8,
 }

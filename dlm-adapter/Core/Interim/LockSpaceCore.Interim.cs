@@ -7,6 +7,16 @@ public sealed partial class LockSpaceCore
 {
     private readonly Testimonies _testimonies;
     private readonly Witness _witness;
+    private readonly Declarations _declarations;
+
+    /// <summary>After <see cref="DeclareLocks"/>: no other member has the list yet.</summary>
+    internal bool IsDeclaring => _declarations.IsUnderWay;
+
+    /// <summary>It serves a generation from which no member has departed. That may be an interim one.</summary>
+    internal bool ServesAllMembers => _view.IsServing && _witness.Remaining.Count() == _view.Peers.Length;
+
+    /// <summary>Sends the others a list of its users' locks. From now on it answers neither users nor members.</summary>
+    internal void DeclareLocks() => _declarations.Declare(_witness.Remaining);
 
     /// <summary>A member of the generation, or an unfenced one whose locks it keeps.</summary>
     internal GroupMember? FindOwner(MemberId id) => _view.FindOwner(id);

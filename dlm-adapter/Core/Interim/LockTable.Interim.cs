@@ -99,7 +99,7 @@ public sealed partial class LockTable
         resource.Parent is { } parent ? Withholds(parent) : Withholds(resource.Name);
 
     // The table may still grant a waiting conversion, and then other locks that conflict with the former mode.
-    private static LockRecord Settle(LockRecord held)
+    internal static LockRecord Settle(LockRecord held)
     {
         LockMode certain = held.State == TableLockState.Granted ? held.Granted : CertainMode(new LockClaim
         {

@@ -49,13 +49,18 @@ internal sealed class Testimonies(LockSpaceView view, ReliableChannel channel)
     {
         foreach ((Testimony given, MemberId[] knownTo) in _all)
         {
-            byte[][] parts = [.. TestimonyCodec.Encode([given]).Chunk(PartBytes)];
-            foreach (MemberId peer in view.Peers.Where(peer => !knownTo.Contains(peer)))
+            Send(given, view.Peers.Except(knownTo), isOwnDeclaration: false);
+        }
+    }
+
+    public void Send(Testimony given, IEnumerable<MemberId> peers, bool isOwnDeclaration)
+    {
+        byte[][] parts = [.. TestimonyCodec.Encode([given]).Chunk(PartBytes)];
+        foreach (MemberId peer in peers)
+        {
+            for (int i = 0; i < parts.Length; i++)
             {
-                for (int i = 0; i < parts.Length; i++)
-                {
-                    channel.Send(peer, new LockMessageBody.TestimonyPart(parts[i], IsLast: i == parts.Length - 1));
-                }
+                channel.Send(peer, new LockMessageBody.TestimonyPart(parts[i], IsLast: i == parts.Length - 1, isOwnDeclaration));
             }
         }
     }

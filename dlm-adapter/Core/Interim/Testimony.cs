@@ -7,7 +7,7 @@ namespace Cluster.Locks.Mastering;
 /// serving those members, so the testimony stays true whatever happens later.
 /// </summary>
 /// <param name="Witness">The member that gave it.</param>
-/// <param name="Generation">A generation that the witness had recovered.</param>
+/// <param name="Generation">A generation that the witness had recovered; zero in a declaration.</param>
 /// <param name="Serial">Grows with each testimony of the witness; a later one replaces an earlier one.</param>
 internal sealed record Testimony(MemberId Witness, Generation Generation, ulong Serial)
 {
@@ -29,8 +29,11 @@ internal sealed record Testimony(MemberId Witness, Generation Generation, ulong 
     /// <summary>What the subjects hold in the witness's table, parents before sub-locks.</summary>
     public required IReadOnlyList<LockRecord> Locks { get; init; }
 
+    /// <summary>It lists all that the witness's own users hold; see <see cref="Declarations"/>.</summary>
+    public bool IsDeclaration => Generation == Generation.Zero && Covers(Witness);
+
     /// <summary>Whether it is of the member's last generation. Numbers recur in another cluster, but keys don't.</summary>
-    public bool Concerns(UnfencedMember gone) => gone.LastGeneration == Generation
+    public bool Concerns(UnfencedMember gone) => (IsDeclaration || gone.LastGeneration == Generation)
         && Array.Exists(Members, each => each.Id == gone.Member.Id && each.Key == gone.Member.KeyFingerprint);
 
     /// <summary>Whether it lists all that the witness has granted to the member.</summary>

@@ -11,23 +11,50 @@ internal sealed class UnfencedLocks(LockSpaceView view, LockTable table, Resourc
 {
     public Testimonies Testimonies => testimonies;
 
-    /// <summary>At the end of a recovery, before replayed claims are judged and before anything is granted.</summary>
-    public void Protect()
+    /// <summary>At the end of a recovery, before anything is granted. Replayed claims are judged against these locks.</summary>
+    public void Protect(Remastering remastering)
     {
         testimonies.CompleteGeneration();
         List<WithheldTrees> withheld = [];
+        Testimony[] declarations = [.. testimonies.All.Where(each => each.IsDeclaration)];
+        MemberId[] declared = Array.ConvertAll(declarations, each => each.Witness);
+        List<LockRecord> postponed = [];
+        DropLocksOf(declared);
+        PutBack(declarations.SelectMany(each => each.Locks));
 
         // A member that was in no generation can hold only the locks of its predecessor, which is unfenced too.
-        IEnumerable<UnfencedMember> owners = view.Unfenced.Where(gone => gone.LastGeneration != Generation.Zero);
+        IEnumerable<UnfencedMember> owners =
+            view.Unfenced.Where(gone => gone.LastGeneration != Generation.Zero && !declared.Contains(gone.Member.Id));
         foreach (IGrouping<Generation, UnfencedMember> together in owners.GroupBy(gone => gone.LastGeneration))
         {
             MemberId[] unfenced = [.. together.Select(gone => gone.Member.Id)];
             Testimony[] given = [.. testimonies.All.Where(each => each.Generation == together.Key)];
             withheld.Add(new WithheldTrees(unfenced, given, view.InterimMutation));
-            PutBack(given.SelectMany(each => each.Locks).Where(held => unfenced.Contains(held.Id.Owner)));
+            IEnumerable<LockRecord> listed = given.SelectMany(each => each.Locks).Where(held => unfenced.Contains(held.Id.Owner));
+
+            // A declaration that has since been lost may have freed a listed lock, which must not displace its later holder.
+            HashSet<ResourceName> regranted = remastering.ClaimedAfter(together.Key);
+            PutBack(listed.Where(held => !regranted.Contains(held.Resource)));
+            postponed.AddRange(regranted.Count > 0 ? listed : []);
         }
 
         table.IsWithheld = withheld.Count == 0 ? null : root => withheld.Exists(trees => trees.Contains(root));
+        remastering.AdoptUnsettled();
+        PutBack(postponed);
+    }
+
+    // The table also has their waiting requests, and locks whose grant or release was under way.
+    private void DropLocksOf(MemberId[] declared)
+    {
+        if (Mutants.IsOn(view.InterimMutation, InterimMutation.KeepUndeclaredLocks))
+        {
+            return;
+        }
+
+        if (declared.Length > 0)
+        {
+            table.PurgeOwners(owner => declared.Contains(owner));
+        }
     }
 
     private void PutBack(IEnumerable<LockRecord> locks)

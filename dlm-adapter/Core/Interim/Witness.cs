@@ -15,7 +15,10 @@ internal sealed class Witness(
     private readonly SortedSet<MemberId> _departed = [];
     private ulong _serial;
 
-    private bool CanTestify => view.IsServing && view.Policy == MasteringPolicy.Directory;
+    /// <summary>The other members of the generation that have not departed.</summary>
+    public IEnumerable<MemberId> Remaining => view.Peers.Except(_departed);
+
+    private bool CanTestify => view.IsRecovered && view.Policy == MasteringPolicy.Directory;
 
     public void BeginGeneration() => _departed.Clear();
 
@@ -36,7 +39,7 @@ internal sealed class Witness(
         Disconnect(departed);
 
         // An unused tree is given back to its directory member, unless that is disconnected.
-        Testify(departed, served: [.. view.Peers.Except(departed)], root => _departed.Contains(directory.MemberFor(root)));
+        Testify(departed, served: [.. Remaining], root => _departed.Contains(directory.MemberFor(root)));
     }
 
     /// <summary>A testimony withholds the trees that were in transit, so it is renewed when one has arrived.</summary>

@@ -140,7 +140,7 @@ public abstract partial record LockMessageBody
     public sealed record Unsettled(IReadOnlyList<ResourceName> Resources) : LockMessageBody;
 
     /// <summary>Recovery of an interim generation: a part of what is known about the locks of unfenced members.</summary>
-    public sealed record TestimonyPart(ReadOnlyMemory<byte> Bytes, bool IsLast) : LockMessageBody;
+    public sealed record TestimonyPart(ReadOnlyMemory<byte> Bytes, bool IsLast, bool IsOwnDeclaration = false) : LockMessageBody;
 
     /// <summary>Recovery, to the directory: I master these.</summary>
     public sealed record Mastered(IReadOnlyList<ResourceName> Resources) : LockMessageBody;

@@ -16,7 +16,8 @@ internal sealed class LockMessageRouter(
     PausedTrees paused,
     TreeMover mover,
     DeadlockSearch search,
-    LockSpaceRecovery recovery)
+    LockSpaceRecovery recovery,
+    Declarations declarations)
 {
     /// <summary>Set once, before any input.</summary>
     public Inquirer Inquirer { get; set; } = null!;
@@ -33,7 +34,7 @@ internal sealed class LockMessageRouter(
             sender.LetGo(link);
         }
 
-        if (message.Body is null || !channel.TryTake(link, message, out bool isEarly))
+        if (message.Body is null || view.HasDeclared || !channel.TryTake(link, message, out bool isEarly))
         {
             return;
         }
@@ -90,6 +91,9 @@ internal sealed class LockMessageRouter(
                 break;
             case LockMessageBody.Holding holding when current:
                 recovery.OnHolding(from, holding.Locks);
+                break;
+            case LockMessageBody.TestimonyPart { IsOwnDeclaration: true } declared:
+                declarations.Receive(from, declared);
                 break;
             case LockMessageBody.TestimonyPart part when current:
                 recovery.OnTestimony(from, part);

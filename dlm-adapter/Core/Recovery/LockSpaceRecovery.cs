@@ -296,8 +296,7 @@ internal sealed class LockSpaceRecovery(
     private void Complete()
     {
         _phase = RecoveryPhase.None;
-        unfenced.Protect();
-        remastering.AdoptUnsettled();
+        unfenced.Protect(remastering);
         remastering.Inherited.Confirm();
         unsettled.Clear();
         view.CompleteGeneration();

@@ -58,6 +58,9 @@ internal sealed class Remastering(
         }
     }
 
+    /// <inheritdoc cref="UnsettledClaims.GrantedAfter"/>
+    public HashSet<ResourceName> ClaimedAfter(Generation generation) => _kept.GrantedAfter(generation);
+
     /// <summary>As new master, when all claims have arrived.</summary>
     public void AdoptUnsettled()
     {

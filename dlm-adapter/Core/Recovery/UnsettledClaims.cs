@@ -44,6 +44,10 @@ internal sealed class UnsettledClaims(RecoveryPeers peers, UnsettledTrees unsett
         return taken;
     }
 
+    /// <summary>The resources with a kept claim that was granted in a later generation than this.</summary>
+    public HashSet<ResourceName> GrantedAfter(Generation generation) =>
+        [.. _kept.Where(each => each.Held.Token >= FencingToken.Compose(generation.Next, 0)).Select(each => each.Held.Resource)];
+
     public void Clear()
     {
         _kept.Clear();

@@ -184,6 +184,11 @@ internal sealed class AnswerReceiver(LockSpaceView view, LocalLocks locks, Route
     /// <summary>Notifies the user that the lock's operation has ended.</summary>
     public void Report(LocalLock local, LockStatus status)
     {
+        if (view.HasDeclared && status != LockStatus.Lost)
+        {
+            return; // Even a cancelled conversion could give the user more than was declared.
+        }
+
         LockMode mode = local.IsHeld ? local.Mode : LockMode.NL;
         FencingToken token = local.IsHeld ? local.Token : FencingToken.None;
         bool usesValue = status == LockStatus.Granted && (local.Flags & LockFlags.ValBlk) != 0;

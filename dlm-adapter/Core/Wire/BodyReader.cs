@@ -98,7 +98,7 @@ internal static class BodyReader
         },
         Proto.LockSpaceMessage.BodyOneofCase.Unsettled => new LockMessageBody.Unsettled(Names(wire.Unsettled)),
         Proto.LockSpaceMessage.BodyOneofCase.TestimonyPart => new LockMessageBody.TestimonyPart(
-            wire.TestimonyPart.Part.Memory, wire.TestimonyPart.IsLast),
+            wire.TestimonyPart.Part.Memory, wire.TestimonyPart.IsLast, wire.TestimonyPart.IsOwnDeclaration),
         _ => MoveCodec.Read(wire) ?? throw Bad("kind of message", (ulong)wire.BodyCase),
     };
 

@@ -89,6 +89,7 @@ internal static class BodyWriter
                 break;
             case LockMessageBody.TestimonyPart part:
                 wire.TestimonyPart = new() { Part = ByteString.CopyFrom(part.Bytes.Span), IsLast = part.IsLast };
+                wire.TestimonyPart.IsOwnDeclaration = part.IsOwnDeclaration;
                 break;
             case LockMessageBody.PhaseDone done:
                 wire.PhaseDone = new Proto.PhaseDone

@@ -167,6 +167,11 @@ public sealed class Lockd : IAsyncDisposable
 
         await _stop.CancelAsync().ConfigureAwait(false);
         await _loops.ConfigureAwait(false);
+        if (_replay is { IsHandingOver: true })
+        {
+            await Task.WhenAll(Hosts.Select(ExitDeclaration.SendAsync)).ConfigureAwait(false);
+        }
+
         foreach (LockSpaceHost space in Hosts)
         {
             space.End("lockd is shutting down");

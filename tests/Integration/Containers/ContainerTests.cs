@@ -148,6 +148,25 @@ public sealed class ContainerTests
         """);
 
     [Fact]
+    [Tier(Tier.Full)]
+    public Task A_worker_without_daemons_blocks_only_its_own_lock_and_keeps_it_when_another_joins() => RunAsync(3, $$"""
+        python3 -m http.server --bind 127.0.0.1 ${ports[6]} &> /dev/null &
+        export CLUSTER_KUBELET=127.0.0.1:${ports[6]}
+        up n1 n2 n3
+        pod first n1 {{Locked}}; works first
+        pod second n2 {{Locked}}
+        is_kept n2
+        stop TERM lockd-n1 clusterd-n1
+        for node in n2 n3; do
+          for each in $(seq 6); do clusterctl lock $node-$each --socket $node/lockd/lockd.sock -w 30 -- true; done
+        done
+        up n1
+        await grep -qi resumed lockd-n1.log
+        is_kept n3
+        kill -9 $(init_of first); works second
+        """);
+
+    [Fact]
     public Task Lockd_waits_out_a_drain() => RunAsync(1, $"""
         up n1
         await ctl n1 drain n1

@@ -127,6 +127,50 @@ public sealed class InterimGenerationTests
         Assert.Equal([members[2]], Departed);
     }
 
+    [Fact]
+    public void An_absent_pod_holds_up_no_member_and_its_successor_starts_with_its_departure()
+    {
+        ulong[] members = FormWithPod();
+        LeaveWithHolder(members[2]);
+        Assert.Equal(members[2], Assert.Single(_driver.LastStart.Unfenced).Member.Member);
+        AcknowledgeAll();
+        Assert.Equal(GroupPhase.Stopped, Group.Phase);
+
+        _driver.LeaveGroup(members[1]);
+        Join(2);
+        Assert.Equal((GroupPhase.Starting, TimeSpan.FromMinutes(5)), (Group.Phase, LimitOfPod()));
+        AcknowledgeAll();
+
+        Join(3);
+        Assert.Equal(GroupPhase.Stopped, Group.Phase);
+        _driver.LeaveGroup(members[2]);
+        Assert.Equal(members[2], Assert.Single(_driver.LastStart.Departed).Member);
+        AcknowledgeAll();
+        Assert.Equal(GroupPhase.Ready, Group.Phase);
+    }
+
+    [Fact]
+    public void Where_a_pod_is_awaited_another_members_leave_shortens_its_time_but_a_join_does_not()
+    {
+        ulong[] members = FormWithPod(older: 1);
+        LeaveWithHolder(members[2]);
+        _driver.LeaveGroup(Join(2));
+        Join(2);
+        Assert.Equal((GroupPhase.Stopped, TimeSpan.FromMinutes(5)), (Group.Phase, LimitOfPod()));
+
+        _driver.LeaveGroup(members[1]);
+        Assert.Equal(TimeSpan.FromSeconds(30), LimitOfPod());
+    }
+
+    private TimeSpan LimitOfPod() => AbsenceLimit.Of(new NodeId(3), _driver.State, MembershipTiming.Lan);
+
+    private ulong[] FormWithPod(uint older = 0)
+    {
+        ulong[] members = Form(older);
+        _driver.Apply(new Command { NodeKubelet = new() { Node = 3, Incarnation = _driver.Life(3), Endpoint = "192.0.2.3:1" } });
+        return members;
+    }
+
     private ulong[] Form(uint older = 0)
     {
         _driver.AllJoinAtNewestLevel();

@@ -17,12 +17,16 @@ internal static class AbsenceLimit
         return awaited < s_max && state.Groups.Any(group => HoldsUp(node, group)) ? awaited : s_max;
     }
 
-    /// <summary>Whether a recovery waits for the node. A group that only the node's own member has stopped needs none.</summary>
+    /// <summary>
+    /// Whether a recovery that the present members need waits for the node. A join needs none for them, and a group that takes
+    /// interim generations goes on without a member that has left holders.
+    /// </summary>
     private static bool HoldsUp(NodeId node, GroupRecord group) =>
         group.Phase is GroupPhase.Starting or GroupPhase.Stopped
         && (group.Members.Any(each => each.Member.Node == node)
-            || group.Departed.Any(gone => gone.Member.Node == node && !gone.Clean))
+            || group.Departed.Any(gone => gone.Member.Node == node && !gone.Clean
+                && (gone.Holders.Count == 0 || !InterimRules.AreTakenBy(group))))
         && (group.Phase == GroupPhase.Starting
-            || group.Members.Any(each => each.Member.Node != node && each.Acknowledged != group.Generation)
-            || group.Departed.Any(gone => gone.Member.Node != node && gone.Clean));
+            || group.Members.Any(each => each.Member.Node != node && !each.IsNewcomer && each.Acknowledged != group.Generation)
+            || group.Departed.Any(gone => gone.Member.Node != node && gone is { Clean: true, WasNewcomer: false }));
 }

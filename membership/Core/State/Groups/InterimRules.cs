@@ -3,35 +3,39 @@ using Cluster.Membership.Protocol;
 namespace Cluster.Membership;
 
 /// <summary>
-/// When a group that waits for fencing starts an interim generation, in which its members withhold what the unfenced ones may
-/// hold. See decision 0015.
+/// When a group that waits for fencing, or for a pod, starts an interim generation, in which its members withhold what the
+/// unfenced ones may hold. See decision 0015.
 /// </summary>
 internal sealed class InterimRules(NodeTable nodes)
 {
+    /// <summary>Whether the group can have interim generations.</summary>
+    public static bool AreTakenBy(GroupRecord group) =>
+        group.RequiredEvidence > Evidence.LeaseExpired
+        && !group.IsKernelHeld
+        && group.Members.All(member => member.TakesInterim)
+        && group.Departed.All(gone => gone.LastGeneration != Generation.Zero);
+
     /// <summary>
     /// The departed members that an interim generation must not purge; empty if the group can have none. A member that ended
     /// cleanly is among them while its successor on that node is, because the successor may have taken over its locks.
     /// </summary>
     public DepartedMember[] UnfencedOf(GroupRecord group)
     {
-        if (group.RequiredEvidence <= Evidence.LeaseExpired
-            || group.IsKernelHeld
-            || group.Members.Any(member => !member.TakesInterim)
-            || group.Departed.Any(gone => gone.LastGeneration == Generation.Zero))
+        if (!AreTakenBy(group))
         {
             return [];
         }
 
         return
         [
-            .. group.Departed.Where(gone => !IsUp(gone) && group.Departed.Any(other =>
+            .. group.Departed.Where(gone => !IsAwaited(gone, group) && group.Departed.Any(other =>
                 !other.Clean && other.Member.Node == gone.Member.Node && other.Member.Incarnation == gone.Member.Incarnation)),
         ];
     }
 
     /// <summary>
     /// <see cref="UnfencedOf"/> if an interim generation is to start now, otherwise empty. An ordinary failover needs none: its
-    /// survivors serve the last generation. Holders on a node that is up are awaited, since their locks may yet be replayed.
+    /// survivors serve the last generation. An absent pod gets one at once, because it may take minutes.
     /// </summary>
     public DepartedMember[] UnfencedIfDue(GroupRecord group)
     {
@@ -39,9 +43,21 @@ internal sealed class InterimRules(NodeTable nodes)
         bool hasIdleMember = group.Members.Any(member => member.Acknowledged != group.Generation);
         bool freesLocks = group.Departed.Count > unfenced.Length
             && unfenced.Any(gone => gone.LastGeneration < group.Generation || MayStayUnfenced(gone));
-        bool awaitsProcess = group.Departed.Any(gone => !gone.Clean && IsUp(gone));
-        return group.Members.Count > 0 && !awaitsProcess && (hasIdleMember || freesLocks) ? unfenced : [];
+        bool awaitsProcess = group.Departed.Any(gone => !gone.Clean && IsAwaited(gone, group));
+        bool hasNewAbsence = unfenced.Any(gone => gone.LastGeneration == group.Generation && IsUp(gone));
+        return group.Members.Count > 0 && !awaitsProcess && (hasIdleMember || freesLocks || hasNewAbsence) ? unfenced : [];
     }
+
+    /// <summary>
+    /// Whether a pod's lock manager has ended before its holders, and has no successor yet. A successor can restore their locks
+    /// only in its first generation, so that one must wait until it can name the former member as departed.
+    /// </summary>
+    private bool IsAbsent(DepartedMember gone, GroupRecord group) =>
+        MayStayUnfenced(gone)
+        && group.Members.All(each => each.Member.Node != gone.Member.Node)
+        && group.Departed.All(each => each.Member.Node != gone.Member.Node || each.Clean || each.Holders.Count > 0);
+
+    private bool IsAwaited(DepartedMember gone, GroupRecord group) => IsUp(gone) && !IsAbsent(gone, group);
 
     private bool MayStayUnfenced(DepartedMember gone) => nodes.Find(gone.Member.Node) is { Kubelet.Length: > 0 };
 

@@ -27,7 +27,10 @@ internal sealed class InterimGroup
 
     public Dictionary<string, FencingToken> Tokens { get; } = [];
 
-    private UnfencedMember[] Unfenced => [.. _departed.Where(gone => _down.Contains(gone.Member.Node))];
+    /// <summary>The members run in pods, so the group does not wait for the successor of one that has left holders.</summary>
+    public bool HasPods { get; set; }
+
+    private UnfencedMember[] Unfenced => [.. _departed.Where(gone => _down.Contains(gone.Member.Node) || IsAbsent(gone))];
 
     public bool IsDown(InterimNode node) => _down.Contains(node.Id);
 
@@ -76,6 +79,8 @@ internal sealed class InterimGroup
         }
     }
 
+    private bool IsAbsent(UnfencedMember gone) => HasPods && _withHolders.Contains(gone.Member.Node);
+
     private void Stop(MemberId[] departed)
     {
         Generation ended = _generation;
@@ -93,8 +98,9 @@ internal sealed class InterimGroup
         UnfencedMember[] unfenced = Unfenced;
         bool isDue = unfenced.Length == 0
             || _members.Exists(each => !_acknowledged.Contains(each.Self.Id))
-            || (_departed.Count > unfenced.Length && unfenced.Any(gone => gone.LastGeneration < _generation));
-        if (!_isStopped || _members.Count == 0 || _withHolders.Count > 0 || !isDue)
+            || unfenced.Any(gone => IsAbsent(gone) && gone.LastGeneration == _generation)
+            || (_departed.Count > unfenced.Length && unfenced.Any(gone => HasPods || gone.LastGeneration < _generation));
+        if (!_isStopped || _members.Count == 0 || (_withHolders.Count > 0 && !HasPods) || !isDue)
         {
             return;
         }

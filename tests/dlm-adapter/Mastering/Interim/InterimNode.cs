@@ -19,6 +19,8 @@ internal sealed class InterimNode(InterimGroup group, NodeId id, LockSpaceOption
 
     public bool IsRunning => _core is not null;
 
+    public bool IsExiting { get; private set; }
+
     public bool HasInput => IsRunning && (Changes.Count > 0 || _inbox.Exists(link => link.Messages.Count > 0));
 
     public byte[] File { get; set; } = [];
@@ -54,6 +56,13 @@ internal sealed class InterimNode(InterimGroup group, NodeId id, LockSpaceOption
         group.Join(this);
     }
 
+    public void Declare()
+    {
+        Core.DeclareLocks();
+        IsExiting = true;
+        CarryOut();
+    }
+
     public void Exit(bool testifies = false)
     {
         if (testifies)
@@ -62,7 +71,7 @@ internal sealed class InterimNode(InterimGroup group, NodeId id, LockSpaceOption
             CarryOut();
         }
 
-        _core = null;
+        (_core, IsExiting) = (null, false);
         _inbox.Clear();
         Locks.RemoveAll(each => each.Held is null);
     }

@@ -39,9 +39,12 @@ internal sealed class InterimSimulation
 
     private List<InterimNode> Survivors => _group.Nodes.FindAll(node => !_group.IsDown(node));
 
-    public static InterimGroup Run(int seed, InterimMutation mutation = default)
+    private List<InterimNode> Running => Survivors.FindAll(node => node.IsRunning);
+
+    public static InterimGroup Run(int seed, InterimMutation mutation = default, bool hasPods = false)
     {
         InterimSimulation simulation = new(seed, mutation);
+        simulation._group.HasPods = hasPods;
         try
         {
             simulation.Run();
@@ -65,9 +68,15 @@ internal sealed class InterimSimulation
                 Step(faults);
             }
 
+            Survivors.FindAll(node => node.IsExiting).ForEach(Kill);
             CompareAroundRestart();
             _group.Nodes.FindAll(node => _group.IsDown(node) && (round == Rounds - 1 || _random.Next(3) > 0)).ForEach(Fence);
             StartAll();
+        }
+
+        if (_group.HasPods)
+        {
+            CompareWithAbsentHolders();
         }
 
         if (FindGrantable().Count != 2 * _names.Length * _group.Nodes.Count || _group.Nodes.Exists(node => node.File.Length > 0))
@@ -86,8 +95,12 @@ internal sealed class InterimSimulation
             bool renewsLease = ((_step / 150) + node.Id.Value) % 6 != 0;
             node.Step(_random, hearsChanges: _lateUntil.GetValueOrDefault(node) < _step, renewsLease);
             Act(node);
+            if (node.IsExiting && !_group.IsDown(node) && _random.Next(20) == 0)
+            {
+                Kill(node);
+            }
         }
-        else if (!_group.IsDown(node) && _random.Next(30) == 0)
+        else if (!_group.IsDown(node) && _random.Next(_group.HasPods ? 150 : 30) == 0)
         {
             node.Start();
         }
@@ -132,6 +145,10 @@ internal sealed class InterimSimulation
             {
                 Fence(node);
             }
+        }
+        else if (_group.HasPods && node is { IsRunning: true, IsExiting: false } && _random.Next(3) > 0)
+        {
+            node.Declare();
         }
         else if (choice < 4 && Survivors.Count > 1)
         {
@@ -189,6 +206,38 @@ internal sealed class InterimSimulation
         }
     }
 
+    // Members exit one after another in the midst of their work. Exactly what conflicts with their users' locks must wait.
+    private void CompareWithAbsentHolders()
+    {
+        for (int left = StepsInRound / 4; left > 0; left--)
+        {
+            Step(faults: 0);
+        }
+
+        List<InterimNode> absent = _group.Nodes[.._random.Next(1, _group.Nodes.Count)];
+        foreach (InterimNode node in absent)
+        {
+            node.Step(_random); // With a lease, its users learn of all that it was granted.
+            node.Declare();
+            Settle();
+            node.Exit();
+            _group.Depart(node, isDown: false);
+            Settle();
+        }
+
+        HashSet<string> granted = FindGrantable();
+        foreach (string name in _names)
+        {
+            bool isHeld = absent.Exists(node => node.Locks.Exists(each => each.Name == name));
+            if (!isHeld && !granted.Contains($"{name} in {LockMode.EX} on {_group.Nodes[^1].Self.NodeName}"))
+            {
+                _group.Violations.Add($"L6: {name} is blocked, but no absent node holds it");
+            }
+        }
+
+        StartAll();
+    }
+
     private string DescribeBlocked(string probe)
     {
         ResourceName root = ResourceName.Create(probe.Split(' ')[0]);
@@ -203,8 +252,8 @@ internal sealed class InterimSimulation
     private HashSet<string> FindGrantable()
     {
         HashSet<string> granted = [];
-        Survivors.ForEach(node => node.ReleaseAll());
-        foreach (InterimNode node in Survivors)
+        Running.ForEach(node => node.ReleaseAll());
+        foreach (InterimNode node in Running)
         {
             foreach (LockMode mode in (LockMode[])[LockMode.CR, LockMode.EX])
             {
@@ -228,7 +277,7 @@ internal sealed class InterimSimulation
     // Long enough for a move to be given up, and for refused requests to be repeated.
     private void Settle()
     {
-        List<InterimNode> running = Survivors;
+        List<InterimNode> running = Running;
         for (int period = 0; period < 8; period++)
         {
             do

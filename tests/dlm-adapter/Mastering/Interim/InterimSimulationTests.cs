@@ -16,10 +16,15 @@ public sealed class InterimSimulationTests
     [Fact]
     public void A_restart_beside_unfenced_nodes_blocks_nothing_more_and_gives_nothing_away() => RunSeeds(40);
 
-    [Tier(Tier.Full)]
     [Fact]
-    public void Nor_under_many_seeds() => RunSeeds(
-        int.Parse(Environment.GetEnvironmentVariable("CLUSTER_LOCK_SEEDS") ?? "1500", CultureInfo.InvariantCulture));
+    public void An_absent_pod_blocks_only_what_its_users_hold_and_they_keep_it() => RunSeeds(40, hasPods: true);
+
+    [Tier(Tier.Full)]
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Nor_under_many_seeds(bool hasPods) => RunSeeds(
+        int.Parse(Environment.GetEnvironmentVariable("CLUSTER_LOCK_SEEDS") ?? "1500", CultureInfo.InvariantCulture), hasPods);
 
     [Tier(Tier.Shipped)]
     [Theory]
@@ -30,18 +35,20 @@ public sealed class InterimSimulationTests
     [InlineData(nameof(InterimMutation.CountTestimonyAlone), "S3")]
     [InlineData(nameof(InterimMutation.CountEarlierTestimony), "S3")]
     [InlineData(nameof(InterimMutation.WithholdSurvivorsTrees), "L6")]
-    public void A_fault_in_the_core_is_caught(string mutation, string promise) => Assert.Contains(
+    [InlineData(nameof(InterimMutation.GrantAfterDeclaring), "S8", true)]
+    [InlineData(nameof(InterimMutation.KeepUndeclaredLocks), "L6", true)]
+    public void A_fault_in_the_core_is_caught(string mutation, string promise, bool hasPods = false) => Assert.Contains(
         Enumerable.Range(1, MaxSeedsForMutant)
-            .SelectMany(seed => InterimSimulation.Run(seed, Enum.Parse<InterimMutation>(mutation)).Violations),
+            .SelectMany(seed => InterimSimulation.Run(seed, Enum.Parse<InterimMutation>(mutation), hasPods).Violations),
         violation => violation.StartsWith(promise, StringComparison.Ordinal));
 
-    private static void RunSeeds(int seeds)
+    private static void RunSeeds(int seeds, bool hasPods = false)
     {
         HashSet<string> seen = [];
         List<string> failed = [];
         for (int seed = 1; seed <= seeds && failed.Count < 10; seed++)
         {
-            InterimGroup run = InterimSimulation.Run(seed);
+            InterimGroup run = InterimSimulation.Run(seed, hasPods: hasPods);
             failed.AddRange(run.Violations.Take(1).Select(violation => $"seed {seed}: {violation}"));
             seen.UnionWith(run.Seen);
         }
