@@ -16,6 +16,7 @@ internal sealed class KubernetesCommand(CliConsole console)
     private readonly Option<string> _name = Required("--name", "NAME", "The name of the DaemonSet and of its service account.");
     private readonly Option<string> _namespace = Required("--namespace", "NAME", "Their namespace.");
     private readonly Option<string> _state = Required("--state", "DIR", "The folder for the worker's key and data.");
+    private readonly Option<string> _socket = Required("--socket", "PATH", "The daemon's API socket.");
     private readonly Option<int> _apiPort = Port("--api-port", 7200, "The port of each daemon's API.");
 
     private readonly Option<string> _account = new("--account-dir")
@@ -83,17 +84,21 @@ internal sealed class KubernetesCommand(CliConsole console)
     {
         Option<string> pod = Required("--pod", "NAME", "This pod, which is deleted if the worker gets a new node id.");
         Option<string> uid = Required("--pod-uid", "UID", "Its uid.");
-        var command = new Command("renew", "Keep this worker's certificate current.") { _state, pod, uid };
-        return InPod(command, isService: true, (result, kubernetes, cancellation) =>
-            WorkerOf(result, kubernetes).RenewAsync(result.GetRequiredValue(pod), result.GetRequiredValue(uid), cancellation));
+        var command = new Command("renew", "Keep this worker's certificate current, and report a cordon of its Node.")
+        {
+            _state, _socket, pod, uid,
+        };
+        return InPod(command, isService: true, (result, kubernetes, cancellation) => Task.WhenAny(
+            WorkerOf(result, kubernetes).RenewAsync(result.GetRequiredValue(pod), result.GetRequiredValue(uid), cancellation),
+            new CordonWatch(kubernetes, FolderOf(result), new RoundLog(console.Error))
+                .RunAsync(result.GetRequiredValue(_socket), cancellation)).Unwrap());
     }
 
     private Command Depart()
     {
-        Option<string> socket = Required("--socket", "PATH", "The daemon's API socket.");
-        var command = new Command("depart", "Drain this worker's member if its Node is no longer selected.") { _state, socket };
+        var command = new Command("depart", "Drain this worker's member if its Node is no longer selected.") { _state, _socket };
         return InPod(command, isService: false, (result, kubernetes, cancellation) =>
-            WorkerOf(result, kubernetes).DepartAsync(result.GetRequiredValue(socket), cancellation));
+            WorkerOf(result, kubernetes).DepartAsync(result.GetRequiredValue(_socket), cancellation));
     }
 
     /// <summary>Adds what all commands share. A service runs until a signal ends it, which is no failure.</summary>

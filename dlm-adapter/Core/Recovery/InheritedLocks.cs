@@ -5,7 +5,7 @@ namespace Cluster.Locks.Mastering;
 /// <summary>
 /// Locks that this member's users held through a former member on the same node, and have replayed.
 /// <para>
-/// No generation without the former member starts while one of its holders is registered with the daemon, and a user has
+/// No generation purges the former member while one of its holders is registered with the daemon, and a user has
 /// itself released there only after it is registered for this member and its locks are restored here. So the first generation
 /// that purges the former member's locks finds them here, and no master grants in it before this member has sent its claims.
 /// If this member ends first, the same holds for its successor. No time enters this argument.

@@ -48,8 +48,13 @@ internal sealed class BoundedHttpClient : IDisposable
     public bool IsInHandshake => _stage == Stage.Handshake;
 
     /// <summary>Reads a body; null if it has more than <paramref name="maxBytes"/>, counted after unpacking.</summary>
+    public static Task<ArraySegment<byte>?> ReadAsync(
+        HttpContent content, int maxBytes, bool unpacksGzip, CancellationToken cancellation) =>
+        ReadAsync(content, maxBytes, unpacksGzip, firstLineOnly: false, cancellation);
+
+    /// <summary>The same for a stream of lines, which need not end.</summary>
     public static async Task<ArraySegment<byte>?> ReadAsync(
-        HttpContent content, int maxBytes, bool unpacksGzip, CancellationToken cancellation)
+        HttpContent content, int maxBytes, bool unpacksGzip, bool firstLineOnly, CancellationToken cancellation)
     {
         var stream = await content.ReadAsStreamAsync(cancellation).ConfigureAwait(false);
         if (unpacksGzip && content.Headers.ContentEncoding.Contains("gzip", StringComparer.OrdinalIgnoreCase))
@@ -68,14 +73,19 @@ internal sealed class BoundedHttpClient : IDisposable
                     return null;
                 }
 
-                body.Write(piece, 0, read);
+                var lineEnd = firstLineOnly ? Array.IndexOf(piece, (byte)'\n', 0, read) : -1;
+                body.Write(piece, 0, lineEnd < 0 ? read : lineEnd);
+                if (lineEnd >= 0)
+                {
+                    break;
+                }
             }
 
             return new ArraySegment<byte>(body.GetBuffer(), 0, (int)body.Length);
         }
     }
 
-    /// <summary>Returns once the headers have arrived. Read the body only with <see cref="ReadAsync"/>.</summary>
+    /// <summary>Returns once the headers have arrived. Read the body only with <c>ReadAsync</c>.</summary>
     public Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellation) =>
         _client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellation);
 

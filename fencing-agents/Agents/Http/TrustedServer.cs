@@ -50,10 +50,11 @@ internal sealed class TrustedServer : IDisposable
     /// <exception cref="HttpFailure">There is no answer that can be used.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellation"/> was signalled.</exception>
     public Task<HttpAnswer> SendAsync(HttpRequestMessage request, CancellationToken cancellation) =>
-        SendAsync(request, Remaining, cancellation);
+        SendAsync(request, Remaining, firstLineOnly: false, cancellation);
 
     /// <summary>The same within the caller's own time limit, for a connection that outlasts one action.</summary>
-    public async Task<HttpAnswer> SendAsync(HttpRequestMessage request, TimeSpan remaining, CancellationToken cancellation)
+    public async Task<HttpAnswer> SendAsync(
+        HttpRequestMessage request, TimeSpan remaining, bool firstLineOnly, CancellationToken cancellation)
     {
         if (remaining <= TimeSpan.Zero)
         {
@@ -71,7 +72,8 @@ internal sealed class TrustedServer : IDisposable
                     FenceFailure.Configuration, mayPass: false, $"{_name} answered with a redirect ({(int)response.StatusCode}), which is never followed. Write the final address.");
             }
 
-            return new HttpAnswer(response.StatusCode, await ReadAsync(response, limit.Token).ConfigureAwait(false))
+            var body = await ReadAsync(response, firstLineOnly, limit.Token).ConfigureAwait(false);
+            return new HttpAnswer(response.StatusCode, body)
             {
                 RetryAfter = HttpAnswer.RetryAfterOf(response.Headers),
                 Date = response.Headers.Date,
@@ -106,9 +108,10 @@ internal sealed class TrustedServer : IDisposable
         }
     }
 
-    private async Task<string> ReadAsync(HttpResponseMessage response, CancellationToken cancellation)
+    private async Task<string> ReadAsync(HttpResponseMessage response, bool firstLineOnly, CancellationToken cancellation)
     {
-        var body = await BoundedHttpClient.ReadAsync(response.Content, _longestBody, unpacksGzip: false, cancellation)
+        var body = await BoundedHttpClient
+            .ReadAsync(response.Content, _longestBody, unpacksGzip: false, firstLineOnly, cancellation)
             .ConfigureAwait(false) ?? throw new HttpFailure(
                 FenceFailure.Device, mayPass: false,
                 $"{_name} sent an answer of more than {_longestBody / 1024} KB, which was not read. Check the address.");

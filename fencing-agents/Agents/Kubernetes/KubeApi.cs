@@ -67,6 +67,16 @@ public sealed class KubeApi
         throw new HttpFailure(FenceFailure.Device, mayPass: false, $"The API server's list of {path} has more than {MostPages * Page} entries, which were not read.");
     }
 
+    /// <summary>Waits until a list has an object that the field selector matches; false if the server ends the watch.</summary>
+    public async Task<bool> WatchForAsync(string path, string fields)
+    {
+        // Without a resource version, a watch begins with the objects that match already.
+        var seconds = Math.Max(1, (int)(Remaining.TotalSeconds * 0.9));
+        var asked = $"{path}?watch=true&timeoutSeconds={seconds}&fieldSelector={Uri.EscapeDataString(fields)}";
+        var answer = await SendAsync(HttpMethod.Get, asked, null, null, isWatch: true).ConfigureAwait(false);
+        return Require(answer, "watch", path) is { Length: > 0 } first && Text(Parse(first, path), "type") == "ADDED";
+    }
+
     /// <summary>Changes an object by a JSON merge patch; false when somebody else changed it since it was read.</summary>
     public async Task<bool> MergeAsync(string path, JsonObject patch)
     {
@@ -131,7 +141,7 @@ public sealed class KubeApi
         return answer.Status == HttpStatusCode.Conflict ? null : Parse(Require(answer, verb, path), path);
     }
 
-    private async Task<HttpAnswer> SendAsync(HttpMethod method, string path, JsonObject? body, string? type)
+    private async Task<HttpAnswer> SendAsync(HttpMethod method, string path, JsonObject? body, string? type, bool isWatch = false)
     {
         // With HTTP/2, parallel requests need no further TLS handshake. A server without it gets HTTP/1.1.
         using var request = new HttpRequestMessage(method, path) { Version = HttpVersion.Version20 };
@@ -143,7 +153,7 @@ public sealed class KubeApi
             request.Content.Headers.ContentType = new MediaTypeHeaderValue(type!);
         }
 
-        return await _server.SendAsync(request, Remaining, _cancellation).ConfigureAwait(false);
+        return await _server.SendAsync(request, Remaining, firstLineOnly: isWatch, _cancellation).ConfigureAwait(false);
     }
 
     private string Require(HttpAnswer answer, string verb, string path)

@@ -120,6 +120,22 @@ public sealed class EnrollmentTests(ControlPlane kubernetes) : IClassFixture<Con
     }
 
     /// <summary>With a dead Node, and with two issuers that race for the CA and the bootstrap.</summary>
+    [Fact]
+    public async Task A_worker_reports_its_cordon_without_the_issuer()
+    {
+        using var site = new WorkerSite(kubernetes, "cordon");
+        await FormAsync(site);
+        Assert.Equal(0, await site["issuer"].StopAsync("issuer"));
+
+        await site.KubectlAsync("cordon", site.NodeOf("b"));
+        await site.LogsAsync("b", "renew", "b.cordon is cordoned");
+
+        await site.KubectlAsync("uncordon", site.NodeOf("b"));
+        await site.StartIssuerAsync();
+        await site.LogsAsync("issuer", "issuer", "b.cordon is uncordoned");
+        await site.StopAsync("b");
+    }
+
     private static async Task FormAsync(WorkerSite site)
     {
         ControlPlane.SkipWithout();

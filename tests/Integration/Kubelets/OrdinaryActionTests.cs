@@ -83,13 +83,14 @@ public sealed class OrdinaryActionTests(SharedWorkers workers)
     public Task Scale_down_in_the_order_of_kubeadm() => ActAsync(keepsLock: false, async (release, guests, worker) =>
     {
         await guests.KubectlAsync($"drain {worker.Name} --ignore-daemonsets --delete-emptydir-data --timeout=3m");
-        await release.UntilAsync(
-            "lock spaces without the drained worker",
-            worker,
-            "/v1/cluster",
-            cluster => cluster.Each("groups").All(group => group.Each("members").All(each => each.Text("node") != worker.Name)),
-            Cancellation);
         await worker.RunAsync("svc stop kubelet; echo 1 >/sys/fs/cgroup/kubepods/cgroup.kill; sleep 90", Cancellation);
+        JsonNode cluster = await release.UntilAsync("the status", guests.Beside(worker), "/v1/cluster", _ => true, Cancellation);
+        Assert.All(cluster.Each("groups"), group =>
+        {
+            Assert.NotEqual("stopped", group.Text("state"));
+            Assert.DoesNotContain(group.Each("members"), each => each.Text("node") == worker.Name);
+        });
+        await new LockingPods(guests).UntilWritingAsync();
         await guests.KubectlAsync($"delete node {worker.Name}");
         await Task.Delay(s_pastTolerance, Cancellation);
 

@@ -116,7 +116,7 @@ public sealed class FirstUseTests : IAsyncDisposable
         HeldLock held = await (await _lockds.ConnectAsync(1, "s")).LockAsync("r", LockMode.EX);
         await first.DisposeAsync();
 
-        _lockds.Nodes[0].Labels = new Dictionary<string, string> { ["kubernetes-cordoned"] = "true" };
+        _lockds.Nodes[0].Labels = new Dictionary<string, string> { [Cluster.Membership.NodeLabels.Cordoned] = "true" };
 
         await Eventually.Holds(() => _lockds.Cluster.MembersOf("s").Count == 1, "the first lockd to leave");
         LockdClient again = await _lockds.ConnectAsync(0, "s");

@@ -17,9 +17,6 @@ internal sealed record IssuerPlan(Roster Roster, IReadOnlyList<NodeDocument>? Me
     /// <summary>Marks a drain that is not an operator's, and so ends when the Node is selected again.</summary>
     public const string DrainLabel = "kubernetes-unselected";
 
-    /// <summary>Marks a member whose Node is unschedulable. Its lockd leaves the lock spaces that it does not use.</summary>
-    public const string CordonLabel = "kubernetes-cordoned";
-
     /// <summary>The member names of the unschedulable Nodes.</summary>
     public IReadOnlySet<string> Cordoned { get; init; } = new HashSet<string>();
 
@@ -66,7 +63,7 @@ internal sealed record IssuerPlan(Roster Roster, IReadOnlyList<NodeDocument>? Me
         foreach (RosterEntry entry in Roster.Members.Where(entry => !busy.Contains(entry.Name)))
         {
             bool isCordoned = Cordoned.Contains(entry.Name);
-            if (Find(entry.Name) is { } member && member.Labels.ContainsKey(CordonLabel) != isCordoned)
+            if (Find(entry.Name) is { } member && member.Labels.ContainsKey(Membership.NodeLabels.Cordoned) != isCordoned)
             {
                 yield return new Cordon(member, isCordoned);
             }

@@ -17,7 +17,7 @@ internal abstract record IssuerStep
 
     public sealed record Drain(string Name, bool On) : IssuerStep;
 
-    /// <summary>Sets or removes <see cref="IssuerPlan.CordonLabel"/>.</summary>
+    /// <summary>Sets or removes <see cref="Membership.NodeLabels.Cordoned"/>.</summary>
     public sealed record Cordon(NodeDocument Member, bool On) : IssuerStep;
 
     public sealed record Remove(string Name) : IssuerStep;

@@ -72,16 +72,19 @@ internal sealed class MemberApi(int port, RoundLog log) : IDisposable
 
     public Task DrainAsync(string name, bool on, CancellationToken cancellation) => DrainAsync(_client!, name, on, cancellation);
 
+    public Task CordonAsync(NodeDocument member, bool on, CancellationToken cancellation) =>
+        CordonAsync(_client!, member, on, cancellation);
+
     /// <summary>Refused if the member has changed since it was read, so no other label is overwritten.</summary>
-    public Task CordonAsync(NodeDocument member, bool on, CancellationToken cancellation)
+    public static Task CordonAsync(ApiClient api, NodeDocument member, bool on, CancellationToken cancellation)
     {
-        Dictionary<string, string> labels = new(member.Labels) { [IssuerPlan.CordonLabel] = "true" };
+        Dictionary<string, string> labels = new(member.Labels) { [Membership.NodeLabels.Cordoned] = "true" };
         if (!on)
         {
-            labels.Remove(IssuerPlan.CordonLabel);
+            labels.Remove(Membership.NodeLabels.Cordoned);
         }
 
-        return _client!.SendAsync(
+        return api.SendAsync(
             HttpMethod.Patch,
             $"/v1/nodes/{member.Name}",
             new NodeChangeRequest { Who = Installation.Requester, Labels = labels },

@@ -32,9 +32,8 @@ internal sealed class ServedSpaces(
     // Each join that ends at once has stopped the other members twice, so it is not repeated sooner.
     private const long RejoinAfterMs = 5000;
 
-    // Set by the Helm chart's issuer. Such a node may be reset next, and its members would then block their lock spaces.
-    private const string CordonLabel = "kubernetes-cordoned";
-    private const long LeaveCordonedAfterMs = 2000;
+    // For the last releases, with their value blocks, to reach the masters.
+    private const long LeaveCordonedAfterMs = 50;
 
     // Shorter than a client's default connect timeout, so that the client gets the reason.
     private static readonly TimeSpan ClientTimeout = TimeSpan.FromSeconds(4);
@@ -126,6 +125,7 @@ internal sealed class ServedSpaces(
     public async Task RunAsync()
     {
         TimeSpan interval = settings.LeaveAfter < SweepInterval ? settings.LeaveAfter : SweepInterval;
+        Task cordons = CordonSweeps.RunAsync(membership, Sweep, stop);
         while (!stop.IsCancellationRequested)
         {
             Sweep();
@@ -133,6 +133,7 @@ internal sealed class ServedSpaces(
             await Task.Delay(interval, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
+        await cordons.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Task[] pending;
         lock (_gate)
         {
@@ -249,8 +250,7 @@ internal sealed class ServedSpaces(
 
     private void Sweep()
     {
-        MembershipSnapshot seen = membership.Current;
-        bool isCordoned = seen.Find(seen.Self) is { } self && self.Labels.ContainsKey(CordonLabel);
+        bool isCordoned = CordonSweeps.IsCordoned(membership.Current);
         lock (_gate)
         {
             foreach (string left in _leaving.Where(each => each.Value.IsCompleted).Select(each => each.Key).ToArray())
@@ -261,7 +261,7 @@ internal sealed class ServedSpaces(
             long now = Environment.TickCount64;
             foreach (SpaceEntry entry in _entries.Values.Where(entry => entry.IsOnDemand).ToArray())
             {
-                if (isCordoned && entry.HoldsNothing() && !IsUnsettled(entry))
+                if (isCordoned && entry.HoldsNothing())
                 {
                     if (now - entry.UsedAtMs >= LeaveCordonedAfterMs)
                     {

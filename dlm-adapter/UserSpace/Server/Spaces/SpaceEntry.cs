@@ -25,6 +25,7 @@ internal sealed class SpaceEntry(string name, bool isOnDemand)
 
     /// <summary>
     /// True for a working member without a session, lock, orphan or replay to come. It may master other members' locks.
+    /// False while the group waits for another member, because the share of one that leaves would then wait too.
     /// </summary>
     public bool HoldsNothing()
     {
@@ -36,7 +37,8 @@ internal sealed class SpaceEntry(string name, bool isOnDemand)
         ServedSpace space = Joining.Result;
         lock (space.Host.Gate)
         {
-            return space.Host is { LockCount: 0, IsLeaseHeld: true, Loss.IsLost: false, Replay.TakesReplays: false };
+            return space.Host is { LockCount: 0, IsLeaseHeld: true, Loss.IsLost: false, Replay.TakesReplays: false }
+                and { HasSuspect: false, Core.ServesAllMembers: true };
         }
     }
 

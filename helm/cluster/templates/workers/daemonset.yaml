@@ -125,7 +125,7 @@ spec:
         - name: renew
           {{- include "cluster.workers.container" (list .) | nindent 10 }}
           command: [clusterctl, kubernetes, renew]
-          args: [{{ $worker }}, --pod, $(POD_NAME), --pod-uid, $(POD_UID)]
+          args: [{{ $worker }}, --pod, $(POD_NAME), --pod-uid, $(POD_UID), --socket, /run/cluster-admin/api.sock]
           env:
             - { name: POD_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
             - { name: POD_UID, valueFrom: { fieldRef: { fieldPath: metadata.uid } } }
@@ -133,6 +133,7 @@ spec:
             requests: { cpu: 10m, memory: 32Mi }
           volumeMounts:
             - { name: data, mountPath: /var/lib/cluster }
+            - { name: admin, mountPath: /run/cluster-admin, readOnly: true }
             - {{ $account }}
       volumes:
         - { name: data, hostPath: { path: {{ include "cluster.workers.hostFolder" . }}, type: DirectoryOrCreate } }

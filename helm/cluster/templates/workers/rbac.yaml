@@ -6,7 +6,7 @@
 {{- $issuer := dict "root" . "account" (printf "%s-issuer" $name) }}
 {{ include "cluster.workers.role" (merge (dict "kind" "ClusterRole" "name" $global) $worker) }}
 rules:
-  - { apiGroups: [""], resources: [nodes], verbs: [get, list, patch] }
+  - { apiGroups: [""], resources: [nodes], verbs: [get, list, watch, patch] }
   - { apiGroups: [""], resources: [pods], verbs: [list, delete] }
   - { apiGroups: [storage.k8s.io], resources: [volumeattachments], verbs: [list] }
   - { apiGroups: [certificates.k8s.io], resources: [certificatesigningrequests], verbs: [create, get] }
