@@ -16,8 +16,8 @@ public abstract record GroupChange
     public sealed record Stopped(Generation Generation, IReadOnlyList<MemberId> Departed, string Reason) : GroupChange
     {
         /// <summary>
-        /// All members that have departed since the last start and await fencing. Empty unless all members have set
-        /// <see cref="GroupJoinOptions.TakesInterim"/>.
+        /// All members that have departed since the last start and await fencing, or their pod's return. Empty unless all
+        /// members have set <see cref="GroupJoinOptions.TakesInterim"/>.
         /// </summary>
         public IReadOnlyList<MemberId> Unfenced { get; init; } = [];
     }
