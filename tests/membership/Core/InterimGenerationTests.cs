@@ -167,7 +167,7 @@ public sealed class InterimGenerationTests
     private ulong[] FormWithPod(uint older = 0)
     {
         ulong[] members = Form(older);
-        _driver.Apply(new Command { NodeKubelet = new() { Node = 3, Incarnation = _driver.Life(3), Endpoint = "192.0.2.3:1" } });
+        _driver.Apply(new() { WorkloadDeclare = new() { Node = 3, Incarnation = _driver.Life(3), Kubelet = "192.0.2.3:1" } });
         return members;
     }
 
