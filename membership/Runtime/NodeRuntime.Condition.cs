@@ -1,3 +1,5 @@
+using Cluster.Consensus;
+using Cluster.Membership;
 using Cluster.Runtime.Metrics;
 
 namespace Cluster.Runtime;
@@ -18,6 +20,18 @@ public sealed partial class NodeRuntime
         LogTrouble = _log.Trouble?.Message,
         CertificateNotAfter = PeerCertificateNotAfter,
     };
+
+    /// <summary>The full path of the data folder.</summary>
+    public string DataFolder => Path.GetFullPath(_options.DataDirectory);
+
+    /// <summary>Answers the daemons' questions on a topic, which is one word, from now on. Runs on the thread pool.</summary>
+    public void AnswerDaemons(string topic, Func<string, CancellationToken, Task<string>> answer) =>
+        _inspector.Topics[topic] = answer;
+
+    /// <summary>Asks a node's daemon. Messages may be lost, so the token must end the wait.</summary>
+    /// <exception cref="Inspection.InspectionException">It can't be reached, or does not know the topic.</exception>
+    public Task<string> AskDaemonAsync(NodeId node, string topic, string question, CancellationToken cancellation) =>
+        _inspector.AskAsync(node, MemberId.None, $"{topic} {question}", cancellation);
 
     /// <summary>What shows trouble early. It asks the file system of the data folder, which may block.</summary>
     public MachineReadings ReadMachine() => _metrics.ReadMachine(this) with

@@ -26,6 +26,9 @@ internal sealed class Inspector(NodeId self, PeerLinks links, MemberSocketServer
     private readonly CancellationTokenSource _stop = new();
     private ulong _last;
 
+    /// <summary>What answers the questions to member 0, which is the daemon itself, by the question's first word.</summary>
+    public ConcurrentDictionary<string, Func<string, CancellationToken, Task<string>>> Topics { get; } = new();
+
     /// <summary>Puts a question to a member.</summary>
     /// <param name="node">The node on which it runs.</param>
     /// <param name="member">The member.</param>
@@ -34,7 +37,7 @@ internal sealed class Inspector(NodeId self, PeerLinks links, MemberSocketServer
     /// <exception cref="InspectionException">It can't be reached, or has no answer.</exception>
     /// <exception cref="OperationCanceledException">The token was signalled before the answer came.</exception>
     public Task<string> AskAsync(NodeId node, MemberId member, string question, CancellationToken cancellation) =>
-        node == self ? members.InspectAsync(member, question, cancellation) : AskPeerAsync(node, member, question, cancellation);
+        node == self ? AskHereAsync(member, question, cancellation) : AskPeerAsync(node, member, question, cancellation);
 
     /// <summary>Puts a joiner's question to members; see <see cref="Client.GroupJoinOptions.Admission"/>.</summary>
     /// <returns>The first answer that is not empty, and whose it is; null if there is none.</returns>
@@ -91,6 +94,11 @@ internal sealed class Inspector(NodeId self, PeerLinks links, MemberSocketServer
         _stop.Dispose();
     }
 
+    private Task<string> AskHereAsync(MemberId member, string question, CancellationToken cancellation) =>
+        member == MemberId.None && question.Split(' ', 2) is [var topic, var text] && Topics.TryGetValue(topic, out var answer)
+            ? answer(text, cancellation)
+            : members.InspectAsync(member, question, cancellation);
+
     private async Task<string> AskPeerAsync(NodeId node, MemberId member, string question, CancellationToken cancellation)
     {
         ulong number = Interlocked.Increment(ref _last);
@@ -120,7 +128,7 @@ internal sealed class Inspector(NodeId self, PeerLinks links, MemberSocketServer
         var answer = new InspectAnswer { Inspection = asked.Inspection };
         try
         {
-            answer.Answer = await members.InspectAsync(new MemberId(asked.Member), asked.Question, patience.Token).ConfigureAwait(false);
+            answer.Answer = await AskHereAsync(new MemberId(asked.Member), asked.Question, patience.Token).ConfigureAwait(false);
         }
         catch (InspectionException e)
         {
