@@ -25,6 +25,9 @@ internal sealed record CliConsole(
     /// <summary>Without a terminal lines are as long as they need to be: a program that reads them wants them whole.</summary>
     private const int NoTerminalWidth = 240;
 
+    /// <summary>Looks up the name of the account that runs the command; empty if it has none.</summary>
+    public Func<string> Account { get; init; } = () => "";
+
     public static CliConsole ForProcess()
     {
         bool terminal = !Console.IsOutputRedirected;
@@ -37,7 +40,10 @@ internal sealed record CliConsole(
             colours,
             terminal && Console.WindowWidth > 0 ? Console.WindowWidth : NoTerminalWidth,
             System.Environment.GetEnvironmentVariable,
-            terminal ? Console.WindowHeight : 0);
+            terminal ? Console.WindowHeight : 0)
+        {
+            Account = () => System.Environment.UserName,
+        };
     }
 
     /// <summary>For when the terminal is another program's: asking .NET about it switches its keypad mode.</summary>

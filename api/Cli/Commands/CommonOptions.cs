@@ -55,7 +55,8 @@ internal sealed class CommonOptions
     public static string? WhoIfNamed(ParseResult result, Option<string?> option, CliConsole console)
     {
         string?[] candidates = [result.GetValue(option), console.Environment("CLUSTER_WHO"), console.Environment("USER")];
-        return candidates.FirstOrDefault(each => !string.IsNullOrWhiteSpace(each));
+        return candidates.FirstOrDefault(each => !string.IsNullOrWhiteSpace(each))
+            ?? (console.Account() is { Length: > 0 } account ? account : null);
     }
 
     /// <summary>Prints the API's document with <c>--json</c>, and otherwise draws the screen.</summary>
