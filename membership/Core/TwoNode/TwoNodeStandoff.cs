@@ -262,13 +262,19 @@ internal sealed partial class TwoNodeStandoff(
     /// <summary>
     /// Neither node may be able to join before the other is fenced: then an attempt on the peer that both have committed says which of them is to go on, though this one is no member, or
     /// became one only while that attempt was being committed. It is carried out by this very process, or by a third.
+    /// One that ended in doubt counts too: its device may act late, and no further attempt can be committed then (L1).
     /// </summary>
     private bool IsAtWorkOn(NodeId peer, Incarnation ownLife) =>
         state.FindNode(peer) is { } node
-        && state.OpenOperation(peer, node.Incarnation)?.Running is { Action: AttemptAction.SwitchOff } running
-        && (running.Executor == options.Self
-            ? running.ExecutorNonce == options.Nonce && (running.ExecutorIncarnation == Incarnation.None || running.ExecutorIncarnation == ownLife)
-            : running.Executor != peer);
+        && state.OpenOperation(peer, node.Incarnation) is { } operation
+        && MayStopPeer(operation, ownLife);
+
+    private bool MayStopPeer(FenceOperation operation, Incarnation ownLife) => operation.Attempts.Any(attempt =>
+        attempt.Action == AttemptAction.SwitchOff
+        && (attempt == operation.Running || (operation.Phase == FencePhase.SeekingEvidence && AttemptFailures.IsInDoubt(attempt.Failure)))
+        && (attempt.Executor == options.Self
+            ? attempt.ExecutorNonce == options.Nonce && (attempt.ExecutorIncarnation == Incarnation.None || attempt.ExecutorIncarnation == ownLife)
+            : attempt.Executor != operation.Node));
 
     private IReadOnlyList<FenceLevel> LevelsOf(NodeId node) => targetLevels.Of(node);
 

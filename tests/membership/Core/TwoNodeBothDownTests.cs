@@ -66,6 +66,27 @@ public sealed class TwoNodeBothDownTests
             driver.Node.StandoffState(driver.Now));
     }
 
+    [Theory]
+    [InlineData(AttemptFailures.TimedOut, true)]
+    [InlineData("authentication", false)]
+    public void A_node_that_is_no_member_fences_a_silent_peer_that_its_own_order_may_have_stopped(string failure, bool fences)
+    {
+        NodeDriver driver = BothDown();
+        for (int step = 0; step < 500 && driver.Orders.Count == 0; step++)
+        {
+            driver.Run(TimeSpan.FromSeconds(0.1));
+        }
+
+        FenceOrder order = Assert.Single(driver.Orders);
+        FenceAttemptEnd end = new() { Operation = order.Operation.Value, Attempt = order.Attempt, Failure = failure };
+        driver.Commit(new Command { FenceAttemptEnd = end });
+        Assert.Null(driver.Node.State.FindOperation(order.Operation)!.Running);
+        TwoNodeTests.Lose(driver);
+        driver.Run(TimeSpan.FromMinutes(1));
+
+        Assert.Equal(fences, driver.Orders.Exists(each => each.Operation == default));
+    }
+
     /// <summary>n2 was switching n1 off when it went down too.</summary>
     private static NodeDriver BothDown(uint shortAttemptMs = 0)
     {

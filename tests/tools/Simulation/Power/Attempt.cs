@@ -25,13 +25,6 @@ internal sealed class Attempt(FenceOrder order, Daemon executor, Machine target,
     public bool OutlivesTargetAtNonMember =>
         Target.Boot != _targetBoot && Executor.Alive && Executor.Core.Incarnation == Incarnation.None;
 
-    /// <summary>Whether it has ended without a successor, and its executor is the other of two voters and no member.</summary>
-    public bool IsGivenUpByNonMember =>
-        Executor.Alive
-        && Executor.Core.Incarnation == Incarnation.None
-        && Executor.Core.Log.Configuration.PartnerOf(Executor.Machine.Id) == Target.Id
-        && Executor.Core.State.FindOperation(Order.Operation) is { Phase: FencePhase.SeekingEvidence, Running: null };
-
     /// <summary>How many switches have not answered.</summary>
     public int Waiting { get; set; }
 
