@@ -88,7 +88,7 @@ internal static class NodesScreen
             node.Leader ? "leader" : null,
             node.Maintenance ? "maintenance" : null,
             node.Draining ? "draining" : null,
-            node.LeftOff ? "left off after a reboot loop" : node.RebootLoop ? "in a reboot loop" : null,
+            node.LeftOff ? $"left off after a {(node.RebootLoop ? "reboot loop" : "recovery")}" : node.RebootLoop ? "in a reboot loop" : null,
             node.NearMisses is { } misses ? $"near misses: {misses.Count}" : null,
             node.State == NodeState.Up ? null : node.DownReason,
         }.OfType<string>());

@@ -19,7 +19,9 @@ internal static class SurvivorScreen
         "",
         Text($"{report.Name} becomes the only voter of cluster {report.Cluster}. Changes committed after entry {report.LastIndex} are lost: settings, devices, added nodes and revoked tokens."),
         Text($"You confirm that the other voters ({string.Join(", ", report.Voters.Where(name => name != report.Name))}) are off, and that they will not come back with their old data."),
-        "Disconnect their power, or disable clusterd there: the recovered node fences them, which by default powers them on again.",
+        report.LeavesVotersOff
+            ? "The recovered node fences them, and leaves them off."
+            : "Disconnect their power, or disable clusterd there: the recovered node fences them, which by default powers them on again.",
         Text($"You confirm that no lock manager on {report.Name} has kept running since clusterd was stopped: its last changes may be missing from the log. Stop them all, or reboot the machine."),
         after == 0
             ? Text($"You confirm that the cluster was not recovered or restored since recovery number {report.Founding}. Otherwise give the last recovery number with --after.")
@@ -33,9 +35,11 @@ internal static class SurvivorScreen
         Text($"The recovery number is {done.Founding}. Write it down: a later recovery or restore from older data needs the last such number as --after."),
         "Next:",
         Text($"  1. Start clusterd on {report.Name}, and check 'clusterctl status'."),
-        .. report.WaitsForAll ? ["     It waits for all nodes (wait-for-all): 'clusterctl quorum assemble --force' continues without the lost ones."] : Array.Empty<string>(),
+        .. report.WaitsForAll && (!report.LeavesVotersOff || report.Others.Except(report.Voters).Any())
+            ? ["     It waits for all nodes (wait-for-all): 'clusterctl quorum assemble --force' continues without the lost ones."]
+            : Array.Empty<string>(),
         Text($"  2. These count as running until they are fenced, or confirmed with 'clusterctl confirm NODE': {string.Join(", ", done.Unproven)}."),
-        "  3. Other survivors: move their data folders away and start them; they receive the whole state.",
+        "  3. Other survivors, and lost nodes that are repaired: move their data folders away and start them; they receive the whole state.",
         "  4. Replace what is lost: 'clusterctl nodes replace NODE', then 'clusterctl join' on the new machine. Then make a backup.",
     ]);
 

@@ -26,7 +26,7 @@ public sealed record NodeDocument
     /// <summary>Whether it has failed again after as many reboots in a row as the settings allow.</summary>
     public bool RebootLoop { get; init; }
 
-    /// <summary>Whether the cluster has ended that loop by leaving it powered off.</summary>
+    /// <summary>Whether the cluster leaves it powered off: to end that loop, or as a voter that a recovery gave up.</summary>
     public bool LeftOff { get; init; }
 
     /// <summary>Whether its pods are released in Kubernetes once its machine is proven stopped.</summary>

@@ -83,6 +83,7 @@ public static class Refounding
                 node.FeatureLevel = node.State == SavedLifeState.NodeAbsent ? common : node.FeatureLevel;
                 CountAsRunning(saved, node, plan);
                 unproven.Add(node.Name);
+                LeaveOffIfLost(saved, node, plan);
             }
         }
 
@@ -129,6 +130,25 @@ public static class Refounding
         .Select(node => node.FeatureLevel)
         .DefaultIfEmpty()
         .Min();
+
+    /// <summary>Former voters that were powered on with their old data could form the old cluster again.</summary>
+    private static void LeaveOffIfLost(SavedState state, SavedNode node, RefoundingPlan plan)
+    {
+        bool wasVoter = state.Voters is null ? node.IsFounder : state.Voters.Voters.Contains(node.Id);
+        if (!wasVoter || plan.Voters.Contains(new NodeId(node.Id)) || state.FeatureLevel < FeatureLevels.Tolerance)
+        {
+            return;
+        }
+
+        (node.FencesInARow, node.IsInRebootLoop, node.IsLeftOff) = (0, false, true);
+        foreach (SavedOperation operation in state.Operations)
+        {
+            if (operation is { Kind: FenceKind.Reboot, Phase: not SavedFencePhase.FenceClosed } && operation.Node == node.Id)
+            {
+                operation.Kind = FenceKind.Off;
+            }
+        }
+    }
 
     private static void CountAsRunning(SavedState state, SavedNode node, RefoundingPlan plan)
     {

@@ -240,7 +240,7 @@ internal sealed class Assembly(
     /// One of whom it is not known that it is stopped. Who left or is fenced may stay away; who was added and never came was never missed; and of one in
     /// maintenance that is down an operator knows.
     /// </summary>
-    private static bool IsExpected(NodeRecord node) => node.State switch
+    private static bool IsExpected(NodeRecord node) => !node.IsLost && node.State switch
     {
         NodeLifeState.Up => true,
         NodeLifeState.Down => !node.IsMaintained,

@@ -12,6 +12,23 @@ public sealed class RefoundingTests
 
     public RefoundingTests() => _driver.AllJoinAtNewestLevel();
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_former_voter_is_powered_on_after_its_fence_only_if_it_is_an_initial_member_again(bool isInitialMember)
+    {
+        _driver.Refound(Plan() with { Voters = isInitialMember ? [new(1), new(3)] : [new(1)], Survivor = new(1) });
+        _driver.Join(1, nonce: 91);
+        _driver.Apply(new Command { NodeDown = new NodeDown { Node = 3, Incarnation = _driver.Life(3), FenceKind = FenceKind.Reboot } });
+        FenceOperation operation = Assert.Single(_driver.State.OpenOperations);
+        _driver.Start(operation.Id.Value, 1, 1);
+        _driver.End(operation.Id.Value, 1, true, Evidence.ObservedOff);
+
+        Assert.Equal(isInitialMember ? FencePhase.SwitchingOn : FencePhase.Closed, operation.Phase);
+        Assert.True(_driver.Join(3, nonce: 93, boot: "b2").Accepted);
+        Assert.False(_driver.Node(3).IsLeftOff);
+    }
+
     [Fact]
     public void What_a_lost_node_held_is_given_away_only_when_it_and_all_others_that_may_have_been_there_are_proven_stopped()
     {

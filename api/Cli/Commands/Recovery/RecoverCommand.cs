@@ -97,7 +97,7 @@ internal sealed class RecoverCommand(CommonOptions common, CliConsole console)
     {
         if (own.InUseBy is { } process)
         {
-            throw new CliException(ExitCode.Refused, $"clusterd runs on {own.Directory} (process {process}): stop it first.");
+            throw new CliException(ExitCode.Refused, $"clusterd runs on {own.Directory} (process {process}): stop it first, with the lock managers: systemctl stop lockd clusterd");
         }
 
         if (own.IsOnlyVoter)

@@ -68,6 +68,10 @@ internal static class NodeAdvice
             $"it is being powered on again{LastFailure(operation)}",
             "wait; if it does not come back, power it on by hand").InProgress(),
         { State: NodeState.Fenced } when isAwaited => Unproven(node, operation),
+        { State: NodeState.Fenced, LeftOff: true, RebootLoop: false } => Fenced(
+            node,
+            "the cluster was recovered without it, and does not power it on",
+            $"start {node.Name} with an empty data folder; if it is gone for good: clusterctl nodes remove {node.Name}"),
         { State: NodeState.Fenced, LeftOff: true } => Advice.Warning(
             AttentionCauses.RebootLoop,
             node.Name,
@@ -188,6 +192,16 @@ internal static class NodeAdvice
                 $"{TooWeak(node)}; it is in maintenance, so the cluster does not power it off automatically",
                 $"fence it (clusterctl fence {name} --reason TEXT), or end its maintenance "
                     + $"(clusterctl maintenance {name} --end); until then it can't join");
+        }
+
+        if (node.FenceLevels.Count == 0)
+        {
+            return Advice.Serious(
+                AttentionCauses.NodeDown,
+                name,
+                $"{name} is not proven stopped, and has no fence device",
+                TooWeak(node),
+                $"add a fence device for {name}, and fencing continues: clusterctl device add --help");
         }
 
         return LastFailed(operation) is { } failed

@@ -126,6 +126,9 @@ public sealed class NodeRecord
     /// <summary>Whether the cluster has ended its reboot loop by not switching it on again.</summary>
     public bool IsLeftOff { get; internal set; }
 
+    /// <summary>Whether it is a voter that a recovery or restore gave up. It is neither waited for nor powered on.</summary>
+    internal bool IsLost => IsLeftOff && !IsInRebootLoop;
+
     /// <summary>Whether its machine runs a workload to release (S10). It holds until a later daemon declares otherwise.</summary>
     public bool HasWorkload { get; internal set; }
 

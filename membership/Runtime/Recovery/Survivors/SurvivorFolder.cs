@@ -168,6 +168,7 @@ public static class SurvivorFolder
             NewestEventAt = state.Events.Count > 0 ? DateTimeOffset.FromUnixTimeMilliseconds(state.Events[^1].AtUnixMs) : null,
             Voters = [.. state.Nodes.Where(node => state.Voters is null ? node.IsFounder : state.Voters.Voters.Contains(node.Id)).Select(node => node.Name)],
             Others = [.. state.Nodes.Where(node => node.Id != self.Value).Select(node => node.Name)],
+            LeavesVotersOff = state.FeatureLevel >= FeatureLevels.Tolerance,
             WaitsForAll = state.Settings?.Settings.Quorum is { } quorum && (quorum.WaitForAll || quorum.TwoNode),
         };
     }

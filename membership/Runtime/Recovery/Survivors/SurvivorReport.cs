@@ -45,6 +45,9 @@ public sealed record SurvivorReport
     /// <summary>Whether a cluster that was wholly down waits for all nodes before it grants anything (wait-for-all).</summary>
     public required bool WaitsForAll { get; init; }
 
+    /// <summary>Whether the other voters stay off after a recovery has fenced them, which needs feature level 12.</summary>
+    public bool LeavesVotersOff { get; init; }
+
     /// <summary>Whether the node is the only voter already: its daemon needs nobody.</summary>
     public bool IsOnlyVoter => Voters.Count == 1 && Voters[0] == Name;
 
