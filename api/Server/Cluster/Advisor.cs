@@ -19,9 +19,9 @@ internal static class Advisor
         IEnumerable<AttentionDocument> all =
         [
             .. MachineAdvice.Watchdog(view),
-            .. QuorumAdvice.Of(view, facts.Condition),
+            .. QuorumAdvice.Of(view, facts),
             .. MachineAdvice.Of(view, facts),
-            .. view.Quorum.Stale ? replicated.Select(Advice.LastKnown) : replicated,
+            .. view.Quorum.Stale ? replicated.Select(item => Advice.LastKnown(item, view.Quorum.Quorate)) : replicated,
             .. LinkAdvice.Of(view, facts),
             .. ReadinessAdvice.Of(view),
             .. OrphanAdvice.Of(view, facts),

@@ -64,8 +64,12 @@ internal sealed partial class RuntimeCluster(
     /// <inheritdoc/>
     public async Task<ClusterDocument> ReadAsync(CancellationToken cancellation)
     {
-        (ClusterDocument known, MembershipTiming timing, Dictionary<uint, int> votes) = await OnLoopAsync(
-            (node, state, now) => (projection.Of(node, state, now), node.Settings.Timing, state.Voters.ToDictionary(voter => voter.Value, state.VotesOf)),
+        (ClusterDocument known, MembershipTiming timing, Dictionary<uint, int> votes, QuorumFacts? quorum) = await OnLoopAsync(
+            (node, state, now) => (
+                projection.Of(node, state, now),
+                node.Settings.Timing,
+                state.Voters.ToDictionary(voter => voter.Value, state.VotesOf),
+                node.IsQuorate(now) ? null : QuorumFacts.Of(node, runtime.DataFolder, now)),
             cancellation).ConfigureAwait(false);
         return Advisor.Judge(known, new LocalFacts
         {
@@ -74,6 +78,7 @@ internal sealed partial class RuntimeCluster(
             SinceQuorum = Freshness.SinceLeader,
             Peers = runtime.Peers.ToDictionary(peer => peer.Node.Value),
             Votes = votes,
+            Quorum = quorum,
             WaitsForOrphans = _orphans?.Found,
             Kubernetes = Kubernetes,
             Condition = runtime.Condition,

@@ -162,7 +162,9 @@ internal sealed class ClusterWriter(ICluster cluster, ApiLimits limits)
                     what,
                     quorum.Leader is null
                         ? "this node sees no leader, so it has no quorum"
-                        : $"this node has lost its lease from {quorum.Leader}");
+                        : quorum.Missing.Count > 0 ? $"the cluster waits for {Advice.Few(quorum.Missing)}"
+                        : $"this node has lost its lease from {quorum.Leader}",
+                    NoQuorumAdvice.RemedyIn(now));
             }
 
             await Task.Delay(limits.LeaderPoll, cancellation).ConfigureAwait(false);

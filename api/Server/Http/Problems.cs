@@ -89,7 +89,8 @@ internal static class Problems
         ProblemKinds.ChangedMeanwhile,
         $"{now.Name} was expected at version {basedOn}, but version {now.Version} is in force. Nothing was done. Read {now.Url} again, then retry.");
 
-    public static ProblemException WordNotTaken(string what, string why) => new(ProblemKinds.WrongState, $"{what} was refused: {why}. Nothing was done.");
+    public static ProblemException WordNotTaken(string what, string why, string? remedy = null) =>
+        new(ProblemKinds.WrongState, $"{what} was refused: {why}. Nothing was done. {remedy}".TrimEnd());
 
     public static ProblemException BadJson(string detail) => new(ProblemKinds.BadJson, detail);
 
@@ -130,9 +131,9 @@ internal static class Problems
         RetryAfterSeconds = 10,
     };
 
-    public static ProblemException NoQuorum(string what, string why) => new(
+    public static ProblemException NoQuorum(string what, string why, string? remedy = null) => new(
         ProblemKinds.NoQuorum,
-        $"{what} failed: {why}. Nothing was done. Make sure that a majority of the nodes is running and connected, then retry.")
+        $"{what} failed: {why}. Nothing was done. {remedy ?? "Make sure that a majority of the nodes is running and connected, then retry."}")
     {
         RetryAfterSeconds = 2,
     };

@@ -46,6 +46,9 @@ public sealed partial class ClusterNode
     /// <summary>In two-node mode: what this node waits for to go on without its silent peer, in words; empty while it has quorum.</summary>
     public string StandoffState(MonotonicTime now) => _standoff.Describe(now, Incarnation);
 
+    /// <summary>In two-node mode without quorum: the peer's name, if <see cref="ConfirmPeer"/> is a way out. Otherwise null.</summary>
+    public string? ConfirmablePeer(MonotonicTime now) => _standoff.Confirmable(Incarnation, now)?.Name;
+
     /// <summary>In two-node mode with a tolerance: the peer while it is silent. Otherwise null.</summary>
     public SilentPeer? SilentPeer(MonotonicTime now) => _standoff.Awaited(now, Incarnation);
 

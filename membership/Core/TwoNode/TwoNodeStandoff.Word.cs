@@ -25,6 +25,13 @@ internal sealed partial class TwoNodeStandoff
 
     private bool IsWordVoid => _word is not null && _heard.GetValueOrDefault(_peer, MonotonicTime.DistantPast) >= _durableAt;
 
+    /// <summary>The peer without which a confirmation would let this node continue, once its lease is over; null if there is none.</summary>
+    public NodeRecord? Confirmable(Incarnation ownLife, MonotonicTime now) =>
+        state.FindNode(Other()) is { State: NodeLifeState.Up or NodeLifeState.Down or NodeLifeState.Fenced } peer
+        && !HasQuorum(now) && HasSay(peer.Id) && MayAct(peer.Id, ownLife)
+            ? peer
+            : null;
+
     /// <summary>Takes a human's word that the silent peer is stopped.</summary>
     /// <param name="node">The peer.</param>
     /// <param name="life">The life that it is about; <see cref="Incarnation.None"/> for the newest known.</param>
@@ -97,6 +104,7 @@ internal sealed partial class TwoNodeStandoff
         return !MayAct(peer.Id, ownLife)
             ? $"this node has not connected to {peer.Name} since its daemon started, so {peer.Name} may have continued alone and have newer data, even if it is off "
                 + $"now. Bring {peer.Name} back, at least until the two have connected"
+            : Confirmable(ownLife, now) is null ? $"{peer.Name} is no member, but its vote is needed: bring {peer.Name} back"
             : null;
     }
 

@@ -19,10 +19,11 @@ internal static class Advice
 
     public static AttentionDocument InProgress(this AttentionDocument item) => item with { Transient = true };
 
-    public static AttentionDocument LastKnown(AttentionDocument item) => item with
+    public static AttentionDocument LastKnown(AttentionDocument item, bool isQuorate) => item with
     {
         Problem = $"last known: {item.Problem}",
         Headline = $"last known: {item.Headline}",
+        Remedy = isQuorate ? item.Remedy : $"once there is quorum, {item.Remedy}",
         Stale = true,
     };
 

@@ -25,6 +25,9 @@ internal sealed record LocalFacts
 
     public required NodeCondition Condition { get; init; }
 
+    /// <summary>Null while the node has quorum.</summary>
+    public QuorumFacts? Quorum { get; init; }
+
     /// <summary>By lock space, as its members have last reported them.</summary>
     public IReadOnlyDictionary<string, LockWaitDocument[]>? WaitsForOrphans { get; init; }
 

@@ -243,8 +243,10 @@ internal static class NodeAdvice
     private static string Proof(NodeDocument node) =>
         Advice.Word(node.Evidence) + (node.ConfirmedBy is { } who ? $" by {who}" : "");
 
-    public static string Confirm(NodeDocument node) =>
-        $"after you made sure that {node.Name} is off, run: clusterctl confirm {node.Name} --who YOUR-NAME";
+    public static string Confirm(NodeDocument node) => Confirm(node.Name);
+
+    public static string Confirm(string node) =>
+        $"after you made sure that {node} is off, run: clusterctl confirm {node} --who YOUR-NAME";
 
     private static string Unfence(NodeDocument node) => $"clusterctl unfence {node.Name} --reason TEXT";
 

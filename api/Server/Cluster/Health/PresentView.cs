@@ -66,7 +66,7 @@ internal static class PresentView
     /// A member asks its leader for a lease, and a voter without a leader asks for votes, well within this. Quorum can be lost
     /// sooner, and the nodes that fell silent then must not count: so a message must be from the later half of the time since.
     /// </summary>
-    private static TimeSpan MaxSilence(QuorumDocument quorum, LocalFacts facts)
+    public static TimeSpan MaxSilence(QuorumDocument quorum, LocalFacts facts)
     {
         TimeSpan elections = 2 * facts.Timing.ElectionTimeoutMax;
         TimeSpan limit = facts.Timing.Lease > elections ? facts.Timing.Lease : elections;

@@ -1,6 +1,5 @@
 using Cluster.Api.Contract;
 using Cluster.Api.Planning;
-using Cluster.Runtime;
 
 namespace Cluster.Api.Server.Cluster;
 
@@ -9,7 +8,7 @@ internal static class QuorumAdvice
 {
     private const string Subject = "quorum";
 
-    public static IEnumerable<AttentionDocument> Of(ClusterDocument view, NodeCondition condition)
+    public static IEnumerable<AttentionDocument> Of(ClusterDocument view, LocalFacts facts)
     {
         QuorumDocument quorum = view.Quorum;
 
@@ -17,7 +16,7 @@ internal static class QuorumAdvice
         List<AttentionDocument> all = [.. quorum.Stall is { } stall ? StallAdvice.Of(stall, quorum.Leader ?? "(unknown)") : []];
         all.RemoveAll(item => item.Cause == AttentionCauses.LogStalled
             && view.Nodes.Any(node => node.Suspect is not null && node.Name == item.Subject));
-        if (Standing(view.AnsweredBy, quorum, condition.JoinRefusal) is { } standing)
+        if (Standing(view.AnsweredBy, view, facts) is { } standing)
         {
             all.Add(standing);
         }
@@ -48,7 +47,7 @@ internal static class QuorumAdvice
         return all;
     }
 
-    private static AttentionDocument? Standing(string self, QuorumDocument quorum, string? refusal) => quorum switch
+    private static AttentionDocument? Standing(string self, ClusterDocument view, LocalFacts facts) => view.Quorum switch
     {
         { WaitsToTakePart: { } waits } => Advice.Serious(
             AttentionCauses.Bootstrap,
@@ -57,21 +56,22 @@ internal static class QuorumAdvice
             waits,
             "start clusterd on all initial members and check that they reach each other; mark one that does not exist yet "
                 + "'absent: true' in every configuration. If the cluster exists and this node lost its data folder, the leader "
-                + "adds it again; without a leader, start more nodes, and never empty another data folder"),
-        { Missing.Count: > 0 } => WaitForAll(quorum.Missing),
-        { Lease.Held: false, Leader: { } leader } when refusal is not null => Advice.Serious(
+                + "adds it again; without a leader, start more nodes, and never empty another data folder. If the majority "
+                + "is lost for good, the status of a node that has kept its data shows how to recover"),
+        { Missing.Count: > 0 } => WaitForAll(view.Quorum.Missing),
+        { Lease.Held: false, Leader: { } leader } when facts.Condition.JoinRefusal is { } refusal => Advice.Serious(
             AttentionCauses.JoinRefused,
             Subject,
             $"the cluster refuses to let {self} join",
             refusal,
             $"fix that cause; to see what the cluster waits for, run on {leader}: clusterctl status"),
-        { Quorate: false } => NoQuorum(self, quorum),
+        { Quorate: false } => NoQuorumAdvice.Of(view, facts),
         { Lease.Held: false } => Advice.Serious(
             AttentionCauses.NotJoined,
             Subject,
             $"{self} has not joined yet",
             "it has no lease, and grants nothing",
-            $"wait a moment; if it persists, run on {quorum.Leader ?? "the leader"}: clusterctl status").InProgress(),
+            $"wait a moment; if it persists, run on {view.Quorum.Leader ?? "the leader"}: clusterctl status").InProgress(),
         _ => null,
     };
 
@@ -93,23 +93,6 @@ internal static class QuorumAdvice
         $"the cluster waits for {Advice.Few(missing)}",
         "after a cold start it grants nothing until it has seen every node (wait-for-all)",
         $"start clusterd on {string.Join(", ", missing)}; or, after you made sure that "
-            + $"{(missing.Count == 1 ? "it is" : "they are")} not running: clusterctl quorum assemble --force");
-
-    private static AttentionDocument NoQuorum(string self, QuorumDocument quorum)
-    {
-        string why = quorum.Leader is null ? "it sees no leader"
-            : quorum.Leader == self ? "it leads, but no majority answers"
-            : $"it has no lease from the leader {quorum.Leader}";
-        string silent = quorum.NotHeard is { Count: > 0 } names ? $", and does not hear {Advice.Few(names)}" : "";
-        string waits = quorum is { Leader: { } leader, Policy.WaitForAll: true }
-            ? $". After a cold start, status on {leader} names the nodes that it waits for"
-            : "";
-        return Advice.Serious(
-            AttentionCauses.NoQuorum,
-            Subject,
-            $"{self} has no quorum",
-            $"{why}{silent}; it grants nothing and accepts no changes",
-            $"check that nodes with at least {quorum.Majority} of the {quorum.Votes} votes run clusterd and reach each other"
-                + waits);
-    }
+            + $"{(missing.Count == 1 ? "it is" : "they are")} not running: clusterctl quorum assemble --force. "
+            + "A missing node may then be fenced, and loses its locks");
 }

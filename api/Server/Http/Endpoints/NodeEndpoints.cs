@@ -133,8 +133,9 @@ internal static class NodeEndpoints
         string what = $"Confirming that {node.Name} is stopped";
         if (await cluster.ConfirmPeerAsync(node, incarnation, who, note, writer.IsDry, cancellation).ConfigureAwait(false) is { } answer)
         {
+            string? remedy = answer.Length > 0 ? NoQuorumAdvice.RemedyIn(await cluster.ReadAsync(cancellation).ConfigureAwait(false)) : null;
             return TypedResults.Ok(
-                answer.Length > 0 ? throw Problems.WordNotTaken(what, answer)
+                answer.Length > 0 ? throw Problems.WordNotTaken(what, answer, remedy)
                 : writer.IsDry ? AsConfirmed(node, who)
                 : await writer.ConfirmedAsync(what, node, _ => false, cancellation).ConfigureAwait(false));
         }

@@ -49,7 +49,12 @@ internal static class QuorumEndpoints
         ClusterDocument now = await cluster.ReadAsync(cancellation).ConfigureAwait(false);
         if (now.Quorum.Quorate)
         {
-            throw Problems.NothingToAssemble();
+            // A daemon that has not joined counts as quorate once it knows a leader, which may still wait for all.
+            throw now.Quorum is { Lease.Held: false, Role: not ConsensusRole.Leader, Leader: { } leader }
+                ? new ProblemException(
+                    ProblemKinds.WrongState,
+                    $"This node has not joined. Nothing was done. Run on the leader, {leader}: clusterctl quorum assemble --force")
+                : Problems.NothingToAssemble();
         }
 
         await writer.SubmitAsync(

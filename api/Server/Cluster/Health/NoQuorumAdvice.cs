@@ -1,0 +1,61 @@
+using Cluster.Api.Contract;
+using Cluster.Runtime;
+
+namespace Cluster.Api.Server.Cluster;
+
+/// <summary>The ways out for a node without quorum: first the one that loses nothing, then the command and its price.</summary>
+internal static class NoQuorumAdvice
+{
+    public static AttentionDocument Of(ClusterDocument view, LocalFacts facts)
+    {
+        (string self, QuorumDocument quorum) = (view.AnsweredBy, view.Quorum);
+        QuorumFacts known = facts.Quorum ?? new QuorumFacts(facts.Votes, "DATA-FOLDER");
+        PeerLinkStatus[] silent =
+        [
+            .. known.Votes.Keys.Order().Select(id => facts.Peers.GetValueOrDefault(id)).OfType<PeerLinkStatus>()
+                .Where(link => link.Name != self && !(link.SilentFor <= PresentView.MaxSilence(quorum, facts))),
+        ];
+        string names = Advice.Few([.. silent.Select(link => link.Name)]);
+        int votes = known.Votes.Values.Sum();
+        int majority = (votes / 2) + 1;
+        bool hearsMajority = votes - silent.Sum(link => known.Votes[link.Node.Value]) >= majority;
+        string why = quorum.Leader is null ? "it sees no leader"
+            : quorum.Leader == self ? "it leads, but no majority answers"
+            : $"it has no lease from the leader {quorum.Leader}";
+        string detail = $"{why}{(silent.Length > 0 ? $", and does not hear {names}" : "")}; "
+            + $"it grants nothing and accepts no changes{(known.Wait.Length > 0 ? $". It waits for {known.Wait}" : "")}";
+        string check = $"check that nodes with at least {majority} of the {votes} votes run clusterd and reach each other";
+        string remedy = (known.ConfirmablePeer, quorum.Leader) switch
+        {
+            ({ } peer, _) when !hearsMajority =>
+                $"bring {peer} back; or, to continue alone, {NodeAdvice.Confirm(peer)}. That gives away the locks of {peer}, "
+                    + "which destroys data if it still runs",
+            (_, { } leader) when leader != self => quorum.Policy?.WaitForAll == true
+                ? $"{check}. After a cold start, status on {leader} names the nodes that it waits for. To continue without "
+                    + $"them, make sure that they are off, and run on {leader}: clusterctl quorum assemble --force"
+                : check,
+            _ when !hearsMajority =>
+                $"start clusterd on {names}, and {check}. If that is impossible, make sure that the missing voters are off, "
+                    + Recover(self, known),
+            (_, null) when known.Votes.Count > 1 =>
+                $"{check}. Only if the other voters have lost their data folders: stop them, {Recover(self, known)}",
+            _ => check,
+        };
+        return Advice.Serious(AttentionCauses.NoQuorum, "quorum", $"{self} has no quorum", detail, remedy);
+    }
+
+    /// <summary>What the status advises, as a sentence for a refusal; null if it reports no lack of quorum.</summary>
+    public static string? RemedyIn(ClusterDocument view) => view.Attention
+        .Where(item => item.Cause is AttentionCauses.NoQuorum or AttentionCauses.WaitForAll or AttentionCauses.Bootstrap)
+        .Select(item => $"{char.ToUpperInvariant(item.Remedy[0])}{item.Remedy[1..]}.")
+        .FirstOrDefault();
+
+    private static string Recover(string self, QuorumFacts known) =>
+        $"stop clusterd and the lock managers on {self}, and run: clusterctl recover {Quoted(known.DataFolder)}; then start "
+        + $"them again. That loses the changes of settings, devices, nodes and tokens that {self} has missed, and the other "
+        + "nodes can rejoin only with empty data folders";
+
+    private static string Quoted(string path) => path.All(letter => char.IsLetterOrDigit(letter) || "/._-".Contains(letter))
+        ? path
+        : $"'{path.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+}
