@@ -40,6 +40,9 @@ internal sealed class FenceEngine : IAsyncDisposable
 
     public PathProber ClusterPaths { get; }
 
+    /// <summary>This node's name; empty before the first <see cref="Know"/>.</summary>
+    public string Self => _view?.Self ?? "";
+
     public Placement Placement { get; init; } = Placement.None;
 
     /// <summary>The version under which the state knows a device of this daemon's file; 0 if there is none of that name.</summary>

@@ -19,7 +19,11 @@ internal static class StatusScreen
 
     private static void Head(IAnsiConsole console, ClusterDocument cluster)
     {
-        string health = cluster.Healthy ? "[green]healthy[/]" : "[red]needs attention[/]";
+        NodeDocument? unknown = cluster.Nodes.FirstOrDefault(
+            node => node is { State: NodeState.Up, Arbiter: false, Readiness: FenceReadiness.Unknown, FenceLevels.Count: > 0 });
+        string health = !cluster.Healthy ? "[red]needs attention[/]"
+            : unknown is null ? "[green]healthy[/]"
+            : $"[yellow]no known problem, but fencing of {Screen.Text(unknown.Name)} is unknown[/]";
         console.MarkupLine($"[bold]{Screen.Text(cluster.Cluster)}[/]: {health}, as {Screen.Text(cluster.AnsweredBy)} sees it; engine {cluster.Engine.Traits().Word}");
         console.MarkupLine(string.Create(CultureInfo.InvariantCulture, $"{QuorumScreen.Line(cluster.Quorum)}; epoch {cluster.Epoch}"));
         HealthScreen.WriteAge(console, cluster.Quorum);
@@ -55,7 +59,9 @@ internal static class StatusScreen
                 node.Incarnation == 0 ? "-" : node.Incarnation.ToString(CultureInfo.InvariantCulture),
                 node.Evidence == Evidence.None ? "-" : Words.Of(node.Evidence),
                 HealthScreen.Levels(node),
-                node.Arbiter ? "-" : Screen.Coloured(Words.Of(node.Readiness), node.Readiness == FenceReadiness.Ready, node.Readiness == FenceReadiness.NotReady),
+                node.Arbiter ? "-"
+                    : node.ReadinessCause == AttentionCauses.NoFenceDevice ? "[yellow]no device[/]"
+                    : Screen.Coloured(Words.Of(node.Readiness), node.Readiness == FenceReadiness.Ready, node.Readiness == FenceReadiness.NotReady),
                 node.ChangedAt is { } at ? at.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture) : "-",
                 HealthScreen.Heard(node),
                 Screen.Text(remark));

@@ -6,7 +6,7 @@ namespace Cluster.Api.Contract;
 /// <param name="Node">Its name.</param>
 /// <param name="Readiness">Its readiness.</param>
 /// <param name="Because">Why it is not ready; absent if it is ready.</param>
-/// <param name="Paths">Each member's last probe of each path, by device and member. For devices from configuration files, only the answering node's probes.</param>
+/// <param name="Paths">Each member's last probe of each path, by device and member. For devices from configuration files, only the answering node's probes, and for that node those of up to three peers.</param>
 public sealed record FenceReadinessDocument(string Node, FenceReadiness Readiness, string? Because, IReadOnlyList<FencePathDocument> Paths)
 {
     /// <summary>Its fencing levels, and when a drill last proved each; absent from a daemon that knows no drills.</summary>

@@ -26,8 +26,11 @@ internal interface ICluster : IClusterHistory
     /// <exception cref="TimeoutException">The node's loop does not answer.</exception>
     Task<ClusterDocument> ReadAsync(CancellationToken cancellation);
 
-    /// <summary>Updates the part of the health status that the lock managers must be asked for. Never fails.</summary>
+    /// <summary>Updates the part of the health status that lock managers and peers must be asked for. Never fails.</summary>
     Task RefreshHealthAsync(CancellationToken cancellation);
+
+    /// <summary>Updates only what peers have found of this node's devices in their files, and returns it. Never fails.</summary>
+    Task<FenceReadinessDocument?> RefreshOwnReadinessAsync(CancellationToken cancellation);
 
     /// <summary>This node's name, what it measures of its machine, and the timing in force.</summary>
     Task<(string Node, MachineReadings Readings, MembershipTiming Timing)> ReadMachineAsync(CancellationToken cancellation);

@@ -28,11 +28,13 @@ internal sealed partial class RuntimeCluster(
     FenceEngine fencing,
     FencePolicy policy,
     NodeGuard? guard = null,
-    ClusterState? tried = null) : ICluster
+    ClusterState? tried = null,
+    OwnReadiness? readiness = null) : ICluster
 {
     /// <summary>A loop that does not answer within this is stuck.</summary>
     private static readonly TimeSpan ReadDeadline = TimeSpan.FromSeconds(2);
 
+    private readonly OwnReadiness _readiness = readiness ?? new OwnReadiness(runtime, self, fencing);
     private OrphanWatch? _orphans;
 
     /// <summary>What the last survey of Kubernetes has found.</summary>
@@ -58,8 +60,16 @@ internal sealed partial class RuntimeCluster(
     }
 
     /// <inheritdoc/>
-    public Task RefreshHealthAsync(CancellationToken cancellation) =>
-        LazyInitializer.EnsureInitialized(ref _orphans, () => new OrphanWatch(this)).RefreshAsync(cancellation);
+    public Task RefreshHealthAsync(CancellationToken cancellation) => Task.WhenAll(
+        RefreshOwnReadinessAsync(cancellation),
+        LazyInitializer.EnsureInitialized(ref _orphans, () => new OrphanWatch(this)).RefreshAsync(cancellation));
+
+    /// <inheritdoc/>
+    public async Task<FenceReadinessDocument?> RefreshOwnReadinessAsync(CancellationToken cancellation)
+    {
+        await _readiness.RefreshAsync().WaitAsync(cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return _readiness.Latest;
+    }
 
     /// <inheritdoc/>
     public async Task<ClusterDocument> ReadAsync(CancellationToken cancellation)
@@ -71,6 +81,9 @@ internal sealed partial class RuntimeCluster(
                 state.Voters.ToDictionary(voter => voter.Value, state.VotesOf),
                 node.IsQuorate(now) ? null : QuorumFacts.Of(node, runtime.DataFolder, now)),
             cancellation).ConfigureAwait(false);
+
+        // For readers that must not wait: their next read has the answer.
+        _ = _readiness.RefreshAsync();
         return Advisor.Judge(known, new LocalFacts
         {
             Now = DateTime.UtcNow,
@@ -79,6 +92,7 @@ internal sealed partial class RuntimeCluster(
             Peers = runtime.Peers.ToDictionary(peer => peer.Node.Value),
             Votes = votes,
             Quorum = quorum,
+            OwnReadiness = _readiness.Latest,
             WaitsForOrphans = _orphans?.Found,
             Kubernetes = Kubernetes,
             Condition = runtime.Condition,
@@ -215,14 +229,16 @@ internal sealed partial class RuntimeCluster(
     public Task<ulong> ReadAppliedAsync(CancellationToken cancellation) => Task.FromResult((tried?.AppliedIndex ?? runtime.Status.AppliedIndex).Value);
 
     /// <inheritdoc/>
-    public Task<FencePlanDocument?> PlanFenceAsync(string node, Protocol.FenceKind kind, CancellationToken cancellation) => OnLoopAsync(
-        (own, state, now) =>
-        {
-            FencePlanDocument? plan = FencingProjection.Plan(
-                own, state, node, kind, (target, level) => [.. fencing.FileDevices.For(target, level).Select(device => device.Name)], policy);
-            return plan is null || own.IsQuorate(now) ? plan : plan with { Readiness = FenceReadiness.Unknown, Because = ReadinessAdvice.WithoutQuorum };
-        },
-        cancellation);
+    public async Task<FencePlanDocument?> PlanFenceAsync(string node, Protocol.FenceKind kind, CancellationToken cancellation)
+    {
+        await RefreshOwnReadinessAsync(cancellation).ConfigureAwait(false);
+        NodeDocument? judged = (await ReadAsync(cancellation).ConfigureAwait(false)).Nodes.FirstOrDefault(each => each.Name == node);
+        FencePlanDocument? plan = await OnLoopAsync(
+            (own, state, _) => FencingProjection.Plan(
+                own, state, node, kind, (target, level) => [.. fencing.FileDevices.For(target, level).Select(device => device.Name)], policy),
+            cancellation).ConfigureAwait(false);
+        return plan is null || judged is null ? plan : plan with { Readiness = judged.Readiness, Because = judged.ReadinessBecause };
+    }
 
     /// <inheritdoc/>
     public async Task<string> InspectAsync(uint node, ulong member, string question, CancellationToken cancellation)
@@ -291,7 +307,7 @@ internal sealed partial class RuntimeCluster(
         // Only the copying holds up the loop; what is made of it and tried on it does not.
         ClusterState copy = (await OnLoopAsync((_, state, _) => state.TakeImage(), cancellation).ConfigureAwait(false)).ToState();
         CommandOutcome outcome = copy.Try(command, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
-        return (outcome, new RuntimeCluster(runtime, name, self, projection, fencing, policy, guard, copy));
+        return (outcome, new RuntimeCluster(runtime, name, self, projection, fencing, policy, guard, copy, _readiness));
     }
 
     private async Task<T> OnLoopAsync<T>(Func<ClusterNode, ClusterState, MonotonicTime, T> read, CancellationToken cancellation)

@@ -7,6 +7,17 @@ namespace Cluster.Api.Page.Tests;
 public sealed class HealthTests(Browser browser)
 {
     [Fact]
+    public async Task A_node_whose_older_peers_report_no_probes_is_not_shown_as_in_order()
+    {
+        FakeCluster cluster = Scenes.Healthy();
+        cluster.Nodes = [.. cluster.Nodes.Select(node => node with { FeatureLevel = 11 })];
+        cluster.Nodes[0] = cluster.Nodes[0] with { Readiness = FenceReadiness.Unknown };
+        await using ApiFixture api = await ApiFixture.StartAsync(cluster, anonymous: ApiRole.Viewer);
+        await using OpenPage page = await OpenPage.OpenAsync(browser, api.Address);
+        await page.SeesHeadingAsync("It is unknown whether n1 could be fenced.");
+    }
+
+    [Fact]
     public async Task A_cluster_in_order_says_so_and_shows_its_last_failover()
     {
         await using ApiFixture api = await ApiFixture.StartAsync(Scenes.Healthy(), anonymous: ApiRole.Viewer);

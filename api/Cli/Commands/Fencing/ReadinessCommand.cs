@@ -16,8 +16,7 @@ internal sealed class ReadinessCommand(CommonOptions common, CliConsole console)
         var command = new Command(
             "readiness",
             "Show whether each node could be fenced now, and if not, why. Exits with 4 if a node could not be fenced, has no "
-                + "device, or its readiness is unknown. The answering node does not probe its own devices in its configuration "
-                + "file: that counts only if NODE names it, so ask another node.")
+                + "device, or its readiness is unknown.")
         {
             node,
         };
@@ -43,11 +42,10 @@ internal sealed class ReadinessCommand(CommonOptions common, CliConsole console)
                 HealthScreen.WriteProblems(console.Rich(), cluster);
             }
 
-            bool isNamedUnknown = result.GetValue(node) is { } name
-                && shown[0].Readiness == FenceReadiness.Unknown
-                && !cluster.Nodes.Any(known => known.Name == name && known.Arbiter);
+            bool isUnknown = Array.Exists(
+                shown, each => each.Readiness == FenceReadiness.Unknown && !cluster.Nodes.Any(known => known.Name == each.Node && known.Arbiter));
             bool isBad = !cluster.Quorum.Quorate
-                || isNamedUnknown
+                || isUnknown
                 || Array.Exists(shown, each => each.Readiness == FenceReadiness.NotReady || cluster.Nodes.Any(known => known.Name == each.Node && IsBad(known)));
             return isBad ? ExitCode.NotHealthy : ExitCode.Ok;
         });

@@ -3,7 +3,7 @@ using Cluster.Api.Contract;
 namespace Cluster.Api.Cli.Doctor.Checks;
 
 /// <summary>
-/// The readiness that the first daemon's judgement leaves open: that of its own node where the devices are in the daemons' files,
+/// The readiness that the first daemon's judgement leaves open: that of its own node where its peers run an older release,
 /// that of a cluster of one, and all of it with a daemon of 0.6.0.
 /// </summary>
 internal static class FencingCheck

@@ -25,6 +25,9 @@ internal sealed record LocalFacts
 
     public required NodeCondition Condition { get; init; }
 
+    /// <summary>What peers have found of this node's devices in their files; null if none has answered.</summary>
+    public FenceReadinessDocument? OwnReadiness { get; init; }
+
     /// <summary>Null while the node has quorum.</summary>
     public QuorumFacts? Quorum { get; init; }
 

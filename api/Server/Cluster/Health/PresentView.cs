@@ -18,8 +18,8 @@ internal static class PresentView
         };
         NodeDocument[] nodes =
         [
-            .. view.Nodes.Select(node =>
-                ReadinessAdvice.Qualify(node with { Stale = isStale, Contact = ContactOf(node, view, facts) }, view)),
+            .. view.Nodes.Select(node => ReadinessAdvice.Qualify(
+                node with { Stale = isStale, Contact = ContactOf(node, view, facts) }, view, facts.OwnReadiness)),
         ];
         NodeDocument[] voters = [.. nodes.Where(node => view.Quorum.Voters.Contains(node.Name))];
         NodeDocument[] counted = [.. voters.Where(node => Counts(node, view.Quorum))];

@@ -1,4 +1,5 @@
 using Cluster.Api.Contract;
+using FeatureLevels = Cluster.Membership.FeatureLevels;
 
 namespace Cluster.Api.Server.Cluster;
 
@@ -6,11 +7,24 @@ namespace Cluster.Api.Server.Cluster;
 internal static class ReadinessAdvice
 {
     /// <summary>Why nothing is known of any node's readiness on a node without quorum.</summary>
-    public const string WithoutQuorum = "this node has no quorum, so what it knows of the probes may be outdated";
+    private const string WithoutQuorum = "this node has no quorum, so what it knows of the probes may be outdated";
 
     /// <summary>Adds the cause to a readiness that is not good, and replaces a stale one with unknown.</summary>
-    public static NodeDocument Qualify(NodeDocument node, ClusterDocument view)
+    public static NodeDocument Qualify(NodeDocument node, ClusterDocument view, FenceReadinessDocument? fromPeers)
     {
+        // The peers' files decide whether this node can be fenced, whatever its own file lists.
+        bool isOwn = node.Name == view.AnsweredBy
+            && (node is { Readiness: FenceReadiness.Unknown, ReadinessBecause: null } || node.FenceLevels.Count == 0);
+        if (isOwn && fromPeers is { Levels: { } levels } && levels.Count + node.FenceLevels.Count > 0)
+        {
+            node = node with
+            {
+                Readiness = levels.Count > 0 ? fromPeers.Readiness : FenceReadiness.NotReady,
+                ReadinessBecause = levels.Count > 0 ? fromPeers.Because : "its peers' files list no fence device for it",
+                FenceLevels = [.. levels.Select(level => level.Level)],
+            };
+        }
+
         return node switch
         {
             { Arbiter: true } => node,
@@ -21,19 +35,30 @@ internal static class ReadinessAdvice
             { Readiness: FenceReadiness.Degraded } => node with { ReadinessCause = AttentionCauses.FenceDegraded },
             { Readiness: FenceReadiness.NotReady } => node with { ReadinessCause = AttentionCauses.FenceNotReady },
             { FenceLevels.Count: 0 } => Unknown(AttentionCauses.NoFenceDevice, "it has no fence device"),
+            _ when !isOwn || fromPeers is not null => Unknown(AttentionCauses.FenceNotProbed, "not probed yet"),
 
-            // Probes of the devices in the daemons' files are not replicated, and no daemon probes the paths to itself.
-            { ReadinessBecause: null } when node.Name == view.AnsweredBy =>
-                Unknown(null, "a node does not probe its own fence devices; ask another node"),
-            _ => Unknown(AttentionCauses.FenceNotProbed, "not probed yet"),
+            // No operator can fix these two, and a rolling upgrade waits for an empty list of problems after its first node.
+            _ when view.Nodes.Count == 1 => Unknown(null, "there is no other node that could probe its fence devices"),
+            _ when Peers().Any() && Peers().All(peer => peer.FeatureLevel < FeatureLevels.Tolerance) =>
+                Unknown(null, "its peers run an older release, which does not report its probes; ask one of them"),
+            _ when !Peers().Any() => node with
+            {
+                Readiness = FenceReadiness.NotReady,
+                ReadinessCause = AttentionCauses.FenceNotReady,
+                ReadinessBecause = "no other member is up to carry it out",
+            },
+            _ => Unknown(AttentionCauses.FenceNotProbed, "no other member has reported a probe of its fence devices"),
         };
+
+        IEnumerable<NodeDocument> Peers() => view.Nodes.Where(peer => peer.State == NodeState.Up && peer.Id != node.Id);
 
         NodeDocument Unknown(string? cause, string because) =>
             node with { Readiness = FenceReadiness.Unknown, ReadinessCause = cause, ReadinessBecause = because };
     }
 
     /// <summary>Gives the readiness list the same judgement as the nodes have.</summary>
-    public static FenceReadinessList Qualify(IEnumerable<FenceReadinessDocument> all, ClusterDocument judged)
+    public static FenceReadinessList Qualify(
+        IEnumerable<FenceReadinessDocument> all, ClusterDocument judged, FenceReadinessDocument? fromPeers)
     {
         ILookup<string, NodeDocument> nodes = judged.Nodes.ToLookup(node => node.Name);
         return new FenceReadinessList(
@@ -42,6 +67,8 @@ internal static class ReadinessAdvice
             {
                 { ReadinessCause: AttentionCauses.NoQuorum or AttentionCauses.CommitsStopped } node =>
                     each with { Readiness = FenceReadiness.Unknown, Because = node.ReadinessBecause, Stale = true },
+                { } node when node.Name == judged.AnsweredBy && each.Paths.Count == 0 =>
+                    each with { Readiness = node.Readiness, Because = node.ReadinessBecause, Paths = fromPeers?.Paths ?? [] },
                 { } node when each.Readiness == FenceReadiness.Unknown =>
                     each with { Because = each.Because ?? node.ReadinessBecause },
                 _ => each,
@@ -91,7 +118,7 @@ internal static class ReadinessAdvice
                 "fencing",
                 $"fencing of {Advice.Few(unknown)} is not probed yet",
                 "it is unknown whether the fence devices work",
-                "wait for the first probes, or run one: clusterctl device probe DEVICE").InProgress();
+                "wait for the first probes, or run one on another node: clusterctl device probe DEVICE").InProgress();
         }
 
         string[] Names(string cause) => [.. members[cause].Select(node => node.Name)];

@@ -75,10 +75,12 @@ internal static class FencePathEndpoints
     private static async Task<Ok<FenceReadinessList>> ReadinessAsync(ICluster cluster, FenceEngine engine, CancellationToken cancellation)
     {
         FencingView view = await cluster.ReadFencingAsync(cancellation).ConfigureAwait(false);
+        FenceReadinessDocument? fromPeers = await cluster.RefreshOwnReadinessAsync(cancellation).ConfigureAwait(false);
         DrillsView drills = await cluster.ReadDrillsAsync(cancellation).ConfigureAwait(false);
         return TypedResults.Ok(ReadinessAdvice.Qualify(
             view.Targets.Select(target => DrillReadiness.Add(WithRemedy(Of(target, view, engine)), target, drills, engine)),
-            await cluster.ReadAsync(cancellation).ConfigureAwait(false)));
+            await cluster.ReadAsync(cancellation).ConfigureAwait(false),
+            fromPeers));
     }
 
     /// <summary>No device needs repair here: a setting is missing, so the overview names it.</summary>

@@ -53,14 +53,18 @@ internal static class NodeEndpoints
 
     private static async Task<Ok<NodeList>> GetNodesAsync(ICluster cluster, [AsParameters] PageQuery page, CancellationToken cancellation)
     {
+        await cluster.RefreshOwnReadinessAsync(cancellation).ConfigureAwait(false);
         (IReadOnlyList<NodeDocument> nodes, string? next) = page.Cut(
             (await cluster.ReadAsync(cancellation).ConfigureAwait(false)).Nodes, "nodes", node => node.Id.ToString("D10", CultureInfo.InvariantCulture));
         return TypedResults.Ok(new NodeList(nodes, next));
     }
 
     private static async Task<Ok<NodeDocument>> GetNodeAsync(
-        [Description("The node's name.")] string name, HttpResponse response, ICluster cluster, CancellationToken cancellation) =>
-        Tagged(await FindAsync(name, cluster, cancellation).ConfigureAwait(false), response);
+        [Description("The node's name.")] string name, HttpResponse response, ICluster cluster, CancellationToken cancellation)
+    {
+        await cluster.RefreshOwnReadinessAsync(cancellation).ConfigureAwait(false);
+        return Tagged(await FindAsync(name, cluster, cancellation).ConfigureAwait(false), response);
+    }
 
     /// <summary>A node with its version as ETag.</summary>
     public static Ok<NodeDocument> Tagged(NodeDocument node, HttpResponse response)

@@ -146,14 +146,27 @@ public sealed class BadStateTests
     [Theory]
     [InlineData(false, 4)]
     [InlineData(true, 0)]
-    public async Task The_answering_nodes_unknown_readiness_counts_only_if_it_is_named(bool isArbiter, int exitCode)
+    public async Task The_answering_nodes_unknown_readiness_counts_unless_it_is_an_arbiter(bool isArbiter, int exitCode)
     {
         FakeCluster cluster = BadStates.Healthy();
         cluster.Nodes[0] = cluster.Nodes[0] with { Readiness = FenceReadiness.Unknown, Arbiter = isArbiter };
         await using ApiFixture api = await ApiFixture.StartAsync(cluster);
 
-        await RunAsync(api, 0, "readiness");
+        await RunAsync(api, exitCode, "readiness");
         await RunAsync(api, exitCode, "readiness", "n1");
+    }
+
+    [Theory]
+    [InlineData(12u, 4, "fencing of n1 is not probed yet")]
+    [InlineData(11u, 0, "no known problem, but fencing of n1 is unknown")]
+    public async Task An_unknown_readiness_is_not_called_healthy_and_stops_no_upgrade(uint level, int exitCode, string text)
+    {
+        FakeCluster cluster = BadStates.Healthy();
+        cluster.Nodes = [.. cluster.Nodes.Select(node => node with { FeatureLevel = level })];
+        cluster.Nodes[0] = cluster.Nodes[0] with { Readiness = FenceReadiness.Unknown };
+        await using ApiFixture api = await ApiFixture.StartAsync(cluster);
+
+        Assert.Contains(text, await RunAsync(api, exitCode, "status"), StringComparison.Ordinal);
     }
 
     private static Task<string> RunAsync(ApiFixture api, int exitCode, params string[] args) =>

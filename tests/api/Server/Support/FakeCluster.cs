@@ -296,6 +296,8 @@ internal sealed partial class FakeCluster : ICluster
         return Task.FromResult(StandoffAnswer);
     }
 
+    public Task<FenceReadinessDocument?> RefreshOwnReadinessAsync(CancellationToken cancellation) => Task.FromResult<FenceReadinessDocument?>(null);
+
     public Task RefreshHealthAsync(CancellationToken cancellation) => Task.CompletedTask;
 
     public Task<string> InspectAsync(uint node, ulong member, string question, CancellationToken cancellation) =>

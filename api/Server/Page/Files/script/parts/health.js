@@ -11,6 +11,9 @@ const command = /clusterctl [^;,()]*?(?=\.? *$|\. |\s*[;,()])/g;
 /** Pure: the daemon's judgement as { tone, title, first, others }. */
 export function healthOf(cluster) {
   const [first, ...others] = cluster.attention;
+  const unknown = cluster.nodes.find(node =>
+    node.state === 'up' && !node.arbiter && node.readiness === 'unknown' && node.fenceLevels.length > 0);
+  if (!first && unknown) return { tone: 'warn', title: `It is unknown whether ${unknown.name} could be fenced.`, first, others };
   if (!first) return { tone: 'good', title: 'Everything is in order.', first, others };
   return { tone: toneOf(cluster.attention), title: sentenceIn(cluster, first.headline), first, others };
 }
