@@ -16,7 +16,7 @@ internal sealed class KubeletWatch(SettingsInForce settings, ClusterState state,
 
     private readonly NodeMap<Watch> _watches = new();
 
-    /// <summary>The nodes whose Kubernetes Nodes this daemon last saw cordoned.</summary>
+    /// <summary>The nodes whose Kubernetes Nodes this daemon last saw cordoned. Their labels may lag behind.</summary>
     public IReadOnlyList<NodeId> Cordoned { get; set; } = [];
 
     /// <summary>The silence after which the questions begin. They end within the wait that the node gets anyway.</summary>
@@ -76,7 +76,7 @@ internal sealed class KubeletWatch(SettingsInForce settings, ClusterState state,
         watch.RefusedSince = isRefusal ? watch.RefusedSince ?? now : null;
 
         // A worker that is being removed loses its kubelet for good, as by kubeadm reset.
-        bool isRetiring = Cordoned.Contains(probe.Node) || state.FindNode(probe.Node) is { IsDraining: true };
+        bool isRetiring = Cordoned.Contains(probe.Node) || state.FindNode(probe.Node) is { IsRetiring: true };
         if (now - watch.RefusedSince > s_maxRestart && !isRetiring)
         {
             return;

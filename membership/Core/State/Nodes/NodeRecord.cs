@@ -66,6 +66,9 @@ public sealed class NodeRecord
     /// <summary>The IP address and port of the kubelet that runs its daemon; empty for none.</summary>
     public string Kubelet { get; internal set; } = "";
 
+    /// <summary>Whether it runs under a kubelet and is cordoned or drained, so it may be stopped on purpose.</summary>
+    public bool IsRetiring => Kubelet.Length > 0 && (IsDraining || LabelMap.ContainsKey(NodeLabels.Cordoned));
+
     /// <summary>The highest feature level that the daemon of that life understands.</summary>
     public uint FeatureLevel { get; internal set; } = FeatureLevels.First;
 

@@ -55,6 +55,14 @@ internal sealed class KubeletRig
         }
     }
 
+    /// <summary>Replaces the target's labels.</summary>
+    public void Label(string key)
+    {
+        NodeConfigure change = new() { Node = Nodes.Target.Id.Value, Who = "ann", SetLabels = true };
+        change.Labels.Add(new Label { Key = key, Value = "true" });
+        Nodes.Commit(new Command { NodeConfigure = change });
+    }
+
     public void StopDaemon(double seconds)
     {
         Nodes.Target.IsRunning = false;

@@ -126,6 +126,19 @@ public sealed class KubeletTests
     }
 
     [Fact]
+    public void A_leader_that_never_saw_the_Node_goes_by_the_label()
+    {
+        KubeletRig rig = new() { Refuses = true };
+        rig.Label(NodeLabels.Cordoned);
+        rig.StopDaemonUntilHeld();
+        rig.Nodes.StallLeader(10, after: 3);
+        rig.StopDaemon(150);
+        rig.Label("other");
+
+        Assert.InRange(rig.UntilFenced(), 5, 61);
+    }
+
+    [Fact]
     public void Every_member_shows_the_wait_and_a_confirmation_ends_it()
     {
         KubeletRig rig = new();
