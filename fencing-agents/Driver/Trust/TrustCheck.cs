@@ -46,6 +46,7 @@ internal sealed class TrustCheck(NodeRuntime runtime, FenceOrder order)
         {
             Key = now,
             WasSeenOn = use.WasSeenOn && now == use.Key,
+            WasSeenOff = use.WasSeenOff && now == use.Key,
             IsOffUnfinished = result?.IsOffUnfinished == true || isCutShort,
         };
     }
@@ -124,12 +125,18 @@ internal sealed class TrustCheck(NodeRuntime runtime, FenceOrder order)
             return (use, unbound);
         }
 
-        (Distrust? distrust, ReadingStart? start) = await runtime.ReadAsync(
-            (node, _) => (node.DistrustOf(order, use), node.BeginReading(key, attempt.Target)), cancellation)
-                .ConfigureAwait(false);
+        (Distrust? distrust, ReadingStart? start, bool isRetiring) = await runtime.ReadAsync(
+            (node, _) => (
+                node.DistrustOf(order, use),
+                node.BeginReading(key, attempt.Target),
+                node.State.FindNode(attempt.Target) is { IsRetiring: true }),
+            cancellation).ConfigureAwait(false);
         if (distrust is null)
         {
-            return (use, null);
+            // Afterwards, a worker that was shut down on purpose looks like one that this attempt has switched off.
+            bool isOff = isRetiring && about.Kind == FenceAgentKind.Power
+                && await ReadAsync(attempt.Deadline / 4).ConfigureAwait(false) is { Succeeded: true, Power: PowerState.Off };
+            return (use with { WasSeenOff = isOff }, null);
         }
 
         FenceResult refusal = FenceResult.Failed(FenceDriver.FailureOf(distrust), distrust.Detail);
@@ -138,9 +145,7 @@ internal sealed class TrustCheck(NodeRuntime runtime, FenceOrder order)
             return (use, refusal);
         }
 
-        FenceAttempt reading = attempt with { Action = FenceAction.Status, Devices = [device], Deadline = attempt.Deadline / 2 };
-        FenceLevelResult level = await source.Executor.ExecuteLevelAsync(reading, cancellation).ConfigureAwait(false);
-        FenceResult status = level.ByDevice.GetValueOrDefault(device) ?? level.Result;
+        FenceResult status = await ReadAsync(attempt.Deadline / 2).ConfigureAwait(false);
         if (status is { Succeeded: true, Power: PowerState.On, HasSupplyOff: false })
         {
             runtime.DeviceSeenOn(start);
@@ -161,5 +166,12 @@ internal sealed class TrustCheck(NodeRuntime runtime, FenceOrder order)
 
         // An agent that can't tell the power still gets its order; it may prove the stop by other means.
         return (use, !status.Succeeded ? status : status.Power == PowerState.Unknown ? null : refusal);
+
+        async Task<FenceResult> ReadAsync(TimeSpan deadline)
+        {
+            FenceAttempt reading = attempt with { Action = FenceAction.Status, Devices = [device], Deadline = deadline };
+            FenceLevelResult level = await source.Executor.ExecuteLevelAsync(reading, cancellation).ConfigureAwait(false);
+            return level.ByDevice.GetValueOrDefault(device) ?? level.Result;
+        }
     }
 }

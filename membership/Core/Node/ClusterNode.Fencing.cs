@@ -107,6 +107,7 @@ public sealed partial class ClusterNode
                 Failure = outcome.Failure,
                 Notes = { notes },
                 IsUnread = outcome.IsUnread,
+                WasOff = outcome.Uses.Count > 0 && outcome.Uses.All(use => use.WasSeenOff),
             },
         });
     }

@@ -84,7 +84,7 @@ internal sealed class ReplicatedFencing
         Driver.Log.Silent.Remove(new NodeId(node));
     }
 
-    public void Finish(AttemptOutcome outcome)
+    public void Finish(AttemptOutcome outcome, bool wasOff = false)
     {
         Driver.Commit(new Command
         {
@@ -96,6 +96,7 @@ internal sealed class ReplicatedFencing
                 Evidence = outcome.Evidence,
                 Failure = outcome.Failure,
                 TookMs = (long)outcome.Took.TotalMilliseconds,
+                WasOff = wasOff,
             },
         });
     }

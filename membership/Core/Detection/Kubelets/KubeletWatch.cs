@@ -14,6 +14,9 @@ internal sealed class KubeletWatch(SettingsInForce settings, ClusterState state,
     /// <summary>For so long, refused connections are taken for a restart of the kubelet.</summary>
     private static readonly TimeSpan s_maxRestart = TimeSpan.FromSeconds(60);
 
+    /// <summary>A machine that shuts down loses its network before its power.</summary>
+    private static readonly TimeSpan s_maxShutdown = TimeSpan.FromSeconds(60);
+
     private readonly NodeMap<Watch> _watches = new();
 
     /// <summary>The nodes whose Kubernetes Nodes this daemon last saw cordoned. Their labels may lag behind.</summary>
@@ -84,7 +87,7 @@ internal sealed class KubeletWatch(SettingsInForce settings, ClusterState state,
 
         // The peer's last answer may have come up to an interval later.
         TimeSpan turn = watch.Turn > TimeSpan.Zero ? watch.Turn + Interval : TimeSpan.Zero;
-        (watch.HasAnswered, watch.Left) = (true, Timeout + turn);
+        (watch.HasAnswered, watch.Left) = (true, (isRefusal && isRetiring ? Max(Timeout, s_maxShutdown) : Timeout) + turn);
         if (Mutants.IsOn(state.ToleranceMutations, ToleranceMutations.TrustOldKubeletAnswer))
         {
             watch.Left = TimeSpan.MaxValue;

@@ -100,6 +100,7 @@ internal sealed class FenceAttempts(
         }
         else if (off && succeeded)
         {
+            loops.RespectShutdown(operation, end);
             EvidenceFound(operation, evidence);
         }
         else if (!off && succeeded)

@@ -4,8 +4,8 @@ using Cluster.Membership.Protocol;
 namespace Cluster.Membership;
 
 /// <summary>
-/// Counts each node's automatic reboots in a row, and leaves a node off that keeps failing. Only the power-on is withheld: the
-/// fence is what its locks wait for.
+/// Counts each node's automatic reboots in a row, and leaves a node off that keeps failing or was shut down on purpose.
+/// Only the power-on is withheld: the fence is what its locks wait for.
 /// </summary>
 internal sealed class RebootLoops(StateContext context, SettingsTable settings, NodeTable nodes, QuorumRules quorum)
 {
@@ -36,6 +36,19 @@ internal sealed class RebootLoops(StateContext context, SettingsTable settings, 
         {
             operation.Kind = FenceKind.Off;
             operation.Reason += $"; left off after {node.FencesInARow} fences in a row";
+        }
+    }
+
+    /// <summary>Turns the reboot of a retiring worker into an off, unless the cluster may have switched it off itself.</summary>
+    public void RespectShutdown(FenceOperation operation, FenceAttemptEnd end)
+    {
+        NodeRecord node = nodes[operation.Node];
+        bool wasFoundOff = end.WasOff && (end.Attempt == 1 || node.StopSign is { IsCrash: false });
+        if (wasFoundOff && node.IsRetiring && operation is { Kind: FenceKind.Reboot, IsAskedFor: false }
+            && !quorum.WouldLoseQuorum(node))
+        {
+            operation.Kind = FenceKind.Off;
+            operation.Reason += "; left off, because it was found off while cordoned or drained";
         }
     }
 

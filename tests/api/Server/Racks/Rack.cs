@@ -26,6 +26,11 @@ internal sealed class Rack : IAsyncDisposable
 
     public TimeSpan Tolerance { get; init; }
 
+    public FenceKind OnDown { get; init; } = FenceKind.Off;
+
+    /// <summary>The endpoint of the target's kubelet; empty for none.</summary>
+    public string Kubelet { get; init; } = "";
+
     public void AtEnd(Func<ValueTask> cleanUp) => _cleanUp.Push(cleanUp);
 
     public async Task StartAsync(params FenceDevice[] ofFile)
@@ -46,8 +51,9 @@ internal sealed class Rack : IAsyncDisposable
                 MemberSocketPath = Folder[$"{machine.Name}.sock"],
                 LogSegmentBytes = 1024 * 1024,
                 Timing = MembershipTiming.Lan with { Lease = TimeSpan.FromMilliseconds(1500), Tolerance = Tolerance },
-                Fencing = new FencePolicy { OnDown = FenceKind.Off, AttemptDeadline = TimeSpan.FromSeconds(8) },
+                Fencing = new FencePolicy { OnDown = OnDown, AttemptDeadline = TimeSpan.FromSeconds(8) },
                 SelfFencing = machine == Guarded ? TimeSpan.FromSeconds(1) : TimeSpan.Zero,
+                Kubelet = machine == Target ? Kubelet : "",
                 FailFast = (what, reason) => Console.Error.WriteLine($"{what} failed: {reason}"),
             };
             await machine.StartAsync(options, Folder.Path, ofFile);
@@ -120,7 +126,7 @@ internal sealed class Rack : IAsyncDisposable
         Folder.Dispose();
     }
 
-    private async Task SubmitAsync(Command command)
+    public async Task SubmitAsync(Command command)
     {
         CommandOutcome outcome =
             await Eventually.Ends(Observer.Runtime.SubmitAsync(command, CancellationToken.None), "a command");

@@ -102,16 +102,18 @@ public sealed class KubeletTests
         Assert.InRange(rig.UntilFenced(), 0, 0.2);
     }
 
-    [Fact]
-    public void A_drained_worker_may_refuse_for_good_but_not_hang()
+    [Theory]
+    [InlineData(true, 60)]
+    [InlineData(false, 6)]
+    public void A_drained_worker_gets_time_to_shut_down_only_if_its_kubelet_was_stopped(bool refuses, double wait)
     {
-        KubeletRig rig = new() { Refuses = true };
+        KubeletRig rig = new() { Refuses = refuses };
         rig.StopDaemon(30);
         rig.Nodes.Commit(new Command { NodeConfigure = new() { Node = rig.Nodes.Target.Id.Value, Who = "a", Draining = true } });
-        rig.StopDaemon(60);
+        rig.StopDaemon(120);
         rig.Answers = _ => false;
 
-        Assert.InRange(rig.UntilFenced(), 5, 6.2);
+        Assert.InRange(rig.UntilFenced(), wait - 1, wait + 0.2);
     }
 
     [Fact]
@@ -119,10 +121,10 @@ public sealed class KubeletTests
     {
         KubeletRig rig = new() { Refuses = true };
         rig.Nodes.Leader.Node.NoteCordoned([rig.Nodes.Target.Id]);
-        rig.StopDaemon(90);
+        rig.StopDaemon(150);
         rig.Nodes.Leader.Node.NoteCordoned([]);
 
-        Assert.InRange(rig.UntilFenced(), 5, 6.2);
+        Assert.InRange(rig.UntilFenced(), 59, 61);
     }
 
     [Fact]
@@ -135,7 +137,7 @@ public sealed class KubeletTests
         rig.StopDaemon(150);
         rig.Label("other");
 
-        Assert.InRange(rig.UntilFenced(), 5, 61);
+        Assert.InRange(rig.UntilFenced(), 59, 61);
     }
 
     [Fact]
