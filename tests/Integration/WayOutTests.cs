@@ -90,7 +90,7 @@ public sealed class WayOutTests
     private static async Task PowerCutAsync(RunningCluster cluster, int returning)
     {
         await cluster.UntilAsync(
-            "the settings are in force", cluster.Nodes, seen => seen is { FeatureLevel: >= 12, Quorum.SettingsVersion: > 0 });
+            "n1 has the settings", [cluster.Nodes[0]], seen => seen is { FeatureLevel: >= 12, Quorum.SettingsVersion: > 0 });
         await PowerSwitch.AllOffAsync([.. cluster.Nodes.Select(node => node.Power)]);
         foreach (NodeDefinition node in cluster.Nodes.Take(returning))
         {

@@ -17,15 +17,15 @@ public sealed class FileReadinessTests
     [Fact]
     public async Task The_readiness_list_does_not_say_that_no_device_names_it()
     {
-        var bench = new FenceBench(new FenceDevice("own", "fake", ["n2"], new Dictionary<string, string> { ["address"] = "x" }));
+        var bench = new FenceBench(new FenceDevice("own", "fake", ["n1"], new Dictionary<string, string> { ["address"] = "x" }));
         await using ApiFixture api = await ApiFixture.StartAsync(fencing: bench.Engine);
-        api.Cluster.Nodes[1] = api.Cluster.Nodes[1] with
+        api.Cluster.Nodes[0] = api.Cluster.Nodes[0] with
         {
             Readiness = FenceReadiness.NotReady,
             ReadinessBecause = "no fence device names it",
         };
 
-        JsonElement own = (await api.GetAsync("/v1/fencing/readiness")).GetProperty("nodes")[1];
+        JsonElement own = (await api.GetAsync("/v1/fencing/readiness")).GetProperty("nodes")[0];
 
         Assert.Equal("unknown", own.GetProperty("readiness").GetString());
     }

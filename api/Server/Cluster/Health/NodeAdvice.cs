@@ -125,7 +125,7 @@ internal static class NodeAdvice
             ? "its lease has expired, and it is in no lock space"
             : $"its lease has expired, and requests for locks that involve it wait in {Advice.Few(groups)}";
         detail += suspicion.Allowance == "kubelet" ? "; its kubelet answers, so check the pod of clusterd" : "";
-        string fence = $"clusterctl fence {name} --reason TEXT";
+        string fence = Fence(node);
         return suspicion.WaitMs is { } wait
             ? Advice.Warning(
                 AttentionCauses.NodeSuspect,
@@ -155,7 +155,7 @@ internal static class NodeAdvice
                 "is down and in maintenance",
                 "the cluster does not power it off automatically",
                 $"start clusterd on {name}, end its maintenance (clusterctl maintenance {name} --end), "
-                    + $"fence it (clusterctl fence), or, {Confirm(node)}");
+                    + $"fence it ({Fence(node)}), or, {Confirm(node)}");
         }
 
         if (node.FenceLevels.Count == 0)
@@ -190,7 +190,7 @@ internal static class NodeAdvice
                 name,
                 $"{name} is not proven stopped",
                 $"{TooWeak(node)}; it is in maintenance, so the cluster does not power it off automatically",
-                $"fence it (clusterctl fence {name} --reason TEXT), or end its maintenance "
+                $"fence it ({Fence(node)}), or end its maintenance "
                     + $"(clusterctl maintenance {name} --end); until then it can't join");
         }
 
@@ -247,6 +247,9 @@ internal static class NodeAdvice
 
     public static string Confirm(string node) =>
         $"after you made sure that {node} is off, run: clusterctl confirm {node} --who YOUR-NAME";
+
+    public static string Fence(NodeDocument node) =>
+        $"clusterctl fence {node.Name}{(node.LeftOff ? " --kind off" : "")} --reason TEXT";
 
     private static string Unfence(NodeDocument node) => $"clusterctl unfence {node.Name} --reason TEXT";
 

@@ -38,12 +38,12 @@ internal static class QuorumAdvice
             $"{name} came back with an empty data folder",
             "its vote does not count until it has caught up",
             "wait: it catches up as a learner and votes again; if it persists, check the other voters: clusterctl quorum")));
-        all.AddRange(quorum.LeftToOperator.Select(name => Advice.Warning(
+        all.AddRange(view.Nodes.Where(node => quorum.LeftToOperator.Contains(node.Name)).Select(node => Advice.Warning(
             AttentionCauses.NotHeard,
-            name,
-            $"{name} has not been heard since the cluster started",
+            node.Name,
+            $"{node.Name} has not been heard since the cluster started",
             "quorum.startupFencing leaves it to an operator",
-            $"start clusterd on {name}, or fence it: clusterctl fence {name} --reason TEXT")));
+            $"start clusterd on {node.Name}, or fence it: {NodeAdvice.Fence(node)}")));
         return all;
     }
 

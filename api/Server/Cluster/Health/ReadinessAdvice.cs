@@ -9,6 +9,8 @@ internal static class ReadinessAdvice
     /// <summary>Why nothing is known of any node's readiness on a node without quorum.</summary>
     private const string WithoutQuorum = "this node has no quorum, so what it knows of the probes may be outdated";
 
+    private const string Alone = "no other member is up to carry it out";
+
     /// <summary>Adds the cause to a readiness that is not good, and replaces a stale one with unknown.</summary>
     public static NodeDocument Qualify(NodeDocument node, ClusterDocument view, FenceReadinessDocument? fromPeers)
     {
@@ -45,7 +47,7 @@ internal static class ReadinessAdvice
             {
                 Readiness = FenceReadiness.NotReady,
                 ReadinessCause = AttentionCauses.FenceNotReady,
-                ReadinessBecause = "no other member is up to carry it out",
+                ReadinessBecause = Alone,
             },
             _ => Unknown(AttentionCauses.FenceNotProbed, "no other member has reported a probe of its fence devices"),
         };
@@ -67,7 +69,8 @@ internal static class ReadinessAdvice
             {
                 { ReadinessCause: AttentionCauses.NoQuorum or AttentionCauses.CommitsStopped } node =>
                     each with { Readiness = FenceReadiness.Unknown, Because = node.ReadinessBecause, Stale = true },
-                { } node when node.Name == judged.AnsweredBy && each.Paths.Count == 0 =>
+                { } node when node.Name == judged.AnsweredBy && each.Paths.Count == 0
+                    && (fromPeers is not null || node.ReadinessBecause == Alone) =>
                     each with { Readiness = node.Readiness, Because = node.ReadinessBecause, Paths = fromPeers?.Paths ?? [] },
                 { } node when each.Readiness == FenceReadiness.Unknown =>
                     each with { Because = each.Because ?? node.ReadinessBecause },
