@@ -22,6 +22,13 @@ internal sealed class RebootLoops(StateContext context, SettingsTable settings, 
         }
 
         NodeRecord node = nodes[operation.Node];
+        if (node.IsLost && operation.Evidence == Evidence.ObservedOff)
+        {
+            operation.Kind = FenceKind.Off;
+            operation.Reason += "; left off after a recovery";
+            return;
+        }
+
         node.FencesInARow++;
         node.IsInRebootLoop = node.FencesInARow > settings.Values.Fencing.RebootsMax;
 
