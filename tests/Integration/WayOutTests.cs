@@ -54,9 +54,25 @@ public sealed class WayOutTests
         await ContinuesAsync(cluster, leader, fenced: 1);
     }
 
+    [Tier(Tier.Full)]
+    [Fact]
+    public async Task A_node_that_has_left_and_given_up_its_vote_recovers_without_the_last_voter()
+    {
+        await using RunningCluster cluster = await StartAsync(2, TwoNode);
+        cluster.Nodes[0].Power.Shutdown();
+        await cluster.UntilAsync("n2 votes alone", [cluster.Nodes[1]], seen => seen.Quorum is { Voters: ["n2"], Outgoing: [] });
+
+        await RecoverAsync(cluster);
+    }
+
     private static async Task RecoverAsync(int nodes, string quorum)
     {
         await using RunningCluster cluster = await StartAsync(nodes, quorum);
+        await RecoverAsync(cluster);
+    }
+
+    private static async Task RecoverAsync(RunningCluster cluster)
+    {
         NodeDefinition n1 = cluster.Nodes[0];
         await PowerCutAsync(cluster, returning: 1);
 
@@ -74,23 +90,34 @@ public sealed class WayOutTests
         Assert.True(done.ExitCode == 0, done.Error);
         n1.Power.On();
 
-        await ContinuesAsync(cluster, n1, fenced: nodes - 1);
+        await ContinuesAsync(cluster, n1, fenced: cluster.Nodes.Count - 1);
         Assert.All(cluster.Nodes.Skip(1), lost => Assert.False(lost.Power.IsOn));
     }
 
-    private static Task<RunningCluster> StartAsync(int nodes, string quorum, BmcTrouble trouble = default) =>
-        RunningCluster.StartAsync(options => options with
+    private static async Task<RunningCluster> StartAsync(int nodes, string quorum, BmcTrouble trouble = default)
+    {
+        RunningCluster cluster = await RunningCluster.StartAsync(options => options with
         {
             NodeCount = nodes,
             MoreConfiguration = quorum,
             BmcTrouble = trouble,
             Tolerance = TimeSpan.FromSeconds(5),
         });
+        try
+        {
+            await cluster.UntilAsync(
+                "n1 has the settings", [cluster.Nodes[0]], seen => seen is { FeatureLevel: >= 12, Quorum.SettingsVersion: > 0 });
+            return cluster;
+        }
+        catch
+        {
+            await cluster.DisposeAsync();
+            throw;
+        }
+    }
 
     private static async Task PowerCutAsync(RunningCluster cluster, int returning)
     {
-        await cluster.UntilAsync(
-            "n1 has the settings", [cluster.Nodes[0]], seen => seen is { FeatureLevel: >= 12, Quorum.SettingsVersion: > 0 });
         await PowerSwitch.AllOffAsync([.. cluster.Nodes.Select(node => node.Power)]);
         foreach (NodeDefinition node in cluster.Nodes.Take(returning))
         {

@@ -40,7 +40,7 @@ internal static class SurvivorScreen
             : Array.Empty<string>(),
         Text($"  2. These count as running until they are fenced, or confirmed with 'clusterctl confirm NODE': {string.Join(", ", done.Unproven)}."),
         "  3. Other survivors, and lost nodes that are repaired: move their data folders away and start them; they receive the whole state.",
-        "  4. Replace what is lost: 'clusterctl nodes replace NODE', then 'clusterctl join' on the new machine. Then make a backup.",
+        "  4. Replace what is lost: 'clusterctl share NODE --replace', then 'clusterctl install' for the new machine. Then make a backup.",
     ]);
 
     private static string Time(DateTimeOffset? time) => time is { } at ? Text($"{at.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC") : "unknown";

@@ -28,8 +28,7 @@ internal static class NoQuorumAdvice
         string remedy = (known.ConfirmablePeer, quorum.Leader) switch
         {
             ({ } peer, _) when !hearsMajority =>
-                $"bring {peer} back; or, to continue alone, {NodeAdvice.Confirm(peer)}. That gives away the locks of {peer}, "
-                    + "which destroys data if it still runs",
+                $"bring {peer} back; or, to continue alone, {NodeAdvice.Confirm(peer)}",
             (_, { } leader) when leader != self => quorum.Policy?.WaitForAll == true
                 ? $"{check}. After a cold start, status on {leader} names the nodes that it waits for. To continue without "
                     + $"them, make sure that they are off, and run on {leader}: clusterctl quorum assemble --force"

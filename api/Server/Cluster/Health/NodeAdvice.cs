@@ -246,7 +246,8 @@ internal static class NodeAdvice
     public static string Confirm(NodeDocument node) => Confirm(node.Name);
 
     public static string Confirm(string node) =>
-        $"after you made sure that {node} is off, run: clusterctl confirm {node} --who YOUR-NAME";
+        $"after you made sure that {node} is off, run: clusterctl confirm {node} --who YOUR-NAME. "
+        + "That gives its locks away, which destroys data if it still runs";
 
     public static string Fence(NodeDocument node) =>
         $"clusterctl fence {node.Name}{(node.LeftOff ? " --kind off" : "")} --reason TEXT";
