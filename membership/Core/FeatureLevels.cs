@@ -142,6 +142,8 @@ public static class FeatureLevels
         Command.KindOneofCase.DrillOpen or Command.KindOneofCase.DrillStep => EarnedEvidence,
         Command.KindOneofCase.DeviceReport or Command.KindOneofCase.NodeCopied => EarnedEvidence,
         Command.KindOneofCase.StopSign => Tolerance,
+        Command.KindOneofCase.ClusterShutdown or Command.KindOneofCase.VoteHandover => Tolerance,
+        Command.KindOneofCase.StrandingEnd => Tolerance,
         Command.KindOneofCase.GroupReport => MemberHealth,
         Command.KindOneofCase.GroupForget => Tolerance,
         Command.KindOneofCase.NodeRestart or Command.KindOneofCase.NodeResume => Restarts,

@@ -23,13 +23,20 @@ public sealed partial class NodeRuntime
     /// join stays undecided, processes remain, or no majority takes the farewell within 5 s, it ends without leaving: the cluster declares the node down and fences it.
     /// </summary>
     /// <param name="cancellation">Cuts the waiting short.</param>
-    /// <returns>True when the node left in good order.</returns>
-    public async Task<bool> StopAsync(CancellationToken cancellation)
+    /// <returns>True when the node left in good order, or was stranded and holds nothing.</returns>
+    public Task<bool> StopAsync(CancellationToken cancellation) => EndInOrderAsync(mayBeShutdown: false, cancellation);
+
+    /// <inheritdoc cref="StopAsync(CancellationToken)"/>
+    /// <param name="mayBeShutdown">
+    /// The other nodes may be stopping too, so this one goes on voting while they need it (<see cref="ClusterNode.EndVoting"/>).
+    /// </param>
+    /// <param name="cancellation">Cuts the waiting short.</param>
+    public async Task<bool> EndInOrderAsync(bool mayBeShutdown, CancellationToken cancellation)
     {
         Task<bool> stopping;
         lock (_gate)
         {
-            stopping = _stopped as Task<bool> ?? LeaveAsync(cancellation);
+            stopping = _stopped as Task<bool> ?? LeaveAsync(mayBeShutdown, cancellation);
             _stopped = stopping;
         }
 
@@ -78,7 +85,7 @@ public sealed partial class NodeRuntime
         _completion.TrySetResult();
     }
 
-    private async Task<bool> LeaveAsync(CancellationToken cancellation)
+    private async Task<bool> LeaveAsync(bool mayBeShutdown, CancellationToken cancellation)
     {
         _members.RefuseJoins();
         string undecided = "no majority decided on its join in time, and the join may still take effect";
@@ -96,7 +103,10 @@ public sealed partial class NodeRuntime
                 return false;
             }
 
-            string remaining = await WaitForMembersAsync(cancellation).ConfigureAwait(false);
+            // The leader may have stopped a moment ago.
+            TimeSpan elections = await ReadAsync(
+                static (node, _) => 4 * node.Settings.Timing.ElectionTimeoutMax, cancellation).ConfigureAwait(false);
+            string remaining = await WaitForMembersAsync(elections, cancellation).ConfigureAwait(false);
             if (remaining.Length > 0)
             {
                 if (!await AnnounceRestartForKernelAsync(incarnation, cancellation).ConfigureAwait(false))
@@ -108,8 +118,8 @@ public sealed partial class NodeRuntime
             }
 
             using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-            patience.CancelAfter(s_leavePatience);
-            var leave = new NodeLeave { Node = _options.Self.Value, Incarnation = incarnation.Value };
+            patience.CancelAfter(elections > s_leavePatience ? elections : s_leavePatience);
+            var leave = new NodeLeave { Node = _options.Self.Value, Incarnation = incarnation.Value, MarksStranded = mayBeShutdown };
             CommandOutcome? outcome = incarnation == Incarnation.None ? null : await SubmitAsync(new Command { NodeLeave = leave }, patience.Token).ConfigureAwait(false);
 
             // A farewell that an operator handed in may have come first.
@@ -121,6 +131,11 @@ public sealed partial class NodeRuntime
 
             RuntimeLog.Left(_logger);
             await WaitUntilSparedAsync(patience.Token).ConfigureAwait(false);
+            if (mayBeShutdown && outcome is { Accepted: true })
+            {
+                await EndVotingAsync(cancellation).ConfigureAwait(false);
+            }
+
             return true;
         }
         catch (OperationCanceledException) when (Left.IsCompleted)
@@ -129,6 +144,12 @@ public sealed partial class NodeRuntime
         }
         catch (OperationCanceledException)
         {
+            if (await MayStopStrandedAsync().ConfigureAwait(false))
+            {
+                RuntimeLog.StopsStranded(_logger);
+                return true;
+            }
+
             RuntimeLog.StopsWithoutLeaving(_logger, undecided);
             return false;
         }
@@ -194,7 +215,7 @@ public sealed partial class NodeRuntime
 
     /// <summary>Waits until no process of this node is in a group, within bounded time.</summary>
     /// <returns>The members that remain, in words; empty for none.</returns>
-    private async Task<string> WaitForMembersAsync(CancellationToken cancellation)
+    private async Task<string> WaitForMembersAsync(TimeSpan minWait, CancellationToken cancellation)
     {
         MonotonicTime start = Client.BootTime.Now;
         using var over = new CancellationTokenSource();
@@ -205,7 +226,8 @@ public sealed partial class NodeRuntime
             while (true)
             {
                 string members = await ReadAsync((node, _) => LocalMembersOf(node), cancellation).ConfigureAwait(false);
-                if (members.Length == 0 || Client.BootTime.Now >= start + (_members.Members.Count > 0 ? s_memberPatience : s_holderPatience))
+                TimeSpan wait = _members.Members.Count > 0 ? s_memberPatience : s_holderPatience;
+                if (members.Length == 0 || Client.BootTime.Now >= start + (wait > minWait ? wait : minWait))
                 {
                     return members;
                 }

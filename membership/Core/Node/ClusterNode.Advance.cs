@@ -75,6 +75,7 @@ public sealed partial class ClusterNode
         _workloads.Tick(now, _isMember ? Own : null, SubmitInternal);
         _guard.Tick(now, _isMember ? Own : null, SubmitInternal);
         _extender.Tick(_isMember ? Own : null, SubmitInternal);
+        _lastVote.Tick(_isMember ? Own : null, SubmitInternal);
         if (!_isMember && !_hasLeft && !IsResuming)
         {
             _joiner.Tick(now, Effects.ExitQuestions, SubmitInternal);
@@ -202,6 +203,7 @@ public sealed partial class ClusterNode
         _resumer.Answered(request, outcome);
         _restart.Answered(request, outcome, now);
         _extender.Answered(request, now);
+        _lastVote.Answered(request);
         _witness.Answered(request);
         _workloads.Answered(request);
         _stalls.RequestDecided();

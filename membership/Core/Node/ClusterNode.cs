@@ -37,6 +37,7 @@ public sealed partial class ClusterNode
     private readonly SettingsInForce _settings;
     private readonly SettingsSteward _settingsSteward;
     private readonly Joiner _joiner;
+    private readonly LastVote _lastVote;
     private readonly Resumer _resumer;
     private readonly RestartAnnouncer _restart;
     private readonly GuardTeller _guard;
@@ -137,6 +138,7 @@ public sealed partial class ClusterNode
         _handovers = new HandoverSteward(options.Self, _settings, State, duties, _contacts, _grantor);
         _settingsSteward = new SettingsSteward(options, State, _settings, duties, _grantor, _rules);
         _joiner = new Joiner(options, State, duties);
+        _lastVote = new LastVote(options, _settings, State, IsGuarded);
         _resumer = new Resumer(options, State, duties, now);
         _restart = new RestartAnnouncer(options.Self, _settings, State, duties, _holder);
         _guard = new GuardTeller(options, State);
@@ -190,7 +192,8 @@ public sealed partial class ClusterNode
     /// False while this node has said farewell for good (it was drained before it left, or is one of two) but still votes: the others would miss its vote. It is to go on running until they have
     /// taken the vote from it, or for as long as its owner has patience: they may not be able to.
     /// </summary>
-    public bool MayEnd => !(_hasLeft && (Own is { IsDraining: true } || _settings.Values.Quorum.TwoNode) && State.Configuration.IsVoter(_options.Self));
+    public bool MayEnd => !(_hasLeft && (Own is { IsDraining: true } || _settings.Values.Quorum.TwoNode) && State.Configuration.IsVoter(_options.Self))
+        || State.Nodes.All(static node => node.State == NodeLifeState.Left);
 
     /// <summary>
     /// True once this node's life has ended by its own farewell, and no other has begun. What the others do from then on is none of its business: it may go beyond what this build

@@ -27,4 +27,19 @@ public enum RestartMutations
 
     /// <summary>After a cold start, wait for a node that the cluster has switched off itself (breaks L2).</summary>
     AwaitSwitchedOff = 1 << 6,
+
+    /// <summary>Exit after leaving, although members need the vote (breaks L3).</summary>
+    ExitWithVote = 1 << 20,
+
+    /// <summary>Exit after the wait without handing the vote over (breaks L3).</summary>
+    KeepVote = 1 << 21,
+
+    /// <summary>Do not record which nodes a leave has stranded (breaks L3).</summary>
+    ForgetStranded = 1 << 22,
+
+    /// <summary>Do not fence a stranded node, although it is in a group (breaks L2).</summary>
+    SpareStrandedHolder = 1 << 23,
+
+    /// <summary>Count as stranded after quorum has returned (breaks L2).</summary>
+    StayStranded = 1 << 24,
 }

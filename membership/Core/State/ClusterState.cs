@@ -102,14 +102,17 @@ public sealed partial class ClusterState
         FenceDisproof disproof = new(_context, _ledger, _devices.Trust, _succession, _releases);
         _nodeJoins = new NodeJoins(
             _context, _nodes, _ledger, _groups, _features, _watchdogs, lifecycle, _unfencing, _succession, disproof);
+        Shutdown = new ShutdownRules(_context, _nodes, _voters, _ledger, _groups);
         _nodeDepartures = new NodeDepartures(
-            _context, _nodes, _ledger, _groups, _quorum, _generations, lifecycle, _nodeJoins, _fenceRequests);
+            _context, _nodes, _ledger, _groups, _quorum, _generations, lifecycle, _nodeJoins, _fenceRequests, Shutdown);
         _suspicions = new NodeSuspicions(_context, _nodes, _generations);
         _nodeList = new NodeListChanges(_context, _settings, _tokens, _nodes, _voters, _ledger, _devices.Trust, _groups);
         _restarts = new NodeRestarts(
             _context, _settings, _nodes, _voters, _assembly, _ledger, _groups, _features, _quorum, _attempts, _succession);
         _drills = new DrillHost(_context, _nodes, _ledger, _devices.Trust);
     }
+
+    internal ShutdownRules Shutdown { get; }
 
     /// <summary>The engine, the same on every node: commands that need what it lacks are refused.</summary>
     internal EngineTraits Engine { get => _context.Engine; init => _context.Engine = value; }

@@ -44,6 +44,7 @@ internal sealed record VoterPlan(
         Learners()
         ?? Losses()
         ?? Departures()
+        ?? Handover()
         ?? Absences()
         ?? Arrivals()
         ?? Excess()
@@ -107,6 +108,34 @@ internal sealed record VoterPlan(
         }
 
         return null;
+    }
+
+    /// <summary>
+    /// A voter that has left is about to exit. Stopped voters go, the silent ones first, until the members are a majority. None
+    /// goes if voters that may still run would prevent that anyway.
+    /// </summary>
+    private ConfigurationChange? Handover()
+    {
+        if (!State.Nodes.Any(node => node.HandsVoteOver && Answers(node.Id)) || InForce.IsDecidedBy(State.Shutdown.Stays))
+        {
+            return null;
+        }
+
+        List<NodeId> stopped = [];
+        int lead = Candidate()?.Votes ?? 0;
+        foreach (NodeId voter in InForce.Voters)
+        {
+            if (State.FindNode(voter)?.State is NodeLifeState.Left or NodeLifeState.Fenced)
+            {
+                stopped.Insert(Answers(voter) ? stopped.Count : 0, voter);
+            }
+            else
+            {
+                lead += State.Shutdown.Stays(voter) ? InForce.VotesOf(voter) : -InForce.VotesOf(voter);
+            }
+        }
+
+        return lead > 0 && stopped.Count > 0 ? Without(ConfigurationStep.Demote(stopped[0]), mayShrink: true) : null;
     }
 
     /// <summary>A voter whose life is over and that stays away gives its seat to a learner that is there, or, where the settings say so, to nobody.</summary>

@@ -13,7 +13,8 @@ internal sealed class NodeDepartures(
     GroupGenerations generations,
     NodeLifecycle lifecycle,
     NodeJoins nodeJoins,
-    FenceRequests fenceRequests)
+    FenceRequests fenceRequests,
+    ShutdownRules shutdown)
 {
     public CommandOutcome Down(NodeDown down)
     {
@@ -34,7 +35,10 @@ internal sealed class NodeDepartures(
 
         NodeJoin? successor = node.Successor;
         FenceConfirm? confirmation = node.Confirmation;
-        lifecycle.MarkDown(node, successor is null ? down.Reason : "its machine has rebooted", down.SilentMs);
+        bool isLate = shutdown.IsLate(node);
+        node.StrandedIndex = isLate ? node.StrandedIndex : 0;
+        string reason = isLate ? "not seen since the cluster was shut down" : down.Reason;
+        lifecycle.MarkDown(node, successor is null ? reason : "its machine has rebooted", down.SilentMs);
         ReleaseOnExpiredLease(node);
         if (Mutants.IsOn(context.RestartMutations, RestartMutations.GraceEndIsEvidence) && node.RestartIndex != 0)
         {
@@ -71,7 +75,7 @@ internal sealed class NodeDepartures(
             // wait for it, and may demand more.
             lifecycle.MarkFenced(node, Evidence.LeaseExpired, default, "");
         }
-        else if (!needsOperator)
+        else if (!needsOperator && !isLate)
         {
             FenceKind kind = down.FenceKind == FenceKind.Reboot ? FenceKind.Reboot : FenceKind.Off;
             ledger.Open(node, kind, down.Reason, FenceOperation.ByCluster, "");
@@ -134,6 +138,7 @@ internal sealed class NodeDepartures(
         }
 
         lifecycle.MarkLeft(node);
+        shutdown.Left(node, leave);
         return context.Accepted();
     }
 

@@ -11,7 +11,14 @@ internal sealed class NodeLifecycle(StateContext context, NodeTable nodes, Fence
     {
         // A graceful leave ends a drain; a node that was only switched off while it was drained stays drained.
         bool wasDraining = node.IsDraining;
-        node.IsDraining &= node.State != NodeLifeState.Left;
+        node.IsDraining &= node.State != NodeLifeState.Left && !node.IsShuttingDown;
+        (node.IsShuttingDown, node.StrandedIndex) = (false, 0);
+        foreach (NodeRecord each in nodes.All)
+        {
+            // The cluster may be starting again. A daemon that still waits asks again.
+            each.HandsVoteOver = false;
+        }
+
         TakeMachine(node, join);
         node.Incarnation = new Incarnation(context.Index.Value);
         node.State = NodeLifeState.Up;

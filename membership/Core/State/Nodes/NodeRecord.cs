@@ -39,6 +39,18 @@ public sealed class NodeRecord
     /// <summary>Lock managers on it are asked to leave their groups, and none may join. Ends when it has left and joins again.</summary>
     public bool IsDraining { get; internal set; }
 
+    /// <summary>Whether graceful leaves took its quorum away, so that it may have stopped without being able to leave.</summary>
+    public bool IsStranded => StrandedIndex != 0;
+
+    /// <summary>The log index of the leave that stranded it; 0 for none.</summary>
+    internal ulong StrandedIndex { get; set; }
+
+    /// <summary>It is drained for a shutdown of the cluster, and its daemon is to stop.</summary>
+    internal bool IsShuttingDown { get; set; }
+
+    /// <summary>It has left, and its daemon waits until the members have a majority of their own.</summary>
+    internal bool HandsVoteOver { get; set; }
+
     /// <summary>What operators noted about it, ordered by key.</summary>
     public IReadOnlyDictionary<string, string> Labels => LabelMap;
 

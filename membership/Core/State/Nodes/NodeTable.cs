@@ -103,6 +103,7 @@ internal sealed class NodeTable
         node.Votes = change.HasVotes ? (int)change.Votes : node.Votes;
         node.IsMaintained = change.HasMaintenance ? change.Maintenance : node.IsMaintained;
         node.IsDraining = change.HasDraining ? change.Draining : node.IsDraining;
+        node.IsShuttingDown &= node.IsDraining;
         node.IsArbiter = change.HasArbiter ? change.Arbiter : node.IsArbiter;
         if (change.SetLabels)
         {

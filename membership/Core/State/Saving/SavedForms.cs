@@ -57,6 +57,9 @@ internal static class SavedForms
         ExtendedGuardMs = (uint)node.ExtendedGuard.TotalMilliseconds,
         LeaseExpiredMs = (uint)node.LeaseExpiredFor.TotalMilliseconds,
         ReleasedByLease = node.IsReleasedByLease,
+        ShuttingDown = node.IsShuttingDown,
+        HandsVoteOver = node.HandsVoteOver,
+        StrandedIndex = node.StrandedIndex,
     };
 
     /// <summary>By key.</summary>
@@ -106,6 +109,9 @@ internal static class SavedForms
         node.ExtendedGuard = TimeSpan.FromMilliseconds(saved.ExtendedGuardMs);
         node.LeaseExpiredFor = TimeSpan.FromMilliseconds(saved.LeaseExpiredMs);
         node.IsReleasedByLease = saved.ReleasedByLease;
+        node.IsShuttingDown = saved.ShuttingDown;
+        node.HandsVoteOver = saved.HandsVoteOver;
+        node.StrandedIndex = saved.StrandedIndex;
         node.SetLabels(saved.Labels);
     }
 
