@@ -56,6 +56,8 @@ namespace Cluster.Api.Contract;
 [JsonSerializable(typeof(TokenList))]
 [JsonSerializable(typeof(IssuedToken))]
 [JsonSerializable(typeof(AssembleRequest))]
+[JsonSerializable(typeof(ShutdownRequest))]
+[JsonSerializable(typeof(ShutdownDocument))]
 [JsonSerializable(typeof(SettingsDocument))]
 [JsonSerializable(typeof(SettingsChangeRequest))]
 [JsonSerializable(typeof(SettingsChangeDocument))]

@@ -70,6 +70,9 @@ public sealed record NodeDocument
     /// <summary>Whether it is being drained: lock managers on it are asked to leave their groups, and none may join.</summary>
     public bool Draining { get; init; }
 
+    /// <summary>True if it is down, and is not fenced because it held nothing when the cluster shut down.</summary>
+    public bool? Stranded { get; init; }
+
     /// <summary>Its labels, by key.</summary>
     public IReadOnlyDictionary<string, string> Labels { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 

@@ -9,6 +9,6 @@ public sealed record NodeLeaveRequest
     /// <summary>Who asks. Required, at most 128 characters.</summary>
     public string? Who { get; init; }
 
-    /// <summary>True: leave even if the remaining nodes lose quorum, e.g. to stop the whole cluster.</summary>
+    /// <summary>True: leave even if the remaining nodes lose quorum.</summary>
     public bool? Force { get; init; }
 }

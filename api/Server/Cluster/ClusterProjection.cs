@@ -113,6 +113,7 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
         Addresses = [.. record.Addresses],
         Maintenance = record.IsMaintained,
         Draining = record.IsDraining,
+        Stranded = record is { IsStranded: true, State: NodeLifeState.Down } ? true : null,
         Labels = record.Labels.ToDictionary(),
         Version = NodeTag.Of(record.Version),
         FeatureLevel = record.FeatureLevel,

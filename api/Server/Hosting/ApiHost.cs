@@ -127,6 +127,7 @@ internal static class ApiHost
         app.UseMiddleware<ReadConsistency>();
         app.MapCluster();
         app.MapQuorum();
+        app.MapShutdown();
         app.MapNodes();
         app.MapNodeChanges();
         app.MapLinks();

@@ -59,6 +59,7 @@ internal sealed partial class Daemon
         Task archiving = archive?.RunAsync(cluster, following.Token) ?? Task.CompletedTask;
         Task workload = Kubernetes.WorkloadService.RunAsync(_configuration, runtime, cluster, log, following.Token);
         Task heap = HeapKeeper.RunAsync(following.Token);
+        Task shutdown = ShutdownWatch.RunAsync(runtime, leaving.Ask, log, following.Token);
         Task differences = Settings.FileSettingsWarning.RunAsync(_configuration, runtime, log, following.Token);
         _restarter = restarter;
         LogServing(log, string.Join(", ", app.Urls));
@@ -89,8 +90,7 @@ internal sealed partial class Daemon
         {
             LogStopping(log);
             manager.Stopping("leaving the cluster");
-            left = await runtime.StopAsync(hurry).ConfigureAwait(false);
-            guard?.Stop(inOrder: left);
+            left = await LeaveAsync(runtime, guard, manager, hurry).ConfigureAwait(false);
         }
 
         await (apiStopped ?? app.StopAsync(hurry)).ConfigureAwait(false);
@@ -103,9 +103,28 @@ internal sealed partial class Daemon
         await archiving.ConfigureAwait(false);
         await workload.ConfigureAwait(false);
         await heap.ConfigureAwait(false);
+        await shutdown.ConfigureAwait(false);
         await differences.ConfigureAwait(false);
         await spans.ConfigureAwait(false);
         return left || runtime.HasHandedOver;
+    }
+
+    private async Task<bool> LeaveAsync(NodeRuntime runtime, NodeGuard? guard, ServiceStatus manager, CancellationToken hurry)
+    {
+        // A pod's successor brings its vote back, but starts only once this process has exited.
+        bool isPod = _configuration.HandsOver || _configuration.Kubelet.Length > 0;
+        Task<bool> stopping = runtime.EndInOrderAsync(mayBeShutdown: !isPod, hurry);
+        await Task.WhenAny(stopping, runtime.Left).ConfigureAwait(false);
+
+        // At once, so that a daemon that is killed while it only votes costs no reset.
+        guard?.Stop(inOrder: runtime.Left.IsCompleted || await stopping.ConfigureAwait(false));
+        TimeSpan pause = TimeSpan.FromSeconds(10);
+        while (await Task.WhenAny(stopping, Task.Delay(pause, CancellationToken.None)).ConfigureAwait(false) != stopping)
+        {
+            manager.ExtendStop(3 * pause, "voting until the other nodes have left");
+        }
+
+        return await stopping.ConfigureAwait(false);
     }
 
     /// <summary>What <c>systemctl status</c> shows.</summary>

@@ -49,6 +49,9 @@ internal sealed class ServiceStatus : IDisposable
     /// <param name="status">For people, one line.</param>
     public void Stopping(string status) => Tell("STOPPING=1", status);
 
+    /// <summary>The stop may take so much longer, whatever the unit's timeout is.</summary>
+    public void ExtendStop(TimeSpan time, string status) => Tell($"EXTEND_TIMEOUT_USEC={(long)time.TotalMicroseconds}", status);
+
     /// <summary>The daemon ends in order to be restarted. Not as STOPPING: after a restart in place the unit stays active.</summary>
     public void Restarting() => Tell("WATCHDOG=1", "restarting");
 

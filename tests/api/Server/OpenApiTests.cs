@@ -19,7 +19,7 @@ public sealed class OpenApiTests
         string[] paths = [.. document.GetProperty("paths").EnumerateObject().Select(path => path.Name).Order(StringComparer.Ordinal)];
         Assert.Equal(
         [
-            "/healthz/live", "/healthz/ready", "/metrics", "/v1/backup", "/v1/cluster", "/v1/events", "/v1/fencing/agents",
+            "/healthz/live", "/healthz/ready", "/metrics", "/v1/backup", "/v1/cluster", "/v1/cluster/shutdown", "/v1/events", "/v1/fencing/agents",
             "/v1/fencing/agents/{agent}", "/v1/fencing/devices", "/v1/fencing/devices/{name}", "/v1/fencing/devices/{name}/probe", "/v1/fencing/devices/{name}/targets",
             "/v1/fencing/drills/{id}",
             "/v1/fencing/operations", "/v1/fencing/operations/{id}", "/v1/fencing/operations/{id}/override", "/v1/fencing/readiness", "/v1/fencing/topology", "/v1/groups", "/v1/groups/{name}", "/v1/groups/{name}/members", "/v1/history", "/v1/history/check", "/v1/join", "/v1/links", "/v1/locks", "/v1/locks/{space}", "/v1/locks/{space}/orphans", "/v1/locks/{space}/resources", "/v1/locks/{space}/sessions", "/v1/locks/{space}/waits", "/v1/log-level", "/v1/me", "/v1/nodes", "/v1/nodes/{name}",

@@ -35,7 +35,7 @@ internal sealed class SwitchCommand(CommonOptions common, CliConsole console)
     {
         Argument<string> name = NodeOptions.Name();
         Option<string?> who = CommonOptions.WhoOption();
-        Option<bool> force = new("--force") { Description = "Leave even if the remaining nodes lose quorum, e.g. to stop the whole cluster." };
+        Option<bool> force = new("--force") { Description = "Leave even if the remaining nodes lose quorum. To stop the whole cluster, use 'shutdown'." };
         var command = new Command(
             "leave", "Make a node leave gracefully and stop its daemon. Send this to that node's own daemon. The node is not fenced, and rejoins when it restarts.")
         {

@@ -59,6 +59,12 @@ internal static class NodeAdvice
             null,
             $"start clusterd on {node.Name}; if it runs, see there why it can't join: clusterctl status"),
         { State: NodeState.Down or NodeState.Fenced } when operation is { Held: { } held } => Held(node, operation, held),
+        { Stranded: true } when operation is null => Advice.Warning(
+            AttentionCauses.NodeDown,
+            node.Name,
+            $"{node.Name} has not returned since the shutdown",
+            "it held nothing, so it is not fenced and no lock space waits for it",
+            $"start {node.Name}. If it is gone for good, then, {Confirm(node)}"),
         { State: NodeState.Down } => Down(node, operation),
         { PendingRelease.State: WorkloadDocument.Owed }
             when operation is { Phase: FenceOperationPhase.SwitchingOn, Attempts: [.., { Evidence: not Evidence.None }] } =>

@@ -12,6 +12,7 @@ internal static class RequiredInputs
     private static readonly Dictionary<Type, string[]> s_fields = new()
     {
         [typeof(AssembleRequest)] = ["who", "cluster"],
+        [typeof(ShutdownRequest)] = ["who", "cluster"],
         [typeof(ConfirmFencedRequest)] = ["who", "node"],
         [typeof(FenceDeviceRequest)] = ["who", "device"],
         [typeof(FenceDeviceSpec)] = ["agent", "targets"],

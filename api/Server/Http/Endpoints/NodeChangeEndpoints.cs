@@ -240,7 +240,7 @@ internal static class NodeChangeEndpoints
 
         try
         {
-            var leave = new NodeLeave { Node = node.Id, Incarnation = life, KeepQuorum = keepQuorum };
+            var leave = new NodeLeave { Node = node.Id, Incarnation = life, KeepQuorum = keepQuorum, MarksStranded = !keepQuorum };
             await writer.SubmitAsync($"The graceful leave of {node.Name}", new Command { NodeLeave = leave }, cancellation).ConfigureAwait(false);
         }
         catch (ProblemException problem) when (problem.Type == ProblemTypes.WouldLoseQuorum)

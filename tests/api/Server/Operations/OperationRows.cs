@@ -88,6 +88,7 @@ internal static class OperationRows
             """{"who":"ada","levels":[{"targets":{"names":["n2"]},"level":10,"devices":["bmc-n2"]}]}"""),
         new("DELETE /v1/locks/{space}/orphans", "/v1/locks/disks/orphans?name=a", 200) { BadQuery = "" },
         new("DELETE /v1/locks/{space}/sessions", "/v1/locks/disks/sessions?node=n1&process=4711", 200) { BadQuery = "?node=n1", Before = NameProcesses },
+        Write("POST /v1/cluster/shutdown", "/v1/cluster/shutdown", 202, """{"who":"ada","cluster":"test"}""", """{"who":"ada"}"""),
         Write("POST /v1/quorum/assemble", "/v1/quorum/assemble", 200, """{"who":"ada","cluster":"test"}""", """{"who":"ada","cluster":"other"}""") with
         {
             Before = cluster =>

@@ -1,0 +1,88 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using Cluster.Linux;
+using Cluster.Runtime;
+
+namespace Cluster.Api.Server.Hosting;
+
+/// <summary>
+/// Stops this node when an operator shuts the cluster down. systemd knows what has to stop before the daemon, so it is asked to
+/// stop the unit. Without it, the daemon stops once the drain has emptied the node.
+/// </summary>
+internal static partial class ShutdownWatch
+{
+    private const string UnitVariable = "CLUSTER_UNIT";
+
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan s_systemctlTimeout = TimeSpan.FromSeconds(30);
+
+    public static async Task RunAsync(NodeRuntime runtime, Action stop, ILogger log, CancellationToken cancellation)
+    {
+        try
+        {
+            bool wasOrdered = false;
+            while (true)
+            {
+                Task applied = runtime.NextApplied;
+                (bool isOrdered, bool isInGroup) = await runtime
+                    .ReadAsync(static (node, _) => (node.IsShuttingDown, node.IsShuttingDown && node.IsInGroup), cancellation)
+                    .ConfigureAwait(false);
+                if (isOrdered && !wasOrdered)
+                {
+                    LogOrdered(log);
+                    if (await TryStopUnitAsync(log, cancellation).ConfigureAwait(false))
+                    {
+                        return;
+                    }
+                }
+
+                if (isOrdered && !isInGroup)
+                {
+                    stop();
+                    return;
+                }
+
+                wasOrdered = isOrdered;
+                await Task.Delay(s_pause, cancellation).ConfigureAwait(false);
+                await applied.WaitAsync(cancellation).ConfigureAwait(false);
+            }
+        }
+        catch (Exception error) when (error is OperationCanceledException or RuntimeStoppedException)
+        {
+            // The daemon exits.
+        }
+    }
+
+    private static async Task<bool> TryStopUnitAsync(ILogger log, CancellationToken cancellation)
+    {
+        if (Environment.GetEnvironmentVariable(UnitVariable) is not { Length: > 0 } unit)
+        {
+            return false;
+        }
+
+        try
+        {
+            var start = new ProcessStartInfo("systemctl", ["stop", "--no-block", "--", unit]);
+            (int ExitCode, string Output, string Error)? result =
+                await ChildProcess.RunAsync(start, "", s_systemctlTimeout, killTree: false, cancellation).ConfigureAwait(false);
+            if (result is { ExitCode: 0 })
+            {
+                return true;
+            }
+
+            LogUnitNotStopped(log, unit, result?.Error.Trim() ?? "systemctl timed out");
+        }
+        catch (Win32Exception error)
+        {
+            LogUnitNotStopped(log, unit, error.Message);
+        }
+
+        return false;
+    }
+
+    [LoggerMessage(5370, LogLevel.Information, "The cluster is shutting down: this node leaves once it holds nothing")]
+    private static partial void LogOrdered(ILogger log);
+
+    [LoggerMessage(5371, LogLevel.Warning, "Can't stop {Unit} for the shutdown ({Problem}): stop it by hand")]
+    private static partial void LogUnitNotStopped(ILogger log, string unit, string problem);
+}
