@@ -15,9 +15,14 @@ public sealed class ToleranceSeedTests
         foreach (Disturbance disturbance in Enum.GetValues<Disturbance>())
         {
             AssertClean(Seeds(5_000).First(seed =>
-                new SeedPlan(seed) is { Class: SeedClass.Disturbances } plan && TolerancePlan.FirstIn(plan) == disturbance));
+                new SeedPlan(seed) is { Class: SeedClass.Disturbances, ShutsDown: false } plan
+                && TolerancePlan.FirstIn(plan) == disturbance));
         }
     }
+
+    [Fact]
+    public void Whole_clusters_stop_and_start_without_fencing() =>
+        Assert.All(Seeds(5_000).Where(seed => new SeedPlan(seed).ShutsDown).Take(8), AssertClean);
 
     [Fact]
     public void Ordinary_faults_and_real_locks_keep_every_promise() =>

@@ -57,6 +57,10 @@ internal static class MembershipSeedRun
             {
                 new ContainmentStory(world).Run();
             }
+            else if (plan.ShutsDown)
+            {
+                new ShutdownStory(world).Run();
+            }
             else if (plan.Class == SeedClass.Disturbances)
             {
                 DisturbanceStory.Run(world);

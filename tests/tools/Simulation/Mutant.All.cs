@@ -290,6 +290,7 @@ internal sealed partial record Mutant
         .. OfRestarts(),
         .. OfKernels(),
         .. OfReleases(),
+        .. OfShutdowns(),
         .. OfTolerance(),
         new("acknowledge-before-persisted", "S7, etcd #14370", "votes and acknowledges before the write is on disk")
         {

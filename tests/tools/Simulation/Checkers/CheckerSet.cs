@@ -30,6 +30,7 @@ internal sealed class CheckerSet
         Disturbances = new DisturbanceChecker(world);
         Kernels = new KernelChecker(world);
         Releases = new ReleaseChecker(world);
+        Shutdowns = new ShutdownChecker(world);
         Containment = new ContainmentChecker(world);
         LockSpaces = world.Plan.HasLocks ? [.. world.Plan.Groups.Select(group => new LockSpaceChecker(world, group))] : [];
         _all =
@@ -61,6 +62,7 @@ internal sealed class CheckerSet
             Disturbances,
             Kernels,
             Releases,
+            Shutdowns,
             Containment,
             .. LockSpaces,
         ];
@@ -119,6 +121,8 @@ internal sealed class CheckerSet
 
     /// <summary>Which workloads may be released.</summary>
     public ReleaseChecker Releases { get; }
+
+    public ShutdownChecker Shutdowns { get; }
 
     /// <summary>Which requests of client processes must be answered.</summary>
     public ContainmentChecker Containment { get; }

@@ -261,6 +261,10 @@ internal sealed class SeedPlan
     /// <summary>Its machines run the workload of an <see cref="Orchestrator"/>. Chosen in the same way.</summary>
     public bool HasWorkloads => HasTolerance && !HasLocks && Seed % 8 == 6 && Mishap == Mishap.None;
 
+    /// <summary>A <see cref="Faults.ShutdownStory"/> takes the place of its disturbances. Chosen in the same way.</summary>
+    public bool ShutsDown =>
+        Class == SeedClass.Disturbances && !HasSessions && Seed % 22 == 1 && !TolerancePlan.HasKubelets(this);
+
     /// <summary>What a group's members say of late members when they join.</summary>
     public LateMember FateIn(string group) => group == s_groups[1] ? GroupFate : LateMember.Unspecified;
 
