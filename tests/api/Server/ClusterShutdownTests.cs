@@ -36,7 +36,7 @@ public sealed class ClusterShutdownTests
         string systemctl = Path.Combine(nodes.Folder, "systemctl");
         await File.WriteAllTextAsync(systemctl, "#!/bin/sh\necho \"$@\" > \"$0.asked\"\nkill $PPID\n", Cancellation);
         File.SetUnixFileMode(systemctl, UnixFileMode.UserRead | UnixFileMode.UserExecute);
-        variables["PATH"] = nodes.Folder;
+        variables["PATH"] = $"{nodes.Folder}:{Environment.GetEnvironmentVariable("PATH")}";
         await StartAsync(nodes, 1);
 
         await OrderAsync(nodes);
