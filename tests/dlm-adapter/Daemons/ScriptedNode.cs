@@ -42,7 +42,7 @@ internal sealed class ScriptedNode(InMemoryNode inner)
 
     public Task ChangesReleased => _release?.Task ?? Task.CompletedTask;
 
-    public IReadOnlyDictionary<string, string> Labels { get; set; } = new Dictionary<string, string>();
+    public IReadOnlyDictionary<string, string> Labels { get; private set; } = new Dictionary<string, string>();
 
     public NodeSnapshot Snapshot => new(Id, Name, Incarnation, inner.State)
     {
@@ -66,6 +66,12 @@ internal sealed class ScriptedNode(InMemoryNode inner)
     public void Drain(bool isDraining)
     {
         IsDraining = isDraining;
+        Interlocked.Exchange(ref _snapshotChanges, NewSignal()).SetResult();
+    }
+
+    public void Cordon()
+    {
+        Labels = new Dictionary<string, string> { [NodeLabels.Cordoned] = "true" };
         Interlocked.Exchange(ref _snapshotChanges, NewSignal()).SetResult();
     }
 

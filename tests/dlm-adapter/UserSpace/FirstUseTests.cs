@@ -105,6 +105,19 @@ public sealed class FirstUseTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_cordon_is_acted_on_without_waiting_for_the_periodic_sweep()
+    {
+        await _lockds.StartAsync();
+        using CancellationTokenSource stop = new();
+        Task sweeps = CordonSweeps.RunAsync(_lockds.Cluster.Connect(_lockds.Nodes[0]), stop.Cancel, stop.Token);
+        Assert.False(stop.IsCancellationRequested);
+
+        _lockds.Nodes[0].Cordon();
+
+        await Eventually.Holds(() => sweeps.IsCanceled, "the first sweep");
+    }
+
+    [Fact]
     public async Task A_cordoned_node_leaves_a_space_where_it_only_masters_and_can_lock_there_again()
     {
         await _lockds.StartAsync();
@@ -116,7 +129,7 @@ public sealed class FirstUseTests : IAsyncDisposable
         HeldLock held = await (await _lockds.ConnectAsync(1, "s")).LockAsync("r", LockMode.EX);
         await first.DisposeAsync();
 
-        _lockds.Nodes[0].Labels = new Dictionary<string, string> { [Cluster.Membership.NodeLabels.Cordoned] = "true" };
+        _lockds.Nodes[0].Cordon();
 
         await Eventually.Holds(() => _lockds.Cluster.MembersOf("s").Count == 1, "the first lockd to leave");
         LockdClient again = await _lockds.ConnectAsync(0, "s");

@@ -118,6 +118,26 @@ public sealed class TestimonyTests
         Task OnDisk(Action work) => disk.StartNew(work, CancellationToken.None, TaskCreationOptions.None, file.Writer);
     }
 
+    [Fact]
+    public void A_listed_lock_that_a_lost_declaration_has_freed_does_not_displace_its_later_holder()
+    {
+        Ask(2, LockMode.NL, "r");
+        Ask(3, LockMode.EX, "r");
+        StopBesideUnfenced();
+        _space.Add(4, 3);
+        _space[4].LoadTestimonies(_space[2].TakeTestimonies());
+        Array.ForEach<ulong>([1, 2, 3], member => _space.Kill(member));
+        LockId replayed = _space.Request(4, "r", LockMode.EX);
+        _space[4].Restore(replayed, new RestoredLock(new MemberId(2), FencingToken.Compose(new Generation(2), 1)));
+
+        UnfencedMember absent = new(LockSpaceDriver.MemberOf(3, 2), new Generation(1));
+        GroupMember former = LockSpaceDriver.MemberOf(2, 1);
+        _space[4].Start(new Generation(3), [LockSpaceDriver.MemberOf(4, 3)], [former], [absent], _space.Now);
+
+        Assert.Empty(_space[4].Effects.Completions);
+        Assert.Equal(2, _space[4].Counters.MasteredLocks);
+    }
+
     private List<bool> Ask(ulong member, LockMode mode, params string[] names)
     {
         List<LockId> asked = [.. names.Select(name => _space.Request(member, name, mode))];
