@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using Cluster.Api.Contract;
+using Cluster.Fencing.Exec;
 
 namespace Cluster.Api.Server.Hooks;
 
@@ -11,7 +12,8 @@ internal static class HookFacts
     public static byte[] Input(CloudEvent source) => [.. JsonSerializer.SerializeToUtf8Bytes(source, ApiJson.Default.CloudEvent), (byte)'\n'];
 
     /// <summary>
-    /// <c>CLUSTER_EVENT_…</c>, and each text, number or flag of the data as <c>CLUSTER_DATA_…</c>. Nothing of the daemon's own environment but the path: it may hold secrets.
+    /// <c>CLUSTER_EVENT_…</c>, and each text, number or flag of the data as <c>CLUSTER_DATA_…</c>. Of the daemon's own
+    /// environment, only the path and <see cref="ChildEnvironment.OfHooks"/>.
     /// </summary>
     public static IReadOnlyDictionary<string, string> Environment(CloudEvent source, ReadOnlySpan<byte> input, HookOptions options)
     {
@@ -25,6 +27,11 @@ internal static class HookFacts
             ["CLUSTER_EVENT_SUBJECT"] = source.Subject,
             ["CLUSTER_EVENT_TIME"] = source.Time.ToString("O", System.Globalization.CultureInfo.InvariantCulture),
         };
+        foreach ((string name, string value) in ChildEnvironment.OfHooks.Variables)
+        {
+            facts[name] = value;
+        }
+
         using JsonDocument document = JsonDocument.Parse(Encoding.UTF8.GetString(input));
         foreach (JsonProperty property in document.RootElement.GetProperty("data").EnumerateObject())
         {

@@ -1,4 +1,5 @@
 using System.Text;
+using Cluster.Fencing.Exec;
 
 namespace Cluster.Api.Server.Hooks;
 
@@ -7,6 +8,9 @@ namespace Cluster.Api.Server.Hooks;
 internal sealed class HookOutput(int maxLines)
 {
     private const int LongestLine = 500;
+
+    // A line is cut only after its secrets are masked, or the beginning of one could show.
+    private const int LongestRead = 16 * 1024;
 
     private readonly Lock _gate = new();
     private readonly List<string> _lines = [];
@@ -52,7 +56,7 @@ internal sealed class HookOutput(int maxLines)
                     {
                         Add(line);
                     }
-                    else if (line.Length < LongestLine)
+                    else if (line.Length < LongestRead)
                     {
                         line.Append(char.IsControl(each) ? ' ' : each); // a log line stays one line, whatever a hook writes
                     }
@@ -80,7 +84,8 @@ internal sealed class HookOutput(int maxLines)
             }
             else
             {
-                _lines.Add(line.ToString());
+                string masked = ChildEnvironment.OfHooks.Mask(line.ToString());
+                _lines.Add(masked[..Math.Min(masked.Length, LongestLine)]);
             }
         }
 

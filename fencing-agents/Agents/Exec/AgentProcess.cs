@@ -10,6 +10,10 @@ internal static class AgentProcess
     // How long the pipes may stay open after the agent and all that could be found of it have ended.
     private static readonly TimeSpan PipeLimit = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>An agent's PATH.</summary>
+    public static string SearchPath => ChildEnvironment.OfAgents.Variables.GetValueOrDefault(
+        "PATH", "/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/sbin:/usr/local/bin");
+
     /// <summary>
     /// Runs it to its end, or kills it and everything it started when the deadline has passed or it prints without end. What it left
     /// running when it ended is killed too.
@@ -67,14 +71,6 @@ internal static class AgentProcess
         };
     }
 
-    // This service's environment may hold secrets (env: references), which are no business of the agent's.
-    private static IEnumerable<KeyValuePair<string, string>> BaseEnvironment()
-    {
-        yield return new("PATH", "/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/sbin:/usr/local/bin");
-        yield return new("LC_ALL", "C.UTF-8");
-        if (Environment.GetEnvironmentVariable("TZ") is { } timeZone)
-        {
-            yield return new("TZ", timeZone);
-        }
-    }
+    private static KeyValuePair<string, string>[] BaseEnvironment() =>
+        [new("PATH", SearchPath), new("LC_ALL", "C.UTF-8"), .. ChildEnvironment.OfAgents.Variables];
 }

@@ -1,6 +1,6 @@
 namespace Cluster.Fencing.Exec;
 
-/// <summary>Takes secrets out of text before anybody sees it.</summary>
+/// <summary>Takes the given secrets, and those in the agents' environment, out of text before it is shown.</summary>
 internal sealed class SecretCleaner(IEnumerable<string> secrets)
 {
     private const string Mask = "***";
@@ -9,7 +9,10 @@ internal sealed class SecretCleaner(IEnumerable<string> secrets)
 
     // Longest first: a secret that contains another one must go as a whole.
     private readonly string[] _secrets =
-        [.. secrets.SelectMany(WithItsLines).Where(secret => secret.Length > 0).Distinct(StringComparer.Ordinal).OrderByDescending(secret => secret.Length)];
+    [
+        .. secrets.Concat(ChildEnvironment.OfAgents.Secrets).SelectMany(WithItsLines).Where(secret => secret.Length > 0)
+            .Distinct(StringComparer.Ordinal).OrderByDescending(secret => secret.Length),
+    ];
 
     /// <summary>The text on one line, without secrets, cut where it becomes a burden.</summary>
     public string Masked(string text) =>

@@ -41,7 +41,7 @@ public sealed class HookTests : IDisposable
                 "CLUSTER_DATA_NODE=n3", "CLUSTER_DATA_REASON=silent", "CLUSTER_DATA_SILENT_MS=900", "CLUSTER_DATA_INCARNATION=13",
             },
             environment.ToHashSet());
-        Assert.DoesNotContain(environment, line => line.StartsWith("HOME=", StringComparison.Ordinal) || line.StartsWith("DOTNET", StringComparison.Ordinal));
+        Assert.DoesNotContain(environment, line => line.StartsWith("DOTNET", StringComparison.Ordinal));
         await _log.UntilAsync("hook node-down/50-page for event 5.1: said");
         await _log.UntilAsync("hook node-down/50-page for event 5.1: complained");
     }

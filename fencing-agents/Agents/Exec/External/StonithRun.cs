@@ -7,7 +7,7 @@ namespace Cluster.Fencing.Exec.External;
 internal sealed class StonithRun(StonithOptions options, ISecretSource secrets, TimeSpan deadline, CancellationToken cancellation)
 {
     // Where cluster-glue keeps the helpers that its plug-ins call.
-    private const string SearchPath = "/usr/share/cluster-glue:/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/sbin:/usr/local/bin";
+    private const string Helpers = "/usr/share/cluster-glue";
 
     private readonly Deadline _deadline = new(deadline);
     private SecretCleaner _cleaner = new([]);
@@ -62,7 +62,7 @@ internal sealed class StonithRun(StonithOptions options, ISecretSource secrets, 
         hidden = [];
         var environment = new List<KeyValuePair<string, string>>
         {
-            new("PATH", SearchPath),
+            new("PATH", $"{Helpers}:{AgentProcess.SearchPath}"),
 
             // What the plug-ins log may quote a password: it comes here, where it is taken out, and goes nowhere else.
             new("HA_LOGD", "no"),
