@@ -134,6 +134,7 @@ hooks:
 # With it, `kill -9` of clusterd resets the machine; with a watchdog alone, so does the loss of the cluster's quorum.
 # watchdog:
 #   device: /dev/watchdog
+#   module: iTCO_wdt          # the driver to load if the device is missing; none by default
 #   timeout: 8s               # whole seconds; omit it to get 5s, or more if timing.tolerance needs it
 
 # Shared block devices, initialized by 'clusterctl disk init', on which other nodes write this node's poison pill. Requires `watchdog`.

@@ -27,7 +27,13 @@ internal static partial class ConfigurationFile
         string device = map.Text("device") ?? DefaultWatchdog;
         TimeSpan? given = map.Duration("timeout");
         TimeSpan timeout = given ?? DefaultWatchdogTimeout;
+        string? module = map.Text("module");
         map.Close();
+        if (module is "" or ['-', ..] || module?.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '_' or '-') == false)
+        {
+            map.Error("module", "must be the name of a kernel module, such as iTCO_wdt; put its options into /etc/modprobe.d");
+        }
+
         if (!device.StartsWith('/'))
         {
             map.Error("device", $"'{device}' is not an absolute path; write one such as {DefaultWatchdog}");
@@ -46,7 +52,7 @@ internal static partial class ConfigurationFile
                 + "whose devices decide which one survives, or leave the watchdog out");
         }
 
-        return new WatchdogConfiguration(device, timeout) { FollowsTolerance = given is null };
+        return new WatchdogConfiguration(device, timeout) { FollowsTolerance = given is null, Module = module };
     }
 
     private static PoisonPillConfiguration? ReadPoisonPill(YamlMap root, bool hasWatchdog)

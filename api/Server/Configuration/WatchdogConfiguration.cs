@@ -7,6 +7,9 @@ internal sealed record WatchdogConfiguration(string Device, TimeSpan Timeout)
 {
     /// <summary>Whether the timeout is only the default, which grows with the cluster's tolerance.</summary>
     public bool FollowsTolerance { get; init; }
+
+    /// <summary>The kernel module to load if the device is missing; null for none.</summary>
+    public string? Module { get; init; }
 }
 
 /// <summary>Shared block devices on which other nodes leave this one a poison pill.</summary>

@@ -14,7 +14,18 @@ internal sealed record GuardMeans(Func<string, TimeSpan, IWatchdogDevice> OpenWa
         TakeOverWatchdog = LinuxWatchdog.TakeOver,
         KernelNameOf = WatchdogFile.KernelNameOf,
         Sleep = Thread.Sleep,
+        HasDevice = File.Exists,
+
+        // Unlike modules-load.d, a plain modprobe ignores blacklists, on which Ubuntu has its watchdog drivers.
+        LoadModule = static async name =>
+            await HostFacts.OutputOfAsync("modprobe", ["--", name], CancellationToken.None).ConfigureAwait(false) is not null,
     };
+
+    /// <summary>Whether a watchdog's file exists. Does not open it.</summary>
+    public Func<string, bool> HasDevice { get; init; } = static _ => true;
+
+    /// <summary>Loads a kernel module; false if that failed.</summary>
+    public Func<string, Task<bool>> LoadModule { get; init; } = static _ => Task.FromResult(false);
 
     /// <summary>Opens a watchdog that the former daemon left armed.</summary>
     public Func<string, TimeSpan, IWatchdogDevice> TakeOverWatchdog { get; init; } = OpenWatchdog;

@@ -63,6 +63,17 @@ internal sealed partial class NodeGuard : IDisposable
     public static string Describe(DaemonConfiguration configuration) => configuration.Watchdog is not { } watchdog ? ""
         : string.Join(' ', [watchdog.Device, $"{(long)watchdog.Timeout.TotalSeconds}", .. configuration.PoisonPill?.Devices ?? []]);
 
+    /// <summary>Null for a node without poison pills.</summary>
+    public static PillWatcherOptions? PillOptionsOf(DaemonConfiguration configuration) =>
+        configuration is not { PoisonPill: { } pills, Watchdog: { } watchdog } ? null : new()
+        {
+            Devices = pills.Devices,
+            Cluster = configuration.Cluster,
+            Slot = (int)configuration.Self.Id,
+            Node = configuration.Self.Name,
+            Guard = PillTime.Guard(watchdog.Timeout),
+        };
+
     /// <summary>Arms what is configured; null when nothing is.</summary>
     /// <param name="configuration">The configuration.</param>
     /// <param name="means">What stands for the machine.</param>
@@ -81,16 +92,8 @@ internal sealed partial class NodeGuard : IDisposable
         try
         {
             Directory.CreateDirectory(configuration.DataDirectory);
-            if (configuration.PoisonPill is { } devices)
+            if (PillOptionsOf(configuration) is { } options)
             {
-                var options = new PillWatcherOptions
-                {
-                    Devices = devices.Devices,
-                    Cluster = configuration.Cluster,
-                    Slot = (int)configuration.Self.Id,
-                    Node = configuration.Self.Name,
-                    Guard = PillTime.Guard(watchdog.Timeout),
-                };
                 pills = PillWatcher.Open(options, host, Clock, loggers.CreateLogger<PillWatcher>());
             }
 
@@ -121,6 +124,11 @@ internal sealed partial class NodeGuard : IDisposable
             pills?.Start();
             return new NodeGuard(
                 keeper, pills, mark, host, exposure, Describe(configuration), takenOver, promise, watchdog.Timeout);
+        }
+        catch (PoisonPillException error) when (error.Unreadable is not null)
+        {
+            // The disks have gone again. That is no fault of the configuration, so the start is to be retried.
+            throw new IOException(error.Message, error);
         }
         catch (Exception error) when (error is WatchdogException or PoisonPillException)
         {

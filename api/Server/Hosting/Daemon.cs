@@ -117,6 +117,10 @@ internal sealed partial class Daemon : IAsyncDisposable
         }
 
         using ServiceStatus manager = ServiceStatus.Take();
+        if (!await new Prerequisites(_configuration, _means).WaitAsync(manager, log, stop).ConfigureAwait(false))
+        {
+            return true;
+        }
 
         // Before anything is promised to the others: a port that is taken then costs nothing but this start.
         using ListenSockets sockets = ListenSockets.Open(_configuration.Api);

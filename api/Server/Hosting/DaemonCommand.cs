@@ -130,6 +130,13 @@ internal static class DaemonCommand
     {
         // This is the program that the daemon will execute: it must be able to start with this configuration.
         await Daemon.Create(configuration).DisposeAsync().ConfigureAwait(false);
+        if (await new Prerequisites(configuration, GuardMeans.Machine).MissingAsync().ConfigureAwait(false) is { } missing)
+        {
+            await Console.Error.WriteLineAsync(
+                $"clusterd can't restart and keep its members: the next one would wait for {missing}").ConfigureAwait(false);
+            return isDry ? TryAgain : Failed;
+        }
+
         if (await RestartClient.RunAsync(configuration.MemberSocket, configuration.RestartGrace, isDry).ConfigureAwait(false) is { } problem)
         {
             await Console.Error.WriteLineAsync(problem.Reason).ConfigureAwait(false);

@@ -41,6 +41,9 @@ internal sealed class ServiceStatus : IDisposable
             isMeant && long.TryParse(microseconds, CultureInfo.InvariantCulture, out long limit) && limit > 0 ? TimeSpan.FromMicroseconds(limit) : null);
     }
 
+    /// <summary>The daemon can't start yet. The start timeout is not extended, so that the machine's boot goes on.</summary>
+    public void Waiting(string status) => Tell("WATCHDOG=1", status);
+
     /// <summary>The daemon serves.</summary>
     /// <param name="status">For people, one line.</param>
     public void Ready(string status) => Tell("READY=1", status);

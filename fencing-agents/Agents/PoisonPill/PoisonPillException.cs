@@ -8,4 +8,7 @@ public sealed class PoisonPillException : Exception
         : base(message)
     {
     }
+
+    /// <summary>The devices' errors, if all that is wrong is that too few can be read; otherwise null.</summary>
+    public string? Unreadable { get; init; }
 }

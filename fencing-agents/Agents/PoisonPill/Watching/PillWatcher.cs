@@ -1,5 +1,6 @@
 using Cluster.Fencing.Watchdog;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Cluster.Fencing.PoisonPill;
 
@@ -70,7 +71,28 @@ public sealed partial class PillWatcher : IPillGuard, IDisposable
     public static PillWatcher Open(PillWatcherOptions options, ISelfStopper stopper, Func<TimeSpan> clock, ILogger logger) =>
         Open(options, stopper, clock, logger, static path => DirectDevice.Open(path));
 
+    /// <summary>The devices' errors while no majority can be read; otherwise null, also for wrong devices. Writes nothing.</summary>
+    public static string? Unreadable(PillWatcherOptions options)
+    {
+        try
+        {
+            OpenSet(options, NullLogger.Instance, static path => DirectDevice.Open(path)).Devices.ForEach(device => device.Dispose());
+            return null;
+        }
+        catch (PoisonPillException error)
+        {
+            return error.Unreadable;
+        }
+    }
+
     internal static PillWatcher Open(PillWatcherOptions options, ISelfStopper stopper, Func<TimeSpan> clock, ILogger logger, Func<string, IBlockDevice> open)
+    {
+        var (devices, set) = OpenSet(options, logger, open);
+        return new PillWatcher(options, devices, set, stopper, clock, logger);
+    }
+
+    private static (List<WatchedDevice> Devices, Superblock Set) OpenSet(
+        PillWatcherOptions options, ILogger logger, Func<string, IBlockDevice> open)
     {
         var devices = options.Devices.Select(path => new WatchedDevice(path, open, options)).ToList();
         Superblock? set = null;
@@ -97,7 +119,12 @@ public sealed partial class PillWatcher : IPillGuard, IDisposable
 
             if (set is null || indexes.Count < set.Majority)
             {
-                throw new PoisonPillException($"no majority of the poison-pill devices can be read: {string.Join("; ", troubles)}; check this node's access to them");
+                var errors = string.Join("; ", troubles);
+                throw new PoisonPillException(
+                    $"no majority of the poison-pill devices can be read: {errors}; check this node's access to them")
+                {
+                    Unreadable = errors,
+                };
             }
         }
         catch
@@ -111,7 +138,7 @@ public sealed partial class PillWatcher : IPillGuard, IDisposable
             LogTrouble(logger, trouble);
         }
 
-        return new PillWatcher(options, devices, set, stopper, clock, logger);
+        return (devices, set);
     }
 
     /// <summary>Begins to look.</summary>
