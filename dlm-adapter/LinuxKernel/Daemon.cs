@@ -151,6 +151,12 @@ internal sealed class Daemon(DaemonSettings settings, ILoggerFactory loggers)
 
         if (settings.Address is { All.Count: > 0 } given)
         {
+            if (given.Problem is null)
+            {
+                Task<IPAddress[]> present = LateAddresses.AllAsync(given.All, signal);
+                await WithoutHoldingUpBootAsync(present, $"the address {given} (--address)", signal).ConfigureAwait(false);
+            }
+
             return given;
         }
 
@@ -158,8 +164,12 @@ internal sealed class Daemon(DaemonSettings settings, ILoggerFactory loggers)
         Task<MembershipSnapshot> known =
             client.SnapshotsAsync(signal).FirstAsync(each => each.Find(each.Self)?.Addresses.Count > 0, signal).AsTask();
         MembershipSnapshot view = await WithoutHoldingUpBootAsync(known, Unknown, signal).ConfigureAwait(false);
-        IPAddress first = await NodeAddresses.ToListenAtAsync(view, _logger, signal).ConfigureAwait(false);
-        IPAddress[] more = settings.Address.IsSctp ? await NodeAddresses.LocalAsync(view, signal).ConfigureAwait(false) : [];
+        Task<IPAddress[]> found = LateAddresses.OfNodeAsync(
+            NodeAddresses.Of(view, view.Self).Count(), () => NodeAddresses.LocalAsync(view, signal), signal);
+        string own = $"one of {string.Join(", ", view.Find(view.Self)!.Addresses)} to be an address of this machine";
+        IPAddress[] local = await WithoutHoldingUpBootAsync(found, own, signal).ConfigureAwait(false);
+        IPAddress first = local.FirstOrDefault(IPAddress.Loopback);
+        IPAddress[] more = settings.Address.IsSctp ? local : [];
         IEnumerable<IPAddress> fitting = more.Where(each => each.AddressFamily == first.AddressFamily && !each.IsIPv6LinkLocal);
         return new KernelAddress([.. fitting.Prepend(first).Distinct().Take(KernelAddress.MaxCount)], settings.Address.IsSctp);
     }

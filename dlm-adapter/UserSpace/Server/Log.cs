@@ -130,6 +130,12 @@ internal static partial class Log
         Message = "Released the orphans of process {ProcessId} in lock space {Space}: its PID namespace has ended")]
     public static partial void OrphansEnded(ILogger logger, int processId, string space);
 
+    [LoggerMessage(
+        EventId = 4229,
+        Level = LogLevel.Warning,
+        Message = "Still waiting for {What}; see 'clusterctl status' and the log of clusterd")]
+    public static partial void StillWaiting(ILogger logger, string what);
+
     [LoggerMessage(EventId = 4211, Level = LogLevel.Information, Message = "Connecting to the daemon at {Socket}")]
     public static partial void Connecting(ILogger logger, string socket);
 }

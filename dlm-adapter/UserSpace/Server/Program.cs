@@ -19,7 +19,7 @@ internal static class Program
     private const int ExitCannotStart = 1;
     private const int ExitUsage = 2;
     private const int ExitIncarnationOver = 3;
-    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitLoggedEvery = TimeSpan.FromSeconds(30);
 
     // Signals are this program's own: the command line's handler would cut the orderly leave short.
     public static async Task<int> Main(string[] args)
@@ -105,7 +105,7 @@ internal static class Program
         Array.ForEach([.. spaces.All, .. clients.All], root.Options.Add);
         Option<bool> stay = new("--stay")
         {
-            Description = "For containers: wait for clusterd without a time limit, and wait out a drain instead of exiting.",
+            Description = "For containers: wait out a drain instead of exiting.",
         };
         root.Options.Add(stay);
         GrpcOptions grpc = new();
@@ -152,7 +152,6 @@ internal static class Program
         try
         {
             using CancellationTokenSource start = CancellationTokenSource.CreateLinkedTokenSource(cancellation, left.Token);
-            start.CancelAfter(stays ? Timeout.InfiniteTimeSpan : StartTimeout);
             while (true)
             {
                 int code = await ServeAsync(membershipSocket, settings, logger, signal.Task, start.Token).ConfigureAwait(false);
@@ -172,9 +171,7 @@ internal static class Program
                 return 0; // Asked to go before it was up.
             }
 
-            Log.CannotStart(logger, e is OperationCanceledException
-                ? $"clusterd at {membershipSocket} did not let it join within {StartTimeout.TotalSeconds:0} s; check that clusterd is running, and read its log"
-                : e.Message);
+            Log.CannotStart(logger, e.Message);
             return e is ArgumentException ? ExitUsage : ExitCannotStart;
         }
     }
@@ -185,10 +182,13 @@ internal static class Program
         bool IsForGood() => signal is { IsCompleted: true, Result: nameof(PosixSignal.SIGINT) };
 
         Log.Connecting(logger, membershipSocket);
-        MembershipClient membership = await MembershipClient.ConnectAsync(membershipSocket, start).ConfigureAwait(false);
+        MembershipClient membership = await LoggingWaitAsync(
+            MembershipClient.ConnectAsync(membershipSocket, start), $"clusterd at {membershipSocket}", logger).ConfigureAwait(false);
         await using (membership.ConfigureAwait(false))
         {
-            Lockd lockd = await Lockd.StartAsync(membership, settings, logger, IsForGood, start).ConfigureAwait(false);
+            Lockd lockd = await LoggingWaitAsync(
+                Lockd.StartAsync(membership, settings, logger, IsForGood, start), "the join of its lock spaces", logger)
+                .ConfigureAwait(false);
             await using (lockd.ConfigureAwait(false))
             {
                 await Console.Out.WriteLineAsync("ready").ConfigureAwait(false);
@@ -208,6 +208,12 @@ internal static class Program
                 return 0;
             }
         }
+    }
+
+    private static async Task<T> LoggingWaitAsync<T>(Task<T> awaited, string what, ILogger logger)
+    {
+        using Timer reminder = new(_ => Log.StillWaiting(logger, what), null, WaitLoggedEvery, WaitLoggedEvery);
+        return await awaited.ConfigureAwait(false);
     }
 
     private static async Task WaitOutDrainAsync(string membershipSocket, CancellationToken cancellation)
