@@ -21,7 +21,7 @@ public sealed partial class SystemdTests(BuiltPackages packages)
         Assert.Equal("failed", await machine.ShowAsync("clusterd", "SubState"));
 
         await ConfigureAsync(machine, "n1");
-        await machine.WriteAsync("/etc/cluster/hooks/any/note", "#!/bin/sh\ntouch /etc/hook || echo \"$CLUSTER_EVENT_TYPE\" >>/var/log/hook", "755");
+        await machine.WriteAsync("/etc/cluster/hooks/any/note", "#!/bin/sh\ntouch /etc/hook && echo \"$CLUSTER_EVENT_TYPE\" >>/var/log/hook", "755");
 
         // As at a boot. The daemon serves when systemd takes it for started, and only then is lockd started.
         await machine.RunAsync("systemctl enable clusterd lockd; systemctl start multi-user.target; clusterctl nodes");
@@ -34,7 +34,7 @@ public sealed partial class SystemdTests(BuiltPackages packages)
         Assert.Contains("may not open the socket", (await machine.TryAsync("setpriv --reuid=1000 --regid=1000 --groups=lockd clusterctl nodes")).Error, StringComparison.Ordinal);
         await LockdIsNoAdminAsync(machine);
 
-        // A hook is run, and can't write to /etc.
+        // A hook is run, and can write to /etc.
         await machine.RunAsync("systemctl restart lockd");
         await machine.UntilAsync("grep cluster.group /var/log/hook");
 

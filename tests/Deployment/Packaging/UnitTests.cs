@@ -30,6 +30,15 @@ public sealed class UnitTests
         Assert.Contains("RuntimeDirectoryMode=0751", daemon);
     }
 
+    [Fact]
+    public void Agents_and_hooks_share_the_machines_mounts_and_other_programs_keep_their_files()
+    {
+        string unit = File.ReadAllText(UnitFile("clusterd"));
+
+        Assert.DoesNotMatch(@"(?m)^(Private\w+|Protect\w+|\w+Paths|MountFlags|RestrictAddressFamilies)=", unit);
+        Assert.Contains("\nRuntimeDirectoryPreserve=yes\n", unit, StringComparison.Ordinal);
+    }
+
     private static string UnitFile(string name, [CallerFilePath] string file = "") =>
         Path.GetFullPath(Path.Combine(Path.GetDirectoryName(file)!, $"../../../packaging/systemd/{name}.service"));
 }
