@@ -120,7 +120,8 @@ internal static class LockFront
         string complaint = $"The holder of lock '{job.Name}' exited with {code}; no process of the command is left.";
         if (job.InPidNamespace)
         {
-            complaint += " --pid-namespace needs CAP_SYS_ADMIN for root, and user namespaces for other users.";
+            complaint += " --pid-namespace needs CAP_SYS_ADMIN for root, and user namespaces for other users. "
+                + "Ubuntu allows those only with an AppArmor profile; see developing/shell.md in the manual.";
         }
         else if (!ReleaseOrphanAsync(job, keeper, s_orphanAfterKill).GetAwaiter().GetResult())
         {
