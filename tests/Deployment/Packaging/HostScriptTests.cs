@@ -1,3 +1,5 @@
+using Cluster.Tests.Support;
+
 namespace Cluster.Packaging.Tests;
 
 /// <summary>The scripts for library updates and late mounts, with mocks of systemd's tools and of clusterctl.</summary>
