@@ -34,6 +34,8 @@ internal static class CommandLine
             new WatchCommand(common, console).Build(),
             new DoctorCommand(common, console).Build(),
             new InitCommand(common, console).Build(),
+            new ShareCommand(common, console).Build(),
+            new ShareCommand(common, console).BuildStep(),
             new InstallCommand(common, console).Build(),
             new NodesCommand(common, console).Build(),
             new JoinCommand(common, console).Build(),

@@ -1,3 +1,5 @@
+using Cluster.Api.Cli.Http;
+
 namespace Cluster.Api.Cli.Setup;
 
 /// <summary>Where the package keeps a node's files, below a root folder.</summary>
@@ -14,6 +16,16 @@ internal sealed record NodePlaces(string Root)
     public string ApiSocket => Path.Combine(Run, "api.sock");
 
     public string MemberSocket => Path.Combine(Run, "members.sock");
+
+    public string Units => Path.Combine(Root, "etc/systemd/system");
+
+    /// <param name="root">The value of <c>--root</c>.</param>
+    public static NodePlaces Below(string? root) => new(Path.TrimEndingDirectorySeparator(Path.GetFullPath(root ?? "/")));
+
+    /// <summary>Connects to this node's daemon, whichever endpoint the environment names.</summary>
+    public static ApiClient Connect(string socket) => new(Endpoint.Parse($"unix:{socket}"), new Access(null, null, null));
+
+    public string DropIns(string unit) => Path.Combine(Units, $"{unit}.service.d");
 
     /// <summary>The share, with the paths in its configuration moved below this root.</summary>
     public Share Relocate(Share share)

@@ -1,5 +1,6 @@
 using System.Text;
 using Cluster.Api.Cli.Http;
+using Cluster.Linux;
 
 namespace Cluster.Api.Cli.Setup;
 
@@ -8,6 +9,7 @@ internal static class PrivateFiles
 {
     public const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
     public const UnixFileMode OwnerOnlyFolder = OwnerOnly | UnixFileMode.UserExecute;
+    public const UnixFileMode Readable = OwnerOnly | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
     private static readonly UTF8Encoding s_strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
@@ -45,6 +47,19 @@ internal static class PrivateFiles
         }
 
         return text.ToString();
+    }
+
+    /// <summary>Like <see cref="Create"/>, but replaces a file in one step.</summary>
+    public static void Replace(string path, string text, UnixFileMode mode)
+    {
+        string draft = AtomicFile.DraftOf(path);
+        if (File.Exists(draft))
+        {
+            File.Delete(draft);
+        }
+
+        Create(draft, text, mode);
+        AtomicFile.Commit(draft, path, Durability.ContentAndNameSynced);
     }
 
     /// <summary>Creates a file and syncs it. It never has a wider mode than the given one, and never replaces a file.</summary>

@@ -46,8 +46,39 @@ internal sealed class ClusterWait(ApiClient api, TimeSpan timeout, TextWriter pr
         "The file is applied; 'clusterctl readiness NODE' shows the details",
         cancellation);
 
-    private async Task UntilAsync(
-        Func<ClusterDocument, string?> obstacle, int code, string outcome, CancellationToken cancellation)
+    /// <summary>Until a node is up, can be fenced if it has a device, and has probed what works from the others.</summary>
+    /// <exception cref="CliException">The timeout passed.</exception>
+    public Task ForJoinAsync(string name, CancellationToken cancellation) => PollAsync(
+        async cluster =>
+        {
+            if (cluster.Nodes.FirstOrDefault(each => each.Name == name) is not { State: NodeState.Up, Stale: false } node)
+            {
+                return $"{name} has not joined; check that the nodes reach each other's peer ports by TCP and UDP";
+            }
+
+            if (node is { Arbiter: false, FenceLevels.Count: > 0, Readiness: FenceReadiness.Unknown or FenceReadiness.NotReady })
+            {
+                return $"{name} can't be fenced: {node.ReadinessBecause ?? "not probed yet"}";
+            }
+
+            (FenceReadinessList list, _) = await api
+                .GetAsync("/v1/fencing/readiness", ApiJson.Default.FenceReadinessList, cancellation).ConfigureAwait(false);
+            return (from path in list.Nodes.Where(each => each.Node != name && !node.Arbiter).SelectMany(each => each.Paths)
+                    group path by (path.Node, path.Device) into probes
+                    let own = probes.FirstOrDefault(each => each.From == name)
+                    where own is not { Sound: true } && probes.Any(each => each.Sound)
+                    select $"{name} can't fence {probes.Key.Node} by {probes.Key.Device}: {own?.Detail ?? "not probed yet"}")
+                .FirstOrDefault();
+        },
+        ExitCode.NotHealthy,
+        $"{name} is installed and its services run; fix the cause, and see 'clusterctl status'",
+        cancellation);
+
+    private Task UntilAsync(Func<ClusterDocument, string?> obstacle, int code, string outcome, CancellationToken cancellation) =>
+        PollAsync(cluster => Task.FromResult(obstacle(cluster)), code, outcome, cancellation);
+
+    private async Task PollAsync(
+        Func<ClusterDocument, Task<string?>> obstacle, int code, string outcome, CancellationToken cancellation)
     {
         long reportedAt = Stopwatch.GetTimestamp();
         string? reported = null;
@@ -75,13 +106,13 @@ internal sealed class ClusterWait(ApiClient api, TimeSpan timeout, TextWriter pr
     }
 
     private async Task<(string? Reason, int Code)> LookAsync(
-        Func<ClusterDocument, string?> obstacle, int code, CancellationToken cancellation)
+        Func<ClusterDocument, Task<string?>> obstacle, int code, CancellationToken cancellation)
     {
         try
         {
             (ClusterDocument cluster, _) =
                 await api.GetAsync("/v1/cluster", ApiJson.Default.ClusterDocument, cancellation).ConfigureAwait(false);
-            return (obstacle(cluster)?.TrimEnd('.'), code);
+            return ((await obstacle(cluster).ConfigureAwait(false))?.TrimEnd('.'), code);
         }
         catch (CliException error) when (error.Code == ExitCode.Unreachable)
         {

@@ -18,9 +18,10 @@ internal sealed record ClusterDescription
     private const int MaxPort = 65_535;
 
     private static readonly string[] s_sections = ["timing", "quorum", "fencing", "groups", "limits"];
-    private static readonly string[] s_daemonKeys = ["logLevel", "logFormat", "log", "hooks", "archive", "telemetry"];
-    private static readonly string[] s_ownOptions =
-        ["--listen", "--advertise", "--space", "--membership-socket", "--client-socket"];
+    private static readonly string[] s_daemonKeys =
+        ["logLevel", "logFormat", "log", "hooks", "archive", "telemetry", "kubernetes", "api", "members"];
+
+    private static readonly string[] s_unitOptions = ["--membership-socket", "--client-socket", "--grpc-socket"];
 
     public required string Cluster { get; init; }
 
@@ -79,6 +80,7 @@ internal sealed record ClusterDescription
             IsApiRemote = api.Flag("remote", false),
             FencingPath = root.Text("fencing"),
         };
+        description.RefuseCommonAddresses(root);
         api.Close();
         root.Close();
         errors.ThrowIfAny();
@@ -94,6 +96,50 @@ internal sealed record ClusterDescription
         first + Nodes.TakeWhile(other => other.Id != node.Id).Count(other => other.Machine == node.Machine);
 
     public PeerAddress AddressOf(NodeDescription node, int first) => new(node.Addresses[0].Host, PortOf(node, first));
+
+    public Dictionary<string, YamlNode> DaemonOf(NodeDescription node) =>
+        node.Daemon.UnionBy(Daemon, pair => pair.Key).ToDictionary();
+
+    public static string[] ReadLockdOptions(YamlMap map, string key)
+    {
+        string[] options = map.OneOrMore(key);
+        foreach (string option in options)
+        {
+            // systemd splits the line at spaces, and it or a shell would interpret these within the line's quotes.
+            if (option.Length == 0 || option.Any(c => char.IsWhiteSpace(c) || char.IsControl(c))
+                || option.AsSpan().ContainsAny("\"'\\$`"))
+            {
+                map.Error(key, $"'{option}' is not one plain argument; write each as its own item, as in [--late-holder, fence]");
+            }
+            else if (s_unitOptions.Contains(option.Split('=')[0]))
+            {
+                map.Error(key, $"{option} is set by lockd.service; remove it");
+            }
+        }
+
+        return options;
+    }
+
+    /// <summary>One machine's address can't go into the files of all.</summary>
+    private void RefuseCommonAddresses(YamlMap root)
+    {
+        string[] words = [.. (Lockd?.Options ?? []).SelectMany(option => option.Split('=', 2))];
+        foreach ((string option, string value) in words.Zip(words.Skip(1)))
+        {
+            if (option is "--listen" or "--advertise" or "--grpc-listen" && IsOfOneMachine(value))
+            {
+                root.Error("lockd", $"{option} {value} fits only one node; move it into that node's lockdOptions");
+            }
+        }
+
+        if (root.Map("daemon").Map("api").Text("listen") is { } listen && IsOfOneMachine(listen))
+        {
+            root.Error("daemon", $"api.listen {listen} fits only one node; move it into that node's 'daemon'");
+        }
+
+        bool IsOfOneMachine(string text) => Nodes.Count > 1 && PeerAddress.TryParse(text, out PeerAddress address)
+            && address.Host is not ("0.0.0.0" or "::" or "127.0.0.1" or "::1");
+    }
 
     private static Dictionary<string, Dictionary<string, string>> ReadSettings(YamlMap settings)
     {
@@ -129,7 +175,7 @@ internal sealed record ClusterDescription
         return sections;
     }
 
-    private static Dictionary<string, YamlNode> ReadDaemon(YamlMap daemon)
+    public static Dictionary<string, YamlNode> ReadDaemon(YamlMap daemon)
     {
         Dictionary<string, YamlNode> values = [];
         foreach (string key in s_daemonKeys)
@@ -138,6 +184,11 @@ internal sealed record ClusterDescription
             {
                 values[key] = value;
             }
+        }
+
+        foreach (string key in ((string[])["api", "members"]).Where(key => daemon.Map(key).Has("socket")))
+        {
+            daemon.Error(key, "can't set 'socket', because the units and clusterctl expect it in /run/cluster; remove it");
         }
 
         daemon.Close();
@@ -154,7 +205,7 @@ internal sealed record ClusterDescription
 
         var map = new YamlMap(node, "lockd", errors);
         string[] spaces = map.OneOrMore("spaces");
-        string[] options = map.OneOrMore("options");
+        string[] options = ReadLockdOptions(map, "options");
         int port = map.Number("port", 1, MaxPort) ?? 7300;
         map.Close();
         foreach (string space in spaces.Where(space => !NodeRules.IsName(space) || space.Any(char.IsAsciiLetterUpper)))
@@ -162,21 +213,6 @@ internal sealed record ClusterDescription
             map.Error("spaces", $"'{space}' is not a valid lock space name; use 1 to 64 characters of a-z 0-9 . _ -");
         }
 
-        foreach (string option in options)
-        {
-            // systemd splits the line at spaces, and a shell that reads the file expands more.
-            if (option.Length == 0
-                || !option.All(c => char.IsAsciiLetterOrDigit(c) || "-_.,:=/+".Contains(c, StringComparison.Ordinal)))
-            {
-                map.Error(
-                    "options", $"'{option}' is not one plain argument; write each as its own item, as in [--late-holder, fence]");
-            }
-            else if (s_ownOptions.Contains(option.Split('=')[0]))
-            {
-                map.Error("options", $"{option} is set from lockd.port, lockd.spaces and the node's address; remove it");
-            }
-        }
-
-        return new LockdDescription(port, spaces.Length > 0 ? [.. spaces.Distinct()] : ["default"], options);
+        return new LockdDescription(port, [.. spaces.Distinct()], options);
     }
 }

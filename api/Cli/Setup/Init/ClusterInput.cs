@@ -20,15 +20,17 @@ internal sealed record ClusterInput(
     {
         ClusterDescription description = ClusterDescription.Read(path);
         var secrets = new SharedSecrets();
-        secrets.Collect(
-            description.Daemon.Values.SelectMany(value => value.AllNodes).OfType<YamlScalarNode>().Select(Text), path);
+        YamlNode[] sections = [.. description.Nodes.SelectMany(node => description.DaemonOf(node).Values)];
+        var carried = new CarriedFiles(Path.GetDirectoryName(Path.GetFullPath(path))!, secrets.Files);
+        Array.ForEach(sections, section => carried.Add(section));
+        secrets.Collect(sections.SelectMany(value => value.AllNodes).OfType<YamlScalarNode>().Select(Text), path);
         if (secrets.Missing.Count > 0)
         {
             // clusterd --check fails on a secret of its own file that it can't read.
             throw new CliException(
                 ExitCode.Usage,
-                $"{path}: daemon: {secrets.Missing.Min} can't be validated here. Write file:secrets/NAME, "
-                + "or add the key on the nodes.");
+                $"{path}: daemon: {secrets.Missing.Min} can't be validated here. Write file:secrets/NAME and put that "
+                + "file beside the description, or add the key on the nodes.");
         }
 
         string properties = NodeFiles.Properties(description);

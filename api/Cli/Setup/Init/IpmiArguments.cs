@@ -54,13 +54,7 @@ internal sealed class IpmiArguments
         InitArguments.RequireNodes("--ipmi", bmcs.Keys, cluster);
         string user = result.GetValue(_user)
             ?? throw new CliException(ExitCode.Usage, "--ipmi needs the BMCs' user: add --ipmi-user.");
-        SortedDictionary<string, string> further = DeviceOptions.Pairs(result.GetValue(_parameters) ?? [], "--ipmi-param");
-        if (further.Keys.Intersect(s_ownParameters).FirstOrDefault() is { } own)
-        {
-            throw new CliException(
-                ExitCode.Usage, $"--ipmi-param can't set '{own}'. Use --ipmi, --ipmi-user or --ipmi-password-file.");
-        }
-
+        SortedDictionary<string, string> further = Further(result.GetValue(_parameters) ?? []);
         ILookup<string, string> files = (result.GetValue(_passwords) ?? []).Select(each =>
             each.Split('=', 2) is [var node, var file] && bmcs.ContainsKey(node)
                 ? (Node: node, File: file)
@@ -76,16 +70,8 @@ internal sealed class IpmiArguments
             "# Written by 'clusterctl init', for 'clusterctl device apply'. See docs/fencing/devices.md.\ndevices:\n");
         foreach ((string node, string address) in bmcs)
         {
-            PeerAddress bmc = NodeDescription.ParseAddress(address, IpmiPort)
-                ?? throw new CliException(
-                    ExitCode.Usage, $"--ipmi: the BMC of {node} has no valid address. Write HOST or HOST:PORT.");
             string secret = files.Contains(node) ? $"{CommonSecret}-{node}" : CommonSecret;
-            Dictionary<string, string> parameters = new() { ["address"] = bmc.Host };
-            if (bmc.Port != IpmiPort)
-            {
-                parameters["port"] = FencingFields.Number(bmc.Port)!;
-            }
-
+            Dictionary<string, string> parameters = AddressOf(node, address);
             (parameters["user"], parameters["password"]) = (user, $"file:{secret}");
             text.Append("  - name: ").Append(YamlText.Scalar(DeviceName(node, cluster)))
                 .Append("\n    agent: ipmi\n    targets: ").Append(YamlText.List([node]))
@@ -106,6 +92,30 @@ internal sealed class IpmiArguments
 
         secrets.Collect(further.Values, "--ipmi-param");
         return text.ToString();
+    }
+
+    /// <summary>The parameters that name a BMC.</summary>
+    /// <exception cref="CliException">The address is wrong.</exception>
+    public static Dictionary<string, string> AddressOf(string node, string address)
+    {
+        PeerAddress bmc = NodeDescription.ParseAddress(address, IpmiPort) ?? throw new CliException(
+            ExitCode.Usage, $"--ipmi: the BMC of {node} has no valid address. Write HOST or HOST:PORT.");
+        Dictionary<string, string> parameters = new() { ["address"] = bmc.Host };
+        if (bmc.Port != IpmiPort)
+        {
+            parameters["port"] = FencingFields.Number(bmc.Port)!;
+        }
+
+        return parameters;
+    }
+
+    /// <summary>Reads the values of <c>--ipmi-param</c>.</summary>
+    /// <exception cref="CliException">One has an option of its own.</exception>
+    public static SortedDictionary<string, string> Further(string[] pairs)
+    {
+        SortedDictionary<string, string> further = DeviceOptions.Pairs(pairs, "--ipmi-param");
+        return further.Keys.Intersect(s_ownParameters).FirstOrDefault() is not { } own ? further : throw new CliException(
+            ExitCode.Usage, $"--ipmi-param can't set '{own}'. Use --ipmi, --ipmi-user or --ipmi-password-file.");
     }
 
     /// <summary>A node's name may be too long to be part of a device's.</summary>

@@ -23,6 +23,12 @@ internal sealed record NodeDescription(uint Id, string Name, IReadOnlyList<PeerA
 
     public IReadOnlyList<string> Identities { get; init; } = [];
 
+    /// <summary>In addition to those of all nodes.</summary>
+    public IReadOnlyList<string> LockdOptions { get; init; } = [];
+
+    /// <summary>Top-level keys of its file, in place of those of all nodes.</summary>
+    public IReadOnlyDictionary<string, YamlNode> Daemon { get; init; } = new Dictionary<string, YamlNode>();
+
     /// <summary>Equal for nodes that run on one machine.</summary>
     public string Machine =>
         Addresses[0].Host is var host && IPAddress.TryParse(host, out IPAddress? ip) && IPAddress.IsLoopback(ip)
@@ -49,6 +55,8 @@ internal sealed record NodeDescription(uint Id, string Name, IReadOnlyList<PeerA
                 Watchdog = Section(map.Node("watchdog") ?? watchdog),
                 PoisonPill = Section(map.Node("poisonPill") ?? pills),
                 Identities = map.OneOrMore("identities"),
+                LockdOptions = ClusterDescription.ReadLockdOptions(map, "lockdOptions"),
+                Daemon = ClusterDescription.ReadDaemon(map.Map("daemon")),
             };
             map.Close();
             Check(map, node, nodes, engine);

@@ -1,6 +1,7 @@
 using System.Net;
 using Cluster.Consensus;
 using Cluster.Runtime;
+using YamlDotNet.RepresentationModel;
 
 namespace Cluster.Api.Cli.Setup;
 
@@ -9,8 +10,8 @@ internal static class NodeFiles
 {
     public static string Configuration(ClusterDescription cluster, NodeDescription node)
     {
-        string certificate =
-            $"certificate: {YamlText.Scalar(Share.CertificateOf(node.Name))}, key: {YamlText.Scalar(Share.KeyOf(node.Name))}";
+        string certificate = Certificate(node.Name);
+        Dictionary<string, YamlNode> daemon = cluster.DaemonOf(node);
         List<string> lines =
         [
             "# Written by 'clusterctl init'. docs/reference/configuration.md describes every key.",
@@ -24,15 +25,17 @@ internal static class NodeFiles
             $"dataDirectory: {YamlText.Quoted(NodePlaces.Machine.Data)}",
             $"peerTls: {{ ca: {Share.Authority}, {certificate} }}",
             "api:",
-            .. Api(cluster, node, certificate),
+            .. Overridden(Api(cluster, node, certificate), daemon.GetValueOrDefault("api")),
             $"  socket: {YamlText.Quoted(NodePlaces.Machine.ApiSocket)}",
             "members:",
+            .. Overridden([], daemon.GetValueOrDefault("members")),
             $"  socket: {YamlText.Quoted(NodePlaces.Machine.MemberSocket)}",
         ];
         Add("consensus", cluster.Engine.Engine == ConsensusEngine.BuiltIn ? null : $"{{ engine: {cluster.Engine.Word} }}");
         Add("watchdog", node.Watchdog);
         Add("poisonPill", node.PoisonPill);
-        lines.AddRange(cluster.Daemon.Select(pair => $"{pair.Key}: {YamlText.Of(pair.Value)}"));
+        lines.AddRange(
+            daemon.Where(pair => pair.Key is not ("api" or "members")).Select(pair => $"{pair.Key}: {YamlText.Of(pair.Value)}"));
         if (cluster.Settings.Values.Any(section => section.Count > 0))
         {
             lines.AddRange(["", "# Settings count only at bootstrap. Afterwards, change them with 'clusterctl settings'."]);
@@ -52,6 +55,9 @@ internal static class NodeFiles
         void Add(string key, string? value) => lines.AddRange(value is null ? [] : [$"{key}: {value}"]);
     }
 
+    public static string Certificate(string node) =>
+        $"certificate: {YamlText.Scalar(Share.CertificateOf(node))}, key: {YamlText.Scalar(Share.KeyOf(node))}";
+
     /// <summary>Null for a node that runs no lockd.</summary>
     public static string? LockdOptions(ClusterDescription cluster, NodeDescription node)
     {
@@ -61,11 +67,17 @@ internal static class NodeFiles
         }
 
         PeerAddress address = cluster.AddressOf(node, lockd.Port);
-        string[] advertise = Listen(address) == address ? [] : ["--advertise", address.ToString()];
-        bool isChosen = lockd.Options.Any(option => option.Split('=', ':')[0] == "--networks");
-        string[] networks = node.Addresses.Count > 1 && !isChosen ? ["--networks all"] : [];
-        IEnumerable<string> spaces = lockd.Spaces.Select(name => $"--space {name}");
-        string[] options = [$"--listen {Listen(address)}", .. advertise, .. networks, .. spaces, .. lockd.Options];
+        string[] given = [.. lockd.Options, .. node.LockdOptions];
+        bool Has(string name) => given.Any(option => option.Split('=', ':')[0] == name);
+        string[] listen = Has("--listen") ? [] : [$"--listen {Listen(address)}"];
+        string[] advertise = Listen(address) == address || Has("--listen") || Has("--advertise")
+            ? []
+            : ["--advertise", address.ToString()];
+        string[] networks = node.Addresses.Count == 1 || Has("--networks") ? []
+            : [Has("--listen") ? "--networks listen" : "--networks all"];
+        IEnumerable<string> spaces = (lockd.Spaces.Count > 0 || Has("--space") ? lockd.Spaces : ["default"])
+            .Where(name => !given.Zip(given.Skip(1)).Contains(("--space", name))).Select(name => $"--space {name}");
+        string[] options = [.. listen, .. advertise, .. networks, .. spaces, .. given];
         return "# Written by 'clusterctl init', and read by lockd.service. 'lockd --help' lists all options.\n"
             + $"LOCKD_OPTIONS=\"{string.Join(' ', options)}\"\n";
     }
@@ -92,6 +104,12 @@ internal static class NodeFiles
         + $"addresses: {YamlText.List(node.Addresses.Select(address => address.ToString()))}"
         + $"{(node.IsArbiter ? ", arbiter: true" : "")}{(node.IsAbsent ? ", absent: true" : "")} }}";
 
+    /// <summary>The lines of a section, in which the description's keys replace the generated ones.</summary>
+    private static IEnumerable<string> Overridden(string[] lines, YamlNode? section) => section is not YamlMappingNode map
+        ? lines
+        : map.Children.Select(pair => $"  {YamlText.Of(pair.Key)}: {YamlText.Of(pair.Value)}")
+            .UnionBy(lines, line => line.Split(':')[0]);
+
     private static string[] Api(ClusterDescription cluster, NodeDescription node, string certificate)
     {
         PeerAddress address = cluster.AddressOf(node, cluster.ApiPort);
@@ -105,7 +123,7 @@ internal static class NodeFiles
     }
 
     /// <summary>A name may resolve to loopback on its own machine, so a node that is known by name listens everywhere.</summary>
-    private static PeerAddress Listen(PeerAddress address) =>
+    public static PeerAddress Listen(PeerAddress address) =>
         IPAddress.TryParse(address.Host, out _)
             ? address
             : address with { Host = address.Host == "localhost" ? "127.0.0.1" : "0.0.0.0" };

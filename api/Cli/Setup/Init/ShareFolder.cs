@@ -74,8 +74,8 @@ internal sealed class ShareFolder(string path, string? authority, DaemonCheck? c
             PrivateFiles.Create(Path.Combine(draft, NameOf(node)), share.ToJson(), PrivateFiles.OwnerOnly);
 
             // The files of two nodes differ only in their names and addresses, and in these.
-            if (check is not null
-                && checkedKinds.Add((node.Watchdog, node.PoisonPill, node.Identities.Count > 0 ? node.Name : "")))
+            string own = node.Identities.Count + node.Daemon.Count > 0 ? node.Name : "";
+            if (check is not null && checkedKinds.Add((node.Watchdog, node.PoisonPill, own)))
             {
                 await check.RunAsync(share, Path.Combine(scratch, "check"), cancellation).ConfigureAwait(false);
             }
@@ -131,6 +131,6 @@ internal sealed class ShareFolder(string path, string? authority, DaemonCheck? c
             files[Share.Fencing] = fencing;
         }
 
-        return new Share(Share.CurrentFormat, cluster.Cluster, node.Name, node.Id, hosts[0], files);
+        return Share.Of(cluster.Cluster, node.Name, node.Id, hosts[0], files);
     }
 }

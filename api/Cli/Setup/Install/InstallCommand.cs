@@ -9,9 +9,12 @@ namespace Cluster.Api.Cli.Setup;
 /// <summary><c>clusterctl install</c>.</summary>
 internal sealed class InstallCommand(CommonOptions common, CliConsole console)
 {
+    /// <summary>Several rounds of probes.</summary>
+    private static readonly TimeSpan s_joinTimeout = TimeSpan.FromMinutes(3);
+
     private readonly Argument<string> _share = new("share")
     {
-        Description = "A NODE.share from 'clusterctl init', or - for standard input.",
+        Description = "A NODE.share from 'clusterctl init' or 'clusterctl share', or - for standard input.",
         HelpName = "FILE",
     };
 
@@ -21,23 +24,15 @@ internal sealed class InstallCommand(CommonOptions common, CliConsole console)
         HelpName = "USER@HOST",
     };
 
-    private readonly Option<string[]> _sshOptions = new("--ssh-option")
-    {
-        Description = "An option as for 'ssh -o', such as Port=2222; may be repeated.",
-        HelpName = "KEY=VALUE",
-    };
-
-    private readonly Option<bool> _sudo = new("--sudo")
-    {
-        Description = "With --ssh: use sudo there, which must need no password.",
-    };
+    private readonly Option<string[]> _sshOptions = RemoteCtl.SshOptions();
+    private readonly Option<bool> _sudo = RemoteCtl.SudoOption();
 
     private readonly Option<bool> _replace = new("--replace")
     {
         Description = "Replace files of this same node that differ, and keep a backup. Nothing is restarted.",
     };
 
-    private readonly Option<bool> _noStart = new("--no-start") { Description = "Do not enable or start clusterd and lockd." };
+    private readonly Option<bool> _noStart = new("--no-start") { Description = "Do not enable or start the services." };
 
     private readonly Option<string?> _root = new("--root")
     {
@@ -49,7 +44,7 @@ internal sealed class InstallCommand(CommonOptions common, CliConsole console)
 
     public Command Build()
     {
-        var command = new Command("install", "Install a node's share in /etc/cluster, then enable and start clusterd and lockd.")
+        var command = new Command("install", "Install a node's share in /etc/cluster, then enable and start its services.")
         {
             _share, _ssh, _sshOptions, _sudo, _replace, _noStart, _root, _daemon,
         };
@@ -72,8 +67,11 @@ internal sealed class InstallCommand(CommonOptions common, CliConsole console)
         string[] options = result.GetValue(_sshOptions) ?? [];
         if (result.GetValue(_ssh) is { } destination)
         {
-            return await new RemoteInstall(destination, options, result.GetValue(_sudo))
-                .RunAsync(share, Forwarded(result), console, cancellation).ConfigureAwait(false);
+            ProgramRun remote = await new RemoteCtl(destination, options, result.GetValue(_sudo))
+                .RunAsync("install -", Forwarded(result), share.ToJson(), console, cancellation).ConfigureAwait(false);
+            await console.Error.WriteAsync(remote.Error).ConfigureAwait(false);
+            await console.Out.WriteAsync(remote.Output).ConfigureAwait(false);
+            return remote.Code;
         }
 
         return options.Length > 0 || result.GetValue(_sudo)
@@ -91,7 +89,7 @@ internal sealed class InstallCommand(CommonOptions common, CliConsole console)
     private async Task<int> InstallAsync(Share share, ParseResult result, CancellationToken cancellation)
     {
         string? root = result.GetValue(_root);
-        var places = new NodePlaces(Path.TrimEndingDirectorySeparator(Path.GetFullPath(root ?? "/")));
+        NodePlaces places = NodePlaces.Below(root);
         if (places == NodePlaces.Machine && !Environment.IsPrivilegedProcess)
         {
             throw new CliException(ExitCode.Refused, $"Only root can install {share.Node}. Use sudo, or with --ssh add --sudo.");
@@ -101,6 +99,7 @@ internal sealed class InstallCommand(CommonOptions common, CliConsole console)
         if (starts)
         {
             Services.RequireAddress(share);
+            Services.RequireDevices(share);
         }
 
         DaemonCheck check = DaemonCheck.Find(result.GetValue(_daemon), console) ?? throw new CliException(
@@ -109,6 +108,11 @@ internal sealed class InstallCommand(CommonOptions common, CliConsole console)
             await new Installer(places, check).RunAsync(share, result.GetValue(_replace), cancellation).ConfigureAwait(false);
         Services? services = starts ? Services.Find(console) : null;
         await (services?.StartAsync(share, cancellation) ?? Task.CompletedTask).ConfigureAwait(false);
+        if (services is not null && share.Joining is not null)
+        {
+            using ApiClient api = NodePlaces.Connect(places.ApiSocket);
+            await new ClusterWait(api, s_joinTimeout, console.Error).ForJoinAsync(share.Node, cancellation).ConfigureAwait(false);
+        }
 
         string[] started = services is null ? [] : Services.UnitsOf(share);
         await console.Out.WriteLineAsync(
@@ -133,6 +137,10 @@ internal sealed class InstallCommand(CommonOptions common, CliConsole console)
         yield return started.Length > 0
             ? $"Enabled and started {string.Join(" and ", started)}."
             : $"Nothing was started. To run the daemon: clusterd --config {places.Configuration}/{Share.Configuration}";
+        if (started.Length > 0 && share.Joining is not null)
+        {
+            yield return $"{share.Node} has joined the cluster.";
+        }
     }
 
     private static string Json(Share share, NodePlaces places, Installation done, string[] started) => new JsonObject

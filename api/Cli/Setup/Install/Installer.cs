@@ -40,7 +40,7 @@ internal sealed class Installer(NodePlaces places, DaemonCheck check)
             }
 
             string? backup = differing.Length > 0 ? BackUp(differing) : null;
-            return new Installation(MoveIn(share, staged), backup);
+            return new Installation([.. AddDropIns(share), .. MoveIn(share, staged)], backup);
         }
         finally
         {
@@ -86,6 +86,23 @@ internal sealed class Installer(NodePlaces places, DaemonCheck check)
         DataFolders.Sync(folder);
         DataFolders.Sync(places.Configuration);
         return folder;
+    }
+
+    /// <summary>A drop-in that the machine already has is the operator's, and stays.</summary>
+    private List<string> AddDropIns(Share share)
+    {
+        List<string> written = [];
+        foreach ((string name, string text) in share.Joining?.KernelDropIns?.ToArray() ?? [])
+        {
+            string path = Path.Combine(Directory.CreateDirectory(places.DropIns(Services.KernelUnit)).FullName, name);
+            if (!File.Exists(path))
+            {
+                PrivateFiles.Replace(path, text, PrivateFiles.Readable);
+                written.Add(path);
+            }
+        }
+
+        return written;
     }
 
     private List<string> MoveIn(Share share, string staged)

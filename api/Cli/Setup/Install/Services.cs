@@ -7,6 +7,8 @@ namespace Cluster.Api.Cli.Setup;
 /// <summary>A node's systemd units.</summary>
 internal sealed class Services(string systemctl)
 {
+    public const string KernelUnit = "cluster-dlmd";
+
     /// <summary>Longer than the units' own start timeouts.</summary>
     private static readonly TimeSpan s_deadline = TimeSpan.FromMinutes(4);
 
@@ -19,8 +21,26 @@ internal sealed class Services(string systemctl)
             ? new Services(program)
             : null;
 
-    public static string[] UnitsOf(Share share) =>
-        share.Files.ContainsKey(Share.LockdOptions) ? ["clusterd", "lockd"] : ["clusterd"];
+    public static string[] UnitsOf(Share share)
+    {
+        string[] units = share.Files.ContainsKey(Share.LockdOptions) ? ["clusterd", "lockd"] : ["clusterd"];
+        return share.Joining?.KernelDropIns is null ? units : [.. units, KernelUnit];
+    }
+
+    /// <summary>Catches a machine that lacks a device which its share has taken over from a member.</summary>
+    /// <exception cref="CliException">It lacks one.</exception>
+    public static void RequireDevices(Share share)
+    {
+        if (share.Joining is { Watchdog: { } watchdog } joining
+            && joining.Disks.Prepend(watchdog).FirstOrDefault(device => !Path.Exists(device)) is { } missing)
+        {
+            throw new CliException(
+                ExitCode.Refused,
+                $"{share.Node} needs {missing}, which this machine does not have. Nothing was changed. "
+                + (missing == watchdog ? "Load its driver now and through /etc/modules-load.d" : "Attach the shared disk")
+                + ", or repeat 'clusterctl share' with another --watchdog, or with --watchdog none.");
+        }
+    }
 
     /// <summary>Catches a share that was sent to the wrong machine. A host name is left to the daemon.</summary>
     /// <exception cref="CliException">This machine does not have the node's first address.</exception>

@@ -129,7 +129,7 @@ public sealed class InstallTests : IAsyncLifetime
     [InlineData("\"pki/n1.key\"", "\"secrets/key\"", "is not a node's share")]
     [InlineData("\"node\"", "\"nod\"", "is not a node's share")]
     [InlineData("\n}", "", "is not a node's share")]
-    [InlineData("\"format\": 1", "\"format\": 2", "newer clusterctl")]
+    [InlineData("\"format\": 1", "\"format\": 3", "newer clusterctl")]
     public async Task A_damaged_share_is_refused(string part, string replacement, string message)
     {
         _bench.Piped = File.ReadAllText(_bench["prod/n1.share"]).Replace(part, replacement, StringComparison.Ordinal);
