@@ -22,6 +22,17 @@ internal sealed class Server(ServerRoom room, int number)
         shows() { local output; output=$("${@:2}") || true; echo "$output"; grep -qE "$1" <<< "$output"; }
         """;
 
+    /// <summary>What the units and the kernel logged at the end of the previous boot, and in this one.</summary>
+    private const string Journal = """
+        for boot in -1 0; do
+          echo "-- boot $boot"
+          journalctl --boot=$boot --lines=1500 --no-hostname | grep -v sshd |
+            grep -iE 'cluster|lockd|dlm|[go]c?fs2|lvm|watchdog|srv|holder|fail|kill|timed out' | tail -n 120
+        done
+        """;
+
+    private const string BootId = "cat /proc/sys/kernel/random/boot_id";
+
     private string _bootId = "";
 
     public int Number => number;
@@ -54,13 +65,36 @@ internal sealed class Server(ServerRoom room, int number)
         await NextBootAsync();
     }
 
+    /// <summary>Like <see cref="RebootAsync"/>, and fails if a reset cut the shutdown short.</summary>
+    public async Task RebootCleanlyAsync()
+    {
+        int before = Reboots();
+        await RequireSameBootAsync();
+        await RebootAsync();
+        Assert.True(Reboots() == before + 1, $"{Name} was reset during its reboot");
+
+        int Reboots() => File.ReadLines(Path.Combine(Folder, "console.log"))
+            .Count(line => line.Contains("reboot: Restarting system", StringComparison.Ordinal));
+    }
+
+    /// <summary>Orders a shutdown, and waits until the power is off. After a reset it would stay on.</summary>
+    public async Task PowerOffAsync()
+    {
+        await RequireSameBootAsync();
+        await room.RunAsync($"{Ssh("systemctl poweroff")} || [ $? = 255 ]");
+        await ServerRoom.UntilAsync($"{Name} to power off; it hangs or was reset", () => Task.FromResult(!Power.IsOn));
+        room.Log($"{Name} is off");
+    }
+
+    public async Task RequireSameBootAsync() => Assert.True(await room.RunAsync(Ssh(BootId)) == _bootId, $"{Name} was reset");
+
     /// <summary>Waits until a boot that this method has not seen yet takes commands.</summary>
     public async Task NextBootAsync()
     {
         string previous = _bootId;
         await ServerRoom.UntilAsync($"the next boot of {Name}", async () =>
         {
-            ProcessResult result = await room.TryRunAsync(Ssh("cat /proc/sys/kernel/random/boot_id"));
+            ProcessResult result = await room.TryRunAsync(Ssh(BootId));
             _bootId = result.ExitCode == 0 ? result.Output : previous;
             return _bootId != previous;
         });
@@ -71,7 +105,7 @@ internal sealed class Server(ServerRoom room, int number)
     public async Task<string> LogsAsync()
     {
         ProcessResult journal = await room.TryRunAsync(
-            $"tail -n 40 {Name}/console.log; timeout 30 {Ssh("journalctl --merge --lines=400 | grep -v sshd | tail -n 120")}");
+            $"tail -n 40 {Name}/console.log; timeout 60 {Ssh(Journal)}");
         return $"--- {Name}\n{journal.Output}{journal.Error}";
     }
 

@@ -30,17 +30,19 @@ internal sealed class ServerCluster(ServerRoom room)
             echo {BareMachines.BmcPassword} > password
             """);
         string file = await PackAsync("");
-        await Task.WhenAll(room.Servers.Select(async server =>
-        {
-            await server.NextBootAsync();
-            await server.ExpectAsync(
-                $"cd {ServerRoom.HostFolder}; apt install ./{file}; systemctl is-active clusterd lockd cluster-dlmd || true",
-                "\ninactive\ninactive\ninactive\n$");
-        }));
+        await Task.WhenAll(room.Servers.Select(server => InstallAsync(server, file)));
         string output = await room.RunAsync(ManualPage.Commands("docs/operating/install.md")[0]
             .With("--ipmi-user", $"{Timing} --ipmi-password-file password --ipmi-user"));
         Assert.Contains("Every running node with a device can be fenced", output, StringComparison.Ordinal);
         await HealthyAsync();
+    }
+
+    /// <summary>Boots one more server, and installs only the package on it.</summary>
+    public async Task<Server> AddServerAsync()
+    {
+        Server server = await room.AddAsync();
+        await InstallAsync(server, await PackAsync(""));
+        return server;
     }
 
     /// <summary>
@@ -70,6 +72,14 @@ internal sealed class ServerCluster(ServerRoom room)
         return [.. JsonSerializer.Deserialize(history, ApiJson.Default.FenceOperationPage)!.Operations.OrderBy(each => each.Id)];
     }
 
-    private async Task<ClusterDocument> StatusAsync(string before) =>
+    public async Task<ClusterDocument> StatusAsync(string before) =>
         JsonSerializer.Deserialize(await N1.RunAsync($"{before}\nclusterctl status --json"), ApiJson.Default.ClusterDocument)!;
+
+    private static async Task InstallAsync(Server server, string file)
+    {
+        await server.NextBootAsync();
+        await server.ExpectAsync(
+            $"cd {ServerRoom.HostFolder}; apt install ./{file}; systemctl is-active clusterd lockd cluster-dlmd || true",
+            "\ninactive\ninactive\ninactive\n$");
+    }
 }

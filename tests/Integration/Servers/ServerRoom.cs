@@ -26,7 +26,7 @@ internal sealed class ServerRoom : IAsyncDisposable
 
     private ServerRoom(int count) => Servers = [.. Enumerable.Range(1, count).Select(number => new Server(this, number))];
 
-    public IReadOnlyList<Server> Servers { get; }
+    public IReadOnlyList<Server> Servers { get; private set; }
 
     /// <summary>The folder of the operator's shell. Its <c>bin</c> and <c>usr/bin</c> are on the path.</summary>
     public string Folder { get; } = NamespaceLeftovers.MakeFolder();
@@ -56,6 +56,14 @@ internal sealed class ServerRoom : IAsyncDisposable
             await room.DisposeAsync();
             throw;
         }
+    }
+
+    /// <summary>Switches one more guest on.</summary>
+    public async Task<Server> AddAsync()
+    {
+        Servers = [.. Servers, new Server(this, Servers.Count + 1)];
+        await AddAsync(Servers[^1]);
+        return Servers[^1];
     }
 
     /// <summary>Like <see cref="Eventually"/>, at the pace of emulated machines.</summary>
@@ -124,7 +132,6 @@ internal sealed class ServerRoom : IAsyncDisposable
             LogLevel error
             ConnectTimeout 30
             ServerAliveInterval 15
-            {string.Join('\n', Servers.Select(server => $"Host {server.Name}\n  HostName 10.0.0.{server.Number}"))}
 
             """);
         ExecutableFile.Write(
@@ -143,6 +150,7 @@ internal sealed class ServerRoom : IAsyncDisposable
             $"tuntap add {server.Name} mode tap", $"link set {server.Name} master switch up", $"address add {bmc}/24 dev switch");
         await RunAsync($"""
             install -D '{RepositoryLayout.Root}/api/DevCluster/power-switch.sh' {server.Name}/power-switch
+            printf 'Host {server.Name}\n  HostName 10.0.0.{server.Number}\n' >> ssh_config
             cp --sparse=always '{ServerFiles.Disk}' {server.Name}/disk.img
             """);
         ExecutableFile.Write(Path.Combine(server.Folder, "boot"), ServerFiles.Boot(server, machine, _network.Path));
