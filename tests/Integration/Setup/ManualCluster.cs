@@ -62,6 +62,9 @@ internal sealed class ManualCluster(BareMachines machines) : IAsyncDisposable
         return output;
     }
 
+    /// <summary>Runs commands on the operator's machine, in the folder that holds <c>prod</c>.</summary>
+    public Task<string> OperateAsync(string commands) => machines.RunAsync(Here(commands));
+
     /// <summary>Runs commands on n1, and returns their output with the manual's addresses and paths.</summary>
     public async Task<string> ShowAsync(string commands)
     {

@@ -96,26 +96,6 @@ public sealed class OperatingPageTests(DebianPackage package)
     }
 
     [Fact]
-    public async Task A_node_joins_is_changed_and_is_removed()
-    {
-        await using ManualCluster cluster = await ManualCluster.InstallAsync(package);
-        string[] page = Commands("nodes");
-        string[] join = page[0].Split('\n', 2);
-        cluster.Machines.Power(4).On();
-
-        await cluster.RunAsync(4, $"{join[0].With("prod/ca", "ca")}\nmkdir -p /etc/cluster && cp -a pki /etc/cluster/pki");
-        await cluster.RunAsync(4, join[1].With("--data", "--run-dir /run/cluster --data"));
-        await cluster.RunAsync(1, "await shows 'n4.*up.*voter' clusterctl nodes");
-        await cluster.ExpectAsync(1, $"{page[1]}clusterctl nodes show n4", "rack=b7", "maintenance");
-        string[] leave = page[2].Split('\n', 3);
-        await cluster.RunAsync(4, $"{leave[0]}\n{leave[1]}");
-        await cluster.RunAsync(1, leave[2], answer: "n4");
-
-        Assert.DoesNotContain("n4", await cluster.RunAsync(1, "clusterctl nodes"), StringComparison.Ordinal);
-        Assert.Equal(["on"], cluster.Machines.Power(4).Done);
-    }
-
-    [Fact]
     public async Task One_survivor_recovers_the_cluster()
     {
         await using ManualCluster cluster =

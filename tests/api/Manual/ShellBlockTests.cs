@@ -21,9 +21,10 @@ public sealed class ShellBlockTests
         ["FencingPageTests"] = "fencing/agents fencing/devices:2 fencing/drill fencing/evidence fencing/exec fencing/ipmi "
             + "fencing/operations:3 fencing/pacemaker fencing/redfish fencing/webhook operating/hooks",
         ["OperatingPageTests"] = "operating/access:2 operating/archive operating/certificates operating/data-folder "
-            + "operating/disaster-recovery:4 operating/lockd operating/logs operating/nodes:3 operating/page operating/quorum:3 "
+            + "operating/disaster-recovery:4 operating/lockd operating/logs operating/page operating/quorum:3 "
             + "operating/settings operating/sizing operating/status:2 reference/metrics",
         ["ShownOutputTests"] = "fencing/devices fencing/operations operating/incident:5 operating/status:3 operating/tolerance:4",
+        ["NodesPageTests"] = "operating/nodes:6",
         ["ThreeCommandsTests"] = "operating/install",
         ["InstalledClusterTests"] = "operating/lockd operating/upgrade",
         ["WatchdogTests"] = "fencing/watchdog:2",

@@ -53,7 +53,7 @@ internal sealed class NodesCommand(CommonOptions common, CliConsole console)
         Option<uint?> votes = new("--votes") { Description = "The node's vote weight once it is a voter. Default: 1.", HelpName = "N" };
         Option<uint?> id = new("--id") { Description = "The node's id, which must never have been used. Default: the next free id.", HelpName = "N" };
         Option<string?> who = CommonOptions.WhoOption();
-        var command = new Command("add", "Add a node. Its daemon joins when it starts. 'clusterctl join' adds and configures a node in one step, with a token.")
+        var command = new Command("add", "Add a node. Its daemon joins when it starts. 'clusterctl share' also prepares its files and fence devices.")
         {
             name, addresses, labels, arbiter, votes, id, who, new DryRunOption(),
         };
@@ -206,7 +206,7 @@ internal sealed class NodesCommand(CommonOptions common, CliConsole console)
 
     private static string Added(NodeDocument node) =>
         $"Admitted: {NodesScreen.Line(node)}. Start its daemon with a configuration that has 'joined: true' and lists the initial members; "
-        + "'clusterctl join' writes one.";
+        + "'clusterctl share' or 'clusterctl join' writes one.";
 
     private async Task<int> TellAsync(ParseResult result, string json, string words)
     {
