@@ -10,7 +10,11 @@ namespace Cluster.Api.Cli.Setup;
 /// <param name="Disks">Its poison-pill devices.</param>
 /// <param name="KernelDropIns">The drop-ins of cluster-dlmd's unit, by file name; null if the node does not run it.</param>
 internal sealed record JoiningNode(
-    string? Watchdog, IReadOnlyList<string> Disks, IReadOnlyDictionary<string, string>? KernelDropIns);
+    string? Watchdog, IReadOnlyList<string> Disks, IReadOnlyDictionary<string, string>? KernelDropIns)
+{
+    /// <summary>Whether the daemon loads the watchdog's driver, so that the device need not exist before.</summary>
+    public bool LoadsDriver { get; init; }
+}
 
 /// <summary>Everything that one node needs in its configuration folder, as one JSON file. It holds a key and passwords.</summary>
 /// <param name="Format">The version of this layout.</param>
@@ -26,6 +30,7 @@ internal sealed record Share(
     public const int MaxLength = 16 * 1024 * 1024;
     public const string Configuration = "clusterd.yaml";
     public const string LockdOptions = "lockd.env";
+    public const string DaemonEnvironment = "clusterd.env";
     public const string Fencing = "fencing.yaml";
     public const string Authority = "pki/ca.crt";
 

@@ -42,7 +42,7 @@ internal sealed class BusyServers
             cat > /etc/systemd/system/holder.service <<'END'
             [Unit]
             After=lockd.service
-            PartOf=lockd.service
+            PartOf=clusterd.service
             StartLimitIntervalSec=0
             [Service]
             ExecStart=clusterctl lock own-%H -- sh -c 'touch /run/holder/holds; exec sleep 3600'

@@ -85,10 +85,13 @@ public sealed class ClusterLifeTests(SharedServers servers) : IClassFixture<Shar
 
         await cluster.N3.ExpectAsync("NEEDRESTART_MODE=a apt install --reinstall libc6 2>&1", "Setting up libc6", "clusterd");
 
-        // The line of a replaced file ends with "(deleted)".
+        // The line of a replaced file ends with "(deleted)". needrestart leaves lockd to the operator.
         await cluster.N3.RunAsync("""
             renewed() { grep 'libc\.so\.6$' "/proc/$(systemctl show --value --property=MainPID "$1")/maps"; }
-            for unit in clusterd lockd cluster-dlmd; do echo $unit; await renewed $unit; done
+            for unit in clusterd cluster-dlmd; do echo $unit; await renewed $unit; done
+            if renewed lockd; then exit 1; fi
+            /usr/lib/clusterd/restart-in-place lockd
+            await renewed lockd
             await command clusterctl lock probe -- true
             """);
         await writers.WritesAsync(cluster.N3);

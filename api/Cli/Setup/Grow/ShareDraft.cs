@@ -49,7 +49,10 @@ internal sealed partial class ShareDraft
         }
 
         Joining = new JoiningNode(
-            watchdog, watchdog is null ? [] : root.Map("poisonPill").OneOrMore("devices"), node.Arbiter ? null : KernelDropIns());
+            watchdog, watchdog is null ? [] : root.Map("poisonPill").OneOrMore("devices"), node.Arbiter ? null : KernelDropIns())
+        {
+            LoadsDriver = root.Map("watchdog").Has("module"),
+        };
         NoteWhatStays(root);
     }
 
@@ -62,6 +65,8 @@ internal sealed partial class ShareDraft
     public void Carry(IEnumerable<FenceDeviceSpec> devices)
     {
         devices.SelectMany(device => device.Parameters.Values).ToList().ForEach(value => _carried.Add(value));
+        string[] variables = _carried.Add(Share.DaemonEnvironment) is { } name ? _files[name].Split('\n') : [];
+        _carried.Left.ExceptWith(variables.Select(line => $"env:{line.Split('=')[0].Trim()}"));
         if (_carried.Left.Count > 0)
         {
             Notes.Add($"The share can't hold these; provide them on {_node.Name}: {string.Join(", ", _carried.Left)}");

@@ -22,6 +22,7 @@ internal sealed record ClusterInput(
         var secrets = new SharedSecrets();
         YamlNode[] sections = [.. description.Nodes.SelectMany(node => description.DaemonOf(node).Values)];
         var carried = new CarriedFiles(Path.GetDirectoryName(Path.GetFullPath(path))!, secrets.Files);
+        carried.Add(Share.DaemonEnvironment);
         Array.ForEach(sections, section => carried.Add(section));
         secrets.Collect(sections.SelectMany(value => value.AllNodes).OfType<YamlScalarNode>().Select(Text), path);
         if (secrets.Missing.Count > 0)

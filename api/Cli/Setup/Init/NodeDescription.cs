@@ -82,7 +82,8 @@ internal sealed record NodeDescription(uint Id, string Name, IReadOnlyList<PeerA
 
         // The framework takes 10.0.1 for the address 10.0.0.1, and 10.0.0.256 for a host name.
         bool isIp = IPAddress.TryParse(address.Host, out IPAddress? ip);
-        bool isMistyped = address.Host.All(c => char.IsAsciiDigit(c) || c == '.') && ip?.ToString() != address.Host;
+        bool isMistyped = HostText.IsMistypedIp(address.Host)
+            || (address.Host.All(c => char.IsAsciiDigit(c) || c == '.') && ip?.ToString() != address.Host);
         return isMistyped || (isIp && (ip!.Equals(IPAddress.Any) || ip.Equals(IPAddress.IPv6Any))) ? null : address;
     }
 

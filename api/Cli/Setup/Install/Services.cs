@@ -32,7 +32,8 @@ internal sealed class Services(string systemctl)
     public static void RequireDevices(Share share)
     {
         if (share.Joining is { Watchdog: { } watchdog } joining
-            && joining.Disks.Prepend(watchdog).FirstOrDefault(device => !Path.Exists(device)) is { } missing)
+            && (joining.LoadsDriver ? joining.Disks : joining.Disks.Prepend(watchdog))
+                .FirstOrDefault(device => !Path.Exists(device)) is { } missing)
         {
             throw new CliException(
                 ExitCode.Refused,

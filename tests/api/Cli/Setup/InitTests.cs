@@ -165,6 +165,7 @@ public sealed class InitTests : IDisposable
     [InlineData("10.0.0.1:7100 is used twice", "prod n1=10.0.0.1 n2=10.0.0.1")]
     [InlineData("'10.0.1' is not an address", "prod n1=10.0.1")]
     [InlineData("'10.0.0.256' is not an address", "prod n1=10.0.0.256")]
+    [InlineData("'10.O.0.1' is not an address", "prod n1=10.O.0.1")]
     [InlineData("'0.0.0.0' is not an address", "prod n1=0.0.0.0")]
     [InlineData("--arbiter names 'n9'", "prod n1=10.0.0.1 --arbiter n9")]
     [InlineData("'Big' is not a valid lock space name", "prod n1=10.0.0.1 --space Big")]

@@ -69,7 +69,7 @@ public sealed class ShareDraftTests : IDisposable
         Share share = _bench.Share("n4.share");
         Assert.Equal(["clusterd", "lockd", "cluster-dlmd"], Services.UnitsOf(share));
         Assert.Equal(
-            ["bmc.pem", "clusterd.yaml", "lockd.env", "pki/ca.crt", "pki/n4.crt", "pki/n4.key", "secrets/archive"],
+            ["bmc.pem", "clusterd.env", "clusterd.yaml", "lockd.env", "pki/ca.crt", "pki/n4.crt", "pki/n4.key", "secrets/archive"],
             share.Files.Keys.Order(StringComparer.Ordinal));
         Assert.Matches("\n.*\"--listen 10.1.0.4:7300 --allow-space jobs-\\* +\"", share.Files["lockd.env"]);
         Assert.Matches("sctp --address 10.1.0.4 --address 10.0.0.4$", Installed($"{Units}/cluster-dlmd.service.d/override.conf"));
@@ -150,6 +150,7 @@ public sealed class ShareDraftTests : IDisposable
             LOCKD_OPTIONS="--listen=10.1.0.1:7300 --allow-space jobs-* --grpc-listen 10.0.0.1:7400 --grpc-key /etc/lockd/n1.key"
             """);
         Array.ForEach(["secrets/archive", "secrets/unused", "bmc.pem"], file => _bench.Write($"n1/etc/cluster/{file}", Password));
+        _bench.Write("n1/etc/cluster/clusterd.env", "TZ=UTC\n");
         string dropIn = _bench.Write(
             $"n1/{Units}/cluster-dlmd.service.d/override.conf", "--protocol sctp --address 10.1.0.1 --address 10.0.0.1");
         Directory.CreateDirectory(_bench[$"n1/{Units}/multi-user.target.wants"]);
