@@ -13,6 +13,7 @@ namespace Cluster.Api.Contract;
 [JsonSerializable(typeof(NodeList))]
 [JsonSerializable(typeof(LinkList))]
 [JsonSerializable(typeof(WarningList))]
+[JsonSerializable(typeof(NodeReportDocument))]
 [JsonSerializable(typeof(FenceRequest))]
 [JsonSerializable(typeof(ConfirmFencedRequest))]
 [JsonSerializable(typeof(FenceOperationPage))]

@@ -96,6 +96,7 @@ internal static class ApiHost
         builder.Services.AddSingleton(services => new AuditLog(services.GetRequiredService<ILogger<AuditLog>>(), limits, TimeProvider.System));
         builder.Services.AddScoped<ClusterWriter>();
         builder.Services.AddSingleton<LockInspector>();
+        builder.Services.AddSingleton<Reports.ReportExchange>();
         builder.Services.AddSingleton(new HistoryBook(cluster, archive));
         builder.Services.AddSingleton<StreamGate>();
         builder.Services.AddSingleton<EventHub>();
@@ -147,6 +148,7 @@ internal static class ApiHost
         app.MapHistory();
         app.MapBackup();
         app.MapLogLevel();
+        app.MapReports();
         app.MapHealth();
         app.MapPage();
         app.MapOpenApi("/openapi/{documentName}.json");

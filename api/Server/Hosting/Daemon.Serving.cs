@@ -6,6 +6,7 @@ using Cluster.Api.Server.Hosting.Memory;
 using Cluster.Api.Server.Http;
 using Cluster.Api.Server.Joining;
 using Cluster.Api.Server.Journal;
+using Cluster.Api.Server.Reports;
 using Cluster.Api.Server.Telemetry;
 using Cluster.Consensus;
 using Cluster.Fencing;
@@ -54,6 +55,7 @@ internal sealed partial class Daemon
         // One log for both: the last registration of a service is the one that counts, and the container does not dispose what it did not make.
         await using WebApplication app = ApiHost.Build(
             _configuration.Api, _credentials, cluster, new ApiLimits(), logging => logging.Services.AddSingleton(loggers), _material, leaving, _fencing, archive?.Questions, levels, sockets, _configuration.Settings);
+        Task reports = app.Services.GetRequiredService<ReportExchange>().RunAsync(runtime, _configuration, following.Token);
         await app.StartAsync(hurry).ConfigureAwait(false);
         await using var hooks = new DisposedOnce(Hooks(cluster, loggers));
         Task archiving = archive?.RunAsync(cluster, following.Token) ?? Task.CompletedTask;
@@ -103,6 +105,7 @@ internal sealed partial class Daemon
         await archiving.ConfigureAwait(false);
         await workload.ConfigureAwait(false);
         await heap.ConfigureAwait(false);
+        await reports.ConfigureAwait(false);
         await shutdown.ConfigureAwait(false);
         await differences.ConfigureAwait(false);
         await spans.ConfigureAwait(false);

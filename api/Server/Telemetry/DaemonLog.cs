@@ -15,6 +15,7 @@ internal static class DaemonLog
     {
         logging.SetMinimumLevel(LogLevel.Trace);
         logging.AddFilter(levels.Allows);
+        logging.AddProvider(Reports.RecentLog.Shared);
         // It logs a failed start with a stack trace; the daemon says the same in one sentence.
         logging.AddFilter("Microsoft.Extensions.Hosting.Internal.Host", LogLevel.None);
         if (format == LogFormat.Json)

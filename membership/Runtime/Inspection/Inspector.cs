@@ -17,6 +17,9 @@ internal sealed class Inspector(NodeId self, PeerLinks links, MemberSocketServer
     /// <summary>How long a member may think about a question that another daemon passed on: whoever asked has given up by then.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(10);
 
+    /// <summary>The same for the daemon itself, which reads the journal for a report.</summary>
+    private static readonly TimeSpan s_daemonTimeout = TimeSpan.FromSeconds(30);
+
     private static readonly TimeSpan s_admissionTimeout = TimeSpan.FromSeconds(3);
 
     private const int MostServed = 64;
@@ -124,7 +127,7 @@ internal sealed class Inspector(NodeId self, PeerLinks links, MemberSocketServer
     {
         await Task.Yield();
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
-        patience.CancelAfter(s_patience);
+        patience.CancelAfter(asked.Member == MemberId.None.Value ? s_daemonTimeout : s_patience);
         var answer = new InspectAnswer { Inspection = asked.Inspection };
         try
         {

@@ -97,7 +97,7 @@ internal static class FenceTopologyEndpoints
         return level;
     }
 
-    private static FenceTopologyDocument Of(FencingView view, FenceEngine engine) => new(
+    public static FenceTopologyDocument Of(FencingView view, FenceEngine engine) => new(
         view.Topology.Version,
         DocumentMap.Optional(view.Topology.Who),
         DocumentMap.OptionalTime(view.Topology.ChangedAtUnixMs),

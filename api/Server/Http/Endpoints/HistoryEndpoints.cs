@@ -93,7 +93,7 @@ internal static class HistoryEndpoints
         ? text
         : throw Problems.InvalidParameter($"{name}={Problems.Shown(text)} is invalid; use one of: {string.Join(", ", words)}.");
 
-    private static DateTime? Time(string? text, string name) => text is null ? null
+    public static DateTime? Time(string? text, string name) => text is null ? null
         : DateTime.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal, out DateTime time) ? time
         : throw Problems.InvalidParameter($"{name}={Problems.Shown(text)} is not a time; use the form 2026-05-01T14:30:00Z.");
 }

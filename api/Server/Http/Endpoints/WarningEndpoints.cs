@@ -15,7 +15,7 @@ internal static class WarningEndpoints
         .WithDescription("Disk space and speed, pauses, late lease renewals, expiring certificates and plain links. They do not "
             + "change the health status. Each node reports only its own.");
 
-    private static async Task<Ok<WarningList>> GetWarningsAsync(
+    public static async Task<Ok<WarningList>> GetWarningsAsync(
         ICluster cluster, ApiCredentials credentials, CancellationToken cancellation)
     {
         var (node, readings, timing) = await cluster.ReadMachineAsync(cancellation).ConfigureAwait(false);

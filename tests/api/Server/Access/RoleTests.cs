@@ -25,6 +25,7 @@ public sealed class RoleTests
         "POST /v1/cluster/shutdown",
         "POST /v1/nodes", "PATCH /v1/nodes/{name}", "DELETE /v1/nodes/{name}", "PATCH /v1/settings", "PUT /v1/fencing/devices/{name}", "DELETE /v1/fencing/devices/{name}",
         "PUT /v1/fencing/topology", "GET /v1/tokens", "POST /v1/tokens", "DELETE /v1/tokens/{id}", "GET /v1/backup",
+        "GET /v1/nodes/{name}/report",
     ];
 
     [Fact]
