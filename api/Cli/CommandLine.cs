@@ -33,6 +33,7 @@ internal static class CommandLine
             new StatusCommand(common, console).Build(),
             new WatchCommand(common, console).Build(),
             new DoctorCommand(common, console).Build(),
+            new Reports.ReportCommand(common, console).Build(),
             new InitCommand(common, console).Build(),
             new ShareCommand(common, console).Build(),
             new ShareCommand(common, console).BuildStep(),

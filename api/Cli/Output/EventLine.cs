@@ -17,7 +17,8 @@ internal static class EventLine
             ? utc.ToUniversalTime().ToString("HH:mm:ss.fff", CultureInfo.InvariantCulture)
             : "";
 
-    private static string What(JsonElement cloudEvent)
+    /// <summary>The kind and the details alone; control characters are not replaced.</summary>
+    public static string What(JsonElement cloudEvent)
     {
         string kind = Text(cloudEvent, "type");
         kind = kind.StartsWith("cluster.", StringComparison.Ordinal) ? kind["cluster.".Length..] : kind;
