@@ -22,7 +22,7 @@ public sealed partial class NodeRuntime
     };
 
     /// <summary>The full path of the data folder.</summary>
-    public string DataFolder => Path.GetFullPath(_options.DataDirectory);
+    public string FullDataPath => Path.GetFullPath(_options.DataDirectory);
 
     /// <summary>Answers the daemons' questions on a topic, which is one word, from now on. Runs on the thread pool.</summary>
     public void AnswerDaemons(string topic, Func<string, CancellationToken, Task<string>> answer) =>

@@ -79,7 +79,7 @@ internal sealed partial class RuntimeCluster(
                 projection.Of(node, state, now),
                 node.Settings.Timing,
                 state.Voters.ToDictionary(voter => voter.Value, state.VotesOf),
-                node.IsQuorate(now) ? null : QuorumFacts.Of(node, runtime.DataFolder, now)),
+                node.IsQuorate(now) ? null : QuorumFacts.Of(node, runtime.FullDataPath, now)),
             cancellation).ConfigureAwait(false);
 
         // For readers that must not wait: their next read has the answer.
