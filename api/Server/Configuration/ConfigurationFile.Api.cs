@@ -26,12 +26,15 @@ internal static partial class ConfigurationFile
         ApiTlsFiles? tls = map.Has("tls") ? ReadApiTls(map.Map("tls"), directory) : null;
         int connections = map.Number("maxConnections", 16, ApiConfiguration.MostConnections) ?? ApiConfiguration.MostConnections;
         map.Close();
-        if (!IPEndPoint.TryParse(listenText, out IPEndPoint? listen) || !listenText.Contains(':', StringComparison.Ordinal))
+        if (HostText.Listener(listenText) is not { } written || !listenText.Contains(':', StringComparison.Ordinal))
         {
-            map.Error("listen", $"'{listenText}' is not an address; write IP:port, e.g. 127.0.0.1:7201 or \"[::1]:7201\"");
+            map.Error("listen", $"'{listenText}' is not an address; write host:port, e.g. 127.0.0.1:7201 or \"[::1]:7201\"");
             return null;
         }
 
+        // A name may stand for any address, so the rules take it for the wildcard.
+        var name = written as DnsEndPoint;
+        IPEndPoint listen = name is null ? (IPEndPoint)written : new IPEndPoint(IPAddress.Any, name.Port);
         if (listen.Port == 0 && !listenText.EndsWith(":0", StringComparison.Ordinal))
         {
             map.ErrorUnlessInUse("listen", $"'{listenText}' is not an address with a port; write IP:port, e.g. \"[::1]:7201\"");
@@ -48,7 +51,7 @@ internal static partial class ConfigurationFile
         }
 
         string scheme = tls is null ? "http" : "https";
-        if (!Uri.TryCreate(advertiseText ?? $"{scheme}://{listen}", UriKind.Absolute, out Uri? advertise)
+        if (!Uri.TryCreate(advertiseText ?? $"{scheme}://{(name is null ? listen.ToString() : listenText)}", UriKind.Absolute, out Uri? advertise)
             || (advertise.Scheme != Uri.UriSchemeHttp && advertise.Scheme != Uri.UriSchemeHttps))
         {
             map.Error("advertise", $"'{advertiseText}' is not a URL; write where others reach this API, e.g. {scheme}://10.0.0.1:7201");
@@ -63,6 +66,7 @@ internal static partial class ConfigurationFile
         return new ApiConfiguration(listen, advertise, socket, plain)
         {
             Anonymous = (anonymous ?? (isLoopback ? ApiRole.Viewer : Nobody)) is var role and not Nobody ? role : null,
+            ListenName = name?.Host,
             Tls = tls,
             MaxConnections = connections,
         };

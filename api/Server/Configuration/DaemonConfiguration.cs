@@ -153,6 +153,9 @@ internal sealed record ApiConfiguration(IPEndPoint Listen, Uri Advertise, string
     /// <summary>The default of <see cref="MaxConnections"/>, and the most that it may be.</summary>
     public const int MostConnections = 20_000;
 
+    /// <summary>The host name whose address takes the place of the wildcard in <see cref="Listen"/>; null for none.</summary>
+    public string? ListenName { get; init; }
+
     /// <summary>How many TCP connections it has at most.</summary>
     public int MaxConnections { get; init; } = MostConnections;
 

@@ -29,7 +29,7 @@ internal sealed class ListenSockets : IDisposable
     /// <exception cref="IOException">One can't be had.</exception>
     public static ListenSockets Open(ApiConfiguration api)
     {
-        Socket tcp = Listen(api.Listen, "Set api.listen to an address of this machine and a free port");
+        Socket tcp = Listen(AddressOf(api), "Set api.listen to an address of this machine and a free port");
         try
         {
             SocketFileAt(api.Socket).Prepare();
@@ -41,6 +41,11 @@ internal sealed class ListenSockets : IDisposable
             throw;
         }
     }
+
+    /// <summary>The API's TCP address. Blocks during a lookup.</summary>
+    /// <exception cref="IOException">Its name can't be resolved.</exception>
+    public static IPEndPoint AddressOf(ApiConfiguration api) =>
+        api.ListenName is { } name ? HostText.Resolve(new DnsEndPoint(name, api.Listen.Port)) : api.Listen;
 
     /// <summary>The file of the API's Unix socket. A user who may write to it may fence nodes.</summary>
     public static SocketFile SocketFileAt(string path) => new(path)

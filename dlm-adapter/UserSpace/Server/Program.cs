@@ -43,13 +43,13 @@ internal static class Program
             Description = "The Unix socket for clients; its folder must exist.",
             Required = true,
         };
-        Option<IPEndPoint> listen = new("--listen")
+        Option<EndPoint> listen = new("--listen")
         {
-            Description = "ADDRESS:PORT to listen on for the lockds of other nodes; port 0 picks a free port, and a wildcard advertises the node's address.",
+            Description = "ADDRESS:PORT or NAME:PORT to listen on for the lockds of other nodes; port 0 picks a free port, and a wildcard advertises the node's address.",
             Required = true,
             CustomParser = result =>
             {
-                if (IPEndPoint.TryParse(result.Tokens.Single().Value, out IPEndPoint? parsed))
+                if (HostText.Listener(result.Tokens.Single().Value) is { } parsed)
                 {
                     return parsed;
                 }
@@ -112,13 +112,26 @@ internal static class Program
         grpc.AddTo(root);
         root.SetAction(async (parsed, cancellation) =>
         {
+            IPEndPoint address;
+            GrpcSettings? served;
+            try
+            {
+                (address, served) = (HostText.Resolve(parsed.GetRequiredValue(listen)), grpc.Read(parsed));
+            }
+            catch (IOException error)
+            {
+                // The name server may be late, so this is no usage error, which systemd would not retry.
+                await Console.Error.WriteLineAsync($"lockd can't listen: {error.Message}").ConfigureAwait(false);
+                return ExitCannotStart;
+            }
+
             LockdSettings settings = new()
             {
                 ClientSocket = parsed.GetRequiredValue(clientSocket),
-                Listen = parsed.GetRequiredValue(listen),
-                Scope = networks.Read(parsed, parsed.GetRequiredValue(listen)),
+                Listen = address,
+                Scope = networks.Read(parsed, address),
                 MemberSocket = parsed.GetRequiredValue(membershipSocket),
-                Grpc = grpc.Read(parsed),
+                Grpc = served,
                 Advertise = parsed.GetValue(advertise),
                 LingerTimeout = TimeSpan.FromSeconds(12),
                 Spaces = parsed.GetValue(space) ?? [],

@@ -1,5 +1,6 @@
 using System.Text;
 using Cluster.Api.Server.Configuration;
+using Cluster.Api.Server.Hosting;
 
 namespace Cluster.Api.Server.Tests;
 
@@ -39,6 +40,7 @@ public sealed class ConfigurationInputTests
     [InlineData("demo", "!!str demo", "|\n  demo", ">-\n  demo", "\"d\\x65mo\"", "&name demo", "\n  demo # comment")]
     [InlineData("id: 2,", "id: &two 2,", "id: &two !!int '2' ,", "&key id: 2,", "\"id\":2,")]
     [InlineData("2000 }", "&many 2000 }", "&many 2000, }")]
+    [InlineData("127.0.0.1:7201", "localhost:7201", "LocalHost:7201")]
     [InlineData("information", "info", "INFO", "Information")]
     [InlineData("cluster:", "\uFEFFcluster:", "%YAML 1.2\n---\ncluster:", "---\n---\n\"cluster\":", "x-any: [1]\ncluster:")]
     [InlineData("\n", "\r\n", "\r", " \t\n")]
@@ -59,6 +61,17 @@ public sealed class ConfigurationInputTests
         var encoding = Encoding.GetEncoding(name);
         File.WriteAllBytes(folder["n1.yaml"], encoding.GetBytes((marked ? "\uFEFF" : "") + With(": data", ": /données")));
         Assert.Equal("/données", ConfigurationFile.Load(folder["n1.yaml"]).DataDirectory);
+    }
+
+    [Fact]
+    public void The_API_listens_at_a_name_and_takes_it_for_a_remote_address()
+    {
+        Assert.Throws<ConfigurationException>(() => Parse(With("127.0.0.1:7201", "n1.example:7201")));
+        ApiConfiguration api = Parse(With("127.0.0.1:7201", "n1.example:7201\n  allowPlainRemote: true")).Api;
+
+        Assert.Equal(("n1.example", "http://n1.example:7201/"), (api.ListenName, api.Advertise.ToString()));
+        Assert.Null(api.Anonymous);
+        Assert.Equal("127.0.0.1:7201", ListenSockets.AddressOf(api with { ListenName = "localhost" }).ToString());
     }
 
     [Fact]

@@ -14,13 +14,14 @@ internal sealed class GrpcOptions
     private readonly Option<string> _certificate = Text("--grpc-cert", "FILE", "The certificate that --grpc-listen shows.");
     private readonly Option<string> _key = Text("--grpc-key", "FILE", "The key of --grpc-cert.");
 
-    private readonly Option<IPEndPoint> _listen = new("--grpc-listen")
+    private readonly Option<EndPoint> _listen = new("--grpc-listen")
     {
         Description = "Serve gRPC with mutual TLS to clients off the node, in lock spaces that accept lease-expired as evidence.",
         HelpName = "ADDRESS:PORT",
         CustomParser = result =>
         {
-            if (!IPEndPoint.TryParse(result.Tokens.Single().Value, out IPEndPoint? parsed) || parsed.Port == 0)
+            EndPoint? parsed = HostText.Listener(result.Tokens.Single().Value);
+            if (parsed is null or IPEndPoint { Port: 0 } or DnsEndPoint { Port: 0 })
             {
                 result.AddError($"--grpc-listen: '{result.Tokens.Single().Value}' is not ADDRESS:PORT");
             }
@@ -61,7 +62,7 @@ internal sealed class GrpcOptions
         GrpcSettings settings = new()
         {
             Socket = parsed.GetValue(_socket),
-            Listen = parsed.GetValue(_listen),
+            Listen = parsed.GetValue(_listen) is { } listen ? HostText.Resolve(listen) : null,
             Tls = parsed.GetValue(_ca) is { } ca
                 ? new PeerTlsFiles(ca, parsed.GetRequiredValue(_certificate), parsed.GetRequiredValue(_key))
                 : null,
