@@ -162,7 +162,7 @@ public sealed class InterimGenerationTests
         Assert.Equal(TimeSpan.FromSeconds(30), LimitOfPod());
     }
 
-    private TimeSpan LimitOfPod() => AbsenceLimit.Of(new NodeId(3), _driver.State, MembershipTiming.Lan);
+    private TimeSpan LimitOfPod() => AbsenceLimit.Of(_driver.Node(3).Id, _driver.State, MembershipTiming.Lan);
 
     private ulong[] FormWithPod(uint older = 0)
     {
