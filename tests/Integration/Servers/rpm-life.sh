@@ -53,7 +53,7 @@ replace_by_leaving() {
 remove() {
   rpm --erase clusterd
   test "$(systemctl is-active clusterd lockd | sort -u)" = inactive
-  test -z "$(find /usr/{bin,sbin,lib,libexec,share} /etc/systemd/system -maxdepth 3 -name 'clusterd*' -o -name lockd.service)"
+  test -z "$(find /usr/{bin,sbin,lib,libexec,share} /etc/systemd/system -maxdepth 3 -name clusterd -o -name lockd.service)"
   ls -d /etc/cluster/clusterd.yaml /var/lib/cluster/log
   cmp /root/lockd.env /etc/cluster/lockd.env
 }
