@@ -1,4 +1,5 @@
 using Cluster.Tests.DevCluster;
+using Cluster.Tests.Support;
 
 namespace Cluster.Integration.Tests.Release;
 
