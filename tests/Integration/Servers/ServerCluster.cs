@@ -30,7 +30,7 @@ internal sealed class ServerCluster(ServerRoom room)
             echo {BareMachines.BmcPassword} > password
             """);
         string file = await PackAsync("");
-        await Task.WhenAll(room.Servers.Select(server => InstallAsync(server, file)));
+        await Task.WhenAll(room.Servers.Select(server => AddPackageAsync(server, file)));
         string output = await room.RunAsync(ManualPage.Commands("docs/operating/install.md")[0]
             .With("--ipmi-user", $"{Timing} --ipmi-password-file password --ipmi-user"));
         Assert.Contains("Every running node with a device can be fenced", output, StringComparison.Ordinal);
@@ -41,7 +41,7 @@ internal sealed class ServerCluster(ServerRoom room)
     public async Task<Server> AddServerAsync()
     {
         Server server = await room.AddAsync();
-        await InstallAsync(server, await PackAsync(""));
+        await AddPackageAsync(server, await PackAsync(""));
         return server;
     }
 
@@ -75,7 +75,7 @@ internal sealed class ServerCluster(ServerRoom room)
     public async Task<ClusterDocument> StatusAsync(string before) =>
         JsonSerializer.Deserialize(await N1.RunAsync($"{before}\nclusterctl status --json"), ApiJson.Default.ClusterDocument)!;
 
-    private static async Task InstallAsync(Server server, string file)
+    private static async Task AddPackageAsync(Server server, string file)
     {
         await server.NextBootAsync();
         await server.ExpectAsync(
