@@ -29,14 +29,14 @@ internal static class NoQuorumAdvice
         {
             ({ } peer, _) when !hearsMajority =>
                 $"bring {peer} back; or, to continue alone, {NodeAdvice.Confirm(peer)}",
-            (_, { } leader) when leader != self => quorum.Policy?.WaitForAll == true
+            (_, { } leader) => quorum.Policy?.WaitForAll == true
                 ? $"{check}. After a cold start, status on {leader} names the nodes that it waits for. To continue without "
                     + $"them, make sure that they are off, and run on {leader}: clusterctl quorum assemble --force"
                 : check,
             _ when !hearsMajority =>
                 $"start clusterd on {names}, and {check}. If that is impossible, make sure that the missing voters are off, "
                     + Recover(self, known),
-            (_, null) when known.Votes.Count > 1 =>
+            _ when known.Votes.Count > 1 =>
                 $"{check}. Only if the other voters have lost their data folders: stop them, {Recover(self, known)}",
             _ => check,
         };
