@@ -105,7 +105,7 @@ internal sealed partial class Prerequisites(DaemonConfiguration configuration, G
 
     private string? MissingWatchdog() => configuration.Watchdog is { } watchdog && !means.HasDevice(watchdog.Device)
         ? $"the device {watchdog.Device}, whose driver "
-            + (watchdog.Module is { } module ? $"{module} has not created it" : "is loaded if watchdog.module names it")
+            + (watchdog.Module is { } module ? $"{module} has not created it" : "you can name in watchdog.module")
         : null;
 
     private string? MissingDisks() => NodeGuard.PillOptionsOf(configuration) is { } options
