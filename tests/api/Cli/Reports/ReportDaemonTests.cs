@@ -14,6 +14,7 @@ public sealed class ReportDaemonTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    [Tier(Tier.Full)]
     public async Task It_explains_a_fence_with_the_lines_from_before_the_reboot_and_needs_no_quorum()
     {
         Dictionary<string, string> victim = WithJournal();
@@ -61,8 +62,12 @@ public sealed class ReportDaemonTests : IDisposable
         variables["CREDENTIALS_DIRECTORY"] = _folder.Path;
         variables["ftp_proxy"] = "http://ann:planted-proxy@127.0.0.1";
         _folder.Secret("unit", "planted-credential");
-        await using var nodes = new ProcessNodes(1) { Environment = variables, Extra = ProcessNodes.WanWithoutTolerance };
-        await nodes.StartAsync(0);
+        await using var nodes = new ProcessNodes(2)
+        {
+            Extra = "timing: wan",
+            EnvironmentOf = at => at == 0 ? variables : new() { ["JOURNAL_STREAM"] = "" },
+        };
+        await nodes.StartAsync(0, 1);
         string password = $"file:{_folder.Secret("device", "planted-replicated")}";
         await AddDeviceAsync(nodes, "n1", new { agent = Agent("true"), password, extra = "planted-parameter" });
 
@@ -98,7 +103,7 @@ public sealed class ReportDaemonTests : IDisposable
             "https://bob:planted@host eyJplanted.planted.planted {\"token\":\"planted\"}");
         Journal("kernel", "Kernel command line: netroot=iscsi:ann:planted");
 
-        Dictionary<string, string> report = await UnpackedReport.MakeAsync($"unix:{nodes.SocketOf(0)}");
+        Dictionary<string, string> report = await UnpackedReport.MakeAsync($"unix:{nodes.SocketOf(1)}");
         Assert.All(report.Values, text => Assert.DoesNotContain("planted", text));
         Assert.All(report.Values, text => Assert.DoesNotContain(token.Secret, text));
         Assert.Contains("a hook printed *** ***", report["timeline.txt"]);
@@ -113,9 +118,11 @@ public sealed class ReportDaemonTests : IDisposable
         Assert.Contains("journalctl failed: no journal", report["summary.txt"]);
     }
 
-    private static void AssertOrder(string text, string[] parts) => Assert.True(
-        Regex.IsMatch(text, string.Join(".*?", parts.Select(Regex.Escape)), RegexOptions.Singleline),
-        $"expected {string.Join(" < ", parts)} in:\n{text}");
+    private static void AssertOrder(string text, string[] parts)
+    {
+        bool isInOrder = Regex.IsMatch(text, string.Join(".*?", parts.Select(Regex.Escape)), RegexOptions.Singleline);
+        Assert.True(isInOrder, $"expected {string.Join(" < ", parts)} in:\n{text}");
+    }
 
     private static async Task AddDeviceAsync(ProcessNodes nodes, string target, object parameters)
     {

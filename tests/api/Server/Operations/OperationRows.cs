@@ -20,7 +20,7 @@ internal static class OperationRows
         Read("/v1/me"),
         Read("/v1/backup"),
         Read("/v1/log-level"),
-        Read("/v1/nodes/{name}/report", "/v1/nodes/n3/report", "?from=lately"),
+        Read("/v1/nodes/{name}/report", "/v1/nodes/n1/report", "?from=lately"),
         Read("/v1/history", "/v1/history?node=n3&limit=5", "?limit=0"),
 
         // Without an archive. With one it is tried where there is a database.
