@@ -27,6 +27,9 @@ public sealed class LateBootUnitTests
         await machine.WriteAsync("/usr/lib/clusterd/cluster-dlmd", Daemon, "755");
         await machine.WriteAsync("/usr/bin/clusterctl", "#!/bin/sh\ntest -e /srv/shared/lease && echo '\"held\": true'", "755");
         await machine.WriteAsync("/usr/sbin/mount.late", "#!/bin/sh\nclusterctl && mount -t tmpfs none $2", "755");
+        await machine.WriteAsync(
+            @"'/etc/systemd/system/srv-a\x2db.mount'",
+            "[Unit]\nAfter=cluster-dlmd.service\n[Mount]\nWhat=none\nWhere=/srv/a-b\nType=late\nOptions=_netdev,nofail");
         await machine.RunAsync("""
             cd /etc/systemd/system
             mkdir -p service.d clusterd.service.d /srv/shared
@@ -36,7 +39,6 @@ public sealed class LateBootUnitTests
             systemd-sysusers /mnt/packaging/systemd/clusterd.sysusers.conf
             printf '[Service]\nNotifyAccess=all\n' >service.d/mock.conf
             printf '[Service]\nTimeoutStartSec=5\n' >clusterd.service.d/short.conf
-            echo 'none /srv/a-b late _netdev,nofail,x-systemd.after=cluster-dlmd.service 0 0' >/etc/fstab
             systemctl daemon-reload
             systemctl --no-block start clusterd cluster-dlmd /srv/a-b
             """);
