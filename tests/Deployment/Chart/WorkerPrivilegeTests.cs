@@ -52,7 +52,7 @@ public sealed class WorkerPrivilegeTests
     {
         IEnumerable<string> expected =
             from right in Rights(await WorkerChart.RenderAsync("defaults.yaml"))
-            where right.Split(' ') is ["locks-cluster", not "locks", not "certificatesigningrequests", ..]
+            where right.Split(' ') is ["locks-cluster", not "locks", not "certificatesigningrequests", .., not "watch"]
             select right.Replace("locks-cluster", "clusterd", StringComparison.Ordinal);
 
         Assert.Equal(
