@@ -8,7 +8,7 @@ using static Cluster.Api.Cli.Tests.SetupBench;
 
 namespace Cluster.Api.Cli.Tests;
 
-/// <summary>A real daemon is the only member. The new node and its BMC are sockets that never answer.</summary>
+/// <summary>A real daemon is the only member. The new node is never started, and its BMC never answers.</summary>
 [Tier(Tier.Default)]
 public sealed class ShareCommandTests : IDisposable
 {
@@ -24,11 +24,13 @@ public sealed class ShareCommandTests : IDisposable
     [Fact]
     public async Task A_node_is_admitted_once_and_a_refused_request_changes_nothing()
     {
-        (string own, string first, string second) = (Address(), Address(), Address());
+        // The API's ports count up from the last, and so meet no other.
+        int[] ports = [.. Enumerable.Range(0, 4).Select(_ => FreePorts.Take()).Order()];
+        (string own, string first, string second) = ($"127.0.0.1:{ports[0]}", $"127.0.0.1:{ports[1]}", $"127.0.0.1:{ports[2]}");
         Succeeded(await _bench.InitAsync("prod", "-f", _bench.Write("c.yaml", $$"""
             cluster: prod
             nodes: [{ name: n1, address: "{{own}}" }]
-            api: { port: {{FreePorts.Take()}} }
+            api: { port: {{ports[3]}} }
             settings: { timing: { profile: wan, tolerance: 60s } }
             """)));
         Succeeded(await _bench.InitAsync("other", "prod", $"n1={own}"));
@@ -80,8 +82,6 @@ public sealed class ShareCommandTests : IDisposable
             return string.Join(' ', nodes.Concat(now.Layout.Devices.Keys));
         }
     }
-
-    private static string Address() => $"127.0.0.1:{FreePorts.Take()}";
 
     private Task<ProcessResult> ShareAsync(string[] arguments, string authority = "prod/ca") =>
         _bench.RunAsync(["share", .. arguments, "--ca", _bench[authority], "--root", _bench["n1"], "--who", "ada"]);

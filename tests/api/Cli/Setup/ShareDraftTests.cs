@@ -142,7 +142,7 @@ public sealed class ShareDraftTests : IDisposable
         File.AppendAllText(_bench["n1/etc/cluster/clusterd.yaml"], """
             watchdog: { device: /nonexistent/dog, timeout: 9s }
             poisonPill: { devices: [/nonexistent/disk] }
-            archive: { connection: Host=db.example, password: "file:/etc/cluster/secrets/archive" }
+            archive: { connection: Host=db.example;Database=c;Username=c, password: "file:/etc/cluster/secrets/archive" }
             telemetry: { endpoint: "https://otlp.example", authorization: "env:OTLP" }
             """);
         File.WriteAllText(_bench["n1/etc/cluster/lockd.env"], """
