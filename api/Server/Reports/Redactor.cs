@@ -55,6 +55,13 @@ internal sealed partial class Redactor(ISecretSource source, IReadOnlyList<strin
             // A webhook's path or query can be its credential.
             string rest = url.Groups["rest"].Value;
             Add(Uri.UnescapeDataString(url.Groups["user"].Value.Split(':', 2)[^1]));
+            if (url.Groups["user"].ValueSpan.ContainsAny('/', '?', '#'))
+            {
+                // The @ may be in the path or query, so what looks like the host may be the credential.
+                Array.ForEach(value.Split(['/', '?', '&', '=', '#', '@']), AddIfDistinct);
+                return $"{url.Groups["scheme"]}{Mask}";
+            }
+
             Array.ForEach(rest.Split(['/', '?', '&', '=', '#']), AddIfDistinct);
             return $"{url.Groups["scheme"]}{url.Groups["host"]}{(rest.Length > 1 ? $"/{Mask}" : rest)}";
         }

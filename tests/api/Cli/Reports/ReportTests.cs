@@ -71,6 +71,14 @@ public sealed class ReportTests
     }
 
     [Fact]
+    public void An_at_sign_in_a_query_does_not_uncover_its_credential()
+    {
+        var redactor = new Redactor(new SecretSource("."), []);
+        Assert.Equal("https://***", redactor.Learn("url", "https://pdu/off?as=ann@example&sig=planted-query", isFreeForm: true));
+        Assert.Equal("***", redactor.Clean("planted-query"));
+    }
+
+    [Fact]
     public async Task An_operator_is_refused_and_no_file_is_left()
     {
         await using ApiFixture api = await ApiFixture.StartAsync(new FakeCluster(), anonymous: ApiRole.Operator);
