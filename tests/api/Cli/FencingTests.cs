@@ -58,6 +58,10 @@ public sealed class FencingTests
         Assert.Contains("'password' is a secret in the clear", terminal.Error, StringComparison.Ordinal);
         Assert.DoesNotContain("hunter2", terminal.Error + terminal.Out, StringComparison.Ordinal);
 
+        Terminal loader = New(api);
+        Assert.Equal(1, await loader.RunAsync("device", "add", "x", "-a", "stonith", "-t", "n2", "-p", "PERLLIB=/", "--who", "ann"));
+        Assert.Contains("CLUSTER_AGENT_ENV_PERLLIB", loader.Error, StringComparison.Ordinal);
+
         Terminal halved = New(api);
         Assert.Equal(2, await halved.RunAsync("device", "add", "bmc", "-a", "fake", "-t", "n2", "-p", "hunter2", "--who", "ann"));
         Assert.DoesNotContain("hunter2", halved.Error, StringComparison.Ordinal);

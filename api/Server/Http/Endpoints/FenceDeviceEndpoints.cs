@@ -4,6 +4,7 @@ using Cluster.Api.Server.Cluster;
 using Cluster.Api.Server.Fencing;
 using Cluster.Fencing;
 using Cluster.Fencing.Driver;
+using Cluster.Fencing.Exec.External;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Microsoft.AspNetCore.Http.HttpResults;
@@ -144,6 +145,12 @@ internal static class FenceDeviceEndpoints
     private static async Task<IReadOnlyList<string>> CheckAsync(FenceDeviceConfig config, FencingView view, FenceEngine engine, CancellationToken cancellation)
     {
         FenceDevice device = ReplicatedDevice.Of(config, 0, view.Tries);
+        FenceDevice? stored = view.FindDevice(config.Name) is { } known ? ReplicatedDevice.Of(known.Config, 0, view.Tries) : null;
+        if (StonithVariables.Refusals(device, stored).ToArray() is { Length: > 0 } refusals)
+        {
+            throw Problems.InvalidDevice(config.Name, refusals);
+        }
+
         FenceDeviceFindings findings = await engine.Registry.CheckAsync(device, engine.Secrets, cancellation).ConfigureAwait(false);
         foreach (DeviceParameter parameter in config.Parameters.Where(parameter => SecretNames.IsLikely(parameter.Name) && parameter.Value.Length > 0))
         {

@@ -20,16 +20,8 @@ internal sealed record StonithOptions(
     private static readonly string[] Own = ["plugin", "hostMap", "evidence"];
 
     // What a program's loader or interpreter takes from the environment decides what is run: no device parameter goes by these names.
-    private static readonly string[] ForbiddenNames =
-    [
-        "PATH", "IFS", "ENV", "HOME", "SHELLOPTS", "PS4", "TZ", "CLUSTER_FENCE_RUN", "BASHOPTS", "CDPATH", "FPATH", "SHELL", "ZDOTDIR",
-        "GCONV_PATH", "GLIBC_TUNABLES", "LOCPATH", "NLSPATH", "PERLLIB", "PERLIO", "RUBYLIB", "RUBYOPT", "NODE_OPTIONS", "NODE_PATH",
-        "CLASSPATH", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS", "TCLLIBPATH", "TCL_LIBRARY", "DOTDIR", "AWKPATH",
-        "AWKLIBPATH", "CURL_HOME", "WGETRC", "SASL_PATH", "KRB5_CONFIG", "SUDO_ASKPASS",
-    ];
-
-    private static readonly string[] ForbiddenPrefixes =
-        ["LD_", "BASH_", "PYTHON", "PERL5", "LC_", "HA_", "DOTNET_", "OPENSSL_", "SSH_ASKPASS", "SSH_SK_", "XDG_", "LUA_"];
+    private static readonly string[] ForbiddenNames = ["PATH", "IFS", "ENV", "HOME", "SHELLOPTS", "PS4", "TZ", "CLUSTER_FENCE_RUN"];
+    private static readonly string[] ForbiddenPrefixes = ["LD_", "BASH_", "PYTHON", "PERL5", "LC_", "HA_", "DOTNET_"];
 
     private static readonly string[] EvidenceWords = ["human", "verify"];
 
@@ -144,8 +136,7 @@ internal sealed record StonithOptions(
         if (ForbiddenNames.Contains(name, StringComparer.Ordinal)
             || Array.Exists(ForbiddenPrefixes, prefix => name.StartsWith(prefix, StringComparison.Ordinal)))
         {
-            throw read.Wrong(name, "is an environment variable that changes how programs run. Remove it. If the plug-in needs it, "
-                + $"set CLUSTER_AGENT_ENV_{name} for clusterd on each node.");
+            throw read.Wrong(name, StonithVariables.Why(name));
         }
 
         if (value.Contains('\0', StringComparison.Ordinal))

@@ -143,10 +143,6 @@ public sealed class StonithAgentTests
     [InlineData("LD_PRELOAD", "/tmp/x.so")]
     [InlineData("PATH", "/tmp")]
     [InlineData("PYTHONPATH", "/tmp")]
-    [InlineData("PERLLIB", "/tmp")]
-    [InlineData("GCONV_PATH", "/tmp")]
-    [InlineData("OPENSSL_CONF", "/tmp/x")]
-    [InlineData("SSH_ASKPASS", "/tmp/x")]
     [InlineData("with-dash", "1")]
     [InlineData("1st", "1")]
     [InlineData("passwd_method", "param")]
@@ -158,6 +154,22 @@ public sealed class StonithAgentTests
         Assert.Contains("'dev1'", error.Message, StringComparison.Ordinal);
         Assert.Contains($"'{name}'", error.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("in-the-clear", error.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("PERLLIB")]
+    [InlineData("OPENSSL_CONF")]
+    public async Task A_variable_that_a_release_accepted_works_and_is_refused_only_when_it_is_new(string name)
+    {
+        await using var device = new StonithDevice(Obedient, false, (name, "/a"));
+        await device.RunAsync(FenceAction.Off);
+        Assert.Contains("off n1", device.Calls);
+
+        Assert.Empty(StonithVariables.Refusals(With("/a"), With("/a")));
+        Assert.Single(StonithVariables.Refusals(With("/b"), With("/a")));
+        Assert.Single(StonithVariables.Refusals(With("/a"), null));
+
+        FenceDevice With(string value) => new("dev1", "stonith", ["n1"], new Dictionary<string, string> { [name] = value });
     }
 
     [Theory]
