@@ -1,3 +1,4 @@
+using Cluster.Consensus;
 using Cluster.Membership;
 
 namespace Cluster.Runtime;
@@ -5,6 +6,10 @@ namespace Cluster.Runtime;
 /// <content>What a stop adds when the whole cluster may be shutting down.</content>
 public sealed partial class NodeRuntime
 {
+    /// <summary>An ordered shutdown only asks lock managers to leave. Giving up on one would cost the machine a reset.</summary>
+    private static bool IsAwaitedInShutdown(ClusterNode node, MonotonicTime now) =>
+        node.IsShuttingDown && now - node.Settings.Timing.Tolerance < node.LeaseDeadline;
+
     private async Task EndVotingAsync(CancellationToken cancellation)
     {
         try

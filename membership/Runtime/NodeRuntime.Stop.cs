@@ -226,6 +226,11 @@ public sealed partial class NodeRuntime
             while (true)
             {
                 string members = await ReadAsync((node, _) => LocalMembersOf(node), cancellation).ConfigureAwait(false);
+                if (await ReadAsync(IsAwaitedInShutdown, cancellation).ConfigureAwait(false))
+                {
+                    start = Client.BootTime.Now;
+                }
+
                 TimeSpan wait = _members.Members.Count > 0 ? s_memberPatience : s_holderPatience;
                 if (members.Length == 0 || Client.BootTime.Now >= start + (wait > minWait ? wait : minWait))
                 {

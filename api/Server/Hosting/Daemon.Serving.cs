@@ -117,17 +117,25 @@ internal sealed partial class Daemon
         // A pod's successor brings its vote back, but starts only once this process has exited.
         bool isPod = _configuration.HandsOver || _configuration.Kubelet.Length > 0;
         Task<bool> stopping = runtime.EndInOrderAsync(mayBeShutdown: !isPod, hurry);
-        await Task.WhenAny(stopping, runtime.Left).ConfigureAwait(false);
+        await ExtendUntilAsync(Task.WhenAny(stopping, runtime.Left), "leaving the cluster").ConfigureAwait(false);
 
         // At once, so that a daemon that is killed while it only votes costs no reset.
         guard?.Stop(inOrder: runtime.Left.IsCompleted || await stopping.ConfigureAwait(false));
-        TimeSpan pause = TimeSpan.FromSeconds(10);
-        while (await Task.WhenAny(stopping, Task.Delay(pause, CancellationToken.None)).ConfigureAwait(false) != stopping)
-        {
-            manager.ExtendStop(3 * pause, "voting until the other nodes have left");
-        }
-
+        await ExtendUntilAsync(stopping, "voting until the other nodes have left").ConfigureAwait(false);
         return await stopping.ConfigureAwait(false);
+
+        async Task ExtendUntilAsync(Task done, string status)
+        {
+            TimeSpan pause = TimeSpan.FromSeconds(10);
+            while (await Task.WhenAny(done, Task.Delay(pause, CancellationToken.None)).ConfigureAwait(false) != done)
+            {
+                // Without quorum the unit's timeout applies, so that a daemon that hangs is still ended.
+                if (runtime.IsQuorate)
+                {
+                    manager.ExtendStop(6 * pause, status);
+                }
+            }
+        }
     }
 
     /// <summary>What <c>systemctl status</c> shows.</summary>

@@ -53,9 +53,18 @@ internal static partial class ShutdownWatch
         }
     }
 
+    /// <summary>A daemon that was upgraded in place has the environment of its former unit file.</summary>
+    private static string? OwnUnit()
+    {
+        const string Packaged = "clusterd.service";
+        const string Cgroups = "/proc/self/cgroup";
+        bool isPackaged = File.Exists(Cgroups) && File.ReadAllText(Cgroups).Contains($"/{Packaged}\n", StringComparison.Ordinal);
+        return Environment.GetEnvironmentVariable(UnitVariable) ?? (isPackaged ? Packaged : null);
+    }
+
     private static async Task<bool> TryStopUnitAsync(ILogger log, CancellationToken cancellation)
     {
-        if (Environment.GetEnvironmentVariable(UnitVariable) is not { Length: > 0 } unit)
+        if (OwnUnit() is not { Length: > 0 } unit)
         {
             return false;
         }

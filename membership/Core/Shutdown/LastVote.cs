@@ -98,5 +98,6 @@ internal sealed class LastVote(MembershipOptions options, SettingsInForce settin
 
     /// <summary>A node with poison pills need not announce its watchdog, so it is taken to be set up like this one.</summary>
     private bool NeedsQuorum(NodeRecord node) => node.State == NodeLifeState.Up
-        && (isGuarded || node.SelfFencing > TimeSpan.Zero || node.HasWorkload || state.Shutdown.IsInGroup(node));
+        && ((isGuarded && !node.IsArbiter) || node.SelfFencing > TimeSpan.Zero
+            || node.HasWorkload || state.Shutdown.IsInGroup(node));
 }

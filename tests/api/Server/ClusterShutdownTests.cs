@@ -29,17 +29,22 @@ public sealed class ClusterShutdownTests
     }
 
     [Fact]
-    public async Task Under_systemd_the_daemon_has_its_unit_stopped()
+    public async Task Under_systemd_the_daemon_has_its_unit_stopped_and_waits_for_a_slow_member()
     {
         Dictionary<string, string> variables = new() { ["CLUSTER_UNIT"] = "test.service" };
-        await using var nodes = new ProcessNodes(1) { Environment = variables };
+        await using var nodes = new ProcessNodes(1) { Extra = "timing: wan", Environment = variables };
         string systemctl = Path.Combine(nodes.Folder, "systemctl");
         await File.WriteAllTextAsync(systemctl, "#!/bin/sh\necho \"$@\" > \"$0.asked\"\nkill $PPID\n", Cancellation);
         File.SetUnixFileMode(systemctl, UnixFileMode.UserRead | UnixFileMode.UserExecute);
         variables["PATH"] = $"{nodes.Folder}:{Environment.GetEnvironmentVariable("PATH")}";
         await StartAsync(nodes, 1);
+        await using MembershipClient client =
+            await MembershipClient.ConnectAsync(Path.Combine(nodes.Folder, "n1-m.sock"), Cancellation);
+        IGroupMembership member = await JoinAsync(client);
 
         await OrderAsync(nodes);
+        await Task.Delay(TimeSpan.FromSeconds(15), Cancellation);
+        await member.LeaveAsync(Cancellation);
 
         await ExitAsync(nodes, 0);
         Assert.Equal("stop --no-block -- test.service\n", await File.ReadAllTextAsync($"{systemctl}.asked", Cancellation));
@@ -79,10 +84,7 @@ public sealed class ClusterShutdownTests
         await using (MembershipClient client =
             await MembershipClient.ConnectAsync(Path.Combine(nodes.Folder, $"n{count}-m.sock"), Cancellation))
         {
-            IGroupMembership member = await client.JoinGroupAsync(new GroupJoinOptions("data", "none"), Cancellation);
-            GroupChange.Started started =
-                await member.Changes.ReadAllAsync(Cancellation).OfType<GroupChange.Started>().FirstAsync(Cancellation);
-            await member.AcknowledgeAsync(started.Generation, Cancellation);
+            IGroupMembership member = await JoinAsync(client);
             Array.ForEach(others, at => nodes[at].Terminate());
             await nodes.UntilAsync(last, "the others have left", now => States(now).Split("left").Length == count);
             await ExitAsync(nodes, outlastsOthers ? others : []);
@@ -99,6 +101,15 @@ public sealed class ClusterShutdownTests
         }
 
         await CompleteAsync(nodes, count);
+    }
+
+    private static async Task<IGroupMembership> JoinAsync(MembershipClient client)
+    {
+        IGroupMembership member = await client.JoinGroupAsync(new GroupJoinOptions("data", "none"), Cancellation);
+        GroupChange.Started started =
+            await member.Changes.ReadAllAsync(Cancellation).OfType<GroupChange.Started>().FirstAsync(Cancellation);
+        await member.AcknowledgeAsync(started.Generation, Cancellation);
+        return member;
     }
 
     private static ProcessNodes Nodes(int count, string extra) => new(count)
