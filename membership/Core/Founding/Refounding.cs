@@ -74,6 +74,14 @@ public static class Refounding
                 continue;
             }
 
+            // That it stopped holding nothing says nothing of later incarnations. Only a node that goes down gets a fence.
+            if (node is { StrandedIndex: > 0, State: SavedLifeState.NodeDown }
+                && !saved.Operations.Any(each => each.Node == node.Id && each.Phase != SavedFencePhase.FenceClosed))
+            {
+                (node.State, node.DownReason) = (SavedLifeState.NodeUp, "");
+            }
+
+            node.StrandedIndex = 0;
             if (plan.Stopped.Contains(new NodeId(node.Id)) && saved.Groups.All(group => group.RequiredEvidence <= Evidence.ConfirmedByHuman))
             {
                 CountAsStopped(saved, node, plan);

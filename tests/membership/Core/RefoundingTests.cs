@@ -29,6 +29,30 @@ public sealed class RefoundingTests
         Assert.False(_driver.Node(3).IsLeftOff);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_node_that_was_the_last_of_a_shutdown_is_fenced_like_any_other(bool wasLate)
+    {
+        foreach (uint node in (uint[])[1, 2])
+        {
+            _driver.Apply(new Command { NodeLeave = new NodeLeave { Node = node, Incarnation = _driver.Life(node), MarksStranded = true } });
+        }
+
+        _driver.Join(1, nonce: 81);
+        if (wasLate)
+        {
+            _driver.Down(3);
+        }
+
+        Assert.True(_driver.Node(3).IsStranded);
+        Survive(1);
+        _driver.Join(1, nonce: 91);
+        _driver.Down(3);
+
+        Assert.Equal("n3", Assert.Single(_driver.State.OpenOperations).NodeName);
+    }
+
     [Fact]
     public void What_a_lost_node_held_is_given_away_only_when_it_and_all_others_that_may_have_been_there_are_proven_stopped()
     {
