@@ -115,7 +115,10 @@ internal static class StatusScreen
         foreach (AttentionDocument each in cluster.Attention)
         {
             console.MarkupLine(HealthScreen.Problem(each));
-            console.MarkupLine($"    → {Screen.Text(each.Remedy)}");
+
+            // This command is long and must be copied, so it starts a line and is not wrapped in the middle.
+            string remedy = Screen.Text(each.Remedy).Replace(" clusterctl recover", "\n      clusterctl recover", StringComparison.Ordinal);
+            console.MarkupLine($"    → {remedy}");
         }
     }
 
