@@ -40,10 +40,13 @@ internal sealed class AgentRun(
     {
         var input = AgentInput.For(profile.Options.Device, Parameters(action, plug, overrides ?? []), secrets);
         _cleaner = input.Cleaner;
+        var command = new AgentCommand(profile.Options.Executable, input.Text)
+        {
+            Environment = (Metadata.Find("ip") ?? Metadata.Find("ipaddr")) is null ? ChildEnvironment.OfAgents.ForInternet : [],
+        };
         return limit <= TimeSpan.Zero
             ? new AgentAnswer(null, "", "")
-            : await AgentProcess.RunAsync(new AgentCommand(profile.Options.Executable, input.Text), limit, cancellation)
-                .ConfigureAwait(false);
+            : await AgentProcess.RunAsync(command, limit, cancellation).ConfigureAwait(false);
     }
 
     /// <summary>Gives an order for every supply, also after one failed. The agent's <c>delay</c> is served once in an action.</summary>

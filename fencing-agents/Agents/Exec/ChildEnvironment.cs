@@ -9,10 +9,10 @@ namespace Cluster.Fencing.Exec;
 /// </summary>
 public sealed class ChildEnvironment
 {
-    private static readonly string[] s_inherited =
+    private static readonly string[] s_internet =
     [
         "http_proxy", "https_proxy", "all_proxy", "no_proxy", "HTTP_PROXY", "HTTPS_PROXY", "ALL_PROXY", "NO_PROXY",
-        "SSL_CERT_FILE", "SSL_CERT_DIR", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE", "TZ",
+        "SSL_CERT_FILE", "SSL_CERT_DIR", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE",
     ];
 
     private static readonly string[] s_secretEndings = ["_KEY", "_PASS", "_PWD", "_AUTH"];
@@ -20,7 +20,8 @@ public sealed class ChildEnvironment
     /// <summary>Selects from the daemon's variables. One named PREFIXNAME sets NAME, or removes it if it is empty.</summary>
     internal ChildEnvironment(string prefix, IDictionary daemon)
     {
-        var variables = s_inherited.ToDictionary(name => name, name => daemon[name] as string ?? "", StringComparer.Ordinal);
+        var variables = s_internet.ToDictionary(name => name, name => daemon[name] as string ?? "", StringComparer.Ordinal);
+        variables["TZ"] = daemon["TZ"] as string ?? "";
 
         // systemd sets no HOME for root's services, so this falls back on the user database.
         variables["HOME"] = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
@@ -32,8 +33,10 @@ public sealed class ChildEnvironment
             }
         }
 
-        Variables = variables.Where(variable => variable.Value.Length > 0).ToDictionary(StringComparer.Ordinal);
-        Secrets = [.. Variables.SelectMany(variable => SecretsIn(variable.Key, variable.Value))];
+        ForInternet = [.. variables.Where(variable => variable.Value.Length > 0)];
+        Variables = ForInternet.Where(variable => !s_internet.Contains(variable.Key) || daemon.Contains(prefix + variable.Key))
+            .ToDictionary(StringComparer.Ordinal);
+        Secrets = [.. ForInternet.SelectMany(variable => SecretsIn(variable.Key, variable.Value))];
     }
 
     /// <summary>For <c>exec</c> and <c>stonith</c> agents.</summary>
@@ -44,6 +47,11 @@ public sealed class ChildEnvironment
 
     /// <summary>The variables, whose values must not be shown.</summary>
     public IReadOnlyDictionary<string, string> Variables { get; }
+
+    /// <summary>
+    /// The same with the daemon's proxy, for a cloud's agent. That proxy may be set for all services, and seldom reaches a BMC.
+    /// </summary>
+    internal IReadOnlyList<KeyValuePair<string, string>> ForInternet { get; }
 
     internal IReadOnlyList<string> Secrets { get; }
 
