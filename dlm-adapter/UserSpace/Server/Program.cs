@@ -19,6 +19,7 @@ internal static class Program
     private const int ExitCannotStart = 1;
     private const int ExitUsage = 2;
     private const int ExitIncarnationOver = 3;
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan WaitLoggedEvery = TimeSpan.FromSeconds(30);
 
     // Signals are this program's own: the command line's handler would cut the orderly leave short.
@@ -105,7 +106,7 @@ internal static class Program
         Array.ForEach([.. spaces.All, .. clients.All], root.Options.Add);
         Option<bool> stay = new("--stay")
         {
-            Description = "For containers: wait out a drain instead of exiting.",
+            Description = "For containers: wait for clusterd without a time limit, and wait out a drain instead of exiting.",
         };
         root.Options.Add(stay);
         GrpcOptions grpc = new();
@@ -165,6 +166,8 @@ internal static class Program
         try
         {
             using CancellationTokenSource start = CancellationTokenSource.CreateLinkedTokenSource(cancellation, left.Token);
+            bool isPatient = stays || Environment.GetEnvironmentVariable("LOCKD_WAIT") == "forever";
+            start.CancelAfter(isPatient ? Timeout.InfiniteTimeSpan : StartTimeout);
             while (true)
             {
                 int code = await ServeAsync(membershipSocket, settings, logger, signal.Task, start.Token).ConfigureAwait(false);
@@ -184,7 +187,9 @@ internal static class Program
                 return 0; // Asked to go before it was up.
             }
 
-            Log.CannotStart(logger, e.Message);
+            Log.CannotStart(logger, e is OperationCanceledException
+                ? $"clusterd at {membershipSocket} did not let it join within {StartTimeout.TotalSeconds:0} s; check that clusterd is running, and read its log"
+                : e.Message);
             return e is ArgumentException ? ExitUsage : ExitCannotStart;
         }
     }
