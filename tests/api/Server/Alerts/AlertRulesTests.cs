@@ -80,7 +80,7 @@ public sealed partial class AlertRulesTests
 
     private static async Task PromtoolAsync(params string[] arguments)
     {
-        ProcessResult result = await ProcessRunner.RunAsync("promtool", arguments, Eventually.Deadline);
+        ProcessResult result = await ProcessRunner.RunAsync("promtool", arguments, TimeSpan.FromMinutes(3));
         Assert.True(result.ExitCode == 0, result.Output + result.Error);
     }
 
