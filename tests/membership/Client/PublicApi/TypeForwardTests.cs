@@ -11,7 +11,7 @@ public sealed class TypeForwardTests
         "Invariant", "Crc32C", "EventsReflection", "DepartureCause",
         "SilenceCause", "NearMiss", "NodeSuspectedEvent", "NodeReturnedEvent", "GroupsForgottenEvent",
         "UnfencedMember", "UnfencedMemberInfo",
-        "ReleaseStepKind", "WorkloadReleaseEvent",
+        "ReleaseStepKind", "WorkloadReleaseEvent", "NodeLabels",
     ];
 
     [Fact]
