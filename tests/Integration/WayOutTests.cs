@@ -92,6 +92,9 @@ public sealed class WayOutTests
 
         await ContinuesAsync(cluster, n1, fenced: cluster.Nodes.Count - 1);
         Assert.All(cluster.Nodes.Skip(1), lost => Assert.False(lost.Power.IsOn));
+
+        // The released manuals have this step.
+        await RunningCluster.CtlAsync(n1, "quorum", "assemble", "--force", "--yes");
     }
 
     private static async Task<RunningCluster> StartAsync(int nodes, string quorum, BmcTrouble trouble = default)

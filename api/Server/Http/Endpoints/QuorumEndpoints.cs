@@ -47,6 +47,13 @@ internal static class QuorumEndpoints
         }
 
         ClusterDocument now = await cluster.ReadAsync(cancellation).ConfigureAwait(false);
+        if (now.Quorum is { Quorate: true, Role: ConsensusRole.Leader }
+            && now.Nodes.Any(node => node is { LeftOff: true, RebootLoop: false }))
+        {
+            // Scripts for 0.7.0 and earlier do this after a recovery, which needs it no more.
+            return TypedResults.Ok(now.Quorum);
+        }
+
         if (now.Quorum.Quorate)
         {
             // A daemon that has not joined counts as quorate once it knows a leader, which may still wait for all.
