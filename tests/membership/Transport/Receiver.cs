@@ -40,5 +40,12 @@ internal sealed class Receiver : ILinkReceiver
 
     public void Disconnected(LinkPeer peer, string reason) => Disconnects.Enqueue(reason);
 
-    public void Refused(EndPoint? remote, string reason) => Refusals.Enqueue(reason);
+    // A dialer that is held up for a moment starts a second attempt, and closes the one that loses.
+    public void Refused(EndPoint? remote, string reason)
+    {
+        if (reason != RefusalReasons.NothingSent)
+        {
+            Refusals.Enqueue(reason);
+        }
+    }
 }

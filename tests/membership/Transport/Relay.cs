@@ -47,7 +47,7 @@ internal sealed class Relay : IAsyncDisposable
         long[] program = [code.Length, Marshal.UnsafeAddrOfPinnedArrayElement(code, 0)];
         lock (_gate)
         {
-            foreach (Socket socket in _pairs.Select(pair => pair.Dialer).Append(_listening))
+            foreach (Socket socket in _pairs.Select(pair => pair.Dialer).Where(each => !each.SafeHandle.IsClosed).Append(_listening))
             {
                 socket.SetRawSocketOption(SolSocket, AttachFilter, MemoryMarshal.AsBytes(program.AsSpan()));
             }
