@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Cli.Setup;
 using Cluster.Api.Server.Tests.Support;
-using Cluster.Tests.DevCluster;
 using static Cluster.Api.Cli.Tests.SetupBench;
 
 namespace Cluster.Api.Cli.Tests;
