@@ -16,7 +16,7 @@ public static class StonithVariables
 
     private static readonly string[] s_prefixes = ["OPENSSL_", "SSH_ASKPASS", "SSH_SK_", "XDG_", "LUA_"];
 
-    /// <summary>An error for each such parameter that the stored device, if there is one, does not have with that value.</summary>
+    /// <summary>An error for each such parameter that the stored device, if any, does not have with that value.</summary>
     public static IEnumerable<string> Refusals(FenceDevice device, FenceDevice? stored) =>
         Of(device).Except(Of(stored)).Select(each => new FenceParameterReader(device).Wrong(each.Name, Why(each.Name)).Message);
 

@@ -69,7 +69,10 @@ public sealed class ShareDraftTests : IDisposable
         Share share = _bench.Share("n4.share");
         Assert.Equal(["clusterd", "lockd", "cluster-dlmd"], Services.UnitsOf(share));
         Assert.Equal(
-            ["bmc.pem", "clusterd.env", "clusterd.yaml", "lockd.env", "pki/ca.crt", "pki/n4.crt", "pki/n4.key", "secrets/archive"],
+            [
+                "bmc.pem", "clusterd.env", "clusterd.yaml", "lockd.env",
+                "pki/ca.crt", "pki/n4.crt", "pki/n4.key", "secrets/archive",
+            ],
             share.Files.Keys.Order(StringComparer.Ordinal));
         Assert.Matches("\n.*\"--listen 10.1.0.4:7300 --allow-space jobs-\\* +\"", share.Files["lockd.env"]);
         Assert.Matches("sctp --address 10.1.0.4 --address 10.0.0.4$", Installed($"{Units}/cluster-dlmd.service.d/override.conf"));
