@@ -76,7 +76,7 @@ internal sealed class ProcessNodes : IAsyncDisposable
             {
                 using HttpResponseMessage response = await _clients[at].GetAsync(new Uri("/v1/cluster", UriKind.Relative));
                 last = await ApiFixture.JsonAsync(response);
-                return fits(last);
+                return response.IsSuccessStatusCode && fits(last);
             },
             $"{what} at n{at + 1}",
             () => last.ValueKind == JsonValueKind.Undefined ? "nothing was told" : last.GetRawText());
