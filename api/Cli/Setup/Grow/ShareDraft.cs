@@ -11,11 +11,11 @@ namespace Cluster.Api.Cli.Setup;
 /// <summary>A new node's files: those of a member, without what belongs to that machine alone.</summary>
 internal sealed partial class ShareDraft
 {
-    /// <summary>Not copied as they are. The last three hold only settings, which a joining node gets from the cluster.</summary>
+    /// <summary>Not copied as they are.</summary>
     private static readonly string[] s_ownKeys =
     [
         "cluster", "node", "joined", "nodes", "dataDirectory", "peerTls", "api", "members", "fencing", "watchdog", "poisonPill",
-        "quorum", "groups", "limits",
+        "quorum",
     ];
 
     private readonly SortedDictionary<string, string> _files = new(StringComparer.Ordinal);
@@ -33,6 +33,9 @@ internal sealed partial class ShareDraft
         AddApi(root.Map("api"), root.Map("peerTls"));
         Add("members", root.Map("members"), ("socket", YamlText.Quoted(NodePlaces.Machine.MemberSocket)));
         Add("fencing", root.Map("fencing"), ("identities", request.Identities is [] ? null : YamlText.List(request.Identities)));
+
+        // The daemon checks a file's settings against each other, so they stay together. Two-node mode is about other nodes.
+        Add("quorum", root.Map("quorum"), ("twoNode", null), ("twoNodeFavoured", null));
         AddOtherSections(root);
 
         string? watchdog = request.Watchdog is "none" ? null : request.Watchdog

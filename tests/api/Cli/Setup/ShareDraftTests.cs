@@ -80,6 +80,25 @@ public sealed class ShareDraftTests : IDisposable
         Assert.Matches("needs /nonexistent/dog", Assert.Throws<Http.CliException>(() => Services.RequireDevices(share)).Message);
     }
 
+    [Fact]
+    public async Task A_slow_timing_comes_with_the_settings_that_must_outlast_it()
+    {
+        string[] settings =
+        [
+            "timing.profile=wan", "timing.heartbeatInterval=400ms", "timing.lease=8s", "timing.electionTimeoutMin=3s",
+            "timing.electionTimeoutMax=5s", "timing.stallThreshold=1200ms", "timing.startupGrace=5m", "timing.tolerance=0s",
+            "quorum.lastManStandingWindow=20s", "groups.ackDeadline=40s",
+        ];
+        string[] options = [.. settings.SelectMany(setting => new[] { "--set", setting })];
+        Succeeded(await _bench.InitAsync("prod", ["prod", "n1=10.0.0.1,10.1.0.1", .. options]));
+        Succeeded(await _bench.InstallAsync("prod/n1.share", "n1"));
+
+        DaemonConfiguration node = await InstallAsync(new ShareDraft(Model(), s_member, s_node, s_request));
+
+        Assert.Equal(TimeSpan.FromSeconds(20), node.Quorum.LastManStandingWindow);
+        Assert.Equal(TimeSpan.FromSeconds(40), node.Groups.AckDeadline);
+    }
+
     [Theory]
     [InlineData(true, null, 1)]
     [InlineData(false, "none", 3)]
