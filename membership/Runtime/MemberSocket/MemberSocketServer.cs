@@ -244,7 +244,10 @@ internal sealed class MemberSocketServer : IAsyncDisposable
                 }),
                 ClientMessage.KindOneofCase.JoinGroup => _requests.JoinAsync(session, message.JoinGroup, _stop.Token),
                 ClientMessage.KindOneofCase.Acknowledge => _requests.AcknowledgeAsync(session, message.Acknowledge, cancellation),
-                ClientMessage.KindOneofCase.LeaveGroup => session.InOrder(connection, () => _requests.LeaveAsync(session, message.LeaveGroup, cancellation)),
+
+                // Only the leave of a kernel-held member has a nonce. It outlasts the connection, as no exit takes its place.
+                ClientMessage.KindOneofCase.LeaveGroup => session.InOrder(connection, () => _requests.LeaveAsync(
+                    session, message.LeaveGroup, message.LeaveGroup.Nonce == 0 ? cancellation : _stop.Token)),
                 ClientMessage.KindOneofCase.ChangeHolder =>
                     session.InOrder(connection, () => Task.FromResult(_requests.ChangeHolder(session, client, message.ChangeHolder))),
                 ClientMessage.KindOneofCase.Restart => _requests.RestartAsync(client, message.Restart),

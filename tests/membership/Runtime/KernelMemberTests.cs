@@ -115,6 +115,29 @@ public sealed class KernelMemberTests
     }
 
     [Fact]
+    public async Task A_leave_that_waits_for_a_leader_outlasts_its_controller()
+    {
+        await using TestCluster cluster = await StartAsync(node => node);
+        Member member = await Member.JoinAsync(cluster, cluster[1], s_join);
+        using (Report(member))
+        {
+            await member.ReadyWithAsync(1);
+            Assert.True(await cluster[2].StopAsync());
+            Assert.True(await cluster[3].StopAsync());
+            await Eventually.Holds(() => !cluster[1].Runtime.Status.Log.IsLeader && !cluster[1].Runtime.IsQuorate, "no quorum");
+        }
+
+        // The answer to the second request shows that the daemon has read the first.
+        _ = member.Stay.LeaveAsync(0, default);
+        Assert.Single(await Eventually.Ends(member.Client.ListKernelGroupsAsync(default), "the list"));
+        await member.Client.DisposeAsync();
+        await cluster[2].StartDaemonAsync();
+
+        await Eventually.Holds(() => HasLogged(cluster[1], "left group"), "the leave");
+        Assert.True(await cluster[1].StopAsync());
+    }
+
+    [Fact]
     public async Task Below_feature_level_11_the_join_is_refused()
     {
         await using TestCluster cluster = await StartAsync(node => node with { FeatureLevel = FeatureLevels.Renewal }, size: 1);
