@@ -13,6 +13,7 @@ public sealed class ClusterLifeTests(SharedServers servers) : IClassFixture<Shar
         foreach (Server server in busy.All)
         {
             await server.RebootCleanlyAsync();
+            await EndOfBootAsync(server);
             await cluster.HealthyAsync();
             await busy.WorkAsync(busy.All);
         }
@@ -55,7 +56,7 @@ public sealed class ClusterLifeTests(SharedServers servers) : IClassFixture<Shar
     public Task The_shutdown_command_stops_all_and_one_boots_late() => RunAsync(async (cluster, busy) =>
     {
         await cluster.N1.RunAsync("clusterctl settings set timing.startupGrace=45s");
-        await cluster.N1.ExpectAsync("clusterctl shutdown --yes", "The cluster has shut down");
+        await cluster.N1.ExpectAsync("clusterctl shutdown --yes --timeout 240", "The cluster has shut down");
         await Task.WhenAll(busy.All.Select(async server =>
         {
             await server.RunAsync("""
@@ -123,11 +124,16 @@ public sealed class ClusterLifeTests(SharedServers servers) : IClassFixture<Shar
             """);
     });
 
-    private static Task BootAsync(Server[] machines) => Task.WhenAll(machines.Select(server =>
+    private static Task BootAsync(Server[] machines) => Task.WhenAll(machines.Select(async server =>
     {
         server.Power.On();
-        return server.NextBootAsync();
+        await server.NextBootAsync();
+        await EndOfBootAsync(server);
     }));
+
+    /// <summary>sshd answers long before the mount is tried, and polling takes CPU time from the boot.</summary>
+    private static Task<string> EndOfBootAsync(Server server) =>
+        server.RunAsync("timeout 200 systemctl is-system-running --wait || systemctl --failed");
 
     private static Task PassAsync(int seconds) =>
         Task.Delay(TimeSpan.FromSeconds(seconds), TestContext.Current.CancellationToken);
