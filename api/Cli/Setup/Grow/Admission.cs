@@ -159,6 +159,10 @@ internal sealed class Admission(ApiClient api, ModelNode model, ShareRequest req
             [
                 .. draft.Notes,
                 .. node.Arbiter ? [] : devices.Notes(),
+                .. from name in devices.Kept
+                   where plan.ReplacedId != 0
+                   select $"{name} is unchanged. If it still leads to the old machine, correct it before you install: "
+                       + $"its 'off' would pass the locks of a running {node.Name} on.",
                 .. from other in cluster.Nodes
                    where devices.PasswordPath is not null && other.State != NodeState.Up && other.Name != node.Name
                    select $"{other.Name} is not running. Copy {devices.PasswordPath} to it, so that it can fence {node.Name}.",

@@ -55,6 +55,10 @@ internal sealed class NewDevices
     /// <summary>The devices of the node's levels afterwards.</summary>
     public string[] Used => [.. DevicesOf(Layout, _node)];
 
+    /// <summary>The devices that stay as they are, and whose address or outlet decides which machine they stop.</summary>
+    public IEnumerable<string> Kept =>
+        Used.Except(Written.Keys).Where(name => Layout.Devices[name].Agent is not ("watchdog" or "poison-pill"));
+
     public IEnumerable<string> Notes()
     {
         string[] used = Used;

@@ -64,7 +64,9 @@ public sealed class ShareCommandTests : IDisposable
         Assert.Equal(PrivateFiles.OwnerOnly, File.GetUnixFileMode(_bench["prod/n2.share"]));
 
         Failed(await ShareAsync([$"n2={second}", "--replace"]), 2, "--yes");
-        Succeeded(await ShareAsync([$"n2={second}", "--replace", "--yes"]));
+        ProcessResult replaced = await ShareAsync([$"n2={second}", "--replace", "--yes"]);
+        Succeeded(replaced);
+        Assert.Contains("bmc-n2 is unchanged", replaced.Error, StringComparison.Ordinal);
         Succeeded(await ShareAsync([$"n2={second}", "--replace", "--yes"]));
         Assert.Equal("1=n1 3=n2b7 bmc-n2", await ContentsAsync());
         _bench.Daemon = RealDaemon;
