@@ -42,6 +42,28 @@ public sealed class HostScriptTests : IDisposable
         Assert.Equal([@"--no-block start -- srv-a\x2db.mount"], Log);
     }
 
+    [Theory]
+    [InlineData("", "lockd")]
+    [InlineData("cluster/members.sock", "lockd systemd-networkd ovs-vswitchd")]
+    [InlineData("cluster/members.sock cluster-dlmd/lock", "lockd lvmlockd systemd-networkd ovs-vswitchd")]
+    public async Task Needrestart_defers_what_would_cost_locks_or_the_network(string files, string deferred)
+    {
+        _root.Script("deferred.pl", """
+            do './clusterd.conf' or die $@;
+            my %rules = %{$nrconf{override_rc}};
+            print join ' ', grep { my $unit = "$_.service"; grep { $unit =~ /$_/ && !$rules{$_} } keys %rules } @ARGV;
+            """);
+
+        ProcessResult result = await ProcessRunner.RunAsync("sh", ["-ec", $"""
+            cd {_root.Path}
+            for file in {files}; do install -D /dev/null run/$file; done
+            sed 's|/run/|run/|' {BuiltPackages.Source("packaging/needrestart/clusterd.conf")} >clusterd.conf
+            perl deferred.pl clusterd cluster-dlmd lockd lvmlockd systemd-networkd ovs-vswitchd ssh
+            """], Eventually.Deadline);
+
+        Assert.Equal(deferred, (result.Output + result.Error).Trim());
+    }
+
     private async Task<int> RunAsync(string script, string arguments, int pausesWithoutQuorum)
     {
         _root.Script("sleep", "#!/bin/sh\necho >>pauses");
