@@ -36,6 +36,11 @@ internal static class NoQuorumAdvice
             _ when !hearsMajority =>
                 $"start clusterd on {names}, and {check}. If that is impossible, make sure that the missing voters are off, "
                     + Recover(self, known),
+
+            // This node may have stopped before it learned that its vote was handed over.
+            _ when silent.Length > 0 =>
+                $"start clusterd on {names}: after a shutdown, the nodes that stopped last may hold all votes. Then {check}. "
+                    + $"Only if the other voters are lost or have lost their data folders: stop them, {Recover(self, known)}",
             _ when known.Votes.Count > 1 =>
                 $"{check}. Only if the other voters have lost their data folders: stop them, {Recover(self, known)}",
             _ => check,
