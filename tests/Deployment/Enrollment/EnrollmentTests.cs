@@ -119,7 +119,6 @@ public sealed class EnrollmentTests(ControlPlane kubernetes) : IClassFixture<Con
         Assert.False(File.Exists(next.Local("/var/lib/cluster/clusterd.yaml")));
     }
 
-    /// <summary>With a dead Node, and with two issuers that race for the CA and the bootstrap.</summary>
     [Fact]
     public async Task A_worker_reports_its_cordon_without_the_issuer()
     {
@@ -136,6 +135,7 @@ public sealed class EnrollmentTests(ControlPlane kubernetes) : IClassFixture<Con
         await site.StopAsync("b");
     }
 
+    /// <summary>With a dead Node, and with two issuers that race for the CA and the bootstrap.</summary>
     private static async Task FormAsync(WorkerSite site)
     {
         ControlPlane.SkipWithout();
