@@ -144,6 +144,7 @@ public static class FeatureLevels
         Command.KindOneofCase.StopSign => Tolerance,
         Command.KindOneofCase.ClusterShutdown or Command.KindOneofCase.VoteHandover => Tolerance,
         Command.KindOneofCase.StrandingEnd => Tolerance,
+        Command.KindOneofCase.ServiceWrite or Command.KindOneofCase.ServiceReport => Tolerance,
         Command.KindOneofCase.GroupReport => MemberHealth,
         Command.KindOneofCase.GroupForget => Tolerance,
         Command.KindOneofCase.NodeRestart or Command.KindOneofCase.NodeResume => Restarts,

@@ -262,7 +262,9 @@ public sealed partial class NodeRuntime
             {
                 if (record.Member.Incarnation == node.Incarnation)
                 {
-                    string holder = group.IsKernelHeld ? "the kernel: unmount what uses it" : $"process {record.ProcessId}";
+                    string holder = group.IsService ? "a service: drain the node, or stop cluster-services"
+                        : group.IsKernelHeld ? "the kernel: unmount what uses it"
+                        : $"process {record.ProcessId}";
                     members.Add($"member {record.Member.Id.Value} of {group.Name} ({holder})");
                 }
             }

@@ -275,6 +275,11 @@ public sealed partial class NodeRuntime : IAsyncDisposable
         {
             CommandOutcome outcome = await call.Outcome.WaitAsync(cancellation).ConfigureAwait(false);
             _metrics.Committed(Stopwatch.GetElapsedTime(started));
+            if (outcome.Accepted && command.ServiceReport is { } report)
+            {
+                _memberships.NoteService(new Incarnation(report.Incarnation), report.Name, report.Holds);
+            }
+
             return outcome;
         }
         catch (OperationCanceledException)

@@ -131,6 +131,8 @@ public sealed partial class ClusterState
         Command.KindOneofCase.ArchiveMark => _archive.Advance(command.ArchiveMark),
         Command.KindOneofCase.DrillOpen => _drills.Open(command.DrillOpen, this),
         Command.KindOneofCase.DrillStep => _drills.Step(command.DrillStep, this),
+        Command.KindOneofCase.ServiceWrite => _services.Write(command.ServiceWrite),
+        Command.KindOneofCase.ServiceReport => _services.Report(command.ServiceReport),
         _ => Unknown(),
     };
 

@@ -111,6 +111,9 @@ public sealed partial class ClusterState
     /// <summary>All groups, ordered by name.</summary>
     public IReadOnlyCollection<GroupRecord> Groups => _groups.All;
 
+    /// <summary>All services, ordered by name. Do not change them.</summary>
+    public IReadOnlyCollection<SavedService> Services => _services.All;
+
     /// <summary>Finds a group.</summary>
     public GroupRecord? FindGroup(string name) => _groups.Find(name);
 

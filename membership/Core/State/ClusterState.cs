@@ -30,6 +30,7 @@ public sealed partial class ClusterState
     private readonly DeviceRegistry _devices;
     private readonly GroupTable _groups;
     private readonly CutTable _cuts;
+    private readonly ServiceTable _services;
 
     private readonly FeatureGate _features;
     private readonly QuorumRules _quorum;
@@ -109,6 +110,8 @@ public sealed partial class ClusterState
         _nodeList = new NodeListChanges(_context, _settings, _tokens, _nodes, _voters, _ledger, _devices.Trust, _groups);
         _restarts = new NodeRestarts(
             _context, _settings, _nodes, _voters, _assembly, _ledger, _groups, _features, _quorum, _attempts, _succession);
+        ServiceClaims claims = new(_context, _settings, _groups, _generations, _groupJoins, _fenceRequests);
+        _services = new ServiceTable(_context, _nodes, _groups, claims);
         _drills = new DrillHost(_context, _nodes, _ledger, _devices.Trust);
     }
 

@@ -48,10 +48,12 @@ internal sealed partial class MembershipFile(string dataDirectory, string bootId
         lock (_gate)
         {
             if (Read() is { } found && IsOwn(found)
-                && (found.IsAnnounced || found.Members.Any(member => keepsEnded || IsRunning(member))))
+                && (found.IsAnnounced || found.Services.Count > 0
+                    || found.Members.Any(member => keepsEnded || IsRunning(member))))
             {
                 (_kept.Incarnation, _kept.IsAnnounced) = (found.Incarnation, found.IsAnnounced);
                 _kept.Members.AddRange(found.Members);
+                _kept.Services.AddRange(found.Services);
             }
 
             Save();
@@ -95,6 +97,27 @@ internal sealed partial class MembershipFile(string dataDirectory, string bootId
     public void MarkLeft(MemberId member) => Change(member, kept => kept.HasLeft = true);
 
     public void Remove(MemberId member) => Change(member, kept => _kept.Members.Remove(kept));
+
+    /// <summary>A service outlives its supervisor, so the next daemon resumes the incarnation for it alone.</summary>
+    public void NoteService(Incarnation incarnation, string service, bool mayHold)
+    {
+        lock (_gate)
+        {
+            if (incarnation.Value < _kept.Incarnation)
+            {
+                return;
+            }
+
+            Enter(incarnation);
+            _kept.Services.Remove(service);
+            if (mayHold)
+            {
+                _kept.Services.Add(service);
+            }
+
+            Save();
+        }
+    }
 
     /// <summary>Forgets what belongs to any other incarnation.</summary>
     public void RetainOnly(Func<Incarnation> present)
@@ -144,6 +167,7 @@ internal sealed partial class MembershipFile(string dataDirectory, string bootId
         {
             (_kept.Incarnation, _kept.IsAnnounced) = (incarnation.Value, false);
             _kept.Members.Clear();
+            _kept.Services.Clear();
         }
     }
 

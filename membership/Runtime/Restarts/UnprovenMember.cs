@@ -8,9 +8,10 @@ internal readonly record struct UnprovenMember(string Group, MemberId Member, Pr
 {
     public bool IsKernelHeld => KernelLockSpace.Length > 0;
 
+    /// <summary>Without claims on services: no client controls them, and their silence must not count.</summary>
     public static List<UnprovenMember> AllOf(ClusterState state, Incarnation incarnation) =>
     [
-        .. state.Groups.SelectMany(group => group.Members
+        .. state.Groups.Where(group => !group.IsService).SelectMany(group => group.Members
             .Select(each => (each.Member, each.ProcessId, each.ProcessStart))
             .Concat(group.Departed.Where(each => !each.Clean).Select(each => (each.Member, each.ProcessId, each.ProcessStart)))
             .Where(each => each.Member.Incarnation == incarnation)

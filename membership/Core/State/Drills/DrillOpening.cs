@@ -36,7 +36,9 @@ internal static class DrillOpening
             return (null, code, why);
         }
 
-        if (state.UnprovenMembers(node.Id, node.Incarnation).FirstOrDefault(each => each.Group.IsKernelHeld).Group is { } held)
+        // The drill's drain moves services, but unmounts nothing.
+        if (state.UnprovenMembers(node.Id, node.Incarnation)
+            .FirstOrDefault(each => each.Group is { IsKernelHeld: true, IsService: false }).Group is { } held)
         {
             return (null, OutcomeCode.WrongState,
                 $"the kernel of {node.Name} holds lock space '{held.KernelLockSpace}'; unmount or deactivate what uses it");

@@ -181,7 +181,8 @@ internal sealed class FenceRequests(
             return context.Accepted();
         }
 
-        if (node.State != NodeLifeState.Down)
+        // The operation on a node that is only cut off stays open for its services.
+        if (node.State != NodeLifeState.Down && !(node.State == NodeLifeState.Fenced && groups.ServiceWaitsFor(node)))
         {
             return context.Refused(
                 OutcomeCode.WrongState,

@@ -90,11 +90,19 @@ internal sealed class GroupGenerations(StateContext context, GroupTable groups)
     public void ClearDepartedOf(NodeRecord node) => ClearDepartedOf(node, node.Evidence);
 
     /// <summary>The same on evidence by which the node does not count as fenced.</summary>
-    public void ClearDepartedOf(NodeRecord node, Evidence evidence)
+    public void ClearDepartedOf(NodeRecord node, Evidence evidence) => ClearDepartedOf(node, evidence, evidence);
+
+    /// <summary>
+    /// The same with the strongest evidence so far, and the one that was just found. Services go by the latter, because a fabric
+    /// cut outranks a confirmation and a reboot, but leaves an address answering.
+    /// </summary>
+    public void ClearDepartedOf(NodeRecord node, Evidence evidence, Evidence latest)
     {
         foreach (GroupRecord group in groups.All)
         {
-            bool isTooWeak = evidence < group.RequiredEvidence;
+            bool isTooWeak = group.IsService
+                ? latest < group.RequiredEvidence || latest == Evidence.FabricCut
+                : evidence < group.RequiredEvidence;
             if (Mutants.IsOn(context.Mutations, MembershipMutations.TakeWeakEvidence))
             {
                 isTooWeak = false;
@@ -239,6 +247,11 @@ internal sealed class GroupGenerations(StateContext context, GroupTable groups)
         }
 
         context.Emit(new ClusterEvent { GroupStart = start });
+        if (group.IsService)
+        {
+            // Its only member has nothing to recover.
+            Acknowledge(new GroupAck { Group = group.Name, Generation = next.Value, Member = bySlot[0].Id.Value });
+        }
     }
 
     /// <summary>While a kernel-held member is not proven stopped, only a new boot is recorded as process-exited.</summary>

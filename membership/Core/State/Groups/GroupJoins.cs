@@ -174,7 +174,7 @@ internal sealed class GroupJoins(
             : null;
 
     /// <summary>Why no lock manager may join a group from a node; null when it may.</summary>
-    private CommandOutcome? RefuseToHold(NodeRecord node, string group)
+    public CommandOutcome? RefuseToHold(NodeRecord node, string group)
     {
         if (Mutants.IsOn(context.Mutations, MembershipMutations.IgnoreDraining))
         {

@@ -35,6 +35,9 @@ public sealed class GroupRecord
     /// <summary>Whether its members outlive their processes.</summary>
     public bool IsKernelHeld => KernelLockSpace.Length > 0;
 
+    /// <summary>Whether its member is a node's claim on a service, which is kernel-held and has no controller.</summary>
+    public bool IsService => Name.StartsWith(ServiceNames.GroupPrefix, StringComparison.Ordinal);
+
     /// <summary>The newest generation that was started.</summary>
     public Generation Generation { get; internal set; }
 

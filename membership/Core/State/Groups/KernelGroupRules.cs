@@ -100,9 +100,12 @@ internal sealed class KernelGroupRules(StateContext context, FenceLedger ledger,
             return null;
         }
 
+        string held = group.IsService
+            ? $"it may still run {group.Name}"
+            : $"its kernel may still hold locks of lock space '{group.KernelLockSpace}'";
         return hasRebooted ? null : context.Refused(
             OutcomeCode.NotProvenStopped,
-            $"{node.Name} can't join yet: its kernel may still hold locks of lock space '{group.KernelLockSpace}', from its "
+            $"{node.Name} can't join yet: {held}, from its "
             + $"previous incarnation {node.Incarnation.Value}; reboot the machine, or wait until it is fenced");
     }
 

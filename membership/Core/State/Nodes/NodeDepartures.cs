@@ -117,8 +117,8 @@ internal sealed class NodeDepartures(
                 break;
             }
 
-            string remedy = group.IsKernelHeld
-                ? $"unmount what uses lock space '{group.KernelLockSpace}'"
+            string remedy = group.IsService ? "drain the node"
+                : group.IsKernelHeld ? $"unmount what uses lock space '{group.KernelLockSpace}'"
                 : "stop the lock managers";
             return context.Refused(
                 OutcomeCode.WrongState,

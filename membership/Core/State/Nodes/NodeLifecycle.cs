@@ -119,7 +119,7 @@ internal sealed class NodeLifecycle(StateContext context, NodeTable nodes, Fence
                 Note = note,
             },
         });
-        generations.ClearDepartedOf(node);
+        generations.ClearDepartedOf(node, node.Evidence, evidence);
     }
 
     /// <summary>Records the joining machine. What devices have shown about another machine does not hold for this one.</summary>

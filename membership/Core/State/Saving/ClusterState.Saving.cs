@@ -72,6 +72,7 @@ public sealed partial class ClusterState
         _ledger.Restore(saved);
         _groups.Restore(saved);
         _cuts.Restore(saved);
+        _services.Restore(saved);
         _keys.Restore(saved);
         _requests.Restore(saved);
         _archive.KeepFor(saved.Archive);
@@ -93,11 +94,13 @@ public sealed partial class ClusterState
     }
 
     /// <summary>
-    /// The events and the forgotten groups come last. In one step: large blocks of memory cost more than what is written to them.
+    /// The events, the forgotten groups and the services come last. In one step: large blocks of memory cost more than what is
+    /// written to them.
     /// </summary>
     private byte[] Join(List<byte[]> pieces)
     {
         SavedState tail = _groups.Forgotten.Save();
+        _services.Save(tail);
         int tailBytes = tail.CalculateSize();
         byte[] all = new byte[pieces.Sum(piece => (long)piece.Length) + Events.SavedBytes + tailBytes];
         int at = 0;

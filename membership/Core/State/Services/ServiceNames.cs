@@ -1,0 +1,33 @@
+namespace Cluster.Membership;
+
+/// <summary>The names of services, and of the groups that they use.</summary>
+public static class ServiceNames
+{
+    /// <summary>For messages.</summary>
+    public const string Rule = "1 to 48 characters of a-z A-Z 0-9 _ -, beginning with a letter or digit";
+
+    /// <summary>The kind of the group whose only member holds a service.</summary>
+    public const string HolderKind = "service";
+
+    /// <summary>The ordinary group that each running supervisor joins. It holds nothing.</summary>
+    public const string SupervisorGroup = "cluster-services";
+
+    /// <summary>The kind of that group.</summary>
+    public const string SupervisorKind = "service-supervisor";
+
+    // No client can join a group whose name has a colon.
+    internal const string GroupPrefix = "service:";
+
+    /// <summary>Whether a service, or one of its resources, may have this name.</summary>
+    public static bool IsName(string name) =>
+        name.Length is > 0 and <= 48
+        && char.IsAsciiLetterOrDigit(name[0])
+        && name.All(each => char.IsAsciiLetterOrDigit(each) || each is '_' or '-');
+
+    /// <summary>The group whose member holds a service.</summary>
+    public static string GroupOf(string service) => GroupPrefix + service;
+
+    /// <summary>Whether a group of this name belongs to the services, and so is no lock space.</summary>
+    public static bool IsOwnGroup(string group) =>
+        group == SupervisorGroup || group.StartsWith(GroupPrefix, StringComparison.Ordinal);
+}

@@ -1,0 +1,131 @@
+using Cluster.Membership.Protocol;
+
+namespace Cluster.Membership.Tests;
+
+/// <summary>What ends a node's claim on a service, and what does not.</summary>
+public sealed class ServiceClaimTests
+{
+    private readonly StateDriver _driver = new();
+
+    public ServiceClaimTests()
+    {
+        _driver.AllJoinAtNewestLevel();
+        Assert.True(Write("first").Accepted);
+        Assert.True(Report(1, holds: true).Accepted);
+    }
+
+    private SavedService Web => _driver.State.Services.Single();
+
+    [Fact]
+    public void One_node_holds_it_until_it_releases_it()
+    {
+        Assert.Equal(GroupPhase.Ready, _driver.State.FindGroup("service:web")!.Phase);
+        Assert.Equal(OutcomeCode.Conflict, Report(2, holds: true).Code);
+        Assert.True(Report(2, holds: false).Accepted);
+        Assert.Equal(OutcomeCode.Conflict, Report(2, holds: true).Code);
+
+        Assert.True(Report(1, holds: false).Accepted);
+
+        Assert.True(Report(2, holds: true).Accepted);
+        Assert.Equal(_driver.State.Save(), _driver.Copy().Save());
+    }
+
+    [Fact]
+    public void A_delayed_release_does_not_undo_a_later_confirmation()
+    {
+        Command delayed = ReportOf(1, holds: false);
+        Assert.True(Report(1, holds: true).Accepted);
+
+        Assert.Equal(OutcomeCode.Conflict, _driver.Apply(delayed).Code);
+        Assert.False(Report(2, holds: true).Accepted);
+    }
+
+    [Fact]
+    public void Neither_a_leave_nor_a_restarted_daemon_nor_a_verdict_ends_it()
+    {
+        Assert.Contains("drain the node", _driver.Leave(1).Detail, StringComparison.Ordinal);
+        Assert.Equal(OutcomeCode.NotProvenStopped, _driver.Join(1, nonce: 11).Code);
+        _driver.Down(1);
+        Assert.Equal(OutcomeCode.Stale, Report(1, holds: false).Code);
+        Assert.False(Report(2, holds: true).Accepted);
+
+        Assert.True(_driver.Join(1, nonce: 12, boot: "b2").Accepted);
+
+        Assert.True(Report(2, holds: true).Accepted);
+    }
+
+    [Theory]
+    [InlineData(Evidence.ObservedOff, true)]
+    [InlineData(Evidence.FabricCut, false)]
+    public void Only_a_stopped_machine_ends_it(Evidence evidence, bool isEnough)
+    {
+        _driver.Down(1);
+        ulong operation = _driver.State.OpenOperations.Single().Id.Value;
+        Assert.True(_driver.Start(operation, 1, 2).Accepted);
+        Assert.True(_driver.End(operation, 1, true, evidence).Accepted);
+        Assert.Equal(NodeLifeState.Fenced, _driver.Node(1).State);
+
+        Assert.Equal(isEnough, Report(2, holds: true).Accepted);
+        Assert.Equal(!isEnough, _driver.Confirm(1).Accepted);
+        Assert.True(Report(2, holds: true).Accepted);
+    }
+
+    [Theory]
+    [InlineData(1u, 1)]
+    [InlineData(2u, 0)]
+    public void Only_its_holder_is_fenced_on_request(uint node, int operations)
+    {
+        Command report = ReportOf(node, holds: node == 1);
+        report.ServiceReport.FenceReason = "service web can't be stopped";
+
+        Assert.True(_driver.Apply(report).Accepted);
+
+        Assert.Equal(operations, _driver.State.OpenOperations.Count);
+    }
+
+    [Fact]
+    public void A_held_service_keeps_its_resources_and_a_claim_needs_the_present_definition()
+    {
+        Assert.Equal(OutcomeCode.WrongState, Write("").Code);
+        Assert.Equal(OutcomeCode.WrongState, Write("second", onlyIfFree: true).Code);
+        Report(1, holds: false);
+        Command early = ReportOf(2, holds: true);
+
+        Assert.True(Write("second", onlyIfFree: true).Accepted);
+
+        Assert.Equal(OutcomeCode.Conflict, _driver.Apply(early).Code);
+        Assert.True(Write("").Accepted);
+        Assert.Empty(_driver.State.Services);
+    }
+
+    [Fact]
+    public void No_client_joins_its_group() =>
+        Assert.Equal(OutcomeCode.Malformed, _driver.JoinGroup(2, 22, group: "service:web").Code);
+
+    private CommandOutcome Write(string value, bool onlyIfFree = false) => _driver.Apply(new Command
+    {
+        ServiceWrite = new()
+        {
+            Name = "web",
+            BasedOn = _driver.State.Services.SingleOrDefault()?.Version ?? 0,
+            Value = value,
+            OnlyIfFree = onlyIfFree,
+            Who = "ann",
+        },
+    });
+
+    private CommandOutcome Report(uint node, bool holds) => _driver.Apply(ReportOf(node, holds));
+
+    private Command ReportOf(uint node, bool holds) => new()
+    {
+        ServiceReport = new()
+        {
+            Name = "web",
+            Node = node,
+            Incarnation = _driver.Life(node),
+            BasedOn = Web.Reports.FirstOrDefault(each => each.Node == node)?.Version ?? 0,
+            ServiceVersion = Web.Version,
+            Holds = holds,
+        },
+    };
+}
