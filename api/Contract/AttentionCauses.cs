@@ -93,6 +93,18 @@ public static class AttentionCauses
     /// <summary>A node's pods could not be released if it failed, or its Kubernetes Node is out of service.</summary>
     public const string Kubernetes = "kubernetes";
 
+    /// <summary>A service has failed on a node, or on all that could run it.</summary>
+    public const string ServiceFailed = "service-failed";
+
+    /// <summary>A service can't be stopped.</summary>
+    public const string ServiceBlocked = "service-blocked";
+
+    /// <summary>A service waits for fencing, for the end of a copy, or for a node that can run it.</summary>
+    public const string ServiceWaiting = "service-waiting";
+
+    /// <summary>The node that holds a service runs no supervisor.</summary>
+    public const string ServiceUnsupervised = "service-unsupervised";
+
     /// <summary>Nothing listens at a peer's address.</summary>
     public const string ConnectionRefused = "connection-refused";
 
@@ -134,5 +146,6 @@ public static class AttentionCauses
         NoFenceDevice, FenceNotProbed, FenceDegraded, FenceNotReady, GroupWaiting, GroupStalled, CutOff, ConnectionRefused,
         NameNotResolved, LinkDown, LinkTls, LinkRejected, ListensOnLoopback, CertificateExpired, ClockRate, SlowDisk, Kubernetes,
         LogDisk, Watchdog, Restarting, NodeSuspect, RebootLoop, ReleasePending,
+        ServiceFailed, ServiceBlocked, ServiceWaiting, ServiceUnsupervised,
     ];
 }

@@ -53,6 +53,9 @@ public sealed record ClusterDocument
     /// <summary>The cuts that keep nodes out of groups, oldest first; absent if there is none.</summary>
     public IReadOnlyList<CutDocument>? Cuts { get; init; }
 
+    /// <summary>The services that fail over, by name; absent if there is none.</summary>
+    public IReadOnlyList<ServiceDocument>? Services { get; init; }
+
     /// <summary>What needs attention, most urgent first, each with a remedy. Empty when the cluster is healthy.</summary>
     public required IReadOnlyList<AttentionDocument> Attention { get; init; }
 

@@ -12,6 +12,12 @@ public static class ProblemTypes
     /// <summary>404: no such fence device.</summary>
     public const string UnknownDevice = "urn:cluster:problem:unknown-device";
 
+    /// <summary>404: no such service.</summary>
+    public const string UnknownService = "urn:cluster:problem:unknown-service";
+
+    /// <summary>400: the service is not well-formed, or a node that may run it can't; the detail names each fault.</summary>
+    public const string InvalidService = "urn:cluster:problem:invalid-service";
+
     /// <summary>404: no such fencing plug-in or program.</summary>
     public const string UnknownAgent = "urn:cluster:problem:unknown-agent";
 

@@ -39,7 +39,7 @@ public sealed partial class MutantRemovalTests(BuiltPackages packages)
     public async Task Every_mutant_of_the_product_has_the_form_that_the_build_removes()
     {
         using TemporaryFolder copies = new();
-        foreach (string folder in s_folders[..^1])
+        foreach (string folder in s_folders)
         {
             ProcessResult result = await StripAsync(Path.Combine(RepositoryLayout.Root, folder), copies[folder]);
             Assert.True(result.ExitCode == 0, result.Error);

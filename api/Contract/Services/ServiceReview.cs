@@ -1,0 +1,8 @@
+namespace Cluster.Api.Contract;
+
+/// <summary>A supervisor's answer to the question whether its node could run a <see cref="ServiceSpec"/>.</summary>
+/// <param name="Errors">Why it could not.</param>
+/// <param name="Warnings">What may not be meant.</param>
+/// <param name="Resources">The resources, with the timeouts that their agents advise where none was given.</param>
+public sealed record ServiceReview(
+    IReadOnlyList<string> Errors, IReadOnlyList<string> Warnings, IReadOnlyList<ResourceSpec> Resources);

@@ -1,0 +1,150 @@
+using Cluster.Api.Contract;
+
+namespace Cluster.Api.Planning.Supervision;
+
+/// <summary>
+/// What this node knows of each resource of a service, and which action comes next. A resource that may have run counts as
+/// stopped only after a stop has succeeded and a check has confirmed it.
+/// </summary>
+/// <param name="count">The number of resources.</param>
+/// <param name="inherited">The phase in which a former supervisor left this node's claim; null if there is no claim.</param>
+/// <param name="mutations">Never set in production.</param>
+internal sealed class ResourceChain(int count, ServicePhase? inherited, SupervisorMutations mutations)
+{
+    private readonly Link[] _links = [.. Enumerable.Range(0, count).Select(_ => new Link())];
+
+    private enum Mark
+    {
+        Unknown,
+        Stopped,
+        Running,
+
+        /// <summary>It needs a stop.</summary>
+        Doubtful,
+
+        /// <summary>Its stop has succeeded, and needs a check.</summary>
+        Unverified,
+    }
+
+    public int Count => _links.Length;
+
+    public bool IsProbed => _links.All(link => link.Mark != Mark.Unknown);
+
+    public bool IsStopped => _links.All(link => link.Mark == Mark.Stopped);
+
+    /// <summary>How many resources run, counted from the first.</summary>
+    public int Healthy => _links.TakeWhile(link => link.Mark == Mark.Running).Count();
+
+    /// <summary>Whether a resource's last stop has failed.</summary>
+    public bool IsBlocked => _links.Any(link => link.IsBlocked);
+
+    /// <summary>
+    /// Whether such a resource has shown signs of running. A wrong definition can fail to start and to stop on every node, and
+    /// must not get them fenced one after the other.
+    /// </summary>
+    public bool WarrantsFence => _links.Any(link => link.IsBlocked && (link.HasRun || link.HasHung));
+
+    public bool IsVerifying(int index) => _links[index].Mark == Mark.Unverified;
+
+    public (int Index, ResourceAction Action)? NextProbe() =>
+        Array.FindIndex(_links, link => link.Mark == Mark.Unknown) is >= 0 and var index ? (index, ResourceAction.Probe) : null;
+
+    /// <summary>The next step towards stopping all but the first <paramref name="keep"/> resources; null if they are.</summary>
+    public (int Index, ResourceAction Action)? NextStop(int keep)
+    {
+        int index = Array.FindLastIndex(_links, link => link.Mark != Mark.Stopped);
+        if (index < keep)
+        {
+            return null;
+        }
+
+        // IPaddr2 passes its stop and a probe when the interface is down, and leaves the address. Only a real check fails.
+        ResourceAction verification = _links[index].HasRun ? ResourceAction.Check : ResourceAction.Probe;
+        return (index, _links[index].Mark == Mark.Unverified ? verification : ResourceAction.Stop);
+    }
+
+    /// <returns>Whether the action counts as a failure.</returns>
+    public bool Take(int index, ResourceAction action, ResourceOutcome outcome)
+    {
+        Link link = _links[index];
+        if (link.Mark == Mark.Unknown)
+        {
+            return TakeProbe(link, outcome);
+        }
+
+        if (action == ResourceAction.Stop || link.Mark == Mark.Unverified)
+        {
+            return TakeStop(link, action == ResourceAction.Stop, outcome);
+        }
+
+        bool isRunning = outcome == ResourceOutcome.Success;
+        link.Mark = isRunning ? Mark.Running : Mark.Doubtful;
+        link.HasRun |= isRunning;
+        link.HasHung |= outcome == ResourceOutcome.TimedOut;
+        link.WasRefused = action == ResourceAction.Start && outcome == ResourceOutcome.Unusable;
+        return !isRunning;
+    }
+
+    private bool TakeProbe(Link link, ResourceOutcome outcome)
+    {
+        // On the holder a probe proves nothing: the former supervisor may have died in the middle of a start or stop.
+        bool isAbsent = inherited is null && (outcome is ResourceOutcome.NotRunning or ResourceOutcome.Unusable);
+        link.Mark = outcome == ResourceOutcome.Success ? Mark.Running : isAbsent ? Mark.Stopped : Mark.Doubtful;
+        link.HasRun = link.Mark == Mark.Running || inherited == ServicePhase.Running;
+        link.WasRefused = outcome == ResourceOutcome.Unusable && inherited == ServicePhase.Starting;
+        if (Mutants.IsOn(mutations, SupervisorMutations.RestartWhatIsAdopted) && link.Mark == Mark.Running)
+        {
+            link.Mark = Mark.Doubtful;
+        }
+
+        return inherited == ServicePhase.Running && outcome != ResourceOutcome.Success
+            && _links.Count(each => each.Mark == Mark.Doubtful) == 1;
+    }
+
+    private bool TakeStop(Link link, bool isStop, ResourceOutcome outcome)
+    {
+        // An agent that refuses its parameters for every action has started nothing.
+        bool hasPassed = outcome == (isStop ? ResourceOutcome.Success : ResourceOutcome.NotRunning)
+            || (link.WasRefused && outcome == ResourceOutcome.Unusable);
+        bool needsCheck = isStop;
+        if (Mutants.IsOn(mutations, SupervisorMutations.TrustStopUnchecked))
+        {
+            needsCheck = false;
+        }
+
+        if (Mutants.IsOn(mutations, SupervisorMutations.IgnoreFailedStop))
+        {
+            hasPassed = true;
+        }
+
+        if (!hasPassed)
+        {
+            link.HasRun |= !isStop && outcome == ResourceOutcome.Success;
+            (link.Mark, link.IsBlocked) = (Mark.Doubtful, true);
+        }
+        else if (needsCheck)
+        {
+            link.Mark = Mark.Unverified;
+        }
+        else
+        {
+            (link.Mark, link.IsBlocked) = (Mark.Stopped, false);
+            (link.HasRun, link.HasHung, link.WasRefused) = (false, false, false);
+        }
+
+        return !hasPassed;
+    }
+
+    private sealed class Link
+    {
+        public Mark Mark { get; set; }
+
+        public bool IsBlocked { get; set; }
+
+        public bool HasRun { get; set; }
+
+        public bool HasHung { get; set; }
+
+        public bool WasRefused { get; set; }
+    }
+}

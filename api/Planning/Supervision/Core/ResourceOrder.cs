@@ -1,0 +1,22 @@
+using Cluster.Api.Contract;
+
+namespace Cluster.Api.Planning.Supervision;
+
+/// <summary>
+/// An action that the shell is to carry out and answer, once. It begins only after the service's previous action has ended, also
+/// if a former supervisor began that one.
+/// </summary>
+/// <param name="Service">The service's name.</param>
+/// <param name="Resource">What it acts on.</param>
+/// <param name="Action">What it does.</param>
+/// <param name="CheckEveryMs">The service's pause between checks.</param>
+public sealed record ResourceOrder(string Service, ResourceSpec Resource, ResourceAction Action, long CheckEveryMs);
+
+public enum ResourceAction
+{
+    /// <summary>A check that takes missing prerequisites, such as an unmounted disk, for a stopped resource.</summary>
+    Probe,
+    Start,
+    Check,
+    Stop,
+}

@@ -1,0 +1,20 @@
+namespace Cluster.Api.Planning.Supervision;
+
+/// <summary>The end of a <see cref="ResourceOrder"/>.</summary>
+/// <param name="Outcome">How it ended.</param>
+/// <param name="Detail">The reason for an operator, in one line and without secrets.</param>
+public sealed record ResourceResult(ResourceOutcome Outcome, string Detail = "");
+
+public enum ResourceOutcome
+{
+    /// <summary>A start or stop has succeeded, or a check has found the resource running.</summary>
+    Success,
+
+    /// <summary>A check has found it cleanly stopped.</summary>
+    NotRunning,
+    Failed,
+
+    /// <summary>The agent is missing, or refuses its parameters or this node, so a retry here is useless.</summary>
+    Unusable,
+    TimedOut,
+}

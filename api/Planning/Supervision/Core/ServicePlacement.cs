@@ -1,0 +1,71 @@
+using Cluster.Api.Contract;
+
+namespace Cluster.Api.Planning.Supervision;
+
+/// <summary>Where a service should run. Nodes that read different lists may disagree; the claim then decides.</summary>
+public static class ServicePlacement
+{
+    public static ServiceReportDocument? ReportOf(ServiceDocument service, string node) =>
+        service.Reports.FirstOrDefault(report => report.Node == node);
+
+    public static bool Allows(ServiceDocument service, string node) => service.Definition.Spec.Nodes?.Contains(node) ?? true;
+
+    public static bool HasFailed(ServiceDocument service, string node) =>
+        ReportOf(service, node)?.Condition.FailedRound == service.Definition.Round;
+
+    /// <summary>Why a node can't start the service now, to follow the node's name; null if it can.</summary>
+    public static string? Objection(ServiceDocument service, ServiceHostDocument host) =>
+        !Allows(service, host.Name) ? "is not among its nodes"
+        : HasFailed(service, host.Name) ? $"has failed ({ReportOf(service, host.Name)!.Condition.Problem})"
+        : host.Unavailable ?? (HasChecked(service, host.Name) ? null : "has not checked for a running copy yet");
+
+    /// <summary>The nodes that can start it, best first: a move's target, the preferred ones, then the least busy.</summary>
+    public static List<string> Candidates(ServiceList list, ServiceDocument service)
+    {
+        string? target = PendingMove(service);
+        return
+        [
+            .. list.Hosts.Where(host => Objection(service, host) is null)
+                .OrderBy(host => host.Name != target)
+                .ThenBy(host => Preference(service, host.Name))
+                .ThenBy(host => list.Services.Count(other => other.Node == host.Name && other.Name != service.Name))
+                .Select(host => host.Name),
+        ];
+    }
+
+    /// <summary>The node for which a healthy holder gives the service up; null if it keeps it.</summary>
+    public static string? Successor(ServiceList list, ServiceDocument service, string holder)
+    {
+        ServiceDefinition definition = service.Definition;
+        if (definition.MoveTo == holder || (definition.MoveTo is null && definition.Spec.Failback != true))
+        {
+            return null;
+        }
+
+        return Candidates(list, service).FirstOrDefault() is { } best
+            && (best == PendingMove(service)
+                || (definition.Spec.Failback == true && Preference(service, best) < Preference(service, holder)))
+            ? best
+            : null;
+    }
+
+    /// <summary>A node whose check the first start of these resources waits for; null if there is none.</summary>
+    public static string? Unchecked(ServiceList list, ServiceDocument service) =>
+        service.Reports.Any(report => report.Condition.HeldRound >= service.Definition.Revision)
+            ? null
+            : list.Hosts.FirstOrDefault(host => host.Consents && !HasChecked(service, host.Name))?.Name;
+
+    /// <summary>A node other than <paramref name="node"/> on which a resource may run; null if there is none.</summary>
+    public static string? CopyBeside(ServiceDocument service, string? node) => service.Reports
+        .FirstOrDefault(report => report.Node != node && report is { Current: true, Condition.Phase: not ServicePhase.Stopped })
+        ?.Node;
+
+    private static bool HasChecked(ServiceDocument service, string node) =>
+        ReportOf(service, node) is { Current: true } report && report.Condition.Revision == service.Definition.Revision;
+
+    private static string? PendingMove(ServiceDocument service) =>
+        service.Reports.Any(report => report.Condition.HeldRound >= service.Definition.Round) ? null : service.Definition.MoveTo;
+
+    private static int Preference(ServiceDocument service, string node) =>
+        service.Definition.Spec.Prefer?.TakeWhile(each => each != node).Count() ?? 0;
+}

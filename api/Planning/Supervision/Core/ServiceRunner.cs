@@ -1,0 +1,265 @@
+using Cluster.Api.Contract;
+using Cluster.Consensus;
+
+namespace Cluster.Api.Planning.Supervision;
+
+/// <summary>
+/// One service on one node. Two rules keep it from running twice. A release is sent only while every resource is known to be
+/// stopped. A start needs a claim that the log has confirmed to this very process, with no release sent since.
+/// </summary>
+internal sealed class ServiceRunner(SupervisorMutations mutations)
+{
+    /// <summary>Each candidate leaves this long to each better one, whose supervisor may hang.</summary>
+    private static readonly TimeSpan s_turn = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_stopRetry = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_reportRetry = TimeSpan.FromMilliseconds(200);
+
+    private readonly ServiceFailures _failures = new(mutations);
+    private ResourceChain? _chain;
+    private ulong _revision;
+    private ulong _heldRound;
+    private (int Index, ResourceOrder Order)? _action;
+    private ResourceResult? _result;
+    private ServiceReportRequest? _request;
+    private ServicePhase? _loggedPhase;
+
+    // Whether the chain accounts for this node's claim, whether this process had a report accepted, and whether it may start.
+    private bool _knowsOfClaim;
+    private bool _hasReported;
+    private bool _isConfirmed;
+    private bool _asksForFence;
+
+    private int _nextCheck;
+    private MonotonicTime? _freeSince;
+    private MonotonicTime _checkAt = MonotonicTime.DistantPast;
+    private MonotonicTime _stopAt = MonotonicTime.DistantPast;
+    private MonotonicTime _reportAt = MonotonicTime.DistantPast;
+
+    public bool IsActing => _action is not null && _result is null;
+
+    public bool IsReporting => _request is not null;
+
+    /// <summary>Whether nothing of the service runs here, and nothing is under way.</summary>
+    public bool IsStopped => _chain is { IsStopped: true } && _action is null && _request is null;
+
+    public void Finished(ResourceResult result) => _result = result;
+
+    public void Reported(bool isAccepted, MonotonicTime now)
+    {
+        _hasReported |= isAccepted;
+        _isConfirmed |= isAccepted && _request is { Holds: true };
+        _reportAt = isAccepted ? now : now + s_reportRetry;
+        _request = null;
+    }
+
+    public void Advance(ServiceDocument service, Surroundings here, SupervisorEffects effects)
+    {
+        bool holds = service.Node == here.Host.Name;
+        ServiceCondition? reported = ServicePlacement.ReportOf(service, here.Host.Name)?.Condition;
+        _isConfirmed &= holds;
+        _heldRound = Math.Max(_heldRound, reported?.HeldRound ?? 0);
+        _failures.Follow(service.Definition, reported, here.Now);
+        TakeResult(service, here, effects);
+        if (_chain is null || _revision != service.Definition.Revision || (holds && !_knowsOfClaim))
+        {
+            if (_action is not null)
+            {
+                return;
+            }
+
+            // Nothing is known of resources that were changed by force.
+            ServicePhase phase = reported?.Revision == service.Definition.Revision ? reported.Phase : ServicePhase.Starting;
+            _chain = new ResourceChain(service.Definition.Spec.Resources!.Count, holds ? phase : null, mutations);
+            (_revision, _knowsOfClaim, _nextCheck) = (service.Definition.Revision, holds, 0);
+        }
+
+        ResourceChain chain = _chain;
+        bool isWanted = IsWantedHere(service, here, holds);
+        if (_action is null && (chain.NextProbe() ?? NextStep(chain, service, here, isWanted)) is { } step)
+        {
+            ServiceSpec spec = service.Definition.Spec;
+            var order = new ResourceOrder(service.Name, spec.Resources![step.Index], step.Action, spec.CheckEveryMs ?? 0);
+            _action = (step.Index, order);
+            effects.Orders.Add(order);
+        }
+
+        if (chain.IsProbed)
+        {
+            Report(chain, service, here, isWanted, effects);
+        }
+    }
+
+    private void TakeResult(ServiceDocument service, Surroundings here, SupervisorEffects effects)
+    {
+        if (_action is not { } action || _result is not { } result || _chain is not { } chain)
+        {
+            return;
+        }
+
+        _action = null;
+        _result = null;
+        bool isStopping = action.Order.Action == ResourceAction.Stop || chain.IsVerifying(action.Index);
+        if (chain.Take(action.Index, action.Order.Action, result.Outcome))
+        {
+            string problem = ServiceFailures.Describe(action.Order, result, isStopping);
+            effects.Notes.Add($"{service.Name}: {problem}");
+            _failures.Add(service.Definition, problem, isFinal: isStopping || result.Outcome == ResourceOutcome.Unusable);
+            _stopAt = isStopping ? here.Now + s_stopRetry : _stopAt;
+            _asksForFence |= isStopping;
+        }
+
+        _nextCheck = action.Order.Action == ResourceAction.Check && !isStopping ? (action.Index + 1) % chain.Count : 0;
+        _checkAt = _nextCheck > 0 ? here.Now : here.Now + TimeSpan.FromMilliseconds(action.Order.CheckEveryMs);
+    }
+
+    private bool IsWantedHere(ServiceDocument service, Surroundings here, bool holds)
+    {
+        bool takesServices = here.Host.TakesServices && !here.IsLeaving;
+        if (Mutants.IsOn(mutations, SupervisorMutations.KeepServiceWhenDrained))
+        {
+            takesServices |= holds;
+        }
+
+        return takesServices
+            && service.Definition.Enabled
+            && ServicePlacement.Allows(service, here.Host.Name)
+            && _failures.FailedRound != service.Definition.Round
+            && (holds ? ServicePlacement.Successor(here.List, service, here.Host.Name) is null : service.Node is null);
+    }
+
+    private (int Index, ResourceAction Action)? NextStep(
+        ResourceChain chain, ServiceDocument service, Surroundings here, bool isWanted)
+    {
+        bool holds = service.Node == here.Host.Name;
+        if (Mutants.IsOn(mutations, SupervisorMutations.StartBeforeFencing)
+            && service.State == ServiceState.AwaitsFencing && chain.Healthy < chain.Count)
+        {
+            return (chain.Healthy, ResourceAction.Start);
+        }
+
+        if (chain.IsBlocked && (here.Now < _stopAt || here.IsLeaving))
+        {
+            return null;
+        }
+
+        // A copy that may be adopted runs on. Any other is stopped, once an accepted report shows that the list is not stale.
+        if (!holds && ((isWanted && !chain.IsBlocked) || !_hasReported))
+        {
+            return null;
+        }
+
+        bool isToRun = holds && isWanted && !IsCutOff(service.Definition.Spec, here);
+        if (chain.NextStop(isToRun ? chain.Healthy : 0) is { } stop)
+        {
+            return stop;
+        }
+
+        if (isToRun && chain.Healthy == chain.Count)
+        {
+            return here.Now >= _checkAt ? (_nextCheck, ResourceAction.Check) : null;
+        }
+
+        bool isConfirmed = _isConfirmed;
+        if (Mutants.IsOn(mutations, SupervisorMutations.StartOnUnconfirmedClaim))
+        {
+            isConfirmed = true;
+        }
+
+        bool mayStart = isToRun && isConfirmed && here.WithoutLease is null
+            && service.State != ServiceState.AwaitsFencing
+            && ServicePlacement.CopyBeside(service, here.Host.Name) is null;
+        return mayStart ? (chain.Healthy, ResourceAction.Start) : null;
+    }
+
+    private bool IsCutOff(ServiceSpec spec, Surroundings here)
+    {
+        if (Mutants.IsOn(mutations, SupervisorMutations.StopAtOnceWithoutQuorum))
+        {
+            return here.WithoutLease is not null;
+        }
+
+        return spec.NoQuorum == ServiceQuorumPolicy.Stop && here.WithoutLease?.TotalMilliseconds > spec.NoQuorumStopAfterMs;
+    }
+
+    private bool IsOwnTurn(ResourceChain chain, ServiceDocument service, Surroundings here)
+    {
+        bool awaitsChecks = ServicePlacement.Unchecked(here.List, service) is not null;
+        if (Mutants.IsOn(mutations, SupervisorMutations.SkipSearchForCopies))
+        {
+            awaitsChecks = false;
+        }
+
+        if (awaitsChecks || !chain.IsStopped)
+        {
+            _freeSince = null;
+            return !awaitsChecks && !chain.IsBlocked;
+        }
+
+        int rank = ServicePlacement.CopyBeside(service, here.Host.Name) is null
+            ? ServicePlacement.Candidates(here.List, service).IndexOf(here.Host.Name)
+            : -1;
+        _freeSince = rank < 0 ? null : _freeSince ?? here.Now;
+        return _freeSince is { } since && here.Now >= since + (s_turn * rank);
+    }
+
+    private void Report(ResourceChain chain, ServiceDocument service, Surroundings here, bool isWanted, SupervisorEffects effects)
+    {
+        bool holds = service.Node == here.Host.Name;
+        _freeSince = isWanted && !holds ? _freeSince : null;
+        bool claims = isWanted && !holds && IsOwnTurn(chain, service, here);
+        bool keeps = claims || (holds && (isWanted || !chain.IsStopped || _action is not null));
+        ServicePhase phase = chain.IsBlocked ? ServicePhase.Blocked
+            : !keeps ? (chain.IsStopped && _action is null ? ServicePhase.Stopped : ServicePhase.Found)
+            : !isWanted ? ServicePhase.Stopping
+            : chain.Healthy == chain.Count ? ServicePhase.Running
+            : ServicePhase.Starting;
+        if (phase != _loggedPhase)
+        {
+            _loggedPhase = phase;
+            effects.Notes.Add($"{service.Name}: {Describe(phase)}");
+        }
+
+        var condition = new ServiceCondition
+        {
+            Phase = phase,
+            Revision = _revision,
+            HeldRound = claims ? service.Definition.Round : _heldRound,
+            FailedRound = _failures.FailedRound,
+            Restarts = keeps ? _failures.Restarts : 0,
+            Problem = _failures.Problem,
+        };
+        bool fences = _asksForFence && holds && chain.WarrantsFence
+            && service.Definition.Spec.OnStopFailure != StopFailurePolicy.Block;
+        ServiceReportDocument? last = ServicePlacement.ReportOf(service, here.Host.Name);
+        bool isKnown = _hasReported && last is { Current: true } && last.Condition == condition
+            && keeps == holds && keeps == _isConfirmed && !fences;
+        if (isKnown || _request is not null || here.Now < _reportAt || here.WithoutLease is not null)
+        {
+            return;
+        }
+
+        _isConfirmed &= keeps;
+        _knowsOfClaim |= keeps;
+        _asksForFence = false;
+        _request = new ServiceReportRequest
+        {
+            Incarnation = here.Host.Incarnation,
+            BasedOn = last?.Version ?? 0,
+            ServiceVersion = service.Version,
+            Holds = keeps,
+            Fence = fences,
+            Condition = condition,
+        };
+        effects.Reports.Add((service.Name, _request));
+    }
+
+    private static string Describe(ServicePhase phase) => phase switch
+    {
+        ServicePhase.Stopped => "is stopped on this node",
+        ServicePhase.Found => "may be running, although this node does not hold it",
+        ServicePhase.Starting => "is starting",
+        ServicePhase.Running => "is running",
+        ServicePhase.Stopping => "is stopping",
+        _ => "can't be stopped",
+    };
+}

@@ -1,0 +1,17 @@
+namespace Cluster.Api.Planning.Supervision;
+
+/// <summary>Deliberate bugs that the simulation must catch; never set in production.</summary>
+[Flags]
+public enum SupervisorMutations
+{
+    None = 0,
+    TrustStopUnchecked = 1 << 0,
+    IgnoreFailedStop = 1 << 1,
+    StartOnUnconfirmedClaim = 1 << 2,
+    StartBeforeFencing = 1 << 3,
+    SkipSearchForCopies = 1 << 4,
+    RestartWhatIsAdopted = 1 << 5,
+    StopAtOnceWithoutQuorum = 1 << 6,
+    ForgetServiceFailure = 1 << 7,
+    KeepServiceWhenDrained = 1 << 8,
+}

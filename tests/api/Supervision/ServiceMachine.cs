@@ -1,0 +1,76 @@
+using Cluster.Api.Planning.Supervision;
+using Cluster.Membership.Protocol;
+
+namespace Cluster.Api.Planning.Tests;
+
+/// <summary>A simulated machine. Its resources, and an action under way, outlive its supervisor but not its power.</summary>
+internal sealed class ServiceMachine(uint id)
+{
+    public uint Id => id;
+
+    public string Name => $"n{id}";
+
+    public bool IsOn { get; set; }
+
+    public int Boot { get; private set; }
+
+    public ulong Incarnation { get; set; }
+
+    /// <summary>By resource: the address, then the daemon.</summary>
+    public bool[] Runs { get; } = new bool[2];
+
+    public bool RunsAny => Runs[0] || Runs[1];
+
+    public Supervisor? Core { get; set; }
+
+    /// <summary>Its member of the supervisors' group, and the supervisor that has joined.</summary>
+    public (ulong Id, Supervisor Owner)? Member { get; set; }
+
+    public long PausedUntil { get; set; }
+
+    public long CutUntil { get; set; }
+
+    public long SilentMs { get; set; }
+
+    /// <summary>When it is switched off while it is down, or on while it is fenced.</summary>
+    public long SwitchAt { get; set; }
+
+    public long BusyUntil { get; set; }
+
+    public int SlowMs { get; set; }
+
+    public bool StartFails { get; set; }
+
+    public bool StopFails { get; set; }
+
+    /// <summary>A stop succeeds, and stops nothing.</summary>
+    public bool StopLies { get; set; }
+
+    /// <summary>When set, its reports time out and collect here.</summary>
+    public List<Command>? Parked { get; set; }
+
+    public void PowerOff()
+    {
+        Array.Clear(Runs);
+        IsOn = false;
+        Core = null;
+        Member = null;
+        (PausedUntil, CutUntil, BusyUntil) = (0, 0, 0);
+        Boot++;
+    }
+
+    public ResourceOutcome Act(int resource, ResourceAction action)
+    {
+        switch (action)
+        {
+            case ResourceAction.Start:
+                Runs[resource] |= !StartFails;
+                return StartFails ? ResourceOutcome.Failed : ResourceOutcome.Success;
+            case ResourceAction.Stop:
+                Runs[resource] &= StopFails || StopLies;
+                return StopFails ? ResourceOutcome.Failed : ResourceOutcome.Success;
+            default:
+                return Runs[resource] ? ResourceOutcome.Success : ResourceOutcome.NotRunning;
+        }
+    }
+}

@@ -1,0 +1,45 @@
+using Cluster.Api.Planning.Supervision;
+
+namespace Cluster.Api.Planning.Tests;
+
+/// <summary>A service never runs twice, outlasts disturbances, runs again after any faults, and does not circle.</summary>
+[CpuBound]
+public sealed class ServiceSimulationTests
+{
+    private static readonly Dictionary<SupervisorMutations, string> s_checkers = new()
+    {
+        [SupervisorMutations.TrustStopUnchecked] = "runs twice",
+        [SupervisorMutations.IgnoreFailedStop] = "runs twice",
+        [SupervisorMutations.StartOnUnconfirmedClaim] = "runs twice",
+        [SupervisorMutations.StartBeforeFencing] = "runs twice",
+        [SupervisorMutations.SkipSearchForCopies] = "runs twice",
+        [SupervisorMutations.RestartWhatIsAdopted] = "disturbed",
+        [SupervisorMutations.StopAtOnceWithoutQuorum] = "disturbed",
+        [SupervisorMutations.ForgetServiceFailure] = "circles",
+        [SupervisorMutations.KeepServiceWhenDrained] = "stalls",
+    };
+
+    public static TheoryData<string> MutantNames => [.. Enum.GetNames<SupervisorMutations>().Skip(1)];
+
+    [Fact]
+    public void No_seed_breaks_a_promise() => AssertClean(1, 48);
+
+    [Fact]
+    [Tier(Tier.Full)]
+    public void Nor_does_any_of_many() => AssertClean(49, 2000);
+
+    [Theory]
+    [MemberData(nameof(MutantNames))]
+    public void Each_mutant_is_caught_by_its_checker(string name)
+    {
+        SupervisorMutations mutant = Enum.Parse<SupervisorMutations>(name);
+
+        string? caught = Enumerable.Range(1, 150).SelectMany(seed => new ServiceStory(seed, mutant).Run())
+            .FirstOrDefault(violation => violation.StartsWith(s_checkers[mutant], StringComparison.Ordinal));
+
+        Assert.NotNull(caught);
+    }
+
+    private static void AssertClean(int first, int count) => Assert.Empty(Enumerable.Range(first, count).SelectMany(
+        seed => new ServiceStory(seed, SupervisorMutations.None).Run().Take(1).Select(text => $"seed {seed}: {text}")));
+}

@@ -1,0 +1,262 @@
+using Cluster.Api.Contract;
+using Cluster.Api.Planning.Supervision;
+using Cluster.Consensus;
+using Cluster.Membership;
+using Cluster.Membership.Protocol;
+using Evidence = Cluster.Membership.Protocol.Evidence;
+
+namespace Cluster.Api.Planning.Tests;
+
+/// <summary>
+/// Three supervisors on the real replicated state, in virtual time. The log, the failure detector and the fence devices are
+/// models, because the membership's simulator checks the real ones. Every start is checked against all other machines.
+/// </summary>
+internal sealed class ServiceWorld
+{
+    private const int TickMs = 100;
+    private const int ToleranceMs = 6000;
+
+    private readonly SupervisorMutations _mutations;
+    private readonly ClusterState _state;
+    private readonly PriorityQueue<Action, (long At, long Order)> _due = new();
+    private long _counter;
+    private ServiceList? _list;
+
+    public ServiceWorld(int seed = 1, SupervisorMutations mutations = SupervisorMutations.None)
+    {
+        _mutations = mutations;
+        Dice = new Random(seed);
+        ConfiguredNode[] nodes = [.. Machines.Select(machine => new ConfiguredNode(new NodeId(machine.Id), machine.Name))];
+        _state = new ClusterState(nodes) { IsCopy = true };
+        Array.ForEach(Machines, PowerOn);
+        Assert.True(Apply(new Command { FeatureRaise = new() { Level = FeatureLevels.Understood } }).Accepted);
+        Run(2000);
+    }
+
+    public ServiceMachine[] Machines { get; } = [new(1), new(2), new(3)];
+
+    public Random Dice { get; }
+
+    public long Now { get; private set; }
+
+    public long NoQuorumUntil { get; set; }
+
+    /// <summary>Whether reports are sometimes delayed beyond their timeout, or their answers lost.</summary>
+    public bool IsRough { get; set; }
+
+    public List<string> Violations { get; } = [];
+
+    /// <summary>Each start and stop, as in <c>n1 start ip</c>.</summary>
+    public List<string> Actions { get; } = [];
+
+    public List<string> Fenced { get; } = [];
+
+    public ServiceList View => _list ??= ServiceProjection.Of(_state, "n1");
+
+    public ServiceDocument Web => View.Services[0];
+
+    public ServiceMachine? Holder => Array.Find(Machines, machine => machine.Name == Web.Node);
+
+    /// <summary>Whether it is shown as running, and truly runs there.</summary>
+    public bool IsRunning => Web.State == ServiceState.Running && Holder is { Runs: [true, true] };
+
+    public CommandOutcome Apply(Command command)
+    {
+        _list = null;
+        return _state.Try(command, Now);
+    }
+
+    public void Define(ServiceSpec policies)
+    {
+        ServiceSpec spec = ServiceRules.Normalized(policies with
+        {
+            Resources = [new ResourceSpec { Name = "ip", Agent = "IPaddr2" }, new ResourceSpec { Name = "db", Agent = "pgsql" }],
+        });
+        Assert.True(Apply(ServiceCommands.Define(View, "web", spec, "ada", isForced: false)!).Accepted);
+    }
+
+    public void Start(string? target = null) => Apply(ServiceCommands.Start(View, Web, target, "ada"));
+
+    public void Stop() => Apply(ServiceCommands.Stop(Web, "ada"));
+
+    public void Drain(ServiceMachine machine, bool isOn) =>
+        Apply(new Command { NodeConfigure = new() { Node = machine.Id, Draining = isOn, Who = "ada" } });
+
+    /// <summary>Kills its supervisor. The next one starts after a pause.</summary>
+    public void Kill(ServiceMachine machine, int awayMs)
+    {
+        machine.Core = null;
+        After(awayMs, () => machine.Core ??= machine.IsOn ? new Supervisor(_mutations) : null);
+    }
+
+    public void After(long milliseconds, Action action) => _due.Enqueue(action, (Now + milliseconds, _counter++));
+
+    public void Run(int milliseconds) => Until(() => false, milliseconds);
+
+    /// <returns>Whether the condition came to hold in time.</returns>
+    public bool Until(Func<bool> condition, int milliseconds = 60_000)
+    {
+        for (long end = Now + milliseconds; Now < end && !condition();)
+        {
+            Now += TickMs;
+            while (_due.TryPeek(out _, out (long At, long Order) next) && next.At <= Now)
+            {
+                _due.Dequeue()();
+            }
+
+            Array.ForEach(Machines, Judge);
+            Array.ForEach(Machines, Step);
+        }
+
+        return condition();
+    }
+
+    private MonotonicTime Time => new(Now * 1_000_000);
+
+    private NodeRecord NodeOf(ServiceMachine machine) => _state.FindNode(new NodeId(machine.Id))!;
+
+    private bool Reaches(ServiceMachine machine) =>
+        machine.IsOn && Now >= Math.Max(NoQuorumUntil, Math.Max(machine.CutUntil, machine.PausedUntil));
+
+    private ServiceList ViewOf(ServiceMachine machine) => View with { AnsweredBy = machine.Name };
+
+    private void PowerOn(ServiceMachine machine)
+    {
+        var join = new NodeJoin
+        {
+            Node = machine.Id,
+            Name = machine.Name,
+            Nonce = (ulong)++_counter,
+            BootId = $"boot {machine.Boot}",
+            FeatureLevel = FeatureLevels.Understood,
+        };
+        CommandOutcome outcome = Apply(new Command { NodeJoin = join });
+        Assert.True(outcome.Accepted, outcome.Detail);
+        (machine.IsOn, machine.Incarnation, machine.SilentMs) = (true, outcome.Id, 0);
+        machine.Core = new Supervisor(_mutations);
+    }
+
+    /// <summary>What the leader does about a machine. Time without quorum does not count against it.</summary>
+    private void Judge(ServiceMachine machine)
+    {
+        NodeRecord node = NodeOf(machine);
+        machine.SilentMs = Reaches(machine) || Now < NoQuorumUntil ? 0 : machine.SilentMs + TickMs;
+        if (Now < NoQuorumUntil)
+        {
+            return;
+        }
+
+        if (node.State == NodeLifeState.Up
+            && (machine.SilentMs > ToleranceMs || _state.OpenOperation(node.Id, node.Incarnation) is not null))
+        {
+            Apply(new Command { NodeDown = new() { Node = machine.Id, Incarnation = machine.Incarnation, Reason = "silent" } });
+            machine.SwitchAt = Now + Dice.Next(500, 6000);
+        }
+        else if (node.State == NodeLifeState.Down && Now >= machine.SwitchAt)
+        {
+            machine.PowerOff();
+            Apply(new Command { FenceConfirm = new() { Node = machine.Id, Who = "the device" } });
+            Fenced.Add(machine.Name);
+            machine.SwitchAt = Now + 5000;
+        }
+        else if (node.State == NodeLifeState.Fenced && Now >= machine.SwitchAt)
+        {
+            PowerOn(machine);
+        }
+    }
+
+    private void Step(ServiceMachine machine)
+    {
+        bool hasLease = Reaches(machine) && NodeOf(machine).State == NodeLifeState.Up;
+        if (hasLease)
+        {
+            KeepPresence(machine);
+        }
+
+        if (machine.Core is not { } core || Now < machine.PausedUntil)
+        {
+            return;
+        }
+
+        if (Reaches(machine) && (!IsRough || Dice.Next(4) == 0))
+        {
+            core.Observe(ViewOf(machine), machine.Incarnation);
+        }
+
+        SupervisorEffects effects = core.Advance(Time, hasLease);
+        effects.Orders.ForEach(order => Act(machine, core, order));
+        effects.Reports.ForEach(report => Send(machine, core, report.Request));
+    }
+
+    private void KeepPresence(ServiceMachine machine)
+    {
+        if (machine.Member is { } member
+            && (member.Owner != machine.Core || member.Owner is { TakesServices: false, IsEmpty: true }))
+        {
+            Apply(new Command { GroupLeave = new() { Group = ServiceNames.SupervisorGroup, Member = member.Id } });
+            machine.Member = null;
+        }
+        else if (machine.Member is null && machine.Core is { TakesServices: true } core)
+        {
+            var join = new GroupJoin
+            {
+                Group = ServiceNames.SupervisorGroup,
+                Node = machine.Id,
+                Incarnation = machine.Incarnation,
+                Nonce = (ulong)++_counter,
+                RequiredEvidence = Evidence.ConfirmedByHuman,
+            };
+            CommandOutcome outcome = Apply(new Command { GroupJoin = join });
+            machine.Member = outcome.Accepted ? (outcome.Id, core) : null;
+        }
+    }
+
+    private void Act(ServiceMachine machine, Supervisor core, ResourceOrder order)
+    {
+        int boot = machine.Boot;
+        machine.BusyUntil = Math.Max(Now, machine.BusyUntil) + machine.SlowMs + Dice.Next(1, 400);
+        After(machine.BusyUntil - Now, () =>
+        {
+            if (machine.Boot != boot)
+            {
+                return;
+            }
+
+            ResourceOutcome outcome = machine.Act(order.Resource.Name == "ip" ? 0 : 1, order.Action);
+            if (order.Action is ResourceAction.Start or ResourceAction.Stop)
+            {
+                Actions.Add($"{machine.Name} {(order.Action == ResourceAction.Start ? "start" : "stop")} {order.Resource.Name}");
+            }
+
+            if (Machines.Count(each => each.RunsAny) > 1)
+            {
+                Violations.Add($"runs twice: at {Now} ms, after {Actions[^1]}");
+            }
+
+            core.Finished(order.Service, new ResourceResult(outcome));
+        });
+    }
+
+    private void Send(ServiceMachine machine, Supervisor core, ServiceReportRequest request)
+    {
+        Command command = ServiceCommands.Report("web", machine.Id, request);
+        int luck = IsRough ? Dice.Next(10) : 9;
+        if (machine.Parked is not null || luck == 0)
+        {
+            machine.Parked?.Add(command);
+            After(1000, () => core.Reported("web", null, request.Incarnation, Time));
+            if (machine.Parked is null)
+            {
+                After(Dice.Next(1000, 20_000), () => Apply(command));
+            }
+
+            return;
+        }
+
+        After(TickMs, () =>
+        {
+            bool isAnswered = Reaches(machine) && Apply(command).Accepted && luck != 1;
+            core.Reported("web", isAnswered ? ViewOf(machine) : null, request.Incarnation, Time);
+        });
+    }
+}

@@ -1,0 +1,184 @@
+using Cluster.Api.Contract;
+
+namespace Cluster.Api.Planning.Tests;
+
+/// <summary>What the supervisors do in one situation each. The simulation mixes them.</summary>
+public sealed class SupervisorTests
+{
+    private readonly ServiceWorld _world = new();
+
+    private ServiceMachine N1 => _world.Machines[0];
+
+    [Fact]
+    public void It_starts_in_order_on_the_preferred_node_and_stops_in_reverse()
+    {
+        _world.Define(new ServiceSpec { Prefer = ["n2"] });
+        AssertRunsOn("n2");
+
+        _world.Stop();
+
+        Assert.True(_world.Until(() => _world.Web.State == ServiceState.Stopped));
+        Assert.Equal("n2 start ip, n2 start db, n2 stop db, n2 stop ip", TakeActions());
+    }
+
+    [Theory]
+    [InlineData(false, "n2")]
+    [InlineData(true, "n1")]
+    public void It_starts_within_a_second_of_the_evidence_and_moves_back_only_if_asked(bool failback, string last)
+    {
+        Begin(new ServiceSpec { Prefer = ["n1"], Failback = failback });
+
+        N1.PowerOff();
+
+        Assert.True(_world.Until(() => _world.Fenced.Count > 0));
+        Assert.Empty(_world.Actions);
+        Assert.True(_world.Until(() => _world.Machines[1].Runs[0], 1000));
+        _world.Run(30_000);
+        AssertRunsOn(last);
+    }
+
+    [Fact]
+    public void A_failed_resource_is_restarted_alone_and_then_the_service_moves()
+    {
+        Begin(new ServiceSpec { Restarts = 1 });
+
+        N1.Runs[1] = false;
+        AssertRunsOn("n1");
+        Assert.Equal("n1 stop db, n1 start db", TakeActions());
+        N1.Runs[1] = false;
+
+        AssertRunsOn("n2");
+        Assert.Equal("the check of db found it not running", _world.Web.Reports[0].Condition.Problem);
+    }
+
+    [Fact]
+    public void A_service_that_fails_everywhere_gives_the_reasons_and_waits_for_an_operator()
+    {
+        Array.ForEach(_world.Machines, machine => machine.StartFails = true);
+        _world.Define(new ServiceSpec { Restarts = 0, Nodes = ["n1", "n3"] });
+
+        Assert.True(_world.Until(() => _world.Web.State == ServiceState.Failed));
+        Assert.Equal(
+            "no node can run it: n1 has failed (the start of ip failed); n3 has failed (the start of ip failed)",
+            _world.Web.Detail);
+        N1.StartFails = false;
+        Assert.False(_world.Until(() => _world.IsRunning));
+        _world.Start();
+        AssertRunsOn("n1");
+    }
+
+    [Fact]
+    public void A_stop_that_fails_gets_the_node_fenced()
+    {
+        Begin(new ServiceSpec());
+        N1.StopFails = true;
+
+        _world.Start("n3");
+
+        AssertRunsOn("n3");
+        Assert.Equal("n1", Assert.Single(_world.Fenced));
+    }
+
+    [Fact]
+    public void Or_it_blocks_until_a_stop_succeeds()
+    {
+        Begin(new ServiceSpec { OnStopFailure = StopFailurePolicy.Block });
+        N1.StopLies = true;
+
+        _world.Start("n3");
+        _world.Run(60_000);
+
+        Assert.Equal(ServiceState.Blocked, _world.Web.State);
+        Assert.Equal("on n1, the check after the stop of db found it running", _world.Web.Detail);
+        N1.StopLies = false;
+        AssertRunsOn("n3");
+        Assert.Empty(_world.Fenced);
+    }
+
+    [Fact]
+    public void A_definition_that_can_neither_start_nor_stop_fences_no_node()
+    {
+        Array.ForEach(_world.Machines, machine => machine.StartFails = machine.StopFails = true);
+
+        _world.Define(new ServiceSpec());
+        _world.Run(60_000);
+
+        Assert.Equal(ServiceState.Blocked, _world.Web.State);
+        Assert.Empty(_world.Fenced);
+    }
+
+    [Theory]
+    [InlineData(ServiceQuorumPolicy.Keep, "")]
+    [InlineData(ServiceQuorumPolicy.Stop, "n1 stop db, n1 stop ip")]
+    public void Without_quorum_the_policy_decides(ServiceQuorumPolicy policy, string actions)
+    {
+        Begin(new ServiceSpec { NoQuorum = policy });
+
+        _world.NoQuorumUntil = _world.Now + 60_000;
+        _world.Run(59_000);
+
+        Assert.Equal(actions, TakeActions());
+        AssertRunsOn("n1");
+    }
+
+    [Fact]
+    public void A_supervisor_that_stays_away_costs_nothing()
+    {
+        Begin(new ServiceSpec());
+
+        _world.Kill(N1, 120_000);
+        _world.Run(100_000);
+        Assert.False(_world.Web.Supervised);
+        _world.Run(40_000);
+
+        Assert.True(_world.Web.Supervised);
+        AssertRunsOn("n1");
+        Assert.Equal(("", 0), (TakeActions(), _world.Fenced.Count));
+    }
+
+    [Fact]
+    public void A_supervisor_that_stops_for_good_hands_the_service_on()
+    {
+        Begin(new ServiceSpec());
+
+        N1.Core!.Leave();
+
+        AssertRunsOn("n2");
+        Assert.True(N1.Core is { IsEmpty: true });
+    }
+
+    [Theory]
+    [InlineData(true, "n3", "")]
+    [InlineData(false, "n1", "n3 stop db, n3 stop ip, n1 start ip, n1 start db")]
+    public void A_copy_that_runs_already_is_adopted_or_stopped_first(bool isAllowed, string node, string actions)
+    {
+        Array.Fill(_world.Machines[2].Runs, true);
+
+        _world.Define(new ServiceSpec { Nodes = isAllowed ? null : ["n1"], Prefer = ["n1"] });
+
+        AssertRunsOn(node);
+        Assert.Equal(actions, TakeActions());
+    }
+
+    private void Begin(ServiceSpec policies)
+    {
+        _world.Define(policies);
+        AssertRunsOn("n1");
+        TakeActions();
+    }
+
+    private void AssertRunsOn(string node)
+    {
+        bool runs = _world.Until(() => _world.IsRunning && _world.Web.Node == node);
+
+        Assert.True(runs, $"it is {_world.Web.State} on {_world.Web.Node}: {_world.Web.Detail}");
+        Assert.Empty(_world.Violations);
+    }
+
+    private string TakeActions()
+    {
+        string actions = string.Join(", ", _world.Actions);
+        _world.Actions.Clear();
+        return actions;
+    }
+}
