@@ -15,7 +15,13 @@ internal static class Advisor
     {
         ClusterDocument view = PresentView.Of(known, facts);
         IEnumerable<AttentionDocument> replicated =
-            [.. NodeAdvice.Of(view), .. ReleaseAdvice.Of(view, facts.Kubernetes), .. CutAdvice.Of(view), .. GroupAdvice.Of(view)];
+        [
+            .. NodeAdvice.Of(view),
+            .. ReleaseAdvice.Of(view, facts.Kubernetes),
+            .. CutAdvice.Of(view),
+            .. GroupAdvice.Of(view),
+            .. ServiceAdvice.Of(view),
+        ];
         IEnumerable<AttentionDocument> all =
         [
             .. MachineAdvice.Watchdog(view),

@@ -1,5 +1,6 @@
 using Cluster.Api.Contract;
 using Cluster.Api.Planning;
+using Cluster.Api.Planning.Supervision;
 using Cluster.Consensus;
 using Cluster.Api.Server.Fencing;
 using Cluster.Api.Server.Settings;
@@ -57,6 +58,7 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
             OpenFenceOperations = open,
             Groups = groups,
             Cuts = StallProjection.CutsOf(state.Cuts, id => NameOf(state, id)),
+            Services = state.Services.Count == 0 ? null : ServiceProjection.Of(state, NameOf(state, self)).Services,
             Attention = [],
         };
     }
@@ -159,7 +161,7 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
         Name = record.Name,
         Url = $"/v1/groups/{record.Name}",
         Kind = record.Kind.Length > 0 ? record.Kind : null,
-        KernelLockSpace = record.IsKernelHeld ? record.KernelLockSpace : null,
+        KernelLockSpace = record is { IsKernelHeld: true, IsService: false } ? record.KernelLockSpace : null,
         State = DocumentMap.Of(record.Phase),
         Generation = record.Generation.Value,
         RequiredEvidence = DocumentMap.Of(record.RequiredEvidence),

@@ -63,6 +63,9 @@ internal interface ICluster : IClusterHistory
     /// <summary>What the replicated state says of fencing.</summary>
     Task<FencingView> ReadFencingAsync(CancellationToken cancellation);
 
+    /// <summary>The services, and the nodes that could run them.</summary>
+    Task<ServiceList> ReadServicesAsync(CancellationToken cancellation);
+
     /// <summary>The fencing drills, and the levels that they proved.</summary>
     Task<DrillsView> ReadDrillsAsync(CancellationToken cancellation);
 

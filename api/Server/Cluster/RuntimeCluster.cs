@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning.Supervision;
 using Cluster.Api.Server.Fencing;
 using Cluster.Api.Server.Http;
 using Cluster.Api.Server.Locks;
@@ -221,6 +222,10 @@ internal sealed partial class RuntimeCluster(
 
     /// <inheritdoc/>
     public Task<FencingView> ReadFencingAsync(CancellationToken cancellation) => OnLoopAsync((node, state, _) => FencingViewReader.Read(node, state, self), cancellation);
+
+    /// <inheritdoc/>
+    public Task<ServiceList> ReadServicesAsync(CancellationToken cancellation) =>
+        OnLoopAsync((_, state, _) => ServiceProjection.Of(state, state.FindNode(self)?.Name ?? self.ToString()), cancellation);
 
     /// <inheritdoc/>
     public Task<DrillsView> ReadDrillsAsync(CancellationToken cancellation) => OnLoopAsync((_, state, _) => DrillsView.Of(state), cancellation);

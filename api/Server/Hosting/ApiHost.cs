@@ -134,6 +134,7 @@ internal static class ApiHost
         app.MapLinks();
         app.MapWarnings();
         app.MapLocks();
+        app.MapServices();
         app.MapJoining();
         app.MapTokens();
         app.MapCaller();

@@ -8,6 +8,7 @@ internal static class ProblemKinds
     public static readonly ProblemKind UnknownNode = new(ProblemTypes.UnknownNode, 404, "No such node");
     public static readonly ProblemKind UnknownOperation = new(ProblemTypes.UnknownOperation, 404, "No such fence operation");
     public static readonly ProblemKind UnknownDevice = new(ProblemTypes.UnknownDevice, 404, "No such fence device");
+    public static readonly ProblemKind UnknownService = new(ProblemTypes.UnknownService, 404, "No such service");
     public static readonly ProblemKind UnknownAgent = new(ProblemTypes.UnknownAgent, 404, "No such fencing plug-in");
     public static readonly ProblemKind UnknownGroup = new(ProblemTypes.UnknownGroup, 404, "No such group");
     public static readonly ProblemKind UnknownToken = new(ProblemTypes.UnknownToken, 404, "No such token");
@@ -18,6 +19,7 @@ internal static class ProblemKinds
     public static readonly ProblemKind InvalidBody = new(ProblemTypes.InvalidBody, 400, "A value in the body is missing or wrong");
     public static readonly ProblemKind InvalidParameter = new(ProblemTypes.InvalidParameter, 400, "A parameter or header is wrong");
     public static readonly ProblemKind InvalidDevice = new(ProblemTypes.InvalidDevice, 400, "Invalid fence device configuration");
+    public static readonly ProblemKind InvalidService = new(ProblemTypes.InvalidService, 400, "Invalid service");
     public static readonly ProblemKind InvalidSettings = new(ProblemTypes.InvalidSettings, 400, "The settings are inconsistent");
     public static readonly ProblemKind NotAuthenticated = new(ProblemTypes.NotAuthenticated, 401, "Not authenticated");
     public static readonly ProblemKind Forbidden = new(ProblemTypes.Forbidden, 403, "Not allowed");

@@ -5,6 +5,7 @@ using Cluster.Api.Server.Cluster;
 using Cluster.Api.Server.Http;
 using Cluster.Locks.Inspection;
 using Cluster.Runtime.Inspection;
+using ServiceNames = Cluster.Membership.ServiceNames;
 
 namespace Cluster.Api.Server.Locks;
 
@@ -22,7 +23,10 @@ internal sealed class LockInspector(ICluster cluster)
     public async Task<LockSpaceList> ReadSpacesAsync(PageQuery page, CancellationToken cancellation)
     {
         ClusterDocument now = await cluster.ReadAsync(cancellation).ConfigureAwait(false);
-        (IReadOnlyList<GroupDocument> groups, string? next) = page.Cut(now.Groups.Where(group => group.State != GroupState.Empty), "spaces", group => group.Name);
+        (IReadOnlyList<GroupDocument> groups, string? next) = page.Cut(
+            now.Groups.Where(group => group.State != GroupState.Empty && !ServiceNames.IsOwnGroup(group.Name)),
+            "spaces",
+            group => group.Name);
         return new LockSpaceList(await Task.WhenAll(groups.Select(group => ReadSpaceAsync(now, group, cancellation))).ConfigureAwait(false), next);
     }
 

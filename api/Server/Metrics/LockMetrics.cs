@@ -4,6 +4,7 @@ using Cluster.Api.Contract;
 using Cluster.Api.Server.Cluster;
 using Cluster.Locks.Inspection;
 using Cluster.Runtime.Inspection;
+using ServiceNames = Cluster.Membership.ServiceNames;
 
 namespace Cluster.Api.Server.Metrics;
 
@@ -73,7 +74,7 @@ internal sealed class LockMetrics
         (string Group, LockMemberReport? Report)[] answers = await Task.WhenAll(
             from @group in now?.Groups ?? []
             from member in @group.Members
-            where member.Node == now!.AnsweredBy
+            where member.Node == now!.AnsweredBy && !ServiceNames.IsOwnGroup(@group.Name)
             select AskAsync(@group.Name, self, member.Member, limit.Token)).ConfigureAwait(false);
         cancellation.ThrowIfCancellationRequested();
         _reports = answers.Where(answer => answer.Report is not null).ToLookup(answer => answer.Group, answer => answer.Report!);

@@ -1,12 +1,14 @@
 using Cluster.Api.Contract;
 using GroupWaitKinds = Cluster.Membership.GroupWaitKinds;
+using ServiceNames = Cluster.Membership.ServiceNames;
 
 namespace Cluster.Api.Server.Cluster;
 
-/// <summary>Groups that grant no locks.</summary>
+/// <summary>Groups that grant no locks. A service has items of its own.</summary>
 internal static class GroupAdvice
 {
     public static IEnumerable<AttentionDocument> Of(ClusterDocument view) => view.Groups
+        .Where(group => group.Kind != ServiceNames.HolderKind || !ServiceNames.IsOwnGroup(group.Name))
         .Where(group => group.Stall is not null || group.State is GroupState.Stopped or GroupState.Starting)
         .Where(group => group.Stall is not null || !WaitsOnlyForSuspects(group))
         .Select(group => group.Stall is { } stall ? StallAdvice.Of(group, stall) : Waiting(group));

@@ -26,6 +26,9 @@ internal static class RequiredInputs
         [typeof(NodeChangeRequest)] = ["who"],
         [typeof(NodeLeaveRequest)] = ["who"],
         [typeof(NodeSwitchRequest)] = ["who"],
+        [typeof(ServiceOrderRequest)] = ["who"],
+        [typeof(ServiceRequest)] = ["who", "service"],
+        [typeof(ServiceSpec)] = ["resources"],
         [typeof(SettingsChangeRequest)] = ["who"],
         [typeof(SimulatedNode)] = ["name"],
         [typeof(TokenRequest)] = ["who"],
@@ -38,6 +41,6 @@ internal static class RequiredInputs
     /// <summary>Whether an operation needs this query parameter.</summary>
     public static bool IsRequired(string? operation, string? parameter) => (operation, parameter) is
         ("removeNode", "who" or "confirm")
-        or ("removeFenceDevice" or "revokeToken", "who")
+        or ("removeFenceDevice" or "removeService" or "revokeToken", "who")
         or ("endLockSessions", "node" or "process");
 }

@@ -8,6 +8,12 @@ internal static class OperationRows
 {
     private const string Device = """{"agent":"ipmi","targets":{"names":["n3"]},"parameters":{"address":"10.0.1.3","password":"file:bmc-n3"}}""";
 
+    private const string Service =
+        """{"who":"ada","service":{"resources":[{"agent":"IPaddr2","parameters":{"ip":"192.0.2.10"}}],"prefer":["n1"]}}""";
+
+    private const string ServiceReport =
+        """{"incarnation":11,"basedOn":105,"serviceVersion":103,"holds":false,"condition":{"phase":"stopped","revision":103}}""";
+
     public static IReadOnlyList<OperationRow> All { get; } =
     [
         Read("/v1/cluster"),
@@ -36,6 +42,8 @@ internal static class OperationRows
         Read("/v1/locks/{space}", "/v1/locks/disks"),
         Read("/v1/locks/{space}/resources", "/v1/locks/disks/resources?only=contended", "?only=some") with { Before = NameProcesses },
         Read("/v1/locks/{space}/waits", "/v1/locks/disks/waits", "?cursor=x") with { Before = NameProcesses },
+        Read("/v1/services") with { Before = RunService },
+        Read("/v1/services/{name}", "/v1/services/web") with { Before = RunService },
         Read("/v1/events", "/v1/events?limit=2", "?after=yesterday"),
         Read("/v1/settings"),
         Read("/v1/settings/history", bad: "?limit=-1"),
@@ -89,6 +97,27 @@ internal static class OperationRows
             """{"who":"ada","levels":[{"targets":{"names":["n2"]},"level":10,"devices":["bmc-n2"]}]}"""),
         new("DELETE /v1/locks/{space}/orphans", "/v1/locks/disks/orphans?name=a", 200) { BadQuery = "" },
         new("DELETE /v1/locks/{space}/sessions", "/v1/locks/disks/sessions?node=n1&process=4711", 200) { BadQuery = "?node=n1", Before = NameProcesses },
+        Write("PUT /v1/services/{name}", "/v1/services/web", 201, Service, """{"who":"ada"}""") with
+        {
+            Before = cluster => cluster.Supervise("n1", "n2", "n3"),
+        },
+        new("DELETE /v1/services/{name}", "/v1/services/web?who=ada", 200)
+        {
+            BadQuery = "",
+            BadProblem = "invalid-body",
+            Before = cluster =>
+            {
+                cluster.RunWebService();
+                cluster.ReportWebService("n1", ServicePhase.Stopped);
+            },
+        },
+        ServiceOrder("start", """{"who":"ada"}"""),
+        ServiceOrder("stop", """{"who":"ada"}"""),
+        ServiceOrder("move", """{"who":"ada","node":"n2"}"""),
+        Write("PUT /v1/services/{name}/report", "/v1/services/web/report", 200, ServiceReport, "{}", "bad-json") with
+        {
+            Before = RunService,
+        },
         Write("POST /v1/cluster/shutdown", "/v1/cluster/shutdown", 202, """{"who":"ada","cluster":"test"}""", """{"who":"ada"}"""),
         Write("POST /v1/quorum/assemble", "/v1/quorum/assemble", 200, """{"who":"ada","cluster":"test"}""", """{"who":"ada","cluster":"other"}""") with
         {
@@ -107,6 +136,16 @@ internal static class OperationRows
     ];
 
     public static OperationRow Of(string operation) => All.Single(row => row.Operation == operation);
+
+    // The example's open fence operation would keep n2 from running services.
+    private static void RunService(FakeCluster cluster)
+    {
+        cluster.Replace(cluster.Operations[^1] with { Phase = FenceOperationPhase.Closed });
+        cluster.RunWebService();
+    }
+
+    private static OperationRow ServiceOrder(string verb, string body) =>
+        Write($"POST /v1/services/{{name}}/{verb}", $"/v1/services/web/{verb}", 200, body, "{}") with { Before = RunService };
 
     private static void NameProcesses(FakeCluster cluster) => cluster.OnInspect = LockAnswers.WithProcesses;
 

@@ -17,6 +17,7 @@ public sealed class RequiredInputTests
         "PUT /v1/fencing/devices/{name} device.parameters",
         "PUT /v1/fencing/devices/{name} device.targets.names",
         "PUT /v1/fencing/topology levels.targets.names",
+        "PUT /v1/services/{name} service.resources.agent",
     ];
 
     [Fact]

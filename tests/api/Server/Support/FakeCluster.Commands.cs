@@ -39,6 +39,7 @@ internal sealed partial class FakeCluster
     {
         { DrillOpen: not null } => NextDrillId,
         { DeviceConfigure: not null } or { DeviceRemove: not null } or { TopologyConfigure: not null } => ++_version,
+        { ServiceWrite: not null } or { ServiceReport: not null } or { GroupJoin: not null } => ++_version,
         _ => _nextId,
     };
 
@@ -58,6 +59,8 @@ internal sealed partial class FakeCluster
             Topology = _saved.Topology,
             IdempotencyKeys = { _saved.IdempotencyKeys },
             RemovedNodes = { _saved.RemovedNodes },
+            Services = { _saved.Services },
+            Groups = { _saved.Groups },
         };
         ClusterState state = new([new ConfiguredNode(new NodeId(1), "n1")]) { IsCopy = true, Engine = Engine.Traits() };
         state.Restore(saved.ToByteArray(), new LogIndex(index));

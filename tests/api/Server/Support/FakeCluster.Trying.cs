@@ -38,6 +38,7 @@ internal sealed partial class FakeCluster
         Settings = Settings.Select(settings => settings.Version),
         Tokens = Tokens.Select(token => token with { SecretSha256 = default }),
         Devices = Devices.Values.Select(device => $"{device.Version} {device.Config}"),
+        Services = _saved.Services.ToString(),
         Topology = $"{Topology.Version} {string.Join(';', Topology.Levels)}",
     });
 

@@ -197,6 +197,7 @@ internal sealed partial class FakeCluster : ICluster
                 OpenFenceOperations = open,
                 Groups = [.. Groups],
                 Cuts = Cuts,
+                Services = _saved.Services.Count == 0 ? null : ReadServices().Services,
                 Attention = [],
             };
             return Task.FromResult(Advisor.Judge(known, Facts()));

@@ -1,0 +1,62 @@
+using Cluster.Api.Contract;
+using Cluster.Api.Planning.Supervision;
+
+namespace Cluster.Api.Server.Cluster;
+
+/// <summary>Services that do not run as they should, or that would not survive the next failure.</summary>
+internal static class ServiceAdvice
+{
+    public static IEnumerable<AttentionDocument> Of(ClusterDocument view) => (view.Services ?? [])
+        .SelectMany(service => new[] { HeldUp(service), Failures(service), Unsupervised(service) })
+        .OfType<AttentionDocument>();
+
+    private static AttentionDocument? HeldUp(ServiceDocument service) => service.State switch
+    {
+        ServiceState.Blocked => Advice.Serious(
+            AttentionCauses.ServiceBlocked,
+            service.Name,
+            $"service {service.Name} can't be stopped",
+            service.Detail,
+            "stop the resource by hand, so that the next try succeeds, or fence that node"),
+        ServiceState.Failed => Advice.Serious(
+            AttentionCauses.ServiceFailed,
+            service.Name,
+            $"service {service.Name} has failed, and is stopped",
+            service.Detail,
+            $"fix the cause, then: clusterctl service start {service.Name}"),
+        ServiceState.AwaitsFencing => Advice.Serious(
+            AttentionCauses.ServiceWaiting,
+            service.Name,
+            $"service {service.Name} waits for fencing",
+            service.Detail,
+            "it continues once that machine is off or has rebooted, or is confirmed off").InProgress(),
+        _ when service.Detail is not null => Advice.Serious(
+            AttentionCauses.ServiceWaiting,
+            service.Name,
+            $"service {service.Name} is waiting",
+            service.Detail,
+            "if that lasts, read 'journalctl -u cluster-services' on the nodes that are named"),
+        _ => null,
+    };
+
+    private static AttentionDocument? Failures(ServiceDocument service)
+    {
+        ServiceReportDocument[] failed = [.. service.Reports.Where(report => ServicePlacement.HasFailed(service, report.Node))];
+        return failed.Length == 0 || service.State != ServiceState.Running ? null : Advice.Warning(
+            AttentionCauses.ServiceFailed,
+            service.Name,
+            $"service {service.Name} has failed on {Advice.Few([.. failed.Select(report => report.Node)])}",
+            failed[0].Condition.Problem,
+            $"fix the cause, then allow it there again: clusterctl service start {service.Name}");
+    }
+
+    private static AttentionDocument? Unsupervised(ServiceDocument service) =>
+        service is { Node: { } node, Supervised: false, State: not ServiceState.AwaitsFencing }
+            ? Advice.Warning(
+                AttentionCauses.ServiceUnsupervised,
+                service.Name,
+                $"service {service.Name} has no supervisor on {node}",
+                "it is not checked, and can't be stopped or moved",
+                $"on {node}, run: systemctl restart cluster-services")
+            : null;
+}

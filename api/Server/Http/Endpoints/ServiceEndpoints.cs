@@ -1,0 +1,203 @@
+using System.ComponentModel;
+using Cluster.Api.Contract;
+using Cluster.Api.Planning.Supervision;
+using Cluster.Api.Server.Access;
+using Cluster.Api.Server.Cluster;
+using Cluster.Api.Server.Supervision;
+using Cluster.Membership.Protocol;
+using Microsoft.AspNetCore.Http.HttpResults;
+
+namespace Cluster.Api.Server.Http.Endpoints;
+
+/// <summary>Services that fail over: their definitions, operators' orders, and supervisors' reports.</summary>
+internal static class ServiceEndpoints
+{
+    private const string NameText = "The service's name.";
+    private const string Example =
+        """{"who":"your name","service":{"resources":[{"agent":"IPaddr2","parameters":{"ip":"192.0.2.10"}}]}}""";
+    private const string OrderExample = """{"who":"your name"}""";
+    private const string ReportExample =
+        """{"incarnation":12,"basedOn":0,"serviceVersion":40,"holds":false,"condition":{"phase":"stopped","revision":40}}""";
+
+    public static void MapServices(this IEndpointRouteBuilder routes)
+    {
+        routes.MapGet("/v1/services", ListAsync)
+            .WithName("listServices").WithTags("services")
+            .WithSummary("All services")
+            .WithDescription("Each with its definition, its state and the nodes' reports, and the nodes that could run them.");
+        routes.MapGet("/v1/services/{name}", GetAsync)
+            .WithName("getService").WithTags("services")
+            .WithSummary("One service")
+            .WithDescription("Secrets are shown as their references.")
+            .AnswersProblems(ProblemKinds.UnknownService);
+        routes.MapPut("/v1/services/{name}", PutAsync)
+            .WithName("putService").WithTags("services")
+            .WithSummary("Define or change a service")
+            .WithDescription("The supervisor of each node that may run it validates it against the agents' metadata. A new "
+                + "service starts at once, as root. Its resources can be changed only while it is stopped, or with 'force'.")
+            .Accepts<ServiceRequest>("application/json")
+            .Submits(ProblemKinds.InvalidService, ProblemKinds.Conflict);
+        routes.MapDelete("/v1/services/{name}", RemoveAsync)
+            .WithName("removeService").WithTags("services")
+            .WithSummary("Remove a service")
+            .WithDescription("It must be stopped.")
+            .Submits(ProblemKinds.UnknownService, ProblemKinds.Conflict);
+        routes.MapPost("/v1/services/{name}/start", StartAsync)
+            .WithName("startService")
+            .WithSummary("Start a service")
+            .WithDescription("It also forgets the service's failures, so that every node may run it again.")
+            .IsOrder();
+        routes.MapPost("/v1/services/{name}/stop", StopAsync)
+            .WithName("stopService")
+            .WithSummary("Stop a service")
+            .WithDescription("It stays stopped until it is started or moved. The answer does not wait for the stop.")
+            .IsOrder();
+        routes.MapPost("/v1/services/{name}/move", MoveAsync)
+            .WithName("moveService")
+            .WithSummary("Move a service to another node")
+            .WithDescription("It stops and starts there, once: no constraint is left behind. Its failures are forgotten.")
+            .IsOrder();
+        routes.MapPut("/v1/services/{name}/report", ReportAsync)
+            .WithName("reportService").WithTags("services")
+            .WithSummary("Report on a service, and claim or release it")
+            .WithDescription("Only for the supervisor of the answering node. A false release lets the service run twice.")
+            .Accepts<ServiceReportRequest>("application/json")
+            .Submits(ProblemKinds.Conflict, ProblemKinds.Stale);
+    }
+
+    private static RouteHandlerBuilder IsOrder(this RouteHandlerBuilder endpoint) => endpoint
+        .WithTags("services")
+        .Takes(ApiRole.Operator)
+        .Accepts<ServiceOrderRequest>("application/json")
+        .Submits(ProblemKinds.UnknownService, ProblemKinds.Conflict);
+
+    private static async Task<Ok<ServiceList>> ListAsync(ICluster cluster, CancellationToken cancellation) =>
+        TypedResults.Ok(await cluster.ReadServicesAsync(cancellation).ConfigureAwait(false));
+
+    private static async Task<Ok<ServiceDocument>> GetAsync(
+        [Description(NameText)] string name, ICluster cluster, CancellationToken cancellation) =>
+        TypedResults.Ok(Find(name, await cluster.ReadServicesAsync(cancellation).ConfigureAwait(false)));
+
+    private static async Task<Results<Ok<ServiceChange>, Created<ServiceChange>>> PutAsync(
+        [Description(NameText)] string name, HttpRequest request, ClusterWriter writer, CancellationToken cancellation)
+    {
+        ServiceRequest body = await RequestBody.ReadAsync(request, ApiJson.Default.ServiceRequest, Example).ConfigureAwait(false);
+        string who = RequestBody.Who(body.Who);
+        ServiceSpec wanted = ServiceCheck.WellFormed(
+            name, body.Service ?? throw Problems.InvalidBody($"'service' is missing. Give its definition, e.g. {Example}."));
+        string what = $"Defining service {name}";
+        ServiceList list = await ReadNewestAsync(what, who, writer, cancellation).ConfigureAwait(false);
+        (ServiceSpec spec, string[] warnings) =
+            await ServiceCheck.ReviewAsync(name, wanted, list, writer.After, cancellation).ConfigureAwait(false);
+        bool isNew = list.Services.All(each => each.Name != name);
+        Command? command = ServiceCommands.Define(list, name, spec, who, body.Force == true);
+        ServiceDocument after = command is null
+            ? Find(name, list)
+            : await WriteAsync(what, command, writer, cancellation).ConfigureAwait(false);
+        var answer = new ServiceChange(writer.IsDry, isNew, command is not null, after, warnings);
+        return isNew ? TypedResults.Created(after.Url, answer) : TypedResults.Ok(answer);
+    }
+
+    private static async Task<Ok<ServiceRemoval>> RemoveAsync(
+        [Description(NameText)] string name,
+        ClusterWriter writer,
+        [Description("Who makes the change; recorded with it. Required.")] string? who,
+        CancellationToken cancellation)
+    {
+        string by = RequestBody.Who(who);
+        string what = $"Removing service {Problems.Shown(name)}";
+        ServiceList list = await ReadNewestAsync(what, by, writer, cancellation).ConfigureAwait(false);
+        await writer.SubmitAsync(what, ServiceCommands.Remove(Find(name, list), by), cancellation).ConfigureAwait(false);
+        return TypedResults.Ok(new ServiceRemoval(writer.IsDry, name));
+    }
+
+    private static Task<Ok<ServiceDocument>> StartAsync(
+        [Description(NameText)] string name, HttpRequest request, ClusterWriter writer, CancellationToken cancellation) =>
+        OrderAsync(Order.Starting, name, request, writer, cancellation);
+
+    private static Task<Ok<ServiceDocument>> StopAsync(
+        [Description(NameText)] string name, HttpRequest request, ClusterWriter writer, CancellationToken cancellation) =>
+        OrderAsync(Order.Stopping, name, request, writer, cancellation);
+
+    private static Task<Ok<ServiceDocument>> MoveAsync(
+        [Description(NameText)] string name, HttpRequest request, ClusterWriter writer, CancellationToken cancellation) =>
+        OrderAsync(Order.Moving, name, request, writer, cancellation);
+
+    private static async Task<Ok<ServiceList>> ReportAsync(
+        [Description(NameText)] string name, HttpRequest request, ClusterWriter writer, CancellationToken cancellation)
+    {
+        ServiceReportRequest body =
+            await RequestBody.ReadAsync(request, ApiJson.Default.ServiceReportRequest, ReportExample).ConfigureAwait(false);
+        if (body.Condition is null)
+        {
+            throw Problems.InvalidBody($"'condition' is null. Give the service's state on the node, e.g. {ReportExample}.");
+        }
+
+        ServiceList list = await writer.After.ReadServicesAsync(cancellation).ConfigureAwait(false);
+        uint self = list.Hosts.FirstOrDefault(host => host.Name == list.AnsweredBy)?.Id ?? 0;
+        string what = $"The report of service {Problems.Shown(name)} as {Advice.Word(body.Condition.Phase)}";
+        await writer.SubmitAsync(what, ServiceCommands.Report(name, self, body), cancellation).ConfigureAwait(false);
+        return TypedResults.Ok(await writer.After.ReadServicesAsync(cancellation).ConfigureAwait(false));
+    }
+
+    private static async Task<Ok<ServiceDocument>> OrderAsync(
+        Order order, string name, HttpRequest request, ClusterWriter writer, CancellationToken cancellation)
+    {
+        ServiceOrderRequest body =
+            await RequestBody.ReadAsync(request, ApiJson.Default.ServiceOrderRequest, OrderExample).ConfigureAwait(false);
+        string who = RequestBody.Who(body.Who);
+        if (body.Node is not null && order != Order.Moving)
+        {
+            throw Problems.InvalidBody("'node' is only for a move. Leave it out, or move the service.");
+        }
+
+        string what = $"{order} service {Problems.Shown(name)}";
+        ServiceList list = await ReadNewestAsync(what, who, writer, cancellation).ConfigureAwait(false);
+        ServiceDocument service = Find(name, list);
+        Command command = order == Order.Stopping
+            ? ServiceCommands.Stop(service, who)
+            : ServiceCommands.Start(list, service, order == Order.Moving ? TargetOf(service, body.Node, list) : null, who);
+        return TypedResults.Ok(await WriteAsync(what, command, writer, cancellation).ConfigureAwait(false));
+    }
+
+    /// <summary>A node on which the service has failed is taken only if it is named, or no other is left.</summary>
+    private static string TargetOf(ServiceDocument service, string? named, ServiceList list)
+    {
+        ServiceDocument next = service with { Definition = service.Definition with { Round = ulong.MaxValue, MoveTo = null } };
+        string? target = named ?? ServicePlacement.Candidates(list, service).Concat(ServicePlacement.Candidates(list, next))
+            .FirstOrDefault(node => node != service.Node);
+        ServiceHostDocument? host = list.Hosts.FirstOrDefault(each => each.Name == target);
+        string? obstacle = target is null ? "no other node can run it"
+            : host is null ? $"there is no node {Problems.Shown(target)}"
+            : ServicePlacement.Objection(next, host) is { } objection ? $"{host.Name} {objection}"
+            : null;
+        return obstacle is null ? target! : throw new ProblemException(
+            ProblemKinds.WrongState, $"Service {service.Name} can't be moved: {obstacle}. Nothing was done.");
+    }
+
+    private static async Task<ServiceList> ReadNewestAsync(
+        string what, string who, ClusterWriter writer, CancellationToken cancellation)
+    {
+        writer.Deed = $"{what}, requested by {who}";
+        await writer.CatchUpAsync(what, cancellation).ConfigureAwait(false);
+        return await writer.After.ReadServicesAsync(cancellation).ConfigureAwait(false);
+    }
+
+    private static async Task<ServiceDocument> WriteAsync(
+        string what, Command command, ClusterWriter writer, CancellationToken cancellation)
+    {
+        await writer.SubmitAsync(what, command, cancellation).ConfigureAwait(false);
+        return Find(command.ServiceWrite.Name, await writer.After.ReadServicesAsync(cancellation).ConfigureAwait(false));
+    }
+
+    private static ServiceDocument Find(string name, ServiceList list) =>
+        list.Services.FirstOrDefault(each => each.Name == name) ?? throw new ProblemException(
+            ProblemKinds.UnknownService, $"There is no service '{Problems.Shown(name)}'. 'clusterctl service list' shows all.");
+
+    private enum Order
+    {
+        Starting,
+        Stopping,
+        Moving,
+    }
+}

@@ -1,0 +1,140 @@
+using System.Text.Json;
+using Cluster.Api.Contract;
+using Cluster.Api.Planning.Supervision;
+using Cluster.Api.Server.Cluster;
+using Cluster.Api.Server.Fencing;
+using Cluster.Api.Server.Http;
+using Cluster.Fencing;
+using Cluster.Membership;
+using Cluster.Runtime.Inspection;
+
+namespace Cluster.Api.Server.Supervision;
+
+/// <summary>Validates a service. Only supervisors run agents, so those of the nodes that may run it are asked.</summary>
+internal static class ServiceCheck
+{
+    /// <summary>On a slow machine the agents' metadata takes longer than one question may. The supervisor keeps it.</summary>
+    private const int Tries = 5;
+
+    /// <exception cref="ProblemException">It is wrong for every cluster.</exception>
+    public static ServiceSpec WellFormed(string name, ServiceSpec spec)
+    {
+        if (!ServiceNames.IsName(name))
+        {
+            throw Invalid(name, [$"its name must have {ServiceNames.Rule}"]);
+        }
+
+        string[] faults =
+        [
+            .. ServiceRules.Faults(spec).Select(fault =>
+                $"{(fault.Resource < 0 ? "" : $"resources[{fault.Resource}].")}{fault.Key}: {fault.Problem}"),
+        ];
+        ServiceSpec normal = faults.Length == 0 ? ServiceRules.Normalized(spec) : throw Invalid(name, faults);
+        string[] exposed = [.. normal.Resources!.SelectMany(ExposedSecrets)];
+        return exposed.Length == 0 ? normal : throw Invalid(name, exposed);
+    }
+
+    /// <returns>The service with all its timeouts, and the warnings.</returns>
+    /// <exception cref="ProblemException">A node that may run it can't, or no such node has a supervisor.</exception>
+    public static async Task<(ServiceSpec Spec, string[] Warnings)> ReviewAsync(
+        string name, ServiceSpec spec, ServiceList list, ICluster cluster, CancellationToken cancellation)
+    {
+        IEnumerable<string> named = (spec.Nodes ?? []).Union(spec.Prefer ?? []);
+        if (named.Except(list.Hosts.Select(host => host.Name)).FirstOrDefault() is { } stranger)
+        {
+            throw Invalid(name, [$"there is no node {stranger}; 'clusterctl nodes' lists them"]);
+        }
+
+        string question = JsonSerializer.Serialize(spec, ApiJson.Default.ServiceSpec);
+        ServiceHostDocument[] allowed = [.. list.Hosts.Where(host => spec.Nodes?.Contains(host.Name) ?? true)];
+        ServiceReview?[] answers =
+            await Task.WhenAll(allowed.Select(host => AskAsync(host, question, cluster, cancellation))).ConfigureAwait(false);
+        List<(string Node, ServiceReview Review)> reviews = [];
+        List<string> warnings = [];
+        foreach ((ServiceHostDocument host, ServiceReview? answer) in allowed.Zip(answers))
+        {
+            if (answer is not null)
+            {
+                reviews.Add((host.Name, answer));
+            }
+            else if (host.Supervisor is not null)
+            {
+                warnings.Add($"{host.Name} was not validated: its supervisor did not answer");
+            }
+        }
+
+        if (reviews.Count == 0)
+        {
+            throw new ProblemException(
+                ProblemKinds.WrongState,
+                $"Service {name} can't be validated: no supervisor has answered on a node that may run it. Nothing was done. "
+                + "Each such node must consent with: systemctl enable --now cluster-services");
+        }
+
+        if (Merged(reviews, review => review.Errors) is { Length: > 0 } errors)
+        {
+            throw Invalid(name, errors);
+        }
+
+        warnings.AddRange(Merged(reviews, review => review.Warnings));
+        warnings.AddRange(list.Hosts.Where(host => !host.Consents && host.TakesServices).Select(host =>
+            $"{host.Name} runs no supervisor, so it is neither checked for a running copy nor used"));
+        IReadOnlyList<ResourceSpec> advised = reviews[0].Review.Resources;
+        ResourceSpec[] resources =
+            [.. spec.Resources!.Select((each, at) => ServiceRules.WithTimeouts(each, advised.ElementAtOrDefault(at)))];
+        return (spec with { Resources = resources }, warnings.ToArray());
+    }
+
+    // The value would go into every node's log, and to every viewer.
+    private static IEnumerable<string> ExposedSecrets(ResourceSpec resource)
+    {
+        foreach ((string key, string value) in resource.Parameters ?? Enumerable.Empty<KeyValuePair<string, string>>())
+        {
+            bool isSwitch = value is "" or "0" or "1" || ScalarText.Boolean(value) is not null;
+            if (!isSwitch && (SecretNames.IsLikely(key) || key.EndsWith("_pass", StringComparison.OrdinalIgnoreCase)))
+            {
+                yield return $"{resource.Name}: parameter '{key}' is a secret; put it under 'secrets', as {SecretSource.Ways}";
+            }
+        }
+
+        foreach ((string key, string value) in resource.Secrets ?? Enumerable.Empty<KeyValuePair<string, string>>())
+        {
+            if (!SecretSource.IsReference(value))
+            {
+                yield return $"{resource.Name}: secret '{key}' is in plain text; write {SecretSource.Ways}";
+            }
+        }
+    }
+
+    private static async Task<ServiceReview?> AskAsync(
+        ServiceHostDocument host, string question, ICluster cluster, CancellationToken cancellation)
+    {
+        for (int tries = 0; tries < Tries && host.Supervisor is { } member; tries++)
+        {
+            try
+            {
+                string answer = await cluster.InspectAsync(host.Id, member, question, cancellation).ConfigureAwait(false);
+                return JsonSerializer.Deserialize(answer, ApiJson.Default.ServiceReview);
+            }
+            catch (Exception error) when (error is InspectionException or JsonException)
+            {
+                // After the last try the caller warns of it.
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Each text once, with the nodes that have found it.</summary>
+    private static string[] Merged(
+        List<(string Node, ServiceReview Review)> reviews, Func<ServiceReview, IReadOnlyList<string>> textsOf) =>
+    [
+        .. reviews.SelectMany(each => textsOf(each.Review).Select(text => (each.Node, Text: text)))
+            .GroupBy(each => each.Text, each => each.Node)
+            .Select(nodes => $"{nodes.Key} (on {string.Join(", ", nodes)})"),
+    ];
+
+    private static ProblemException Invalid(string name, string[] faults) => new(
+        ProblemKinds.InvalidService,
+        $"Service '{Problems.Shown(name)}' was not applied: {Problems.Shown(string.Join(". ", faults), 4000)}.");
+}
