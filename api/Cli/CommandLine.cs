@@ -16,6 +16,7 @@ using Cluster.Api.Cli.Kubernetes;
 using Cluster.Api.Cli.Locking;
 using Cluster.Api.Cli.Output;
 using Cluster.Api.Cli.Setup;
+using Cluster.Api.Cli.Supervision;
 
 namespace Cluster.Api.Cli;
 
@@ -52,6 +53,7 @@ internal static class CommandLine
             new TopologyCommand(common, console).Build(),
             new ReadinessCommand(common, console).Build(),
             new QuorumCommand(common, console).Build(),
+            new ServiceCommand(common, console).Build(),
             new GroupsCommand(common, console).Build(),
             new LockCommand(console).Build(),
             new LocksCommand(common, console).Build(),
@@ -88,7 +90,7 @@ internal static class CommandLine
 
         ParseResult parsed = root.Parse(LockArguments.Separate(args, root));
         InvocationConfiguration invocation = new() { Output = console.Out, Error = console.Error, EnableDefaultExceptionHandler = false };
-        if (DemoCommands.HandlesSignals(parsed))
+        if (DemoCommands.HandlesSignals(parsed) || parsed.CommandResult.Command.Name == SuperviseCommand.Name)
         {
             invocation.ProcessTerminationTimeout = null;
         }

@@ -93,6 +93,12 @@ internal static class StatusScreen
 
     private static void Groups(IAnsiConsole console, ClusterDocument cluster)
     {
+        if (cluster.Services is { } services)
+        {
+            console.WriteLine();
+            Supervision.ServiceCommand.WriteTable(console, services);
+        }
+
         GroupDocument[] groups = [.. cluster.Groups.Where(group => group.State != GroupState.Empty)];
         if (groups.Length == 0)
         {

@@ -1,4 +1,5 @@
 using Cluster.Api.Cli.Setup;
+using Cluster.Api.Cli.Supervision;
 using Cluster.Api.Server.Configuration;
 
 namespace Cluster.Manual.Tests;
@@ -24,6 +25,7 @@ public sealed class YamlExampleTests
         {
             "cluster" => ClusterDescription.Of(YamlFile.Parse(code, place), place),
             "devices" => FencingFile.Of(YamlFile.Parse(code, place), place),
+            "services" => ServiceFile.Of(YamlFile.Parse(code, place), place),
             "- name" => FencingFile.Of(YamlFile.Parse($"devices:\n{code}", place), place),
 
             // For Kubernetes, Helm and Prometheus.

@@ -1,0 +1,137 @@
+using System.Globalization;
+using Cluster.Api.Contract;
+using Cluster.Api.Planning.Supervision;
+using Cluster.Fencing;
+
+namespace Cluster.Api.Cli.Supervision;
+
+/// <summary>How agents, units and commands are called on this node, and what their answers mean.</summary>
+/// <param name="ocfRoot">The folder that holds <c>resource.d</c>.</param>
+/// <param name="secrets">Resolves references.</param>
+/// <param name="environment">Reads the supervisor's own variables.</param>
+internal sealed class ResourcePrograms(string ocfRoot, SecretSource secrets, Func<string, string?> environment)
+{
+    public const string Systemctl = "systemctl";
+
+    private const string DefaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+    // The agents' folders for their own state, which nodes that share a machine must not share.
+    private static readonly string[] s_inherited = ["HA_RSCTMP", "HA_VARRUN"];
+
+    public static TimeSpan TimeoutOf(ResourceOrder order)
+    {
+        ResourceSpec resource = ServiceRules.WithTimeouts(order.Resource, null);
+        long? milliseconds = order.Action switch
+        {
+            ResourceAction.Start => resource.StartTimeoutMs,
+            ResourceAction.Stop => resource.StopTimeoutMs,
+            _ => resource.CheckTimeoutMs,
+        };
+        return TimeSpan.FromMilliseconds(milliseconds ?? 0);
+    }
+
+    public static ResourceOutcome OutcomeOf(ResourceOrder order, int code, string[] lines)
+    {
+        bool isCheck = order.Action is ResourceAction.Probe or ResourceAction.Check;
+        return (order.Resource, code) switch
+        {
+            ({ Unit: not null }, 0) when isCheck => StateOfUnit(lines),
+            (_, 0) => ResourceOutcome.Success,
+            ({ Unit: not null }, 5) => ResourceOutcome.Unusable,
+            ({ Agent: not null }, >= 2 and <= 6) => ResourceOutcome.Unusable,
+            ({ Agent: not null }, 7) when isCheck => ResourceOutcome.NotRunning,
+
+            // Pacemaker accepts this too. The check that follows decides.
+            ({ Agent: not null }, 7) when order.Action == ResourceAction.Stop => ResourceOutcome.Success,
+            ({ Check: not null }, 1 or 3 or 7) when isCheck => ResourceOutcome.NotRunning,
+            _ => ResourceOutcome.Failed,
+        };
+    }
+
+    /// <summary>The file of a well-formed agent's name, whether it exists or not.</summary>
+    public string PathOf(string agent) =>
+        ServiceRules.SplitAgent(agent) is { } parts ? Path.Combine(ocfRoot, "resource.d", parts.Provider, parts.Type) : "";
+
+    /// <summary>The first file of this name in PATH; the name itself if there is none.</summary>
+    public string Find(string name) =>
+        SearchPath().Split(':').Select(folder => Path.Combine(folder, name)).FirstOrDefault(File.Exists) ?? name;
+
+    /// <summary>The program and its arguments.</summary>
+    public string[] CommandOf(ResourceOrder order)
+    {
+        ResourceSpec resource = order.Resource;
+        string? verb = order.Action == ResourceAction.Start ? "start" : order.Action == ResourceAction.Stop ? "stop" : null;
+        if (resource.Agent is { } agent)
+        {
+            return [PathOf(agent), verb ?? "monitor"];
+        }
+
+        if (resource.Unit is { } unit)
+        {
+            string option = verb is null ? "--property=ActiveState,ControlGroup" : "--no-ask-password";
+            return [Find(Systemctl), verb ?? "show", option, "--", unit];
+        }
+
+        IReadOnlyList<string>? words = verb is null ? resource.Check : verb == "start" ? resource.Start : resource.Stop;
+        return [.. words ?? []];
+    }
+
+    /// <summary>The values of a resource's secrets, by name.</summary>
+    /// <exception cref="FenceConfigurationException">One can't be read.</exception>
+    public Dictionary<string, string> SecretsOf(ResourceSpec resource) =>
+        resource.Secrets?.ToDictionary(secret => secret.Key, secret => secrets.Resolve(secret.Value)) ?? [];
+
+    /// <summary>What every program gets.</summary>
+    public Dictionary<string, string> Variables()
+    {
+        Dictionary<string, string> variables = new() { ["PATH"] = SearchPath(), ["OCF_ROOT"] = ocfRoot, ["LC_ALL"] = "C" };
+        foreach (string name in s_inherited)
+        {
+            if (environment(name) is { } value)
+            {
+                variables[name] = value;
+            }
+        }
+
+        return variables;
+    }
+
+    /// <summary>The whole environment of an action, given the values of its secrets.</summary>
+    public Dictionary<string, string> VariablesOf(ResourceOrder order, Dictionary<string, string> resolved)
+    {
+        Dictionary<string, string> variables = Variables();
+        string prefix = order.Resource.Agent is null ? "" : "OCF_RESKEY_";
+        foreach ((string name, string value) in resolved.Concat(order.Resource.Parameters?.ToArray() ?? []))
+        {
+            variables[prefix + name] = value;
+        }
+
+        if (ServiceRules.SplitAgent(order.Resource.Agent ?? "") is { } agent)
+        {
+            // Agents take an interval of 0 for a probe, and plan their own escalation by the timeout.
+            long interval = order.Action == ResourceAction.Check ? order.CheckEveryMs : 0;
+            long timeout = (long)TimeoutOf(order).TotalMilliseconds;
+            variables["OCF_RESKEY_CRM_meta_interval"] = interval.ToString(CultureInfo.InvariantCulture);
+            variables["OCF_RESKEY_CRM_meta_timeout"] = timeout.ToString(CultureInfo.InvariantCulture);
+            variables["OCF_RESOURCE_INSTANCE"] = $"{order.Service}.{order.Resource.Name}";
+            variables["OCF_RESOURCE_PROVIDER"] = agent.Provider;
+            variables["OCF_RESOURCE_TYPE"] = agent.Type;
+            variables["OCF_RA_VERSION_MAJOR"] = "1";
+            variables["OCF_RA_VERSION_MINOR"] = "0";
+            variables["OCF_EXIT_REASON_PREFIX"] = ResourceRunner.ReasonPrefix;
+        }
+
+        return variables;
+    }
+
+    // A failed unit keeps its cgroup while processes remain that systemd could not kill.
+    private static ResourceOutcome StateOfUnit(string[] lines) =>
+        Has(lines, "ActiveState=active") || Has(lines, "ActiveState=reloading") ? ResourceOutcome.Success
+        : Has(lines, "ActiveState=inactive") || (Has(lines, "ActiveState=failed") && Has(lines, "ControlGroup="))
+            ? ResourceOutcome.NotRunning
+        : ResourceOutcome.Failed;
+
+    private static bool Has(string[] lines, string line) => Array.IndexOf(lines, line) >= 0;
+
+    private string SearchPath() => environment("PATH") is { Length: > 0 } path ? path : DefaultPath;
+}

@@ -1,0 +1,138 @@
+using System.Collections.Concurrent;
+using System.ComponentModel;
+using Cluster.Api.Cli.Output;
+using Cluster.Api.Planning.Supervision;
+using Cluster.Client;
+using Cluster.Fencing;
+using Cluster.Linux;
+
+namespace Cluster.Api.Cli.Supervision;
+
+/// <summary>Carries out one action of a service at a time. An action, and what it starts, outlives the supervisor.</summary>
+/// <param name="programs">What to run.</param>
+/// <param name="folder">For each service's record and output. Only its owner may read it.</param>
+/// <param name="log">Gets the output of starts, stops and failed checks.</param>
+internal sealed class ResourceRunner(ResourcePrograms programs, string folder, TextWriter log)
+{
+    public const string ReasonPrefix = "ocf-exit-reason:";
+
+    private const int MaxLoggedLines = 20;
+
+    /// <summary>
+    /// Holds the program back until its process is recorded, and gives it a file for its output: a pipe would kill it, or the
+    /// daemon that it starts, when the supervisor exits. The shell reads only this text; arguments and variables pass untouched.
+    /// </summary>
+    private const string Gate = "read -r _ && exec \"$@\" </dev/null >>\"$0\" 2>&1";
+
+    private static readonly FileLimit s_output = new("an action's output", 4 << 20);
+
+    private readonly ConcurrentDictionary<string, Dictionary<string, string>> _lastSecrets = new();
+
+    /// <summary>Every failure, also of the supervisor's own files, is a result.</summary>
+    public async Task<ResourceResult> RunAsync(ResourceOrder order)
+    {
+        var record = new ActionRecord(Path.Combine(folder, $"{order.Service}.action"));
+        try
+        {
+            if (!await record.SettleAsync().ConfigureAwait(false))
+            {
+                return new(ResourceOutcome.TimedOut, "an earlier action has timed out, and its processes can't be killed");
+            }
+
+            string[] command = programs.CommandOf(order);
+            return File.Exists(command[0])
+                ? await RunAsync(order, command, SecretsOf(order), record).ConfigureAwait(false)
+                : new ResourceResult(ResourceOutcome.Unusable, $"{command[0]} is not installed");
+        }
+        catch (FenceConfigurationException error)
+        {
+            return new(ResourceOutcome.Unusable, error.Message);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or Win32Exception)
+        {
+            return new(ResourceOutcome.Failed, error.Message);
+        }
+    }
+
+    private async Task<ResourceResult> RunAsync(
+        ResourceOrder order, string[] command, Dictionary<string, string> secrets, ActionRecord record)
+    {
+        // Emptied, not replaced, because a daemon that an earlier action has started may still append to it.
+        string output = Path.Combine(folder, $"{order.Service}.output");
+        await File.WriteAllTextAsync(output, "").ConfigureAwait(false);
+        TimeSpan timeout = ResourcePrograms.TimeoutOf(order);
+        using ChildProcess child =
+            ChildProcess.StartIsolated("/bin/sh", ["-c", Gate, output, .. command], programs.VariablesOf(order, secrets));
+        try
+        {
+            record.Begin(child.Id, BootTime.Now + timeout);
+        }
+        catch
+        {
+            child.Kill();
+            throw;
+        }
+
+        await child.FeedAsync("\n"u8.ToArray(), CancellationToken.None).ConfigureAwait(false);
+        bool hasExited = await child.ExitsWithinAsync(timeout, CancellationToken.None).ConfigureAwait(false);
+        if (hasExited)
+        {
+            record.End();
+        }
+        else
+        {
+            record.Kill(child.Id, child.Kill);
+        }
+
+        string[] lines = LinesOf(output, secrets);
+        ResourceOutcome outcome = hasExited ? ResourcePrograms.OutcomeOf(order, child.ExitCode, lines) : ResourceOutcome.TimedOut;
+        if (order.Action is ResourceAction.Start or ResourceAction.Stop
+            || outcome is not (ResourceOutcome.Success or ResourceOutcome.NotRunning))
+        {
+            foreach (string line in lines.TakeLast(MaxLoggedLines))
+            {
+                await log.WriteLineAsync($"{order.Service}.{order.Resource.Name}: {line}").ConfigureAwait(false);
+            }
+        }
+
+        string? reason = Array.FindLast(lines, line => line.StartsWith(ReasonPrefix, StringComparison.Ordinal));
+        string otherwise = !hasExited || child.ExitCode == 0 || outcome == ResourceOutcome.NotRunning ? ""
+            : $"exit code {child.ExitCode}{(lines.Length == 0 ? "" : $", {lines[^1]}")}";
+        return new ResourceResult(outcome, reason?[ReasonPrefix.Length..] ?? otherwise);
+    }
+
+    /// <summary>A secret's file that was lost after the start must not fail the stop, and so get the node fenced.</summary>
+    private Dictionary<string, string> SecretsOf(ResourceOrder order)
+    {
+        string key = $"{order.Service}.{order.Resource.Name}";
+        try
+        {
+            return _lastSecrets[key] = programs.SecretsOf(order.Resource);
+        }
+        catch (FenceConfigurationException) when (order.Action != ResourceAction.Start)
+        {
+            return _lastSecrets.TryGetValue(key, out Dictionary<string, string>? last) ? last : [];
+        }
+    }
+
+    private static string[] LinesOf(string path, Dictionary<string, string> secrets)
+    {
+        string text;
+        try
+        {
+            text = BoundedFile.ReadText(path, s_output);
+        }
+        catch (IOException)
+        {
+            // Output that is too long, or no text, does not make an action fail.
+            return [];
+        }
+
+        foreach (string secret in secrets.Values.OrderByDescending(value => value.Length))
+        {
+            text = text.Replace(secret, "***", StringComparison.Ordinal);
+        }
+
+        return [.. text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).Select(Words.Safe)];
+    }
+}

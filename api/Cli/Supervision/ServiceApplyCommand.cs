@@ -1,0 +1,109 @@
+using System.CommandLine;
+using Cluster.Api.Cli.Commands;
+using Cluster.Api.Cli.Commands.Nodes;
+using Cluster.Api.Cli.Http;
+using Cluster.Api.Cli.Output;
+using Cluster.Api.Cli.Setup;
+using Cluster.Api.Contract;
+using Cluster.Api.Planning.Input;
+
+namespace Cluster.Api.Cli.Supervision;
+
+/// <summary><c>clusterctl service apply</c>.</summary>
+internal sealed class ServiceApplyCommand(CommonOptions common, CliConsole console)
+{
+    private readonly Option<string> _file = new("--file", "-f")
+    {
+        Description = "The services (YAML). Those that it does not name stay as they are.",
+        Required = true,
+        HelpName = "FILE",
+    };
+
+    // Not a DryRunOption, which ends a command at its first write.
+    private readonly Option<bool> _dry = new("--dry-run", "-n") { Description = "Change nothing; only validate." };
+
+    private readonly Option<bool> _force = new("--force")
+    {
+        Description = "Change the resources of a service that may be running. What only the former ones would stop is left.",
+    };
+
+    private readonly Option<bool> _wait = new("--wait") { Description = "Wait until the services run, or have failed." };
+    private readonly DurationOption _timeout = NodeOptions.Timeout();
+    private readonly Option<string?> _who = CommonOptions.WhoOption();
+
+    public Command Build()
+    {
+        var command = new Command("apply", "Define or change the services of a file, for the whole cluster. New ones start.")
+        {
+            _file, _dry, _force, _wait, _timeout, _who,
+        };
+        command.SetAction((result, cancellation) => SetupOutput.GuardAsync(() => RunAsync(result, cancellation)));
+        return command;
+    }
+
+    private async Task<int> RunAsync(ParseResult result, CancellationToken cancellation)
+    {
+        string path = result.GetRequiredValue(_file);
+        SortedDictionary<string, ServiceSpec> services = ServiceFile.Of(YamlFile.Read(path), path);
+        var request = new ServiceRequest { Who = CommonOptions.Who(result, _who, console), Force = result.GetValue(_force) };
+        (bool isDry, bool isJson) = (result.GetValue(_dry), result.GetValue(common.Json));
+        using ApiClient api = common.Connect(result, console);
+        api.Deadline = TimeSpan.FromSeconds(30);
+
+        // All are tried first, so that a mistake in one changes none. A daemon that knows services knows dry runs.
+        var answers = await PutAllAsync(api, services, request, "?dryRun=true", cancellation).ConfigureAwait(false);
+        if (!isDry)
+        {
+            answers = await PutAllAsync(api, services, request, "", cancellation).ConfigureAwait(false);
+        }
+
+        List<string> lines = [];
+        foreach ((ServiceChange change, _) in answers)
+        {
+            string name = change.Service.Name;
+            foreach (string warning in change.Warnings)
+            {
+                await console.Error.WriteLineAsync(Words.Safe($"warning: {name}: {warning}")).ConfigureAwait(false);
+            }
+
+            string deed = change.Created ? "created" : "changed";
+            lines.Add(!change.Changed ? $"{name} is unchanged." : isDry ? $"{name} would be {deed}." : $"{name} was {deed}.");
+        }
+
+        if (!isDry && result.GetValue(_wait))
+        {
+            foreach (string name in services.Keys)
+            {
+                (ServiceDocument service, _) = await ServiceWait
+                    .UntilSettledAsync(api, name, null, _timeout.Read(result), cancellation).ConfigureAwait(false);
+                lines.Add(ServiceWait.Describe(service));
+            }
+        }
+
+        string json = $"[{string.Join(',', answers.Select(answer => answer.Text))}]";
+        await console.Out.WriteLineAsync(isJson ? json : Words.Lines(lines)).ConfigureAwait(false);
+        return ExitCode.Ok;
+    }
+
+    private static async Task<List<(ServiceChange Change, string Text)>> PutAllAsync(
+        ApiClient api,
+        SortedDictionary<string, ServiceSpec> services,
+        ServiceRequest request,
+        string query,
+        CancellationToken cancellation)
+    {
+        List<(ServiceChange Change, string Text)> answers = [];
+        foreach ((string name, ServiceSpec spec) in services)
+        {
+            answers.Add(await api.SendAsync(
+                HttpMethod.Put,
+                $"/v1/services/{name}{query}",
+                request with { Service = spec },
+                ApiJson.Default.ServiceRequest,
+                ApiJson.Default.ServiceChange,
+                cancellation).ConfigureAwait(false));
+        }
+
+        return answers;
+    }
+}

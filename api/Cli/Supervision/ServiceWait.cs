@@ -1,0 +1,55 @@
+using System.Diagnostics;
+using Cluster.Api.Cli.Http;
+using Cluster.Api.Cli.Output;
+using Cluster.Api.Contract;
+
+namespace Cluster.Api.Cli.Supervision;
+
+/// <summary>Waits until a service is as operators have asked.</summary>
+internal static class ServiceWait
+{
+    private static readonly TimeSpan s_poll = TimeSpan.FromMilliseconds(100);
+
+    public static string PathOf(string name) => $"/v1/services/{Uri.EscapeDataString(name)}";
+
+    public static string Describe(ServiceDocument service) => Words.Safe(
+        $"{service.Name} is {Words.Of(service.State)}{(service.Node is null ? "" : $" on {service.Node}")}"
+        + $"{(service.Detail is null ? "" : $": {service.Detail}")}.");
+
+    /// <exception cref="CliException">It has failed, has missed its target, or has not settled in time.</exception>
+    public static async Task<(ServiceDocument Service, string Text)> UntilSettledAsync(
+        ApiClient api, string name, string? target, TimeSpan timeout, CancellationToken cancellation)
+    {
+        long start = Stopwatch.GetTimestamp();
+        while (true)
+        {
+            (ServiceDocument service, string text) =
+                await api.GetAsync(PathOf(name), ApiJson.Default.ServiceDocument, cancellation).ConfigureAwait(false);
+            ServiceDefinition wish = service.Definition;
+            bool isRunning = service.State == ServiceState.Running;
+            if (wish.Enabled ? isRunning && service.Node == (target ?? service.Node) : service.State == ServiceState.Stopped)
+            {
+                return (service, text);
+            }
+
+            if (wish.Enabled && isRunning && service.Reports.Any(report => report.Condition.HeldRound >= wish.Round))
+            {
+                throw new CliException(
+                    ExitCode.Refused, $"{Describe(service)} It did not start on {target}; see 'clusterctl status'.");
+            }
+
+            if (service.State == ServiceState.Failed)
+            {
+                throw new CliException(ExitCode.Refused, Describe(service));
+            }
+
+            if (Stopwatch.GetElapsedTime(start) > timeout)
+            {
+                throw new CliException(
+                    ExitCode.Refused, $"After {timeout.TotalSeconds:0} s, {Describe(service)} The request stays in force.");
+            }
+
+            await Task.Delay(s_poll, cancellation).ConfigureAwait(false);
+        }
+    }
+}

@@ -1,0 +1,164 @@
+using System.Text.Json;
+using Cluster.Api.Cli.Supervision;
+using Cluster.Api.Contract;
+using Cluster.Api.Planning.Supervision;
+using Cluster.Fencing;
+
+namespace Cluster.Api.Cli.Tests;
+
+/// <summary>Agents, units and commands, played by scripts in a temporary folder.</summary>
+public sealed class ResourceRunnerTests : IDisposable
+{
+    private const string Metadata = """
+        cat <<END
+        <?xml version="1.0"?>
+        <!DOCTYPE resource-agent SYSTEM "ra-api-1.dtd">
+        <resource-agent name="Toy"><parameters>
+        <parameter name="address" required="1"><content type="string" default=""/></parameter>
+        <parameter name="port"><content type="integer"/></parameter>
+        <parameter name="pin" private="1"><content type="string"/></parameter>
+        </parameters><actions><action name="start" timeout="20s"/><action name="stop" timeout="2m"/></actions></resource-agent>
+        END
+        """;
+
+    private static readonly ResourceSpec s_toy = new() { Name = "toy", Agent = "ocf:heartbeat:Toy" };
+
+    private readonly TemporaryFolder _root = new();
+    private readonly StringWriter _log = new();
+
+    public ResourceRunnerTests() => Directory.CreateDirectory(_root["resource.d/heartbeat"]);
+
+    private ResourcePrograms Local =>
+        new(_root.Path, new SecretSource(_root.Path), name => name == "PATH" ? $"{_root.Path}:/usr/bin:/bin" : null);
+
+    public void Dispose()
+    {
+        _log.Dispose();
+        _root.Dispose();
+    }
+
+    [Theory]
+    [InlineData(ResourceAction.Start, "start 0 100000")]
+    [InlineData(ResourceAction.Probe, "monitor 0 20000")]
+    [InlineData(ResourceAction.Check, "monitor 5000 20000")]
+    public async Task An_agent_gets_its_parameters_as_data(ResourceAction action, string call)
+    {
+        const string Hostile = "$(exit 3); `false` 'a\"  *";
+        Agent("""
+            printf '%s ' "$1" "$OCF_RESKEY_CRM_meta_interval" "$OCF_RESKEY_CRM_meta_timeout" "$OCF_RESOURCE_INSTANCE" >call
+            printf %s "$OCF_RESKEY_address" >>call
+            """);
+
+        ResourceResult result = await RunAsync(s_toy with { Parameters = Map("address", Hostile) }, action);
+
+        Assert.Equal(ResourceOutcome.Success, result.Outcome);
+        Assert.Equal($"{call} web.toy {Hostile}", await File.ReadAllTextAsync(_root["call"]));
+    }
+
+    [Theory]
+    [InlineData(ResourceAction.Check, 7, ResourceOutcome.NotRunning)]
+    [InlineData(ResourceAction.Check, 1, ResourceOutcome.Failed)]
+    [InlineData(ResourceAction.Start, 7, ResourceOutcome.Failed)]
+    [InlineData(ResourceAction.Start, 6, ResourceOutcome.Unusable)]
+    public async Task Its_exit_code_decides(ResourceAction action, int code, ResourceOutcome outcome)
+    {
+        Agent($"echo 'ocf-exit-reason:no disk' >&2; echo more; exit {code}");
+
+        Assert.Equal(new ResourceResult(outcome, "no disk"), await RunAsync(s_toy, action));
+    }
+
+    [Fact]
+    public async Task A_secret_reaches_only_the_agent_and_its_loss_does_not_fail_the_stop()
+    {
+        _root.Secret("pin", "hunter2\n");
+        Agent("""echo "ocf-exit-reason:wrong $OCF_RESKEY_pin"; [ "$1 $OCF_RESKEY_pin" = "stop hunter2" ]""");
+        var runner = new ResourceRunner(Local, _root.Path, _log);
+        var start = new ResourceOrder("web", s_toy with { Secrets = Map("pin", "file:pin") }, ResourceAction.Start, 0);
+
+        Assert.Equal("wrong ***", (await runner.RunAsync(start)).Detail);
+        File.Delete(_root["pin"]);
+
+        Assert.Equal(ResourceOutcome.Success, (await runner.RunAsync(start with { Action = ResourceAction.Stop })).Outcome);
+        Assert.Equal(ResourceOutcome.Unusable, (await runner.RunAsync(start)).Outcome);
+        Assert.DoesNotContain("hunter2", _log.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_action_that_hangs_is_killed_before_the_next_begins()
+    {
+        Agent("""[ "$1" = stop ] || { sleep 600 & wait; }""");
+
+        ResourceResult start = await RunAsync(s_toy with { StartTimeoutMs = 200 }, ResourceAction.Start);
+
+        Assert.Equal(ResourceOutcome.TimedOut, start.Outcome);
+        Assert.Equal(ResourceOutcome.Success, (await RunAsync(s_toy, ResourceAction.Stop)).Outcome);
+    }
+
+    [Fact]
+    public async Task The_next_supervisor_waits_for_the_action_of_the_former()
+    {
+        Agent("""
+            [ "$1" = start ] || exec test -e started
+            touch begun; until [ -e go ]; do sleep 0.02; done; touch started
+            """);
+        Task<ResourceResult> start = RunAsync(s_toy, ResourceAction.Start);
+        await Eventually.Holds(() => File.Exists(_root["begun"]), "the start has begun");
+
+        Task<bool> settled = new ActionRecord(_root["web.action"]).SettleAsync();
+        Assert.False(settled.IsCompleted);
+        await File.WriteAllTextAsync(_root["go"], "");
+
+        Assert.True(await Eventually.Ends(settled, "the start has ended"));
+        Assert.True(File.Exists(_root["started"]));
+        await start;
+    }
+
+    [Theory]
+    [InlineData("ActiveState=active ControlGroup=/a", ResourceOutcome.Success)]
+    [InlineData("ActiveState=inactive ControlGroup=", ResourceOutcome.NotRunning)]
+    [InlineData("ActiveState=failed ControlGroup=", ResourceOutcome.NotRunning)]
+    [InlineData("ActiveState=failed ControlGroup=/a", ResourceOutcome.Failed)]
+    [InlineData("ActiveState=deactivating ControlGroup=/a", ResourceOutcome.Failed)]
+    public async Task A_unit_is_stopped_only_when_nothing_of_it_remains(string properties, ResourceOutcome outcome)
+    {
+        _root.Script("systemctl", $"#!/bin/sh\nprintf '%s\\n' {properties}\n");
+
+        Assert.Equal(outcome, (await RunAsync(new ResourceSpec { Name = "db", Unit = "db" }, ResourceAction.Check)).Outcome);
+    }
+
+    [Fact]
+    public async Task Commands_get_parameters_as_variables()
+    {
+        var resource = new ResourceSpec { Name = "app", Check = ["/bin/sh", "-c", "exit $CODE"], Parameters = Map("CODE", "3") };
+
+        Assert.Equal(ResourceOutcome.NotRunning, (await RunAsync(resource, ResourceAction.Probe)).Outcome);
+        Assert.Equal(ResourceOutcome.Unusable, (await RunAsync(s_toy, ResourceAction.Probe)).Outcome);
+    }
+
+    [Theory]
+    [InlineData("address", "")]
+    [InlineData("adress", "has no parameter 'adress'; did you mean 'address'?")]
+    [InlineData("port", "needs the parameter 'address'")]
+    [InlineData("pin", "parameter 'pin' is a secret")]
+    public void Parameters_are_validated_against_the_metadata(string name, string error)
+    {
+        Agent(Metadata);
+        var spec = new ServiceSpec { Resources = [s_toy with { Parameters = Map(name, "hunter2"), StartTimeoutMs = 500 }] };
+
+        string answer = new ServiceReviewer(Local).Answer(JsonSerializer.Serialize(spec, ApiJson.Default.ServiceSpec));
+
+        ServiceReview review = JsonSerializer.Deserialize(answer, ApiJson.Default.ServiceReview)!;
+        string errors = string.Join('\n', review.Errors);
+        Assert.Equal(error.Length == 0, errors.Length == 0);
+        Assert.Contains(error, errors, StringComparison.Ordinal);
+        Assert.DoesNotContain("hunter2", errors, StringComparison.Ordinal);
+        Assert.True(review.Resources is [{ StartTimeoutMs: 500, StopTimeoutMs: 120_000, CheckTimeoutMs: null }]);
+    }
+
+    private static Dictionary<string, string> Map(string key, string value) => new() { [key] = value };
+
+    private void Agent(string script) => _root.Script("resource.d/heartbeat/Toy", $"#!/bin/sh\ncd \"$OCF_ROOT\"\n{script}\n");
+
+    private Task<ResourceResult> RunAsync(ResourceSpec resource, ResourceAction action) =>
+        new ResourceRunner(Local, _root.Path, _log).RunAsync(new ResourceOrder("web", resource, action, 5000));
+}

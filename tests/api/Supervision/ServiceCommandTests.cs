@@ -1,0 +1,108 @@
+using Cluster.Api.Contract;
+using Cluster.Api.Server.Tests.Support;
+
+namespace Cluster.Api.Cli.Tests;
+
+/// <summary><c>clusterctl service</c>, through the real routes to the real replicated state.</summary>
+public sealed class ServiceCommandTests : IDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+    private readonly FakeCluster _cluster = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task Apply_can_be_tried_and_repeated()
+    {
+        _cluster.Supervise("n1", "n2");
+
+        Assert.Equal((0, "web would be created."), await ApplyAsync("ip: 192.0.2.10", "--dry-run"));
+        Assert.Equal(0, _cluster.Submitted);
+        Assert.Equal((0, "web was created."), await ApplyAsync("ip: 192.0.2.10"));
+        Assert.Equal((0, "web is unchanged."), await ApplyAsync("ip: 192.0.2.10"));
+
+        Assert.Equal(1, _cluster.Submitted);
+        Assert.Matches("web +pending +- +IPaddr2 +n1 has not checked", (await RunAsync("list")).Text);
+    }
+
+    [Fact]
+    public async Task Apply_needs_a_node_that_consents_and_can_run_it()
+    {
+        Assert.Contains("enable --now cluster-services", (await ApplyAsync("ip: 192.0.2.10")).Text, StringComparison.Ordinal);
+        _cluster.Supervise("n1", "n2");
+        _cluster.OnInspect = (_, _) => """{"errors":["IPaddr2: it is not installed"],"warnings":[],"resources":[]}""";
+
+        (int code, string text) = await ApplyAsync("ip: 192.0.2.10");
+
+        Assert.Equal((1, 0), (code, _cluster.Submitted));
+        Assert.Contains("it is not installed (on n1, n2)", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_secret_in_plain_text_is_refused_and_not_repeated()
+    {
+        _cluster.Supervise("n1");
+
+        (int code, string text) = await ApplyAsync("monitor_password: hunter2");
+
+        Assert.Equal((1, 0), (code, _cluster.Submitted));
+        Assert.Contains("'monitor_password' is a secret", text, StringComparison.Ordinal);
+        Assert.DoesNotContain("hunter2", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_running_service_is_neither_removed_nor_given_other_resources()
+    {
+        _cluster.RunWebService();
+
+        Assert.Contains("service stop web", (await ApplyAsync("ip: 192.0.2.11")).Text, StringComparison.Ordinal);
+        Assert.Equal(1, (await RunAsync("remove", "web", "--who", "ada")).Code);
+        Assert.Equal((0, "web was changed."), await ApplyAsync("ip: 192.0.2.11", "--force"));
+
+        _cluster.ReportWebService("n1", ServicePhase.Stopped);
+        Assert.Equal((0, "web was removed."), await RunAsync("remove", "web", "--who", "ada"));
+    }
+
+    [Fact]
+    public async Task Orders_name_their_outcome()
+    {
+        _cluster.RunWebService();
+
+        Assert.Equal((0, "web is running on n1."), await RunAsync("start", "web", "--who", "ada", "--wait"));
+        Assert.Equal((0, "web is to move to n2."), await RunAsync("move", "web", "--who", "ada"));
+        Assert.Equal((0, "web is to stop."), await RunAsync("stop", "web", "--who", "ada"));
+
+        string refusal = (await RunAsync("move", "web", "n3", "--who", "ada")).Text;
+        Assert.Contains("n3 runs no supervisor", refusal, StringComparison.Ordinal);
+        Assert.Contains("No such service", (await RunAsync("stop", "db", "--who", "ada")).Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_stop_that_fails_needs_attention()
+    {
+        _cluster.RunWebService();
+        Assert.DoesNotContain((await _cluster.ReadAsync(default)).Attention, item => item.Subject == "web");
+
+        _cluster.ReportWebService("n1", ServicePhase.Blocked);
+
+        ClusterDocument status = await _cluster.ReadAsync(default);
+        Assert.Equal(AttentionCauses.ServiceBlocked, Assert.Single(status.Attention, item => item.Subject == "web").Cause);
+    }
+
+    private async Task<(int Code, string Text)> ApplyAsync(string parameter, params string[] more)
+    {
+        string file = _folder["web.yaml"];
+        await File.WriteAllTextAsync(
+            file, $"services:\n  web:\n    resources:\n      - agent: IPaddr2\n        parameters:\n          {parameter}\n");
+        return await RunAsync(["apply", "-f", file, "--who", "ada", .. more]);
+    }
+
+    /// <returns>The output on success, and otherwise the errors.</returns>
+    private async Task<(int Code, string Text)> RunAsync(params string[] arguments)
+    {
+        await using ApiFixture api = await ApiFixture.StartAsync(_cluster);
+        var terminal = new Terminal(api.Address.ToString());
+        int code = await terminal.RunAsync(["service", .. arguments]);
+        return (code, (code == 0 ? terminal.Out : terminal.Error).Trim());
+    }
+}
