@@ -90,7 +90,7 @@ add_files() {
   cp packaging/systemd/clusterd.tmpfiles.conf "$tree/usr/lib/tmpfiles.d/clusterd.conf"
   cp packaging/lockd.env "$tree/etc/cluster/"
   install -D -m 644 -t "$tree/etc/needrestart/conf.d" packaging/needrestart/clusterd.conf
-  for unit in clusterd lockd cluster-dlmd; do
+  for unit in clusterd lockd cluster-dlmd cluster-services; do
     install -D packaging/needrestart/restart "$tree/etc/needrestart/restart.d/$unit.service"
   done
   packaging/docs.sh "$docs"

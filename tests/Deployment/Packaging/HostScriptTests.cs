@@ -19,7 +19,8 @@ public sealed class HostScriptTests : IDisposable
     {
         Assert.Equal(0, await RunAsync(Restart, "", pausesWithoutQuorum: 2));
 
-        Assert.Equal(["reload clusterd.service", "try-restart --job-mode=ignore-dependencies lockd.service"], Log);
+        const string InPlace = "try-restart --job-mode=ignore-dependencies";
+        Assert.Equal(["reload clusterd.service", $"{InPlace} lockd.service", $"{InPlace} cluster-services.service"], Log);
     }
 
     [Theory]

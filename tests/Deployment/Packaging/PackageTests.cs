@@ -70,7 +70,11 @@ public sealed class PackageTests(BuiltPackages packages)
         }
 
         using var units = new TemporaryFolder();
-        string[] names = ["clusterd.service", "lockd.service", "cluster-dlmd.service", "cluster-dlmd-release.service"];
+        string[] names =
+        [
+            "clusterd.service", "lockd.service", "cluster-dlmd.service", "cluster-dlmd-release.service",
+            "cluster-services.service",
+        ];
         foreach (string name in names)
         {
             string unit = await File.ReadAllTextAsync(root[$"usr/lib/systemd/system/{name}"]);
