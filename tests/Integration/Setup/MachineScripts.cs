@@ -21,7 +21,7 @@ internal static class MachineScripts
             stop)
               rm -f "$unit.wanted"
               pid=$(cat "$unit.pid" 2> /dev/null) || continue
-              kill "-$([ "$unit" = lockd ] && echo INT || echo TERM)" "$pid" || true
+              kill "-$([ "$unit" = clusterd ] && echo TERM || echo INT)" "$pid" || true
               timeout 60 sh -c "while [ -e $unit.pid ]; do sleep 0.1; done" ;;
             *) echo "systemctl: '$verb' is not simulated" >&2; exit 1 ;;
           esac
@@ -55,13 +55,19 @@ internal static class MachineScripts
           exec nsenter --net="$(<namespace)" -- "$0"
         fi
         rm -f ./*.wanted ./*.pid
-        for unit in clusterd lockd; do [ -e $unit.enabled ] && touch $unit.wanted; done
+        for unit in clusterd lockd cluster-services; do [ -e $unit.enabled ] && touch $unit.wanted; done
         echo $$ > pgid.new && mv pgid.new pgid
         clusterd() { exec clusterd --config etc/cluster/clusterd.yaml; }
         lockd() {
           . etc/cluster/lockd.env
           exec env --default-signal=INT \
             lockd --membership-socket "$PWD/run/cluster/members.sock" --client-socket run/lockd.sock $LOCKD_OPTIONS
+        }
+        cluster-services() {
+          mkdir -p run/resource-agents
+          exec env --default-signal=INT HA_RSCTMP="$PWD/run/resource-agents" HA_VARRUN="$PWD/run" \
+            clusterctl service supervise --endpoint "unix:$PWD/run/cluster/api.sock" \
+            --membership-socket "$PWD/run/cluster/members.sock" --state-directory run/cluster-services
         }
         serve() {
           for _ in $(seq 1200); do
@@ -76,6 +82,7 @@ internal static class MachineScripts
         }
         serve clusterd &
         serve lockd &
+        serve cluster-services &
         wait
         """;
 }

@@ -88,6 +88,43 @@ public sealed class ShownOutputTests(DebianPackage package)
         Assert.False(held.Lost.IsCancellationRequested);
     }
 
+    [Fact]
+    public async Task A_service_goes_as_the_manual_shows()
+    {
+        const string Page = "docs/operating/services.md";
+        const string Addresses = "ip -o -4 address";
+        Assert.SkipUnless(File.Exists("/usr/lib/ocf/resource.d/heartbeat/IPaddr2"), "resource-agents is not installed");
+        await using ManualCluster cluster = await ManualCluster.InstallAsync(package);
+        string[] commands = ManualPage.Commands(Page);
+        string[] files = [.. ManualBlock.In("yaml").Where(block => block.Page == Page).Select(block => block.Code)];
+        for (int node = 1; node <= 3; node++)
+        {
+            await cluster.RunAsync(node, commands[0].With("apt install resource-agents", ""));
+        }
+
+        await cluster.RunAsync(1, $$"""
+            cat > web.yaml <<'END'
+            {{files[0]}}END
+            cat > db.yaml <<'END'
+            {{files[1]}}END
+            supervisors() { clusterctl service list --json | grep -oE '"supervisor": *[0-9]' | wc -l; }
+            await shows '^3$' supervisors
+            """);
+        await cluster.ExpectAsync(1, commands[1], "web is running on n");
+        ManualTranscript services = new(cluster, Page);
+        await services.NextAsync(until: "running");
+        Assert.True(services.IsDone);
+
+        await cluster.ExpectAsync(1, commands[2], "web is running on n2", @"web is stopped\.\s+web is running");
+        await cluster.ExpectAsync(1, $"sed -i s/0.100,/0.102,/ web.yaml\n{commands[3]}", "web was changed");
+        await cluster.ExpectAsync(1, "clusterctl service apply -f db.yaml --dry-run", "db would be created");
+
+        await cluster.ExpectAsync(1, $"clusterctl service move web n1 --wait; {Addresses}", @"\.0\.102/24");
+        Assert.DoesNotMatch(@"\.0\.10[02]/24", await cluster.RunAsync(1, $"clusterctl drain n1 --wait; {Addresses}"));
+        await cluster.RunAsync(2, "await shows 'running +n[23]' clusterctl service list");
+        await cluster.ExpectAsync(2, "clusterctl service stop web --wait; clusterctl service remove web", "web was removed");
+    }
+
     private static async Task OnSurvivorsAsync(ManualCluster cluster, string commands)
     {
         await cluster.RunAsync(1, commands);

@@ -23,12 +23,14 @@ public sealed class ShellBlockTests
         ["OperatingPageTests"] = "operating/access:2 operating/archive operating/certificates operating/data-folder "
             + "operating/disaster-recovery:4 operating/lockd operating/logs operating/page operating/quorum:3 "
             + "operating/settings operating/sizing operating/status:2 reference/metrics",
-        ["ShownOutputTests"] = "fencing/devices fencing/operations operating/incident:5 operating/status:3 operating/tolerance:4",
+        ["ShownOutputTests"] = "fencing/devices fencing/operations operating/incident:5 operating/services:3 "
+            + "operating/status:3 operating/tolerance:4",
         ["NodesPageTests"] = "operating/nodes:6",
         ["ThreeCommandsTests"] = "operating/install",
         ["InstalledClusterTests"] = "operating/lockd operating/upgrade",
         ["WatchdogTests"] = "fencing/watchdog:2",
         ["FileSystemPageTests"] = "operating/file-systems:5",
+        ["ServiceFailoverTests"] = "operating/services:2",
     };
 
     /// <summary>The blocks that no test runs, by how they begin.</summary>
