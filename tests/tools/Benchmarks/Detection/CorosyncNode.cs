@@ -69,7 +69,7 @@ internal sealed class CorosyncNode(int id, string folder, NamespaceNetwork netwo
     public void Start()
     {
         Directory.CreateDirectory(Path.Combine(folder, "lib"));
-        File.WriteAllText(Path.Combine(folder, "corosync.conf"), Configuration());
+        File.WriteAllText(Path.Combine(folder, "corosync.conf"), Configuration(folder, totem, nodes, HostOf));
         string script = $"mount -t tmpfs tmpfs /run && mkdir -p /run/corosync && mount --bind '{folder}/lib' /var/lib/corosync && exec {Command} -f -c '{folder}/corosync.conf'";
         _daemon = Launch("unshare", ["-m", "--", "/bin/sh", "-c", script]);
     }
@@ -154,10 +154,11 @@ internal sealed class CorosyncNode(int id, string folder, NamespaceNetwork netwo
         }
     }
 
-    private string Configuration()
+    /// <summary>The text of corosync.conf, with the log in a folder and further lines for the section totem.</summary>
+    public static string Configuration(string folder, string totem, int nodes, Func<string, string> hostOf)
     {
         string list = string.Concat(Enumerable.Range(1, nodes).Select(each => string.Create(
-            CultureInfo.InvariantCulture, $"  node {{\n    ring0_addr: {HostOf(NamespaceNetwork.Address(each, 0))}\n    nodeid: {each}\n    name: n{each}\n  }}\n")));
+            CultureInfo.InvariantCulture, $"  node {{\n    ring0_addr: {hostOf(NamespaceNetwork.Address(each, 0))}\n    nodeid: {each}\n    name: n{each}\n  }}\n")));
         return $$"""
             totem {
               version: 2

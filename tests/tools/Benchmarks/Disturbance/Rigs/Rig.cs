@@ -1,35 +1,21 @@
-using System.Diagnostics;
 using Cluster.Tests.Support;
 using Cluster.Tests.Support.Network;
 
 namespace Cluster.Benchmarks.Disturbance;
 
 /// <summary>A cluster of either system in network namespaces. Nodes are numbered from 1.</summary>
-internal abstract class Rig : IAsyncDisposable
+internal abstract class Rig : NamespaceRig
 {
-    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(1);
-
     protected Rig(Layout layout, CancellationToken cancellation)
+        : base(layout.Nodes, cancellation)
     {
         Layout = layout;
-        Cancellation = cancellation;
-        Network = NamespaceNetwork.Create(layout.Nodes);
-        Network.PinNeighbours();
         Names = layout.WithNames ? new NameServers(Network, Folder) : null;
     }
 
     public Layout Layout { get; }
 
-    public CancellationToken Cancellation { get; }
-
-    public NamespaceNetwork Network { get; }
-
     public NameServers? Names { get; }
-
-    public string Folder { get; } = NamespaceLeftovers.MakeFolder();
-
-    /// <summary>Leaves the logs until a later run removes them as <see cref="NamespaceLeftovers"/>.</summary>
-    public bool KeepsFolder { get; set; }
 
     /// <summary>See <see cref="Layout.WithOwnProgram"/>.</summary>
     public string ProgramFolder => Path.Combine(Folder, "program");
@@ -89,11 +75,6 @@ internal abstract class Rig : IAsyncDisposable
     public void Isolate(params int[] nodes) =>
         Network.Apply(nodes.Aggregate(LinkCuts.None, (cuts, node) => cuts.WithIsolated(node, Layout.Nodes, networks: 1)));
 
-    public Task WaitAsync(double seconds) => Task.Delay(TimeSpan.FromSeconds(Math.Max(seconds, 0)), Cancellation);
-
-    /// <exception cref="TimeoutException">The condition did not hold within a minute.</exception>
-    public Task UntilAsync(string what, Func<bool> holds) => UntilAsync(() => Task.FromResult(holds() ? null : what));
-
     /// <summary>Waits until the healthy nodes work, or records a stall.</summary>
     public async Task RecoverAsync()
     {
@@ -107,7 +88,7 @@ internal abstract class Rig : IAsyncDisposable
         }
     }
 
-    public async ValueTask DisposeAsync()
+    protected override async Task EndAsync()
     {
         try
         {
@@ -116,11 +97,6 @@ internal abstract class Rig : IAsyncDisposable
         finally
         {
             Names?.Dispose();
-            Network.Dispose();
-            if (!KeepsFolder)
-            {
-                Directory.Delete(Folder, recursive: true);
-            }
         }
     }
 
@@ -130,22 +106,6 @@ internal abstract class Rig : IAsyncDisposable
     protected abstract Task SettleAsync();
 
     protected abstract Task StopAsync();
-
-    /// <summary>Waits until nothing is missing.</summary>
-    protected async Task UntilAsync(Func<Task<string?>> missing)
-    {
-        long started = Stopwatch.GetTimestamp();
-        while (await missing() is { } what)
-        {
-            if (Stopwatch.GetElapsedTime(started) > s_limit)
-            {
-                KeepsFolder = true;
-                throw new TimeoutException($"timed out after {s_limit.TotalSeconds} s waiting for {what}; logs are in {Folder}");
-            }
-
-            await WaitAsync(0.1);
-        }
-    }
 
     protected string HostOf(string address) => Names is null ? address : NameServers.NameOf(address);
 

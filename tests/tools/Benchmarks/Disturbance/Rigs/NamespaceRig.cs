@@ -1,0 +1,66 @@
+using System.Diagnostics;
+using Cluster.Tests.Support.Network;
+
+namespace Cluster.Benchmarks.Disturbance;
+
+/// <summary>Network namespaces with fixed ARP entries for each other, and a folder, for the lifetime of one cluster.</summary>
+internal abstract class NamespaceRig : IAsyncDisposable
+{
+    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(1);
+
+    protected NamespaceRig(int namespaces, CancellationToken cancellation)
+    {
+        Cancellation = cancellation;
+        Network = NamespaceNetwork.Create(namespaces);
+        Network.PinNeighbours();
+    }
+
+    public CancellationToken Cancellation { get; }
+
+    public NamespaceNetwork Network { get; }
+
+    public string Folder { get; } = NamespaceLeftovers.MakeFolder();
+
+    /// <summary>Leaves the logs until a later run removes them as <see cref="NamespaceLeftovers"/>.</summary>
+    public bool KeepsFolder { get; set; }
+
+    public Task WaitAsync(double seconds) => Task.Delay(TimeSpan.FromSeconds(Math.Max(seconds, 0)), Cancellation);
+
+    /// <exception cref="TimeoutException">The condition did not hold within a minute.</exception>
+    public Task UntilAsync(string what, Func<bool> holds) => UntilAsync(() => Task.FromResult(holds() ? null : what));
+
+    public async ValueTask DisposeAsync()
+    {
+        try
+        {
+            await EndAsync();
+        }
+        finally
+        {
+            Network.Dispose();
+            if (!KeepsFolder)
+            {
+                Directory.Delete(Folder, recursive: true);
+            }
+        }
+    }
+
+    /// <summary>Ends what runs in the namespaces.</summary>
+    protected abstract Task EndAsync();
+
+    /// <summary>Waits until nothing is missing.</summary>
+    protected async Task UntilAsync(Func<Task<string?>> missing)
+    {
+        long started = Stopwatch.GetTimestamp();
+        while (await missing() is { } what)
+        {
+            if (Stopwatch.GetElapsedTime(started) > s_limit)
+            {
+                KeepsFolder = true;
+                throw new TimeoutException($"timed out after {s_limit.TotalSeconds} s waiting for {what}; logs are in {Folder}");
+            }
+
+            await WaitAsync(0.1);
+        }
+    }
+}
