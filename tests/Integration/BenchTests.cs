@@ -156,6 +156,31 @@ public class BenchTests
         }
     }
 
+    [Theory]
+    [InlineData("cluster")]
+    [InlineData("pacemaker")]
+    public async Task The_services_benchmark_sees_the_address_move_after_each_fault(string system)
+    {
+        string[] needed = system == "cluster" ? ["ipmi_sim"] : ["ipmi_sim", "pacemakerd", "crm_mon", "fence_ipmilan", "ipmitool"];
+        Assert.SkipWhen(NamespaceNetwork.Missing is not null, NamespaceNetwork.Missing ?? "");
+        Assert.SkipUnless(Programs.Installed(needed), Programs.Missing(needed));
+        Assert.SkipUnless(File.Exists("/usr/lib/ocf/resource.d/heartbeat/IPaddr2"), "not installed: resource-agents");
+        using TemporaryFolder folder = new();
+        string program = RepositoryLayout.Program("tests/tools/Benchmarks", "cluster-bench");
+        string[] arguments = ["services", "--quick", "--only", system, "--json", folder["report.json"]];
+
+        ProcessResult result = await ProcessRunner.RunAsync(program, arguments, s_limit);
+
+        Assert.True(result.ExitCode == 0, result.Output + result.Error);
+        JsonElement report = JsonElement.Parse(await File.ReadAllTextAsync(folder["report.json"]));
+        JsonElement[] rows = [.. report.GetProperty("failovers").EnumerateArray()];
+        Assert.Equal(["power-off", "hang"], rows.Select(row => $"{row.GetProperty("fault")}"));
+
+        // Both systems bear with a silent node for about six seconds.
+        Assert.True(rows[1].GetProperty("medianMs").GetDouble() > 5000, rows[1].ToString());
+        Assert.Equal(2, report.GetProperty("verdicts").EnumerateArray().Count(row => row.GetProperty("met").GetBoolean()));
+    }
+
     [Fact]
     public async Task An_option_that_is_not_known_is_refused_with_the_list_of_those_that_are()
     {

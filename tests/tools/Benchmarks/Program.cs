@@ -11,6 +11,7 @@ using Cluster.Benchmarks.Locks;
 using Cluster.Benchmarks.Locks.Servers;
 using Cluster.Benchmarks.Scale;
 using Cluster.Benchmarks.Scale.FanOut;
+using Cluster.Benchmarks.Services;
 using Cluster.ConsensusNode;
 using Cluster.Tests.DevCluster;
 
@@ -30,7 +31,8 @@ if (args is [KubernetesDemo.Command, ..])
     return await KubernetesDemo.RunAsync(args.Contains("--alone"), args.Contains("--keep"));
 }
 
-const string Usage = "usage: cluster-bench consensus|detection|disturbance|scale|fencing|locks|api|kernel [OPTIONS]; --help after one of them for its options";
+const string Usage = "usage: cluster-bench consensus|detection|disturbance|scale|fencing|locks|api|kernel|services [OPTIONS]; "
+    + "--help after one of them for its options";
 using PosixSignalRegistration interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, End);
 using PosixSignalRegistration term = PosixSignalRegistration.Create(PosixSignal.SIGTERM, End);
 using PosixSignalRegistration hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, End);
@@ -66,6 +68,9 @@ try
         case ["kernel", ..]:
             KernelOptions kernel = KernelOptions.Parse(args[1..]);
             return kernel.Help ? Help(KernelOptions.Usage) : await KernelBenchmark.RunAsync(kernel);
+        case ["services", ..]:
+            ServicesOptions services = ServicesOptions.Parse(args[1..]);
+            return services.Help ? Help(ServicesOptions.Usage) : await ServicesBenchmark.RunAsync(services);
         case ["--help" or "-h"]:
             return Help(Usage);
         default:
@@ -84,6 +89,7 @@ catch (FormatException e)
         "locks" => LocksOptions.Usage,
         "api" => ApiOptions.Usage,
         "kernel" => KernelOptions.Usage,
+        "services" => ServicesOptions.Usage,
         _ => BenchOptions.Usage,
     };
     Console.Error.WriteLine($"cluster-bench: {e.Message}\n{usage}");

@@ -62,4 +62,7 @@ internal sealed class BenchApi(LocalCluster cluster) : IAsyncDisposable
 
     public Task<ClusterDocument?> TryAskAsync(NodeDefinition node) =>
         WholeAnswer.TryGetAsync(_http, new Uri(node.ApiUrl, "/v1/cluster"), ApiJson.Default.ClusterDocument, CancellationToken.None);
+
+    public Task<ServiceList?> TryListServicesAsync(NodeDefinition node) =>
+        WholeAnswer.TryGetAsync(_http, new Uri(node.ApiUrl, "/v1/services"), ApiJson.Default.ServiceList, CancellationToken.None);
 }

@@ -1,0 +1,122 @@
+using System.Globalization;
+using System.Text.Json;
+using Cluster.Benchmarks.Consensus;
+using Cluster.Benchmarks.Detection;
+using Cluster.Benchmarks.Report;
+using Cluster.Tests.Support;
+using Cluster.Tests.Support.Network;
+
+namespace Cluster.Benchmarks.Services;
+
+/// <summary><c>cluster-bench services</c>: one cluster after the other, each alone on the machine.</summary>
+internal static class ServicesBenchmark
+{
+    private const string Agent = "/usr/lib/ocf/resource.d/heartbeat/IPaddr2";
+
+    private static readonly (string Fault, double Factor)[] s_targets =
+        [(ServicesOptions.PowerOff, 5), (ServicesOptions.Hang, 1.5)];
+
+    private static readonly string[] s_method =
+    [
+        "each round has a new cluster of three nodes in network namespaces, with IPaddr2, and an ipmi_sim for each node",
+        "a time runs from just before the fault to the first answer from another node, by one clock of this machine; "
+            + "the client asks every 10 ms, with ordinary ARP",
+        "power-off: the link goes down and all processes die; hang: they are frozen, and the bridge drops the node's frames",
+        "cluster: the profile lan with its default tolerance, TLS, and the native IPMI agent",
+        "pacemaker: the defaults of pcs, and fence_ipmilan, whose default power_wait of 2 s follows each switch of the power",
+        "both fence by a reboot; the simulated BMC switches at once, and the node stays silent afterwards",
+    ];
+
+    /// <summary>Why nothing can be measured here; null if it can.</summary>
+    private static string? Missing => NamespaceNetwork.Missing
+        ?? (IpmiSimProcess.Installed && File.Exists(Agent) ? null : "install the packages openipmi and resource-agents");
+
+    /// <summary>Runs it.</summary>
+    /// <returns>The exit code.</returns>
+    public static async Task<int> RunAsync(ServicesOptions options)
+    {
+        bool withPacemaker = options.Systems.Contains(ServicesOptions.Theirs);
+        string? pacemaker = withPacemaker ? PacemakerRig.InstalledVersion() : null;
+        string? missing = withPacemaker && pacemaker is null
+            ? "install the packages pacemaker, pacemaker-cli-utils, corosync, fence-agents and ipmitool, or use --only cluster"
+            : Missing;
+        if (missing is not null)
+        {
+            Console.Error.WriteLine($"cluster-bench: {missing}");
+            return 1;
+        }
+
+        ServicesReport report = new()
+        {
+            Machine = MachineFacts.Read(Path.GetTempPath(), etcd: null, options.Quick),
+            Corosync = withPacemaker ? await CorosyncRig.VersionAsync() : null,
+            Pacemaker = pacemaker,
+        };
+        report.Method.AddRange(s_method);
+        Console.Write(DetectionText.Head(report.Machine, withPacemaker ? $"{report.Corosync}, {pacemaker}" : null));
+        Console.WriteLine("system    fault      median ms   worst ms   each, with the failed node's role");
+        foreach (string fault in options.Faults)
+        {
+            foreach (string system in options.Systems)
+            {
+                ServicesRow row = await MeasureAsync(system, fault, options.Rounds);
+                report.Failovers.Add(row);
+                string each = string.Join(", ", row.Rounds.Select(round => Inv($"{round.Ms:0} ({round.Holder})")));
+                Console.WriteLine(Inv($"{system,-9} {fault,-9} {row.MedianMs,10:0} {row.WorstMs,10:0}   {each}"));
+            }
+        }
+
+        bool isSound = Judge(report);
+        Console.Write(DetectionText.Tail(report.Verdicts, report.Method));
+        if (options.JsonFile is { } file)
+        {
+            await File.WriteAllTextAsync(file, JsonSerializer.Serialize(report, ServicesJson.Default.ServicesReport));
+        }
+
+        return isSound ? 0 : 1;
+    }
+
+    private static async Task<ServicesRow> MeasureAsync(string system, string fault, int count)
+    {
+        List<FailoverRound> rounds = [];
+        for (int round = 0; round < count; round++)
+        {
+            await using ServiceRig rig = system == ServicesOptions.Ours
+                ? new SupervisorRig(CancellationToken.None)
+                : new PacemakerRig(CancellationToken.None);
+            rounds.Add(await rig.MeasureAsync(isHang: fault == ServicesOptions.Hang, onLeader: round % 2 == 1));
+            if (rig.KeepsFolder)
+            {
+                Console.Error.WriteLine($"cluster-bench: a check failed for {system} after a {fault}; logs are in {rig.Folder}");
+            }
+        }
+
+        return new ServicesRow(system, fault, rounds);
+    }
+
+    /// <returns>Whether every round passed its checks.</returns>
+    private static bool Judge(ServicesReport report)
+    {
+        foreach ((string fault, double factor) in s_targets)
+        {
+            double? MedianOf(string system) => report.Failovers.Find(row => row.System == system && row.Fault == fault)?.MedianMs;
+            if (MedianOf(ServicesOptions.Ours) is { } ours && MedianOf(ServicesOptions.Theirs) is { } theirs)
+            {
+                report.Verdicts.Add(new Verdict(
+                    $"{fault} -> the address answers again",
+                    Inv($">= {factor} x sooner than with Pacemaker"),
+                    Inv($"{theirs / ours:0.00} x, medians {ours:0} and {theirs:0} ms"),
+                    theirs >= factor * ours));
+            }
+        }
+
+        FailoverRound[] rounds = [.. report.Failovers.SelectMany(row => row.Rounds)];
+        int twice = rounds.Count(round => !round.Exclusive);
+        int unfenced = rounds.Count(round => !round.Fenced);
+        report.Verdicts.Add(new Verdict("rounds in which two nodes answered", "0", Inv($"{twice}"), twice == 0));
+        report.Verdicts.Add(new Verdict("rounds in which it moved before the fence", "0", Inv($"{unfenced}"), unfenced == 0));
+        return twice + unfenced == 0;
+    }
+
+    private static string Inv(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
+}

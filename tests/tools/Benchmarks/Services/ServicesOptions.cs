@@ -1,0 +1,66 @@
+namespace Cluster.Benchmarks.Services;
+
+/// <summary>The command line of <c>cluster-bench services</c>, understood.</summary>
+internal sealed record ServicesOptions
+{
+    public const string Ours = "cluster";
+    public const string Theirs = "pacemaker";
+    public const string PowerOff = "power-off";
+    public const string Hang = "hang";
+
+    public const string Usage =
+        """
+        usage: ./cluster bench services [--json FILE] [--quick] [--rounds N] [--only PART,PART]
+
+          From the failure of a node until its floating address answers from another: three nodes in network namespaces,
+          beside Pacemaker with the same agent and BMCs, both with their defaults. Takes about five minutes. Needs root.
+
+          --json FILE        write the results as JSON too (its form: tests/tools/Benchmarks/README.md)
+          --quick            one round; the numbers mean nothing
+          --rounds N         failovers of each kind (default 3); every second one fails the leader
+          --only PART,...    only these parts: cluster, pacemaker, power-off, hang
+
+        exit code: 0 when everything was measured, 1 when something failed, 2 when the command is not understood
+        """;
+
+    private static readonly string[] s_parts = [Ours, Theirs, PowerOff, Hang];
+
+    public string? JsonFile { get; init; }
+
+    public bool Quick { get; init; }
+
+    public bool Help { get; init; }
+
+    public int Rounds { get; init; } = 3;
+
+    public IReadOnlyList<string> Only { get; init; } = [];
+
+    public string[] Systems => Chosen(Ours, Theirs);
+
+    public string[] Faults => Chosen(PowerOff, Hang);
+
+    /// <exception cref="FormatException">The command line is not understood.</exception>
+    public static ServicesOptions Parse(IReadOnlyList<string> args)
+    {
+        ServicesOptions options = new();
+        for (int i = 0; i < args.Count; i++)
+        {
+            string name = args[i];
+            string Value() => ++i < args.Count ? args[i] : throw new FormatException($"{name} needs a value");
+            options = name switch
+            {
+                "--json" => options with { JsonFile = Value() },
+                "--quick" => options with { Quick = true, Rounds = 1 },
+                "--rounds" => options with { Rounds = OptionValues.Number(name, Value(), least: 1) },
+                "--only" => options with { Only = OptionValues.Parts(Value(), s_parts) },
+                "--help" or "-h" => options with { Help = true },
+                _ => throw new FormatException($"{name} is not known"),
+            };
+        }
+
+        return options;
+    }
+
+    /// <summary>Those that are named, or all if none is.</summary>
+    private string[] Chosen(params string[] parts) => parts.Intersect(Only).ToArray() is { Length: > 0 } named ? named : parts;
+}

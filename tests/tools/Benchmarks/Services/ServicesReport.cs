@@ -1,0 +1,53 @@
+using System.Text.Json.Serialization;
+using Cluster.Benchmarks.Report;
+
+namespace Cluster.Benchmarks.Services;
+
+/// <summary>All that was measured in one run; the JSON file is this.</summary>
+internal sealed class ServicesReport
+{
+    /// <summary>Raised when a field changes its meaning or goes.</summary>
+    public int Schema => 1;
+
+    public required MachineReport Machine { get; init; }
+
+    /// <summary>The version of corosync; absent without Pacemaker.</summary>
+    public string? Corosync { get; init; }
+
+    /// <summary>Pacemaker's name and version; absent without it.</summary>
+    public string? Pacemaker { get; init; }
+
+    /// <summary>How it was measured, in words.</summary>
+    public List<string> Method { get; } = [];
+
+    public List<ServicesRow> Failovers { get; } = [];
+
+    public List<Verdict> Verdicts { get; } = [];
+}
+
+/// <summary>Failovers of one kind.</summary>
+/// <param name="System"><c>cluster</c> or <c>pacemaker</c>.</param>
+/// <param name="Fault"><c>power-off</c> or <c>hang</c>.</param>
+/// <param name="Rounds">Each of them.</param>
+internal sealed record ServicesRow(string System, string Fault, IReadOnlyList<FailoverRound> Rounds)
+{
+    public double MedianMs => (MsAt((Rounds.Count - 1) / 2) + MsAt(Rounds.Count / 2)) / 2;
+
+    public double WorstMs => MsAt(Rounds.Count - 1);
+
+    private double MsAt(int rank) => Rounds.Select(round => round.Ms).Order().ElementAt(rank);
+}
+
+/// <summary>One failover, in a new cluster.</summary>
+/// <param name="Ms">From just before the fault to the client's first answer from another node.</param>
+/// <param name="Holder">What the failed node was: <c>leader</c> (for Pacemaker, the DC) or <c>follower</c>.</param>
+/// <param name="Exclusive">The address never answered from two nodes.</param>
+/// <param name="Fenced">The failed node was off before that answer, and was then rebooted through its BMC.</param>
+internal sealed record FailoverRound(double Ms, string Holder, bool Exclusive, bool Fenced);
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    WriteIndented = true,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSerializable(typeof(ServicesReport))]
+internal sealed partial class ServicesJson : JsonSerializerContext;
