@@ -27,7 +27,8 @@ phase() {
 # install_for TIER
 install_for() {
   need openipmi ipmitool fence-agents cluster-glue redfishtool prometheus prometheus-alertmanager procps postgresql-15 \
-    iproute2 nftables curl chromium python3-kubernetes shellcheck iputils-ping openssh-server openssh-client python3 mypy
+    iproute2 nftables curl chromium python3-kubernetes shellcheck iputils-ping openssh-server openssh-client python3 mypy \
+    pcs pacemaker-cli-utils resource-agents
   command -v npm >/dev/null || need nodejs npm
   need_conda helm kubernetes-helm=4
   need_conda actionlint actionlint
@@ -37,7 +38,7 @@ install_for() {
     python3-setuptools python3-wheel python3-venv rpm
   need_conda grpcurl grpcurl
   [ "$1" != shipped ] || return 0
-  need systemd-container pcs pacemaker-cli-utils pgbouncer corosync strace
+  need systemd-container pgbouncer corosync strace
   need_control_plane
 }
 
