@@ -23,7 +23,12 @@ case "$1 $2 $3" in
   "get power "*)
     if alive; then echo power:1; else echo power:0; fi ;;
   "set power 0"*)
-    if alive; then echo off >>"$here/power.done"; kill -KILL -- "-$(<"$here/pgid")"; fi ;;
+    if alive; then
+      echo off >>"$here/power.done"
+      # Removes what else the machine loses with its power, such as an address.
+      [ ! -x "$here/power-lost" ] || "$here/power-lost"
+      kill -KILL -- "-$(<"$here/pgid")" 2>/dev/null
+    fi ;;
   "set power 1"*)
     if ! alive; then
       echo on >>"$here/power.done"

@@ -56,6 +56,9 @@ internal sealed class NamespacedCluster : IAsyncDisposable
         }
     }
 
+    /// <summary>A node's namespace, or one that no node uses because the options name fewer nodes.</summary>
+    public NetworkNamespace NamespaceOf(int node) => _network.Node(node);
+
     public void Heal() => _network.Heal();
 
     public void Apply(LinkCuts cuts) => _network.Apply(cuts);
