@@ -27,6 +27,7 @@ internal sealed class ClusterMetrics
         _cluster = cluster;
         StallMetrics.Observe(meter, () => _document);
         ToleranceMetrics.Observe(meter, () => _document);
+        ServiceMetrics.Observe(meter, () => _document);
         meter.CreateObservableGauge(
             "cluster.group.waits", () => Of(Waits), null, "1 for what a group waits for: quorum, all-nodes, fencing, ack, end-of-process, an-operator; 0 otherwise");
         meter.CreateObservableGauge("cluster.group.members", () => Of(now => now.Groups.Select(group => new Measurement<int>(group.Members.Count, Group(group)))), null, "Members of a group");

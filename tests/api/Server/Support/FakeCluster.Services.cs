@@ -39,8 +39,8 @@ internal sealed partial class FakeCluster
         ReportWebService("n1", ServicePhase.Running);
     }
 
-    /// <summary>In any phase but stopped, the node holds the service.</summary>
-    public void ReportWebService(string name, ServicePhase phase)
+    /// <summary>In any phase but stopped, the node holds the service. A problem counts as one restart.</summary>
+    public void ReportWebService(string name, ServicePhase phase, string? problem = null)
     {
         NodeDocument node = Nodes.Single(each => each.Name == name);
         ServiceDocument web = ReadServices().Services[0];
@@ -51,7 +51,14 @@ internal sealed partial class FakeCluster
             BasedOn = ServicePlacement.ReportOf(web, name)?.Version ?? 0,
             ServiceVersion = web.Version,
             Holds = holds,
-            Condition = new() { Phase = phase, Revision = web.Definition.Revision, HeldRound = holds ? web.Definition.Round : 0 },
+            Condition = new()
+            {
+                Phase = phase,
+                Revision = web.Definition.Revision,
+                HeldRound = holds ? web.Definition.Round : 0,
+                Restarts = problem is null ? 0 : 1,
+                Problem = problem,
+            },
         }));
     }
 
