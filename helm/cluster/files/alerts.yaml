@@ -220,7 +220,10 @@ groups:
   - name: cluster-locks
     rules:
       - alert: ClusterLockSpaceWaiting
-        expr: max by (job, namespace, group, for) (cluster_group_waits and on (job, namespace, instance) cluster_quorate == 1) == 1
+        # A service's group is no lock space, and has alerts of its own.
+        expr: |
+          max by (job, namespace, group, for) (
+            cluster_group_waits{group!~"service:.*"} and on (job, namespace, instance) cluster_quorate == 1) == 1
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -274,6 +277,50 @@ groups:
           summary: "Lock space {{ $labels.group }} runs out of generations"
           description: "{{ $labels.group }} is at generation {{ $value | humanize }}. After 4,194,303 it grants no lock any more. Find out which program joins and leaves it all the time, and move its users to a lock space of another name in time."
           runbook_url: docs/alerts.md#clustergenerationsrunningout
+
+  - name: cluster-services
+    rules:
+      - alert: ClusterServiceDown
+        # The state is no label of the alert, so that the wait does not begin again with each state.
+        expr: |
+          max by (job, namespace, name) (
+            cluster_service_enabled == 1 and on (job, namespace, instance) cluster_quorate == 1
+            unless on (job, namespace, instance, name) cluster_service_state{state=~"running|blocked"} == 1)
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "Service {{ $labels.name }} does not run"
+          description: >-
+            {{ $labels.name }} should run, but has failed, or has been waiting or starting for two minutes.
+            Run 'clusterctl service list': it shows why.
+          runbook_url: docs/alerts.md#clusterservicedown
+
+      - alert: ClusterServiceBlocked
+        expr: |
+          max by (job, namespace, name) (
+            cluster_service_state{state="blocked"} and on (job, namespace, instance) cluster_quorate == 1) == 1
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: "Service {{ $labels.name }} can't be stopped"
+          description: >-
+            A stop of {{ $labels.name }} has failed, so it can't start on another node. Run 'clusterctl service list':
+            it names the node and the resource. Stop the resource by hand, or fence that node.
+          runbook_url: docs/alerts.md#clusterserviceblocked
+
+      - alert: ClusterServiceUnsupervised
+        # Long enough for a restart or an upgrade of the supervisor.
+        expr: |
+          max by (job, namespace, name, node) (
+            cluster_service_supervised and on (job, namespace, instance) cluster_quorate == 1) == 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "Service {{ $labels.name }} has no supervisor on {{ $labels.node }}"
+          description: >-
+            {{ $labels.node }} holds {{ $labels.name }}, which is not checked and can't be stopped or moved.
+            Run 'systemctl restart cluster-services' there.
+          runbook_url: docs/alerts.md#clusterserviceunsupervised
 
   - name: cluster-machines
     rules:

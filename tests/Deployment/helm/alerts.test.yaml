@@ -557,3 +557,83 @@ tests:
     promql_expr_test:
       - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 12m, exp_samples: [{ labels: '{alertname="ClusterArchiveBroken"}', value: 1 }] }
       - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 75m, exp_samples: [] }
+
+  - name: a service waits for fencing, then fails everywhere, and is started again
+    interval: 30s
+    input_series:
+      - { series: 'cluster_quorate{job="cluster",namespace="prod",instance="n2:7200"}', values: '1x40' }
+      - { series: 'cluster_service_enabled{job="cluster",namespace="prod",instance="n2:7200",name="web"}', values: '1x40' }
+      - { series: 'cluster_service_state{job="cluster",namespace="prod",instance="n2:7200",name="web",state="running"}', values: '1x3 0x15 1x20' }
+      - { series: 'cluster_service_state{job="cluster",namespace="prod",instance="n2:7200",name="web",state="awaits-fencing"}', values: '0x3 1x2 0x33' }
+      - { series: 'cluster_service_state{job="cluster",namespace="prod",instance="n2:7200",name="web",state="failed"}', values: '0x6 1x12 0x20' }
+      - { series: 'cluster_group_waits{job="cluster",namespace="prod",instance="n2:7200",group="service:web",for="fencing"}', values: '0x3 1x2 0x33' }
+      - { series: 'cluster_quorate{job="cluster",namespace="prod",instance="n3:7200"}', values: '1x40' }
+      - { series: 'cluster_service_enabled{job="cluster",namespace="prod",instance="n3:7200",name="web"}', values: '1x40' }
+      - { series: 'cluster_service_state{job="cluster",namespace="prod",instance="n3:7200",name="web",state="running"}', values: '1x3 0x15 1x20' }
+      - { series: 'cluster_service_state{job="cluster",namespace="prod",instance="n3:7200",name="web",state="awaits-fencing"}', values: '0x3 1x2 0x33' }
+      - { series: 'cluster_service_state{job="cluster",namespace="prod",instance="n3:7200",name="web",state="failed"}', values: '0x6 1x12 0x20' }
+      - { series: 'cluster_group_waits{job="cluster",namespace="prod",instance="n3:7200",group="service:web",for="fencing"}', values: '0x3 1x2 0x33' }
+    promql_expr_test:
+      - { expr: 'count by (alertname, name) (ALERTS{alertstate="firing"})', eval_time: 3m, exp_samples: [] }
+      - { expr: 'count by (alertname, name) (ALERTS{alertstate="firing"})', eval_time: 3m30s, exp_samples: [] }
+      - { expr: 'count by (alertname, name) (ALERTS{alertstate="firing"})', eval_time: 4m, exp_samples: [{ labels: '{alertname="ClusterServiceDown",name="web"}', value: 1 }] }
+      - { expr: 'count by (alertname, name) (ALERTS{alertstate="firing"})', eval_time: 10m, exp_samples: [] }
+
+  - name: a service that moves, or that an operator has stopped, is silent
+    interval: 30s
+    input_series:
+      - { series: 'cluster_quorate{job="cluster",namespace="prod",instance="n1:7200"}', values: '1x40' }
+      - { series: 'cluster_service_enabled{job="cluster",namespace="prod",instance="n1:7200",name="web"}', values: '1x9 0x30' }
+      - { series: 'cluster_service_state{job="cluster",namespace="prod",instance="n1:7200",name="web",state="running"}', values: '1x1 0x2 1x4 0x30' }
+      - { series: 'cluster_service_state{job="cluster",namespace="prod",instance="n1:7200",name="web",state="stopped"}', values: '0x9 1x30' }
+    promql_expr_test:
+      - { expr: 'count by (alertname, name) (ALERTS{alertstate="firing"})', eval_time: 2m, exp_samples: [] }
+      - { expr: 'count by (alertname, name) (ALERTS{alertstate="firing"})', eval_time: 15m, exp_samples: [] }
+
+  - name: what a node without quorum reports of a service does not count
+    interval: 30s
+    input_series:
+      - { series: 'cluster_quorate{job="cluster",namespace="prod",instance="n1:7200"}', values: '1x1 0x38' }
+      - { series: 'cluster_service_enabled{job="cluster",namespace="prod",instance="n1:7200",name="web"}', values: '1x40' }
+      - { series: 'cluster_service_state{job="cluster",namespace="prod",instance="n1:7200",name="web",state="running"}', values: '0x40' }
+      - { series: 'cluster_service_state{job="cluster",namespace="prod",instance="n1:7200",name="web",state="blocked"}', values: '0x1 1x38' }
+      - { series: 'cluster_service_supervised{job="cluster",namespace="prod",instance="n1:7200",name="web",node="n1"}', values: '0x40' }
+      - { series: 'cluster_quorate{job="cluster",namespace="prod",instance="n2:7200"}', values: '1x40' }
+      - { series: 'cluster_service_enabled{job="cluster",namespace="prod",instance="n2:7200",name="web"}', values: '1x40' }
+      - { series: 'cluster_service_state{job="cluster",namespace="prod",instance="n2:7200",name="web",state="running"}', values: '1x40' }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertname=~"ClusterService.*"}', eval_time: 5m, exp_samples: [] }
+
+  - name: the stop of a service fails
+    interval: 30s
+    input_series:
+      - { series: 'cluster_quorate{job="cluster",namespace="prod",instance="n2:7200"}', values: '1x40' }
+      - { series: 'cluster_service_enabled{job="cluster",namespace="prod",instance="n2:7200",name="web"}', values: '1x40' }
+      - { series: 'cluster_service_state{job="cluster",namespace="prod",instance="n2:7200",name="web",state="running"}', values: '1x3 0x15 1x20' }
+      - { series: 'cluster_service_state{job="cluster",namespace="prod",instance="n2:7200",name="web",state="blocked"}', values: '0x3 1x15 0x20' }
+      - { series: 'cluster_quorate{job="cluster",namespace="prod",instance="n3:7200"}', values: '1x40' }
+      - { series: 'cluster_service_enabled{job="cluster",namespace="prod",instance="n3:7200",name="web"}', values: '1x40' }
+      - { series: 'cluster_service_state{job="cluster",namespace="prod",instance="n3:7200",name="web",state="running"}', values: '1x3 0x15 1x20' }
+      - { series: 'cluster_service_state{job="cluster",namespace="prod",instance="n3:7200",name="web",state="blocked"}', values: '0x3 1x15 0x20' }
+    promql_expr_test:
+      - { expr: 'count by (alertname, name) (ALERTS{alertstate="firing"})', eval_time: 2m, exp_samples: [] }
+      - { expr: 'count by (alertname, name) (ALERTS{alertstate="firing"})', eval_time: 3m, exp_samples: [{ labels: '{alertname="ClusterServiceBlocked",name="web"}', value: 1 }] }
+      - { expr: 'count by (alertname, name) (ALERTS{alertstate="firing"})', eval_time: 9m, exp_samples: [{ labels: '{alertname="ClusterServiceBlocked",name="web"}', value: 1 }] }
+      - { expr: 'count by (alertname, name) (ALERTS{alertstate="firing"})', eval_time: 10m, exp_samples: [] }
+
+  - name: a supervisor is restarted, and later stays away
+    interval: 30s
+    input_series:
+      - { series: 'cluster_quorate{job="cluster",namespace="prod",instance="n2:7200"}', values: '1x40' }
+      - { series: 'cluster_service_enabled{job="cluster",namespace="prod",instance="n2:7200",name="web"}', values: '1x40' }
+      - { series: 'cluster_service_state{job="cluster",namespace="prod",instance="n2:7200",name="web",state="running"}', values: '1x40' }
+      - { series: 'cluster_service_supervised{job="cluster",namespace="prod",instance="n2:7200",name="web",node="n1"}', values: '1 0x1 1x6 0x9 1x20' }
+      - { series: 'cluster_quorate{job="cluster",namespace="prod",instance="n3:7200"}', values: '1x40' }
+      - { series: 'cluster_service_enabled{job="cluster",namespace="prod",instance="n3:7200",name="web"}', values: '1x40' }
+      - { series: 'cluster_service_state{job="cluster",namespace="prod",instance="n3:7200",name="web",state="running"}', values: '1x40' }
+      - { series: 'cluster_service_supervised{job="cluster",namespace="prod",instance="n3:7200",name="web",node="n1"}', values: '1 0x1 1x6 0x9 1x20' }
+    promql_expr_test:
+      - { expr: 'count by (alertname, name) (ALERTS{alertstate="firing"})', eval_time: 1m, exp_samples: [] }
+      - { expr: 'count by (alertname, name) (ALERTS{alertstate="firing"})', eval_time: 6m, exp_samples: [] }
+      - { expr: 'count by (alertname, name) (ALERTS{alertstate="firing"})', eval_time: 8m, exp_samples: [{ labels: '{alertname="ClusterServiceUnsupervised",name="web"}', value: 1 }] }
+      - { expr: 'count by (alertname, name) (ALERTS{alertstate="firing"})', eval_time: 10m, exp_samples: [] }
