@@ -16,6 +16,7 @@ public sealed class LookTests(Browser browser)
         ["failed"] = Scenes.FencingFailed,
         ["no-quorum"] = Scenes.WithoutQuorum,
         ["deadlock"] = Scenes.Deadlocked,
+        ["service"] = Scenes.WithService,
     };
 
     /// <summary>A name for the picture, the scene, the view, and a heading or text that shows that it is complete.</summary>
@@ -25,6 +26,7 @@ public sealed class LookTests(Browser browser)
         { "overview-fencing", "fencing", "", "Last failover" },
         { "overview-failed", "failed", "", "Last failover" },
         { "overview-no-quorum", "no-quorum", "", "Last failover" },
+        { "overview-service", "service", "", "1 restart" },
         { "nodes", "failed", "nodes", "majority" },
         { "node", "failed", "nodes/n3", "bmc-n3" },
         { "fencing", "failed", "fencing", "refused the password" },

@@ -50,6 +50,15 @@ internal static class Scenes
         return cluster;
     }
 
+    /// <summary>The service <c>web</c> runs on n1, where it was restarted once.</summary>
+    public static FakeCluster WithService()
+    {
+        FakeCluster cluster = Healthy();
+        cluster.RunWebService();
+        cluster.ReportWebService("n1", ServicePhase.Running, "the check of IPaddr2 timed out");
+        return cluster;
+    }
+
     /// <summary>n3 was just declared down, and n2 is at it.</summary>
     public static FakeCluster BeingFenced()
     {

@@ -14,7 +14,9 @@ export class Problem extends Error {
 
 /**
  * Sends a request. Throws a Problem.
- * @returns {{ value: any, tag: string | null }} The value is undefined when it has not changed since the tag.
+ * @param {string} path
+ * @param {{ method?: string, body?: any, key?: string, tag?: string, bearer?: string }} [options]
+ * @returns {Promise<{ value: any, tag: string | null }>} The value is undefined when it has not changed since the tag.
  */
 export async function ask(path, { method = 'GET', body, key, tag, bearer = token() } = {}) {
   const headers = { Accept: 'application/json' };

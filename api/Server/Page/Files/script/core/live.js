@@ -7,6 +7,7 @@ import { keepToken, token } from './session.js';
 import { messages } from './stream.js';
 
 const [lookEveryMs, lookWhenCalmMs] = [5000, 10_000];
+const lookAtServicesMs = 1000;
 const settleMs = 150;
 const oldMs = 30_000;
 
@@ -115,7 +116,10 @@ export class Live {
         await this.#read();
         [this.lost, this.seenAt, failures] = [null, Date.now(), 0];
         if (Date.now() - this.#signAt > silentMs) this.#stream.abort();
-        if (this.cluster.healthy && this.#wants.length === 0) pauseMs = lookWhenCalmMs;
+        // A service's claim and release are events, but the end of its start and its failures are not.
+        const { healthy, services } = this.cluster;
+        if (healthy && !services && this.#wants.length === 0) pauseMs = lookWhenCalmMs;
+        if (services?.some(each => ['starting', 'stopping'].includes(each.state))) pauseMs = lookAtServicesMs;
       } catch (problem) {
         if (problem.status === undefined) throw problem;
         if (problem.status === 401) {

@@ -25,6 +25,20 @@ export const grants = space => space.state === 'ready' && space.waitsFor.length 
 /** Pure: how a lock space stands. */
 export const groupStanding = space => (space.state === 'ready' && !grants(space) ? { word: 'Waiting', tone: 'bad' } : look(groupStates, space.state));
 
+/** Pure: services and their supervisors have groups too, which grant no locks. */
+export const isLockSpace = group => group !== 'cluster-services' && !group.startsWith('service:');
+
+export const serviceStates = {
+  stopped: { word: 'Stopped', tone: 'off' },
+  pending: { word: 'Pending', tone: 'warn' },
+  starting: { word: 'Starting', tone: 'busy' },
+  running: { word: 'Running', tone: 'good' },
+  stopping: { word: 'Stopping', tone: 'busy' },
+  'awaits-fencing': { word: 'Awaits fencing', tone: 'bad' },
+  blocked: { word: 'Blocked', tone: 'bad' },
+  failed: { word: 'Failed', tone: 'bad' },
+};
+
 export const readiness = {
   ready: { word: 'Ready', tone: 'good' },
   degraded: { word: 'Degraded', tone: 'warn' },

@@ -5,7 +5,7 @@ import { h } from '../core/dom.js';
 import { ended } from '../core/format.js';
 import { line, openDialog } from './dialog.js';
 
-const who = (state) => line('who', 'Your name', { value: state.me.name ?? '', longest: 128 });
+export const who = (state) => line('who', 'Your name', { value: state.me.name ?? '', longest: 128 });
 const reason = () => line('reason', 'Why', { hint: 'It stays in the ledger.' });
 
 export function unfence(state, node) {

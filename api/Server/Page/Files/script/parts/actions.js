@@ -13,9 +13,12 @@ const button = (state, node, order, text, kind = '') =>
 const isLostPeer = ({ quorum, nodes, answeredBy }, node) =>
   !quorum.quorate && node.state === 'up' && node.voting && node.name !== answeredBy && nodes.filter(each => each.voting).length === 2;
 
+/** Actions take the operator role, and a page that is up to date. */
+export const mayAct = state => may(state.me, 'operator') && !state.lost && !state.isOld && !state.fault;
+
 /** Buttons for a node: with "urgent" only those that help when something is wrong. Nothing for viewers. */
 export function nodeActions(state, node, { urgent = false } = {}) {
-  if (!may(state.me, 'operator') || state.lost || state.isOld || state.fault) return [];
+  if (!mayAct(state)) return [];
   const held = state.cluster.openFenceOperations.find(operation => operation.node === node.name && ['window', 'attempts'].includes(operation.held?.cause));
   const isOver = node.state === 'left' || node.state === 'absent';
   // While the cluster ends the wait by itself, the overview does not invite an operator to cut it short.

@@ -2,7 +2,7 @@
 
 import { h } from '../core/dom.js';
 import { dayOf, ended, isToday, listed, silence, span, timeOf } from '../core/format.js';
-import { evidence, failures, look, readiness, releaseSteps, results } from '../core/words.js';
+import { evidence, failures, isLockSpace, look, readiness, releaseSteps, results } from '../core/words.js';
 import { mark } from './mark.js';
 
 const by = who => (who ? ` by ${who}` : '');
@@ -42,9 +42,19 @@ const told = {
   'cluster-assembled': data => ['good', `The cluster is assembled${by(data.who)}`],
 };
 
+const ownerOf = ({ group }) => (group.startsWith('service:') ? group.replace('service:', 'Service ') : 'The supervisors\' group');
+
+/** The same for the groups of services and of their supervisors. */
+const toldOfServices = {
+  'group-stop': data => ['step', `${ownerOf(data)}: ${data.reason}`],
+  'group-start': data => ['step', `${ownerOf(data)} is on ${listed(data.members.map(member => member.node)) || 'no node'}`],
+  'group-ready': data => ['step', `${ownerOf(data)}: the change is complete`],
+};
+
 /** Pure: the tone and the sentence of an event, also of a kind that this page does not know. */
 export function tell(event) {
-  const known = told[event.data.kind];
+  const { kind, group } = event.data;
+  const known = (group && !isLockSpace(group) && toldOfServices[kind]) || told[kind];
   return known ? known(event.data) : ['step', `${event.type.replace('cluster.', '')} ${event.subject}`];
 }
 

@@ -2,7 +2,7 @@
 
 import { h } from '../core/dom.js';
 import { count, listed, many } from '../core/format.js';
-import { grants } from '../core/words.js';
+import { grants, isLockSpace } from '../core/words.js';
 import { status } from './mark.js';
 import { fencingOf } from './nodes.js';
 
@@ -41,7 +41,7 @@ function fencingFact({ nodes, openFenceOperations, quorum }) {
 }
 
 function locksFact({ groups, quorum }) {
-  const used = groups.filter(group => group.state !== 'empty');
+  const used = groups.filter(group => group.state !== 'empty' && isLockSpace(group.name));
   const waiting = used.filter(group => !grants(group)).map(group => group.name);
   const note = used.length === 0 ? 'no lock manager has joined' : waiting.length === 0 ? 'all grant locks' : `${few(waiting)} ${waiting.length === 1 ? 'waits' : 'wait'}`;
   if (quorum.stale && used.length === 0) return fact('locks', '#/locks', 'Lock spaces', 'Unknown', 'this node grants nothing');

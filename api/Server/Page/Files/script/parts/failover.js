@@ -2,7 +2,7 @@
 
 import { h } from '../core/dom.js';
 import { ago, listed, span } from '../core/format.js';
-import { evidence } from '../core/words.js';
+import { evidence, isLockSpace } from '../core/words.js';
 
 /**
  * Reads it off the events. Pure.
@@ -43,7 +43,8 @@ export function lastFailover(events) {
 /** The lock spaces that stopped because of it: those events stand in the same entry of the log. */
 function stoppedWith(events, end, down) {
   const entry = event => event.id.split('.')[0];
-  return events.filter(event => event.data.kind === 'group-stop' && entry(event) === entry(down)).map(event => event.data.group).sort();
+  return events.filter(event => event.data.kind === 'group-stop' && entry(event) === entry(down))
+    .map(event => event.data.group).filter(isLockSpace).sort();
 }
 
 export function failover(state) {

@@ -2,7 +2,7 @@
 
 import { h } from '../core/dom.js';
 import { ended, listed, many, sentence } from '../core/format.js';
-import { grants, stateOf } from '../core/words.js';
+import { grants, isLockSpace, stateOf } from '../core/words.js';
 import { mark } from './mark.js';
 import { nodeActions } from './actions.js';
 
@@ -24,7 +24,7 @@ const sentenceIn = ({ nodes, answeredBy }, text) =>
 
 function wellBeing({ nodes, quorum, groups }) {
   const up = nodes.filter(node => node.state === 'up').length;
-  const ready = groups.filter(grants).length;
+  const ready = groups.filter(group => isLockSpace(group.name) && grants(group)).length;
   return `${listed([`${many(up, 'node')} up`, `${quorum.votesUp} of ${many(quorum.votes, 'vote')} present`, ...(ready > 0 ? [`${many(ready, 'lock space')} granting`] : [])])}.`;
 }
 

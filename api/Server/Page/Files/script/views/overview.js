@@ -7,6 +7,7 @@ import { briefEventLine } from '../parts/event.js';
 import { failover } from '../parts/failover.js';
 import { nothing } from '../parts/list.js';
 import { byUrgency, nodeRow } from '../parts/nodes.js';
+import { services } from '../parts/services.js';
 
 const mostNodes = 12;
 const mostEvents = 7;
@@ -19,6 +20,7 @@ export const overview = {
     return [
       health(state),
       facts(state),
+      services(state),
       h('section.card', { key: 'nodes', 'aria-labelledby': 'nodes' },
         h('header', {}, h('h2', { id: 'nodes' }, 'Nodes'), h('a', { href: '#/nodes' }, nodes.length > mostNodes ? `All ${nodes.length}` : 'Details')),
         h('ul.rows', {}, byUrgency(nodes).slice(0, mostNodes).map(nodeRow))),
