@@ -21,6 +21,10 @@ internal sealed class SystemJournal(ReportQuestion period, Action<string> gap)
     private static readonly string[] s_services =
         ["--unit=clusterd.service", "--unit=lockd.service", "--unit=cluster-dlmd.service", "--unit=cluster-dlmd-release.service"];
 
+    // The unit also contains the agents and the daemons that they start, whose lines may have an application's data.
+    private static readonly string[] s_supervisor =
+        ["--unit=cluster-services.service", "--identifier=clusterctl", "--identifier=systemd"];
+
     private readonly string _machine = IdIn("/etc/machine-id");
     private readonly string _host = Environment.MachineName;
 
@@ -34,6 +38,7 @@ internal sealed class SystemJournal(ReportQuestion period, Action<string> gap)
         {
             lines = [.. (await Task.WhenAll(
                 ReadBootsAsync("services", s_services, MaxServiceLines, cancellation),
+                ReadBootsAsync("supervisor", s_supervisor, MaxOtherLines, cancellation),
                 ReadBootsAsync("kernel", s_kernel, MaxOtherLines, cancellation)).ConfigureAwait(false)).SelectMany(each => each)];
         }
         else

@@ -31,6 +31,7 @@ public sealed class ReportDaemonTests : IDisposable
         Journal("clusterd", nodes[2].Log.Split('\n', StringSplitOptions.RemoveEmptyEntries));
         Journal("lockd", "the lease is late");
         Journal("cluster-dlmd", "recovery waits");
+        Journal("cluster-services", "web is running");
         Journal("kernel", "eth0: link is down");
         nodes[2].Pause();
         await nodes[2].EndAsync();
@@ -43,6 +44,7 @@ public sealed class ReportDaemonTests : IDisposable
         string[] lastLines = ["n3 clusterd: ", "n3 lockd: the lease is late", "n3 cluster-dlmd: recovery", "n3 kernel: eth0"];
         AssertOrder(report["summary.txt"], ["reboot n3", "why: silent for", "off from n", "succeeded", .. lastLines]);
         AssertOrder(report["timeline.txt"], [.. lastLines, "node-down", "node-fenced", "n3 --- new boot", "node-up"]);
+        Assert.Contains("web is running", report["nodes/n3/log.txt"]);
         Assert.Contains("why: silent for", report["output"]);
         Assert.Contains("as n2 sees it", report["nodes/n2/status.txt"]);
         Assert.Contains("The API is listening", report["nodes/n2/log.txt"]);
