@@ -46,6 +46,9 @@ internal sealed class ServiceMachine(uint id)
     /// <summary>A stop succeeds, and stops nothing.</summary>
     public bool StopLies { get; set; }
 
+    /// <summary>Only a probe calls a stopped resource stopped.</summary>
+    public bool ChecksLikeLvm { get; set; }
+
     /// <summary>When set, its reports time out and collect here.</summary>
     public List<Command>? Parked { get; set; }
 
@@ -69,6 +72,8 @@ internal sealed class ServiceMachine(uint id)
             case ResourceAction.Stop:
                 Runs[resource] &= StopFails || StopLies;
                 return StopFails ? ResourceOutcome.Failed : ResourceOutcome.Success;
+            case ResourceAction.Check when ChecksLikeLvm:
+                return Runs[resource] ? ResourceOutcome.Success : ResourceOutcome.Failed;
             default:
                 return Runs[resource] ? ResourceOutcome.Success : ResourceOutcome.NotRunning;
         }

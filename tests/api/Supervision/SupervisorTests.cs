@@ -80,7 +80,19 @@ public sealed class SupervisorTests
     }
 
     [Fact]
-    public void Or_it_blocks_until_a_stop_succeeds()
+    public void An_agent_whose_recurring_check_fails_after_a_stop_moves_without_a_fence()
+    {
+        Begin(new ServiceSpec());
+        N1.ChecksLikeLvm = true;
+
+        _world.Start("n3");
+
+        AssertRunsOn("n3");
+        Assert.Empty(_world.Fenced);
+    }
+
+    [Fact]
+    public void With_the_policy_block_it_waits_until_a_stop_succeeds()
     {
         Begin(new ServiceSpec { OnStopFailure = StopFailurePolicy.Block });
         N1.StopLies = true;

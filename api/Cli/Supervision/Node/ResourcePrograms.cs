@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Net;
+using System.Net.NetworkInformation;
 using Cluster.Api.Contract;
 using Cluster.Api.Planning.Supervision;
 using Cluster.Fencing;
@@ -119,9 +121,37 @@ internal sealed class ResourcePrograms(string ocfRoot, SecretSource secrets, Fun
             variables["OCF_RA_VERSION_MAJOR"] = "1";
             variables["OCF_RA_VERSION_MINOR"] = "0";
             variables["OCF_EXIT_REASON_PREFIX"] = ResourceRunner.ReasonPrefix;
+            if (agent.Type == "IPaddr2" && order.Action is ResourceAction.Probe or ResourceAction.Stop)
+            {
+                LocateAddress(variables);
+            }
         }
 
         return variables;
+    }
+
+    /// <summary>
+    /// IPaddr2 finds its interface by a route. While the link is down it finds none, reports the address as stopped, and leaves
+    /// it there to answer when the link returns. Given the interface and the netmask, it needs no route.
+    /// </summary>
+    private static void LocateAddress(Dictionary<string, string> variables)
+    {
+        if (variables.ContainsKey("OCF_RESKEY_network_namespace")
+            || !IPAddress.TryParse(variables.GetValueOrDefault("OCF_RESKEY_ip"), out IPAddress? address))
+        {
+            return;
+        }
+
+        foreach (NetworkInterface link in NetworkInterface.GetAllNetworkInterfaces())
+        {
+            if (link.NetworkInterfaceType != NetworkInterfaceType.Loopback
+                && link.GetIPProperties().UnicastAddresses.FirstOrDefault(each => each.Address.Equals(address)) is { } found)
+            {
+                // An address with a label is listed under that, as in eth0:web.
+                variables.TryAdd("OCF_RESKEY_nic", link.Name.Split(':')[0]);
+                variables.TryAdd("OCF_RESKEY_cidr_netmask", found.PrefixLength.ToString(CultureInfo.InvariantCulture));
+            }
+        }
     }
 
     // A failed unit keeps its cgroup while processes remain that systemd could not kill.

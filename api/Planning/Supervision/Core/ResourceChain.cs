@@ -58,9 +58,8 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
             return null;
         }
 
-        // IPaddr2 passes its stop and a probe when the interface is down, and leaves the address. Only a real check fails.
-        ResourceAction verification = _links[index].HasRun ? ResourceAction.Check : ResourceAction.Probe;
-        return (index, _links[index].Mark == Mark.Unverified ? verification : ResourceAction.Stop);
+        // LVM-activate and others call a stopped resource stopped only in a probe, and failed in a recurring check.
+        return (index, _links[index].Mark == Mark.Unverified ? ResourceAction.Probe : ResourceAction.Stop);
     }
 
     /// <returns>Whether the action counts as a failure.</returns>
