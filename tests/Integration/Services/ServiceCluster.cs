@@ -88,7 +88,7 @@ internal sealed class ServiceCluster : IAsyncDisposable
     }
 
     /// <summary>Time for what must not happen: longer than a supervisor's poll and the next candidate's turn.</summary>
-    public static Task DwellAsync() => Task.Delay(TimeSpan.FromSeconds(3.5), TestContext.Current.CancellationToken);
+    public static Task DwellAsync() => Task.Delay(TimeSpan.FromSeconds(4.5), TestContext.Current.CancellationToken);
 
     /// <summary>Writes a file in which <c>web</c> is <c>resource.sh</c> and prefers n2, then n3.</summary>
     /// <param name="policies">Further lines of the service.</param>

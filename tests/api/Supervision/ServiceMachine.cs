@@ -39,6 +39,9 @@ internal sealed class ServiceMachine(uint id)
 
     public int SlowMs { get; set; }
 
+    /// <summary>Every action fails.</summary>
+    public bool IsBroken { get; set; }
+
     public bool StartFails { get; set; }
 
     public bool StopFails { get; set; }
@@ -66,6 +69,8 @@ internal sealed class ServiceMachine(uint id)
     {
         switch (action)
         {
+            case var _ when IsBroken:
+                return ResourceOutcome.Failed;
             case ResourceAction.Start:
                 Runs[resource] |= !StartFails;
                 return StartFails ? ResourceOutcome.Failed : ResourceOutcome.Success;

@@ -67,6 +67,45 @@ public sealed class SupervisorTests
         AssertRunsOn("n1");
     }
 
+    [Theory]
+    [InlineData(9, false, false)]
+    [InlineData(11, false, true)]
+    [InlineData(11, true, false)]
+    public void A_node_that_gave_up_takes_over_again_after_ten_good_minutes(int minutes, bool failback, bool takesOver)
+    {
+        Begin(new ServiceSpec { Restarts = 0, Nodes = ["n1", "n2"], Prefer = ["n1"], Failback = failback });
+        N1.Runs[1] = false;
+        AssertRunsOn("n2");
+        _world.Run(minutes * 60_000);
+
+        _world.Drain(_world.Machines[1], true);
+
+        Assert.Equal(takesOver, _world.Until(() => _world.IsRunning && _world.Holder == N1));
+    }
+
+    [Fact]
+    public void A_start_that_fails_is_repeated_after_a_pause()
+    {
+        N1.StartFails = true;
+        _world.Define(new ServiceSpec { Nodes = ["n1"] });
+        Assert.True(_world.Until(() => _world.Actions.Count > 0));
+
+        _world.Run(5000);
+        N1.StartFails = false;
+
+        AssertRunsOn("n1");
+    }
+
+    [Fact]
+    public void A_node_that_may_not_run_it_and_cannot_check_it_holds_nothing_up()
+    {
+        _world.Machines[2].IsBroken = true;
+
+        _world.Define(new ServiceSpec { Nodes = ["n1"] });
+
+        AssertRunsOn("n1");
+    }
+
     [Fact]
     public void A_stop_that_fails_gets_the_node_fenced()
     {

@@ -90,6 +90,7 @@ internal sealed class ResourceChain(int count, ServicePhase? inherited, Supervis
         bool isAbsent = inherited is null && (outcome is ResourceOutcome.NotRunning or ResourceOutcome.Unusable);
         link.Mark = outcome == ResourceOutcome.Success ? Mark.Running : isAbsent ? Mark.Stopped : Mark.Doubtful;
         link.HasRun = link.Mark == Mark.Running || inherited == ServicePhase.Running;
+        link.HasHung = outcome == ResourceOutcome.TimedOut && inherited is not null;
         link.WasRefused = outcome == ResourceOutcome.Unusable && inherited == ServicePhase.Starting;
         if (Mutants.IsOn(mutations, SupervisorMutations.RestartWhatIsAdopted) && link.Mark == Mark.Running)
         {

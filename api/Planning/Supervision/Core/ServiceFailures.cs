@@ -4,8 +4,8 @@ using Cluster.Consensus;
 namespace Cluster.Api.Planning.Supervision;
 
 /// <summary>
-/// A service's failures on this node. A node that has given up stays out for the round, also after a reboot, so a service that
-/// fails everywhere does not circle.
+/// A service's failures on this node. A node that has given up stays out, also after a reboot, until the next round or until the
+/// service has run well elsewhere. So a service that fails everywhere does not circle.
 /// </summary>
 internal sealed class ServiceFailures(SupervisorMutations mutations)
 {
@@ -16,6 +16,7 @@ internal sealed class ServiceFailures(SupervisorMutations mutations)
     private ulong _round;
     private MonotonicTime _now;
     private MonotonicTime _failedAt;
+    private MonotonicTime? _wellSince;
 
     public ulong FailedRound { get; private set; }
 
@@ -64,6 +65,17 @@ internal sealed class ServiceFailures(SupervisorMutations mutations)
         if (Restarts == 0 && FailedRound != _round && reported?.Phase != ServicePhase.Blocked)
         {
             Problem = null;
+        }
+    }
+
+    /// <summary>Lets this node take over again. With failback the service would return unasked to where it has failed.</summary>
+    public void Forgive(ServiceDocument service, MonotonicTime now)
+    {
+        bool isWell = service.State == ServiceState.Running && FailedRound == _round;
+        _wellSince = isWell ? _wellSince ?? now : null;
+        if (now - _wellSince > s_forgottenAfter && service.Definition.Spec.Failback != true)
+        {
+            FailedRound = 0;
         }
     }
 

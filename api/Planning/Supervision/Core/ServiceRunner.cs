@@ -10,7 +10,10 @@ namespace Cluster.Api.Planning.Supervision;
 internal sealed class ServiceRunner(SupervisorMutations mutations)
 {
     /// <summary>Each candidate leaves this long to each better one, whose supervisor may hang.</summary>
-    private static readonly TimeSpan s_turn = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_turn = TimeSpan.FromSeconds(3);
+
+    /// <summary>What a start has lacked, such as a link or a disk just after a boot, may yet come.</summary>
+    private static readonly TimeSpan s_startRetry = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_stopRetry = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_reportRetry = TimeSpan.FromMilliseconds(200);
 
@@ -32,6 +35,7 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
     private int _nextCheck;
     private MonotonicTime? _freeSince;
     private MonotonicTime _checkAt = MonotonicTime.DistantPast;
+    private MonotonicTime _startAt = MonotonicTime.DistantPast;
     private MonotonicTime _stopAt = MonotonicTime.DistantPast;
     private MonotonicTime _reportAt = MonotonicTime.DistantPast;
 
@@ -59,6 +63,7 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
         _isConfirmed &= holds;
         _heldRound = Math.Max(_heldRound, reported?.HeldRound ?? 0);
         _failures.Follow(service.Definition, reported, here.Now);
+        _failures.Forgive(service, here.Now);
         TakeResult(service, here, effects);
         if (_chain is null || _revision != service.Definition.Revision || (holds && !_knowsOfClaim))
         {
@@ -99,12 +104,19 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
         _action = null;
         _result = null;
         bool isStopping = action.Order.Action == ResourceAction.Stop || chain.IsVerifying(action.Index);
-        if (chain.Take(action.Index, action.Order.Action, result.Outcome))
+
+        // The definition was not validated for a node that may not run it, and its check may fail there for any reason.
+        bool isStranger = !chain.IsProbed && service.Node != here.Host.Name && !ServicePlacement.Allows(service, here.Host.Name);
+        ResourceOutcome outcome = isStranger && result.Outcome != ResourceOutcome.Success
+            ? ResourceOutcome.NotRunning
+            : result.Outcome;
+        if (chain.Take(action.Index, action.Order.Action, outcome))
         {
             string problem = ServiceFailures.Describe(action.Order, result, isStopping);
             effects.Notes.Add($"{service.Name}: {problem}");
             _failures.Add(service.Definition, problem, isFinal: isStopping || result.Outcome == ResourceOutcome.Unusable);
             _stopAt = isStopping ? here.Now + s_stopRetry : _stopAt;
+            _startAt = action.Order.Action == ResourceAction.Start ? here.Now + s_startRetry : _startAt;
             _asksForFence |= isStopping;
         }
 
@@ -165,7 +177,7 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
             isConfirmed = true;
         }
 
-        bool mayStart = isToRun && isConfirmed && here.WithoutLease is null
+        bool mayStart = isToRun && isConfirmed && here.WithoutLease is null && here.Now >= _startAt
             && service.State != ServiceState.AwaitsFencing
             && ServicePlacement.CopyBeside(service, here.Host.Name) is null;
         return mayStart ? (chain.Healthy, ResourceAction.Start) : null;
