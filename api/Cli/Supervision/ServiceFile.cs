@@ -63,6 +63,17 @@ internal static class ServiceFile
         }
 
         errors.ThrowIfAny();
+        for (int at = 1; at < names.Length; at++)
+        {
+            ServiceSpec spec = ServiceRules.Normalized(read[at].Spec);
+            foreach ((int resource, string problem) in names[..at].SelectMany(
+                other => SharedResources.Between(spec, other, ServiceRules.Normalized(services[other]))))
+            {
+                read[at].Resources[resource].Error("name", problem);
+            }
+        }
+
+        errors.ThrowIfAny();
         return services;
     }
 

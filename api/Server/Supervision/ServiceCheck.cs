@@ -45,6 +45,17 @@ internal static class ServiceCheck
             throw Invalid(name, [$"there is no node {stranger}; 'clusterctl nodes' lists them"]);
         }
 
+        string[] shared =
+        [
+            .. list.Services.Where(other => other.Name != name)
+                .SelectMany(other => SharedResources.Between(spec, other.Name, other.Definition.Spec))
+                .Select(fault => fault.Problem),
+        ];
+        if (shared.Length > 0)
+        {
+            throw Invalid(name, shared);
+        }
+
         string question = JsonSerializer.Serialize(spec, ApiJson.Default.ServiceSpec);
         ServiceHostDocument[] allowed = [.. list.Hosts.Where(host => spec.Nodes?.Contains(host.Name) ?? true)];
         ServiceReview?[] answers =

@@ -64,6 +64,41 @@ public sealed class ServiceCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task A_renamed_service_is_refused_while_the_former_exists()
+    {
+        _cluster.Supervise("n1");
+        await ApplyAsync("ip: 192.0.2.10");
+        string file = _folder["web.yaml"];
+        await File.WriteAllTextAsync(file, (await File.ReadAllTextAsync(file)).Replace("web:", "www:", StringComparison.Ordinal));
+
+        (int code, string text) = await RunAsync("apply", "-f", file, "--who", "ada");
+
+        Assert.Equal((1, 1), (code, _cluster.Submitted));
+        Assert.Contains("IPaddr2 has the same 'ip' as a resource of service web", text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("unit: nginx", "unit: nginx.service", "unit")]
+    [InlineData("agent: Dummy", "agent: ocf:heartbeat:Dummy", "name and parameters")]
+    [InlineData("agent: Dummy", "agent: Dummy, name: second", null)]
+    [InlineData("agent: F, parameters: { device: d, directory: a }", "agent: F, parameters: { device: d }", "'device'")]
+    [InlineData("agent: F, parameters: { device: d, fstype: nfs }", "agent: F, parameters: { device: d, fstype: nfs }", null)]
+    [InlineData("agent: L, parameters: { vgname: v, lvname: a }", "agent: L, parameters: { vgname: v, lvname: b }", null)]
+    [InlineData("start: /a, stop: /b, check: /c", "start: /a, stop: /b, check: /c, name: other", "command")]
+    public async Task Two_services_of_a_file_share_no_resource(string one, string other, string? same)
+    {
+        _cluster.Supervise("n1");
+        string file = _folder["two.yaml"];
+        await File.WriteAllTextAsync(
+            file, $"services:\n  a:\n    resources: [{{ {one} }}]\n  b:\n    resources: [{{ {other} }}]\n");
+
+        (_, string text) = await RunAsync("apply", "-f", file, "--who", "ada");
+
+        Assert.Equal(same is null ? 2 : 0, _cluster.Submitted);
+        Assert.Contains(same is null ? "b was created" : $"has the same {same} as", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Orders_name_their_outcome()
     {
         _cluster.RunWebService();
