@@ -5,6 +5,7 @@ using Cluster.Api.Cli.Http;
 using Cluster.Api.Cli.Setup;
 using Cluster.Client;
 using Cluster.Fencing;
+using Cluster.Linux;
 
 namespace Cluster.Api.Cli.Supervision;
 
@@ -56,7 +57,8 @@ internal sealed class SuperviseCommand(CommonOptions common, CliConsole console)
         TextWriter log = TextWriter.Synchronized(console.Out);
         await using MembershipClient cluster = Connect(PathOf(_members));
         var presence = new Presence(cluster, new ServiceReviewer(programs).Answer, log);
-        var loop = new SupervisorLoop(api, cluster, new ResourceRunner(programs, state, log), presence, log);
+        using var systemd = ServiceNotifier.Open(console.Environment(ServiceNotifier.AddressVariable), sendTimeoutMs: 1000);
+        var loop = new SupervisorLoop(api, cluster, new ResourceRunner(programs, state, log), presence, systemd, log);
         using PosixSignalRegistration restart = OnSignal(PosixSignal.SIGTERM, loop.Exit);
         using PosixSignalRegistration stop = OnSignal(PosixSignal.SIGINT, loop.Leave);
         return await loop.RunAsync().ConfigureAwait(false);

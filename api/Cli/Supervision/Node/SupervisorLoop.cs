@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using System.Threading.Channels;
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Cli.Output;
@@ -5,12 +6,13 @@ using Cluster.Api.Contract;
 using Cluster.Api.Planning.Supervision;
 using Cluster.Client;
 using Cluster.Consensus;
+using Cluster.Linux;
 
 namespace Cluster.Api.Cli.Supervision;
 
 /// <summary>The shell of <see cref="Supervisor"/>. Other threads only post inputs, and one loop applies them.</summary>
 internal sealed class SupervisorLoop(
-    ApiClient api, IMembershipClient cluster, ResourceRunner runner, Presence presence, TextWriter log)
+    ApiClient api, IMembershipClient cluster, ResourceRunner runner, Presence presence, ServiceNotifier? systemd, TextWriter log)
 {
     private static readonly TimeSpan s_tick = TimeSpan.FromMilliseconds(250);
 
@@ -23,6 +25,7 @@ internal sealed class SupervisorLoop(
     private readonly Supervisor _core = new();
     private readonly Channel<Action> _inputs = Channel.CreateUnbounded<Action>();
     private MonotonicTime _readAt = MonotonicTime.DistantPast;
+    private MonotonicTime _notifyAt = MonotonicTime.DistantPast;
     private MonotonicTime? _leavingSince;
     private bool _isReading;
     private bool _isExiting;
@@ -91,6 +94,7 @@ internal sealed class SupervisorLoop(
             Watch(ReadAsync());
         }
 
+        ShowProgress(now);
         presence.Follow(mayJoin: _core.TakesServices, mayStay: _core.TakesServices || !_core.IsEmpty, now);
         if (_leavingSince is not { } since)
         {
@@ -111,6 +115,23 @@ internal sealed class SupervisorLoop(
         }
 
         return null;
+    }
+
+    /// <summary>Without this, systemd kills the supervisor and starts another, which adopts the services.</summary>
+    private void ShowProgress(MonotonicTime now)
+    {
+        try
+        {
+            if (now >= _notifyAt)
+            {
+                _notifyAt = now + s_poll;
+                systemd?.Notify("WATCHDOG=1", _core.TakesServices ? "Takes services" : "Takes no services");
+            }
+        }
+        catch (SocketException)
+        {
+            // The next one may arrive in time.
+        }
     }
 
     private async Task ActAsync(ResourceOrder order)
