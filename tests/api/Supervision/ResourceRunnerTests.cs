@@ -80,6 +80,7 @@ public sealed class ResourceRunnerTests : IDisposable
 
         Assert.Equal(ResourceOutcome.Success, (await runner.RunAsync(start with { Action = ResourceAction.Stop })).Outcome);
         Assert.Equal(ResourceOutcome.Unusable, (await runner.RunAsync(start)).Outcome);
+        Assert.Equal(ResourceOutcome.Unusable, (await RunAsync(start.Resource, ResourceAction.Stop)).Outcome);
         Assert.DoesNotContain("hunter2", _log.ToString(), StringComparison.Ordinal);
     }
 

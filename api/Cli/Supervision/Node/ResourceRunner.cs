@@ -57,8 +57,9 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
     private async Task<ResourceResult> RunAsync(
         ResourceOrder order, string[] command, Dictionary<string, string> secrets, ActionRecord record)
     {
-        // Emptied, not replaced, because a daemon that an earlier action has started may still append to it.
-        string output = Path.Combine(folder, $"{order.Service}.output");
+        // Emptied, not replaced, because a daemon that an earlier start has left may still append to it. So other actions, whose
+        // output is read for its meaning, have a file of their own.
+        string output = Path.Combine(folder, $"{order.Service}.{(order.Action == ResourceAction.Start ? "start" : "output")}");
         await File.WriteAllTextAsync(output, "").ConfigureAwait(false);
         TimeSpan timeout = ResourcePrograms.TimeoutOf(order);
         using ChildProcess child =
@@ -101,7 +102,10 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
         return new ResourceResult(outcome, reason?[ReasonPrefix.Length..] ?? otherwise);
     }
 
-    /// <summary>A secret's file that was lost after the start must not fail the stop, and so get the node fenced.</summary>
+    /// <summary>
+    /// A secret's file that was lost after the start must not fail the stop, and so get the node fenced. No agent is called
+    /// without its secrets: pgsql would then report a running database as stopped.
+    /// </summary>
     private Dictionary<string, string> SecretsOf(ResourceOrder order)
     {
         string key = $"{order.Service}.{order.Resource.Name}";
@@ -109,9 +113,9 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
         {
             return _lastSecrets[key] = programs.SecretsOf(order.Resource);
         }
-        catch (FenceConfigurationException) when (order.Action != ResourceAction.Start)
+        catch (FenceConfigurationException) when (order.Action != ResourceAction.Start && _lastSecrets.ContainsKey(key))
         {
-            return _lastSecrets.TryGetValue(key, out Dictionary<string, string>? last) ? last : [];
+            return _lastSecrets[key];
         }
     }
 
