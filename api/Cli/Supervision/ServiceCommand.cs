@@ -11,7 +11,7 @@ namespace Cluster.Api.Cli.Supervision;
 /// <summary><c>clusterctl service</c>.</summary>
 internal sealed class ServiceCommand(CommonOptions common, CliConsole console)
 {
-    private static readonly string[] s_columns = ["SERVICE", "STATE", "NODE", "RESOURCES", "DETAIL"];
+    private static readonly string[] s_columns = ["service", "state", "node", "resources", "detail"];
 
     public Command Build() => new("service", "Run an address, a file system and a daemon on one node, with failover.")
     {

@@ -29,6 +29,9 @@ public sealed record ServiceHostDocument
     /// <summary>That supervisor's member id in the group <c>cluster-services</c>; absent while it is no member.</summary>
     public ulong? Supervisor { get; init; }
 
+    /// <summary>Whether its fence devices can only cut it off. If it fails, its services then wait for an operator.</summary>
+    public bool OnlyFabricFencing { get; init; }
+
     /// <summary>Why no service starts there now, such as <c>is drained</c>; absent if one can.</summary>
     public string? Unavailable { get; init; }
 }

@@ -10,6 +10,9 @@ namespace Cluster.Api.Planning.Supervision;
 /// <summary>Copies the services out of the replicated state, as operators and supervisors read them.</summary>
 public static class ServiceProjection
 {
+    /// <summary>Why an arbiter is unavailable.</summary>
+    public const string Arbiter = "is an arbiter";
+
     public static ServiceList Of(ClusterState state, string answeredBy)
     {
         ServiceHostDocument[] hosts = [.. state.Nodes.Select(node => Host(node, state))];
@@ -31,10 +34,11 @@ public static class ServiceProjection
             TakesServices = !node.IsDraining && !node.IsArbiter,
             Consents = supervisor is not null || isSilent,
             Supervisor = supervisor,
+            OnlyFabricFencing = state.Topology.OnlyCutsOff(node),
             Unavailable = node switch
             {
                 { State: not NodeLifeState.Up } => "is not up",
-                { IsArbiter: true } => "is an arbiter",
+                { IsArbiter: true } => Arbiter,
                 { IsDraining: true } => "is drained",
                 { IsSuspect: true } => "is suspect",
                 { AwaitsUnfencing: true } => "is not unfenced yet",

@@ -88,8 +88,11 @@ internal static class ServiceCheck
         }
 
         warnings.AddRange(Merged(reviews, review => review.Warnings));
-        warnings.AddRange(list.Hosts.Where(host => !host.Consents && host.TakesServices).Select(host =>
-            $"{host.Name} runs no supervisor, so it is neither checked for a running copy nor used"));
+        warnings.AddRange(list.Hosts.Where(host => !host.Consents && host.Unavailable != ServiceProjection.Arbiter).Select(host =>
+            $"{host.Name} {host.Unavailable}, so a first start does not wait for it to look for a running copy"));
+        warnings.AddRange(allowed.Where(host => host.OnlyFabricFencing).Select(host =>
+            $"if {host.Name} fails, the service waits until you confirm that it is off: each of its fence levels has a fabric "
+            + "device, which leaves an address answering; add a level of power devices alone"));
         IReadOnlyList<ResourceSpec> advised = reviews[0].Review.Resources;
         ResourceSpec[] resources =
             [.. spec.Resources!.Select((each, at) => ServiceRules.WithTimeouts(each, advised.ElementAtOrDefault(at)))];

@@ -110,7 +110,7 @@ public sealed partial class ClusterState
         _nodeList = new NodeListChanges(_context, _settings, _tokens, _nodes, _voters, _ledger, _devices.Trust, _groups);
         _restarts = new NodeRestarts(
             _context, _settings, _nodes, _voters, _assembly, _ledger, _groups, _features, _quorum, _attempts, _succession);
-        ServiceClaims claims = new(_context, _settings, _groups, _generations, _groupJoins, _fenceRequests);
+        ServiceClaims claims = new(_context, _settings, _groups, _generations, _groupJoins, _devices, _fenceRequests);
         _services = new ServiceTable(_context, _nodes, _groups, claims);
         _drills = new DrillHost(_context, _nodes, _ledger, _devices.Trust);
     }

@@ -83,6 +83,23 @@ public sealed class ServiceClaimTests
         Assert.Equal(operations, _driver.State.OpenOperations.Count);
     }
 
+    [Theory]
+    [InlineData("n1", false, 1)]
+    [InlineData("n1", true, 0)]
+    [InlineData("n2", false, 0)]
+    public void No_fence_is_opened_that_cannot_stop_the_holder(string target, bool isFabric, int operations)
+    {
+        FenceDeviceConfig device = StateDriver.Device("switch", target);
+        device.UnfencesAtJoin = isFabric;
+        Assert.True(_driver.Put(device).Accepted);
+        Command report = ReportOf(1, holds: true);
+        report.ServiceReport.FenceReason = "service web can't be stopped";
+
+        Assert.True(_driver.Apply(report).Accepted);
+
+        Assert.Equal(operations, _driver.State.OpenOperations.Count(each => each.Kind != FenceKind.On));
+    }
+
     [Fact]
     public void A_held_service_keeps_its_resources_and_a_claim_needs_the_present_definition()
     {

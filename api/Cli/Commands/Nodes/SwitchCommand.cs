@@ -2,6 +2,7 @@ using System.CommandLine;
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Cli.Output;
 using Cluster.Api.Contract;
+using ServiceNames = Cluster.Membership.ServiceNames;
 
 namespace Cluster.Api.Cli.Commands.Nodes;
 
@@ -128,6 +129,11 @@ internal sealed class SwitchCommand(CommonOptions common, CliConsole console)
     /// <summary>What keeps a node's member in a group, in the member's own words.</summary>
     private static async Task<string> WhoStaysAsync(ApiClient api, string group, string node, CancellationToken cancellation)
     {
+        if (ServiceNames.IsOwnGroup(group))
+        {
+            return $"  {group}: services that have not stopped yet; 'clusterctl service list' shows why";
+        }
+
         (LockSpaceDocument space, _) = await api.GetAsync($"/v1/locks/{Uri.EscapeDataString(group)}", ApiJson.Default.LockSpaceDocument, cancellation).ConfigureAwait(false);
         IEnumerable<string> members = space.Members.Where(member => member.Node == node).Select(member => member.Report switch
         {

@@ -53,6 +53,10 @@ public sealed class FenceTopology
     /// <summary>The devices that must let this node in, when it joins, before it may hold anything; by name.</summary>
     public IReadOnlyList<string> UnfencingOf(NodeRecord node) => PlanOf(node).Unfencing;
 
+    /// <summary>Whether each of this node's levels has a fabric device, and so proves only that it is cut off.</summary>
+    public bool OnlyCutsOff(NodeRecord node) => PlanOf(node) is { Levels.Count: > 0 } plan
+        && plan.Levels.All(level => level.Devices.Any(plan.Unfencing.Contains));
+
     /// <summary>How long the devices of a level may take together: they work at the same time. One that says nothing of it takes the attempt deadline.</summary>
     internal TimeSpan DeadlineOf(FenceLevel level, AttemptAction action, NodeRecord? target, ClusterSettings settings)
     {

@@ -117,7 +117,8 @@ internal sealed class GroupTable(StateContext context, NodeTable nodes)
         {
             bool isOfBefore = node.Incarnation != Incarnation.None && context.IsFromBefore(node);
             bool mayRun = node.State is NodeLifeState.Up or NodeLifeState.Down
-                || (node.State == NodeLifeState.Fenced && node.Evidence < requiredEvidence);
+                || (node.State == NodeLifeState.Fenced && node.Evidence < requiredEvidence)
+                || (group.IsService && node is { State: NodeLifeState.Fenced, Evidence: Evidence.FabricCut, ConfirmedBy: "" });
             if (Mutants.IsOn(context.Mutations, MembershipMutations.RestartGroupBeforeEvidence))
             {
                 continue;

@@ -13,6 +13,7 @@ internal sealed class ServiceClaims(
     GroupTable groups,
     GroupGenerations generations,
     GroupJoins joins,
+    DeviceRegistry devices,
     FenceRequests fences)
 {
     /// <summary>Claims, keeps or releases the service, as the report asks.</summary>
@@ -32,7 +33,7 @@ internal sealed class ServiceClaims(
             generations.Stop(group, [own.Member.Id], $"{node.Name} has stopped the service");
             generations.TryStart(group);
         }
-        else if (report.FenceReason.Length > 0 && !node.IsShuttingDown)
+        else if (report.FenceReason.Length > 0 && !node.IsShuttingDown && MayBeStopped(node))
         {
             // After a refusal the service stays blocked, and its supervisor asks again. Limits would refuse any drained node.
             fences.Open(new FenceOpen
@@ -47,6 +48,10 @@ internal sealed class ServiceClaims(
 
         return null;
     }
+
+    /// <summary>An operation that can't stop the machine would free no service, and would stall the node's locks too.</summary>
+    private bool MayBeStopped(NodeRecord node) =>
+        devices.Readiness.Of(node.Id).Readiness != Readiness.NotReady && !devices.Topology.OnlyCutsOff(node);
 
     private CommandOutcome? Claim(ServiceReport report, NodeRecord node, ulong serviceVersion)
     {
