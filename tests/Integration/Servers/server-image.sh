@@ -9,7 +9,9 @@ export PATH=$PATH:/usr/sbin:/sbin LC_ALL=C
 umask 022
 
 installed=systemd-sysv,udev,dbus,kmod,openssh-server,procps,lvm2,python3
-offered=(psmisc gfs2-utils ocfs2-tools lvm2-lockd needrestart rpm libc6)
+# What the services of the tests are made of. An emulated CPU would need minutes to install it.
+installed+=,resource-agents,postgresql-15,e2fsprogs,iproute2,psmisc
+offered=(psmisc gfs2-utils ocfs2-tools lvm2-lockd needrestart rpm libc6 resource-agents)
 
 fail() {
   echo "cluster: can't build the servers' image: $1" >&2
@@ -18,12 +20,14 @@ fail() {
 
 # From this machine's sources, through its proxy.
 install_debian() {
+  local postgres=etc/postgresql-common/createcluster.d
   # shellcheck disable=SC2016 # apt expands these
   apt-get indextargets --format 'deb $(REPO_URI) $(RELEASE) $(COMPONENT)' 'Created-By: Packages' 'Origin: Debian' |
     sort -u | grep ' bookworm' >"$work/sources.list" || fail "apt has no lists of Debian 12; run 'apt-get update' on Debian 12"
   apt-config dump | grep -E '^Acquire::(Check-|https?::Proxy)' >"$work/apt.conf" || true
   mmdebstrap --mode=root --variant=apt --include="$installed" --aptopt="$work/apt.conf" \
     --dpkgopt='path-exclude=/usr/share/locale/*' --dpkgopt='path-exclude=/usr/share/man/*' \
+    --essential-hook="mkdir -p \"\$1/$postgres\" && echo 'create_main_cluster = false' >\"\$1/$postgres/tests.conf\"" \
     --customize-hook="mkdir -p \"\$1/srv/packages/partial\"" \
     --customize-hook="APT_CONFIG=\$MMDEBSTRAP_APT_CONFIG apt-get install -y --download-only --reinstall --install-recommends \
       -o Dir::Cache::Archives=\"\$1/srv/packages\" ${offered[*]}" \
@@ -55,9 +59,11 @@ configure() {
   rm -f "$root/etc/hostname" "$root/var/lib/dbus/machine-id"
   printf 'AuthorizedKeysFile /host/key.pub\nStrictModes no\n' >"$root/etc/ssh/sshd_config.d/tests.conf"
   # What only takes CPU time from a boot, or from a test.
-  for unit in getty.target timers.target e2scrub_reap.service ldconfig.service; do
+  for unit in getty.target timers.target e2scrub_reap.service ldconfig.service logd.service postgresql.service; do
     ln -s /dev/null "$root/etc/systemd/system/$unit"
   done
+  rm -f "$root"/etc/systemd/system/*.wants/{logd,postgresql}.service
+  rm -f "$root/usr/lib/systemd/system-generators/postgresql-generator"
 }
 
 # The kernel unpacks one archive after the other, so this init replaces that of the other guests.
