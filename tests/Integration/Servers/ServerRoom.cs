@@ -114,7 +114,11 @@ internal sealed class ServerRoom : IAsyncDisposable
 
     private async Task BuildAsync()
     {
-        _network.Ip("link add switch type bridge", "address add 10.0.0.254/24 dev switch", "link set switch up");
+        // Without an address of its own, the bridge takes that of a port, and changes it when that port is cut off.
+        _network.Ip(
+            "link add switch address 52:54:00:00:00:fe type bridge",
+            "address add 10.0.0.254/24 dev switch",
+            "link set switch up");
         await RunAsync($"""
             mkdir bin host
             ssh-keygen -q -t ed25519 -N '' -f key && mv key.pub host
