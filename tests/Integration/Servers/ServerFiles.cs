@@ -19,7 +19,7 @@ internal static class ServerFiles
 
     /// <summary>The disks that all guests see, with their sizes in MiB. They are sparse.</summary>
     public static IReadOnlyList<(string Name, long MiB)> SharedDisks { get; } =
-        [("A", 1), ("B", 1), ("C", 1), ("gfs2", 256), ("ocfs2", 256), ("lvm", 11 << 10)];
+        [("A", 1), ("B", 1), ("C", 1), ("gfs2", 256), ("ocfs2", 256), ("ext4", 512), ("lvm", 11 << 10)];
 
     public static string Disk => Path.Combine(GuestImage.Folder, "server", "disk.img");
 

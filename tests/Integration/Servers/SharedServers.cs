@@ -22,8 +22,8 @@ public sealed class SharedServers(DebianPackage package) : IAsyncDisposable
 
     /// <summary>Runs a test, and checks that the cluster is healthy afterwards, and which nodes were fenced meanwhile.</summary>
     /// <param name="test">It must undo what would disturb another test.</param>
-    /// <param name="fenced">The nodes that the test has fenced.</param>
-    internal async Task RunAsync(Func<ServerCluster, Task> test, params string[] fenced)
+    /// <param name="fenced">The nodes that the test has fenced. They are enumerated after it.</param>
+    internal async Task RunAsync(Func<ServerCluster, Task> test, params IEnumerable<string> fenced)
     {
         try
         {
