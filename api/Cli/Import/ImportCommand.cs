@@ -11,7 +11,9 @@ namespace Cluster.Api.Cli.Import;
 internal sealed class ImportCommand(CommonOptions common, CliConsole console)
 {
     private readonly Option<string?> _corosync = Text("--corosync", "FILE", "corosync.conf: nodes, links, votes and quorum.");
-    private readonly Option<string?> _cib = Text("--cib", "FILE", "The output of 'cibadmin -Q': devices, levels and properties.");
+    private readonly Option<string?> _cib = Text(
+        "--cib", "FILE", "The output of 'cibadmin -Q': devices, levels, resources and properties.");
+
     private readonly Option<string?> _pcs = Text(
         "--pcs", "FILE", "The output of 'pcs stonith config --output-format=cmd'. Prefer --cib: this may lack the levels.");
 
@@ -33,8 +35,8 @@ internal sealed class ImportCommand(CommonOptions common, CliConsole console)
     {
         var command = new Command(
             "import",
-            "Translate a Pacemaker configuration into cluster.yaml, fencing.yaml and secret files, and list what is not "
-                + "carried over. Changes no cluster.")
+            "Translate a Pacemaker configuration into cluster.yaml, fencing.yaml, services.yaml and secret files, and list "
+                + "what is not carried over. Changes no cluster.")
         {
             _corosync, _cib, _pcs, _dlm, _sbd, _secrets, _local, _root, _name, _out,
         };

@@ -70,6 +70,11 @@ internal static class ImportFiles
                 Create(Path.Combine(secrets, name), value, made);
             }
 
+            if (cluster.Services.Count > 0)
+            {
+                Create(Path.Combine(folder, ImportYaml.ServicesFile), ImportYaml.Services(cluster), made);
+            }
+
             Create(Path.Combine(folder, ImportYaml.FencingFile), ImportYaml.Fencing(cluster), made);
             Create(Path.Combine(folder, ImportYaml.ClusterFile), ImportYaml.Description(cluster), made);
         }

@@ -12,13 +12,18 @@ internal static class ImportReport
         string[] summary =
         [
             $"Imported cluster {cluster.Name} into {folder}: {Count(cluster.Nodes.Count, "node")}, "
-                + $"{Count(cluster.Devices.Count, "fence device")}, {Count(cluster.Secrets.Count, "secret file")}.",
+                + $"{Count(cluster.Devices.Count, "fence device")}, "
+                + (cluster.Services.Count > 0 ? $"{Count(cluster.Services.Count, "service")}, " : "")
+                + $"{Count(cluster.Secrets.Count, "secret file")}.",
             "",
             "Fencing levels, tried in this order; all devices of a level must succeed:",
             .. cluster.Nodes.Select(node => $"  {node.Name}: {Levels(node)}"),
         ];
+        List<string> services = cluster.Services.Count > 0 ? ["", "Services, with their resources in start order:"] : [];
+        services.AddRange(cluster.Services.Select(
+            service => $"  {service.Key}: {string.Join(", ", service.Value.Resources!.Select(resource => resource.Name))}"));
         string next = $"Next: clusterctl init -f {Path.Combine(folder, ImportYaml.ClusterFile)}";
-        return Words.Lines([.. summary, .. NoteLines(cluster.Notes), "", next]);
+        return Words.Lines([.. summary, .. services, .. NoteLines(cluster.Notes), "", next, .. ServiceSteps(cluster, folder)]);
     }
 
     /// <summary>The notes by kind, with those of one reason together. A blank line precedes each kind.</summary>
@@ -44,6 +49,7 @@ internal static class ImportReport
         ["folder"] = folder,
         ["nodes"] = Texts(cluster.Nodes.Select(node => node.Name)),
         ["devices"] = Texts(cluster.Devices.Select(device => device.Name)),
+        ["services"] = Texts(cluster.Services.Keys),
         ["secrets"] = Texts(cluster.Secrets.Keys),
         ["notes"] = new JsonArray([.. cluster.Notes.All.Select(Json)]),
     }.ToJsonString();
@@ -51,6 +57,32 @@ internal static class ImportReport
     /// <summary>Whether a terminal or YAML would take a character for more than text, such as the end of a line.</summary>
     public static bool IsUnprintable(char each) =>
         char.IsControl(each) || each is '\u2028' or '\u2029' or '\uFEFF' or >= '\uFFFD';
+
+    private static List<string> ServiceSteps(ImportedCluster cluster, string folder)
+    {
+        if (cluster.Services.Count == 0)
+        {
+            return [];
+        }
+
+        string[] secrets =
+        [
+            .. cluster.Services.Values.SelectMany(service => service.Resources!).SelectMany(resource => resource.Secrets!.Values)
+                .Select(reference => Path.Combine(folder, reference["file:".Length..])),
+        ];
+        List<string> steps =
+        [
+            "Then, for the services, once the cluster runs and can fence:",
+            "  Pacemaker must no longer manage them. Let it stop them: outside maintenance mode, on every node:",
+            "    systemctl disable --now pacemaker",
+            "  On every node that may run them:",
+        ];
+        steps.AddRange(secrets.Select(path => $"    copy {path} into /etc/cluster/secrets, with mode 600"));
+        steps.Add("    systemctl enable --now cluster-services");
+        steps.Add("  On one node:");
+        steps.Add($"    clusterctl service apply -f {Path.Combine(folder, ImportYaml.ServicesFile)}");
+        return steps;
+    }
 
     private static JsonObject Json(Note note) => new()
     {

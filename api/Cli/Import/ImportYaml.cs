@@ -1,14 +1,16 @@
 using System.Globalization;
 using Cluster.Api.Cli.Import.Translation;
+using Cluster.Api.Contract;
 using Cluster.Membership;
 
 namespace Cluster.Api.Cli.Import;
 
-/// <summary>Writes the cluster description of <c>clusterctl init</c> and the file of <c>clusterctl device apply</c>.</summary>
+/// <summary>Writes the files that <c>clusterctl init</c>, <c>device apply</c> and <c>service apply</c> read.</summary>
 internal static class ImportYaml
 {
     public const string ClusterFile = "cluster.yaml";
     public const string FencingFile = "fencing.yaml";
+    public const string ServicesFile = "services.yaml";
 
     private const int MaxCommentLines = 300;
     private const int MaxCommentLength = 400;
@@ -66,6 +68,41 @@ internal static class ImportYaml
 
         return string.Join('\n', lines) + "\n";
     }
+
+    public static string Services(ImportedCluster cluster)
+    {
+        List<string> lines = ["services:"];
+        foreach ((string name, ServiceSpec service) in cluster.Services)
+        {
+            lines.Add($"  {Scalar(name)}:");
+            lines.AddRange(service.Nodes is { } nodes ? [$"    nodes: {Sequence(nodes)}"] : []);
+            lines.AddRange(service.Prefer is { } prefer ? [$"    prefer: {Sequence(prefer)}"] : []);
+            Add(lines, "failback", service.Failback);
+            Add(lines, "restarts", service.Restarts);
+            Add(lines, "checkEvery", Time(service.CheckEveryMs));
+            Add(lines, "onStopFailure", service.OnStopFailure == StopFailurePolicy.Block ? "block" : null);
+            Add(lines, "noQuorum", service.NoQuorum == ServiceQuorumPolicy.Stop ? "stop" : null);
+            lines.Add("    resources:");
+            lines.AddRange(service.Resources!.SelectMany(ResourceLines).Select(line => $"    {line}"));
+        }
+
+        return string.Join('\n', lines) + "\n";
+    }
+
+    private static List<string> ResourceLines(ResourceSpec resource)
+    {
+        List<string> lines = [$"  - name: {Scalar(resource.Name!)}"];
+        Add(lines, "agent", resource.Agent);
+        Add(lines, "unit", resource.Unit);
+        AddMap(lines, "parameters", resource.Parameters!.Select(each => (each.Key, Scalar(each.Value))));
+        AddMap(lines, "secrets", resource.Secrets!.Select(each => (each.Key, Scalar(each.Value))));
+        Add(lines, "startTimeout", Time(resource.StartTimeoutMs));
+        Add(lines, "stopTimeout", Time(resource.StopTimeoutMs));
+        Add(lines, "checkTimeout", Time(resource.CheckTimeoutMs));
+        return lines;
+    }
+
+    private static TimeSpan? Time(long? milliseconds) => milliseconds is { } count ? TimeSpan.FromMilliseconds(count) : null;
 
     private static void AddDevice(List<string> lines, ImportedDevice device, ImportedCluster cluster)
     {

@@ -39,11 +39,7 @@ internal sealed class Notes
 
     /// <summary>Lists something that only serves Pacemaker's management of resources.</summary>
     public void Resource(Place place, string subject, (string Reason, string Advice)? why = null) => Dropped(
-        place,
-        subject,
-        why ?? (
-            "This product has no resource manager: it starts, stops and moves no services.",
-            "Run them with systemd or Kubernetes, and let them take a lock; or keep Pacemaker for this cluster."));
+        place, subject, why ?? ("It serves Pacemaker's scheduler, and has no equivalent.", "Check that it is not needed."));
 
     public void Add(Note note)
     {

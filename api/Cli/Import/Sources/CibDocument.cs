@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Xml;
 using System.Xml.Linq;
 
@@ -41,6 +40,8 @@ internal sealed class CibDocument
     public XElement Configuration { get; }
 
     public static string? Text(XElement element, string attribute) => element.Attribute(attribute)?.Value;
+
+    public static string Label(XElement element) => $"{element.Name.LocalName} {Text(element, "id")}".TrimEnd();
 
     public Place PlaceOf(XElement element) => _file with { Line = ((IXmlLineInfo)element).LineNumber };
 
@@ -95,12 +96,7 @@ internal sealed class CibDocument
     private static long Rank(XElement set) => Text(set, "id") == "cib-bootstrap-options" ? long.MaxValue : Score(set);
 
     /// <summary>An element's score; 0 if it has none.</summary>
-    public static long Score(XElement element) => Text(element, "score")?.ToUpperInvariant() switch
-    {
-        "INFINITY" or "+INFINITY" => 1_000_000,
-        "-INFINITY" => -1_000_000,
-        var text => int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int score) ? score : 0,
-    };
+    public static long Score(XElement element) => PacemakerValues.Score(Text(element, "score")) ?? 0;
 
     private XElement Resolved(XElement element) => Referenced(element, "id-ref", element.Name.LocalName) ?? element;
 

@@ -3,7 +3,7 @@ using System.Xml.Linq;
 
 namespace Cluster.Api.Cli.Import.Sources;
 
-/// <summary>Finds nodes, properties, fence devices and levels in a CIB, and lists the rest of its configuration.</summary>
+/// <summary>Finds nodes, properties, fence devices, levels and resources in a CIB, and lists the rest.</summary>
 internal sealed class CibReader
 {
     private const string Instance = "instance_attributes";
@@ -20,7 +20,7 @@ internal sealed class CibReader
     private CibReader(SourceText source, Notes notes)
     {
         _cib = new CibDocument(source);
-        _config = new PacemakerConfig(source.Place, isCib: true);
+        _config = new PacemakerConfig(source.Place, isCib: true) { Document = _cib };
         _notes = notes;
     }
 
@@ -37,8 +37,7 @@ internal sealed class CibReader
         return reader._config;
     }
 
-    private static string Label(XElement element) =>
-        $"{element.Name.LocalName} {CibDocument.Text(element, "id")}".TrimEnd();
+    private static string Label(XElement element) => CibDocument.Label(element);
 
     private void ReadSection(XElement section)
     {
@@ -65,7 +64,10 @@ internal sealed class CibReader
                 case "constraints":
                     ReadConstraint(element);
                     break;
-                case "rsc_defaults" or "op_defaults" or "tags":
+                case "rsc_defaults" or "op_defaults":
+                    // Each resource inherits them.
+                    break;
+                case "tags":
                     _notes.Resource(place, $"{section.Name.LocalName}: {Label(element)}");
                     break;
                 case "alerts":
@@ -106,14 +108,23 @@ internal sealed class CibReader
     private void ReadResource(XElement resource)
     {
         XElement? template = resource.Name == "primitive" ? _cib.Referenced(resource, "template", "template") : null;
-        bool isStonith = "stonith".Equals(CibDocument.Text(template ?? resource, "class"), StringComparison.OrdinalIgnoreCase);
-        if (!isStonith)
-        {
-            _notes.Resource(_cib.PlaceOf(resource), Label(resource), KernelAdvice(resource));
-        }
-        else if (resource.Name == "primitive")
+        if (resource.Name == "primitive" && IsDevice(resource))
         {
             ReadDevice(resource, template);
+        }
+        else if (KernelAdvice(resource) is { } advice)
+        {
+            _notes.Resource(_cib.PlaceOf(resource), Label(resource), advice);
+        }
+        else if (resource.Descendants("primitive").Any() && resource.Descendants("primitive").All(IsDevice))
+        {
+            _notes.Dropped(
+                _cib.PlaceOf(resource), Label(resource), "It only holds fence devices; any node may use them.",
+                "Nothing is needed.");
+        }
+        else if (resource.Parent!.Name == "resources" && resource.Name != "template")
+        {
+            _config.Resources.Add(resource);
         }
 
         foreach (XElement child in resource.Elements().Where(each => s_resourceKinds.Contains(each.Name.LocalName)))
@@ -121,6 +132,10 @@ internal sealed class CibReader
             ReadResource(child);
         }
     }
+
+    private bool IsDevice(XElement primitive) => "stonith".Equals(
+        CibDocument.Text(_cib.Referenced(primitive, "template", "template") ?? primitive, "class"),
+        StringComparison.OrdinalIgnoreCase);
 
     private (string Reason, string Advice)? KernelAdvice(XElement resource)
     {
@@ -196,7 +211,7 @@ internal sealed class CibReader
         if (constraint.Name != "rsc_location"
             || !_devices.TryGetValue(CibDocument.Text(constraint, "rsc") ?? "", out StonithDevice? device))
         {
-            _notes.Resource(place, $"constraint {CibDocument.Text(constraint, "id")}");
+            _config.Constraints.Add(constraint);
             return;
         }
 

@@ -1,6 +1,8 @@
+using System.Xml.Linq;
+
 namespace Cluster.Api.Cli.Import.Sources;
 
-/// <summary>What the CIB, or a list of pcs commands, says of nodes and fencing.</summary>
+/// <summary>What the CIB, or a list of pcs commands, says of nodes, fencing and resources.</summary>
 internal sealed class PacemakerConfig(Place place, bool isCib)
 {
     public const int MaxDevices = 1024;
@@ -19,6 +21,15 @@ internal sealed class PacemakerConfig(Place place, bool isCib)
     public List<StonithDevice> Devices { get; } = [];
 
     public List<StonithLevel> Levels { get; } = [];
+
+    /// <summary>The document of <see cref="Resources"/> and <see cref="Constraints"/>; null without a CIB.</summary>
+    public CibDocument? Document { get; init; }
+
+    /// <summary>The outermost resources, except fence devices and those that the kernel's lock manager replaces.</summary>
+    public List<XElement> Resources { get; } = [];
+
+    /// <summary>All constraints but the locations of fence devices.</summary>
+    public List<XElement> Constraints { get; } = [];
 
     public void Add(StonithDevice device)
     {

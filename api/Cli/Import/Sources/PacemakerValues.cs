@@ -6,6 +6,8 @@ namespace Cluster.Api.Cli.Import.Sources;
 /// <summary>Pacemaker's spellings of truth values, numbers and durations. Each gives null for what is none.</summary>
 internal static partial class PacemakerValues
 {
+    public const int Infinity = 1_000_000;
+
     public static bool? Boolean(string? text) => text?.Trim().ToUpperInvariant() switch
     {
         "TRUE" or "ON" or "YES" or "Y" or "1" => true,
@@ -14,6 +16,13 @@ internal static partial class PacemakerValues
     };
 
     public static int? Integer(string? text) => int.TryParse(text, CultureInfo.InvariantCulture, out int number) ? number : null;
+
+    public static int? Score(string? text) => text?.ToUpperInvariant() switch
+    {
+        "INFINITY" or "+INFINITY" => Infinity,
+        "-INFINITY" => -Infinity,
+        _ => Integer(text) is { } score ? Math.Clamp(score, -Infinity, Infinity) : null,
+    };
 
     /// <summary>Seconds, a number with a unit, or an ISO 8601 period. As in Pacemaker, a fraction is ignored.</summary>
     public static TimeSpan? Duration(string? text)

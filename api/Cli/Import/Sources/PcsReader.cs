@@ -91,7 +91,8 @@ internal sealed class PcsReader(PacemakerConfig config, Notes notes)
                     $"pcs {string.Join(' ', texts.Take(3).TakeWhile(Setting.IsName))}",
                     KernelLockAdvice.ForResource(
                         texts is ["resource", "create", _, string type, ..] ? type.Split(':')[^1] : null,
-                        key => texts.Select(text => text.Split('=', 2)).FirstOrDefault(pair => pair[0] == key)?[^1]));
+                        key => texts.Select(text => text.Split('=', 2)).FirstOrDefault(pair => pair[0] == key)?[^1])
+                        ?? ("Resources and constraints are read only from the CIB.", "Import it with --cib."));
                 break;
             default:
                 string subject = $"pcs {string.Join(' ', texts.Take(2).TakeWhile(Setting.IsName))}";

@@ -9,8 +9,8 @@ namespace Cluster.Api.Cli.Import.Translation;
 internal sealed partial class AgentParameters
 {
     public const string CibSecretFolder = "/var/lib/pacemaker/lrm/secrets";
+    public const string CibSecretMark = "lrm://";
 
-    private const string CibSecretMark = "lrm://";
     private const string ScriptEnding = "_script";
     private const int MaxValue = 4096;
 

@@ -15,8 +15,7 @@ internal static class DeviceNames
     public static void Assign(ImportedCluster cluster)
     {
         HashSet<string> deviceNames = new(StringComparer.OrdinalIgnoreCase);
-        HashSet<string> fileNames = new(StringComparer.OrdinalIgnoreCase);
-        Dictionary<Secret, string> files = [];
+        Dictionary<Secret, string> references = [];
         foreach (ImportedDevice device in cluster.Devices)
         {
             string wanted = device.Name;
@@ -29,16 +28,24 @@ internal static class DeviceNames
 
             foreach ((string parameter, Secret secret) in device.Secrets)
             {
-                if (!files.TryGetValue(secret, out string? file))
+                if (!references.TryGetValue(secret, out string? reference))
                 {
                     string id = device.Source.Id;
-                    files[secret] = file = Unique(device.Secrets.Count == 1 ? id : $"{id}-{parameter}", fileNames);
-                    Keep(secret, file, $"{parameter} of {id}", cluster);
+                    string stem = device.Secrets.Count == 1 ? id : $"{id}-{parameter}";
+                    references[secret] = reference = Refer(secret, stem, $"{parameter} of {id}", cluster);
                 }
 
-                device.Parameters[parameter] = $"file:secrets/{file}";
+                device.Parameters[parameter] = reference;
             }
         }
+    }
+
+    /// <summary>Gives a secret a file of its own, and returns the reference to it.</summary>
+    public static string Refer(Secret secret, string stem, string subject, ImportedCluster cluster)
+    {
+        string file = Unique(stem, cluster.SecretNames);
+        Keep(secret, file, subject, cluster);
+        return $"file:secrets/{file}";
     }
 
     private static void Keep(Secret secret, string file, string subject, ImportedCluster cluster)

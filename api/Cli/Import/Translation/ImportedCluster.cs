@@ -1,8 +1,9 @@
 using Cluster.Api.Cli.Import.Sources;
+using Cluster.Api.Contract;
 
 namespace Cluster.Api.Cli.Import.Translation;
 
-/// <summary>The result of an import: what the two files and the secret files will hold, and the notes.</summary>
+/// <summary>The result of an import: what the YAML files and the secret files will hold, and the notes.</summary>
 internal sealed class ImportedCluster(string name, IReadOnlyList<ImportedNode> nodes, Notes notes)
 {
     private readonly Dictionary<string, ImportedNode> _byName =
@@ -22,6 +23,11 @@ internal sealed class ImportedCluster(string name, IReadOnlyList<ImportedNode> n
     public IReadOnlyList<string> PillDevices { get; set; } = [];
 
     public List<ImportedDevice> Devices { get; } = [];
+
+    public SortedDictionary<string, ServiceSpec> Services { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The names of all secret files, including those that the operator must write.</summary>
+    public HashSet<string> SecretNames { get; } = new(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>The values of the secret files, by their names.</summary>
     public SortedDictionary<string, string> Secrets { get; } = new(StringComparer.Ordinal);

@@ -57,6 +57,11 @@ internal static class Importer
         DeviceNames.Assign(cluster);
         PolicyTranslation.Translate(pacemaker, cluster);
         selfFencing.Finish();
+        if (pacemaker.Document is { } cib)
+        {
+            new ServiceTranslation(cib, pacemaker, cluster, input.CibSecret).Translate();
+        }
+
         PolicyTranslation.ListRest(pacemaker.Properties, notes);
         return cluster;
     }

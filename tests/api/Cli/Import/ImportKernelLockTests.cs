@@ -20,7 +20,6 @@ public sealed class ImportKernelLockTests
     [InlineData("lvmlockd", "adopt", "1", "Start it with systemd")]
     [InlineData("LVM-activate", "activation_mode", "shared", "--lock-start")]
     [InlineData("Filesystem", "fstype", "gfs2", "/etc/fstab")]
-    [InlineData("Filesystem", "fstype", "ext4", "keep Pacemaker")]
     public void A_site_with_shared_storage_is_not_sent_back_to_Pacemaker(string agent, string key, string value, string advice)
     {
         string cib = $"""
@@ -36,7 +35,7 @@ public sealed class ImportKernelLockTests
         Assert.All(both.Select(each => string.Join('\n', each.Result.Notes.All.Select(note => note.Advice))), all =>
         {
             Assert.Contains(advice, all, StringComparison.Ordinal);
-            Assert.Equal(value == "ext4", all.Contains("keep Pacemaker", StringComparison.Ordinal));
+            Assert.DoesNotContain("keep Pacemaker", all, StringComparison.Ordinal);
         });
     }
 }

@@ -81,7 +81,7 @@ public sealed class ImportSampleTests
         Assert.Equal("n1 1=bmc-n1 2=pdu-a,pdu-b; n2 1=bmc-n2 3=disks-n2; n3 1=pdu-a 2=host", imported.Topology);
         Assert.Equal("n1=1 n3=3,4", imported.Device("pdu-a", "plugs"));
         AssertDevices(imported);
-        imported.AssertNote(NoteKind.NotCarriedOver, "primitive web", "no resource manager");
+        imported.AssertNote(NoteKind.NotCarriedOver, "primitive web", "part of Pacemaker");
         imported.AssertNote(NoteKind.NotCarriedOver, "constraint location-bmc-n1");
         imported.AssertNote(NoteKind.NotCarriedOver, "pdu-b for fencing n2");
         imported.AssertNote(NoteKind.NotCarriedOver, "totem.crypto_cipher");

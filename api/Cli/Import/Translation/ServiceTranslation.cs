@@ -1,0 +1,182 @@
+using System.Text.Json;
+using System.Xml.Linq;
+using Cluster.Api.Cli.Import.Sources;
+using Cluster.Api.Contract;
+using Cluster.Api.Planning.Supervision;
+using static Cluster.Api.Cli.Import.Translation.ServiceRefusedException;
+
+namespace Cluster.Api.Cli.Import.Translation;
+
+/// <summary>
+/// Groups and lone primitives become services. One is left out whole if what runs, where it may run, or what follows a failure
+/// would differ. Where only a timing or a count differs, that is listed.
+/// </summary>
+internal sealed class ServiceTranslation(
+    CibDocument cib, PacemakerConfig pacemaker, ImportedCluster cluster, Func<string, string, string?> cibSecret)
+{
+    private const int MaxServices = 100;
+
+    // A stored definition has at most 16 KiB, with its defaults and the names of its secret files.
+    private const int MaxLength = 14 * 1024;
+
+    private readonly ServiceConstraints _constraints = new(cib, pacemaker, cluster);
+
+    public void Translate()
+    {
+        foreach (XElement resource in pacemaker.Resources)
+        {
+            try
+            {
+                Add(resource);
+            }
+            catch (ServiceRefusedException refused)
+            {
+                cluster.Notes.Dropped(cib.PlaceOf(resource), CibDocument.Label(resource), refused.Message, refused.Advice);
+            }
+        }
+
+        _constraints.ListRest();
+        if (cluster.Services.Count == 0)
+        {
+            foreach (XElement defaults in cib.Configuration.Elements().Where(
+                each => each.HasElements && each.Name.LocalName is "rsc_defaults" or "op_defaults"))
+            {
+                cluster.Notes.Dropped(
+                    cib.PlaceOf(defaults), defaults.Name.LocalName, "No service is imported to use them.", "Nothing is needed.");
+            }
+
+            return;
+        }
+
+        pacemaker.Properties.Take("symmetric-cluster");
+        foreach (PacemakerNode node in pacemaker.Nodes.Where(
+            each => IsOn(each.Attributes?.Peek("standby")) || IsOn(each.Attributes?.Peek("maintenance"))))
+        {
+            cluster.Notes.ActionNeeded(
+                node.Place,
+                $"standby or maintenance of {node.Name}",
+                "Pacemaker started nothing on this node, but the imported services may run there.",
+                "Do not enable cluster-services on it until it is ready.");
+        }
+    }
+
+    private static bool IsOn(Setting? setting) => PacemakerValues.Boolean(setting?.Value) == true;
+
+    private List<ResourceTranslation> Members(XElement resource, Notes notes)
+    {
+        if (resource.Name.LocalName is not ("primitive" or "group"))
+        {
+            bool isPromotable =
+                resource.Name == "master" || IsOn(cib.Pairs(resource, "meta_attributes").Pairs.Peek("promotable"));
+            throw new ServiceRefusedException(
+                resource.Name == "bundle" ? "A bundle runs containers as Pacemaker's guest nodes, which do not exist here."
+                    : isPromotable ? "A promotable clone has roles on several nodes. A service runs on one node, without roles."
+                    : "A clone runs on several nodes, and a service on one.",
+                isPromotable ? "Use the program's own failover, or keep Pacemaker for this cluster."
+                    : "Run it on each node with systemd, or keep Pacemaker for this cluster.");
+        }
+
+        List<ResourceTranslation> members =
+            [.. resource.DescendantsAndSelf("primitive").Select(each => new ResourceTranslation(cib, each, cibSecret, notes))];
+        if (pacemaker.Properties.All.FirstOrDefault(each => IsOn(each) && each.Name is "maintenance-mode" or "stop-all-resources")
+            is { } halt)
+        {
+            throw new ServiceRefusedException($"{halt.Name} is on, but 'service apply' would start it.", Remove);
+        }
+
+        if (members.Exists(member => member.HasUtilization)
+            && pacemaker.Properties.Peek("placement-strategy") is { Value: not "default" })
+        {
+            throw new ServiceRefusedException("The placement-strategy places it by utilization, which is not counted.", Remove);
+        }
+
+        return members.Count > 0 ? members : throw new ServiceRefusedException("The group is empty.", "Nothing is needed.");
+    }
+
+    private void Add(XElement resource)
+    {
+        // They count only if the service is imported.
+        var notes = new Notes();
+        (Place place, string label) = (cib.PlaceOf(resource), CibDocument.Label(resource));
+        List<ResourceTranslation> members = Members(resource, notes);
+        string name = ResourceTranslation.NameOf(cib, resource, notes);
+        List<XElement> locations = _constraints.LocationsOf(resource);
+        ServiceSpec spec = _constraints.Placed(resource, locations, members.Sum(member => member.Stickiness), notes) with
+        {
+            Resources = [.. members.Select(member => member.Spec)],
+            Restarts = Restarts(members, place, label, notes),
+            CheckEveryMs = members.Min(member => member.CheckEveryMs),
+            OnStopFailure = OnStopFailure(members),
+            NoQuorum = Equals(cluster.Settings["quorum.noQuorum"], "stop") ? ServiceQuorumPolicy.Stop : ServiceQuorumPolicy.Keep,
+        };
+        if (ServiceRules.Faults(spec).ToList() is [var fault, ..])
+        {
+            string owner = fault.Resource < 0 ? "" : $" of {members[fault.Resource].Id}";
+            throw new ServiceRefusedException($"It would be no valid service. '{fault.Key}'{owner}: {fault.Problem}.", Correct);
+        }
+
+        if (cluster.Services.Count == MaxServices
+            || JsonSerializer.Serialize(spec, ApiJson.Default.ServiceSpec).Length > MaxLength)
+        {
+            throw new ServiceRefusedException(
+                $"An import takes at most {MaxServices} services, each of {MaxLength / 1024} KiB.",
+                "Merge or shorten groups in a copy of the CIB, or keep Pacemaker for this cluster.");
+        }
+
+        if (cluster.Services.ContainsKey(name))
+        {
+            throw new ServiceRefusedException($"Another service is called {name}.", Correct);
+        }
+
+        if (members.Exists(member => member.CheckEveryMs is null || member.CheckEveryMs != spec.CheckEveryMs))
+        {
+            notes.Changed(
+                place,
+                $"monitor intervals of {label}",
+                "All resources of a service are checked, and at one interval: the shortest of their monitors, else 10 s.",
+                "Review checkEvery in services.yaml.");
+        }
+
+        if (spec.NoQuorum == ServiceQuorumPolicy.Stop)
+        {
+            notes.Changed(
+                pacemaker.Place,
+                "no-quorum-policy for services",
+                "A node stops its services after 30 s without quorum, not at once. They start elsewhere only once it is fenced.",
+                "To change the time, set noQuorumStopAfter in services.yaml.");
+        }
+
+        cluster.Services[name] = spec with { Resources = [.. members.Select(member => member.WithSecretFiles(cluster))] };
+        _constraints.Take(locations);
+        foreach (Note note in notes.All)
+        {
+            cluster.Notes.Add(note);
+        }
+    }
+
+    // Pacemaker moves a resource at the failure whose number is the threshold.
+    private static int? Restarts(List<ResourceTranslation> members, Place place, string label, Notes notes)
+    {
+        int threshold = members[0].Threshold;
+        if (threshold is > 0 and <= ServiceRules.MaxRestarts + 1 && members.TrueForAll(member => member.Threshold == threshold))
+        {
+            return threshold - 1;
+        }
+
+        notes.Changed(
+            place,
+            $"migration-threshold of {label}",
+            $"It is unlimited (the default), above {ServiceRules.MaxRestarts + 1}, or differs within the group. A service "
+                + "has one limit, and by default moves after 3 restarts.",
+            "To change that, set 'restarts' in services.yaml.");
+        return null;
+    }
+
+    private StopFailurePolicy OnStopFailure(List<ResourceTranslation> members)
+    {
+        string? fences = pacemaker.Properties.Take("fencing-enabled", "stonith-enabled")?.Value;
+        return PacemakerValues.Boolean(fences) == false || members.TrueForAll(member => member.Blocks) ? StopFailurePolicy.Block
+            : !members.Exists(member => member.Blocks) ? StopFailurePolicy.Fence
+            : throw new ServiceRefusedException("Only some of its stops have on-fail=block. A service has one policy.", Correct);
+    }
+}
