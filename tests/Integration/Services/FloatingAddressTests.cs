@@ -70,6 +70,37 @@ public sealed class FloatingAddressTests(ITestOutputHelper output)
         Assert.Equal(["n2", "n3", "n2"], cluster.Route);
     }
 
+    [Fact]
+    [Tier(Tier.Full)]
+    public async Task An_address_on_a_link_that_goes_down_is_removed_there_and_moves_without_a_fence()
+    {
+        Assert.SkipUnless(File.Exists(Agent), "not installed: resource-agents");
+        using TemporaryFolder folder = new();
+        await using ServiceCluster cluster = await ServiceCluster.StartAsync(output);
+        foreach (ServiceHost host in cluster.Hosts)
+        {
+            await IpAsync(host, "link add front up type veth peer name switch");
+            await IpAsync(host, "link set switch up");
+            await IpAsync(host, $"address add 10.89.0.{host.Node.Id}/24 dev front");
+        }
+
+        await File.WriteAllTextAsync(
+            folder["web.yaml"],
+            "services: { web: { resources: [{ agent: IPaddr2, parameters: { ip: 10.89.0.50 } }], prefer: [n2, n3], "
+                + "checkEvery: 1s, restarts: 0 } }",
+            TestContext.Current.CancellationToken);
+        await cluster.OrderAsync("service", "apply", "-f", folder["web.yaml"], "--wait");
+        Assert.Contains("10.89.0.50", await IpAsync(cluster.N2, "address"), StringComparison.Ordinal);
+
+        await IpAsync(cluster.N2, "link set front down");
+
+        await cluster.UntilAsync("web to run on n3", web => web is { State: ServiceState.Running, Node: "n3" });
+        Assert.DoesNotContain("10.89.0.50", await IpAsync(cluster.N2, "address"), StringComparison.Ordinal);
+        await cluster.AssertNoFencingAsync();
+
+        Task<string> IpAsync(ServiceHost host, string words) => RunAsync("ip", ["-n", host.Inside.Name, .. words.Split(' ')]);
+    }
+
     /// <returns>The path of <c>services.yaml</c>.</returns>
     private async Task<string> ImportAsync(TemporaryFolder folder)
     {
@@ -83,10 +114,11 @@ public sealed class FloatingAddressTests(ITestOutputHelper output)
         return Path.Combine(imported, "services.yaml");
     }
 
-    private async Task RunAsync(string program, params string[] arguments)
+    private async Task<string> RunAsync(string program, params string[] arguments)
     {
         ProcessResult result = await ProcessRunner.RunAsync(program, arguments, Eventually.Deadline);
         output.WriteLine($"{program} {string.Join(' ', arguments)}\n{result.Output}{result.Error}");
         Assert.True(result.ExitCode == 0, $"{program} has exited with {result.ExitCode}: {result.Error}");
+        return result.Output;
     }
 }
