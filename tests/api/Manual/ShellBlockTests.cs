@@ -30,7 +30,7 @@ public sealed class ShellBlockTests
         ["InstalledClusterTests"] = "operating/lockd operating/upgrade",
         ["WatchdogTests"] = "fencing/watchdog:2",
         ["FileSystemPageTests"] = "operating/file-systems:5",
-        ["ServiceFailoverTests"] = "operating/services:2",
+        ["ServiceTests"] = "operating/services:2",
     };
 
     /// <summary>The blocks that no test runs, by how they begin.</summary>
