@@ -116,6 +116,26 @@ public sealed class ServiceClaimTests
     }
 
     [Fact]
+    public void A_survivor_that_held_it_is_told_to_reboot_and_then_holds_up_no_new_group()
+    {
+        NodeResume resume = new()
+        {
+            Node = 1,
+            Incarnation = _driver.Life(1),
+            BootId = "b1",
+            FeatureLevel = FeatureLevels.Understood,
+        };
+        _driver.Refound(new RefoundingPlan { Founding = Founding.Of(1, 4), Voters = [new(1)], Survivor = new(1), Who = "ann" });
+
+        Assert.Contains("held a service", _driver.Apply(new Command { NodeResume = resume }).Detail, StringComparison.Ordinal);
+        Assert.Contains("reboot the machine", _driver.Join(1, nonce: 11).Detail, StringComparison.Ordinal);
+
+        Assert.True(_driver.Join(1, nonce: 12, boot: "b2").Accepted);
+        Assert.True(_driver.JoinGroup(1, 21).Accepted);
+        Assert.DoesNotContain(_driver.State.FindGroup("locks")!.Departed, each => each.Member.NodeName == "n1");
+    }
+
+    [Fact]
     public void No_client_joins_its_group() =>
         Assert.Equal(OutcomeCode.Malformed, _driver.JoinGroup(2, 22, group: "service:web").Code);
 

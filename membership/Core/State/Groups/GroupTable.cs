@@ -86,6 +86,9 @@ internal sealed class GroupTable(StateContext context, NodeTable nodes)
     public bool IsToBeProven(NodeRecord node) =>
         node.State == NodeLifeState.Down || (node.State == NodeLifeState.Fenced && AnybodyWaitsFor(node));
 
+    public bool HoldsService(NodeRecord node) =>
+        All.Any(group => group.IsService && group.Members.Any(each => each.Member.Node == node.Id));
+
     public bool ServiceWaitsFor(NodeRecord node) =>
         All.Any(group => group.IsService && group.Departed.Any(each => !each.Clean && each.Member.Node == node.Id));
 

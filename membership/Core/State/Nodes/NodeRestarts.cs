@@ -115,6 +115,12 @@ internal sealed class NodeRestarts(
             return context.Refused(OutcomeCode.WrongState, "the incarnation began on another boot or machine");
         }
 
+        // Every new group would wait for this incarnation, which only a reboot can end while it holds a service.
+        if (context.IsFromBefore(node) && groups.HoldsService(node))
+        {
+            return context.Refused(OutcomeCode.WrongState, "it held a service when the cluster was recovered");
+        }
+
         if (resume.FeatureLevel < context.FeatureLevel)
         {
             return context.Refused(OutcomeCode.Unsupported, $"this daemon does not support feature level {context.FeatureLevel}");
