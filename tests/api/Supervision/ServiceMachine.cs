@@ -42,6 +42,9 @@ internal sealed class ServiceMachine(uint id)
     /// <summary>Every action fails.</summary>
     public bool IsBroken { get; set; }
 
+    /// <summary>No agent can be called.</summary>
+    public bool LacksSecret { get; set; }
+
     public bool StartFails { get; set; }
 
     public bool StopFails { get; set; }
@@ -69,6 +72,8 @@ internal sealed class ServiceMachine(uint id)
     {
         switch (action)
         {
+            case var _ when LacksSecret:
+                return ResourceOutcome.Unusable;
             case var _ when IsBroken:
                 return ResourceOutcome.Failed;
             case ResourceAction.Start:

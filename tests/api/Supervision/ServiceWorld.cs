@@ -233,7 +233,7 @@ internal sealed class ServiceWorld
                 Violations.Add($"runs twice: at {Now} ms, after {Actions[^1]}");
             }
 
-            core.Finished(order.Service, new ResourceResult(outcome));
+            core.Finished(order.Service, new ResourceResult(outcome, WasCalled: !machine.LacksSecret));
         });
     }
 

@@ -198,6 +198,30 @@ public sealed class SupervisorTests
         Assert.True(N1.Core is { IsEmpty: true });
     }
 
+    [Fact]
+    public void A_supervisor_that_stops_for_good_repeats_a_failed_stop()
+    {
+        Begin(new ServiceSpec { OnStopFailure = StopFailurePolicy.Block });
+        N1.StopFails = true;
+
+        N1.Core!.Leave();
+
+        Assert.False(_world.Until(() => _world.Web.State == ServiceState.Blocked && !N1.Core.IsBusy));
+        N1.StopFails = false;
+        AssertRunsOn("n2");
+    }
+
+    [Fact]
+    public void A_stop_that_could_not_be_called_blocks_and_fences_no_node()
+    {
+        Begin(new ServiceSpec());
+        N1.LacksSecret = true;
+
+        _world.Run(60_000);
+
+        Assert.Equal((ServiceState.Blocked, 0), (_world.Web.State, _world.Fenced.Count));
+    }
+
     [Theory]
     [InlineData(true, "n3", "")]
     [InlineData(false, "n1", "n3 stop db, n3 stop ip, n1 start ip, n1 start db")]

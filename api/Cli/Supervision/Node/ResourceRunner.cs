@@ -42,11 +42,11 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
             string[] command = programs.CommandOf(order);
             return File.Exists(command[0])
                 ? await RunAsync(order, command, SecretsOf(order), record).ConfigureAwait(false)
-                : new ResourceResult(ResourceOutcome.Unusable, $"{command[0]} is not installed");
+                : new ResourceResult(ResourceOutcome.Unusable, $"{command[0]} is not installed", WasCalled: false);
         }
         catch (FenceConfigurationException error)
         {
-            return new(ResourceOutcome.Unusable, error.Message);
+            return new(ResourceOutcome.Unusable, error.Message, WasCalled: false);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or Win32Exception)
         {

@@ -101,14 +101,14 @@ internal sealed class SupervisorLoop(
             return null;
         }
 
-        _leavingSince = _core.IsActing ? now : since;
+        _leavingSince = _core.IsBusy ? now : since;
         if (_core.IsEmpty)
         {
             log.WriteLine("Exiting: no service runs on this node");
             return ExitCode.Ok;
         }
 
-        if (!_core.IsActing && now - since > s_releaseTimeout)
+        if (!_core.IsBusy && now - since > s_releaseTimeout)
         {
             log.WriteLine("Exiting, although this node may still hold services; they move only once it is fenced or rebooted");
             return ExitCode.Refused;

@@ -3,7 +3,8 @@ namespace Cluster.Api.Planning.Supervision;
 /// <summary>The end of a <see cref="ResourceOrder"/>.</summary>
 /// <param name="Outcome">How it ended.</param>
 /// <param name="Detail">The reason for an operator, in one line and without secrets.</param>
-public sealed record ResourceResult(ResourceOutcome Outcome, string Detail = "");
+/// <param name="WasCalled">False if the program or a secret is missing. That says nothing of the resource's health.</param>
+public sealed record ResourceResult(ResourceOutcome Outcome, string Detail = "", bool WasCalled = true);
 
 public enum ResourceOutcome
 {
@@ -14,7 +15,7 @@ public enum ResourceOutcome
     NotRunning,
     Failed,
 
-    /// <summary>The agent is missing, or refuses its parameters or this node, so a retry here is useless.</summary>
+    /// <summary>The agent is missing, or refuses its parameters or this node.</summary>
     Unusable,
     TimedOut,
 }

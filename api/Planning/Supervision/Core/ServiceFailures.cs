@@ -22,6 +22,9 @@ internal sealed class ServiceFailures(SupervisorMutations mutations)
 
     public int Restarts { get; private set; }
 
+    /// <summary>What a start has lacked, such as a link or a disk just after a boot, may yet come.</summary>
+    public TimeSpan StartPause => TimeSpan.FromSeconds(1 << Math.Min(Restarts, 5));
+
     public string? Problem { get; private set; }
 
     public static string Describe(ResourceOrder order, ResourceResult result, bool isStopping)

@@ -11,9 +11,6 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
 {
     /// <summary>Each candidate leaves this long to each better one, whose supervisor may hang.</summary>
     private static readonly TimeSpan s_turn = TimeSpan.FromSeconds(3);
-
-    /// <summary>What a start has lacked, such as a link or a disk just after a boot, may yet come.</summary>
-    private static readonly TimeSpan s_startRetry = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_stopRetry = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_reportRetry = TimeSpan.FromMilliseconds(200);
 
@@ -40,6 +37,8 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
     private MonotonicTime _reportAt = MonotonicTime.DistantPast;
 
     public bool IsActing => _action is not null && _result is null;
+
+    public bool IsBlocked => _chain is { IsBlocked: true };
 
     public bool IsReporting => _request is not null;
 
@@ -114,10 +113,10 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
         {
             string problem = ServiceFailures.Describe(action.Order, result, isStopping);
             effects.Notes.Add($"{service.Name}: {problem}");
-            _failures.Add(service.Definition, problem, isFinal: isStopping || result.Outcome == ResourceOutcome.Unusable);
+            _failures.Add(service.Definition, problem, isFinal: isStopping || !result.WasCalled);
             _stopAt = isStopping ? here.Now + s_stopRetry : _stopAt;
-            _startAt = action.Order.Action == ResourceAction.Start ? here.Now + s_startRetry : _startAt;
-            _asksForFence |= isStopping;
+            _startAt = action.Order.Action == ResourceAction.Start ? here.Now + _failures.StartPause : _startAt;
+            _asksForFence |= isStopping && result.WasCalled;
         }
 
         _nextCheck = action.Order.Action == ResourceAction.Check && !isStopping ? (action.Index + 1) % chain.Count : 0;
@@ -149,7 +148,7 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
             return (chain.Healthy, ResourceAction.Start);
         }
 
-        if (chain.IsBlocked && (here.Now < _stopAt || here.IsLeaving))
+        if (chain.IsBlocked && here.Now < _stopAt)
         {
             return null;
         }

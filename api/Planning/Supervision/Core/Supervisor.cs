@@ -14,8 +14,8 @@ public sealed class Supervisor(SupervisorMutations mutations = SupervisorMutatio
     private MonotonicTime? _leaseAt;
     private bool _isLeaving;
 
-    /// <summary>Whether an action is under way.</summary>
-    public bool IsActing => _runners.Values.Any(runner => runner.IsActing);
+    /// <summary>Whether an action is under way, or a failed stop is to be tried again.</summary>
+    public bool IsBusy => _runners.Values.Any(runner => runner.IsActing || runner.IsBlocked);
 
     /// <summary>Whether this node is known to run and hold no service.</summary>
     public bool IsEmpty => _view is { } view && view.List.Services.All(service =>
