@@ -96,6 +96,20 @@ public sealed class ResourceRunnerTests : IDisposable
     }
 
     [Fact]
+    public async Task So_is_a_helper_in_a_session_of_its_own()
+    {
+        Agent("""
+            [ "$1" = stop ] && exec sh -c '! grep -qs "^State:.[RSD]" /proc/$(cat helper)/status'
+            setsid sh -c 'echo $$ >helper; exec sleep 60' & wait
+            """);
+
+        ResourceResult start = await RunAsync(s_toy with { StartTimeoutMs = 2000 }, ResourceAction.Start);
+
+        Assert.Equal(ResourceOutcome.TimedOut, start.Outcome);
+        Assert.Equal(ResourceOutcome.Success, (await RunAsync(s_toy, ResourceAction.Stop)).Outcome);
+    }
+
+    [Fact]
     public async Task The_next_supervisor_waits_for_the_action_of_the_former()
     {
         Agent("""

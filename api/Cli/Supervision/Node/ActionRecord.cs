@@ -22,33 +22,42 @@ internal sealed class ActionRecord(string path)
     /// <summary>The action has exited by itself. What it has left running is meant to run.</summary>
     public void End() => File.Delete(path);
 
-    /// <summary>From now on the action's whole process group must end before the next action begins.</summary>
-    public void Kill(int process, Action kill)
+    /// <summary>
+    /// Kills the process groups of the action and of its descendants, because su and runuser begin new ones. They must all end
+    /// before the next action begins.
+    /// </summary>
+    public void Kill(int process)
     {
-        Write(process, Killed);
-        kill();
+        (int Id, ProcessStat Stat)[] all = [.. Processes()];
+        List<int> tree = [process];
+        for (int at = 0; at < tree.Count; at++)
+        {
+            tree.AddRange([.. all.Where(each => each.Stat.Parent == tree[at]).Select(each => each.Id).Except(tree)]);
+        }
+
+        // A group has the id of its first process, so no group outside the tree is hit.
+        int[] groups = [.. tree.Where(id => id == process || all.Any(each => each.Stat.Group == id))];
+        Write(process, string.Join(' ', groups.Select(id => id.ToString(CultureInfo.InvariantCulture)).Prepend(Killed)));
+        Array.ForEach(groups, group => _ = Libc.kill(-group, Libc.SIGKILL));
     }
 
     /// <summary>Waits until the recorded action has ended, and kills it at its deadline.</summary>
     /// <returns>False if its processes remain, as in a mount that hangs.</returns>
     public async Task<bool> SettleAsync()
     {
-        string[] words = File.Exists(path) ? BoundedFile.ReadText(path, FileLimit.Record).Split(' ') : [];
-        int process = words.Length < 2 ? 0 : (int)Number(words[0]);
-        bool isKilled = words is [_, Killed];
-        while (words is [_, var start, var deadline] && !isKilled && Runs(process, Number(start)))
+        while (Read() is [var process, not Killed and var start, var deadline] && Runs((int)Number(process), Number(start)))
         {
-            isKilled = BootTime.Now.Nanoseconds > Number(deadline);
-            if (isKilled)
+            if (BootTime.Now.Nanoseconds > Number(deadline))
             {
-                Kill(process, () => _ = Libc.kill(-process, Libc.SIGKILL));
+                Kill((int)Number(process));
             }
 
             await Task.Delay(s_poll).ConfigureAwait(false);
         }
 
+        long[] killed = Read() is [_, Killed, .. var groups] ? [.. groups.Select(Number)] : [];
         MonotonicTime limit = BootTime.Now + s_killTimeout;
-        while (isKilled && HasMembers(process))
+        while (killed.Length > 0 && Processes().Any(each => killed.Contains(each.Stat.Group)))
         {
             if (BootTime.Now > limit)
             {
@@ -69,9 +78,18 @@ internal sealed class ActionRecord(string path)
     private static bool Runs(int process, long start) =>
         process > 1 && ProcessStat.TryRead(FolderOf(process)) is { IsDead: false } stat && (long)stat.StartTicks == start;
 
-    private static bool HasMembers(int group) => Directory.EnumerateDirectories("/proc")
-        .Where(folder => char.IsAsciiDigit(folder[^1]))
-        .Any(folder => ProcessStat.TryRead(folder) is { IsDead: false } stat && stat.Group == group);
+    private static IEnumerable<(int Id, ProcessStat Stat)> Processes()
+    {
+        foreach (string folder in Directory.EnumerateDirectories("/proc"))
+        {
+            if (Number(Path.GetFileName(folder)) is > 0 and var id && ProcessStat.TryRead(folder) is { IsDead: false } stat)
+            {
+                yield return ((int)id, stat);
+            }
+        }
+    }
+
+    private string[] Read() => File.Exists(path) ? BoundedFile.ReadText(path, FileLimit.Record).Split(' ') : [];
 
     private void Write(int process, string rest) =>
         AtomicFile.Write(path, string.Create(CultureInfo.InvariantCulture, $"{process} {rest}"), Durability.Unsynced);

@@ -82,7 +82,8 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
         }
         else
         {
-            record.Kill(child.Id, child.Kill);
+            record.Kill(child.Id);
+            child.Kill();
         }
 
         string[] lines = LinesOf(output, secrets);
