@@ -134,6 +134,10 @@ public static class ServiceRules
             "agent",
             "must name an OCF agent, such as IPaddr2 or ocf:heartbeat:IPaddr2; a systemd unit goes into 'unit'");
         Require(resource.Unit is null || IsUnit(resource.Unit), "unit", "must name one systemd unit, such as nginx.service");
+
+        // At a poweroff systemd would hold its stop back until the supervisor, which waits for that stop, has exited.
+        bool isMount = resource.Unit?.EndsWith(".mount", StringComparison.Ordinal) == true;
+        Require(!isMount, "unit", "is a mount; use the agent Filesystem");
         const string CommandRule = "must be a program's absolute path and its arguments, such as [/usr/local/bin/app, start]";
         Require(!hasCommands || IsCommand(resource.Start), "start", CommandRule);
         Require(!hasCommands || IsCommand(resource.Stop), "stop", CommandRule);

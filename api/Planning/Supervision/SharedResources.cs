@@ -44,7 +44,8 @@ public static class SharedResources
         }
 
         // An agent without such a parameter may tell its instances apart by their names.
-        string? identity = s_identities.FirstOrDefault(key => Value(one, key) is { } value && value == Value(other, key));
+        string? identity = s_identities.Where(key => key != "device" || Value(one, "fstype") is not null)
+            .FirstOrDefault(key => Value(one, key) is { } value && value == Value(other, key));
         bool isOtherVolume = Value(one, "lvname") is { } volume && Value(other, "lvname") is { } another && volume != another;
         return identity is not null && !isOtherVolume ? $"'{identity}'"
             : isAlike && one.Name == other.Name ? "name and parameters"

@@ -223,7 +223,8 @@ groups:
         # A service's group is no lock space, and has alerts of its own.
         expr: |
           max by (job, namespace, group, for) (
-            cluster_group_waits{group!~"service:.*"} and on (job, namespace, instance) cluster_quorate == 1) == 1
+            cluster_group_waits{group!~"service:.*|cluster-services"}
+            and on (job, namespace, instance) cluster_quorate == 1) == 1
         for: 1m
         labels: { severity: critical }
         annotations:
