@@ -128,6 +128,7 @@ internal sealed class ServiceTranslation(
             throw new ServiceRefusedException($"Another service is called {name}.", Correct);
         }
 
+        RefuseShared(spec, members);
         if (members.Exists(member => member.CheckEveryMs is null || member.CheckEveryMs != spec.CheckEveryMs))
         {
             notes.Changed(
@@ -151,6 +152,22 @@ internal sealed class ServiceTranslation(
         foreach (Note note in notes.All)
         {
             cluster.Notes.Add(note);
+        }
+    }
+
+    // One such pair would make 'service apply' refuse the whole file.
+    private void RefuseShared(ServiceSpec spec, List<ResourceTranslation> members)
+    {
+        ServiceSpec normal = ServiceRules.Normalized(spec);
+        foreach ((string name, ServiceSpec other) in cluster.Services)
+        {
+            if (SharedResources.Between(normal, name, ServiceRules.Normalized(other)).ToList() is [var shared, ..])
+            {
+                throw new ServiceRefusedException(
+                    $"{members[shared.Resource].Id} names the same address, device, data or unit as a resource of service "
+                        + $"{name}, and two services may not share one.",
+                    "Remove one of them, or put both into one group, in a copy of the CIB, and import that.");
+            }
         }
     }
 

@@ -137,6 +137,17 @@ public sealed class ImportServiceTests
         AssertLeftOut(Cib(Primitive(""), Property("maintenance-mode", "true")), "maintenance-mode");
     }
 
+    [Fact]
+    public void A_resource_that_another_service_has_is_left_out_so_that_the_file_applies()
+    {
+        string first = Primitive(Set("instance_attributes", "ip", "192.0.2.1"));
+        Imported imported = Cib(first + first.Replace("id='a'", "id='b'", StringComparison.Ordinal));
+
+        Assert.StartsWith("a=", Flat(Services(imported)), StringComparison.Ordinal);
+        Assert.Equal("a", Assert.Single(imported.Result.Services.Keys));
+        imported.AssertNote(NoteKind.NotCarriedOver, "primitive b", "a resource of service a");
+    }
+
     [Theory]
     [InlineData("test_pass", "hunter2")]
     [InlineData("options", "username=u,password=hunter2")]
