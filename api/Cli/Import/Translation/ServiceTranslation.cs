@@ -84,6 +84,14 @@ internal sealed class ServiceTranslation(
             throw new ServiceRefusedException($"{halt.Name} is on, but 'service apply' would start it.", Remove);
         }
 
+        if (pacemaker.Properties.All.FirstOrDefault(
+            each => each.Name is "default-action-timeout" or "default-resource-stickiness" or "is-managed-default") is { } old)
+        {
+            throw new ServiceRefusedException(
+                $"The property {old.Name} may apply to it: Pacemaker 1 obeys it, and later versions do not.",
+                "Remove it, or move it to op_defaults or rsc_defaults, in a copy of the CIB, and import that.");
+        }
+
         if (members.Exists(member => member.HasUtilization)
             && pacemaker.Properties.Peek("placement-strategy") is { Value: not "default" })
         {

@@ -149,6 +149,13 @@ public sealed class ImportServiceTests
     }
 
     [Theory]
+    [InlineData("default-action-timeout", "120s")]
+    [InlineData("default-resource-stickiness", "100")]
+    [InlineData("is-managed-default", "false")]
+    public void A_default_of_Pacemaker_1_keeps_a_resource_out(string name, string value) =>
+        AssertLeftOut(Cib(Primitive(""), Property(name, value)), $"{name} may apply");
+
+    [Theory]
     [InlineData("test_pass", "hunter2")]
     [InlineData("options", "username=u,password=hunter2")]
     [InlineData("url", "https://u:hunter2@host/")]
