@@ -223,8 +223,9 @@ internal sealed partial class ResourceTranslation
     private string Subject(Setting setting) =>
         Setting.IsName(setting.Name) ? $"'{setting.Name}' of {Id}" : $"the pair at line {setting.Place.Line}";
 
-    // What the daemon refuses in plain text, beyond the secrets of fence agents.
-    [GeneratedRegex("(credential|private_?key)(?!.*(file|path)$)|_pass$", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
+    // Beyond the secrets of fence agents: what the daemon refuses in plain text, and short words for a password.
+    [GeneratedRegex(
+        "(credential|private_?key)(?!.*(file|path)$)|(^|_)(pass|pwd?)$", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
     private static partial Regex SecretName();
 
     // In a URL, or among other options, as in those of a CIFS mount.

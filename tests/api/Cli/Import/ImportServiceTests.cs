@@ -157,6 +157,8 @@ public sealed class ImportServiceTests
 
     [Theory]
     [InlineData("test_pass", "hunter2")]
+    [InlineData("pass", "hunter2")]
+    [InlineData("db_pwd", "hunter2")]
     [InlineData("options", "username=u,password=hunter2")]
     [InlineData("url", "https://u:hunter2@host/")]
     public void A_secret_is_known_by_its_name_or_its_value(string name, string value)
