@@ -2,7 +2,6 @@ using System.Text.Json;
 using Cluster.Api.Contract;
 using Cluster.Api.Planning.Supervision;
 using Cluster.Api.Server.Cluster;
-using Cluster.Api.Server.Fencing;
 using Cluster.Api.Server.Http;
 using Cluster.Fencing;
 using Cluster.Membership;
@@ -104,8 +103,7 @@ internal static class ServiceCheck
     {
         foreach ((string key, string value) in resource.Parameters ?? Enumerable.Empty<KeyValuePair<string, string>>())
         {
-            bool isSwitch = value is "" or "0" or "1" || ScalarText.Boolean(value) is not null;
-            if (!isSwitch && (SecretNames.IsLikely(key) || key.EndsWith("_pass", StringComparison.OrdinalIgnoreCase)))
+            if (ServiceSecrets.IsLikely(key, value))
             {
                 yield return $"{resource.Name}: parameter '{key}' is a secret; put it under 'secrets', as {SecretSource.Ways}";
             }

@@ -38,15 +38,19 @@ public sealed class ServiceCommandTests : IDisposable
         Assert.Contains("it is not installed (on n1, n2)", text, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task A_secret_in_plain_text_is_refused_and_not_repeated()
+    [Theory]
+    [InlineData("monitor_password", "hunter2")]
+    [InlineData("pwd", "hunter2")]
+    [InlineData("options", "user=ada,password=hunter2")]
+    [InlineData("url", "https://ada:hunter2@example.org/")]
+    public async Task A_secret_in_plain_text_is_refused_and_not_repeated(string key, string value)
     {
         _cluster.Supervise("n1");
 
-        (int code, string text) = await ApplyAsync("monitor_password: hunter2");
+        (int code, string text) = await ApplyAsync($"{key}: {value}");
 
         Assert.Equal((1, 0), (code, _cluster.Submitted));
-        Assert.Contains("'monitor_password' is a secret", text, StringComparison.Ordinal);
+        Assert.Contains($"'{key}' is a secret", text, StringComparison.Ordinal);
         Assert.DoesNotContain("hunter2", text, StringComparison.Ordinal);
     }
 

@@ -1,7 +1,7 @@
-using System.Text.RegularExpressions;
 using System.Xml.Linq;
 using Cluster.Api.Cli.Import.Sources;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning.Supervision;
 using Cluster.Fencing.Exec.Catalog;
 using Cluster.Membership;
 using static Cluster.Api.Cli.Import.Translation.ServiceRefusedException;
@@ -9,7 +9,7 @@ using static Cluster.Api.Cli.Import.Translation.ServiceRefusedException;
 namespace Cluster.Api.Cli.Import.Translation;
 
 /// <summary>One primitive, with what it inherits from its template, its group and the defaults.</summary>
-internal sealed partial class ResourceTranslation
+internal sealed class ResourceTranslation
 {
     private const string Instance = "instance_attributes";
     private const string Meta = "meta_attributes";
@@ -126,8 +126,8 @@ internal sealed partial class ResourceTranslation
                 $"{Subject(setting)} is not one line of UTF-8 with at most {MaxValue} characters.", Correct);
         }
 
-        bool isSecret = isKept || HoldsPassword().IsMatch(setting.Value)
-            || (value is not ("true" or "false") && (KnownAgent.IsSecret(setting.Name) || SecretName().IsMatch(setting.Name)));
+        bool isSecret = isKept || ServiceSecrets.IsLikely(setting.Name, setting.Value)
+            || (value is not ("true" or "false") && KnownAgent.IsSecret(setting.Name));
         if (isSecret && value is not "")
         {
             string origin = $"the file {AgentParameters.CibSecretFolder}/{Id}/{setting.Name} of a node";
@@ -222,14 +222,4 @@ internal sealed partial class ResourceTranslation
 
     private string Subject(Setting setting) =>
         Setting.IsName(setting.Name) ? $"'{setting.Name}' of {Id}" : $"the pair at line {setting.Place.Line}";
-
-    // Beyond the secrets of fence agents: what the daemon refuses in plain text, and short words for a password.
-    [GeneratedRegex(
-        "(credential|private_?key)(?!.*(file|path)$)|(^|_)(pass|pwd?)$", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
-    private static partial Regex SecretName();
-
-    // In a URL, or among other options, as in those of a CIFS mount.
-    [GeneratedRegex(
-        @"://[^/:@]{0,256}:[^/@]{0,256}@|(pass(w(or)?d)?|secret|token)=", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
-    private static partial Regex HoldsPassword();
 }
