@@ -37,12 +37,12 @@ public sealed partial class ClusterNode
         _witness.Tick(now, Effects.Messages, SubmitInternal);
         _requests.Tick(now, Effects.RaftMessages, _wallClockMs, MayGo);
         _reads.Tick(now);
-        _holder.Tick(now, _leaderSpokeAt, Incarnation, _grantor, Own, Effects.Messages);
+        _holder.Tick(now, _dispatcher.LeaderSpokeAt, Incarnation, _grantor, Own, Effects.Messages);
         TickRestart(now);
         _stop.Tick(now, _isMember || IsResuming, KnowsOfQuorum(now), Effects);
         TickOrders(now);
         _copies.Tick(now, _wallClockMs, Incarnation);
-        _detector.Tick(now, _leaderSpokeAt, _wallClockMs, Incarnation, Effects.Messages);
+        _detector.Tick(now, _dispatcher.LeaderSpokeAt, _wallClockMs, Incarnation, Effects.Messages);
         _supervisor.Tick(now, _wallClockMs, Incarnation);
         _unfencer.Tick(now, _wallClockMs, Incarnation);
         _stability.Tick(now, _wallClockMs);

@@ -14,7 +14,6 @@ public sealed partial class ClusterNode
     private (LogIndex Applied, Term Term, NodeId Leader) _calmAt;
     private MonotonicTime _calmSince;
     private MonotonicTime _restsUntil = MonotonicTime.DistantPast;
-    private MonotonicTime _leaderSpokeAt = MonotonicTime.DistantPast;
 
     /// <summary>
     /// True when all was well and nothing was under way at the last tick, and nothing has come since: everybody hears everybody, the lease was prolonged a moment ago, nobody is being fenced, no
@@ -36,7 +35,7 @@ public sealed partial class ClusterNode
         Drain(now);
         if (isOfTheMoment && IsCalm && _calmAt == Position)
         {
-            _holder.Tick(now, _leaderSpokeAt, Incarnation, _grantor, Own, Effects.Messages);
+            _holder.Tick(now, _dispatcher.LeaderSpokeAt, Incarnation, _grantor, Own, Effects.Messages);
         }
         else
         {
@@ -62,8 +61,8 @@ public sealed partial class ClusterNode
             return false;
         }
 
-        _holder.Tick(now, _leaderSpokeAt, Incarnation, _grantor, Own, Effects.Messages);
-        _detector.Tick(now, _leaderSpokeAt, _wallClockMs, Incarnation, Effects.Messages);
+        _holder.Tick(now, _dispatcher.LeaderSpokeAt, Incarnation, _grantor, Own, Effects.Messages);
+        _detector.Tick(now, _dispatcher.LeaderSpokeAt, _wallClockMs, Incarnation, Effects.Messages);
         return IsInTouch(now);
     }
 
@@ -84,7 +83,7 @@ public sealed partial class ClusterNode
         TimeSpan fresh = FreshBeats * timing.HeartbeatInterval;
         return _isMember
             && LeaseDeadline >= now + timing.Lease - timing.LeaseRenewal - fresh
-            && (Log.Status.IsLeader ? _detector.IsAllHeard : now - _leaderSpokeAt <= fresh)
+            && (Log.Status.IsLeader ? _detector.IsAllHeard : now - _dispatcher.LeaderSpokeAt <= fresh)
             && Log.IsAtRest;
     }
 

@@ -10,14 +10,13 @@ public sealed partial class ClusterNode
     /// On the leader: the nodes, by name, that were not seen since the whole cluster started, where the settings say to wait for all; empty when nobody is waited for. An
     /// operator may say to go on without them (<see cref="AssembleByOperator"/>).
     /// </summary>
-    public IReadOnlyList<string> MissingNodes => Log.Status.IsLeader ? [.. _assembly.Missing()] : [];
+    public IReadOnlyList<string> MissingNodes => _waits.MissingNodes;
 
     /// <summary>
     /// On the leader: the nodes, by name, of which nobody has heard since the cluster was last assembled, and which the settings leave to an operator: to have them
     /// fenced, or to wait.
     /// </summary>
-    public IReadOnlyList<string> NodesLeftToAnOperator =>
-        Log.Status.IsLeader ? [.. State.Nodes.Where(_assembly.IsLeftToAnOperator).Select(node => node.Name)] : [];
+    public IReadOnlyList<string> NodesLeftToAnOperator => _waits.NodesLeftToAnOperator;
 
     /// <summary>False while <see cref="WaitsToTakePart"/> says why not.</summary>
     public bool TakesPart => Log.FoundingWait is null;

@@ -55,6 +55,8 @@ public sealed partial class ClusterNode
     private readonly DrillSteward _drills;
     private readonly CopyWatch _copies;
     private readonly LogStallWatch _stalls;
+    private readonly PeerDispatcher _dispatcher;
+    private readonly WaitReporter _waits;
     private MonotonicTime _lastSeen;
     private long _wallClockMs;
     private Term _leading;
@@ -154,6 +156,9 @@ public sealed partial class ClusterNode
         _compactor = new Compactor(options.Compaction, options.Nonce, State, duties);
         _stop = new NoQuorumStop(_settings, options);
         _timekeeper = new Timekeeper(options.StoredTiming ?? StoredTiming.Configured(options.Timing), State, _settings, duties, now);
+        _dispatcher = new PeerDispatcher(
+            options, log, Effects, _contacts, _grantor, _holder, _detector, _listener, _handovers, _standoff, _stalls);
+        _waits = new WaitReporter(State, log, _assembly, _stalls, _standoff, _groups, _supervisor);
         _lastSeen = now;
 
         // An engine that starts from a snapshot hands it out at once: a state that does not fit this configuration or this build stops the start.
@@ -257,15 +262,7 @@ public sealed partial class ClusterNode
         Begin(now);
         if (message.To == _options.Self)
         {
-            if (message.Kind is not (RaftMessageKind.FoundingRequest or RaftMessageKind.FoundingResponse))
-            {
-                // One of two that has lost its disk only asks, and takes no part: as good as silent.
-                _standoff.Heard(message.From, now);
-            }
-
-            _stalls.Observe(message);
-            Log.Receive(message, now);
-            _leaderSpokeAt = message.Kind == RaftMessageKind.Heartbeat && message.From == Log.Status.Leader ? now : _leaderSpokeAt;
+            _dispatcher.Receive(message, now);
             AdvanceAfter(message.Kind is RaftMessageKind.Heartbeat or RaftMessageKind.HeartbeatResponse, now);
         }
     }
@@ -276,13 +273,7 @@ public sealed partial class ClusterNode
         Begin(now);
         if (message.To == _options.Self && message is MembershipMessage own && !State.IsRemoved(message.From))
         {
-            if (message is not Pong { Incarnation.Value: 0 } pong || _standoff.NoticeRestart(pong, now))
-            {
-                // One of two that has lost its disk answers too when it is asked. Who votes and is no member yet is heard by its engine.
-                _standoff.Heard(message.From, now);
-            }
-
-            ReceiveOwn(own, now);
+            _dispatcher.Receive(own, Incarnation, now);
             AdvanceAfter(message is LeaseRequest or LeaseGrant, now);
         }
     }
@@ -399,55 +390,8 @@ public sealed partial class ClusterNode
         [.. WaitsOf(group, now).Select(wait => wait.Text)];
 
     /// <summary>What a group waits for. Empty when it is ready.</summary>
-    public IReadOnlyList<GroupWait> WaitsOf(GroupRecord group, MonotonicTime now)
-    {
-        List<GroupWait> reasons = [];
-        if (!IsQuorate(now))
-        {
-            reasons.Add(new(GroupWaitKinds.Quorum));
-        }
-
-        if (Stall is { CommitsStopped: true } && group.Phase is GroupPhase.Stopped or GroupPhase.Starting)
-        {
-            reasons.Add(new(GroupWaitKinds.Commits));
-        }
-
-        if (StandoffState(now) is { Length: > 0 } standoff)
-        {
-            reasons.Add(new(GroupWaitKinds.TwoNode, Detail: standoff));
-        }
-
-        if (MissingNodes is { Count: > 0 } missing)
-        {
-            reasons.Add(new(GroupWaitKinds.AllNodes, Detail: string.Join(", ", missing)));
-        }
-
-        foreach (string name in NodesLeftToAnOperator.Where(name => group.Members.Any(member => member.Member.NodeName == name)))
-        {
-            reasons.Add(new(GroupWaitKinds.Operator, name));
-        }
-
-        if (group.Phase == GroupPhase.Starting && State.RestartingIn(group) is { } restarting)
-        {
-            reasons.Add(new(GroupWaitKinds.Restart, restarting.Name));
-        }
-
-        reasons.AddRange(GroupWaits.Of(group, State));
-        if (_groups.TimeLeft(group, now) is { } left)
-        {
-            reasons.Add(new(GroupWaitKinds.Deadline, Detail: left));
-        }
-
-        foreach (NodeRecord node in State.Nodes)
-        {
-            if (_supervisor.IsPostponed(node.Id) && group.Departed.Any(departed => !departed.Clean && departed.Member.Node == node.Id))
-            {
-                reasons.Add(new(GroupWaitKinds.Voter, node.Name, $"{State.VotesNeeded} of {State.VotesTotal}"));
-            }
-        }
-
-        return reasons;
-    }
+    public IReadOnlyList<GroupWait> WaitsOf(GroupRecord group, MonotonicTime now) =>
+        _waits.Of(group, IsQuorate(now), Incarnation, now);
 
     /// <summary>Notices a stall of this process before anything is done on the strength of what it believed (L3).</summary>
     private void Begin(MonotonicTime now)
@@ -471,45 +415,6 @@ public sealed partial class ClusterNode
         if (gap >= _settings.Timing.ElectionTimeoutMin)
         {
             Log.Abdicate(now);
-        }
-    }
-
-    private void ReceiveOwn(MembershipMessage message, MonotonicTime now)
-    {
-        switch (message)
-        {
-            case LeaseRequest request:
-                _grantor.Receive(request, Incarnation, now, Effects.Messages);
-                break;
-            case LeaseGrant grant:
-                _holder.Receive(grant, Incarnation, now);
-                if (Incarnation != Incarnation.None && grant.Incarnation == Incarnation)
-                {
-                    // It answers this process. One for a former life may have been under way while the whole cluster was down, and its grantor with it.
-                    _contacts.MarkHeard(grant.From, grant.GrantorIncarnation, now);
-                }
-
-                break;
-            case ProbeRequest probe:
-                _detector.Receive(probe, now);
-                Effects.Messages.Add(new Ping(_options.Self, probe.Target, probe.From, probe.Probe));
-                break;
-            case Ping ping:
-                Effects.Messages.Add(new Pong(_options.Self, ping.From, ping.Origin, ping.Probe, Incarnation) { BootId = _options.BootId });
-                break;
-            case Pong pong when pong.Origin == _options.Self:
-                _listener.Receive(pong, now);
-                break;
-            case Pong pong:
-                Effects.Messages.Add(new ProbeAnswer(_options.Self, pong.Origin, pong.From, pong.Probe, pong.Incarnation));
-                break;
-            case ProbeAnswer answer:
-                _detector.Receive(answer, now);
-                _handovers.Receive(answer, now);
-                break;
-            default:
-                _stalls.Receive(message, now, Effects.StallMessages);
-                break;
         }
     }
 }
