@@ -20,16 +20,13 @@ internal sealed class ToyLockHolder
 
     private readonly World _world;
     private readonly RandomStream _random;
-    private readonly Queue<Action> _inbox = new();
+    private readonly HolderInbox _inbox;
     private readonly HolderView _view;
-    private readonly bool[] _holds = new bool[Resources];
+    private readonly HolderLocks _locks;
     private readonly List<(Command Command, Action<CommandOutcome> Answer)> _unanswered = [];
     private readonly List<GroupStopEvent> _stopsWhileJoining = [];
-    private readonly Queue<ClusterEvent> _changesForLocks = new();
-    private LockMember? _locks;
     private EventPosition _heard;
     private Daemon? _daemon;
-    private uint _grants;
     private bool _ended;
 
     public ToyLockHolder(World world, Machine machine, string group, int processId, ulong nonce)
@@ -43,6 +40,8 @@ internal sealed class ToyLockHolder
         Nonce = nonce;
         Endpoint = $"{machine.Name}:{group}:{processId}";
         _view = new HolderView(Endpoint);
+        _inbox = new HolderInbox(world, this, _random);
+        _locks = new HolderLocks(world, this, _view, _random);
         Peers = world.Plan.MembersReport && !world.Plan.HasLocks ? new PeerModel(world, this) : null;
         world.Checks.Started(this);
         world.After(_random.Ms(0, 20), Work);
@@ -82,7 +81,7 @@ internal sealed class ToyLockHolder
     /// <summary>How far the lease reaches, by the machine's clock, as the daemon last said.</summary>
     public MonotonicTime LeaseDeadline { get; set; } = MonotonicTime.DistantPast;
 
-    public bool Holds(int resource) => _holds[resource];
+    public bool Holds(int resource) => _locks.Holds(resource);
 
     /// <summary>It goes on as ever, but never acknowledges a generation again.</summary>
     public bool IsDeaf { get; private set; }
@@ -115,7 +114,7 @@ internal sealed class ToyLockHolder
     }
 
     /// <summary>Its node is drained: it leaves after a while.</summary>
-    public void HearDrain() => _world.After(_random.LogMs(1, 1_500), () => Post(Leave));
+    public void HearDrain() => _world.After(_random.LogMs(1, 1_500), () => _inbox.Post(Leave));
 
     /// <summary>An event of this process's own node arrives.</summary>
     public void Hear(ClusterEvent clusterEvent)
@@ -142,12 +141,12 @@ internal sealed class ToyLockHolder
         };
         if (mine)
         {
-            Post(() => Follow(clusterEvent));
+            _inbox.Post(() => Follow(clusterEvent));
         }
     }
 
     /// <summary>The daemon says that this stay is over: what is held is given up at once, and the process ends soon after.</summary>
-    public void EndStay(string reason) => Post(() =>
+    public void EndStay(string reason) => _inbox.Post(() =>
     {
         if (Left)
         {
@@ -160,7 +159,7 @@ internal sealed class ToyLockHolder
         }
 
         _ended = true;
-        ReleaseAll();
+        _locks.ReleaseAll();
         _world.Trace.Line(Machine.Number, $"{Endpoint} leaves its group: {reason}");
         _world.After(_random.LogMs(1, 300), () => Exit("its group membership has ended"));
     });
@@ -204,12 +203,12 @@ internal sealed class ToyLockHolder
         }
 
         _ended = true;
-        ReleaseAll();
+        _locks.ReleaseAll();
         Left = true;
         _world.Trace.Line(Machine.Number, $"{Endpoint} leaves");
         Ask(
             new Command { GroupLeave = new GroupLeave { Group = Group, Member = Id.Value, Holders = { HoldingClients() } } },
-            _ => Post(() => Exit("it left")));
+            _ => _inbox.Post(() => Exit("it left")));
     }
 
     /// <summary>The process dies alone; its supervisor replaces it.</summary>
@@ -228,38 +227,19 @@ internal sealed class ToyLockHolder
     /// <summary>The process is gone, and with it all that it held.</summary>
     public void Die(string why)
     {
-        ReleaseAll();
+        _locks.ReleaseAll();
         Alive = false;
         _world.Trace.Line(Machine.Number, $"{Endpoint} is dead: {why}");
     }
 
     /// <summary>Something arrives from another member. While the process hangs it waits, and order is kept.</summary>
-    public void Receive(Action action)
-    {
-        _inbox.Enqueue(action);
-        DrainInbox();
-    }
-
-    /// <summary>The lock core needs the answer to the join, which may come after the group's first changes.</summary>
-    private void FeedLocks()
-    {
-        if (MemberKnown && !_ended && _world.Plan.HasSessionsIn(Group))
-        {
-            _locks ??= new LockMember(_world, this); // Its group may not change before it has taken over the former's holders.
-        }
-
-        while (MemberKnown && !_ended && _changesForLocks.TryDequeue(out ClusterEvent? change))
-        {
-            (_locks ??= new LockMember(_world, this)).Follow(change);
-        }
-    }
+    public void Receive(Action action) => _inbox.Receive(action);
 
     private void Follow(ClusterEvent clusterEvent)
     {
         if (_world.Plan.HasLocks)
         {
-            _changesForLocks.Enqueue(clusterEvent);
-            FeedLocks();
+            _locks.Follow(clusterEvent);
         }
 
         switch (clusterEvent.KindCase)
@@ -271,18 +251,11 @@ internal sealed class ToyLockHolder
                 break;
             case ClusterEvent.KindOneofCase.GroupStart when !_world.Plan.HasLocks && _view.Start(clusterEvent.GroupStart) && !_ended:
                 ulong generation = _view.Generation;
-                for (int resource = 0; resource < Resources; resource++)
-                {
-                    if (_holds[resource] && !_view.IsMaster(resource))
-                    {
-                        Release(resource);
-                    }
-                }
-
+                _locks.ReleaseUnmastered();
                 Peers?.Start(clusterEvent.GroupStart);
                 if (Peers is null)
                 {
-                    _world.After(_random.LogMs(0.5, 20), () => Post(() => Acknowledge(generation)));
+                    _world.After(_random.LogMs(0.5, 20), () => _inbox.Post(() => Acknowledge(generation)));
                 }
 
                 break;
@@ -317,7 +290,7 @@ internal sealed class ToyLockHolder
             // The answer to the join comes a moment after its event.
             if (!_ended)
             {
-                _world.After(_random.Ms(0.2, 1), () => Post(() => Acknowledge(generation)));
+                _world.After(_random.Ms(0.2, 1), () => _inbox.Post(() => Acknowledge(generation)));
             }
 
             return;
@@ -337,21 +310,21 @@ internal sealed class ToyLockHolder
 
         if (Hangs || _ended)
         {
-            DrainInbox();
+            _inbox.Drain();
         }
         else
         {
             // A process that goes on after a pause may act before it reads what came in meanwhile: the lease must stop it then.
             if (_random.Chance(0.7))
             {
-                DrainInbox();
+                _inbox.Drain();
             }
 
             // What came in may have ended it: it has given up everything then, and takes nothing any more.
             if (!_ended && Alive)
             {
                 TryJoin();
-                Manage();
+                _locks.Manage();
                 if (MemberKnown && Peers?.Step(_daemon!) == true)
                 {
                     Acknowledge(_view.Generation);
@@ -361,29 +334,11 @@ internal sealed class ToyLockHolder
 
         if (Alive && !Hangs)
         {
-            FeedLocks();
-            _locks?.Tick(_daemon!);
+            _locks.Feed();
+            _locks.Tick(_daemon);
         }
 
         _world.After(_random.Ms(8, 24), Work);
-    }
-
-    private void Manage()
-    {
-        for (int resource = 0; resource < Resources; resource++)
-        {
-            if (_holds[resource])
-            {
-                if (_random.Chance(0.15))
-                {
-                    Release(resource);
-                }
-            }
-            else if (_view.MayGrant(resource) && Machine.Clock.Now < LeaseDeadline)
-            {
-                Grant(resource);
-            }
-        }
     }
 
     private void TryJoin()
@@ -450,55 +405,4 @@ internal sealed class ToyLockHolder
                 request.Answer(outcome);
             }
         });
-
-    private void Grant(int resource)
-    {
-        ulong token = (_view.Generation << 32) | ++_grants;
-        _holds[resource] = true;
-        _world.Trace.Line(Machine.Number, $"{Endpoint} holds {Group}/{resource} token {token >> 32}.{token & uint.MaxValue}");
-        _world.Checks.Granted(this, resource, token);
-    }
-
-    private void Release(int resource)
-    {
-        _holds[resource] = false;
-        _world.Trace.Line(Machine.Number, $"{Endpoint} gives up {Group}/{resource}");
-    }
-
-    private void ReleaseAll()
-    {
-        if (_locks?.End() == true && _world.Plan.HasClients(Group))
-        {
-            Machine.Clients.Add(new ToyClient(_world, this, resource: 0, _world.Now + _random.LogMs(20, 10_000)));
-        }
-
-        for (int resource = 0; resource < Resources; resource++)
-        {
-            if (_holds[resource] && _world.Plan.HasClients(Group))
-            {
-                // The lock was a client's, which may take long to notice that its server is gone.
-                Machine.Clients.Add(new ToyClient(_world, this, resource, _world.Now + _random.LogMs(20, 10_000)));
-            }
-
-            if (_holds[resource])
-            {
-                Release(resource);
-            }
-        }
-    }
-
-    /// <summary>Something reaches this process after a moment; while its machine is paused it waits, and order is kept.</summary>
-    private void Post(Action action)
-    {
-        _inbox.Enqueue(action);
-        _world.After(_random.Ms(0.02, 0.4), DrainInbox);
-    }
-
-    private void DrainInbox()
-    {
-        while (Alive && !Hangs && _inbox.TryDequeue(out Action? action))
-        {
-            action();
-        }
-    }
 }
