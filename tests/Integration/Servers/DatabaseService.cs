@@ -147,7 +147,7 @@ internal sealed class DatabaseService(ServerCluster cluster, ServiceWitness witn
             clusterctl service move db
             """);
         await FencedAsync(holder);
-        await cluster.HealthyAsync();
+        await SettleAsync();
         FenceOperationDocument fence = (await cluster.FencesAsync()).Last(each => each.Kind != FenceKind.On);
         Assert.Contains("the stop of Filesystem", fence.Reason, StringComparison.Ordinal);
     }
