@@ -136,8 +136,10 @@ public static class ServiceRules
         Require(resource.Unit is null || IsUnit(resource.Unit), "unit", "must name one systemd unit, such as nginx.service");
 
         // At a poweroff systemd would hold its stop back until the supervisor, which waits for that stop, has exited.
-        bool isMount = resource.Unit?.EndsWith(".mount", StringComparison.Ordinal) == true;
-        Require(!isMount, "unit", "is a mount; use the agent Filesystem");
+        Require(
+            resource.Unit?.Split('.') is not [.., _, "mount" or "automount" or "swap" or "socket" or "path"],
+            "unit",
+            "can't be stopped at a poweroff; name a service unit, or use the agent Filesystem for a mount");
         const string CommandRule = "must be a program's absolute path and its arguments, such as [/usr/local/bin/app, start]";
         Require(!hasCommands || IsCommand(resource.Start), "start", CommandRule);
         Require(!hasCommands || IsCommand(resource.Stop), "stop", CommandRule);

@@ -85,6 +85,29 @@ public sealed class ResourceRunnerTests : IDisposable
     }
 
     [Fact]
+    public async Task An_action_that_cannot_be_recorded_counts_as_not_called()
+    {
+        Agent("true");
+        var runner = new ResourceRunner(Local, _root["missing"], _log);
+
+        ResourceResult result = await runner.RunAsync(new ResourceOrder("web", s_toy, ResourceAction.Stop, 0));
+
+        Assert.Equal((ResourceOutcome.Failed, false), (result.Outcome, result.WasCalled));
+    }
+
+    [Fact]
+    public async Task What_a_started_daemon_prints_is_dropped_at_each_check()
+    {
+        Agent("echo busy");
+        await RunAsync(s_toy, ResourceAction.Start);
+        Assert.NotEqual(0, new FileInfo(_root["web.start"]).Length);
+
+        await RunAsync(s_toy, ResourceAction.Check);
+
+        Assert.Equal(0, new FileInfo(_root["web.start"]).Length);
+    }
+
+    [Fact]
     public async Task An_action_that_hangs_is_killed_before_the_next_begins()
     {
         Agent("""[ "$1" = stop ] || { sleep 600 & wait; }""");

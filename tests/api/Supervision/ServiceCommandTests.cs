@@ -103,6 +103,17 @@ public sealed class ServiceCommandTests : IDisposable
         Assert.Contains(same is null ? "b was created" : $"has the same {same} as", text, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("srv-db.mount")]
+    [InlineData("tftp.socket")]
+    public async Task A_unit_that_outlasts_the_supervisor_at_a_poweroff_is_refused(string unit)
+    {
+        string file = _folder["unit.yaml"];
+        await File.WriteAllTextAsync(file, $"services:\n  a:\n    resources: [{{ unit: {unit} }}]\n");
+
+        Assert.Contains("at a poweroff", (await RunAsync("apply", "-f", file, "--who", "ada")).Text, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Orders_name_their_outcome()
     {

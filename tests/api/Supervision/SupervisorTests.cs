@@ -222,6 +222,21 @@ public sealed class SupervisorTests
         Assert.Equal((ServiceState.Blocked, 0), (_world.Web.State, _world.Fenced.Count));
     }
 
+    [Fact]
+    public void A_supervisor_that_can_call_nothing_keeps_what_the_former_one_has_started()
+    {
+        N1.SlowMs = 1000;
+        _world.Define(new ServiceSpec());
+        Assert.True(_world.Until(() => N1.Runs[0]));
+
+        _world.Kill(N1, 100);
+        N1.LacksSecret = true;
+        _world.Run(60_000);
+
+        Assert.Empty(_world.Violations);
+        Assert.Equal((ServiceState.Blocked, "n1", 0), (_world.Web.State, _world.Web.Node, _world.Fenced.Count));
+    }
+
     [Theory]
     [InlineData(true, "n3", "")]
     [InlineData(false, "n1", "n3 stop db, n3 stop ip, n1 start ip, n1 start db")]

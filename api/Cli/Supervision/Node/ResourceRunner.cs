@@ -50,16 +50,18 @@ internal sealed class ResourceRunner(ResourcePrograms programs, string folder, T
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or Win32Exception)
         {
-            return new(ResourceOutcome.Failed, error.Message);
+            return new(ResourceOutcome.Failed, error.Message, WasCalled: false);
         }
     }
 
     private async Task<ResourceResult> RunAsync(
         ResourceOrder order, string[] command, Dictionary<string, string> secrets, ActionRecord record)
     {
-        // Emptied, not replaced, because a daemon that an earlier start has left may still append to it. So other actions, whose
-        // output is read for its meaning, have a file of their own.
-        string output = Path.Combine(folder, $"{order.Service}.{(order.Action == ResourceAction.Start ? "start" : "output")}");
+        // A daemon may go on appending to the file of its start, so each action empties that. The other actions, whose output
+        // is read for its meaning, have a file of their own.
+        string ofStarts = Path.Combine(folder, $"{order.Service}.start");
+        string output = order.Action == ResourceAction.Start ? ofStarts : Path.Combine(folder, $"{order.Service}.output");
+        await File.WriteAllTextAsync(ofStarts, "").ConfigureAwait(false);
         await File.WriteAllTextAsync(output, "").ConfigureAwait(false);
         TimeSpan timeout = ResourcePrograms.TimeoutOf(order);
         using ChildProcess child =

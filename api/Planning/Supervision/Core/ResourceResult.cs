@@ -3,7 +3,7 @@ namespace Cluster.Api.Planning.Supervision;
 /// <summary>The end of a <see cref="ResourceOrder"/>.</summary>
 /// <param name="Outcome">How it ended.</param>
 /// <param name="Detail">The reason for an operator, in one line and without secrets.</param>
-/// <param name="WasCalled">False if the program or a secret is missing. That says nothing of the resource's health.</param>
+/// <param name="WasCalled">False if the program could not be run, which says nothing of the resource's health.</param>
 public sealed record ResourceResult(ResourceOutcome Outcome, string Detail = "", bool WasCalled = true);
 
 public enum ResourceOutcome

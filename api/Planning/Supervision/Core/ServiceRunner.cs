@@ -106,8 +106,11 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
 
         // The definition was not validated for a node that may not run it, and its check may fail there for any reason.
         bool isStranger = !chain.IsProbed && service.Node != here.Host.Name && !ServicePlacement.Allows(service, here.Host.Name);
-        ResourceOutcome outcome = isStranger && result.Outcome != ResourceOutcome.Success
-            ? ResourceOutcome.NotRunning
+
+        // What this supervisor can't call, a former one may have started.
+        bool isBlind = !chain.IsProbed && service.Node == here.Host.Name && !result.WasCalled;
+        ResourceOutcome outcome = isBlind ? ResourceOutcome.Failed
+            : isStranger && result.Outcome != ResourceOutcome.Success ? ResourceOutcome.NotRunning
             : result.Outcome;
         if (chain.Take(action.Index, action.Order.Action, outcome))
         {
