@@ -46,10 +46,14 @@ internal static class OpenApiDescription
         options.AddSchemaTransformer((schema, context, _) =>
         {
             // The type's own words are found only where a property must have a value.
-            if (context.JsonTypeInfo.Type == typeof(ApiRole?) || context.JsonTypeInfo.Type == typeof(ApiRole))
+            Type type = Nullable.GetUnderlyingType(context.JsonTypeInfo.Type) ?? context.JsonTypeInfo.Type;
+            schema.Description ??= type.Name switch
             {
-                schema.Description ??= "A caller's role in the API. Each role includes the ones before it.";
-            }
+                nameof(ApiRole) => "A caller's role in the API. Each role includes the ones before it.",
+                nameof(StopFailurePolicy) => "Whether a stop that fails gets the node fenced, or blocks the service.",
+                nameof(ServiceQuorumPolicy) => "Whether a node without quorum keeps a service running, or stops it.",
+                _ => null,
+            };
 
             // What has no value is left out of documents, so nobody may count on finding it.
             foreach (JsonPropertyInfo property in context.JsonTypeInfo.Properties.Where(property => property.IsGetNullable))
