@@ -176,7 +176,11 @@ public sealed class EventFanOutTests(ITestOutputHelper output)
                 }
             },
             "a hand-out to be told");
-        Assert.All(told, took => Assert.InRange(took, TimeSpan.Zero, TimeSpan.FromMinutes(1)));
+        lock (told)
+        {
+            Assert.All(told, took => Assert.InRange(took, TimeSpan.Zero, TimeSpan.FromMinutes(1)));
+        }
+
         string metrics = await api.Client.GetStringAsync(new Uri("/metrics", UriKind.Relative));
         Assert.Contains("cluster_api_events_fanout_seconds_count", metrics, StringComparison.Ordinal);
     }
