@@ -26,7 +26,7 @@ public sealed record ServiceHostDocument
     /// <summary>Whether it has a supervisor that is not known to have ended. A first start waits for its check.</summary>
     public bool Consents { get; init; }
 
-    /// <summary>That supervisor's member id in the group <c>cluster-services</c>; absent while it is no member.</summary>
+    /// <summary>That supervisor's member id in the group <c>services:supervisors</c>; absent while it is no member.</summary>
     public ulong? Supervisor { get; init; }
 
     /// <summary>Whether its fence devices can only cut it off. If it fails, its services then wait for an operator.</summary>

@@ -223,7 +223,7 @@ groups:
         # A service's group is no lock space, and has alerts of its own.
         expr: |
           max by (job, namespace, group, for) (
-            cluster_group_waits{group!~"service:.*|cluster-services"}
+            cluster_group_waits{group!~"services?:.*"}
             and on (job, namespace, instance) cluster_quorate == 1) == 1
         for: 1m
         labels: { severity: critical }

@@ -60,7 +60,7 @@ public sealed class ServiceTests(Browser browser)
     {
         FakeCluster cluster = Scenes.Healthy();
         GroupDocument group = cluster.Groups[0];
-        cluster.Groups = [group, group with { Name = "service:web" }, group with { Name = "cluster-services" }];
+        cluster.Groups = [group, group with { Name = "service:web" }, group with { Name = "services:supervisors" }];
         await using ApiFixture api = await ApiFixture.StartAsync(cluster, anonymous: ApiRole.Viewer);
         await using OpenPage page = await OpenPage.OpenAsync(browser, api.Address);
         await page.SeesAsync("1 lock space granting");

@@ -139,6 +139,15 @@ public sealed class ServiceClaimTests
     public void No_client_joins_its_group() =>
         Assert.Equal(OutcomeCode.Malformed, _driver.JoinGroup(2, 22, group: "service:web").Code);
 
+    [Fact]
+    public void The_supervisors_take_no_name_that_a_lock_space_can_have()
+    {
+        Assert.False(GroupTable.IsGroupName(ServiceNames.SupervisorGroup));
+        Assert.False(ServiceNames.IsOwnGroup("cluster-services"));
+        Assert.True(_driver.JoinGroup(2, 22, group: ServiceNames.SupervisorGroup).Accepted);
+        Assert.False(_driver.State.FindGroup(ServiceNames.SupervisorGroup)!.IsService);
+    }
+
     private CommandOutcome Write(string value, bool onlyIfFree = false) => _driver.Apply(new Command
     {
         ServiceWrite = new()

@@ -14,7 +14,7 @@ namespace Cluster.Api.Cli.Import.Translation;
 internal sealed class ServiceTranslation(
     CibDocument cib, PacemakerConfig pacemaker, ImportedCluster cluster, Func<string, string, string?> cibSecret)
 {
-    private const int MaxServices = 100;
+    private const int MaxServices = Membership.ServiceNames.MaxServices;
 
     // A stored definition has at most 16 KiB, with its defaults and the names of its secret files.
     private const int MaxLength = 14 * 1024;

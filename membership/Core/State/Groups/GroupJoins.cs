@@ -19,7 +19,8 @@ internal sealed class GroupJoins(
             return nodes.RefuseUnknown(join.Node);
         }
 
-        if (!GroupTable.IsGroupName(join.Group))
+        bool isForSupervisors = join.Group == ServiceNames.SupervisorGroup && context.FeatureLevel >= FeatureLevels.Tolerance;
+        if (!isForSupervisors && !GroupTable.IsGroupName(join.Group))
         {
             return context.Refused(
                 OutcomeCode.Malformed, $"a group's name has 1 to {GroupTable.NameLimit} characters of a-z 0-9 . _ -");

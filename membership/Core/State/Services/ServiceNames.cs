@@ -9,13 +9,16 @@ public static class ServiceNames
     /// <summary>The kind of the group whose only member holds a service.</summary>
     public const string HolderKind = "service";
 
-    /// <summary>The ordinary group that each running supervisor joins. It holds nothing.</summary>
-    public const string SupervisorGroup = "cluster-services";
+    /// <summary>The group that each running supervisor joins. It holds nothing, and no lock space can have its name.</summary>
+    public const string SupervisorGroup = "services:supervisors";
 
     /// <summary>The kind of that group.</summary>
     public const string SupervisorKind = "service-supervisor";
 
-    // No client can join a group whose name has a colon.
+    /// <summary>How many services a cluster can have.</summary>
+    public const int MaxServices = 100;
+
+    // No client can join a group whose name begins like this.
     internal const string GroupPrefix = "service:";
 
     /// <summary>Whether a service, or one of its resources, may have this name.</summary>

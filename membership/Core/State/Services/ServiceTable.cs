@@ -6,7 +6,6 @@ namespace Cluster.Membership;
 /// <summary>What operators and supervisors have written of each service. A write names the version that it replaces.</summary>
 internal sealed class ServiceTable(StateContext context, NodeTable nodes, GroupTable groups, ServiceClaims claims)
 {
-    private const int MaxServices = 100;
     private const int MaxValue = 16 * 1024;
     private const int MaxReport = 4 * 1024;
 
@@ -43,9 +42,10 @@ internal sealed class ServiceTable(StateContext context, NodeTable nodes, GroupT
             return context.Accepted();
         }
 
-        if (known is null && _services.Count >= MaxServices)
+        if (known is null && _services.Count >= ServiceNames.MaxServices)
         {
-            return context.Refused(OutcomeCode.Conflict, $"the limit of {MaxServices} services is reached; remove one first");
+            return context.Refused(
+                OutcomeCode.Conflict, $"the limit of {ServiceNames.MaxServices} services is reached; remove one first");
         }
 
         SavedService service = known ?? new SavedService { Name = write.Name };

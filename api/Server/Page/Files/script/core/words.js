@@ -26,7 +26,7 @@ export const grants = space => space.state === 'ready' && space.waitsFor.length 
 export const groupStanding = space => (space.state === 'ready' && !grants(space) ? { word: 'Waiting', tone: 'bad' } : look(groupStates, space.state));
 
 /** Pure: services and their supervisors have groups too, which grant no locks. */
-export const isLockSpace = group => group !== 'cluster-services' && !group.startsWith('service:');
+export const isLockSpace = group => !group.includes(':');
 
 export const serviceStates = {
   stopped: { word: 'Stopped', tone: 'off' },
