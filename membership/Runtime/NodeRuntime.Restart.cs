@@ -51,15 +51,14 @@ public sealed partial class NodeRuntime
     }
 
     /// <summary>
-    /// A stop can't be refused, and with kernel-held members it costs the node its power. If it is half of a restart, the next
+    /// A stop can't be refused, and with a mount or a service it costs the node its power. If it is half of a restart, the next
     /// daemon can prevent that by resuming. A watchdog is not handed over in a stop, and resets the machine anyway.
     /// </summary>
     /// <returns>Whether a restart was announced.</returns>
     private async Task<bool> AnnounceRestartForKernelAsync(Incarnation incarnation, CancellationToken cancellation)
     {
-        (List<UnprovenMember> members, bool isGuarded) = await ReadAsync(
-            (node, _) => (UnprovenMember.AllOf(node.State, incarnation), node.IsGuarded), cancellation).ConfigureAwait(false);
-        string lockSpaces = string.Join(", ", members.Where(each => each.IsKernelHeld).Select(each => each.KernelLockSpace));
+        (string lockSpaces, bool isGuarded) = await ReadAsync(
+            (node, _) => (HeldByMachine(node.State, incarnation), node.IsGuarded), cancellation).ConfigureAwait(false);
         TimeSpan grace = _options.RestartGrace;
         if (lockSpaces.Length == 0 || isGuarded || grace <= TimeSpan.Zero)
         {
@@ -75,6 +74,14 @@ public sealed partial class NodeRuntime
         RuntimeLog.StopsForKernel(_logger, lockSpaces, grace.TotalSeconds);
         return true;
     }
+
+    /// <summary>The kernel's lock spaces and the services that the node holds, which outlast every process.</summary>
+    private static string HeldByMachine(ClusterState state, Incarnation incarnation) => string.Join(
+        ", ",
+        UnprovenMember.AllOf(state, incarnation).Where(each => each.IsKernelHeld).Select(each => each.KernelLockSpace).Concat(
+            state.Groups
+                .Where(group => group.IsService && group.Members.Any(each => each.Member.Incarnation == incarnation))
+                .Select(group => group.Name)));
 
     /// <summary>
     /// Lock managers that were signalled along with the daemon get time to exit. What remains then is recorded in the data

@@ -165,7 +165,7 @@ internal static partial class RuntimeLog
     [LoggerMessage(1110, LogLevel.Warning, "The controller of kernel lock space {LockSpace} has exited; member {Member} stays, and this node is fenced unless a new controller adopts it")]
     public static partial void ControllerEnded(ILogger logger, string lockSpace, ulong member);
 
-    [LoggerMessage(1111, LogLevel.Warning, "Stopping without a graceful leave, because the kernel still has lock spaces ({LockSpaces}): this node is fenced unless clusterd is back within {Seconds} s. Unmount before you stop it")]
+    [LoggerMessage(1111, LogLevel.Warning, "Stopping without a graceful leave, because this machine still has kernel lock spaces or services ({LockSpaces}): this node is fenced unless clusterd is back within {Seconds} s. Unmount before you stop it, and keep cluster-services running")]
     public static partial void StopsForKernel(ILogger logger, string lockSpaces, double seconds);
 
     [LoggerMessage(1120, LogLevel.Information, "Stopping as a member, so that the next clusterd on this boot keeps: {Members}")]
@@ -174,7 +174,7 @@ internal static partial class RuntimeLog
     [LoggerMessage(1121, LogLevel.Warning, "The restart is not announced to the other nodes: {Reason}")]
     public static partial void RestartNotAnnounced(ILogger logger, string reason);
 
-    [LoggerMessage(1112, LogLevel.Warning, "The kernel still has lock spaces ({LockSpaces}), and no restart can be announced for them: {Reason}")]
+    [LoggerMessage(1112, LogLevel.Warning, "This machine still has kernel lock spaces or services ({LockSpaces}), and no restart can be announced for them: {Reason}")]
     public static partial void NoRestartForKernel(ILogger logger, string lockSpaces, string reason);
 
     [LoggerMessage(1043, LogLevel.Warning, "Process {Process} closed its connection but is still running; keeping {Members} until it exits or reconnects")]

@@ -46,7 +46,7 @@ public sealed class KernelMemberTests
         Assert.Equal(3UL, (await adopted.ReadyWithAsync(2)).Generation.Value);
 
         Assert.False(await cluster[2].StopAsync());
-        Assert.True(HasLogged(cluster[2], "the kernel still has lock spaces (Fs)"));
+        Assert.True(HasLogged(cluster[2], "still has kernel lock spaces or services (Fs)"));
         await cluster[2].StartDaemonAsync();
         await Eventually.Ends(adopted.Stay.LeaveAsync(7, default), "the leave");
 
@@ -54,6 +54,32 @@ public sealed class KernelMemberTests
         Assert.Equal((listed.Member, DepartureCause.Left, 7u), (gone.Id, gone.Departure, gone.LeaveValue));
         Assert.DoesNotContain(cluster[1].Seen(), each => each.NodeDown is not null || each.FenceOpened is not null);
         Assert.True(await cluster[2].StopAsync());
+    }
+
+    [Fact]
+    public async Task A_service_without_its_supervisor_outlives_a_stop_and_a_start_of_the_daemon()
+    {
+        await using TestCluster cluster = await StartAsync(node => node with { RestartGrace = s_grace });
+        NodeRuntime holder = cluster[2].Runtime;
+        await holder.SubmitAsync(new Command { ServiceWrite = new() { Name = "web", Value = "{}", Who = "ann" } }, default);
+        ServiceReport claim = await holder.ReadAsync(
+            (node, _) => new ServiceReport
+            {
+                Name = "web",
+                Node = 2,
+                Incarnation = node.Incarnation.Value,
+                ServiceVersion = node.State.Services.Single().Version,
+                Holds = true,
+            },
+            default);
+        Assert.True((await holder.SubmitAsync(new Command { ServiceReport = claim }, default)).Accepted);
+
+        Assert.False(await cluster[2].StopAsync());
+
+        Assert.True(HasLogged(cluster[2], "(service:web): this node is fenced unless clusterd is back within 60 s"));
+        await cluster[2].StartDaemonAsync();
+        await cluster.WaitUntilUpAsync();
+        Assert.DoesNotContain(cluster[1].Seen(), each => each.NodeDown is not null || each.FenceOpened is not null);
     }
 
     [Fact]
