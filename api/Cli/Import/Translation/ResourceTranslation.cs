@@ -156,8 +156,8 @@ internal sealed class ResourceTranslation
                 _notes.Dropped(
                     setting.Place,
                     Subject(setting),
-                    "Ten healthy minutes reset the count of restarts. A node that has given a service up stays out.",
-                    "Allow that node again with 'clusterctl service start'.");
+                    "A failure is forgotten after ten healthy minutes, unless the service has 'failback' or runs nowhere.",
+                    "To allow a node again at once, run 'clusterctl service start'.");
                 break;
             case "priority" or "requires":
                 _notes.Dropped(
