@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Cluster.Api.Planning.Input;
 
 namespace Cluster.Api.Planning.Supervision;
 
@@ -8,14 +9,11 @@ public static partial class ServiceSecrets
     private const RegexOptions Options = RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture;
 
     public static bool IsLikely(string name, string value) =>
-        HoldsPassword().IsMatch(value) || (SecretName().IsMatch(name) && !Switch().IsMatch(value));
+        HoldsPassword().IsMatch(value)
+        || ((SecretNames.IsLikely(name) || ShortName().IsMatch(name)) && !Switch().IsMatch(value));
 
-    // A name such as token_file says where the secret is found.
-    [GeneratedRegex(
-        "(pass(w|_?phrase)|secret|token|community|api_?key|private_?key|credential)(?!.*(script|file|path|method)$)"
-            + "|(^|_)(pass|pwd?)$",
-        Options)]
-    private static partial Regex SecretName();
+    [GeneratedRegex("(^|_)(pass|pwd?)$", Options)]
+    private static partial Regex ShortName();
 
     // In a URL, or among other options, as in those of a CIFS mount.
     [GeneratedRegex(@"://[^/:@]{0,256}:[^/@]{0,256}@|(pass(w(or)?d)?|secret|token)=", Options)]

@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Cluster.Api.Server.Fencing;
 using Cluster.Fencing;
 
 namespace Cluster.Api.Server.Reports;

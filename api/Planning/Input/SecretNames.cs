@@ -1,9 +1,10 @@
-namespace Cluster.Api.Server.Fencing;
+namespace Cluster.Api.Planning.Input;
 
-/// <summary>Which parameters are likely to hold a secret, whatever their agent says: agents of a family do not say so.</summary>
-internal static class SecretNames
+/// <summary>Which parameters are likely to hold a secret, whatever their agent says. Many agents do not say so.</summary>
+public static class SecretNames
 {
-    private static readonly string[] s_words = ["passw", "secret", "token", "community", "passphrase", "apikey", "privatekey", "credential"];
+    private static readonly string[] s_words =
+        ["passw", "secret", "token", "community", "passphrase", "apikey", "privatekey", "credential"];
 
     // Names of this kind hold a path, or say where or how the secret is found: token_file, credentials_file_profile.
     private static readonly string[] s_endings = ["script", "file", "path", "method"];
