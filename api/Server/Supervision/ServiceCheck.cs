@@ -75,10 +75,14 @@ internal static class ServiceCheck
 
         if (reviews.Count == 0)
         {
+            ClusterDocument now = await cluster.ReadAsync(cancellation).ConfigureAwait(false);
             throw new ProblemException(
                 ProblemKinds.WrongState,
-                $"Service {name} can't be validated: no supervisor has answered on a node that may run it. Nothing was done. "
-                + "Each such node must consent with: systemctl enable --now cluster-services");
+                now.FeatureLevel < FeatureLevels.Tolerance
+                    ? $"Service {name} can't be defined yet: {ServiceNames.NeedsLevel}. Nothing was done."
+                    : $"Service {name} can't be validated: no supervisor has answered on a node that may run it. Nothing was "
+                        + "done. If you have just started one, try again. Each such node must consent with: "
+                        + "systemctl enable --now cluster-services");
         }
 
         if (Merged(reviews, review => review.Errors) is { Length: > 0 } errors)

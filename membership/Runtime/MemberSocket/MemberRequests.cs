@@ -51,6 +51,11 @@ internal sealed class MemberRequests(
             return Refused(join.Request, $"group {join.Group} can't be joined like this: {GroupKinds.Rule}");
         }
 
+        if (join.Group == ServiceNames.SupervisorGroup && host.FeatureLevel < FeatureLevels.Tolerance)
+        {
+            return Refused(join.Request, ServiceNames.NeedsLevel);
+        }
+
         // Members get it the way that they get operators' orders, such as to end a session. Those are JSON objects.
         if (join.Admission is [char first, ..] && !char.IsAsciiLetter(first))
         {

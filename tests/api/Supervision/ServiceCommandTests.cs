@@ -7,7 +7,7 @@ namespace Cluster.Api.Cli.Tests;
 public sealed class ServiceCommandTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
-    private readonly FakeCluster _cluster = new();
+    private FakeCluster _cluster = new() { FeatureLevel = Membership.FeatureLevels.Understood };
 
     public void Dispose() => _folder.Dispose();
 
@@ -23,6 +23,14 @@ public sealed class ServiceCommandTests : IDisposable
 
         Assert.Equal(1, _cluster.Submitted);
         Assert.Matches("web +pending +- +IPaddr2 +n1 has not checked", (await RunAsync("list")).Text);
+    }
+
+    [Fact]
+    public async Task Apply_during_an_upgrade_names_the_feature_level()
+    {
+        _cluster = new() { FeatureLevel = Membership.FeatureLevels.Tolerance - 1 };
+
+        Assert.Contains("need feature level 12", (await ApplyAsync("ip: 192.0.2.10")).Text, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Cluster.Client;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 using Cluster.Runtime.Tests.Support;
@@ -18,6 +19,9 @@ public sealed class FeatureLevelTests
         await cluster.WaitUntilUpAsync();
         await AllKnowAllAsync(cluster);
         Assert.All(cluster.Nodes, node => Assert.Equal(FeatureLevels.Baseline, node.Runtime.Status.FeatureLevel));
+        MembershipException early = await Assert.ThrowsAsync<MembershipException>(
+            () => Member.JoinAsync(cluster, cluster[1], new GroupJoinOptions(ServiceNames.SupervisorGroup, "supervisor")));
+        Assert.Contains(ServiceNames.NeedsLevel, early.Message, StringComparison.Ordinal);
 
         Assert.True(await cluster[3].StopAsync(), string.Join('\n', cluster[3].Log.Lines));
         cluster[3].Options = cluster[3].Options with { FeatureLevel = FeatureLevels.Understood };

@@ -6,6 +6,9 @@ public static class ServiceNames
     /// <summary>For messages.</summary>
     public const string Rule = "1 to 48 characters of a-z A-Z 0-9 _ -, beginning with a letter or digit";
 
+    /// <summary>For messages while the cluster's feature level is too low.</summary>
+    public const string NeedsLevel = "services need feature level 12, and 'clusterctl status' shows what that waits for";
+
     /// <summary>The kind of the group whose only member holds a service.</summary>
     public const string HolderKind = "service";
 
