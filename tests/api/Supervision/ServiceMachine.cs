@@ -45,6 +45,9 @@ internal sealed class ServiceMachine(uint id)
     /// <summary>No agent can be called.</summary>
     public bool LacksSecret { get; set; }
 
+    /// <summary>The next action's program can't be started, as for lack of memory.</summary>
+    public bool FailsToSpawn { get; set; }
+
     public bool StartFails { get; set; }
 
     public bool StopFails { get; set; }
@@ -74,7 +77,7 @@ internal sealed class ServiceMachine(uint id)
         {
             case var _ when LacksSecret:
                 return ResourceOutcome.Unusable;
-            case var _ when IsBroken:
+            case var _ when IsBroken || FailsToSpawn:
                 return ResourceOutcome.Failed;
             case ResourceAction.Start:
                 Runs[resource] |= !StartFails;

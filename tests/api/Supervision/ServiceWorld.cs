@@ -233,7 +233,8 @@ internal sealed class ServiceWorld
                 Violations.Add($"runs twice: at {Now} ms, after {Actions[^1]}");
             }
 
-            core.Finished(order.Service, new ResourceResult(outcome, WasCalled: !machine.LacksSecret));
+            core.Finished(order.Service, new ResourceResult(outcome, WasCalled: !machine.LacksSecret && !machine.FailsToSpawn));
+            machine.FailsToSpawn = false;
         });
     }
 

@@ -223,6 +223,18 @@ public sealed class SupervisorTests
     }
 
     [Fact]
+    public void One_check_that_could_not_be_started_costs_a_restart_and_no_move()
+    {
+        Begin(new ServiceSpec());
+        N1.FailsToSpawn = true;
+
+        _world.Run(60_000);
+
+        AssertRunsOn("n1");
+        Assert.Contains("n1 start db", TakeActions(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_supervisor_that_can_call_nothing_keeps_what_the_former_one_has_started()
     {
         N1.SlowMs = 1000;

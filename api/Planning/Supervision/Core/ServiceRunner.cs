@@ -116,7 +116,8 @@ internal sealed class ServiceRunner(SupervisorMutations mutations)
         {
             string problem = ServiceFailures.Describe(action.Order, result, isStopping);
             effects.Notes.Add($"{service.Name}: {problem}");
-            _failures.Add(service.Definition, problem, isFinal: isStopping || !result.WasCalled);
+            bool isMissing = result is { WasCalled: false, Outcome: ResourceOutcome.Unusable };
+            _failures.Add(service.Definition, problem, isFinal: isStopping || isMissing);
             _stopAt = isStopping ? here.Now + s_stopRetry : _stopAt;
             _startAt = action.Order.Action == ResourceAction.Start ? here.Now + _failures.StartPause : _startAt;
             _asksForFence |= isStopping && result.WasCalled;
