@@ -8,24 +8,40 @@ namespace Cluster.Integration.Tests.Servers;
 public sealed class ServiceTests(SharedServers servers) : IClassFixture<SharedServers>
 {
     private const string Page = "docs/operating/services.md";
+    private const string HasAddress = "shows 10.0.0.100/24 ip address";
+    private const string LacksAddress = $"if {HasAddress}; then exit 1; fi";
+    private const string IsRunning = "shows 'web +running' clusterctl service list";
 
     private static readonly string[] s_programs = ["psql", "python3"];
 
     [Fact]
     public Task The_manual_gets_to_a_floating_address_with_ten_lines_and_one_command() => RunAsync(async cluster =>
     {
-        string[] blocks = ManualPage.Commands(Page);
-        string file = ManualBlock.In("yaml").First(block => block.Page == Page).Code.TrimEnd();
-        Assert.InRange(file.Split('\n').Length, 1, 10);
+        await DefineAddressAsync(cluster);
 
-        await cluster.ConsentAsync(blocks[0]);
-        await cluster.N1.RunAsync($"cat > web.yaml\n{blocks[1]}", answer: file);
-
-        Server holder = await cluster.OnlyServerAsync("shows 10.0.0.100/24 ip address");
+        Server holder = await cluster.OnlyServerAsync(HasAddress);
         await cluster.N1.ExpectAsync("clusterctl service list", $@"web\W+running\W+{holder.Name}");
         Assert.Equal($"{holder.Name}\n", await cluster.Room.RunAsync("ssh root@10.0.0.100 hostname"));
         await cluster.N1.RunAsync("clusterctl service stop web --wait; clusterctl service remove web");
     });
+
+    [Fact]
+    public Task The_manual_leads_a_service_through_a_node_that_cannot_be_fenced_and_a_shutdown() => RunAsync(
+        async cluster =>
+        {
+            await DefineAddressAsync(cluster);
+            await cluster.N1.RunAsync("clusterctl service move web n2 --wait");
+
+            await FollowIncidentAsync(cluster);
+
+            await cluster.N1.ExpectAsync("clusterctl shutdown --yes --timeout 240", "The cluster has shut down");
+            await OnAllAsync(cluster, $"await shows '^inactive' systemctl is-active clusterd\n{LacksAddress}");
+            await OnAllAsync(cluster, "systemctl start clusterd lockd");
+            await cluster.N1.RunAsync($"await {IsRunning}");
+            await cluster.OnlyServerAsync(HasAddress);
+            await cluster.N1.RunAsync("clusterctl service stop web --wait; clusterctl service remove web");
+        },
+        fenced: "n2");
 
     [Fact]
     public Task A_unit_runs_on_one_node_and_moves() => RunAsync(async cluster =>
@@ -53,6 +69,46 @@ public sealed class ServiceTests(SharedServers servers) : IClassFixture<SharedSe
         List<string> fenced = [];
         return RunAsync(cluster => new DatabaseTrial(cluster, fenced).RunAsync(), fenced.Distinct());
     }
+
+    private static async Task DefineAddressAsync(ServerCluster cluster)
+    {
+        string[] blocks = ManualPage.Commands(Page);
+        string file = ManualBlock.In("yaml").First(block => block.Page == Page).Code.TrimEnd();
+        Assert.InRange(file.Split('\n').Length, 1, 10);
+
+        await cluster.ConsentAsync(blocks[0]);
+        await cluster.N1.RunAsync($"cat > web.yaml\n{blocks[1]}", answer: file);
+    }
+
+    /// <summary>n2 holds the address, and loses all power, with its BMC.</summary>
+    private static async Task FollowIncidentAsync(ServerCluster cluster)
+    {
+        const string Bmc = "10.0.1.2/24 dev switch";
+        string[] steps =
+        [
+            .. ManualBlock.In("console").Where(block => block.Page == "docs/operating/incident.md")
+                .Select(block => block.Code.Split('\n')[0].TrimStart('$', ' ')),
+        ];
+        await cluster.Room.RunAsync($"ip address delete {Bmc}");
+        cluster.N2.Power.Off();
+
+        await cluster.N1.RunAsync($"await shows 'could not be fenced' {steps[0]}; {steps[0]}");
+        await cluster.N1.ExpectAsync(steps[1], "unreachable");
+        await Task.WhenAll(cluster.N1.RunAsync(LacksAddress), cluster.N3.RunAsync(LacksAddress));
+        await cluster.N1.ExpectAsync(steps[2], "Recovery continues");
+        await cluster.N1.RunAsync($"await {IsRunning}");
+
+        cluster.N2.Power.On();
+        await cluster.Room.RunAsync($"ip address add {Bmc}");
+        await cluster.N2.NextBootAsync();
+        await cluster.N1.ExpectAsync(steps[3], "healthy +bmc-n2");
+        await cluster.HealthyAsync();
+        await cluster.N1.ExpectAsync(steps[4], "healthy, as n1 sees it");
+        Assert.NotSame(cluster.N2, await cluster.OnlyServerAsync(HasAddress));
+    }
+
+    private static Task<string[]> OnAllAsync(ServerCluster cluster, string commands) =>
+        Task.WhenAll(cluster.Room.Servers.Select(server => server.RunAsync(commands)));
 
     private Task RunAsync(Func<ServerCluster, Task> test, params IEnumerable<string> fenced) => servers.RunAsync(
         async cluster =>
