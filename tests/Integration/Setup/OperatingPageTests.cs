@@ -116,8 +116,8 @@ public sealed class OperatingPageTests(DebianPackage package)
 
         Assert.True(await cluster.TokenAsync() > before);
         await cluster.ExpectAsync(1, "clusterctl nodes", "n2 +fenced", "n3 +fenced");
-        await Eventually.Holds(
-            () => cluster.Machines.Power(2).IsOn && cluster.Machines.Power(3).IsOn, "the power-on that the page warns of");
+        await cluster.ExpectAsync(1, "clusterctl fence history", "n2 +off ", "n3 +off ");
+        Assert.False(cluster.Machines.Power(2).IsOn || cluster.Machines.Power(3).IsOn, "a lost voter was switched on");
     }
 
     [Fact]
