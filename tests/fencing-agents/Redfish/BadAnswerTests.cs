@@ -3,7 +3,10 @@ using Cluster.Tests.RedfishSimulator;
 
 namespace Cluster.Fencing.Redfish.Tests;
 
+/// <summary>Runs alone, because it counts what the whole process allocates.</summary>
 [Tier(Tier.Default)]
+[Collection(nameof(BadAnswerTests))]
+[CollectionDefinition(nameof(BadAnswerTests), DisableParallelization = true)]
 public sealed class BadAnswerTests : RedfishTest
 {
     private const string Root = "/redfish/v1";
