@@ -20,16 +20,20 @@ public sealed class BriefPolling
 
     /// <summary>Returns when a read would not block.</summary>
     /// <exception cref="SocketException">The socket has failed.</exception>
-    public void WaitUntilReadable(Socket socket)
+    public void WaitUntilReadable(Socket socket) =>
+        Wait(socket, static (socket, timeout) => socket.Poll(timeout, SelectMode.SelectRead) ? 1 : 0);
+
+    /// <summary>The same for any source. Its poll takes 0 or <see cref="Timeout.Infinite"/>, and counts what is ready.</summary>
+    internal int Wait<T>(T source, Func<T, int, int> poll)
     {
         long start = Stopwatch.GetTimestamp();
         if (_waitsWithout == 0 && Environment.ProcessorCount > 1)
         {
             do
             {
-                if (socket.Poll(0, SelectMode.SelectRead))
+                if (poll(source, 0) is > 0 and int found)
                 {
-                    return;
+                    return found;
                 }
             }
             while (Stopwatch.GetElapsedTime(start) < s_longestPoll);
@@ -37,7 +41,8 @@ public sealed class BriefPolling
             _waitsWithout = WaitsAfterMiss;
         }
 
-        socket.Poll(Timeout.InfiniteTimeSpan, SelectMode.SelectRead);
+        int ready = poll(source, Timeout.Infinite);
         _waitsWithout = Math.Max(_waitsWithout - 1, Stopwatch.GetElapsedTime(start) < s_shortWait ? 0 : 1);
+        return ready;
     }
 }

@@ -17,6 +17,7 @@ internal sealed class FrameSender(
     private const int MostBytesNow = 64 * 1024;
 
     private readonly SemaphoreSlim _turn = new(1);
+    private Task? _closed;
 
     /// <summary>Ends the connection when its present write has taken too long.</summary>
     public void EndIfStuck(TimeSpan grace) => life.EndIfStuck(grace);
@@ -89,9 +90,9 @@ internal sealed class FrameSender(
     }
 
     /// <summary>
-    /// Waits until nobody writes any more, and keeps the turn for ever; to be called once, after the end of the connection's life.
+    /// Waits until nobody writes any more, and keeps the turn for ever; to be called by the channel's loop.
     /// </summary>
-    public Task CloseAsync() => _turn.WaitAsync();
+    public Task CloseAsync() => _closed ??= _turn.WaitAsync();
 
     /// <summary>Sees a write through that was begun by <see cref="TrySendNow"/>, and gives the turn back.</summary>
     private async Task FinishAsync(ValueTask write, int frames, int bytes)

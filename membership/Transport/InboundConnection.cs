@@ -40,7 +40,7 @@ internal sealed class InboundConnection(
     public Task Completion => _completion.Task;
 
     // A socket that was once used asynchronously wakes the framework's event thread for ever, so a reader's never is.
-    private bool GreetsOnThread => _hasReader || options.EvictsPendingHellos;
+    private bool GreetsOnThread => _hasReader || (options.EvictsPendingHellos && options.Loop is null);
 
     /// <summary>Begins; to be called once.</summary>
     public void Start()
@@ -74,6 +74,8 @@ internal sealed class InboundConnection(
             LinkSocket.Configure(socket, options);
             var link = new LinkStream(socket, blocks: GreetsOnThread) { Polling = options.PollsBriefly ? new() : null, DefersAcks = options.DefersAcks };
             greeting = new InboundHello(link, options);
+            link.Shared = options.Loop?.Open(socket);
+            link.Shared?.UsesPool = true;
             FrameConnection? connection;
             using (var deadline = CancellationTokenSource.CreateLinkedTokenSource(_end.Token))
             {
@@ -86,6 +88,7 @@ internal sealed class InboundConnection(
             {
                 _hasReader = _hasReader || (options.EvictsPendingHellos && listener.TryTakeReader());
                 link.Blocks = _hasReader;
+                link.Shared?.UsesPool = false;
                 reason = await ReceiveAsync(connection).ConfigureAwait(false);
             }
         }
@@ -191,7 +194,12 @@ internal sealed class InboundConnection(
             while (await connection.ReadAsync(_end.Token).ConfigureAwait(false) is { } body)
             {
                 _end.Token.ThrowIfCancellationRequested();
-                if (Hand(connection, peer, body) is { } work)
+                IThreadPoolWorkItem? work = Hand(connection, peer, body);
+                if (work is not null && options.Loop is { } loop)
+                {
+                    loop.Run(work);
+                }
+                else if (work is not null)
                 {
                     ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal: false);
                 }

@@ -49,6 +49,8 @@ public sealed class LinkListener : IAsyncDisposable
     /// <summary>The last failure to accept a connection at all (e.g. no descriptors left); null when there was none.</summary>
     public string? LastError => Volatile.Read(ref _lastError);
 
+    private int MaxPending => Math.Max(_options.MaxPendingHellos, _options.ExpectedHellos?.Invoke() ?? 0);
+
     /// <summary>Binds and begins to accept.</summary>
     /// <exception cref="IOException">The endpoint can't be bound.</exception>
     public static LinkListener Start(LinkOptions options, EndPoint endPoint, ILinkReceiver receiver)
@@ -117,7 +119,7 @@ public sealed class LinkListener : IAsyncDisposable
     /// <summary>Takes one of the threads that connections may have for themselves; false when none is left.</summary>
     internal bool TryTakeReader()
     {
-        if (Interlocked.Increment(ref _readers) <= _options.ReaderThreads)
+        if (Interlocked.Increment(ref _readers) <= _options.ReaderThreads && _options.Loop is null)
         {
             return true;
         }
@@ -216,22 +218,22 @@ public sealed class LinkListener : IAsyncDisposable
 
         if (evicted is not null)
         {
-            await evicted.EndAsync($"{_options.MaxPendingHellos} connections were waiting for admission").ConfigureAwait(false);
+            await evicted.EndAsync($"{MaxPending} connections were waiting for admission").ConfigureAwait(false);
             await evicted.Completion.WaitAsync(_disposal.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
     private async Task TakeAsync(Socket socket)
     {
-        if (_options.EvictsPendingHellos && Volatile.Read(ref _pending) >= _options.MaxPendingHellos)
+        if (_options.EvictsPendingHellos && Volatile.Read(ref _pending) >= MaxPending)
         {
             await EvictPendingAsync().ConfigureAwait(false);
         }
 
-        if (Interlocked.Increment(ref _pending) > _options.MaxPendingHellos)
+        if (Interlocked.Increment(ref _pending) > MaxPending)
         {
             Interlocked.Decrement(ref _pending);
-            TurnAway(socket, $"more than {_options.MaxPendingHellos} connections are waiting for their handshake");
+            TurnAway(socket, $"more than {MaxPending} connections are waiting for their handshake");
             return;
         }
 

@@ -56,6 +56,15 @@ public sealed record LinkOptions
     /// <summary>The most connections of a listener whose hello is still to come; more are closed at once.</summary>
     public int MaxPendingHellos { get; init; } = 256;
 
+    /// <summary>On a listener: raises <see cref="MaxPendingHellos"/> to what its known peers may open at once.</summary>
+    public Func<int>? ExpectedHellos { get; init; }
+
+    /// <summary>
+    /// On a listener: this loop reads all connections, and none has a thread, whatever the other options ask for. Handshakes run
+    /// on the pool. Dispose the loop after the listener.
+    /// </summary>
+    public Polling.SocketLoop? Loop { get; init; }
+
     /// <summary>
     /// On a listener: connections that stay silent can't shut out or slow down others. Beyond <see cref="MaxPendingHellos"/> the
     /// oldest one of the host with the most is closed, instead of the new one. Each has a thread until its hello is answered, and
@@ -73,7 +82,7 @@ public sealed record LinkOptions
     public bool PollsBriefly { get; init; }
 
     /// <summary>
-    /// On a listener: the <see cref="ReaderThreads"/> have TCP acknowledge several small frames at once. A connection carries no answers that could
+    /// On a listener: reader threads and the loop have TCP acknowledge several small frames at once. A connection carries no answers that could
     /// take the acknowledgement along, so this nearly halves the packets. After a loss, a sender may wait 40 ms for it.
     /// </summary>
     public bool DefersAcks { get; init; }

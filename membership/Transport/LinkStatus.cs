@@ -27,6 +27,9 @@ public sealed record LinkStatus(
     int QueuedFrames,
     long QueuedBytes)
 {
+    /// <summary>No connection is needed: nothing was sent yet, or not since <see cref="OutboundLink.CloseIdle"/>.</summary>
+    public bool IsIdle { get; init; }
+
     /// <summary>The other end of the last connection; null before the first.</summary>
     public IPEndPoint? RemoteEndPoint { get; init; }
 

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Cluster.Transport.Polling;
 
 namespace Cluster.Transport;
 
@@ -11,6 +12,9 @@ internal sealed class LinkStream(Socket socket, bool blocks) : NetworkStream(soc
 {
     /// <summary>May be cleared between two calls, but never set again.</summary>
     public bool Blocks { get; set; } = blocks;
+
+    /// <summary>The same socket on a shared loop, which then does all the waiting. Only asynchronous calls work.</summary>
+    public LoopStream? Shared { get; set; }
 
     /// <summary>Null: a read that blocks sleeps at once.</summary>
     public BriefPolling? Polling { get; init; }
@@ -27,14 +31,16 @@ internal sealed class LinkStream(Socket socket, bool blocks) : NetworkStream(soc
 
     /// <inheritdoc/>
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
-        Blocks ? ReceiveOrEnd(buffer, SocketFlags.None, cancellationToken) : base.ReadAsync(buffer, cancellationToken);
+        Shared is not null ? ReadSharedAsync(Shared, buffer, cancellationToken)
+        : Blocks ? ReceiveOrEnd(buffer, SocketFlags.None, cancellationToken)
+        : base.ReadAsync(buffer, cancellationToken);
 
     /// <inheritdoc/>
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
         if (!Blocks)
         {
-            return base.WriteAsync(buffer, cancellationToken);
+            return Shared is not null ? Shared.WriteAsync(buffer, cancellationToken) : base.WriteAsync(buffer, cancellationToken);
         }
 
         using CancellationTokenRegistration end = EndAt(cancellationToken);
@@ -44,9 +50,36 @@ internal sealed class LinkStream(Socket socket, bool blocks) : NetworkStream(soc
     }
 
     /// <summary>Reads without taking.</summary>
-    public ValueTask<int> PeekAsync(Memory<byte> buffer, CancellationToken cancellation) => Blocks
-        ? ReceiveOrEnd(buffer, SocketFlags.Peek, cancellation)
+    public ValueTask<int> PeekAsync(Memory<byte> buffer, CancellationToken cancellation) =>
+        Shared is not null ? Shared.ReceiveAsync(buffer, SocketFlags.Peek, cancellation)
+        : Blocks ? ReceiveOrEnd(buffer, SocketFlags.Peek, cancellation)
         : Socket.ReceiveAsync(buffer, SocketFlags.Peek, cancellation);
+
+    /// <inheritdoc/>
+    protected override void Dispose(bool disposing)
+    {
+        if (disposing)
+        {
+            Shared?.Dispose();
+        }
+
+        base.Dispose(disposing);
+    }
+
+    private ValueTask<int> ReadSharedAsync(LoopStream shared, Memory<byte> buffer, CancellationToken cancellation)
+    {
+        if (buffer.IsEmpty)
+        {
+            return default; // SslStream's read before each record
+        }
+
+        if (DefersAcks)
+        {
+            LinkSocket.DeferAcks(Socket);
+        }
+
+        return shared.ReadAsync(buffer, cancellation);
+    }
 
     private ValueTask<int> ReceiveOrEnd(Memory<byte> buffer, SocketFlags flags, CancellationToken cancellation)
     {

@@ -30,6 +30,7 @@ internal sealed class OutboundChannel : IAsyncDisposable
     private long _connects;
     private string? _lastError;
     private LinkFailure? _failure;
+    private volatile bool _isIdle = true;
     private readonly SendCounters _counters = new();
 
     public OutboundChannel(
@@ -62,6 +63,7 @@ internal sealed class OutboundChannel : IAsyncDisposable
         RemoteEndPoint = Volatile.Read(ref _remoteEndPoint),
         LocalEndPoint = Volatile.Read(ref _localEndPoint),
         Failure = Volatile.Read(ref _failure),
+        IsIdle = _isIdle,
     };
 
     /// <summary>True while a connection stands.</summary>
@@ -111,6 +113,15 @@ internal sealed class OutboundChannel : IAsyncDisposable
         }
     }
 
+    /// <inheritdoc cref="OutboundLink.CloseIdle"/>
+    public void CloseIdle()
+    {
+        if (!_isIdle || _queue.Count > 0)
+        {
+            _queue.RequestClose();
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         if (_loop.IsCompleted)
@@ -137,6 +148,17 @@ internal sealed class OutboundChannel : IAsyncDisposable
                 if (_replacement is null)
                 {
                     await _queue.WaitAsync(disposal).ConfigureAwait(false);
+                    if (_queue.TryTakeClose(dropsFrames: !_isIdle))
+                    {
+                        BecomeIdle();
+                        continue;
+                    }
+                }
+
+                if (_isIdle)
+                {
+                    (_isIdle, failures) = (false, 0);
+                    _paths.ConnectionLost(); // A frame waits, so a lost SYN must not cost a second.
                 }
 
                 DialedSocket dialed = Interlocked.Exchange(ref _replacement, null)
@@ -144,6 +166,7 @@ internal sealed class OutboundChannel : IAsyncDisposable
                 FrameConnection connection = await GreetAsync(dialed, disposal).ConfigureAwait(false);
                 acceptedAt = Environment.TickCount64;
                 await SendAsync(dialed, connection, disposal).ConfigureAwait(false);
+                BecomeIdle();
             }
             catch (Exception) when (disposal.IsCancellationRequested)
             {
@@ -162,6 +185,14 @@ internal sealed class OutboundChannel : IAsyncDisposable
 
             await Task.Delay(pause, disposal).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+    }
+
+    private void BecomeIdle()
+    {
+        _isIdle = true;
+        Volatile.Write(ref _lastError, null);
+        Volatile.Write(ref _failure, null);
+        Report();
     }
 
     // Backing off spares a peer that rejects or drops connections. One that is not reached has no work with them.
@@ -207,6 +238,7 @@ internal sealed class OutboundChannel : IAsyncDisposable
         return await new LinkHello(identity, _remote, _priority).SendAsync(connection, deadline).ConfigureAwait(false);
     }
 
+    /// <summary>Returns after a requested close, and throws at any other end.</summary>
     private async Task SendAsync(DialedSocket dialed, FrameConnection connection, CancellationToken disposal)
     {
         await using ConfiguredAsyncDisposable _ = connection.ConfigureAwait(false);
@@ -216,7 +248,7 @@ internal sealed class OutboundChannel : IAsyncDisposable
         Volatile.Write(ref _sender, sender);
         Volatile.Write(ref _failure, null);
         Report();
-        Task watch = WatchAsync(connection, life);
+        Task<bool> watch = WatchAsync(connection, life);
         Task<DialedSocket?> replacement = _retransmits.RunAsync(dialed, life);
         Task<DialedSocket?> preferred = _paths.ReturnAsync(dialed.Path, life);
         try
@@ -224,6 +256,12 @@ internal sealed class OutboundChannel : IAsyncDisposable
             while (true)
             {
                 await _queue.WaitAsync(life.Token).ConfigureAwait(false);
+                if (_queue.TryTakeClose(dropsFrames: false))
+                {
+                    await CloseAsync(dialed.Socket, sender, life, watch).ConfigureAwait(false);
+                    return;
+                }
+
                 if (_options.GathersFrames)
                 {
                     await Task.Yield(); // behind all that the pool has to do now
@@ -254,14 +292,42 @@ internal sealed class OutboundChannel : IAsyncDisposable
         }
     }
 
-    /// <summary>After the hello the listener sends nothing: whatever the read returns is the end of the connection.</summary>
-    private static async Task WatchAsync(FrameConnection connection, ConnectionLife life)
+    /// <summary>
+    /// Ends this direction, and waits for the listener to end the other. Every release does so once it has handed over the last
+    /// frame. A new connection before that would replace this one, with what is unread in it.
+    /// </summary>
+    private async Task CloseAsync(Socket socket, FrameSender sender, ConnectionLife life, Task<bool> watch)
     {
+        await sender.CloseAsync().ConfigureAwait(false);
+        life.Token.ThrowIfCancellationRequested();
+        socket.Shutdown(SocketShutdown.Send);
+        _retransmits.Arm();
+
+        // A paused listener may take any time, as long as no frame waits for it.
+        do
+        {
+            await _queue.WaitAsync(life.Token).AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+        while (_queue.TryTakeClose(dropsFrames: false));
+
+        life.WriteBegins(_options.WriteTimeout);
+        if (!await watch.ConfigureAwait(false))
+        {
+            throw new IOException(life.Reason);
+        }
+    }
+
+    /// <summary>After the hello the listener sends nothing: whatever the read returns is the end of the connection.</summary>
+    /// <returns>True when the listener has closed it in order.</returns>
+    private static async Task<bool> WatchAsync(FrameConnection connection, ConnectionLife life)
+    {
+        bool isClosed = false;
         string reason;
         try
         {
             ReadOnlyMemory<byte>? frame = await connection.ReadAsync(life.Token).ConfigureAwait(false);
-            reason = frame is null ? "the listener closed the connection" : "the listener sent unexpected data";
+            isClosed = frame is null;
+            reason = isClosed ? "the listener closed the connection" : "the listener sent unexpected data";
         }
         catch (Exception e)
         {
@@ -270,6 +336,7 @@ internal sealed class OutboundChannel : IAsyncDisposable
         }
 
         life.End(reason);
+        return isClosed;
     }
 
     internal static TimeSpan Backoff(LinkOptions options, int failures)

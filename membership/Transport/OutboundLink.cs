@@ -87,6 +87,16 @@ public sealed class OutboundLink : IAsyncDisposable
     /// </summary>
     public void TakeQueuedFrom(OutboundLink other, LinkPriority priority) => Channel(priority).TakeQueuedFrom(other.Channel(priority));
 
+    /// <summary>
+    /// Closes both connections until the next frame; never waits. Nothing is lost or reordered on one that works. A link that
+    /// fails to connect stops trying, and drops what waits.
+    /// </summary>
+    public void CloseIdle()
+    {
+        _bulk.CloseIdle();
+        _urgent.CloseIdle();
+    }
+
     /// <summary>Closes both connections; what waits is dropped.</summary>
     public async ValueTask DisposeAsync()
     {

@@ -10,6 +10,7 @@ internal sealed class SendQueue(LinkOptions options) : IDisposable
     // On their way into a connection's buffer: taken together, written one by one without the gate. Only one moves at a time.
     private readonly QueuedFrame[] _moving = new QueuedFrame[64];
     private bool _signalled;
+    private bool _isCloseRequested;
     private long _bytes;
     private long _dropped;
 
@@ -41,6 +42,7 @@ internal sealed class SendQueue(LinkOptions options) : IDisposable
         overflowed = false;
         lock (_gate)
         {
+            _isCloseRequested = false;
             while (_frames.Count > 0 && IsFullFor(frame))
             {
                 overflowed = true;
@@ -89,14 +91,41 @@ internal sealed class SendQueue(LinkOptions options) : IDisposable
         }
     }
 
-    /// <summary>Waits until frames wait.</summary>
+    /// <summary>Asks the waiter to close its connection. The next frame withdraws the request.</summary>
+    public void RequestClose()
+    {
+        lock (_gate)
+        {
+            _isCloseRequested = true;
+            Signal();
+        }
+    }
+
+    /// <summary>Takes the request to close, if there is one and no frame is left.</summary>
+    /// <param name="dropsFrames">Frames from before the request are dropped, and so do not prevent it.</param>
+    public bool TryTakeClose(bool dropsFrames)
+    {
+        lock (_gate)
+        {
+            if (!_isCloseRequested || (_frames.Count > 0 && !dropsFrames))
+            {
+                return false;
+            }
+
+            _dropped += TakeAll().Length;
+            _isCloseRequested = false;
+            return true;
+        }
+    }
+
+    /// <summary>Waits until frames wait, or a close is requested.</summary>
     public async ValueTask WaitAsync(CancellationToken cancellation)
     {
         while (true)
         {
             lock (_gate)
             {
-                if (_frames.Count > 0)
+                if (_frames.Count > 0 || _isCloseRequested)
                 {
                     return;
                 }

@@ -40,12 +40,12 @@ internal sealed unsafe class EventPoll : IDisposable
     /// <summary>Ends a wait with the key 0. Only once.</summary>
     public void Interrupt() => Add(_alarm, 0);
 
-    /// <summary>Waits; returns the number of events, which may be 0.</summary>
-    public int Wait()
+    /// <summary>Waits at most so long; returns the number of events, which may be 0.</summary>
+    public int Wait(int timeoutMs)
     {
         fixed (byte* events = _events)
         {
-            int count = Libc.epoll_wait(_poll, events, MaxEvents, Timeout.Infinite);
+            int count = Libc.epoll_wait(_poll, events, MaxEvents, timeoutMs);
             return count < 0 && Marshal.GetLastPInvokeError() == Libc.EINTR ? 0 : Check(count);
         }
     }

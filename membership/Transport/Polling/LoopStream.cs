@@ -13,6 +13,7 @@ public sealed class LoopStream : Stream
     private readonly ReadSignal _readable = new();
     private volatile bool _isHungUp;
     private bool _hasMore;
+    private bool _awaitsRound;
 
     internal LoopStream(SocketLoop loop, Socket socket, long key)
     {
@@ -40,13 +41,23 @@ public sealed class LoopStream : Stream
 
     internal long Key { get; }
 
+    /// <summary>While set, reads go on on the pool: a TLS handshake computes for too long to run on the loop.</summary>
+    internal bool UsesPool { get; set; }
+
     /// <inheritdoc/>
+    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
+        ReceiveAsync(buffer, SocketFlags.None, cancellationToken);
+
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+    internal async ValueTask<int> ReceiveAsync(Memory<byte> buffer, SocketFlags flags, CancellationToken cancellationToken)
     {
-        if (_hasMore)
+        // A peer that sends without a pause must not keep the loop from the others.
+        if (_hasMore && Loop.TryWakeAgain(this))
         {
-            // A peer that sends without a pause must not keep the loop from the others.
+            (_hasMore, _awaitsRound) = (false, true);
+        }
+        else if (_hasMore)
+        {
             await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         }
 
@@ -63,10 +74,10 @@ public sealed class LoopStream : Stream
 
             // Read before receiving: the end of the stream is reported once, perhaps together with the last data.
             bool wasHungUp = _isHungUp;
-            int read = _socket.Receive(buffer.Span, SocketFlags.None, out SocketError error);
+            int read = _socket.Receive(buffer.Span, flags, out SocketError error);
 
             // A short read has emptied the socket, so no second call is needed to learn that.
-            _hasMore = error != SocketError.WouldBlock && (wasHungUp || read == buffer.Length);
+            _hasMore = error != SocketError.WouldBlock && (wasHungUp || read == buffer.Length || flags == SocketFlags.Peek);
             if (error != SocketError.WouldBlock)
             {
                 return error == SocketError.Success ? read : throw Failure(new SocketException((int)error));
@@ -110,7 +121,16 @@ public sealed class LoopStream : Stream
             _isHungUp = true;
         }
 
-        _readable.Set(runsWaiter: true);
+        if (!_awaitsRound)
+        {
+            Resume();
+        }
+    }
+
+    internal void Resume()
+    {
+        _awaitsRound = false;
+        _readable.Set(runsWaiter: !UsesPool);
     }
 
     /// <inheritdoc/>

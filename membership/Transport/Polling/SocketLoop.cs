@@ -14,6 +14,12 @@ public sealed class SocketLoop : IDisposable
     private readonly Lock _gate = new();
     private readonly Func<Action, IThreadPoolWorkItem?>? _collectWork;
     private readonly Action _wakeReaders;
+    private readonly BriefPolling _polling = new();
+
+    // Filled by readers, and so touched only by the thread that has the turn.
+    private readonly Queue<IThreadPoolWorkItem> _work = new();
+    private readonly Queue<LoopStream> _unfinished = new();
+    private int _readingThread;
     private List<Action> _deferred = [];
     private List<Action> _running = [];
     private int _loopThread;
@@ -39,6 +45,11 @@ public sealed class SocketLoop : IDisposable
             TaskContinuationOptions.OnlyOnFaulted,
             TaskScheduler.Default);
     }
+
+    /// <summary>Whether it waits with <see cref="BriefPolling"/>, trading CPU time for latency.</summary>
+    public bool PollsBriefly { get; init; }
+
+    private bool IsInReader => _readingThread == Environment.CurrentManagedThreadId;
 
     /// <summary>Takes over a connected socket.</summary>
     /// <exception cref="IOException">The kernel refused to watch it; the socket is closed.</exception>
@@ -92,6 +103,30 @@ public sealed class SocketLoop : IDisposable
         }
     }
 
+    /// <summary>Runs work that may block: from a reader, on its thread after this round; from elsewhere, on the pool.</summary>
+    internal void Run(IThreadPoolWorkItem work)
+    {
+        if (IsInReader)
+        {
+            _work.Enqueue(work);
+        }
+        else
+        {
+            ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal: false);
+        }
+    }
+
+    /// <summary>From a reader: has its stream woken in the next round, after the others. Elsewhere: false.</summary>
+    internal bool TryWakeAgain(LoopStream stream)
+    {
+        if (IsInReader)
+        {
+            _unfinished.Enqueue(stream);
+        }
+
+        return IsInReader;
+    }
+
     internal void Remove(long key, Socket socket)
     {
         lock (_gate)
@@ -105,9 +140,12 @@ public sealed class SocketLoop : IDisposable
 
     private IThreadPoolWorkItem? RunUntilWork()
     {
-        while (RunDeferred())
+        IThreadPoolWorkItem? left;
+        while (!_work.TryDequeue(out left) && RunDeferred())
         {
-            _events = _poll.Wait();
+            _events = _unfinished.Count > 0 ? _poll.Wait(0)
+                : PollsBriefly ? _polling.Wait(_poll, static (poll, timeout) => poll.Wait(timeout))
+                : _poll.Wait(Timeout.Infinite);
             if (_collectWork is null)
             {
                 WakeReaders();
@@ -118,8 +156,12 @@ public sealed class SocketLoop : IDisposable
             }
         }
 
-        _poll.Dispose();
-        return null;
+        if (left is null)
+        {
+            _poll.Dispose();
+        }
+
+        return left;
     }
 
     /// <returns>False once the loop is disposed.</returns>
@@ -145,6 +187,8 @@ public sealed class SocketLoop : IDisposable
 
     private void WakeReaders()
     {
+        _readingThread = Environment.CurrentManagedThreadId;
+        int unfinished = _unfinished.Count;
         for (int index = 0; index < _events; index++)
         {
             if (_streams.TryGetValue(_poll.KeyOf(index), out LoopStream? stream))
@@ -152,5 +196,12 @@ public sealed class SocketLoop : IDisposable
                 stream.Arrived(_poll.IsHangUp(index));
             }
         }
+
+        for (; unfinished > 0; unfinished--)
+        {
+            _unfinished.Dequeue().Resume();
+        }
+
+        _readingThread = 0;
     }
 }

@@ -6,10 +6,12 @@ namespace Cluster.Transport.Tests;
 public sealed class WorkTests
 {
     [Theory]
-    [InlineData(0)]
-    [InlineData(1)]
-    public async Task Work_is_done_once_and_holds_up_neither_frames_nor_other_work_nor_the_end(int readerThreads)
+    [InlineData(0, false)]
+    [InlineData(1, false)]
+    [InlineData(0, true)]
+    public async Task Work_is_done_once_and_holds_up_neither_frames_nor_other_work_nor_the_end(int readerThreads, bool isShared)
     {
+        using Polling.SocketLoop? loop = isShared ? new() : null;
         using var gate = new ManualResetEventSlim();
         var done = new ConcurrentQueue<int>();
         int taken = 0;
@@ -37,7 +39,8 @@ public sealed class WorkTests
             done.Enqueue(number);
         }
 
-        LinkListener listener = LinkListener.Start(Ends.Listener with { ReaderThreads = readerThreads }, Ends.AnyPort, receiver);
+        LinkOptions options = Ends.Listener with { ReaderThreads = readerThreads, Loop = loop };
+        LinkListener listener = LinkListener.Start(options, Ends.AnyPort, receiver);
         await using (var link = new OutboundLink(Ends.Dialer, 2, listener.EndPoint))
         {
             for (int frame = 1; frame <= 6; frame++)

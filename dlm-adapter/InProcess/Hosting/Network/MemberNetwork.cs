@@ -7,6 +7,7 @@ using Cluster.Consensus;
 using Cluster.Locks.Contract;
 using Cluster.Membership;
 using Cluster.Transport;
+using Cluster.Transport.Polling;
 using Cluster.Transport.Security;
 using Microsoft.Extensions.Logging;
 
@@ -27,11 +28,10 @@ internal sealed class MemberNetwork : IAsyncDisposable, ILinkReceiver
     /// <summary>Bytes in front of each message.</summary>
     public const int HeaderBytes = 16;
 
-    /// <summary>The most connections that are not admitted yet; each has a thread and about 200 KB.</summary>
+    /// <summary>The most connections that are not admitted yet, or two for each peer; each takes about 200 KB.</summary>
     public const int MaxPendingHellos = 64;
 
     private const ushort ProtocolVersion = 1;
-    private const int MaxReaderThreads = 16;
 
     // Who got the last frame on this thread and has not been told that no other follows.
     [ThreadStatic]
@@ -70,23 +70,41 @@ internal sealed class MemberNetwork : IAsyncDisposable, ILinkReceiver
 
             // The cores send again what was not acknowledged: what waits longest is worth most.
             Overflow = QueueOverflow.DropNewest,
-            ReaderThreads = MaxReaderThreads,
-            PollsBriefly = true,
             DefersAcks = defersAcks,
             GathersFrames = true,
             LendsFrames = true,
         };
+        if (endPoint is null)
+        {
+            return;
+        }
+
+        Loop = new SocketLoop { PollsBriefly = true };
         LinkOptions listening = _options with
         {
+            Loop = Loop,
             Key = _key,
             BeforeAdmission = _admission.WaitForStartAsync,
             Admission = _admission.RefusalOf,
             MaxPendingHellos = MaxPendingHellos,
+            ExpectedHellos = () => 2 * _admission.PeerCount,
             EvictsPendingHellos = true,
         };
-        _listener = endPoint is null ? null : new(at => LinkListener.Start(listening, at, this), endPoint, networks, logger);
-        _ownScope = LinkAddress.ScopeOf($"{_listener?.EndPoint}");
+        try
+        {
+            _listener = new(at => LinkListener.Start(listening, at, this), endPoint, networks, logger);
+        }
+        catch
+        {
+            Loop.Dispose();
+            throw;
+        }
+
+        _ownScope = LinkAddress.ScopeOf($"{_listener.EndPoint}");
     }
+
+    /// <summary>Reads the connections of all peers, until the network is disposed; null without sockets.</summary>
+    public SocketLoop? Loop { get; }
 
     /// <summary>Where this process listens.</summary>
     public IPEndPoint EndPoint => _listener!.EndPoint;
@@ -177,6 +195,7 @@ internal sealed class MemberNetwork : IAsyncDisposable, ILinkReceiver
             await _listener.DisposeAsync().ConfigureAwait(false);
         }
 
+        Loop?.Dispose();
         await Task.WhenAll(closing).ConfigureAwait(false);
     }
 

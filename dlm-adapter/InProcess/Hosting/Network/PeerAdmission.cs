@@ -23,6 +23,9 @@ internal sealed class PeerAdmission
     private Dictionary<(uint Node, string? Key), int> _processes = [];
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    /// <summary>How many processes may connect. Plain ones of one node count once.</summary>
+    public int PeerCount => Volatile.Read(ref _processes).Count;
+
     /// <summary>Replaces the peers of one member of this process.</summary>
     /// <returns>True when connections that were admitted may have to end.</returns>
     public bool Expect(MemberId self, LinkAddress[] peers)
