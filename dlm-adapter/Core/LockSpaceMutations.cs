@@ -76,4 +76,7 @@ public enum LockSpaceMutations
 
     /// <summary>Send no heartbeat on an idle link (L4).</summary>
     NoHeartbeats = 1 << 21,
+
+    /// <summary>Test only the links to the neighbours, though another member misses an answer (L4).</summary>
+    IgnoreLinkAlarm = 1 << 29,
 }

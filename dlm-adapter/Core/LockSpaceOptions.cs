@@ -23,6 +23,12 @@ public sealed record LockSpaceOptions
     /// <summary>What this member can do. Only tests set less, for a member of an earlier release.</summary>
     public Abilities Abilities { get; init; } = Abilities.All;
 
+    /// <summary>
+    /// With up to so many members, every idle link gets heartbeats. With more, only those between neighbours do until an answer
+    /// is missing. All members need the same value, or <see cref="int.MaxValue"/>, which has all of them test all links.
+    /// </summary>
+    public int MaxMeshMembers { get; init; } = 32;
+
     /// <summary>When trees move to another master.</summary>
     public MovingOptions Moving { get; init; } = new();
 

@@ -32,8 +32,15 @@ internal sealed class LockSpaceView(LockSpaceOptions options)
     /// <summary>The lowest slot masters everything because a member can't do otherwise.</summary>
     public bool HasFallenBack => Options.Policy == MasteringPolicy.DirectoryIfAllCan && Policy == MasteringPolicy.LowestSlot;
 
-    public LockMessageBody.Introduction Introduction =>
-        new(Options.Weight) { Abilities = Abilities.Own, IsBusy = Loads.Own.IsBusy };
+    public LockMessageBody.Introduction Introduction => new(Options.Weight)
+    {
+        Abilities = Abilities.Own,
+        IsBusy = Loads.Own.IsBusy,
+        Alarm = RelaysAlarms ? LinkAlarm.None : LinkAlarm.Unsupported,
+    };
+
+    /// <summary>False for a member that acts as an earlier release, or never uses the ring of <see cref="Heartbeats"/>.</summary>
+    public bool RelaysAlarms => Options is { Abilities: Mastering.Abilities.All, MaxMeshMembers: < int.MaxValue };
 
     /// <summary>The time of the current input. It never goes back.</summary>
     public MonotonicTime Now { get; private set; } = MonotonicTime.DistantPast;

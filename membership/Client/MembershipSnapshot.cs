@@ -49,8 +49,27 @@ public sealed record MembershipSnapshot(
     public IReadOnlyList<GroupSnapshot> Groups { get; init; } = [];
 
     /// <summary>A node by its number; null when it is not known.</summary>
-    public NodeSnapshot? Find(NodeId node) => Nodes.FirstOrDefault(each => each.Id == node);
+    public NodeSnapshot? Find(NodeId node) => Search(Nodes, each => each.Id.CompareTo(node));
 
     /// <summary>A group by its name; null if it was never joined, or is forgotten.</summary>
-    public GroupSnapshot? Find(string group) => Groups.FirstOrDefault(each => each.Name == group);
+    public GroupSnapshot? Find(string group) => Search(Groups, each => string.CompareOrdinal(each.Name, group));
+
+    private static T? Search<T>(IReadOnlyList<T> items, Func<T, int> compare)
+        where T : class
+    {
+        for (int low = 0, high = items.Count - 1; low <= high;)
+        {
+            int middle = (low + high) / 2;
+            int order = compare(items[middle]);
+            if (order == 0)
+            {
+                return items[middle];
+            }
+
+            (low, high) = order < 0 ? (middle + 1, high) : (low, middle - 1);
+        }
+
+        // A caller's own snapshot may be out of order.
+        return items.FirstOrDefault(each => compare(each) == 0);
+    }
 }

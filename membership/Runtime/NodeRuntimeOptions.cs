@@ -157,6 +157,12 @@ public sealed record NodeRuntimeOptions
     /// <summary>A node that has had a quorum for so long, without a break, is not ended by a later founding of the cluster; other than the default only in tests.</summary>
     internal TimeSpan SettledAfter { get; init; } = TimeSpan.FromMinutes(1);
 
+    /// <summary>A cluster of up to so many nodes closes no link.</summary>
+    internal int MaxMeshNodes { get; init; } = 16;
+
+    /// <summary>In a larger one, a link without a voter is closed when it was unused for once or twice this time.</summary>
+    internal TimeSpan LinkIdleAfter { get; init; } = TimeSpan.FromSeconds(15);
+
     /// <summary>Runs with each sync of the log, as a slow disk would; for tests.</summary>
     internal Action? WithEachSync { get; init; }
 

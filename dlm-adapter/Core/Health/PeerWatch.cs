@@ -4,13 +4,12 @@ using Cluster.Membership;
 namespace Cluster.Locks.Mastering;
 
 /// <summary>
-/// Finds the members that this one waits for (L4). An idle link gets a heartbeat, so a hung member or a cut link is named within
+/// Finds the members that this one waits for (L4). Through the heartbeats, a hung member or a partition is named within
 /// 5.5 s even if no lock is asked for. A member that was itself paused counts from the end of its pause: the answers that it
 /// misses may lie unread in its own sockets (L3).
 /// </summary>
-internal sealed class PeerWatch(LockSpaceView view, ReliableChannel channel, LockSpaceRecovery recovery)
+internal sealed class PeerWatch(LockSpaceView view, ReliableChannel channel, LockSpaceRecovery recovery, Heartbeats heartbeats)
 {
-    private static readonly TimeSpan HeartbeatAfter = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan UnreachableAfter = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan AwaitedAfter = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(250);
@@ -27,6 +26,7 @@ internal sealed class PeerWatch(LockSpaceView view, ReliableChannel channel, Loc
     {
         _watched.Clear();
         _watched.AddRange(view.Peers);
+        heartbeats.BeginGeneration();
         ArmWhileWatching();
     }
 
@@ -51,14 +51,7 @@ internal sealed class PeerWatch(LockSpaceView view, ReliableChannel channel, Loc
             return;
         }
 
-        foreach (MemberId peer in _watched)
-        {
-            if (HasLasted(channel.IdleSince(peer), HeartbeatAfter))
-            {
-                // Every release acknowledges a repeated introduction in any state, and learns nothing new from it.
-                channel.Send(peer, view.Introduction);
-            }
-        }
+        heartbeats.Tick(_watched, _runningSince);
     }
 
     public StalledPeers FindStalled() => new(

@@ -132,6 +132,8 @@ public abstract partial record LockMessageBody
 
         /// <summary>The sender's node is busy. It repeats its introduction when that changes.</summary>
         public bool IsBusy { get; init; }
+
+        internal LinkAlarm Alarm { get; init; }
     }
 
     /// <summary>

@@ -17,7 +17,8 @@ internal sealed class LockMessageRouter(
     TreeMover mover,
     DeadlockSearch search,
     LockSpaceRecovery recovery,
-    Declarations declarations)
+    Declarations declarations,
+    Heartbeats heartbeats)
 {
     /// <summary>Set once, before any input.</summary>
     public Inquirer Inquirer { get; set; } = null!;
@@ -127,6 +128,7 @@ internal sealed class LockMessageRouter(
                 recovery.OnUnsettled(unsettled.Resources);
                 break;
             case LockMessageBody.Introduction introduction:
+                heartbeats.Receive(from, introduction.Alarm);
                 recovery.OnIntroduction(from, introduction);
                 break;
             default:

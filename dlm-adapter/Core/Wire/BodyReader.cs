@@ -95,6 +95,7 @@ internal static class BodyReader
         {
             Abilities = (Abilities)wire.Introduction.Abilities,
             IsBusy = wire.Introduction.IsBusy,
+            Alarm = (LinkAlarm)wire.Introduction.LinkAlarm,
         },
         Proto.LockSpaceMessage.BodyOneofCase.Unsettled => new LockMessageBody.Unsettled(Names(wire.Unsettled)),
         Proto.LockSpaceMessage.BodyOneofCase.TestimonyPart => new LockMessageBody.TestimonyPart(

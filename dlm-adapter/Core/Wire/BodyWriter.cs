@@ -114,6 +114,7 @@ internal static class BodyWriter
                 wire.Introduction = new Proto.Introduction { Weight = (uint)introduction.Weight };
                 wire.Introduction.Abilities = (long)introduction.Abilities;
                 wire.Introduction.IsBusy = introduction.IsBusy;
+                wire.Introduction.LinkAlarm = (uint)introduction.Alarm;
                 break;
             case LockMessageBody.Mastered or LockMessageBody.Unsettled:
                 WriteBatch(body, wire);

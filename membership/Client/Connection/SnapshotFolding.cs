@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Cluster.Client.Protocol;
 using Cluster.Consensus;
 using Cluster.Membership;
@@ -12,6 +13,11 @@ namespace Cluster.Client.Connection;
 /// </summary>
 internal static class SnapshotFolding
 {
+    private static readonly Comparer<NodeSnapshot> s_byNumber = Comparer<NodeSnapshot>.Create((a, b) => a.Id.CompareTo(b.Id));
+
+    private static readonly Comparer<GroupSnapshot> s_byName =
+        Comparer<GroupSnapshot>.Create((a, b) => string.CompareOrdinal(a.Name, b.Name));
+
     public static MembershipSnapshot Apply(this MembershipSnapshot snapshot, ClusterEvent e)
     {
         snapshot = snapshot with { Position = new EventPosition(e.Index, e.Ordinal), Epoch = new Epoch(e.Epoch) };
@@ -85,17 +91,20 @@ internal static class SnapshotFolding
         };
     }
 
-    private static MembershipSnapshot Put(this MembershipSnapshot snapshot, NodeSnapshot changed) => snapshot with
+    private static MembershipSnapshot Put(this MembershipSnapshot snapshot, NodeSnapshot changed) =>
+        snapshot with { Nodes = Put(snapshot.Nodes, changed, s_byNumber) };
+
+    // Successive snapshots share all of the tree but the path to the change.
+    private static ImmutableList<T> Put<T>(IReadOnlyList<T> items, T changed, Comparer<T> order)
     {
-        Nodes = [.. snapshot.Nodes.Where(node => node.Id != changed.Id).Append(changed).OrderBy(node => node.Id)],
-    };
+        ImmutableList<T> list = items as ImmutableList<T> ?? [.. items.Order(order)];
+        int at = list.BinarySearch(changed, order);
+        return at >= 0 ? list.SetItem(at, changed) : list.Insert(~at, changed);
+    }
 
     private static MembershipSnapshot Group(this MembershipSnapshot snapshot, string name, Func<GroupSnapshot, GroupSnapshot> change)
     {
         GroupSnapshot changed = change(snapshot.Find(name) ?? new GroupSnapshot(name, default, GroupPhase.Stopped));
-        return snapshot with
-        {
-            Groups = [.. snapshot.Groups.Where(group => group.Name != name).Append(changed).OrderBy(group => group.Name, StringComparer.Ordinal)],
-        };
+        return snapshot with { Groups = Put(snapshot.Groups, changed, s_byName) };
     }
 }

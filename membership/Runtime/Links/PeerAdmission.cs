@@ -1,3 +1,4 @@
+using Cluster.Consensus;
 using Cluster.Membership;
 using Cluster.Transport;
 
@@ -31,7 +32,7 @@ internal sealed class PeerAdmission(PeerTable table)
 
     /// <summary>Takes what the replicated state shows. On the loop's thread.</summary>
     /// <returns>True when a process is over that was not before.</returns>
-    public bool Observe(ClusterState state) => _sessions.Observe(state);
+    public bool Observe(ClusterState state, NodeEffects effects, MonotonicTime now) => _sessions.Observe(state, effects, now);
 
     /// <summary>Why a peer is not listened to; null admits it.</summary>
     public string? RefusalOf(LinkPeer peer)

@@ -9,8 +9,6 @@ namespace Cluster.Runtime.Links;
 /// </summary>
 internal sealed class PeerLink
 {
-    private const long LookAgainAfterMs = 20;
-
     /// <summary>Acknowledgements may be late by 40 ms without anything being wrong, and one segment may be lost.</summary>
     private static readonly TimeSpan s_patienceWithTcp = TimeSpan.FromMilliseconds(100);
 
@@ -32,7 +30,8 @@ internal sealed class PeerLink
     private PeerPath[] _paths = [];
     private PeerPath[] _known = [];
     private byte _lastPath;
-    private long _lookedAtMs;
+    private volatile bool _isOpen;
+    private bool _isUsed;
 
     /// <summary>Makes the way to a node.</summary>
     /// <param name="node">The node.</param>
@@ -126,22 +125,56 @@ internal sealed class PeerLink
         return queued;
     }
 
-    /// <summary>On the loop's thread, often: this is where a path that fails is left.</summary>
-    public void Flush()
+    /// <summary>Sends something over the current path, from any thread. False when there is none, or no room.</summary>
+    public bool TrySend(ReadOnlyMemory<byte> body)
     {
-        PeerPath[] paths = Look();
-        long nowMs = Environment.TickCount64;
-        if (paths.Length > 1 && nowMs - _lookedAtMs >= LookAgainAfterMs)
-        {
-            _lookedAtMs = nowMs;
-            Choose(paths, nowMs);
-        }
+        NoteUse();
+        return Current is { } path && path.Link.TrySend(body);
+    }
 
-        foreach (PeerPath path in paths)
+    /// <summary>A message is about to be sent. From any thread.</summary>
+    public void NoteUse()
+    {
+        Volatile.Write(ref _isUsed, true);
+        if (!_isOpen)
         {
-            path.Flush();
+            // The current path may have failed while the link was closed, and only a connected one can replace it.
+            _isOpen = true;
+            foreach (PeerPath path in Paths is { Count: > 1 } paths ? paths : [])
+            {
+                path.Connect(LinkPriority.Urgent);
+            }
         }
     }
+
+    /// <summary>Whether a message was sent since the last call.</summary>
+    public bool TakeUse() => Interlocked.Exchange(ref _isUsed, false);
+
+    /// <summary>Has all paths connected until <see cref="CloseIdle"/>.</summary>
+    public void KeepConnected()
+    {
+        _isOpen = true;
+        Array.ForEach(Volatile.Read(ref _paths), static path => path.KeepConnected());
+    }
+
+    /// <summary>Closes all connections until the next message. Both ends keep the keys of their datagrams.</summary>
+    public void CloseIdle()
+    {
+        _isOpen = false;
+        Array.ForEach(Volatile.Read(ref _paths), static path => path.CloseIdle());
+    }
+
+    /// <summary>On the loop's thread, often: this is where a path that fails is left.</summary>
+    public void ChoosePath(long nowMs)
+    {
+        if (_isOpen && Look() is { Length: > 1 } paths)
+        {
+            Choose(paths, nowMs);
+        }
+    }
+
+    /// <summary>On the loop's thread.</summary>
+    public void Flush() => Array.ForEach(Look(), static path => path.Flush());
 
     /// <summary>The node is not a peer any more.</summary>
     /// <returns>Its paths, to be disposed of.</returns>
@@ -166,6 +199,7 @@ internal sealed class PeerLink
         if (_choice.Choose(_health, nowMs))
         {
             paths[_choice.Current].TakeBulkFrom(paths[before]);
+            paths[_choice.Current].Flush();
             Moved?.Invoke(this, paths[before], paths[_choice.Current]);
         }
     }

@@ -32,6 +32,11 @@ internal sealed class PeerLinkNews(NodeId self, ILogger logger)
     /// <summary>A connection over a path was made, is over, or could not be made. On threads of the pool.</summary>
     public void Changed(PeerLink? peer, PeerPath path, LinkStatus status)
     {
+        if (status.IsIdle)
+        {
+            return; // It was closed on purpose.
+        }
+
         if (peer is not null && status.Priority == LinkPriority.Urgent)
         {
             if (status is { IsConnected: true, RemoteEndPoint: { } remote })

@@ -19,6 +19,8 @@ internal sealed class PeerLinks : IAsyncDisposable
 {
     // Two a peer: enough for eight peers, and never many.
     private const int MaxReaderThreads = 16;
+    private const long ChoosePathsAfterMs = 20;
+    private const int MaxPeersLogged = 16;
 
     private readonly ILogger _logger;
     private readonly LinkOptions _options;
@@ -35,6 +37,9 @@ internal sealed class PeerLinks : IAsyncDisposable
     private readonly string _peersFile;
     private readonly AddressFile _addresses;
     private readonly IDisposable _ownNames;
+    private readonly List<PeerLink> _unflushed = [];
+    private long _pathsChosenAtMs;
+    private volatile NodePeer[] _listed = [];
     private TimeSpan _heartbeat;
     private volatile bool _isListed;
     private volatile bool _lacksQuorum;
@@ -53,6 +58,7 @@ internal sealed class PeerLinks : IAsyncDisposable
             ? PeerCredentials.Load(files, new PeerName(options.ClusterId, _own.Name), changed: change => _news.Changed(_credentials!, change))
             : null;
         _table = new PeerTable(options.Self, Make);
+        Idle = new IdleLinks(_table, options.MaxMeshNodes, options.LinkIdleAfter);
         _admission = new PeerAdmission(_table);
         _options = new LinkOptions
         {
@@ -70,6 +76,7 @@ internal sealed class PeerLinks : IAsyncDisposable
             MaxQueuedFrames = 4096,
             MaxBackoff = TimeSpan.FromMilliseconds(200),
             ReaderThreads = MaxReaderThreads,
+            ExpectedHellos = () => 2 * _table.All.Length,
             Upgrade = _credentials is null ? null : new PeerTls(_credentials, _table.NameOf, IsFree).UpgradeAsync,
             History = () => _admission.History.Value,
             Admission = _admission.RefusalOf,
@@ -134,6 +141,9 @@ internal sealed class PeerLinks : IAsyncDisposable
     {
         set => _receiver.Aside = value;
     }
+
+    /// <summary>Closes the links that are not needed.</summary>
+    public IdleLinks Idle { get; }
 
     /// <summary>The addresses of host names.</summary>
     public NameCache Names => _options.Names;
@@ -210,12 +220,19 @@ internal sealed class PeerLinks : IAsyncDisposable
         NodePeer[] nodes = [.. peers.Select(WithAddresses).Where(static node => node.Addresses.Count > 0)];
         Close(_table.Update(nodes));
         _isListed |= Array.Exists(nodes, node => node.Id == _own.Id);
-        RuntimeLog.PeersChanged(_logger, string.Join(", ", nodes.Select(node => node.ToString())));
+        _listed = nodes;
+        string earlier = nodes.Length > MaxPeersLogged ? $"{nodes.Length} nodes, the last of them " : "";
+        RuntimeLog.PeersChanged(_logger, earlier + string.Join(", ", nodes.TakeLast(MaxPeersLogged)));
 
         // Where this machine listens is its own configuration's to say; an address that the cluster was told of is listened at too, if it is this machine's.
         PeerAddress[] listenAt = [.. _own.Addresses.Union(Array.Find(nodes, node => node.Id == _own.Id)?.Addresses ?? [])];
         _background.Run("updating the list of nodes", async () =>
         {
+            if (nodes != _listed)
+            {
+                return; // A newer list follows.
+            }
+
             PeersFile.Write(_peersFile, nodes);
             await _listeners.UpdateAsync(listenAt, NotListening).ConfigureAwait(false);
             await _listeners.ReconsiderAsync().ConfigureAwait(false);
@@ -225,9 +242,9 @@ internal sealed class PeerLinks : IAsyncDisposable
     /// <summary>
     /// Takes what the replicated state shows of the nodes' processes. On the loop's thread. Connections of a process that is over end.
     /// </summary>
-    public void Observe(ClusterState state)
+    public void Observe(ClusterState state, NodeEffects effects, MonotonicTime now)
     {
-        if (_admission.Observe(state))
+        if (_admission.Observe(state, effects, now))
         {
             EndRefused();
         }
@@ -269,25 +286,33 @@ internal sealed class PeerLinks : IAsyncDisposable
     public bool TrySend(NodeId to, PeerEnvelope envelope)
     {
         (envelope.FeatureLevel, envelope.From, envelope.To) = (PeerCodec.FeatureLevel, _own.Id.Value, to.Value);
-        return _table.TryFind(to.Value, out PeerLink? peer) && peer.Current is { } path && path.Link.TrySend(envelope.ToByteArray());
+        return _table.TryFind(to.Value, out PeerLink? peer) && peer.TrySend(envelope.ToByteArray());
     }
 
     /// <summary>Has all paths to a peer connected from here on. From any thread.</summary>
     public void KeepConnected(NodeId node)
     {
-        foreach (PeerPath path in _table.TryFind(node.Value, out PeerLink? peer) ? peer.Paths : [])
+        if (_table.TryFind(node.Value, out PeerLink? peer))
         {
-            path.KeepConnected();
+            peer.KeepConnected();
         }
     }
 
     /// <summary>Sends what was queued, as far as possible on this thread; never waits.</summary>
     public void Flush()
     {
-        foreach (PeerLink peer in _table.All)
+        long nowMs = Environment.TickCount64;
+        if (nowMs - _pathsChosenAtMs >= ChoosePathsAfterMs)
         {
-            peer.Flush();
+            _pathsChosenAtMs = nowMs;
+            foreach (PeerLink peer in _table.WithSeveralPaths)
+            {
+                peer.ChoosePath(nowMs);
+            }
         }
+
+        _unflushed.ForEach(static peer => peer.Flush());
+        _unflushed.Clear();
     }
 
     /// <summary>Closes everything; nothing reaches the inbox after it.</summary>
@@ -371,6 +396,8 @@ internal sealed class PeerLinks : IAsyncDisposable
 
     private void Queue(PeerLink peer, OutgoingFrame frame, Way way)
     {
+        peer.NoteUse();
+        _unflushed.Add(peer);
         if (frame.Length > _options.MaxFrameBytes)
         {
             RuntimeLog.MessageDropped(

@@ -64,6 +64,13 @@ internal sealed class PeerPath : IAsyncDisposable
         }
     }
 
+    /// <summary>Undoes <see cref="KeepConnected"/>, and closes both connections until the next message.</summary>
+    public void CloseIdle()
+    {
+        Volatile.Write(ref _isKeptConnected, 0);
+        Link.CloseIdle();
+    }
+
     /// <summary>On the loop's thread.</summary>
     public void Queue(OutgoingFrame frame, LinkPriority priority)
     {

@@ -1,5 +1,6 @@
 using Cluster.Consensus;
 using Cluster.Membership;
+using Cluster.Membership.Protocol;
 using Cluster.Transport;
 
 namespace Cluster.Runtime.Links;
@@ -20,15 +21,28 @@ internal sealed class PeerSessions
     private const int Remembered = 16;
     private readonly Lock _gate = new();
     private readonly Dictionary<NodeId, Processes> _nodes = [];
+    private MonotonicTime _scanAt = MonotonicTime.DistantPast;
+    private bool _isScanOwed;
 
-    /// <summary>Takes what the state shows now. On the loop's thread, after events.</summary>
+    /// <summary>Takes what a step has changed. On the loop's thread.</summary>
     /// <returns>True when a process is over that was not before.</returns>
-    public bool Observe(ClusterState state)
+    public bool Observe(ClusterState state, NodeEffects effects, MonotonicTime now)
     {
         bool anyOver = false;
-        foreach (NodeRecord node in state.Nodes)
+        foreach (ClusterEvent each in effects.Events)
         {
-            anyOver |= node.Incarnation != Incarnation.None && Observe(node.Id, node.Nonce, node.Incarnation);
+            anyOver |= each.NodeUp is { } up && state.FindNode(new NodeId(up.Node)) is { } joined && Observe(joined);
+        }
+
+        // No event names a process that has resumed an incarnation, so all nodes are read, but at most once a second.
+        _isScanOwed |= effects.Events.Count > 0;
+        if (effects.Restored is not null || (_isScanOwed && now >= _scanAt))
+        {
+            (_isScanOwed, _scanAt) = (false, now + TimeSpan.FromSeconds(1));
+            foreach (NodeRecord node in state.Nodes)
+            {
+                anyOver |= Observe(node);
+            }
         }
 
         return anyOver;
@@ -60,6 +74,9 @@ internal sealed class PeerSessions
                 : null;
         }
     }
+
+    private bool Observe(NodeRecord node) =>
+        node.Incarnation != Incarnation.None && Observe(node.Id, node.Nonce, node.Incarnation);
 
     private static bool IsLifeOf(ulong nonce, ulong session) => unchecked(nonce - session) < MostLives;
 

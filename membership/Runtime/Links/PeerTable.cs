@@ -17,9 +17,13 @@ internal sealed class PeerTable(NodeId self, Func<NodePeer, bool, PeerLink> make
     private readonly Lock _gate = new();
     private Dictionary<uint, PeerLink> _byNumber = [];
     private PeerLink[] _all = [];
+    private PeerLink[] _withSeveralPaths = [];
 
     /// <summary>All of them, ordered by number.</summary>
     public PeerLink[] All => Volatile.Read(ref _all);
+
+    /// <summary>Those among whose paths there is a choice.</summary>
+    public PeerLink[] WithSeveralPaths => Volatile.Read(ref _withSeveralPaths);
 
     public bool TryFind(uint node, [NotNullWhen(true)] out PeerLink? peer) => Volatile.Read(ref _byNumber).TryGetValue(node, out peer);
 
@@ -136,5 +140,6 @@ internal sealed class PeerTable(NodeId self, Func<NodePeer, bool, PeerLink> make
     {
         Volatile.Write(ref _byNumber, next);
         Volatile.Write(ref _all, [.. next.Values.OrderBy(static peer => peer.Node.Id.Value)]);
+        Volatile.Write(ref _withSeveralPaths, Array.FindAll(_all, static peer => peer.Paths.Count > 1));
     }
 }

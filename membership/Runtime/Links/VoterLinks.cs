@@ -1,5 +1,6 @@
 using Cluster.Consensus;
 using Cluster.Membership;
+using Cluster.Membership.Protocol;
 
 namespace Cluster.Runtime.Links;
 
@@ -14,34 +15,55 @@ internal sealed class VoterLinks(NodeId self, Action<NodeId> keepConnected)
 
     private Epoch _epoch;
     private ClusterConfiguration? _configuration;
+    private NodeId[] _hubs = [];
+
+    /// <summary>Whether the link to a peer must stay open. All must while this node is no member.</summary>
+    public bool Needs(NodeId peer) => _configuration is null || _hubs.Contains(self) || _hubs.Contains(peer);
 
     /// <summary>
     /// Waits for the join, because a log that is being replayed names former voters. A node that is not up is not dialled for
     /// the first time, since failing attempts cost CPU time.
     /// </summary>
-    public void Observe(ClusterNode node, bool havePeersChanged)
+    public void Observe(ClusterNode node, NodeEffects effects)
     {
         ClusterState state = node.State;
-        _configuration = havePeersChanged ? null : _configuration;
-        if (node.Incarnation == Incarnation.None
-            || (_epoch == state.Epoch && ReferenceEquals(_configuration, state.Configuration)))
+        if (node.Incarnation == Incarnation.None)
         {
-            return;
+            _configuration = null;
         }
-
-        (_epoch, _configuration) = (state.Epoch, state.Configuration);
-        NodeId[] up = [.. state.Nodes.Where(each => each.State == NodeLifeState.Up).Select(each => each.Id)];
-        foreach (NodeId peer in PeersOf(self, up, state.Configuration))
+        else if (effects.PeersChanged || effects.Restored is not null || !ReferenceEquals(_configuration, state.Configuration)
+            || (state.Configuration.Voters.Length < MinHubs && _epoch != state.Epoch))
         {
-            keepConnected(peer);
+            (_epoch, _configuration) = (state.Epoch, state.Configuration);
+            NodeId[] up = [.. state.Nodes.Where(each => each.State == NodeLifeState.Up).Select(each => each.Id)];
+            _hubs = HubsOf(up, state.Configuration);
+            foreach (NodeId peer in PeersOf(self, up, state.Configuration))
+            {
+                keepConnected(peer);
+            }
+        }
+        else
+        {
+            foreach (ClusterEvent each in effects.Events)
+            {
+                if (each.NodeUp is { } joined && Needs(new NodeId(joined.Node)))
+                {
+                    keepConnected(new NodeId(joined.Node));
+                }
+            }
         }
     }
 
     /// <summary>The nodes that one node stays connected to.</summary>
     public static IEnumerable<NodeId> PeersOf(NodeId node, NodeId[] up, ClusterConfiguration configuration)
     {
-        int missing = MinHubs - configuration.Voters.Length;
-        NodeId[] hubs = [.. up.Where(configuration.IsVoter), .. up.Where(id => !configuration.IsVoter(id)).Order().Take(missing)];
-        return (hubs.Contains(node) ? up : hubs).Where(peer => peer != node);
+        NodeId[] hubs = HubsOf(up, configuration);
+        return (hubs.Contains(node) ? up : hubs.Intersect(up)).Where(peer => peer != node);
     }
+
+    private static NodeId[] HubsOf(NodeId[] up, ClusterConfiguration configuration) =>
+    [
+        .. configuration.Voters.Union(configuration.OutgoingVoters),
+        .. up.Where(id => !configuration.IsVoter(id)).Order().Take(MinHubs - configuration.Voters.Length),
+    ];
 }

@@ -31,6 +31,7 @@ internal sealed class EffectCarrier(
     private static readonly TimeSpan s_waitsPause = TimeSpan.FromSeconds(5);
 
     private readonly VoterLinks _voters = new(links.Self, links.KeepConnected);
+    private Predicate<NodeId>? _isLinkNeeded;
     private LogIndex _overdueAsOf;
     private NodeRuntimeStatus _status = new(default, Incarnation.None, MonotonicTime.DistantPast, false, 0, 0, FeatureLevels.First);
     private volatile string? _refusal;
@@ -181,17 +182,14 @@ internal sealed class EffectCarrier(
         feed.Capacity = node.Settings.Limits.EventsRetained;
         feed.Append(effects.Events);
         feed.DropThrough(node.State.Events.DroppedThrough);
-        if (effects.Events.Count > 0 || effects.Restored is not null)
-        {
-            links.Observe(node.State);
-        }
-
+        links.Observe(node.State, effects, now);
         if (effects.PeersChanged)
         {
             links.Update([.. node.State.Nodes.Select(PeerOf)]);
         }
 
-        _voters.Observe(node, effects.PeersChanged);
+        _voters.Observe(node, effects);
+        links.Idle.Sweep(_isLinkNeeded ??= _voters.Needs, now);
         PublishLease(node, now, effects.IncarnationEnded, effects.StaysEnded);
         PublishStatus(node, now, effects.Events.Count > 0 || effects.Restored is not null);
         if (effects.IncarnationEnded is not null && node.HasLeft)

@@ -6,7 +6,7 @@ public sealed class PeerWatchTests
 {
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(50);
 
-    private readonly LockSpaceDriver _space = new LockSpaceDriver(MasteringPolicy.LowestSlot, 1, 2, 3).Started();
+    private LockSpaceDriver _space = new LockSpaceDriver(MasteringPolicy.LowestSlot, 1, 2, 3).Started();
 
     [Fact]
     public void An_idle_link_carries_one_heartbeat_every_two_seconds_and_no_member_is_named()
@@ -118,6 +118,75 @@ public sealed class PeerWatchTests
         Run(seconds: 5.5, Cut(1, 3));
         _space.Do(1, core => core.End("it leaves"));
         Assert.Equal(["/", "m1/"], Reports(1, 3));
+    }
+
+    [Theory]
+    [InlineData(32, Abilities.All, 32 * 31)]
+    [InlineData(33, Abilities.All, 33 * 2)]
+    [InlineData(66, Abilities.All, 66 * 2)]
+    [InlineData(33, Abilities.None, 33 * 32)]
+    public void A_large_idle_space_uses_two_links_a_member_unless_one_is_of_an_earlier_release(int size, Abilities last, int used)
+    {
+        StartMany(size, last);
+        Assert.Equal(used, CountLinksInUse());
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(12)]
+    public void Both_ends_of_every_link_across_a_partition_of_a_large_space_are_named_in_time(ulong smallerSide)
+    {
+        StartMany(36);
+        bool Passes(ulong from, ulong to) => (from <= smallerSide) == (to <= smallerSide);
+
+        Run(seconds: 5.5, Passes);
+
+        Assert.All(_space.Members, member => Assert.Equal(
+            _space.Members.Where(other => !Passes(member, other)),
+            _space[member].FindStalledPeers().Unreachable.Select(peer => peer.Value)));
+        Run(seconds: 12);
+        Assert.All(Reports([.. _space.Members]), report => Assert.Equal("/", report));
+        Assert.Equal(36 * 2, CountLinksInUse());
+    }
+
+    [Theory]
+    [InlineData(LockSpaceMutations.None, "m20/")]
+    [InlineData(LockSpaceMutations.IgnoreLinkAlarm, "/")]
+    public void A_cut_link_off_the_ring_is_named_by_both_ends_once_one_uses_it(LockSpaceMutations mutations, string ofOtherEnd)
+    {
+        StartMany(36, mutations: mutations);
+        _space.Request(20, "r", LockMode.EX);
+        Run(seconds: 5, Cut(1, 20));
+        Assert.Equal([ofOtherEnd, "m1/", "/"], Reports(1, 20, 21));
+    }
+
+    [Fact]
+    public void A_departure_has_a_large_space_open_all_links_before_its_recovery()
+    {
+        StartMany(36);
+        _space.Kill(36);
+        _space.StopAll(1, departed: 36);
+        Assert.Equal(35 * 34, CountLinksInUse());
+    }
+
+    private void StartMany(int size, Abilities ofLast = Abilities.All, LockSpaceMutations mutations = LockSpaceMutations.None)
+    {
+        _space = new LockSpaceDriver(MasteringPolicy.LowestSlot);
+        for (int member = 1; member <= size; member++)
+        {
+            _space.Options = _space.Options with { Abilities = member == size ? ofLast : Abilities.All, Mutations = mutations };
+            _space.Add((ulong)member, slot: member - 1);
+        }
+
+        _space.Started();
+        Run(seconds: 3);
+    }
+
+    private int CountLinksInUse()
+    {
+        _space.Sent.Clear();
+        Run(seconds: 3);
+        return _space.Sent.DistinctBy(sent => (sent.From, sent.To)).Count();
     }
 
     private static Func<ulong, ulong, bool> Cut(ulong one, ulong other) =>

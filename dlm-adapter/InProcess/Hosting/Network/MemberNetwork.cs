@@ -33,6 +33,9 @@ internal sealed class MemberNetwork : IAsyncDisposable, ILinkReceiver
 
     private const ushort ProtocolVersion = 1;
 
+    // Far longer than a heartbeat's interval: a link that the core watches stays open, as do all in a small lock space.
+    private static readonly TimeSpan s_idleAfter = TimeSpan.FromSeconds(60);
+
     // Who got the last frame on this thread and has not been told that no other follows.
     [ThreadStatic]
     private static MemberPort? t_reading;
@@ -48,6 +51,7 @@ internal sealed class MemberNetwork : IAsyncDisposable, ILinkReceiver
     private readonly Lock _gate = new();
     private readonly Dictionary<LinkAddress, SharedLink> _links = [];
     private readonly List<Task> _closing = [];
+    private readonly Timer? _sweep;
     private IDisposable? _names;
     private long _refused;
     private long _ownScope;
@@ -101,6 +105,7 @@ internal sealed class MemberNetwork : IAsyncDisposable, ILinkReceiver
         }
 
         _ownScope = LinkAddress.ScopeOf($"{_listener.EndPoint}");
+        _sweep = new Timer(_ => CloseUnusedLinks(), null, s_idleAfter, s_idleAfter);
     }
 
     /// <summary>Reads the connections of all peers, until the network is disposed; null without sockets.</summary>
@@ -181,6 +186,7 @@ internal sealed class MemberNetwork : IAsyncDisposable, ILinkReceiver
     {
         Inbox?.Close();
         _names?.Dispose();
+        _sweep?.Dispose();
         List<Task> closing;
         lock (_gate)
         {
@@ -260,6 +266,18 @@ internal sealed class MemberNetwork : IAsyncDisposable, ILinkReceiver
         if (_admission.Expect(port.Self, peers) && _listener is not null)
         {
             _ = Task.Run(() => _listener.Links.ReconsiderAsync().AsTask());
+        }
+    }
+
+    /// <summary>Closes the links that have carried nothing since the last call.</summary>
+    internal void CloseUnusedLinks()
+    {
+        lock (_gate)
+        {
+            foreach (SharedLink link in _links.Values)
+            {
+                link.CloseIfUnused();
+            }
         }
     }
 

@@ -12,17 +12,19 @@ internal sealed class SharedLink : IAsyncDisposable
 
     private readonly OutboundLink _link;
     private int _queued;
+    private int _queuedAtSweep;
 
     /// <summary>Makes a link; nothing is connected before the first frame.</summary>
     /// <param name="options">Settings.</param>
     /// <param name="address">The process to reach.</param>
-    /// <param name="reconnected">Called after each connect but the first, on a thread of the pool.</param>
+    /// <param name="reconnected">Called after each connect that may follow a loss, on a thread of the pool.</param>
     /// <param name="ownScope">See <see cref="LinkAddress.Within"/>.</param>
     /// <exception cref="FormatException">The address is none.</exception>
     public SharedLink(LinkOptions options, LinkAddress address, Action<SharedLink> reconnected, long ownScope = 0)
     {
         Address = address;
         long seen = 1;
+        bool wasConnected = false;
         _link = new OutboundLink(options, address.Node.Value, address.Within(ownScope).ToEndPoint(), status =>
         {
             // Reports of one connection come one after the other.
@@ -31,6 +33,12 @@ internal sealed class SharedLink : IAsyncDisposable
                 seen = status.Connects;
                 reconnected(this);
             }
+            else if (status is { Priority: LinkPriority.Bulk, IsIdle: true } && wasConnected)
+            {
+                seen = status.Connects + 1; // The peer has read everything, so the next connection has nothing to repeat.
+            }
+
+            wasConnected = status.IsConnected;
         });
     }
 
@@ -64,6 +72,16 @@ internal sealed class SharedLink : IAsyncDisposable
 
     /// <summary>Has what is queued sent soon by another thread, together with what comes until then.</summary>
     public void FlushSoon() => _link.FlushSoon(LinkPriority.Bulk);
+
+    /// <summary>Closes the connection until the next frame, if none was queued since the last call.</summary>
+    public void CloseIfUnused()
+    {
+        int queued = Volatile.Read(ref _queued);
+        if (Interlocked.Exchange(ref _queuedAtSweep, queued) == queued)
+        {
+            _link.CloseIdle();
+        }
+    }
 
     public ValueTask DisposeAsync() => _link.DisposeAsync();
 }

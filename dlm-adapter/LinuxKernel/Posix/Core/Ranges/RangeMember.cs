@@ -21,6 +21,9 @@ internal sealed class RangeMember(PosixView view, uint space, MemberId self)
         JoinsFamilies = true,
         NotifiesHolders = false,
 
+        // These links stand for the kernel's, which may be in use while they are idle.
+        MaxMeshMembers = int.MaxValue,
+
         // Acknowledgements may wait for a tick, and the links lose messages only with their connection.
         RetransmitAfter = TimeSpan.FromSeconds(1),
         Mutations = MutationsOf(view),
