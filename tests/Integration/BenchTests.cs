@@ -87,6 +87,8 @@ public class BenchTests
     [Fact]
     public async Task The_scale_benchmark_measures_every_part_and_declares_nobody_down_that_lives()
     {
+        Assert.SkipWhen(NamespaceNetwork.Missing is not null, NamespaceNetwork.Missing ?? "");
+        Assert.SkipUnless(Programs.Installed("serf", "corosync"), Programs.Missing("serf", "corosync"));
         using TemporaryFolder folder = new();
         string program = RepositoryLayout.Program("tests/tools/Benchmarks", "cluster-bench");
 
@@ -99,6 +101,16 @@ public class BenchTests
         Assert.Equal(49, root.GetProperty("memory").GetProperty("memberDeath").GetProperty("count").GetInt32());
         Assert.Equal(0, root.GetProperty("fanOut").GetProperty("missed").GetInt64());
         Assert.Equal(4, root.GetProperty("processes").GetProperty("death").GetProperty("count").GetInt32());
+        int Count(string name) => root.GetProperty("processes").GetProperty(name).GetInt32();
+        Assert.Equal((5, 2, 2), (Count("ready"), Count("dead"), Count("fenced")));
+        Assert.Equal((0, 0, 0), (Count("falseDowns"), Count("healthyLost"), Count("statusFailures")));
+        JsonElement[] rivals = [.. root.GetProperty("rivals").EnumerateArray()];
+        Assert.Equal(["cluster", "serf", "corosync"], rivals.Select(row => row.GetProperty("system").GetString()));
+        Assert.All(rivals, row => Assert.Equal(2, row.GetProperty("death").GetProperty("count").GetInt32()));
+        Assert.All(
+            root.GetProperty("processes").GetProperty("phases").EnumerateArray()
+                .Concat(rivals.Select(row => row.GetProperty("idle"))),
+            phase => Assert.True(phase.GetProperty("total").GetProperty("packets").GetDouble() > 0));
     }
 
     [Fact]

@@ -1,109 +1,158 @@
 using System.Diagnostics;
 using Cluster.Api.Contract;
-using Cluster.Benchmarks.Detection;
+using Cluster.Benchmarks.Scale.Rigs;
 using Cluster.Tests.DevCluster;
+using Cluster.Tests.Support;
 
 namespace Cluster.Benchmarks.Scale;
 
 /// <summary>
-/// Daemons as real processes: a few begin a cluster, all others join it, then one is killed. They start a few at a time, for each has a machine of its own elsewhere, and compiles
-/// its code for seconds here.
+/// Daemons as real processes with a BMC each, through the death of the leader and then of a tenth of the nodes at once. A wait
+/// that times out shows in the figures, and the run goes on.
 /// </summary>
-internal static class ProcessesPart
+internal sealed class ProcessesPart(DaemonRig rig, Action<string> print)
 {
-    private const int Probe = 3;
-    private const int Founders = 5;
-    private const int StartingAtOnce = 4;
     private const double ShareOfMemory = 0.7;
-    private static readonly TimeSpan s_earPause = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(2);
+    private const int BudgetMb = 128;
+    private static readonly TimeSpan s_statusPause = TimeSpan.FromSeconds(2);
 
-    public static async Task<ProcessesReport> RunAsync(ScaleOptions options, string folder, Action<string> tell)
+    private readonly ProcessesReport _report = new() { Processes = rig.Living.Count };
+    private readonly Dictionary<string, long> _failedAt = [];
+    private readonly List<double> _statusMs = [];
+
+    public static async Task<ProcessesReport> RunAsync(ScaleOptions options, string folder, Action<string> print)
     {
-        double each = await MeasureAsync(Path.Combine(folder, "probe"));
-        int fits = (int)(NodeMemory.AvailableMegabytes() * ShareOfMemory / each);
+        int fits = Math.Clamp((int)(NodeMemory.AvailableMegabytes() * ShareOfMemory / BudgetMb), 3, ScaleRig.MaxSize);
         int count = Math.Min(options.Processes, fits);
-        tell($"a daemon of three takes {each:0} MB; {count} are started");
+        print($"starting {count} daemons ({(ProgramPaths.AreNative ? "NativeAOT" : "development builds")}) in {folder}");
+        await using DaemonRig rig = new(count, Path.Combine(folder, "many"), hasBmcs: true);
+        return await new ProcessesPart(rig, print).RunAsync(TimeSpan.FromSeconds(options.Seconds));
+    }
 
-        await using LocalCluster cluster = await LocalCluster.StartAsync(Options(Path.Combine(folder, "many"), count), CancellationToken.None);
-        await using BenchApi api = new(cluster);
-        await api.UntilUpAsync(cluster.Founders.Count());
-        NodeDefinition[] joining = [.. cluster.Nodes.Except(cluster.Founders)];
-        foreach (NodeDefinition node in joining)
+    private async Task<ProcessesReport> RunAsync(TimeSpan length)
+    {
+        var clock = Stopwatch.StartNew();
+        await rig.StartAsync();
+        _report.FormSeconds = clock.Elapsed.TotalSeconds;
+        print($"{_report.Processes} are up after {_report.FormSeconds:0.0} s");
+        await MeasureAsync("adding the devices", AddDevicesAsync);
+        print($"  {_report.Ready} of {_report.Processes} are ready to be fenced");
+
+        clock.Restart();
+        Task Until(double share) => Task.Delay(TimeSpan.FromTicks(Math.Max(0, ((length * share) - clock.Elapsed).Ticks)));
+        await TimeStatusDuringAsync(Until(0.1));
+        await MeasureAsync("idle", () => Task.Delay(length * 0.1));
+        _report.Death = await FailAsync("the leader dies", [(int)(await rig.AskAsync()).Nodes.First(node => node.Leader).Id]);
+        await TimeStatusDuringAsync(Until(0.4));
+
+        // Fewer than five would lose their quorum.
+        if ((_report.Processes + 5) / 10 is > 0 and int others)
         {
-            await api.AdmitAsync(node);
+            _report.OthersDeath = await FailAsync($"{others} more die", [.. (await rig.FollowersAsync()).Take(others)]);
         }
 
-        long began = Stopwatch.GetTimestamp();
-        for (int started = 0; started < joining.Length; started++)
+        await TimeStatusDuringAsync(Until(0.9));
+        await MeasureAsync("idle afterwards", () => Task.Delay(length * 0.1));
+        _report.RunSeconds = clock.Elapsed.TotalSeconds;
+        _report.MbEach = _report.Phases[^1].Total.ProportionalMb / Math.Max(1, _report.Phases[^1].Nodes);
+        _report.Status = Spread.Of(_statusMs);
+        await CountVerdictsAsync();
+        print($"{_report.RunSeconds:0} s with devices; status in all: {Describe(_report.Status)}");
+        return _report;
+    }
+
+    private async Task MeasureAsync(string phase, Func<Task> run) =>
+        _report.Phases.Add(await PhaseCost.MeasureAsync(rig, phase, run, print));
+
+    private async Task AddDevicesAsync()
+    {
+        foreach (int node in rig.Living)
         {
-            joining[started].Power.On();
-            await api.UntilUpAsync(Founders + started + 2 - StartingAtOnce);
+            await rig.AddDeviceAsync(node);
         }
 
-        ClusterDocument formed = await api.UntilUpAsync();
-        double formSeconds = Stopwatch.GetElapsedTime(began).TotalSeconds;
-        double megabytes = cluster.Nodes.Average(NodeMemory.Megabytes);
-        tell($"{count} are up after {formSeconds:0.0} s, {megabytes:0} MB each");
+        await ScaleRig.WaitAsync(async () => (_report.Ready = await rig.CountReadyAsync()) == _report.Processes, everyMs: 1000);
+    }
 
-        List<EventEar> ears = [];
+    /// <summary>The phase lasts until every survivor has reported the victims, and they are fenced.</summary>
+    private async Task<Spread> FailAsync(string phase, int[] victims)
+    {
+        Spread death = Spread.Of([]);
+        await MeasureAsync(phase, () => TimeStatusDuringAsync(FailAndFenceAsync()));
+        print($"  down events: {Describe(death)}; {victims.Length * rig.Living.Count} were due");
+        await CountVerdictsAsync();
+        return death;
+
+        async Task FailAndFenceAsync()
+        {
+            Array.ForEach(victims, victim => _failedAt[rig[victim].Name] = Stopwatch.GetTimestamp());
+            death = await rig.FailAsync(victims);
+            await ScaleRig.WaitAsync(
+                async () => (await rig.AskAsync()).Nodes.Where(node => victims.Contains((int)node.Id))
+                    .All(node => node.State == NodeState.Fenced),
+                everyMs: 250);
+        }
+    }
+
+    /// <summary>Runs <c>clusterctl status</c> on each living node in turn.</summary>
+    private async Task TimeStatusDuringAsync(Task phase)
+    {
+        int first = _statusMs.Count;
+        do
+        {
+            NodeDefinition node = rig[rig.Living[_statusMs.Count % rig.Living.Count]];
+            long began = Stopwatch.GetTimestamp();
+            if (await StatusFailureAsync(node) is { } failure)
+            {
+                _report.StatusFailures++;
+                print($"status failed on {node.Name}: {failure}");
+            }
+
+            _statusMs.Add(Stopwatch.GetElapsedTime(began).TotalMilliseconds);
+        }
+        while (await Task.WhenAny(phase, Task.Delay(s_statusPause)) != phase);
+
+        await phase;
+        print($"status: {Describe(Spread.Of(_statusMs[first..]))}");
+    }
+
+    private static async Task<string?> StatusFailureAsync(NodeDefinition node)
+    {
         try
         {
-            foreach (NodeDefinition node in cluster.Nodes)
-            {
-                // Each daemon compiles what serves a stream, which is to be over when one is killed.
-                ears.Add(new EventEar(cluster, node));
-                await Task.Delay(s_earPause);
-            }
-
-            NodeDefinition victim = cluster.Nodes.Last(node => formed.Nodes.Any(document => document.Name == node.Name && !document.Leader));
-            NodeDocument life = (await api.AskAsync(cluster.Nodes[0])).Nodes.Single(node => node.Name == victim.Name);
-            await Task.Delay(TimeSpan.FromSeconds(15));
-            long killed = Stopwatch.GetTimestamp();
-            victim.Power.Kill();
-            EventEar[] survivors = [.. cluster.Nodes.Zip(ears).Where(pair => pair.First != victim).Select(pair => pair.Second)];
-            while (survivors.Any(ear => ear.HeardDown(victim.Name, life.Incarnation) is null))
-            {
-                if (Stopwatch.GetElapsedTime(killed) > s_limit)
-                {
-                    throw new TimeoutException($"not every survivor was notified within {s_limit.TotalSeconds} s that {victim.Name} is down");
-                }
-
-                await Task.Delay(50);
-            }
-
-            Spread death = Spread.Of([.. survivors.Select(ear => Stopwatch.GetElapsedTime(killed, ear.HeardDown(victim.Name, life.Incarnation)!.Value).TotalMilliseconds)]);
-            int falseDowns = ears.SelectMany(ear => ear.Heard).Where(heard => heard.Event.Data is NodeDownData down && (down.Node != victim.Name || down.Incarnation != life.Incarnation)).DistinctBy(heard => heard.Event.Id).Count();
-            tell($"one is killed: event p50 {death.P50Ms:0} ms, p99 {death.P99Ms:0} ms, at the last survivor {death.WorstMs:0} ms; {falseDowns} false downs");
-            return new ProcessesReport(count, megabytes, formSeconds, death, falseDowns);
+            // The exit code also depends on the cluster's health.
+            ProcessResult result = await ProcessRunner.RunAsync(
+                ProgramPaths.Clusterctl, ["--endpoint", $"unix:{node.ApiSocket}", "status"], TimeSpan.FromSeconds(30));
+            return result.Output.Length > 0 ? null : result.Error.Trim();
         }
-        finally
+        catch (TimeoutException e)
         {
-            foreach (EventEar ear in ears)
-            {
-                await ear.DisposeAsync();
-            }
+            return e.Message;
         }
     }
 
-    private static async Task<double> MeasureAsync(string folder)
+    private async Task CountVerdictsAsync()
     {
-        await using LocalCluster cluster = await LocalCluster.StartAsync(Options(folder, Probe), CancellationToken.None);
-        await using BenchApi api = new(cluster);
-        await api.UntilUpAsync();
-        return cluster.Nodes.Average(NodeMemory.Megabytes);
+        (_report.FalseDowns, _report.FalseSuspicions) = (0, 0);
+        foreach ((CloudEvent heard, long at) in rig.Events)
+        {
+            bool WasHealthy(string node) => at < _failedAt.GetValueOrDefault(node, long.MaxValue);
+            _report.FalseSuspicions += heard.Data is NodeSuspectedData suspected && WasHealthy(suspected.Node) ? 1 : 0;
+            if (heard.Data is NodeDownData down && WasHealthy(down.Node))
+            {
+                _report.FalseDowns++;
+                print($"  {down.Node} was falsely declared down at {heard.Time:T}: {down.Reason}");
+            }
+        }
+
+        ILookup<bool, NodeDocument> failed = (await rig.AskAsync()).Nodes.ToLookup(node => _failedAt.ContainsKey(node.Name));
+        PowerSwitch PowerOf(NodeDocument node) => rig[(int)node.Id].Power;
+        _report.Dead = _failedAt.Count;
+        _report.Fenced = failed[true].Count(node => node.State == NodeState.Fenced && !PowerOf(node).IsOn);
+        _report.HealthyLost = failed[false].Count(node => node.State != NodeState.Up || PowerOf(node).Done.Contains("off"));
+        print($"  so far: {_report.Fenced} of {_report.Dead} dead nodes fenced, {_report.FalseDowns} false downs, "
+            + $"{_report.FalseSuspicions} false suspicions, {_report.HealthyLost} healthy nodes lost");
     }
 
-    private static LocalClusterOptions Options(string folder, int nodes) => new()
-    {
-        NodeCount = nodes,
-        FounderCount = Math.Min(nodes, Founders),
-        WithFenceDevices = false,
-        Folder = folder,
-        WithLockd = false,
-        PlainLinks = true,
-        Timing = nodes > Probe ? "wan" : "lan",
-        Tolerance = TimeSpan.Zero,
-        BmcTrouble = BmcTrouble.Unreachable,
-    };
+    private static string Describe(Spread times) => $"{times.Count} times, p50 {times.P50Ms:0} ms, worst {times.WorstMs:0} ms";
 }

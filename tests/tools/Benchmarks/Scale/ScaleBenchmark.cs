@@ -36,7 +36,7 @@ internal static class ScaleBenchmark
                 await File.WriteAllTextAsync(file, JsonSerializer.Serialize(report, ScaleJson.Default.ScaleReport));
             }
 
-            return 0;
+            return report.Errors.Count == 0 ? 0 : 1;
         }
         finally
         {
@@ -51,7 +51,9 @@ internal static class ScaleBenchmark
         "fan-out: one daemon, the subscribers are readers of server-sent events on its Unix socket, some thousand in each of a few processes on the same CPUs; an event's time runs from the first "
             + "subscriber that has it; how long the daemon itself took to hand an event out is its own metric",
         "idle: three daemons on loopback, mutual TLS, a BMC each, no requests; CPU time of the process (proc_pid_stat) over a minute, of its threads by schedstat",
-        "processes: daemons on loopback, plain links, wan profile, no BMCs; five bootstrap the cluster, the others join it, four starting at any time; as many as fit into seven tenths of the free memory",
+        "processes: a network namespace and an IPMI BMC for each daemon, mutual TLS, wan with its default tolerance; a node dies "
+            + "by hanging with its cable pulled; the kernel counts the packets; a phase includes the idle cost of its time",
+        "rivals: the same without devices; Serf and corosync have their default timing and no encryption",
     ];
 
     private static async Task MeasureAsync(ScaleOptions options, string folder, ScaleReport report)
@@ -68,12 +70,44 @@ internal static class ScaleBenchmark
 
         if (options.Has("processes"))
         {
-            report.Processes = await ProcessesPart.RunAsync(options, folder, Tell("processes"));
+            await InNamespacesAsync(
+                report, "processes", async print => report.Processes = await ProcessesPart.RunAsync(options, folder, print));
+        }
+
+        foreach ((string system, int size) in options.Has("rivals") ? RivalsPart.Runs(options) : [])
+        {
+            await InNamespacesAsync(report, $"{system} {size}", async print =>
+            {
+                if (await RivalsPart.RunAsync(system, size, options.Quick, folder, print) is { } row)
+                {
+                    report.Rivals.Add(row);
+                }
+            });
         }
 
         if (options.Has("idle"))
         {
             report.Idle = await IdlePart.RunAsync(options.Profile, options.Quick, options.IdleTime, folder, Tell("idle"));
+        }
+    }
+
+    // These runs take minutes, so an error in one does not cost the figures of the others.
+    private static async Task InNamespacesAsync(ScaleReport report, string name, Func<Action<string>, Task> run)
+    {
+        if (NamespaceNetwork.Missing is { } missing)
+        {
+            Tell(name)($"skipped: {missing}");
+            return;
+        }
+
+        try
+        {
+            await run(Tell(name));
+        }
+        catch (Exception e)
+        {
+            report.Errors.Add($"{name}: {e.Message}");
+            Tell(name)($"FAILED: {e}");
         }
     }
 

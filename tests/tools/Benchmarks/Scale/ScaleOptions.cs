@@ -1,3 +1,4 @@
+using Cluster.Benchmarks.Scale.Rigs;
 using Cluster.Membership;
 
 namespace Cluster.Benchmarks.Scale;
@@ -8,23 +9,26 @@ internal sealed record ScaleOptions
     public const string Usage =
         """
         usage: ./cluster bench scale [--json FILE] [--quick] [--members N] [--subscribers N] [--processes N] [--only PART,PART]
+                                     [--seconds N] [--sizes N,N]
 
           Many members: a thousand cores in one process over an in-memory transport (join storm, events, deaths), ten thousand subscribers of one daemon's
-          events, as many daemons as real processes as memory allows, and what a daemon costs that has nothing to do.
+          events, real daemons with a fence device each through failures, Serf and corosync beside ours, and an idle daemon.
 
           --json FILE        write the results as JSON too (its form: tests/tools/Benchmarks/README.md)
           --quick            few of everything; the numbers mean nothing
           --members N        cores in one process (default 1000, at least 7)
           --subscribers N    subscribers (default 10000, at most what a daemon allows)
-          --processes N      daemons at most (default 100, at least 3)
+          --processes N      daemons at most (default 100, at least 3; no more than 150 are started)
+          --seconds N        how long those run with their devices (default 600)
+          --sizes N,...      nodes of each system in the part rivals (default 3,16; 3 to 150, corosync up to 32)
           --profile NAME     timing of the cores in one process and of the idle daemons: lan (default), fast
           --seed N           of their random numbers
-          --only PART,...    only these parts: memory, fan-out, processes, idle
+          --only PART,...    only these parts: memory, fan-out, processes, rivals, idle
 
         exit code: 0 when everything was measured, 1 when something failed, 2 when the command is not understood
         """;
 
-    private static readonly string[] s_parts = ["memory", "fan-out", "processes", "idle"];
+    private static readonly string[] s_parts = ["memory", "fan-out", "processes", "rivals", "idle"];
 
     public string? JsonFile { get; init; }
 
@@ -37,6 +41,10 @@ internal sealed record ScaleOptions
     public int Subscribers { get; init; } = 10_000;
 
     public int Processes { get; init; } = 100;
+
+    public int Seconds { get; init; } = 600;
+
+    public IReadOnlyList<int> Sizes { get; init; } = [3, 16];
 
     public string Profile { get; init; } = "lan";
 
@@ -61,10 +69,12 @@ internal sealed record ScaleOptions
             options = name switch
             {
                 "--json" => options with { JsonFile = Value() },
-                "--quick" => options with { Quick = true, Members = 50, Subscribers = 100, Processes = 5 },
+                "--quick" => options with { Quick = true, Members = 50, Subscribers = 100, Processes = 5, Seconds = 20, Sizes = [3] },
                 "--members" => options with { Members = (uint)OptionValues.Number(name, Value(), 7) },
                 "--subscribers" => options with { Subscribers = OptionValues.Number(name, Value(), 1) },
                 "--processes" => options with { Processes = OptionValues.Number(name, Value(), 3) },
+                "--seconds" => options with { Seconds = OptionValues.Number(name, Value(), 10) },
+                "--sizes" => options with { Sizes = [.. Value().Split(',').Select(SizeOf)] },
                 "--profile" => options with { Profile = Value() is var profile && profile is "lan" or "fast" ? profile : throw new FormatException($"--profile {profile}: choose lan or fast") },
                 "--seed" => options with { Seed = OptionValues.Number(name, Value(), 0) },
                 "--only" => options with { Parts = OptionValues.Parts(Value(), s_parts) },
@@ -78,4 +88,8 @@ internal sealed record ScaleOptions
 
     /// <summary>True when a part is to be measured.</summary>
     public bool Has(string part) => Parts.Contains(part);
+
+    private static int SizeOf(string text) => OptionValues.Number("--sizes", text, 3) is <= ScaleRig.MaxSize and int size
+        ? size
+        : throw new FormatException($"--sizes {text}: write at most {ScaleRig.MaxSize}");
 }

@@ -8,7 +8,7 @@ namespace Cluster.Benchmarks.Scale;
 internal sealed class ScaleReport
 {
     /// <summary>Raised when a field changes its meaning or goes.</summary>
-    public int Schema => 1;
+    public int Schema => 2;
 
     public required MachineReport Machine { get; init; }
 
@@ -20,6 +20,11 @@ internal sealed class ScaleReport
     public FanOutReport? FanOut { get; set; }
 
     public ProcessesReport? Processes { get; set; }
+
+    public List<RivalReport> Rivals { get; } = [];
+
+    /// <summary>The runs of real processes that ended with an error.</summary>
+    public List<string> Errors { get; } = [];
 
     public IdleReport? Idle { get; set; }
 
@@ -85,14 +90,6 @@ internal sealed record FanOutReport(
     double ReadersUsPerDelivery,
     double DaemonMb,
     int FalseDowns);
-
-/// <summary>Daemons as processes.</summary>
-/// <param name="Processes">How many.</param>
-/// <param name="MbEach">Memory of each, shared pages by share.</param>
-/// <param name="FormSeconds">From the start of the first until all are up.</param>
-/// <param name="Death">From SIGKILL of one to the event at each survivor.</param>
-/// <param name="FalseDowns">Living nodes that were declared down.</param>
-internal sealed record ProcessesReport(int Processes, double MbEach, double FormSeconds, Spread Death, int FalseDowns);
 
 /// <summary>Daemons that have nothing to do but watch each other.</summary>
 /// <param name="Profile">The timing profile.</param>

@@ -53,7 +53,8 @@ internal sealed record ThreadUsage(IReadOnlyDictionary<string, ThreadUsage.Share
             CultureInfo.InvariantCulture);
     }
 
-    private static double WholeSeconds(int process)
+    /// <summary>The CPU time of a whole process.</summary>
+    public static double WholeSeconds(int process)
     {
         // The second field is the name in parentheses, which may hold blanks; utime and stime are the 14th and 15th.
         string text = File.ReadAllText($"/proc/{process}/stat");
