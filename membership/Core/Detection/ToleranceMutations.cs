@@ -93,4 +93,7 @@ public enum ToleranceMutations : long
 
     /// <summary>Let a group that accepts an expired lease wait for fencing (breaks L2).</summary>
     AwaitFenceDespiteLease = 1L << 57,
+
+    /// <summary>Leave the probing of a fence path to nodes that are no members (breaks readiness).</summary>
+    KeepDeadProbers = 1L << 58,
 }

@@ -112,7 +112,7 @@ public sealed partial class ClusterNode
         TargetLevels levels = new(options, _settings, State);
         AttemptPlanner planner = new(options.Self, options, _settings, State, _contacts, levels, _grantor);
         _listener = new Listener(options.Self, _settings, State);
-        _witness = new DeviceWitness(State, _listener, options.Mutations);
+        _witness = new DeviceWitness(options.Self, State, _listener, options.Mutations);
         _inquiry = new PowerInquiry(options, State, duties, levels, _witness);
         _lateUnfencing = new LateUnfencing(State, _settings, planner, options.Mutations);
         _lateSwitchOffs = new LateSwitchOffs(State, planner);
@@ -300,6 +300,7 @@ public sealed partial class ClusterNode
             join.Resumptions = Own!.Resumptions;
         }
 
+        _witness.Attach(command.PathReport);
         ulong request = MayGo(command)
             ? _requests.Add(command, isInternal: false, _wallClockMs)
             : _requests.Keep(command);

@@ -108,6 +108,15 @@ public sealed partial class ClusterState
     /// <summary>What members report of the ways to fence a node, ordered by device and reporter.</summary>
     public IEnumerable<PathRecord> PathsTo(NodeId target) => _devices.PathsTo(target);
 
+    /// <summary>
+    /// The same for the devices in the members' files, while <see cref="ProbePlan.Applies(ClusterState)"/>. Both return the same
+    /// object until a report about the node changes.
+    /// </summary>
+    public IReadOnlyList<PathRecord> FilePathsTo(NodeId target) => _devices.FilePathsTo(target);
+
+    /// <summary>Grows with every change of a path report. It differs from node to node.</summary>
+    public ulong PathsVersion => _devices.PathsVersion;
+
     /// <summary>All groups, ordered by name.</summary>
     public IReadOnlyCollection<GroupRecord> Groups => _groups.All;
 

@@ -14,6 +14,8 @@ internal sealed class StateContext(MembershipMutations mutations, uint understoo
 
     public MembershipMutations Mutations => mutations;
 
+    public StaleTargets StaleTargets { get; } = new();
+
     public RestartMutations RestartMutations { get; set; }
 
     public KernelMutations KernelMutations { get; set; }

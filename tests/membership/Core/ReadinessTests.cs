@@ -155,7 +155,7 @@ public class ReadinessTests
         }
 
         Assert.Equal(
-            "level 1 works from no member (n4: bmc-3 unreachable, n5: bmc-3 unreachable, n6: bmc-3 unreachable and 3 more), not probed from 2 others", Of(3).Because);
+            "level 1 works from no member (n4: bmc-3 unreachable, n5: bmc-3 unreachable, n6: bmc-3 unreachable and 3 more)", Of(3).Because);
     }
 
     private (Readiness Readiness, string Because) Of(uint node)

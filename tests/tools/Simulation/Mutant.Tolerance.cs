@@ -120,6 +120,10 @@ internal sealed partial record Mutant
             World = SeedClass.Swarm,
             Suits = static plan => plan.HasLeaseGroup,
         },
+        new("dead-probers-kept", "readiness", "leaves the probing of a fence path to nodes that are no members")
+        {
+            Tolerance = ToleranceMutations.KeepDeadProbers,
+        },
         new("fence-awaited-despite-lease", "L2", "lets a group that accepts an expired lease wait for fencing")
         {
             Tolerance = ToleranceMutations.AwaitFenceDespiteLease,

@@ -8,7 +8,7 @@ namespace Cluster.Membership;
 /// count here at once, before they are committed: one of two nodes must fence without a quorum, and a cluster with older
 /// builds can't record them at all.
 /// </summary>
-internal sealed class DeviceWitness(ClusterState state, Listener listener, MembershipMutations mutations)
+internal sealed class DeviceWitness(NodeId self, ClusterState state, Listener listener, MembershipMutations mutations)
 {
     /// <summary>
     /// How long a machine may run on after its power is cut: a reading in that moment says nothing against the device.
@@ -18,6 +18,7 @@ internal sealed class DeviceWitness(ClusterState state, Listener listener, Membe
     private readonly List<DeviceNote> _notes = [];
     private readonly List<(ReadingStart Start, MonotonicTime At, DeviceStanding IfHeard)> _offReadings = [];
     private readonly Dictionary<(uint Node, string Device), ulong> _doubtedAt = [];
+    private readonly BatchedNotes _batched = new(self, state);
     private List<DeviceNote> _sent = [];
     private ulong _request;
     private ulong _doubts;
@@ -122,6 +123,14 @@ internal sealed class DeviceWitness(ClusterState state, Listener listener, Membe
             return null;
         }
 
+        if (start.IsBatched && known.Standing == DeviceStanding.StandingUnseen && _batched.TryAdd(note))
+        {
+            return note;
+        }
+
+        // Notes are committed in the order of their readings.
+        _batched.Release(_notes, note.Target);
+
         // While nothing can be committed, one note of each kind is enough for each path, in one configuration.
         _notes.RemoveAll(old => old.Target == note.Target && old.Device == note.Device && old.IsOfFile == note.IsOfFile
             && (old.Version != note.Version || (old.Standing == standing && old.HasLease == hasLease)));
@@ -180,6 +189,8 @@ internal sealed class DeviceWitness(ClusterState state, Listener listener, Membe
             }
         }
 
+        _batched.ReleaseUrgent(_notes);
+
         // One report at a time keeps the notes in order.
         if (_notes.Count > 0 && _request == 0 && state.FeatureLevel >= FeatureLevels.EarnedEvidence)
         {
@@ -188,6 +199,9 @@ internal sealed class DeviceWitness(ClusterState state, Listener listener, Membe
                 submit(new Command { RequiredLevel = FeatureLevels.EarnedEvidence, DeviceReport = new() { Notes = { _sent } } });
         }
     }
+
+    /// <summary>Readiness must not get ahead of the evidence, so a path report carries the notes that have waited.</summary>
+    public void Attach(PathReport? report) => report?.Notes.AddRange(_batched.All);
 
     /// <summary>A request of this node is decided.</summary>
     public void Answered(ulong request)
@@ -218,7 +232,7 @@ internal sealed class DeviceWitness(ClusterState state, Listener listener, Membe
     {
         DeviceTrust committed = TrustRules.Find(node, device);
         DeviceTrust trust = committed;
-        foreach (DeviceNote note in _notes)
+        foreach (DeviceNote note in _batched.All.Concat(_notes))
         {
             // An uncommitted reading with a lease outlasts its incarnation, as a committed one does.
             bool isOutdated = note.Standing == DeviceStanding.StandingSeenOn && note.AsOf < committed.DoubtedAt;

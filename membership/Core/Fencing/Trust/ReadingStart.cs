@@ -15,6 +15,12 @@ public sealed record ReadingStart(DeviceKey Device, NodeId Target, Incarnation I
     /// </summary>
     public bool IsFabric { get; init; }
 
+    /// <summary>
+    /// Whether a first "on" may wait for this member's next path report, to share its log entry. It goes at once when the node
+    /// becomes suspect or is to be fenced.
+    /// </summary>
+    public bool IsBatched { get; init; }
+
     /// <summary>Whether the node was suspect, and so not known to run.</summary>
     public bool WasSuspect { get; internal init; }
 

@@ -7,6 +7,10 @@ namespace Cluster.Membership;
 internal sealed class DeviceRegistry
 {
     private readonly FencePaths _paths = new();
+    private readonly FencePaths _filePaths = new();
+
+    // A report shows that a device lists a node. That must outlast the node's few probers, which may fail together with it.
+    private readonly FencePaths _listed = new();
     private readonly StateContext _context;
     private readonly NodeTable _nodes;
 
@@ -14,8 +18,9 @@ internal sealed class DeviceRegistry
     {
         _context = context;
         _nodes = nodes;
-        Topology = new FenceTopology(_paths, context.Mutations);
-        Readiness = new ReadinessTable(context, nodes, Topology, _paths);
+        Topology = new FenceTopology(
+            (device, node) => _paths.Knows(device, node) || _listed.Knows(device, node), context.StaleTargets, context.Mutations);
+        Readiness = new ReadinessTable(context, nodes, Topology, _paths, _filePaths);
         Trust = new TrustTable(context, nodes, Readiness, Topology);
     }
 
@@ -26,6 +31,10 @@ internal sealed class DeviceRegistry
     public FenceTopology Topology { get; }
 
     public IEnumerable<PathRecord> PathsTo(NodeId target) => _paths.About(target);
+
+    public PathRecord[] FilePathsTo(NodeId target) => _filePaths.About(target);
+
+    public ulong PathsVersion => _paths.Version + _filePaths.Version;
 
     public CommandOutcome Configure(DeviceConfigure change)
     {
@@ -63,9 +72,9 @@ internal sealed class DeviceRegistry
         if (present is not null)
         {
             Trust.Carry(present, Topology.FindDevice(device.Name));
+            DropPathsOfFormerVersion(device.Name);
         }
 
-        DropPathsOfFormerVersion(device.Name);
         EmitDevices(device.Name, removed: false, change.Who);
         return _context.Accepted(_context.Index.Value);
     }
@@ -100,7 +109,7 @@ internal sealed class DeviceRegistry
 
         Topology.Remove(present.Name);
         Trust.Carry(present, null);
-        _paths.Drop(path => path.Device == present.Name);
+        DropPathsOf(present.Name);
         EmitDevices(present.Name, removed: true, change.Who);
         return _context.Accepted(_context.Index.Value);
     }
@@ -139,6 +148,9 @@ internal sealed class DeviceRegistry
     /// </summary>
     public CommandOutcome ReportPaths(PathReport report)
     {
+        // What a device has shown stays true when its reporter is gone.
+        bool hasPlans = _context.FeatureLevel >= FeatureLevels.Tolerance;
+        Trust.TakeNotes(hasPlans ? report.Notes : []);
         NodeId reporter = new(report.Node);
         if (_nodes.Find(reporter) is not { } node)
         {
@@ -177,14 +189,20 @@ internal sealed class DeviceRegistry
                 isPresent = device is not null;
             }
 
-            if (isPresent && _nodes.Find(path.Target) is { } target)
+            bool isOfFile = hasPlans && path.IsOfFile;
+            if ((isPresent || isOfFile) && _nodes.Find(path.Target) is { } target)
             {
-                _paths.Put(new PathRecord(path.Device, target.Id, reporter, node.Incarnation, path.Clone(), _context.AtUnixMs));
+                PathRecord record = new(path.Device, target.Id, reporter, node.Incarnation, path.Clone(), _context.AtUnixMs);
+                (isOfFile ? _filePaths : _paths).Put(record);
+                if (!isOfFile)
+                {
+                    NoteListed(record);
+                }
+
                 taken++;
             }
         }
 
-        Topology.ForgetListed();
         return _context.Accepted(taken);
     }
 
@@ -196,13 +214,20 @@ internal sealed class DeviceRegistry
             return;
         }
 
-        _paths.Drop(path => !_nodes.IsStillUp(path.Reporter, path.Life));
-        Topology.ForgetListed();
+        _filePaths.DropOfEnded(_nodes);
+        foreach (PathRecord path in _paths.DropOfEnded(_nodes))
+        {
+            _context.StaleTargets.Add(path.State.Target);
+            NoteListed(path);
+        }
     }
 
     public void DropPathsOfTheRemoved()
     {
-        _paths.Drop(path => _nodes.Find(path.Target) is null || _nodes.Find(path.Reporter) is null);
+        _paths.Drop(path => _nodes.Find(path.Target) is null || _nodes.Find(path.Reporter) is null).ForEach(NoteListed);
+        _filePaths.Drop(path => _nodes.Find(path.Target) is null || !ProbePlan.Applies(_context.FeatureLevel, _nodes.All.Count));
+        _listed.Drop(path => _nodes.Find(path.Target) is null);
+        Readiness.ForgetReadinessOfTheRemoved();
         Topology.Forget();
     }
 
@@ -210,14 +235,16 @@ internal sealed class DeviceRegistry
     {
         saved.Devices.AddRange(Topology.Devices.Select(SavedFencing.Of));
         saved.Topology = SavedFencing.Of(Topology);
-        saved.Paths.AddRange(_paths.All.Select(SavedFencing.Of));
+        saved.Paths.AddRange(_paths.All.Concat(_filePaths.All).Concat(_listed.All).Select(SavedFencing.Of));
     }
 
-    /// <summary>After the nodes: what is derived from both is made here.</summary>
+    /// <summary>After the nodes and the feature level: what is derived from them is made here.</summary>
     public void Restore(SavedState saved)
     {
         Topology.Clear();
         _paths.Clear();
+        _filePaths.Clear();
+        _listed.Clear();
         foreach (SavedDevice device in saved.Devices)
         {
             Topology.Put(SavedFencing.ToDevice(device));
@@ -232,7 +259,8 @@ internal sealed class DeviceRegistry
         {
             NodeRecord? target = _nodes.Find(path.Path.Target);
             Invariant.Check(target is not null, "a path that was saved leads to a node that was saved");
-            _paths.Put(SavedFencing.ToPath(path, target!.Id));
+            FencePaths table = path.Reporter == 0 ? _listed : path.Path.IsOfFile ? _filePaths : _paths;
+            table.Put(SavedFencing.ToPath(path, target!.Id));
         }
 
         Readiness.Derive();
@@ -245,7 +273,26 @@ internal sealed class DeviceRegistry
             return;
         }
 
-        _paths.Drop(path => path.Device == device);
+        DropPathsOf(device);
+    }
+
+    private void DropPathsOf(string device)
+    {
+        _listed.Drop(path => path.Device == device);
+        _paths.Drop(path => path.Device == device).ForEach(path => _context.StaleTargets.Add(path.State.Target));
+    }
+
+    /// <summary>A report has come or gone.</summary>
+    private void NoteListed(PathRecord path)
+    {
+        if (Topology.FindDevice(path.Device) is { Matcher.ListedByDevice: true })
+        {
+            bool isKept = ProbePlan.Applies(_context.FeatureLevel, _nodes.All.Count) && !_paths.Knows(path.Device, path.Target);
+            PathState mark = new() { Device = path.Device, Target = path.State.Target };
+            mark.Verdict = isKept ? PathVerdict.PathSound : PathVerdict.PathUnknown;
+            _listed.Put(new PathRecord(path.Device, path.Target, NodeId.None, Incarnation.None, mark, 0));
+            Topology.Forget(path.State.Target);
+        }
     }
 
     private CommandOutcome? Conflict(string what, ulong present, ulong? basedOn, string? who)

@@ -6,84 +6,101 @@ namespace Cluster.Membership;
 /// <summary>The newest report of each member about each path: by target, device and reporter.</summary>
 internal sealed class FencePaths
 {
-    private readonly SortedDictionary<NodeId, SortedDictionary<string, SortedDictionary<NodeId, PathRecord>>> _targets = [];
+    // An array is replaced and never changed, so a reader sees by its identity whether a target has news.
+    private readonly NodeMap<PathRecord[]> _targets = new();
+
+    // The targets on which each incarnation has ever reported.
+    private readonly SortedDictionary<(NodeId Node, ulong Incarnation), SortedSet<NodeId>> _reporters = [];
+
+    /// <summary>Grows with every change.</summary>
+    public ulong Version { get; private set; }
 
     /// <summary>All of them, ordered by target, device and reporter.</summary>
-    public IEnumerable<PathRecord> All
+    public IEnumerable<PathRecord> All => _targets.Values.SelectMany(paths => paths);
+
+    /// <summary>Those about one target, ordered by device and reporter. Shared: do not change it.</summary>
+    public PathRecord[] About(NodeId target) => _targets.TryGetValue(target, out PathRecord[]? paths) ? paths : [];
+
+    public PathRecord? Find(string device, NodeId target, NodeId reporter)
     {
-        get
-        {
-            foreach (SortedDictionary<string, SortedDictionary<NodeId, PathRecord>> devices in _targets.Values)
-            {
-                foreach (SortedDictionary<NodeId, PathRecord> reporters in devices.Values)
-                {
-                    foreach (PathRecord path in reporters.Values)
-                    {
-                        yield return path;
-                    }
-                }
-            }
-        }
+        PathRecord[] paths = About(target);
+        int at = paths.AsSpan().BinarySearch(new Key(device, reporter));
+        return at < 0 ? null : paths[at];
     }
 
-    /// <summary>Those about one target, ordered by device and reporter.</summary>
-    public IEnumerable<PathRecord> About(NodeId target) => _targets.TryGetValue(target, out SortedDictionary<string, SortedDictionary<NodeId, PathRecord>>? devices)
-        ? devices.Values.SelectMany(reporters => reporters.Values)
-        : [];
-
-    public PathRecord? Find(string device, NodeId target, NodeId reporter) =>
-        _targets.TryGetValue(target, out SortedDictionary<string, SortedDictionary<NodeId, PathRecord>>? devices)
-        && devices.TryGetValue(device, out SortedDictionary<NodeId, PathRecord>? reporters)
-            ? reporters.GetValueOrDefault(reporter)
-            : null;
-
     /// <summary>Whether anybody has reported about a path over the device to the target.</summary>
-    public bool Knows(string device, NodeId target) =>
-        _targets.TryGetValue(target, out SortedDictionary<string, SortedDictionary<NodeId, PathRecord>>? devices) && devices.ContainsKey(device);
+    public bool Knows(string device, NodeId target) => Array.Exists(About(target), path => path.Device == device);
 
+    /// <summary>A report without a verdict withdraws the former one.</summary>
     public void Put(PathRecord path)
     {
         if (path.State.Verdict == PathVerdict.PathUnknown)
         {
-            Drop(other => other.Device == path.Device && other.Target == path.Target && other.Reporter == path.Reporter);
+            Drop(path.Target, other => other.Device == path.Device && other.Reporter == path.Reporter);
             return;
         }
 
-        if (!_targets.TryGetValue(path.Target, out SortedDictionary<string, SortedDictionary<NodeId, PathRecord>>? devices))
+        ReadOnlySpan<PathRecord> paths = About(path.Target);
+        int at = paths.BinarySearch(new Key(path.Device, path.Reporter));
+        _targets[path.Target] = at < 0 ? [.. paths[..~at], path, .. paths[~at..]] : [.. paths[..at], path, .. paths[(at + 1)..]];
+        if (!_reporters.TryGetValue((path.Reporter, path.Life.Value), out SortedSet<NodeId>? targets))
         {
-            devices = new SortedDictionary<string, SortedDictionary<NodeId, PathRecord>>(StringComparer.Ordinal);
-            _targets.Add(path.Target, devices);
+            _reporters[(path.Reporter, path.Life.Value)] = targets = [];
         }
 
-        if (!devices.TryGetValue(path.Device, out SortedDictionary<NodeId, PathRecord>? reporters))
-        {
-            reporters = [];
-            devices.Add(path.Device, reporters);
-        }
-
-        reporters[path.Reporter] = path;
+        targets.Add(path.Target);
+        Version++;
     }
 
-    /// <summary>Forgets what a condition names.</summary>
-    public void Drop(Predicate<PathRecord> condition)
+    /// <summary>Forgets what a condition names, and returns it.</summary>
+    public List<PathRecord> Drop(Predicate<PathRecord> condition) =>
+        [.. _targets.Keys.ToArray().SelectMany(target => Drop(target, condition))];
+
+    /// <summary>Forgets the reports of incarnations that have ended, and returns them.</summary>
+    public List<PathRecord> DropOfEnded(NodeTable nodes)
     {
-        List<PathRecord> dropped = [.. All.Where(path => condition(path))];
-        foreach (PathRecord path in dropped)
+        List<PathRecord> dropped = [];
+        foreach ((NodeId node, ulong incarnation) in
+            _reporters.Keys.Where(each => !nodes.IsStillUp(each.Node, new Incarnation(each.Incarnation))).ToArray())
         {
-            SortedDictionary<string, SortedDictionary<NodeId, PathRecord>> devices = _targets[path.Target];
-            SortedDictionary<NodeId, PathRecord> reporters = devices[path.Device];
-            reporters.Remove(path.Reporter);
-            if (reporters.Count == 0)
+            foreach (NodeId target in _reporters[(node, incarnation)])
             {
-                devices.Remove(path.Device);
+                dropped.AddRange(Drop(target, path => path.Reporter == node && path.Life.Value == incarnation));
             }
 
-            if (devices.Count == 0)
-            {
-                _targets.Remove(path.Target);
-            }
+            _reporters.Remove((node, incarnation));
         }
+
+        return dropped;
     }
 
-    public void Clear() => _targets.Clear();
+    public void Clear()
+    {
+        _targets.Clear();
+        _reporters.Clear();
+        Version++;
+    }
+
+    private PathRecord[] Drop(NodeId target, Predicate<PathRecord> condition)
+    {
+        PathRecord[] paths = About(target);
+        PathRecord[] dropped = [.. paths.Where(condition.Invoke)];
+        if (dropped.Length == paths.Length)
+        {
+            _targets.Remove(target);
+        }
+        else if (dropped.Length > 0)
+        {
+            _targets[target] = Array.FindAll(paths, path => !condition(path));
+        }
+
+        Version += (ulong)dropped.Length;
+        return dropped;
+    }
+
+    private readonly record struct Key(string Device, NodeId Reporter) : IComparable<PathRecord>
+    {
+        public int CompareTo(PathRecord? other) =>
+            string.CompareOrdinal(Device, other!.Device) is not 0 and var order ? order : Reporter.CompareTo(other.Reporter);
+    }
 }

@@ -14,15 +14,18 @@ namespace Cluster.Membership;
 public sealed class FenceTopology
 {
     private readonly SortedDictionary<string, FenceDeviceRecord> _devices = new(StringComparer.Ordinal);
-    private readonly SortedDictionary<NodeId, TargetPlan> _plans = [];
-    private readonly FencePaths _paths;
+    private readonly Dictionary<string, TargetPlan> _plans = new(StringComparer.Ordinal);
+    private readonly Func<string, NodeId, bool> _isListed;
+    private readonly StaleTargets _stale;
     private readonly MembershipMutations _mutations;
     private List<(TopologyLevel Entry, TargetMatcher Matcher)> _entries = [];
     private int _listsByItself;
+    private int _unfencing;
 
-    internal FenceTopology(FencePaths paths, MembershipMutations mutations)
+    internal FenceTopology(Func<string, NodeId, bool> isListed, StaleTargets stale, MembershipMutations mutations)
     {
-        _paths = paths;
+        _isListed = isListed;
+        _stale = stale;
         _mutations = mutations;
     }
 
@@ -93,42 +96,46 @@ public sealed class FenceTopology
     /// <summary>Whether reports can change which nodes a device names.</summary>
     internal bool HasListedTargets => _listsByItself > 0;
 
+    internal bool HasUnfencing => _unfencing > 0;
+
     internal TargetPlan PlanOf(NodeRecord node)
     {
-        if (!_plans.TryGetValue(node.Id, out TargetPlan? plan))
+        if (!_plans.TryGetValue(node.Name, out TargetPlan? plan))
         {
             plan = MakePlan(node);
-            _plans.Add(node.Id, plan);
+            _plans.Add(node.Name, plan);
         }
 
         return plan;
     }
 
     /// <summary>Devices, entries, reports or the list of nodes have changed.</summary>
-    internal void Forget() => _plans.Clear();
-
-    /// <summary>Reports have changed: what devices list of themselves is known from them.</summary>
-    internal void ForgetListed()
+    internal void Forget()
     {
-        if (_listsByItself > 0)
-        {
-            Forget();
-        }
+        _plans.Clear();
+        _stale.AddAll();
+    }
+
+    /// <summary>The same for one node.</summary>
+    internal void Forget(string node)
+    {
+        _plans.Remove(node);
+        _stale.Add(node);
     }
 
     internal void Put(FenceDeviceRecord device)
     {
-        Count(_devices.GetValueOrDefault(device.Name), -1);
-        Count(device, 1);
+        Remove(device.Name);
+        Change(device, 1);
         _devices[device.Name] = device;
-        Forget();
     }
 
-    internal void Remove(string device)
+    internal void Remove(string name)
     {
-        Count(_devices.GetValueOrDefault(device), -1);
-        _devices.Remove(device);
-        Forget();
+        if (_devices.Remove(name, out FenceDeviceRecord? device))
+        {
+            Change(device, -1);
+        }
     }
 
     internal void Replace(IReadOnlyList<TopologyLevel> entries, ulong version, string who, long changedAtUnixMs)
@@ -145,30 +152,50 @@ public sealed class FenceTopology
     {
         _devices.Clear();
         _listsByItself = 0;
+        _unfencing = 0;
         Replace([], 0, "", 0);
     }
 
-    private void Count(FenceDeviceRecord? device, int by) => _listsByItself += device?.Matcher.ListedByDevice == true ? by : 0;
+    /// <summary>A device comes or goes, and is not in the table at this moment.</summary>
+    private void Change(FenceDeviceRecord device, int by)
+    {
+        _listsByItself += device.Matcher.ListedByDevice ? by : 0;
+        _unfencing += device.Config.UnfencesAtJoin ? by : 0;
+        TargetMatcher[] users =
+            [device.Matcher, .. _entries.Where(each => each.Entry.Devices.Contains(device.Name)).Select(each => each.Matcher)];
+
+        // The first and the last device change the readiness of nodes that they do not name.
+        if (_devices.Count == 0 || users.Any(matcher => matcher.OnlyNames is null))
+        {
+            Forget();
+            return;
+        }
+
+        foreach (string node in users.SelectMany(matcher => matcher.OnlyNames!))
+        {
+            Forget(node);
+        }
+    }
 
     private TargetPlan MakePlan(NodeRecord node)
     {
         SortedDictionary<int, List<string>> levels = [];
-        List<string> unfencing = [];
+        List<string> used = [];
         bool byTopology = AddEntries(node, levels);
         bool isNamed = byTopology;
+        string[] ofEntries = [.. levels.Values.SelectMany(devices => devices)];
         foreach (FenceDeviceRecord device in _devices.Values)
         {
-            bool names = device.Matcher.Match(node) != TargetMatch.None || (device.Matcher.ListedByDevice && _paths.Knows(device.Name, node.Id));
+            bool names = device.Matcher.Match(node) != TargetMatch.None || (device.Matcher.ListedByDevice && _isListed(device.Name, node.Id));
             isNamed |= names;
             if (names && !byTopology)
             {
                 At(levels, device.Level).Add(device.Name);
             }
 
-            bool isUsed = names || levels.Values.Any(devices => devices.Contains(device.Name));
-            if (isUsed && device.Config is { UnfencesAtJoin: true, Disabled: false })
+            if ((names || ofEntries.Contains(device.Name)) && !device.Config.Disabled)
             {
-                unfencing.Add(device.Name);
+                used.Add(device.Name);
             }
         }
 
@@ -194,7 +221,10 @@ public sealed class FenceTopology
             }
         }
 
-        return new TargetPlan(isNamed, usable, unusable, unfencing);
+        return new TargetPlan(isNamed, usable, unusable, used.FindAll(name => _devices[name].Config.UnfencesAtJoin))
+        {
+            Spare = used.Where(name => !usable.Exists(level => level.Devices.Contains(name))).ToArray(),
+        };
     }
 
     private bool AddEntries(NodeRecord node, SortedDictionary<int, List<string>> levels)

@@ -15,8 +15,11 @@ internal sealed class FencingUpkeep(StateContext context, NodeTable nodes, Devic
             case Command.KindOneofCase.NodeRemove:
                 devices.DropPathsOfTheRemoved();
                 break;
-            case Command.KindOneofCase.NodeAdd or Command.KindOneofCase.NodeConfigure:
-                devices.Topology.Forget();
+            case Command.KindOneofCase.NodeAdd:
+                devices.Topology.Forget(command.NodeAdd.Name);
+                break;
+            case Command.KindOneofCase.NodeConfigure:
+                devices.Topology.Forget(nodes[new(command.NodeConfigure.Node)].Name);
                 break;
             case Command.KindOneofCase.DeviceConfigure or Command.KindOneofCase.DeviceRemove
                 or Command.KindOneofCase.TopologyConfigure:
@@ -29,20 +32,20 @@ internal sealed class FencingUpkeep(StateContext context, NodeTable nodes, Devic
                     unfencing.Require();
                 }
 
-                devices.Readiness.Renew(NamedIn(command.PathReport));
+                devices.Readiness.Renew(nodes.Named(command.PathReport.Paths.Select(path => path.Target)));
                 return;
             default:
                 return;
         }
 
+        // Other commands can end an incarnation too, and the targets of its reports must not be left out.
+        if (context.FeatureLevel >= FeatureLevels.Tolerance && command is { NodeJoin: null, NodeDown: null, NodeLeave: null })
+        {
+            devices.DropPathsOfTheDead();
+        }
+
         unfencing.EndNeedless();
         unfencing.Require();
-        devices.Readiness.Renew(nodes.All);
-    }
-
-    private List<NodeRecord> NamedIn(PathReport report)
-    {
-        SortedSet<string> names = new(report.Paths.Select(path => path.Target), StringComparer.Ordinal);
-        return [.. nodes.All.Where(node => names.Contains(node.Name))];
+        devices.Readiness.RenewStale();
     }
 }

@@ -12,11 +12,11 @@ internal static class ReadinessRules
     private const int MostNamed = 3;
 
     /// <param name="target">The node that would be fenced.</param>
-    /// <param name="up">How many nodes are up.</param>
+    /// <param name="up">How many nodes are up; null if so many that only some of them probe the target.</param>
     /// <param name="find">Finds a node.</param>
     /// <param name="topology">Devices and levels.</param>
     /// <param name="paths">The members' reports.</param>
-    public static TargetReadiness Of(NodeRecord target, int up, Func<NodeId, NodeRecord?> find, FenceTopology topology, FencePaths paths)
+    public static TargetReadiness Of(NodeRecord target, int? up, Func<NodeId, NodeRecord?> find, FenceTopology topology, FencePaths paths)
     {
         if (topology.Devices.Count == 0 || target.IsArbiter)
         {
@@ -30,7 +30,7 @@ internal static class ReadinessRules
             return new TargetReadiness(Readiness.NotReady, none);
         }
 
-        int others = up - (target.State == NodeLifeState.Up ? 1 : 0);
+        int? others = up - (target.State == NodeLifeState.Up ? 1 : 0);
         if (others == 0)
         {
             return new TargetReadiness(Readiness.NotReady, "no other member is up to carry it out");
@@ -46,7 +46,7 @@ internal static class ReadinessRules
         List<LevelView> views =
             [.. active.Select(level => Distrusted(level, target, topology) ?? View(level, target, others, reporters, paths))];
         bool isTrusted = active.TrueForAll(level => Distrusted(level, target, topology) is null);
-        if (views[0].Able >= Math.Min(2, others) && plan.Unusable.Count == 0 && isTrusted)
+        if (views[0].Able >= Math.Min(2, others ?? 2) && plan.Unusable.Count == 0 && isTrusted)
         {
             return new TargetReadiness(Readiness.Ready, "");
         }
@@ -102,7 +102,7 @@ internal static class ReadinessRules
         return null;
     }
 
-    private static LevelView View(FenceLevel level, NodeRecord target, int others, List<NodeRecord> reporters, FencePaths paths)
+    private static LevelView View(FenceLevel level, NodeRecord target, int? others, List<NodeRecord> reporters, FencePaths paths)
     {
         List<string> able = [];
         List<string> unable = [];
@@ -120,7 +120,7 @@ internal static class ReadinessRules
             }
         }
 
-        int silent = others - reporters.Count;
+        int silent = (others - reporters.Count) ?? 0;
         string from = able.Count == 0 ? "from no member" : $"from {Names(able)}";
         string why = unable.Count == 0 ? "" : $" ({Names(unable)})";
         string rest = silent == 0 ? "" : $", not probed from {silent} {(silent == 1 ? "other" : "others")}";

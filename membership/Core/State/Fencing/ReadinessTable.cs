@@ -6,9 +6,13 @@ namespace Cluster.Membership;
 /// <summary>
 /// Whether each node could be fenced now, and by which members. It is derived from nodes and devices, so it is not saved.
 /// </summary>
-internal sealed class ReadinessTable(StateContext context, NodeTable nodes, FenceTopology topology, FencePaths paths)
+internal sealed class ReadinessTable(
+    StateContext context, NodeTable nodes, FenceTopology topology, FencePaths paths, FencePaths filePaths)
 {
     private readonly SortedDictionary<NodeId, TargetReadiness> _readiness = [];
+
+    // Whether an entry may depend on how many members there are.
+    private bool _countsMembers = true;
 
     public TargetReadiness Of(NodeId node) => _readiness.GetValueOrDefault(node, TargetReadiness.Unknown);
 
@@ -35,11 +39,26 @@ internal sealed class ReadinessTable(StateContext context, NodeTable nodes, Fenc
     /// Whether a member's present incarnation has found a level of a target healthy; null when it can't tell yet.
     /// </summary>
     public bool? CanCarryOut(NodeRecord member, FenceLevel level, NodeId target) =>
-        ReadinessRules.CanCarryOut(member, level, target, paths);
+        level.Devices.Count > 0 ? ReadinessRules.CanCarryOut(member, level, target, paths)
+        : HasHealthyFile(member.Id, target) ? true
+        : null;
+
+    /// <summary>Has the same effect as renewing all nodes.</summary>
+    public void RenewStale()
+    {
+        if (_countsMembers || CountUp() is not null)
+        {
+            context.StaleTargets.AddAll();
+        }
+
+        _countsMembers = false;
+        Renew(context.StaleTargets.Take(nodes));
+    }
 
     public void Renew(IEnumerable<NodeRecord> targets)
     {
-        int up = CountUp();
+        int? up = CountUp();
+        _countsMembers |= up is not null;
         foreach (NodeRecord node in targets)
         {
             TargetReadiness readiness = ReadinessRules.Of(node, up, nodes.Find, topology, paths);
@@ -60,15 +79,14 @@ internal sealed class ReadinessTable(StateContext context, NodeTable nodes, Fenc
                 },
             });
         }
-
-        ForgetReadinessOfTheRemoved();
     }
 
     /// <summary>The state was replaced: subscribers hear of changes by the events that came with it.</summary>
     public void Derive()
     {
         _readiness.Clear();
-        int up = CountUp();
+        _countsMembers = true;
+        int? up = CountUp();
         foreach (NodeRecord node in nodes.All)
         {
             TargetReadiness readiness = ReadinessRules.Of(node, up, nodes.Find, topology, paths);
@@ -79,13 +97,40 @@ internal sealed class ReadinessTable(StateContext context, NodeTable nodes, Fenc
         }
     }
 
-    private int CountUp() => nodes.All.Count(node => node.State == NodeLifeState.Up);
-
-    private void ForgetReadinessOfTheRemoved()
+    public void ForgetReadinessOfTheRemoved()
     {
         foreach (NodeId removed in _readiness.Keys.Where(id => nodes.Find(id) is null).ToArray())
         {
             _readiness.Remove(removed);
         }
+    }
+
+    /// <summary>Null if there are so many members that only some of them probe a target.</summary>
+    private int? CountUp()
+    {
+        int up = 0;
+        foreach (NodeRecord node in nodes.All)
+        {
+            if (node.State == NodeLifeState.Up && ProbePlan.Applies(context.FeatureLevel, ++up))
+            {
+                return null;
+            }
+        }
+
+        return up;
+    }
+
+    /// <summary>The state does not know the levels in a member's file, so any healthy device counts.</summary>
+    private bool HasHealthyFile(NodeId member, NodeId target)
+    {
+        foreach (PathRecord path in filePaths.About(target))
+        {
+            if (path.Reporter == member && path.State is { Verdict: PathVerdict.PathSound, IsPassive: false })
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 }

@@ -15,14 +15,19 @@ internal enum TargetMatch
 /// <summary>Finds the nodes that a selector names, in time linear in the length of a name.</summary>
 internal sealed class TargetMatcher(TargetSelector selector)
 {
+    private readonly HashSet<string> _names = new(selector.Names, StringComparer.Ordinal);
     private readonly Regex? _pattern = selector.Pattern.Length == 0 ? null : Compile(selector.Pattern);
 
     /// <summary>Whether the device itself says which nodes it can stop.</summary>
     public bool ListedByDevice => selector.ListedByDevice;
 
+    /// <summary>The nodes that it names; null if it may match others too.</summary>
+    public IReadOnlyList<string>? OnlyNames =>
+        selector is { Pattern: "", Labels.Count: 0, ListedByDevice: false } ? selector.Names : null;
+
     public TargetMatch Match(NodeRecord node)
     {
-        if (selector.Names.Contains(node.Name))
+        if (_names.Contains(node.Name))
         {
             return TargetMatch.ByName;
         }

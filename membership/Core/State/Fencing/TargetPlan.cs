@@ -5,4 +5,8 @@ namespace Cluster.Membership;
 /// <param name="Levels">The levels that can be used, in ascending order.</param>
 /// <param name="Unusable">Why levels can't be used, in words.</param>
 /// <param name="Unfencing">The devices that must let it in before it may hold anything, by name.</param>
-internal sealed record TargetPlan(bool IsNamed, IReadOnlyList<FenceLevel> Levels, IReadOnlyList<string> Unusable, IReadOnlyList<string> Unfencing);
+internal sealed record TargetPlan(bool IsNamed, IReadOnlyList<FenceLevel> Levels, IReadOnlyList<string> Unusable, IReadOnlyList<string> Unfencing)
+{
+    /// <summary>Enabled devices that name it but are in no usable level. They are probed, as a change may put them to use.</summary>
+    public IReadOnlyList<string> Spare { get; init; } = [];
+}

@@ -70,7 +70,7 @@ internal sealed class UnfencingRules(
     /// </summary>
     public void Require()
     {
-        foreach (NodeRecord node in nodes.All)
+        foreach (NodeRecord node in topology.HasUnfencing ? nodes.All : [])
         {
             node.AwaitsUnfencing |= trust.LacksAnyUnfencing(node);
         }

@@ -128,6 +128,7 @@ internal sealed class NodeLifecycle(StateContext context, NodeTable nodes, Fence
         if (context.HasTrust)
         {
             node.DeviceTrust = node.IsSameMachine(join) ? node.DeviceTrust : [];
+            context.StaleTargets.Add(node.Name);
             node.Identities = DeviceRules.Fault(join.Identities) is null ? [.. join.Identities] : [];
             node.HasCopy = false;
         }

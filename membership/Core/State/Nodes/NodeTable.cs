@@ -7,6 +7,7 @@ namespace Cluster.Membership;
 internal sealed class NodeTable
 {
     private readonly NodeMap<NodeRecord> _nodes = new();
+    private readonly Dictionary<string, NodeRecord> _byName = new(StringComparer.Ordinal);
     private readonly SortedSet<NodeId> _removed = [];
     private readonly StateContext _context;
 
@@ -16,6 +17,7 @@ internal sealed class NodeTable
         foreach (ConfiguredNode node in initialMembers)
         {
             _nodes.Add(node.Id, new NodeRecord(node.Id, node.Name) { IsFounder = true, ConfiguredAddresses = node.Addresses });
+            _byName.TryAdd(node.Name, _nodes[node.Id]);
         }
     }
 
@@ -30,18 +32,11 @@ internal sealed class NodeTable
 
     public NodeRecord? Find(NodeId id) => _nodes.TryGetValue(id, out NodeRecord? node) ? node : null;
 
-    public NodeRecord? Find(string name)
-    {
-        foreach (NodeRecord node in _nodes.Values)
-        {
-            if (node.Name == name)
-            {
-                return node;
-            }
-        }
+    public NodeRecord? Find(string name) => _byName.GetValueOrDefault(name);
 
-        return null;
-    }
+    /// <summary>The nodes that have one of these names, ordered by number.</summary>
+    public List<NodeRecord> Named(IEnumerable<string> names) =>
+        [.. names.Distinct().Select(Find).OfType<NodeRecord>().OrderBy(node => node.Id)];
 
     public bool IsRemoved(NodeId id) => _removed.Contains(id);
 
@@ -66,6 +61,7 @@ internal sealed class NodeTable
         };
         node.SetLabels(add.Labels);
         _nodes.Add(id, node);
+        _byName.TryAdd(node.Name, node);
         PeersVersion++;
         NodeAddedEvent added = new()
         {
@@ -83,6 +79,7 @@ internal sealed class NodeTable
     public void Remove(NodeRecord node, string who)
     {
         _nodes.Remove(node.Id);
+        _byName.Remove(node.Name);
         _removed.Add(node.Id);
         PeersVersion++;
         _context.Emit(new ClusterEvent
@@ -159,6 +156,7 @@ internal sealed class NodeTable
     {
         Dictionary<NodeId, NodeRecord> before = _nodes.Values.ToDictionary(node => node.Id);
         _nodes.Clear();
+        _byName.Clear();
         foreach (SavedNode form in saved.Nodes)
         {
             NodeId id = new(form.Id);
@@ -166,6 +164,7 @@ internal sealed class NodeTable
             NodeRecord node = known?.Name == form.Name ? known : new NodeRecord(id, form.Name);
             SavedForms.Restore(form, node);
             _nodes.Add(id, node);
+            _byName.TryAdd(node.Name, node);
         }
 
         _removed.Clear();

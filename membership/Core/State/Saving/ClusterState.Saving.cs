@@ -65,10 +65,10 @@ public sealed partial class ClusterState
         _tokens.Restore(saved);
         _holds.Restore(saved);
         Drills.Restore(saved.Nodes);
-        _devices.Restore(saved);
         _settings.Restore(saved.Settings);
         _features.SetLevel(saved.FeatureLevel);
         _context.Restore(through, new Epoch(saved.Epoch), Founding.In(bytes));
+        _devices.Restore(saved);
         _ledger.Restore(saved);
         _groups.Restore(saved);
         _cuts.Restore(saved);

@@ -50,7 +50,7 @@ public sealed class PowerInquiryTests
             MembershipOptions options =
                 new() { BootId = "b1", Self = new(1), Nodes = _rig.Node.Founders, Nonce = 1, ToleranceMutations = chosen };
             Listener listener = new(options.Self, new SettingsInForce(options, _rig.State), _rig.State);
-            return new SignJudge(options, _rig.State, new DeviceWitness(_rig.State, listener, default))
+            return new SignJudge(options, _rig.State, new DeviceWitness(options.Self, _rig.State, listener, default))
                 .Judge(_rig.Target, new FenceLevel(1, ["a", "b"]), [new(_rig.KeyOf("a"), Off), new(_rig.KeyOf("b"), second)]);
         }
     }

@@ -19,6 +19,11 @@ internal sealed class PathChecker(World world) : Checker(world)
         }
 
         ClusterState state = at.Core.State;
+        if (ProbePlan.Applies(state))
+        {
+            CheckProbers(state);
+        }
+
         foreach (PathRecord path in World.Members.SelectMany(machine => state.PathsTo(machine.Id)))
         {
             if (state.Topology.FindDevice(path.Device) is not { } device || device.Version != path.State.DeviceVersion)
@@ -29,6 +34,25 @@ internal sealed class PathChecker(World world) : Checker(world)
             if (state.FindNode(path.Reporter) is not { State: NodeLifeState.Up } reporter || reporter.Incarnation != path.Life)
             {
                 Fail($"the report of n{path.Reporter} on {path.Device} counts, but its incarnation {path.Life} is not up");
+            }
+        }
+    }
+
+    /// <summary>Every path has three probers that are members, as far as there are so many.</summary>
+    private void CheckProbers(ClusterState state)
+    {
+        var assignment = ProbeAssignment.Of(state);
+        NodeRecord[] members = [.. state.Nodes.Where(node => node.State == NodeLifeState.Up)];
+        foreach (NodeRecord target in state.Nodes)
+        {
+            foreach (string device in state.Topology.LevelsOf(target).SelectMany(level => level.Devices))
+            {
+                int probers =
+                    members.IntersectBy(assignment.ProbersOf(device, target.Id), node => node.Id).Count(node => node != target);
+                if (probers < Math.Min(3, members.Count(node => node != target && !node.IsSuspect)))
+                {
+                    Fail($"only {probers} of {members.Length} members probe {device} for {target.Name}");
+                }
             }
         }
     }

@@ -6,14 +6,13 @@ using Cluster.Simulation.Worlds;
 namespace Cluster.Simulation.Machines;
 
 /// <summary>
-/// Probes every path from one daemon, now and then and soon after members or devices change. Each reading goes to the core, and
-/// verdicts that have changed go to the cluster.
+/// Probes the paths of one daemon's <see cref="ProbePlan"/>, or every path where none applies, now and then and soon after members
+/// or devices change. Each reading goes to the core, and verdicts that have changed go to the cluster. It leaves out a duty's gap,
+/// so that more readings race with faults.
 /// </summary>
 internal sealed class Prober(World world, Daemon daemon, RandomStream random)
 {
-    /// <summary>Among hundreds of members only so many probe: the cost grows with the square.</summary>
-    private const int MaxProbersAmongMany = 3;
-
+    private SortedDictionary<string, long> _dutySince = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, (ulong Version, string Failure)> _reported = new(StringComparer.Ordinal);
     private Incarnation _life;
     private bool _hasReportedIdentities;
@@ -22,13 +21,7 @@ internal sealed class Prober(World world, Daemon daemon, RandomStream random)
 
     private ClusterState State => daemon.Core.State;
 
-    public void Start()
-    {
-        if (world.Plan.Class != SeedClass.Many || daemon.Machine.Number <= MaxProbersAmongMany)
-        {
-            world.After(random.Ms(0, 100), Look);
-        }
-    }
+    public void Start() => world.After(random.Ms(0, 100), Look);
 
     /// <summary>Why a device gives no reading; empty if it gives one. A probe can't see that a switch will lie about its work.</summary>
     public static string FailureOf(DeviceView device, Daemon daemon) => device.Bmc.Fault switch
@@ -62,10 +55,11 @@ internal sealed class Prober(World world, Daemon daemon, RandomStream random)
     /// <summary>Time passes before the devices answer and again before the core learns of it, so a reading can be outdated.</summary>
     private void Probe()
     {
-        List<Reading> readings = [.. world.Members
-            .Where(target => target != daemon.Machine)
-            .SelectMany(target => DeviceView.InUse(world, daemon, target))
-            .Select(device => new Reading(device, daemon.Core.BeginReading(device.Key, device.Target.Name)))];
+        bool isPlanned = ProbePlan.Applies(State);
+        List<DeviceView> devices = isPlanned ? OnDuty() : InUse().FindAll(device => device.Target != daemon.Machine);
+        List<Reading> readings = devices.ConvertAll(device => new Reading(
+            device,
+            daemon.Core.BeginReading(device.Key, device.Target.Name) is { } start ? start with { IsBatched = isPlanned } : null));
         world.After(random.LogMs(1, 20), () =>
         {
             readings.ForEach(Read);
@@ -75,6 +69,32 @@ internal sealed class Prober(World world, Daemon daemon, RandomStream random)
                 Report(readings);
             });
         });
+    }
+
+    private List<DeviceView> InUse() => [.. world.Members.SelectMany(target => DeviceView.InUse(world, daemon, target))];
+
+    private ProbePlan PlanOf(bool isOfFile, List<DeviceView> devices)
+    {
+        ILookup<string, DeviceKey[]> levels =
+            devices.Where(device => device.Key.IsOfFile).ToLookup(device => device.Target.Name, device => new[] { device.Key });
+        return (isOfFile ? ProbeAssignment.OfFile(State, node => levels[node]) : ProbeAssignment.Of(State))
+            .PlanOf(daemon.Machine.Id);
+    }
+
+    /// <summary>Each simulated device has one target.</summary>
+    private List<DeviceView> OnDuty()
+    {
+        List<DeviceView> devices = InUse();
+        ProbeDuty[] duties = [.. PlanOf(isOfFile: false, devices).Duties, .. PlanOf(isOfFile: true, devices).Duties];
+        SortedDictionary<string, long> since = new(StringComparer.Ordinal);
+        Array.ForEach(duties, duty => since[duty.Device] = _dutySince.GetValueOrDefault(duty.Device, world.Now));
+        _dutySince = since;
+        HashSet<string> due =
+        [
+            .. duties.Where(duty => world.Now >= since[duty.Device] + SimTime.Seconds(duty.Delay.TotalSeconds))
+                .Select(duty => duty.Device),
+        ];
+        return devices.FindAll(device => due.Contains(device.Key.Name));
     }
 
     private void Read(Reading reading)
@@ -116,9 +136,17 @@ internal sealed class Prober(World world, Daemon daemon, RandomStream random)
         }
 
         PathReport report = new() { Node = daemon.Machine.Id.Value, Incarnation = _life.Value };
-        foreach (Reading reading in readings.Where(each => each.Device.Config is not null))
+        if (ProbePlan.Applies(State))
         {
-            Note(report, reading.Device, reading.Failure);
+            _reported.Clear();
+            List<DeviceView> devices = InUse();
+            ILookup<bool, PathState> found = readings.Select(each => Of(each.Device, each.Failure)).ToLookup(path => path.IsOfFile);
+            report.Paths.AddRange(PlanOf(isOfFile: false, devices).News([.. found[false]]));
+            report.Paths.AddRange(PlanOf(isOfFile: true, devices).News([.. found[true]]));
+        }
+        else
+        {
+            readings.FindAll(each => each.Device.Config is not null).ForEach(each => Note(report, each.Device, each.Failure));
         }
 
         if (report.Paths.Count > 0 || !_hasReportedIdentities)
@@ -137,15 +165,18 @@ internal sealed class Prober(World world, Daemon daemon, RandomStream random)
         }
 
         _reported[device.Key.Name] = (device.Key.Version, failure);
-        report.Paths.Add(new PathState
-        {
-            Device = device.Key.Name,
-            DeviceVersion = device.Key.Version,
-            Target = device.Target.Name,
-            Verdict = failure.Length == 0 ? PathVerdict.PathSound : PathVerdict.PathBroken,
-            Failure = failure,
-        });
+        report.Paths.Add(Of(device, failure));
     }
+
+    private static PathState Of(DeviceView device, string failure) => new()
+    {
+        Device = device.Key.Name,
+        DeviceVersion = device.Key.Version,
+        IsOfFile = device.Key.IsOfFile,
+        Target = device.Target.Name,
+        Verdict = failure.Length == 0 ? PathVerdict.PathSound : PathVerdict.PathBroken,
+        Failure = failure,
+    };
 
     private sealed record Reading(DeviceView Device, ReadingStart? Start)
     {
