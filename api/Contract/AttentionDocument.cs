@@ -24,6 +24,9 @@ public sealed record AttentionDocument(string Subject, string Problem, string Re
     /// <summary>Whether it comes from the last known state, and may be over.</summary>
     public bool Stale { get; init; }
 
+    /// <summary>In a summary, all subjects of an item that stands for several; absent otherwise.</summary>
+    public IReadOnlyList<string>? Subjects { get; init; }
+
     /// <summary>Makes an item whose problem consists of the headline and the detail.</summary>
     public static AttentionDocument Of(
         AttentionSeverity severity, string cause, string subject, string headline, string? detail, string remedy) =>

@@ -59,6 +59,9 @@ public sealed record ClusterDocument
     /// <summary>What needs attention, most urgent first, each with a remedy. Empty when the cluster is healthy.</summary>
     public required IReadOnlyList<AttentionDocument> Attention { get; init; }
 
+    /// <summary>The items of <c>attention</c>, with similar ones merged. Absent in a cluster of up to 32 nodes.</summary>
+    public IReadOnlyList<AttentionDocument>? Summary { get; init; }
+
     /// <summary>The document without what changes while nothing happens: times that run, and places in the log.</summary>
     public ClusterDocument WithoutRunningValues() => this with
     {

@@ -49,6 +49,20 @@ public static class QuorumQuestion
         };
     }
 
+    /// <summary>Asks which voters a cluster can lose at once. A few learners stand for all those of a large cluster.</summary>
+    public static QuorumSimulationRequest AboutVoters(ClusterDocument cluster) => !cluster.IsLarge() ? new() : new()
+    {
+        Nodes =
+        [
+            .. cluster.Nodes.Where(node => node.Voting)
+                .Concat(cluster.Nodes.Where(node => !node.Voting).Take(LargeCluster.MaxSmall))
+                .Select(node => Document(Node(node))),
+        ],
+        TwoNode = cluster.Quorum.Policy?.TwoNode,
+        Favoured = FavouredIn(cluster),
+        VotersWanted = (int?)cluster.Quorum.Policy?.VotersWanted,
+    };
+
     private static QuorumDesign DesignOf(QuorumSimulationRequest request, ClusterDocument? cluster) => new()
     {
         Nodes = request.Nodes is { } given ? [.. given.Select(Node)]

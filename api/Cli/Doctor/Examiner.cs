@@ -1,6 +1,7 @@
 using Cluster.Api.Cli.History;
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning;
 
 namespace Cluster.Api.Cli.Doctor;
 
@@ -17,15 +18,31 @@ internal sealed class Examiner(ApiClient api, Func<string, ApiClient> connect)
     /// <summary>How far back it is looked when a node was set aside.</summary>
     private const int NodeEvents = 5000;
 
-    public async Task<Examination> ExamineAsync(CancellationToken cancellation)
+    /// <summary>More would run out of descriptors, or spend a daemon's time limit on the answers of the others.</summary>
+    private const int MaxAtOnce = 32;
+
+    /// <param name="pattern">Which other nodes are asked; null for all.</param>
+    /// <param name="cancellation">Cancels it.</param>
+    public async Task<Examination> ExamineAsync(string? pattern, CancellationToken cancellation)
     {
-        NodeReport first = await ReportAsync(api, cancellation).ConfigureAwait(false);
+        NodeReport first = await ReportAsync(api, null, cancellation).ConfigureAwait(false);
+        if (pattern is not null && !first.Cluster.Nodes.Any(node => ListFilter.Matches(pattern, node.Name)))
+        {
+            throw new CliException(ExitCode.Refused, $"No node matches '{pattern}'. 'clusterctl nodes' lists them.");
+        }
+
         NodeDocument[] others = [.. first.Cluster.Nodes.Where(node => node.State == NodeState.Up && node.Name != first.Node)];
-        (NodeReport? Report, string Why)[] answers =
-            await Task.WhenAll(others.Select(node => TryAsync(node, first.Cluster.Cluster, cancellation))).ConfigureAwait(false);
+        var answers = new (NodeReport? Report, string Why)[others.Length];
+        await Parallel.ForAsync(
+            0,
+            others.Length,
+            new ParallelOptions { MaxDegreeOfParallelism = MaxAtOnce, CancellationToken = cancellation },
+            async (at, stop) => answers[at] = ListFilter.Matches(pattern, others[at].Name)
+                ? await TryAsync(others[at], first.Cluster, stop).ConfigureAwait(false)
+                : (null, "--match leaves it out")).ConfigureAwait(false);
         (QuorumSimulationDocument simulation, _) = await api.PostAsync(
             "/v1/quorum/simulate",
-            new QuorumSimulationRequest(),
+            QuorumQuestion.AboutVoters(first.Cluster),
             ApiJson.Default.QuorumSimulationRequest,
             ApiJson.Default.QuorumSimulationDocument,
             null,
@@ -44,13 +61,23 @@ internal sealed class Examiner(ApiClient api, Func<string, ApiClient> connect)
         };
     }
 
-    private static async Task<NodeReport> ReportAsync(ApiClient client, CancellationToken cancellation)
+    /// <summary>In a large cluster, a daemon is asked only for what the first one, which gave the view, can't know.</summary>
+    private static async Task<NodeReport> ReportAsync(ApiClient client, ClusterDocument? view, CancellationToken cancellation)
     {
-        (ClusterDocument cluster, _) = await client.GetAsync("/v1/cluster", ApiJson.Default.ClusterDocument, cancellation).ConfigureAwait(false);
-        (LinkList links, _) = await client.GetAsync("/v1/links", ApiJson.Default.LinkList, cancellation).ConfigureAwait(false);
-        string metrics = await client.GetTextAsync("/metrics", cancellation).ConfigureAwait(false);
+        bool isBrief = view?.IsLarge() == true;
+        string path = isBrief ? "/v1/cluster?own=true" : "/v1/cluster";
+        (ClusterDocument cluster, _) =
+            await client.GetAsync(path, ApiJson.Default.ClusterDocument, cancellation).ConfigureAwait(false);
+        string peer = isBrief && view!.Quorum.Leader is { } leader && leader != cluster.AnsweredBy
+            ? $"?node={Uri.EscapeDataString(leader)}"
+            : "";
+        (LinkList links, _) =
+            await client.GetAsync($"/v1/links{peer}", ApiJson.Default.LinkList, cancellation).ConfigureAwait(false);
         (SettingsDocument settings, _) = await client.GetAsync("/v1/settings", ApiJson.Default.SettingsDocument, cancellation).ConfigureAwait(false);
         WarningList? warnings = await WarningsAsync(client, cancellation).ConfigureAwait(false);
+        string metrics = isBrief && warnings is not null
+            ? ""
+            : await client.GetTextAsync("/metrics", cancellation).ConfigureAwait(false);
         return new NodeReport(cluster.AnsweredBy, cluster, links.Links, new Metrics(metrics))
         {
             Settings = settings,
@@ -74,7 +101,8 @@ internal sealed class Examiner(ApiClient api, Func<string, ApiClient> connect)
         }
     }
 
-    private async Task<(NodeReport? Report, string Why)> TryAsync(NodeDocument node, string cluster, CancellationToken cancellation)
+    private async Task<(NodeReport? Report, string Why)> TryAsync(
+        NodeDocument node, ClusterDocument view, CancellationToken cancellation)
     {
         if (node is { Suspect: not null, Contact.Kind: ContactKind.None })
         {
@@ -97,10 +125,10 @@ internal sealed class Examiner(ApiClient api, Func<string, ApiClient> connect)
             }
 
             using ApiClient client = connect(url);
-            NodeReport report = await ReportAsync(client, limit.Token).ConfigureAwait(false);
+            NodeReport report = await ReportAsync(client, view, limit.Token).ConfigureAwait(false);
 
             // Where every daemon says a loopback address, it leads from here to another one.
-            return report.Node == node.Name && report.Cluster.Cluster == cluster
+            return report.Node == node.Name && report.Cluster.Cluster == view.Cluster
                 ? (report, "")
                 : (null, $"from here {url} leads to {report.Node} of cluster {report.Cluster.Cluster}");
         }

@@ -49,6 +49,21 @@ internal sealed class ApiClient : IDisposable
     public Task<(T Document, string Text)> GetAsync<T>(string path, JsonTypeInfo<T> type, CancellationToken cancellation) =>
         CallAsync(HttpMethod.Get, path, type, cancellation);
 
+    /// <summary>Reads a document again. If its ETag is unchanged, nothing is transferred and the known one comes back.</summary>
+    public async Task<(T Document, string Tag)> PollAsync<T>(
+        string path, JsonTypeInfo<T> type, (T Document, string Tag)? known, CancellationToken cancellation)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, path);
+        if (known is { Tag.Length: > 0 })
+        {
+            request.Headers.IfNoneMatch.ParseAdd(known.Value.Tag);
+        }
+
+        string tag = "";
+        string text = await ExchangeAsync(request, cancellation, answer => tag = $"{answer.Headers.ETag}").ConfigureAwait(false);
+        return tag.Length > 0 && tag == known?.Tag ? known.Value : (Read(text, type), tag);
+    }
+
     /// <summary>Reads a whole list, page by page. Its text is one document, as if it had come at once.</summary>
     public async Task<(T Document, string Text)> GetListAsync<T>(string path, JsonTypeInfo<T> type, CancellationToken cancellation)
     {
@@ -243,7 +258,8 @@ internal sealed class ApiClient : IDisposable
                 using HttpResponseMessage response = await _http.SendAsync(request, limit.Token).ConfigureAwait(false);
                 look?.Invoke(response);
                 string text = await response.Content.ReadAsStringAsync(limit.Token).ConfigureAwait(false);
-                return response.IsSuccessStatusCode ? text : throw Problem(response.StatusCode, text);
+                bool isKnown = response.StatusCode == HttpStatusCode.NotModified && request.Headers.IfNoneMatch.Count > 0;
+                return response.IsSuccessStatusCode || isKnown ? text : throw Problem(response.StatusCode, text);
             },
             cancellation).ConfigureAwait(false);
     }

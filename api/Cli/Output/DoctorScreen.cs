@@ -1,4 +1,5 @@
 using Cluster.Api.Cli.Doctor;
+using Cluster.Api.Planning;
 using Spectre.Console;
 
 namespace Cluster.Api.Cli.Output;
@@ -12,8 +13,23 @@ internal static class DoctorScreen
     public static void Write(IAnsiConsole console, DoctorDocument document)
     {
         console.MarkupLine($"[bold]{Screen.Text(document.Cluster)}[/], as reported by {Screen.Text(string.Join(", ", document.Asked))}");
+        Write(console, document.Findings);
+    }
+
+    public static void WriteSummary(IAnsiConsole console, DoctorDocument document, IEnumerable<string> nodes)
+    {
+        string asked = LargeCluster.Few(document.Asked);
+        console.MarkupLine($"[bold]{Screen.Text(document.Cluster)}[/], as reported by {Screen.Text(asked)}");
+        IEnumerable<string> counts = document.Findings.CountBy(finding => finding.Severity)
+            .OrderByDescending(each => each.Key).Select(each => $"{each.Value} {Words.Of(each.Key)}");
+        console.WriteLine($"findings: {string.Join(", ", counts.DefaultIfEmpty("none"))}; --all shows each in full");
+        Write(console, FindingSummary.Of(document.Findings, [.. nodes]));
+    }
+
+    private static void Write(IAnsiConsole console, IEnumerable<Finding> findings)
+    {
         console.WriteLine();
-        foreach (Finding finding in document.Findings)
+        foreach (Finding finding in findings)
         {
             string word = Words.Of(finding.Severity);
             string coloured = finding.Severity == Severity.Notice ? word : Screen.Coloured(word, finding.Severity == Severity.Ok, finding.Severity == Severity.Serious);

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning;
 using Spectre.Console;
 
 namespace Cluster.Api.Cli.Output;
@@ -7,7 +8,7 @@ namespace Cluster.Api.Cli.Output;
 /// <summary>Fence devices, their topology, and whether nodes could be fenced.</summary>
 internal static class FencingScreen
 {
-    public static void Write(IAnsiConsole console, FenceDeviceList list)
+    public static void Write(IAnsiConsole console, FenceDeviceList list, bool isBrief, bool withProbes)
     {
         if (list.Devices.Count == 0)
         {
@@ -20,8 +21,12 @@ internal static class FencingScreen
             ["device", "agent", "level", "used for", "where", "version", ""],
             list.Devices.Select(device => new[]
             {
-                device.Name, device.Device.Agent ?? "", Number(device.Device.Level ?? 1), device.UsedFor.Count == 0 ? "no node" : string.Join(' ', device.UsedFor),
-                Words.Of(device.Source), device.Version == 0 ? "-" : Number(device.Version), device.Device.Disabled ? "disabled" : device.Trouble ?? "",
+                device.Name, device.Device.Agent ?? "", Number(device.Device.Level ?? 1),
+                device.UsedFor.Count == 0 ? "no node"
+                    : isBrief ? LargeCluster.Few(device.UsedFor) : string.Join(' ', device.UsedFor),
+                Words.Of(device.Source), device.Version == 0 ? "-" : Number(device.Version),
+                device.Device.Disabled ? "disabled" : device.Trouble
+                    ?? (withProbes && device.FailsFor is { } nodes ? $"probes fail for {LargeCluster.Few(nodes)}" : ""),
             }));
     }
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning;
 using Spectre.Console;
 using GroupWaitKinds = Cluster.Membership.GroupWaitKinds;
 
@@ -8,20 +9,21 @@ namespace Cluster.Api.Cli.Output;
 /// <summary>The groups, and one group.</summary>
 internal static class GroupsScreen
 {
-    public static void Write(IAnsiConsole console, IReadOnlyList<GroupDocument> groups)
+    public static void Write(IAnsiConsole console, IReadOnlyList<GroupDocument> groups, bool isBrief)
     {
-        WriteTable(console, groups);
+        WriteTable(console, groups, isBrief);
         foreach (GroupDocument group in groups)
         {
             WriteStall(console, group);
         }
     }
 
-    public static void WriteTable(IAnsiConsole console, IReadOnlyList<GroupDocument> groups)
+    public static void WriteTable(IAnsiConsole console, IReadOnlyList<GroupDocument> groups, bool isBrief)
     {
         Table table = Screen.NewTable("group", "state", "generation", "members", "waits for");
         foreach (GroupDocument group in groups)
         {
+            string[] members = [.. group.Members.Select(member => member.Node)];
             table.AddRow(
                 Screen.Text(group.Name),
                 group.Stall is { } stall
@@ -29,8 +31,10 @@ internal static class GroupsScreen
                     : WaitsForQuorum(group) ? $"[yellow]{State(group)}[/]"
                     : Screen.Coloured(Words.Of(group.State), group.State == GroupState.Ready && group.WaitsFor.Count == 0, group.State == GroupState.Stopped),
                 Number(group.Generation),
-                Screen.Text(string.Join(' ', group.Members.Select(member => member.Node))),
-                group.WaitsFor.Count == 0 ? "-" : Screen.Text(string.Join(", ", group.WaitsFor)));
+                Screen.Text(isBrief ? LargeCluster.Few(members) : string.Join(' ', members)),
+                group.WaitsFor.Count == 0 ? "-" : Screen.Text(isBrief && group.WaitsFor.Count > 1
+                    ? $"{group.WaitsFor[0]} and {group.WaitsFor.Count - 1} more"
+                    : string.Join(", ", group.WaitsFor)));
         }
 
         console.Write(table);

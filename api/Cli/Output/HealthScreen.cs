@@ -1,5 +1,6 @@
 using System.Globalization;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning;
 using Spectre.Console;
 
 namespace Cluster.Api.Cli.Output;
@@ -17,7 +18,7 @@ internal static class HealthScreen
 
         console.WriteLine();
         console.MarkupLine("[bold]The cluster needs attention[/]; clusterctl status shows what to do");
-        foreach (AttentionDocument each in cluster.Attention)
+        foreach (AttentionDocument each in cluster.IsLarge() ? AttentionSummary.Of(cluster.Attention) : cluster.Attention)
         {
             console.MarkupLine(Problem(each));
         }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning;
 using Spectre.Console;
 
 namespace Cluster.Api.Cli.Output;
@@ -16,7 +17,7 @@ internal static class QuorumScreen
         NodeDocument[] voters = [.. cluster.Nodes.Where(node => node.Voting && node.Contact is not null)];
         Nodes(console, "heard", [.. voters.Where(node => node.Contact!.Kind != ContactKind.None).Select(Heard)]);
         Nodes(console, "not heard", [.. voters.Where(node => node.Contact!.Kind == ContactKind.None).Select(Heard)]);
-        Nodes(console, "learners", quorum.Learners);
+        Nodes(console, "learners", LargeCluster.AreMany(quorum.Learners) ? [LargeCluster.Few(quorum.Learners)] : quorum.Learners);
         Nodes(console, "leaving the voters", quorum.Outgoing);
         Nodes(console, "waits for", quorum.Missing);
         Nodes(console, "left to an operator", quorum.LeftToOperator);

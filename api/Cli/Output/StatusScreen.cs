@@ -8,13 +8,88 @@ namespace Cluster.Api.Cli.Output;
 /// <summary>The status on one screen: quorum, nodes, open fence operations, groups, and what to do.</summary>
 internal static class StatusScreen
 {
-    public static void Write(IAnsiConsole console, ClusterDocument cluster)
+    private const int MaxRows = 10;
+
+    /// <summary>A large cluster is summarized, unless <paramref name="inFull"/> is set.</summary>
+    public static void Write(IAnsiConsole console, ClusterDocument cluster, bool inFull = false)
     {
         Head(console, cluster);
-        Nodes(console, cluster);
-        Operations(console, cluster);
-        Groups(console, cluster);
-        Attention(console, cluster);
+        if (cluster.IsLarge() && !inFull)
+        {
+            Summary(console, cluster);
+        }
+        else
+        {
+            Body(console, cluster, cluster, isBrief: false);
+        }
+    }
+
+    /// <summary>The verdict on the whole cluster, and all of the part that a filter has left.</summary>
+    public static void WritePart(IAnsiConsole console, ClusterDocument cluster, ClusterDocument part)
+    {
+        Head(console, cluster);
+        console.WriteLine($"the filter selects {part.Nodes.Count} of {cluster.Nodes.Count} nodes "
+            + $"and {part.Attention.Count} of {cluster.Attention.Count} problems");
+        console.WriteLine();
+        Body(console, cluster, part, cluster.IsLarge());
+    }
+
+    private static void Body(IAnsiConsole console, ClusterDocument cluster, ClusterDocument part, bool isBrief)
+    {
+        Nodes(console, cluster, part.Nodes);
+        Operations(console, part);
+        Groups(console, part, isBrief);
+        Attention(console, part.Attention);
+    }
+
+    private static void Summary(IAnsiConsole console, ClusterDocument cluster)
+    {
+        GroupDocument[] groups = [.. ListKinds.Groups.WorstFirst(cluster.Groups.Where(group => group.State != GroupState.Empty))];
+        NodeDocument[] up = [.. cluster.Nodes.Where(node => node is { State: NodeState.Up, Arbiter: false })];
+        IReadOnlyList<FenceOperationDocument> open = cluster.OpenFenceOperations;
+        Counts("nodes", cluster.Nodes.Count, ListKinds.Nodes.Tally(cluster.Nodes));
+        Counts("fencing of nodes that are up", up.Length, Tally(up.OrderByDescending(node => node.Readiness).Select(
+            node => node.ReadinessCause == AttentionCauses.NoFenceDevice ? "without a device" : Words.Of(node.Readiness))));
+        Counts("fence operations", open.Count, Tally(open.Select(each => each.Held is null ? Words.Of(each.Phase) : "held")));
+        Counts("groups", groups.Length, ListKinds.Groups.Tally(groups));
+
+        IReadOnlyList<AttentionDocument> problems = AttentionSummary.Of(cluster.Attention);
+        Attention(console, [.. problems.Take(MaxRows)]);
+        More(problems.Count - MaxRows, "problems", "status --all");
+
+        // The nodes that stand for a problem come first, so that one kind of problem does not fill the table.
+        HashSet<string> named = [.. problems.Select(item => item.Subject)];
+        NodeDocument[] nodes =
+        [
+            .. ListKinds.Nodes.WorstFirst(cluster.Nodes)
+                .Where(node => named.Contains(node.Name) || ListKinds.Nodes.HasProblem(node) || node.Voting || node.Draining)
+                .OrderByDescending(node => named.Contains(node.Name))
+                .Take(MaxRows),
+        ];
+        console.WriteLine();
+        Nodes(console, cluster, ListKinds.Nodes.WorstFirst(nodes));
+        More(cluster.Nodes.Count - nodes.Length, "nodes", "status --match PATTERN, or clusterctl nodes --problems");
+        Groups(console, cluster with { Groups = [.. groups.Take(MaxRows)] }, isBrief: true);
+        More(groups.Length - MaxRows, "groups", "groups");
+
+        void Counts(string what, int count, string tally)
+        {
+            if (count > 0)
+            {
+                console.MarkupLine($"[bold]{what}[/] ({count}){(cluster.Quorum.Stale ? ", last known" : "")}: {tally}");
+            }
+        }
+
+        void More(int count, string what, string command)
+        {
+            if (count > 0)
+            {
+                console.WriteLine($"{what} not shown: {count}; see clusterctl {command}");
+            }
+        }
+
+        static string Tally(IEnumerable<string> words) =>
+            string.Join(", ", words.CountBy(word => word).Select(each => $"{each.Value} {each.Key}"));
     }
 
     private static void Head(IAnsiConsole console, ClusterDocument cluster)
@@ -44,10 +119,10 @@ internal static class StatusScreen
             : $"[red]{Screen.Text($"watchdog of {node}: {watchdog.Identity}, NOT petted ({Words.Of(watchdog.Verdict)}): the machine is reset in {left}{pills}")}[/]";
     }
 
-    private static void Nodes(IAnsiConsole console, ClusterDocument cluster)
+    private static void Nodes(IAnsiConsole console, ClusterDocument cluster, IEnumerable<NodeDocument> nodes)
     {
         Table table = Screen.NewTable("node", "state", "incarnation", "evidence", "fence levels", "could be fenced", "since (UTC)", "heard", "");
-        foreach (NodeDocument node in cluster.Nodes)
+        foreach (NodeDocument node in nodes)
         {
             string remark = string.Join(
                 "; ",
@@ -91,7 +166,7 @@ internal static class StatusScreen
         }
     }
 
-    private static void Groups(IAnsiConsole console, ClusterDocument cluster)
+    private static void Groups(IAnsiConsole console, ClusterDocument cluster, bool isBrief)
     {
         if (cluster.Services is { } services)
         {
@@ -106,19 +181,19 @@ internal static class StatusScreen
         }
 
         console.WriteLine();
-        GroupsScreen.WriteTable(console, groups);
+        GroupsScreen.WriteTable(console, groups, isBrief);
     }
 
-    private static void Attention(IAnsiConsole console, ClusterDocument cluster)
+    private static void Attention(IAnsiConsole console, IReadOnlyList<AttentionDocument> items)
     {
-        if (cluster.Attention.Count == 0)
+        if (items.Count == 0)
         {
             return;
         }
 
         console.WriteLine();
         console.MarkupLine("[bold]What to do[/]");
-        foreach (AttentionDocument each in cluster.Attention)
+        foreach (AttentionDocument each in items)
         {
             console.MarkupLine(HealthScreen.Problem(each));
 
@@ -130,7 +205,7 @@ internal static class StatusScreen
 
     private static string? Draining(ClusterDocument cluster, NodeDocument node)
     {
-        string[] there = Words.GroupsOn(node.Name, cluster.Groups);
+        string[] there = node.Draining ? Words.GroupsOn(node.Name, cluster.Groups) : [];
         return node is not { Draining: true, State: NodeState.Up, Stale: false } ? null
             : there.Length == 0 ? "drained: may leave"
             : $"being drained: lock managers still in {string.Join(", ", there)}";

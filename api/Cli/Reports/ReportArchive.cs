@@ -25,7 +25,7 @@ internal sealed class ReportArchive(Stream target, string folder) : IDisposable
         if (part.Read("status.json", ApiJson.Default.ClusterDocument) is { } status)
         {
             using var screen = new StringWriter();
-            StatusScreen.Write((console with { Out = screen, Colours = false, Width = 160 }).Rich(), status);
+            StatusScreen.Write((console with { Out = screen, Colours = false, Width = 160 }).Rich(), status, inFull: true);
             Add(screen.ToString(), ["nodes", part.Name, "status.txt"]);
         }
     }

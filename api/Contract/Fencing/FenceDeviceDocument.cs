@@ -29,6 +29,9 @@ public sealed record FenceDeviceDocument
     /// <summary>The nodes that it is used for now, by its own targets or by the topology.</summary>
     public required IReadOnlyList<string> UsedFor { get; init; }
 
+    /// <summary>The nodes for which a member's last probe of it failed; absent if there is none.</summary>
+    public IReadOnlyList<string>? FailsFor { get; init; }
+
     /// <summary>Why the answering node's daemon cannot use it; absent when it can.</summary>
     public string? Trouble { get; init; }
 

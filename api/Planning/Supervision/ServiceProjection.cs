@@ -13,19 +13,32 @@ public static class ServiceProjection
     /// <summary>Why an arbiter is unavailable.</summary>
     public const string Arbiter = "is an arbiter";
 
-    public static ServiceList Of(ClusterState state, string answeredBy)
-    {
-        ServiceHostDocument[] hosts = [.. state.Nodes.Select(node => Host(node, state))];
-        ServiceDocument[] services = [.. state.Services.Select(saved => Service(saved, state, hosts)).OfType<ServiceDocument>()];
-        var list = new ServiceList(answeredBy, state.AppliedIndex.Value, services, hosts);
-        return list with { Services = [.. services.Select(service => Judged(service, list))] };
-    }
+    public static ServiceList Of(ClusterState state, string answeredBy) => Copy(state, answeredBy).Value;
 
-    private static ServiceHostDocument Host(NodeRecord node, ClusterState state)
+    /// <summary>Only copies. The first reader of the value parses and judges, on any thread and without the state.</summary>
+    public static Lazy<ServiceList> Copy(ClusterState state, string answeredBy)
     {
         GroupRecord? group = state.FindGroup(ServiceNames.SupervisorGroup);
-        ulong? supervisor = group?.Members.LastOrDefault(each => each.Member.Node == node.Id)?.Member.Id.Value;
-        bool isSilent = group is not null && group.Departed.Any(each => !each.Clean && each.Member.Node == node.Id);
+        var supervisors = (group?.Members ?? []).ToLookup(each => each.Member.Node, each => (ulong?)each.Member.Id.Value);
+        HashSet<NodeId> silent = [.. (group?.Departed ?? []).Where(each => !each.Clean).Select(each => each.Member.Node)];
+        HashSet<NodeId> withOperation = [.. state.OpenOperations.Select(operation => operation.Node)];
+        ServiceHostDocument[] hosts =
+        [
+            .. state.Nodes.Select(node => Host(
+                node, state, supervisors[node.Id].LastOrDefault(), silent.Contains(node.Id), withOperation.Contains(node.Id))),
+        ];
+        Func<ServiceDocument?>[] copies = [.. state.Services.Select(saved => Service(saved, state, hosts))];
+        ulong index = state.AppliedIndex.Value;
+        return new(() =>
+        {
+            var list = new ServiceList(answeredBy, index, [.. copies.Select(parse => parse()).OfType<ServiceDocument>()], hosts);
+            return list with { Services = [.. list.Services.Select(service => Judged(service, list))] };
+        });
+    }
+
+    private static ServiceHostDocument Host(
+        NodeRecord node, ClusterState state, ulong? supervisor, bool isSilent, bool hasOperation)
+    {
         return new ServiceHostDocument
         {
             Id = node.Id.Value,
@@ -42,50 +55,51 @@ public static class ServiceProjection
                 { IsDraining: true } => "is drained",
                 { IsSuspect: true } => "is suspect",
                 { AwaitsUnfencing: true } => "is not unfenced yet",
-                _ when state.OpenOperation(node.Id, node.Incarnation) is not null => "is being fenced",
+                _ when hasOperation && state.OpenOperation(node.Id, node.Incarnation) is not null => "is being fenced",
                 _ when supervisor is null => isSilent ? "has a hung supervisor" : "runs no supervisor",
                 _ => null,
             },
         };
     }
 
-    private static ServiceDocument? Service(SavedService saved, ClusterState state, ServiceHostDocument[] hosts)
+    private static Func<ServiceDocument?> Service(SavedService saved, ClusterState state, ServiceHostDocument[] hosts)
     {
-        if (Read(saved.Value, ApiJson.Default.ServiceDefinition) is not { } definition)
-        {
-            return null;
-        }
-
-        List<ServiceReportDocument> reports = [];
+        List<(string Node, ulong Version, bool IsCurrent, string Value)> reports = [];
         foreach (var report in saved.Reports)
         {
-            if (state.FindNode(new NodeId(report.Node)) is { } node
-                && Read(report.Value, ApiJson.Default.ServiceCondition) is { } condition)
+            if (state.FindNode(new NodeId(report.Node)) is { } node)
             {
                 bool mayRun = node.State is NodeLifeState.Up or NodeLifeState.Down;
-                reports.Add(new(node.Name, report.Version, mayRun && node.Incarnation.Value == report.Incarnation, condition));
+                reports.Add((node.Name, report.Version, mayRun && node.Incarnation.Value == report.Incarnation, report.Value));
             }
         }
 
         GroupRecord? group = state.FindGroup(ServiceNames.GroupOf(saved.Name));
         GroupMember? unproven = group?.Departed.FirstOrDefault(each => !each.Clean)?.Member;
         string? holder = (group?.Members.FirstOrDefault()?.Member ?? unproven)?.NodeName;
-        return new ServiceDocument
+        bool isCutOff = unproven is not null && state.FindNode(unproven.Node) is { State: NodeLifeState.Fenced };
+        var (name, value, version, who, changedAt) = (saved.Name, saved.Value, saved.Version, saved.Who, saved.ChangedAtUnixMs);
+        return () => Read(value, ApiJson.Default.ServiceDefinition) is not { } definition ? null : new ServiceDocument
         {
-            Name = saved.Name,
-            Url = $"/v1/services/{saved.Name}",
+            Name = name,
+            Url = $"/v1/services/{name}",
             State = unproven is null ? ServiceState.Pending : ServiceState.AwaitsFencing,
             Detail = unproven is null ? null
-                : state.FindNode(unproven.Node) is { State: NodeLifeState.Fenced }
-                    ? $"{unproven.NodeName} is only cut off from its storage or network, and may still run it"
+                : isCutOff ? $"{unproven.NodeName} is only cut off from its storage or network, and may still run it"
                 : $"{unproven.NodeName} may still run it",
             Node = holder,
             Supervised = hosts.Any(host => host.Name == holder && host.Supervisor is not null),
             Definition = definition,
-            Version = saved.Version,
-            Who = saved.Who,
-            ChangedAt = DateTimeOffset.FromUnixTimeMilliseconds(saved.ChangedAtUnixMs).UtcDateTime,
-            Reports = reports,
+            Version = version,
+            Who = who,
+            ChangedAt = DateTimeOffset.FromUnixTimeMilliseconds(changedAt).UtcDateTime,
+            Reports =
+            [
+                .. from report in reports
+                   let condition = Read(report.Value, ApiJson.Default.ServiceCondition)
+                   where condition is not null
+                   select new ServiceReportDocument(report.Node, report.Version, report.IsCurrent, condition),
+            ],
         };
     }
 
@@ -133,9 +147,10 @@ public static class ServiceProjection
             return (ServiceState.Pending, copy);
         }
 
-        ServiceHostDocument[] allowed = [.. list.Hosts.Where(host => ServicePlacement.Allows(service, host.Name))];
-        bool hasFailed = allowed.Any(host => ServicePlacement.HasFailed(service, host.Name));
-        string reasons = string.Join("; ", allowed.Select(host => $"{host.Name} {ServicePlacement.Objection(service, host)}"));
+        bool hasFailed = service.Reports.Any(
+            report => ServicePlacement.HasFailed(service, report) && ServicePlacement.Allows(service, report.Node));
+        string reasons = LargeCluster.Names(
+            [.. ServicePlacement.Objections(list, service).Select(each => $"{each.Host.Name} {each.Text}")], "; ");
         return (hasFailed ? ServiceState.Failed : ServiceState.Pending, $"no node can run it: {reasons}");
     }
 

@@ -1,4 +1,5 @@
 using Cluster.Api.Contract;
+using Cluster.Api.Planning;
 
 namespace Cluster.Api.Server.Cluster;
 
@@ -30,10 +31,15 @@ internal static class Advisor
             .. view.Quorum.Stale ? replicated.Select(item => Advice.LastKnown(item, view.Quorum.Quorate)) : replicated,
             .. LinkAdvice.Of(view, facts),
             .. ReadinessAdvice.Of(view),
-            .. OrphanAdvice.Of(view, facts),
+            .. facts.Orphans,
             .. facts.Kubernetes,
         ];
         AttentionDocument[] attention = [.. all.OrderBy(each => each.Stale).ThenByDescending(each => each.Severity)];
-        return view with { Healthy = attention.Length == 0, Attention = attention };
+        return view with
+        {
+            Healthy = attention.Length == 0,
+            Attention = attention,
+            Summary = view.IsLarge() ? AttentionSummary.Of(attention) : null,
+        };
     }
 }

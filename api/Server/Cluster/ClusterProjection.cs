@@ -23,26 +23,30 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
     /// <summary>The readiness of a node whose devices are in this daemon's file, while it has probed none of them.</summary>
     public static readonly TargetReadiness NotProbed = new(Readiness.Unknown, "");
 
+    private (ulong Index, Lazy<ServiceList> List)? _services;
+
     /// <summary>By node name, the readiness that this daemon's own devices give; null where they give none.</summary>
     public Func<string, TargetReadiness?> FileReadiness { get; init; } = _ => null;
 
     /// <param name="node">The node.</param>
     /// <param name="state">The state that is shown: the node's, or one in which something was tried.</param>
     /// <param name="now">The time.</param>
-    public ClusterDocument Of(ClusterNode node, ClusterState state, MonotonicTime now)
+    /// <returns>What completes the document. It does not touch the state, and is called off the loop.</returns>
+    public Func<ClusterDocument> Copy(ClusterNode node, ClusterState state, MonotonicTime now)
     {
         QuorumDocument quorum = Quorum(node, state, now);
-        NodeDocument[] nodes =
-            [.. state.Nodes.Select(record => Node(record, quorum.Leader, state, Suspicion(record, node, now)))];
-        FenceOperationDocument[] open =
+        ILookup<NodeId, FenceOperation> releases = state.Releases.ToLookup(operation => operation.Node);
+        (NodeDocument Node, bool IsOfFile)[] nodes =
         [
-            .. state.Operations
-                .Where(operation => operation.Phase != FencePhase.Closed)
-                .Select(operation => OperationProjection.Of(operation, state)),
+            .. state.Nodes.Select(record => (
+                Node(record, quorum.Leader, state, Suspicion(record, node, now), releases[record.Id].LastOrDefault()),
+                !record.IsArbiter && !state.Topology.Names(record))),
         ];
+        FenceOperationDocument[] open = [.. state.OpenOperations.Select(operation => OperationProjection.Of(operation, state))];
         GroupDocument[] groups =
             [.. state.Groups.Select(record => StallProjection.With(Group(record, node, now), state.StallOf(record)))];
-        return new ClusterDocument
+        Lazy<ServiceList>? services = state.Services.Count == 0 ? null : Services(node, state);
+        var copy = new ClusterDocument
         {
             Cluster = cluster,
             AnsweredBy = state.FindNode(self)?.Name ?? self.ToString(),
@@ -54,14 +58,40 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
             Epoch = state.Epoch.Value,
             Position = state.Events.Last.ToString(),
             Quorum = quorum,
-            Nodes = nodes,
+            Nodes = [],
             OpenFenceOperations = open,
             Groups = groups,
             Cuts = StallProjection.CutsOf(state.Cuts, id => NameOf(state, id)),
-            Services = state.Services.Count == 0 ? null : ServiceProjection.Of(state, NameOf(state, self)).Services,
             Attention = [],
         };
+        return () => copy with
+        {
+            Nodes = [.. nodes.Select(each => each.IsOfFile ? WithFileReadiness(each.Node) : each.Node)],
+            Services = services?.Value.Services,
+        };
     }
+
+    /// <summary>The same list until an entry is applied, because each node's supervisor asks every second.</summary>
+    public Lazy<ServiceList> Services(ClusterNode node, ClusterState state)
+    {
+        if (state != node.State)
+        {
+            return ServiceProjection.Copy(state, NameOf(state, self));
+        }
+
+        if (_services?.Index != state.AppliedIndex.Value)
+        {
+            _services = (state.AppliedIndex.Value, ServiceProjection.Copy(state, NameOf(state, self)));
+        }
+
+        return _services.Value.List;
+    }
+
+    public OwnStatus Own(ClusterNode node, ClusterState state, MonotonicTime now) => new(
+        NameOf(state, self),
+        state.FindNode(self) is { } own ? DocumentMap.Of(own.State) : null,
+        node.Log.Status.Leader is { IsNone: false } leader ? NameOf(state, leader) : null,
+        node.LeaseDeadline > now);
 
     private static QuorumDocument Quorum(ClusterNode node, ClusterState state, MonotonicTime now)
     {
@@ -95,7 +125,8 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
 
     private static string NameOf(ClusterState state, NodeId id) => state.FindNode(id)?.Name ?? id.ToString();
 
-    private NodeDocument Node(NodeRecord record, string? leader, ClusterState state, SuspicionDocument? suspicion) => new()
+    private NodeDocument Node(
+        NodeRecord record, string? leader, ClusterState state, SuspicionDocument? suspicion, FenceOperation? release) => new()
     {
         Id = record.Id.Value,
         Name = record.Name,
@@ -105,7 +136,7 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
         RebootLoop = record is { IsInRebootLoop: true, State: not NodeLifeState.Left },
         LeftOff = record.IsLeftOff,
         HasWorkload = record.HasWorkload,
-        PendingRelease = ReleaseProjection.PendingOf(record, state),
+        PendingRelease = ReleaseProjection.PendingOf(record, release),
         NearMisses = record.NearMisses.Count == 0 ? null : [.. record.NearMisses.Select(DocumentMap.Of)],
         Incarnation = record.Incarnation.Value,
         Voting = state.Configuration.IsVoter(record.Id),
@@ -122,8 +153,8 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
         Leader = record.Name == leader,
         Evidence = DocumentMap.Of(record.Evidence),
         FenceLevels = state.Topology.Names(record) ? [.. state.Topology.LevelsOf(record).Select(level => level.Number)] : policy.Levels.GetValueOrDefault(record.Id) ?? [],
-        Readiness = FencingProjection.Of(ReadinessOf(record, state).Readiness),
-        ReadinessBecause = DocumentMap.Optional(ReadinessOf(record, state).Because),
+        Readiness = FencingProjection.Of(state.ReadinessOf(record.Id).Readiness),
+        ReadinessBecause = DocumentMap.Optional(state.ReadinessOf(record.Id).Because),
         AwaitsUnfencing = record.AwaitsUnfencing,
         RestartGraceMs = record.IsRestarting ? (long)record.RestartGrace.TotalMilliseconds : null,
         SelfFencingMs = record.SelfFencing > TimeSpan.Zero && ExposedGuard.Read(record.SelfFencing) == WatchdogExposure.None
@@ -191,8 +222,8 @@ internal sealed class ClusterProjection(string cluster, NodeId self, FencePolicy
     };
 
     /// <summary>The replicated state knows nothing of the devices in the daemons' files, so it can't judge their targets.</summary>
-    private TargetReadiness ReadinessOf(NodeRecord record, ClusterState state) =>
-        state.Topology.Names(record) || record.IsArbiter ? state.ReadinessOf(record.Id)
-        : FileReadiness(record.Name)
-            ?? (policy.Levels.GetValueOrDefault(record.Id) is { Count: > 0 } ? NotProbed : state.ReadinessOf(record.Id));
+    private NodeDocument WithFileReadiness(NodeDocument node) =>
+        (FileReadiness(node.Name) ?? (node.FenceLevels.Count > 0 ? (TargetReadiness?)NotProbed : null)) is var (readiness, why)
+            ? node with { Readiness = FencingProjection.Of(readiness), ReadinessBecause = DocumentMap.Optional(why) }
+            : node;
 }

@@ -26,6 +26,10 @@ internal interface ICluster : IClusterHistory
     /// <exception cref="TimeoutException">The node's loop does not answer.</exception>
     Task<ClusterDocument> ReadAsync(CancellationToken cancellation);
 
+    /// <summary>This node alone, at a cost that does not grow with the cluster.</summary>
+    /// <exception cref="TimeoutException">The node's loop does not answer.</exception>
+    Task<OwnStatus> ReadOwnStatusAsync(CancellationToken cancellation);
+
     /// <summary>Updates the part of the health status that lock managers and peers must be asked for. Never fails.</summary>
     Task RefreshHealthAsync(CancellationToken cancellation);
 

@@ -14,9 +14,9 @@ internal static class ReleaseProjection
     public static WorkloadReleaseData Of(WorkloadReleaseEvent step, ulong epoch) =>
         new(step.Operation, step.Name, Advice.Word(step.Step), step.Detail) { Epoch = epoch };
 
-    public static WorkloadDocument? PendingOf(NodeRecord node, ClusterState state)
+    public static WorkloadDocument? PendingOf(NodeRecord node, FenceOperation? latest)
     {
-        if (state.Releases.LastOrDefault(each => each.Node == node.Id) is not { Release: { } release } operation)
+        if (latest is not { Release: { } release } operation)
         {
             return null;
         }

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Cluster.Api.Contract;
-using Cluster.Api.Planning.Supervision;
 using Cluster.Api.Server.Fencing;
 using Cluster.Api.Server.Http;
 using Cluster.Api.Server.Locks;
@@ -38,6 +37,9 @@ internal sealed partial class RuntimeCluster(
     private readonly OwnReadiness _readiness = readiness ?? new OwnReadiness(runtime, self, fencing);
     private OrphanWatch? _orphans;
 
+    public OrphanWatch Orphans => LazyInitializer.EnsureInitialized(ref _orphans, () => new OrphanWatch(
+        this, (node, cancellation) => runtime.AskDaemonAsync(new NodeId(node), OrphanWatch.Topic, "all", cancellation)));
+
     /// <summary>What the last survey of Kubernetes has found.</summary>
     public IReadOnlyList<AttentionDocument> Kubernetes { get; set; } = [];
 
@@ -63,7 +65,10 @@ internal sealed partial class RuntimeCluster(
     /// <inheritdoc/>
     public Task RefreshHealthAsync(CancellationToken cancellation) => Task.WhenAll(
         RefreshOwnReadinessAsync(cancellation),
-        LazyInitializer.EnsureInitialized(ref _orphans, () => new OrphanWatch(this)).RefreshAsync(cancellation));
+        Orphans.RefreshAsync(cancellation));
+
+    /// <inheritdoc/>
+    public Task<OwnStatus> ReadOwnStatusAsync(CancellationToken cancellation) => OnLoopAsync(projection.Own, cancellation);
 
     /// <inheritdoc/>
     public async Task<FenceReadinessDocument?> RefreshOwnReadinessAsync(CancellationToken cancellation)
@@ -75,9 +80,9 @@ internal sealed partial class RuntimeCluster(
     /// <inheritdoc/>
     public async Task<ClusterDocument> ReadAsync(CancellationToken cancellation)
     {
-        (ClusterDocument known, MembershipTiming timing, Dictionary<uint, int> votes, QuorumFacts? quorum) = await OnLoopAsync(
+        var (complete, timing, votes, quorum) = await OnLoopAsync(
             (node, state, now) => (
-                projection.Of(node, state, now),
+                projection.Copy(node, state, now),
                 node.Settings.Timing,
                 state.Voters.ToDictionary(voter => voter.Value, state.VotesOf),
                 node.IsQuorate(now) ? null : QuorumFacts.Of(node, runtime.FullDataPath, now)),
@@ -85,7 +90,7 @@ internal sealed partial class RuntimeCluster(
 
         // For readers that must not wait: their next read has the answer.
         _ = _readiness.RefreshAsync();
-        return Advisor.Judge(known, new LocalFacts
+        return Advisor.Judge(complete(), new LocalFacts
         {
             Now = DateTime.UtcNow,
             Timing = timing,
@@ -94,7 +99,7 @@ internal sealed partial class RuntimeCluster(
             Votes = votes,
             Quorum = quorum,
             OwnReadiness = _readiness.Latest,
-            WaitsForOrphans = _orphans?.Found,
+            Orphans = _orphans?.Found ?? [],
             Kubernetes = Kubernetes,
             Condition = runtime.Condition,
             Watchdog = guard?.Document(),
@@ -224,8 +229,8 @@ internal sealed partial class RuntimeCluster(
     public Task<FencingView> ReadFencingAsync(CancellationToken cancellation) => OnLoopAsync((node, state, _) => FencingViewReader.Read(node, state, self), cancellation);
 
     /// <inheritdoc/>
-    public Task<ServiceList> ReadServicesAsync(CancellationToken cancellation) =>
-        OnLoopAsync((_, state, _) => ServiceProjection.Of(state, state.FindNode(self)?.Name ?? self.ToString()), cancellation);
+    public async Task<ServiceList> ReadServicesAsync(CancellationToken cancellation) =>
+        (await OnLoopAsync((node, state, _) => projection.Services(node, state), cancellation).ConfigureAwait(false)).Value;
 
     /// <inheritdoc/>
     public Task<DrillsView> ReadDrillsAsync(CancellationToken cancellation) => OnLoopAsync((_, state, _) => DrillsView.Of(state), cancellation);

@@ -10,7 +10,18 @@ internal static class DeviceDocuments
 {
     public static string Url(string device) => $"/v1/fencing/devices/{Uri.EscapeDataString(device)}";
 
-    public static FenceDeviceDocument Of(KnownDevice device, FencingView view, FenceEngine engine) => new()
+    /// <summary>The cluster's devices, then those of this node's file.</summary>
+    public static IEnumerable<FenceDeviceDocument> AllOf(FencingView view, FenceEngine engine)
+    {
+        var use = new DeviceUse(view, engine);
+        return view.Devices.Select(device => Of(device, use, engine))
+            .Concat(engine.FileDevices.Devices.Select(device => Of(device, view, engine, use)));
+    }
+
+    public static FenceDeviceDocument Of(KnownDevice device, FencingView view, FenceEngine engine) =>
+        Of(device, new DeviceUse(view, engine), engine);
+
+    private static FenceDeviceDocument Of(KnownDevice device, DeviceUse use, FenceEngine engine) => new()
     {
         Name = device.Config.Name,
         Url = Url(device.Config.Name),
@@ -19,12 +30,13 @@ internal static class DeviceDocuments
         Who = DocumentMap.Optional(device.Who),
         ChangedAt = DocumentMap.OptionalTime(device.ChangedAtUnixMs),
         Device = DeviceForms.Spec(device.Config),
-        UsedFor = [.. view.Targets.Where(target => target.Levels.Any(level => level.Devices.Contains(device.Config.Name))).Select(target => target.Node.Name)],
+        UsedFor = use.NodesOf(device.Config.Name),
+        FailsFor = use.FailuresOf(device.Config.Name, FenceDeviceSource.Cluster),
         Trouble = engine.ClusterDevices.TroubleOf(device.Config.Name),
         UnfencesAtJoin = device.Config.UnfencesAtJoin,
     };
 
-    public static FenceDeviceDocument Of(FenceDevice device, FencingView view, FenceEngine engine) => new()
+    public static FenceDeviceDocument Of(FenceDevice device, FencingView view, FenceEngine engine, DeviceUse? use = null) => new()
     {
         Name = device.Name,
         Url = Url(device.Name),
@@ -32,6 +44,7 @@ internal static class DeviceDocuments
         Version = 0,
         Device = DeviceForms.Spec(device),
         UsedFor = [.. view.Targets.Where(target => !target.IsOfCluster && device.Targets.Contains(target.Node.Name)).Select(target => target.Node.Name)],
+        FailsFor = (use ?? new DeviceUse(view, engine)).FailuresOf(device.Name, FenceDeviceSource.File),
         Trouble = engine.FileDevices.TroubleOf(device.Name),
     };
 

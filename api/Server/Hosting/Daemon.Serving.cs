@@ -59,6 +59,7 @@ internal sealed partial class Daemon
         await app.StartAsync(hurry).ConfigureAwait(false);
         await using var hooks = new DisposedOnce(Hooks(cluster, loggers));
         Task archiving = archive?.RunAsync(cluster, following.Token) ?? Task.CompletedTask;
+        runtime.AnswerDaemons(Locks.OrphanWatch.Topic, (_, cancellation) => cluster.Orphans.AnswerAsync(cancellation));
         Task workload = Kubernetes.WorkloadService.RunAsync(_configuration, runtime, cluster, log, following.Token);
         Task heap = HeapKeeper.RunAsync(following.Token);
         Task shutdown = ShutdownWatch.RunAsync(runtime, leaving.Ask, log, following.Token);

@@ -1,4 +1,5 @@
 using Cluster.Api.Contract;
+using Cluster.Api.Planning;
 using Cluster.Membership;
 
 namespace Cluster.Api.Server.Http;
@@ -10,7 +11,7 @@ internal static class Problems
 
     public static ProblemException UnknownNode(string name, IEnumerable<NodeDocument> nodes) => new(
         ProblemKinds.UnknownNode,
-        $"There is no node '{Shown(name)}'. The nodes are {string.Join(", ", nodes.Select(node => node.Name))}.");
+        $"There is no node '{Shown(name)}'. The nodes are {LargeCluster.Names([.. nodes.Select(node => node.Name)])}.");
 
     public static ProblemException AnotherLife(NodeDocument node, ulong meant) => new(
         ProblemKinds.Stale,

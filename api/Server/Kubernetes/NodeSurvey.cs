@@ -61,10 +61,11 @@ internal sealed partial class NodeSurvey(WorkloadContext context, NodeId self, R
     private View Read(ClusterNode node, MonotonicTime now)
     {
         bool acts = node.ReleaseDutyAt(now).IsMine;
+        bool looks = acts || node.State.Voters.Contains(self);
         return new View(
-            acts || node.State.Voters.Contains(self),
+            looks,
             acts,
-            node.IsQuorate(now) ? Worker.AllOf(node.State) : [],
+            looks && node.IsQuorate(now) ? Worker.AllOf(node.State) : [],
             acts ? ReleaseEvents.Of(node.State, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()) : [],
             node.Settings.Fencing.OnDown);
     }

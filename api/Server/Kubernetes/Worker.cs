@@ -19,12 +19,14 @@ internal sealed record Worker(uint Id, string Name, ulong Incarnation, string Bo
     [
         .. from node in state.Nodes
            where node is { HasWorkload: true, IsArbiter: false, State: NodeLifeState.Up or NodeLifeState.Down }
-           let open = state.OpenOperation(node.Id, node.Incarnation)
+           join operation in state.OpenOperations on node.Id equals operation.Node into operations
+           join release in state.Releases on node.Id equals release.Node into releases
+           let open = !operations.Any() ? null : state.OpenOperation(node.Id, node.Incarnation)
            select new Worker(node.Id.Value, node.Name, node.Incarnation.Value, node.BootId, node.Identities)
            {
                IsSilent = node.IsSuspect || node.State == NodeLifeState.Down,
                HeldFence = open is { Hold: HoldCause.Kubelet } && !node.IsMaintained && !node.IsDraining ? open.Id.Value : 0,
-               TaintedBy = state.Releases.LastOrDefault(each => each.Node == node.Id && each.Release!.WasTainted)?.Id.Value ?? 0,
+               TaintedBy = releases.LastOrDefault(each => each.Release!.WasTainted)?.Id.Value ?? 0,
            },
     ];
 }

@@ -263,7 +263,7 @@ internal sealed class LockInspector(ICluster cluster)
         ClusterDocument now, GroupMemberDocument member, LockQuestion question, JsonTypeInfo<T> kind, CancellationToken cancellation)
         where T : class
     {
-        if (now.Nodes.FirstOrDefault(node => node.Name == member.Node) is not { } node)
+        if (ClusterIndex.Of(now).Node(member.Node) is not { } node)
         {
             return (null, "its node was removed from the cluster");
         }

@@ -100,12 +100,7 @@ internal sealed class ReportCollector(IServiceProvider services, ReportQuestion 
         AddAsync("devices.json", async () =>
         {
             FencingView view = await _cluster.ReadFencingAsync(cancellation).ConfigureAwait(false);
-            return new FenceDeviceList(
-                [
-                    .. view.Devices.Select(device => DeviceDocuments.Of(device, view, _engine)),
-                    .. _engine.FileDevices.Devices.Select(device => DeviceDocuments.Of(device, view, _engine)),
-                ],
-                null);
+            return new FenceDeviceList([.. DeviceDocuments.AllOf(view, _engine)]);
         }));
 
     private async Task AddAsync(string name, Func<Task<object?>> read)

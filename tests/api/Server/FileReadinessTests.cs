@@ -43,7 +43,7 @@ public sealed class FileReadinessTests
         var projection = new ClusterProjection(Rack.ClusterName, self, policy);
 
         ClusterDocument view = await rack.Observer.Runtime.ReadAsync(
-            (node, now) => projection.Of(node, node.State, now), TestContext.Current.CancellationToken);
+            (node, now) => projection.Copy(node, node.State, now)(), TestContext.Current.CancellationToken);
 
         Assert.Equal((FenceReadiness.Unknown, FenceReadiness.NotReady), (view.Nodes[0].Readiness, view.Nodes[1].Readiness));
     }

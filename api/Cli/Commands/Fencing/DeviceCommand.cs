@@ -1,8 +1,10 @@
 using System.CommandLine;
+using System.Text.Json;
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Cli.Output;
 using Cluster.Api.Cli.Setup;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning;
 
 namespace Cluster.Api.Cli.Commands.Fencing;
 
@@ -88,11 +90,16 @@ internal sealed class DeviceCommand(CommonOptions common, CliConsole console)
     private Command List()
     {
         var command = new Command("list", "List the fence devices and the nodes that each is used for.");
+        var options = new ListOptions<FenceDeviceDocument>(command, ListKinds.Devices, "Only devices used for this node.");
         command.SetAction(async (result, cancellation) =>
         {
+            ListFilter filter = options.Read(result);
             using ApiClient api = common.Connect(result, console);
             (FenceDeviceList list, string text) = await api.GetListAsync(Path, ApiJson.Default.FenceDeviceList, cancellation).ConfigureAwait(false);
-            common.Show(result, console, text, () => FencingScreen.Write(console.Rich(), list));
+            text = filter.IsEmpty ? text : JsonSerializer.Serialize(
+                new FenceDeviceList([.. filter.Apply(ListKinds.Devices, list.Devices)]), ApiJson.Default.FenceDeviceList);
+            common.Show(result, console, text, () => options.Write(result, console, list.Devices, (rows, isBrief) =>
+                FencingScreen.Write(console.Rich(), new FenceDeviceList(rows), isBrief, withProbes: isBrief || !filter.IsEmpty)));
             return ExitCode.Ok;
         });
         return command;

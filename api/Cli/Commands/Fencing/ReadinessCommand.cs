@@ -4,6 +4,7 @@ using Cluster.Api.Cli.Doctor.Checks;
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Cli.Output;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning;
 
 namespace Cluster.Api.Cli.Commands.Fencing;
 
@@ -20,33 +21,45 @@ internal sealed class ReadinessCommand(CommonOptions common, CliConsole console)
         {
             node,
         };
+        var options = new ListOptions<FenceReadinessDocument>(command, ListKinds.Readiness);
         command.SetAction(async (result, cancellation) =>
         {
+            ListFilter filter = options.Read(result, result.GetValue(node));
             using ApiClient api = common.Connect(result, console);
             (FenceReadinessList list, string text) = await api.GetAsync("/v1/fencing/readiness", ApiJson.Default.FenceReadinessList, cancellation).ConfigureAwait(false);
             FenceReadinessDocument[] shown = [.. list.Nodes.Where(each => result.GetValue(node) is not { } one || each.Node == one)];
             if (shown.Length == 0)
             {
-                throw new CliException(ExitCode.Refused, $"There is no node '{result.GetValue(node)}'. The nodes are {string.Join(", ", list.Nodes.Select(each => each.Node))}.");
+                throw new CliException(ExitCode.Refused, $"There is no node '{result.GetValue(node)}'. The nodes are {LargeCluster.Names([.. list.Nodes.Select(each => each.Node)])}.");
+            }
+
+            // The exit code is about the nodes that were asked for: a filter by state must not hide a bad one from it.
+            FenceReadinessDocument[] asked = [.. shown.Where(each => ListFilter.Matches(filter.Match, each.Node))];
+            if (asked.Length == 0)
+            {
+                throw new CliException(ExitCode.Refused, $"No node matches '{filter.Match}'. 'clusterctl nodes' lists them.");
             }
 
             (ClusterDocument cluster, _) = await api.GetAsync("/v1/cluster", ApiJson.Default.ClusterDocument, cancellation).ConfigureAwait(false);
             if (result.GetValue(common.Json))
             {
+                shown = [.. filter.Apply(ListKinds.Readiness, shown)];
                 await console.Out.WriteLineAsync(shown.Length == list.Nodes.Count ? text : JsonSerializer.Serialize(new FenceReadinessList(shown), ApiJson.Default.FenceReadinessList)).ConfigureAwait(false);
             }
             else
             {
-                FencingScreen.Write(console.Rich(), shown, result.GetValue(node) is not null);
+                bool isOne = result.GetValue(node) is not null;
+                options.Write(result, console, shown, (rows, _) => FencingScreen.Write(console.Rich(), rows, isOne));
                 HealthScreen.WriteAge(console.Rich(), cluster.Quorum);
                 HealthScreen.WriteProblems(console.Rich(), cluster);
             }
 
+            ILookup<string, NodeDocument> nodes = cluster.Nodes.ToLookup(known => known.Name);
             bool isUnknown = Array.Exists(
-                shown, each => each.Readiness == FenceReadiness.Unknown && !cluster.Nodes.Any(known => known.Name == each.Node && known.Arbiter));
+                asked, each => each.Readiness == FenceReadiness.Unknown && !nodes[each.Node].Any(known => known.Arbiter));
             bool isBad = !cluster.Quorum.Quorate
                 || isUnknown
-                || Array.Exists(shown, each => each.Readiness == FenceReadiness.NotReady || cluster.Nodes.Any(known => known.Name == each.Node && IsBad(known)));
+                || Array.Exists(asked, each => each.Readiness == FenceReadiness.NotReady || nodes[each.Node].Any(IsBad));
             return isBad ? ExitCode.NotHealthy : ExitCode.Ok;
         });
         return command;

@@ -1,7 +1,9 @@
 using System.CommandLine;
+using System.Text.Json;
 using Cluster.Api.Cli.Http;
 using Cluster.Api.Cli.Output;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning;
 using NodeRules = Cluster.Membership.NodeRules;
 
 namespace Cluster.Api.Cli.Commands.Nodes;
@@ -19,11 +21,17 @@ internal sealed class NodesCommand(CommonOptions common, CliConsole console)
             Replace(),
             Remove(),
         };
+        var options = new ListOptions<NodeDocument>(command, ListKinds.Nodes);
         command.SetAction(async (result, cancellation) =>
         {
+            ListFilter filter = options.Read(result);
             using ApiClient api = common.Connect(result, console);
             (NodeList list, string text) = await api.GetListAsync("/v1/nodes", ApiJson.Default.NodeList, cancellation).ConfigureAwait(false);
-            common.Show(result, console, text, () => NodesScreen.Write(console.Rich(), list.Nodes));
+            text = filter.IsEmpty ? text : JsonSerializer.Serialize(
+                new NodeList([.. filter.Apply(ListKinds.Nodes, list.Nodes)]), ApiJson.Default.NodeList);
+            bool isStale = list.Nodes.Any(node => node.Stale);
+            common.Show(result, console, text, () => options.Write(
+                result, console, list.Nodes, (rows, _) => NodesScreen.Write(console.Rich(), rows), isStale));
             return ExitCode.Ok;
         });
         return command;

@@ -27,6 +27,7 @@ internal sealed class SupervisorLoop(
     private MonotonicTime _readAt = MonotonicTime.DistantPast;
     private MonotonicTime _notifyAt = MonotonicTime.DistantPast;
     private MonotonicTime? _leavingSince;
+    private (ServiceList Document, string Tag)? _polled;
     private bool _isReading;
     private bool _isExiting;
     private string? _lastProblem;
@@ -142,8 +143,12 @@ internal sealed class SupervisorLoop(
 
     private async Task ReadAsync()
     {
-        ServiceList? list = await CallAsync(
-            () => api.GetAsync("/v1/services", ApiJson.Default.ServiceList, CancellationToken.None)).ConfigureAwait(false);
+        ServiceList? list = await CallAsync(async () =>
+        {
+            _polled = await api.PollAsync("/v1/services", ApiJson.Default.ServiceList, _polled, CancellationToken.None)
+                .ConfigureAwait(false);
+            return _polled.Value;
+        }).ConfigureAwait(false);
         Post(() =>
         {
             _isReading = false;

@@ -10,14 +10,20 @@ public static class ServicePlacement
 
     public static bool Allows(ServiceDocument service, string node) => service.Definition.Spec.Nodes?.Contains(node) ?? true;
 
-    public static bool HasFailed(ServiceDocument service, string node) =>
-        ReportOf(service, node)?.Condition.FailedRound == service.Definition.Round;
+    public static bool HasFailed(ServiceDocument service, ServiceReportDocument? report) =>
+        report?.Condition.FailedRound == service.Definition.Round;
 
     /// <summary>Why a node can't start the service now, to follow the node's name; null if it can.</summary>
     public static string? Objection(ServiceDocument service, ServiceHostDocument host) =>
-        !Allows(service, host.Name) ? "is not among its nodes"
-        : HasFailed(service, host.Name) ? $"has failed ({ReportOf(service, host.Name)!.Condition.Problem})"
-        : host.Unavailable ?? (HasChecked(service, host.Name) ? null : "has not checked for a running copy yet");
+        Allows(service, host.Name) ? Objection(service, host, ReportOf(service, host.Name)) : "is not among its nodes";
+
+    /// <summary>The objection of each node that the service allows.</summary>
+    public static IEnumerable<(ServiceHostDocument Host, string? Text)> Objections(ServiceList list, ServiceDocument service)
+    {
+        SortedDictionary<string, ServiceReportDocument> reports = ByNode(service);
+        return list.Hosts.Where(host => Allows(service, host.Name))
+            .Select(host => (host, Objection(service, host, reports.GetValueOrDefault(host.Name))));
+    }
 
     /// <summary>The nodes that can start it, best first: a move's target, the preferred ones, then the least busy.</summary>
     public static List<string> Candidates(ServiceList list, ServiceDocument service)
@@ -25,7 +31,7 @@ public static class ServicePlacement
         string? target = PendingMove(service);
         return
         [
-            .. list.Hosts.Where(host => Objection(service, host) is null)
+            .. Objections(list, service).Where(each => each.Text is null).Select(each => each.Host)
                 .OrderBy(host => host.Name != target)
                 .ThenBy(host => Preference(service, host.Name))
                 .ThenBy(host => list.Services.Count(other => other.Node == host.Name && other.Name != service.Name))
@@ -53,15 +59,34 @@ public static class ServicePlacement
     public static string? Unchecked(ServiceList list, ServiceDocument service) =>
         service.Reports.Any(report => report.Condition.HeldRound >= service.Definition.Revision)
             ? null
-            : list.Hosts.FirstOrDefault(host => host.Consents && !HasChecked(service, host.Name))?.Name;
+            : Unchecked(list, service, ByNode(service));
 
     /// <summary>A node other than <paramref name="node"/> on which a resource may run; null if there is none.</summary>
     public static string? CopyBeside(ServiceDocument service, string? node) => service.Reports
         .FirstOrDefault(report => report.Node != node && report is { Current: true, Condition.Phase: not ServicePhase.Stopped })
         ?.Node;
 
-    private static bool HasChecked(ServiceDocument service, string node) =>
-        ReportOf(service, node) is { Current: true } report && report.Condition.Revision == service.Definition.Revision;
+    private static string? Unchecked(
+        ServiceList list, ServiceDocument service, SortedDictionary<string, ServiceReportDocument> reports) =>
+        list.Hosts.FirstOrDefault(host => host.Consents && !HasChecked(service, reports.GetValueOrDefault(host.Name)))?.Name;
+
+    private static string? Objection(ServiceDocument service, ServiceHostDocument host, ServiceReportDocument? report) =>
+        HasFailed(service, report) ? $"has failed ({report!.Condition.Problem})"
+        : host.Unavailable ?? (HasChecked(service, report) ? null : "has not checked for a running copy yet");
+
+    private static bool HasChecked(ServiceDocument service, ServiceReportDocument? report) =>
+        report is { Current: true } && report.Condition.Revision == service.Definition.Revision;
+
+    private static SortedDictionary<string, ServiceReportDocument> ByNode(ServiceDocument service)
+    {
+        SortedDictionary<string, ServiceReportDocument> reports = new(StringComparer.Ordinal);
+        foreach (ServiceReportDocument report in service.Reports)
+        {
+            reports.TryAdd(report.Node, report);
+        }
+
+        return reports;
+    }
 
     private static string? PendingMove(ServiceDocument service) =>
         service.Reports.Any(report => report.Condition.HeldRound >= service.Definition.Round) ? null : service.Definition.MoveTo;

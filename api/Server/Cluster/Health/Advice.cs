@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning;
 
 namespace Cluster.Api.Server.Cluster;
 
@@ -9,8 +10,6 @@ namespace Cluster.Api.Server.Cluster;
 /// </summary>
 internal static class Advice
 {
-    private const int MaxNamed = 3;
-
     public static AttentionDocument Warning(string cause, string subject, string headline, string? detail, string remedy) =>
         AttentionDocument.Of(AttentionSeverity.Warning, cause, subject, headline, detail, remedy);
 
@@ -28,9 +27,7 @@ internal static class Advice
     };
 
     /// <summary>The first few names, and how many more there are.</summary>
-    public static string Few(IReadOnlyCollection<string> names) => names.Count <= MaxNamed
-        ? string.Join(", ", names)
-        : $"{string.Join(", ", names.Take(MaxNamed))} and {names.Count - MaxNamed} more";
+    public static string Few(IReadOnlyCollection<string> names) => LargeCluster.Few(names);
 
     /// <summary>An enum's value as JSON has it.</summary>
     public static string Word<T>(T value)

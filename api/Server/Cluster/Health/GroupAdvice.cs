@@ -1,4 +1,5 @@
 using Cluster.Api.Contract;
+using Cluster.Api.Planning;
 using GroupWaitKinds = Cluster.Membership.GroupWaitKinds;
 using ServiceNames = Cluster.Membership.ServiceNames;
 
@@ -11,10 +12,10 @@ internal static class GroupAdvice
         .Where(group => group.Kind != ServiceNames.HolderKind || !ServiceNames.IsOwnGroup(group.Name))
         .Where(group => group.Stall is not null || group.State is GroupState.Stopped or GroupState.Starting)
         .Where(group => group.Stall is not null || !WaitsOnlyForSuspects(group))
-        .Select(group => group.Stall is { } stall ? StallAdvice.Of(group, stall) : Waiting(group));
+        .Select(group => group.Stall is { } stall ? StallAdvice.Of(group, stall) : Waiting(group, view.IsLarge()));
 
     public static IEnumerable<GroupDocument> WithMemberOn(NodeDocument node, ClusterDocument view) =>
-        view.Groups.Where(group => group.Members.Any(member => member.Node == node.Name));
+        ClusterIndex.Of(view).GroupsOn(node.Name);
 
     // The suspect node's own item names such a group. The other members can't finish their recovery without it.
     private static bool WaitsOnlyForSuspects(GroupDocument group) =>
@@ -22,12 +23,13 @@ internal static class GroupAdvice
         && waits.All(wait => wait.Kind is GroupWaitKinds.Suspect or GroupWaitKinds.Ack)
         && waits.Any(wait => wait.Kind == GroupWaitKinds.Suspect);
 
-    private static AttentionDocument Waiting(GroupDocument group)
+    private static AttentionDocument Waiting(GroupDocument group, bool isLarge)
     {
         IReadOnlyList<GroupWaitDocument> all = group.Waits ?? [];
-        string waits = string.Join(", ", all.Select(Brief));
+        string waits = isLarge ? Advice.Few([.. all.Select(Brief)]) : string.Join(", ", all.Select(Brief));
         bool isStopped = group.State == GroupState.Stopped;
-        string remedy = WaitsFor(GroupWaitKinds.Fencing) ? "the group continues as soon as that node is proven stopped"
+        string awaited = isLarge && all.Count > 1 ? "each failed node" : "that node";
+        string remedy = WaitsFor(GroupWaitKinds.Fencing) ? $"the group continues as soon as {awaited} is proven stopped"
             : WaitsFor(GroupWaitKinds.Ack) ? "wait: its members are recovering; if one takes long, read its log"
             : WaitsFor(GroupWaitKinds.EndOfProcess) ? "if that process does not exit, kill it, or fence its node"
             : WaitsFor(GroupWaitKinds.Operator) ? "start that node, or fence it"

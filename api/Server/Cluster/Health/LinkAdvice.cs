@@ -44,7 +44,7 @@ internal static class LinkAdvice
 
         bool isNamed = node.Suspect is not null
             || view.Quorum.LeftToOperator.Contains(node.Name)
-            || view.Quorum.Stall?.Nodes.Any(stalled => stalled.Node == node.Name) == true;
+            || ClusterIndex.Of(view).StallsOf(node.Name).Any();
         return node is not { State: NodeState.Up, Stale: false } || PresentView.IsHeard(node) || isNamed ? null : Advice.Warning(
             AttentionCauses.NotHeard,
             node.Name,

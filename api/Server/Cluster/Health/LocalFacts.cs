@@ -31,8 +31,8 @@ internal sealed record LocalFacts
     /// <summary>Null while the node has quorum.</summary>
     public QuorumFacts? Quorum { get; init; }
 
-    /// <summary>By lock space, as its members have last reported them.</summary>
-    public IReadOnlyDictionary<string, LockWaitDocument[]>? WaitsForOrphans { get; init; }
+    /// <summary>An item for each lock space in which the last search found a request that waits for an orphan.</summary>
+    public IReadOnlyList<AttentionDocument> Orphans { get; init; } = [];
 
     /// <summary>What the last survey of Kubernetes has found.</summary>
     public IReadOnlyList<AttentionDocument> Kubernetes { get; init; } = [];

@@ -8,11 +8,14 @@ internal static class NodeAdvice
 {
     public static IEnumerable<AttentionDocument> Of(ClusterDocument view)
     {
+        ILookup<string, FenceOperationDocument> operations = view.OpenFenceOperations.ToLookup(each => each.Node);
+        HashSet<string> awaited = [.. from each in view.Groups from gone in each.Departed where !gone.Clean select gone.Node];
+        bool runsOnLeases = ReadinessAdvice.RunsOnLeases(view);
         foreach (NodeDocument node in view.Nodes)
         {
-            FenceOperationDocument? operation = view.OpenFenceOperations.LastOrDefault(each => each.Node == node.Name);
-            bool isAwaited = view.Groups.Any(group => group.Departed.Any(gone => gone.Node == node.Name && !gone.Clean));
-            if (node is { State: NodeState.Down, FenceLevels.Count: 0 } && !isAwaited && ReadinessAdvice.RunsOnLeases(view))
+            FenceOperationDocument? operation = operations[node.Name].LastOrDefault();
+            bool isAwaited = awaited.Contains(node.Name);
+            if (node is { State: NodeState.Down, FenceLevels.Count: 0 } && !isAwaited && runsOnLeases)
             {
                 yield return Advice.Warning(
                     AttentionCauses.NodeDown,

@@ -5,13 +5,10 @@ namespace Cluster.Api.Server.Cluster;
 /// <summary>Orphans that keep requests waiting. No timeout ends such a wait, so it needs an operator.</summary>
 internal static class OrphanAdvice
 {
-    public static IEnumerable<AttentionDocument> Of(ClusterDocument view, LocalFacts facts) =>
-        from space in view.Groups
-        let waits = facts.WaitsForOrphans?.GetValueOrDefault(space.Name)
-        where waits is { Length: > 0 }
-        select Of(space.Name, [.. waits.OrderBy(wait => wait.Resource, StringComparer.Ordinal)]);
+    public static AttentionDocument? Of(string space, LockWaitDocument[] waits) =>
+        waits.Length == 0 ? null : Item(space, [.. waits.OrderBy(wait => wait.Resource, StringComparer.Ordinal)]);
 
-    private static AttentionDocument Of(string space, LockWaitDocument[] waits) => Advice.Warning(
+    private static AttentionDocument Item(string space, LockWaitDocument[] waits) => Advice.Warning(
         AttentionCauses.OrphanBlocks,
         space,
         $"an orphan blocks a request in lock space {space}",

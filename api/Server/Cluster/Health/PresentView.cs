@@ -50,7 +50,7 @@ internal static class PresentView
 
         PeerLinkStatus? link = facts.Peers.GetValueOrDefault(node.Id);
         return link?.SilentFor <= MaxSilence(view.Quorum, facts) ? Lasting(ContactKind.Direct, link!.HeardFor)
-            : IsHeardByLeader(node, view.Quorum, link) ? new NodeContactDocument(ContactKind.ViaLeader)
+            : IsHeardByLeader(node, view, link) ? new NodeContactDocument(ContactKind.ViaLeader)
             : Lasting(ContactKind.None, Silence(node, link, facts));
 
         NodeContactDocument Lasting(ContactKind kind, TimeSpan? time) => new(kind, facts.Now - time, Ms(time));
@@ -74,10 +74,10 @@ internal static class PresentView
     }
 
     /// <summary>The leader declares a silent member down, but not at once after a cold start, nor without commits.</summary>
-    private static bool IsHeardByLeader(NodeDocument node, QuorumDocument quorum, PeerLinkStatus? link) =>
+    private static bool IsHeardByLeader(NodeDocument node, ClusterDocument view, PeerLinkStatus? link) =>
         node is { State: NodeState.Up, Suspect: null, Leader: false }
-        && quorum is { Stale: false, Role: not ConsensusRole.Leader }
-        && quorum.Stall?.Nodes.Any(stalled => stalled.Node == node.Name && stalled.Cause == LogStallKind.Silent) != true
+        && view.Quorum is { Stale: false, Role: not ConsensusRole.Leader }
+        && !ClusterIndex.Of(view).StallsOf(node.Name).Contains(LogStallKind.Silent)
         && !(link is { IsConnected: false, IsHeard: false } && link.Paths.Any(path => path.Failure is not null));
 
     private static long? Ms(TimeSpan? time) => (long?)time?.TotalMilliseconds;

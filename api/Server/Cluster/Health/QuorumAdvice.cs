@@ -15,7 +15,7 @@ internal static class QuorumAdvice
         // A stall comes first: whatever else waits, waits for commits.
         List<AttentionDocument> all = [.. quorum.Stall is { } stall ? StallAdvice.Of(stall, quorum.Leader ?? "(unknown)") : []];
         all.RemoveAll(item => item.Cause == AttentionCauses.LogStalled
-            && view.Nodes.Any(node => node.Suspect is not null && node.Name == item.Subject));
+            && ClusterIndex.Of(view).Node(item.Subject) is { Suspect: not null });
         if (Standing(view.AnsweredBy, view, facts) is { } standing)
         {
             all.Add(standing);
@@ -38,7 +38,7 @@ internal static class QuorumAdvice
             $"{name} came back with an empty data folder",
             "its vote does not count until it has caught up",
             "wait: it catches up as a learner and votes again; if it persists, check the other voters: clusterctl quorum")));
-        all.AddRange(view.Nodes.Where(node => quorum.LeftToOperator.Contains(node.Name)).Select(node => Advice.Warning(
+        all.AddRange(view.Nodes.IntersectBy(quorum.LeftToOperator, node => node.Name).Select(node => Advice.Warning(
             AttentionCauses.NotHeard,
             node.Name,
             $"{node.Name} has not been heard since the cluster started",
@@ -92,7 +92,7 @@ internal static class QuorumAdvice
         Subject,
         $"the cluster waits for {Advice.Few(missing)}",
         "after a cold start it grants nothing until it has seen every node (wait-for-all)",
-        $"start clusterd on {string.Join(", ", missing)}; or, after you made sure that "
+        $"start clusterd on {LargeCluster.Names(missing)}; or, after you made sure that "
             + $"{(missing.Count == 1 ? "it is" : "they are")} not running: clusterctl quorum assemble --force. "
             + "A missing node may then be fenced, and loses its locks");
 }

@@ -41,7 +41,7 @@ internal static class ServiceAdvice
 
     private static AttentionDocument? Failures(ServiceDocument service)
     {
-        ServiceReportDocument[] failed = [.. service.Reports.Where(report => ServicePlacement.HasFailed(service, report.Node))];
+        ServiceReportDocument[] failed = [.. service.Reports.Where(report => ServicePlacement.HasFailed(service, report))];
         return failed.Length == 0 || service.State != ServiceState.Running ? null : Advice.Warning(
             AttentionCauses.ServiceFailed,
             service.Name,

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Cluster.Api.Archive.Records;
+using Cluster.Api.Planning;
 using Cluster.Api.Server.Http;
 using Cluster.Api.Server.Http.Endpoints;
 using Cluster.Api.Server.Locks;
@@ -28,7 +29,14 @@ internal static class ParameterSchemas
         "from" or "to" => new OpenApiSchema { Type = JsonSchemaType.String, Format = "date-time", MinLength = 1, MaxLength = 64 },
         "limit" => Whole(1, operation is "listFenceOperations" or "listLockResources" or "listLockWaits" ? LockInspector.MostResources : PageQuery.Most),
         "process" or "session" => Whole(1, int.MaxValue),
-        "dryRun" or "open" or "newest" => new OpenApiSchema { Type = JsonSchemaType.Boolean, Default = false },
+        "dryRun" or "open" or "newest" or "problems" or "own" =>
+            new OpenApiSchema { Type = JsonSchemaType.Boolean, Default = false },
+        "match" => Text(ListFilter.MaxPattern),
+        "label" => new OpenApiSchema { Type = JsonSchemaType.String, Pattern = "^[^=]+=.*$" },
+        "state" when operation == "listNodes" => SomeOf(ListKinds.Nodes.States),
+        "state" when operation == "listGroups" => SomeOf(ListKinds.Groups.States),
+        "state" when operation == "listFenceDevices" => SomeOf(ListKinds.Devices.States),
+        "state" when operation == "getFenceReadiness" => SomeOf(ListKinds.Readiness.States),
         "consistency" => Words("local", "linearizable"),
         "kind" => Words("off", "reboot", "on"),
         "only" => Words("used", "contended", "orphaned"),
@@ -48,6 +56,9 @@ internal static class ParameterSchemas
         Minimum = least.ToString(CultureInfo.InvariantCulture),
         Maximum = most.ToString(CultureInfo.InvariantCulture),
     };
+
+    private static OpenApiSchema SomeOf(string[] words) =>
+        new() { Type = JsonSchemaType.String, Pattern = $"^({string.Join('|', words)})(,({string.Join('|', words)}))*$" };
 
     private static OpenApiSchema Words(params string[] words) => new()
     {

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Globalization;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning;
 using Cluster.Api.Server.Cluster;
 using Microsoft.AspNetCore.Http.HttpResults;
 
@@ -35,19 +36,32 @@ internal static class ClusterEndpoints
             .AnswersProblems(ProblemKinds.UnknownGroup);
     }
 
-    private static async Task<Results<Ok<ClusterDocument>, StatusCodeHttpResult>> GetClusterAsync(HttpContext context, ICluster cluster, CancellationToken cancellation)
+    private static async Task<Results<Ok<ClusterDocument>, StatusCodeHttpResult>> GetClusterAsync(
+        HttpContext context,
+        ICluster cluster,
+        [Description("Leave out the other nodes, operations, groups, services, and the problems that all nodes know.")]
+        string? own,
+        CancellationToken cancellation)
     {
         await cluster.RefreshHealthAsync(cancellation).ConfigureAwait(false);
         ClusterDocument now = await cluster.ReadAsync(cancellation).ConfigureAwait(false);
+        now = QueryValues.Flag(own, "own") ? OwnView.Of(now) : now;
         string tag = ClusterTag.Of(now);
         context.Response.Headers.ETag = tag;
         return context.Request.Headers.IfNoneMatch == tag ? TypedResults.StatusCode(StatusCodes.Status304NotModified) : TypedResults.Ok(now);
     }
 
-    private static async Task<Ok<GroupList>> GetGroupsAsync(ICluster cluster, [AsParameters] PageQuery page, CancellationToken cancellation)
+    private static async Task<Ok<GroupList>> GetGroupsAsync(
+        ICluster cluster,
+        [AsParameters] PageQuery page,
+        [AsParameters] FilterQuery filter,
+        [Description("Only the groups with a present or departed member on this node; * and ? are wildcards.")] string? node,
+        CancellationToken cancellation)
     {
         (IReadOnlyList<GroupDocument> groups, string? next) = page.Cut(
-            (await cluster.ReadAsync(cancellation).ConfigureAwait(false)).Groups, "groups", group => group.Name);
+            filter.Apply(ListKinds.Groups, (await cluster.ReadAsync(cancellation).ConfigureAwait(false)).Groups, node),
+            "groups",
+            group => group.Name);
         return TypedResults.Ok(new GroupList(groups, next));
     }
 

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning;
 using Cluster.Api.Server.Cluster;
 using Cluster.Api.Server.Fencing;
 using Cluster.Fencing;
@@ -45,11 +46,17 @@ internal static class FenceDeviceEndpoints
             .WithMetadata(new RequestHeaderMetadata("If-Match", "The expected current version, in quotes; * for any."));
     }
 
-    private static async Task<Ok<FenceDeviceList>> ListAsync(ICluster cluster, FenceEngine engine, [AsParameters] PageQuery page, CancellationToken cancellation)
+    private static async Task<Ok<FenceDeviceList>> ListAsync(
+        ICluster cluster,
+        FenceEngine engine,
+        [AsParameters] PageQuery page,
+        [AsParameters] FilterQuery filter,
+        [Description("Only the devices that are used for this node; * and ? are wildcards.")] string? node,
+        CancellationToken cancellation)
     {
         FencingView view = await cluster.ReadFencingAsync(cancellation).ConfigureAwait(false);
         (IReadOnlyList<FenceDeviceDocument> devices, string? next) = page.Cut(
-            [.. view.Devices.Select(device => DeviceDocuments.Of(device, view, engine)), .. engine.FileDevices.Devices.Select(device => DeviceDocuments.Of(device, view, engine))],
+            filter.Apply(ListKinds.Devices, DeviceDocuments.AllOf(view, engine), node),
             "devices",
             device => $"{(device.Source == FenceDeviceSource.Cluster ? 0 : 1)}{device.Name}");
         return TypedResults.Ok(new FenceDeviceList(devices, next));

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning;
 using Cluster.Api.Server.Access;
 using Cluster.Api.Server.Cluster;
 using Cluster.Api.Server.Fencing;
@@ -72,15 +73,18 @@ internal static class FencePathEndpoints
     /// <summary>The web server leaves %2F as it is.</summary>
     private static string Word(string agent) => Uri.UnescapeDataString(agent);
 
-    private static async Task<Ok<FenceReadinessList>> ReadinessAsync(ICluster cluster, FenceEngine engine, CancellationToken cancellation)
+    private static async Task<Ok<FenceReadinessList>> ReadinessAsync(
+        ICluster cluster, FenceEngine engine, [AsParameters] FilterQuery filter, CancellationToken cancellation)
     {
         FencingView view = await cluster.ReadFencingAsync(cancellation).ConfigureAwait(false);
         FenceReadinessDocument? fromPeers = await cluster.RefreshOwnReadinessAsync(cancellation).ConfigureAwait(false);
         DrillsView drills = await cluster.ReadDrillsAsync(cancellation).ConfigureAwait(false);
-        return TypedResults.Ok(ReadinessAdvice.Qualify(
-            view.Targets.Select(target => DrillReadiness.Add(WithRemedy(Of(target, view, engine)), target, drills, engine)),
+        ILookup<string, PathFinding> found = engine.FilePaths.Findings.ToLookup(finding => finding.Path.Target);
+        FenceReadinessList all = ReadinessAdvice.Qualify(
+            view.Targets.Select(target => DrillReadiness.Add(WithRemedy(Of(target, view, engine, found)), target, drills, engine)),
             await cluster.ReadAsync(cancellation).ConfigureAwait(false),
-            fromPeers));
+            fromPeers);
+        return TypedResults.Ok(new FenceReadinessList([.. filter.Apply(ListKinds.Readiness, all.Nodes)]));
     }
 
     /// <summary>No device needs repair here: a setting is missing, so the overview names it.</summary>
@@ -90,7 +94,8 @@ internal static class FencePathEndpoints
             ? node with { Because = $"{node.Because}. {unbound.Detail}" }
             : node;
 
-    private static FenceReadinessDocument Of(KnownTarget target, FencingView view, FenceEngine engine)
+    private static FenceReadinessDocument Of(
+        KnownTarget target, FencingView view, FenceEngine engine, ILookup<string, PathFinding> found)
     {
         if (target.IsOfCluster)
         {
@@ -102,7 +107,7 @@ internal static class FencePathEndpoints
         }
 
         // Devices of daemons' own files are nobody's business but theirs: what this one found is all that can be said here.
-        FencePathDocument[] own = [.. engine.FilePaths.Findings.Where(finding => finding.Path.Target == target.Node.Name).Select(finding => DeviceDocuments.Of(finding, view.Self))];
+        FencePathDocument[] own = [.. found[target.Node.Name].Select(finding => DeviceDocuments.Of(finding, view.Self))];
         (Membership.Protocol.Readiness readiness, string because) =
             FileReadiness.Of(engine, target.Node.Name, view.Self)
             ?? (engine.FileDevices.Levels(target.Node.Name).Count > 0

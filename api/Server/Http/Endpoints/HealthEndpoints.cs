@@ -31,24 +31,23 @@ internal static class HealthEndpoints
 
     private static async Task<Ok<HealthDocument>> GetLiveAsync(ICluster cluster, CancellationToken cancellation)
     {
-        await cluster.ReadAsync(cancellation).ConfigureAwait(false);
+        await cluster.ReadOwnStatusAsync(cancellation).ConfigureAwait(false);
         return TypedResults.Ok(new HealthDocument("live"));
     }
 
     private static async Task<Ok<HealthDocument>> GetReadyAsync(ICluster cluster, CancellationToken cancellation)
     {
-        ClusterDocument now = await cluster.ReadAsync(cancellation).ConfigureAwait(false);
-        NodeDocument? self = now.Nodes.FirstOrDefault(node => node.Name == now.AnsweredBy);
-        string leader = now.Quorum.Leader is { } name ? $"The leader is {name}." : "No leader is known: make sure that a majority of the nodes is running.";
+        OwnStatus self = await cluster.ReadOwnStatusAsync(cancellation).ConfigureAwait(false);
+        string leader = self.Leader is { } name ? $"The leader is {name}." : "No leader is known: make sure that a majority of the nodes is running.";
         if (self is not { State: NodeState.Up })
         {
             throw Problems.NotReady(
-                $"Node {now.AnsweredBy} is not a member (state: {self?.State.ToString().ToLowerInvariant() ?? "unknown"}). {leader}");
+                $"Node {self.Node} is not a member (state: {self.State?.ToString().ToLowerInvariant() ?? "unknown"}). {leader}");
         }
 
-        return now.Quorum.Lease.Held
+        return self.HasLease
             ? TypedResults.Ok(new HealthDocument("ready"))
-            : throw Problems.NotReady($"Node {now.AnsweredBy} holds no lease. {leader}");
+            : throw Problems.NotReady($"Node {self.Node} holds no lease. {leader}");
     }
 
     private static Task GetMetricsAsync(HttpResponse response, MetricsScrape scrape, CancellationToken cancellation)

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Cluster.Api.Contract;
 using Cluster.Api.Server.Cluster;
 using Microsoft.AspNetCore.Http.HttpResults;
@@ -13,5 +14,6 @@ internal static class LinkEndpoints
         .WithDescription("One path for each address of each peer: whether it is connected and in use, when it last worked, and "
             + "its round-trip time. Check every node: a path can fail in one direction only.");
 
-    private static Ok<LinkList> GetLinks(ICluster cluster) => TypedResults.Ok(new LinkList(cluster.Links));
+    private static Ok<LinkList> GetLinks(ICluster cluster, [Description("Only the paths to this peer.")] string? node) =>
+        TypedResults.Ok(new LinkList([.. cluster.Links.Where(link => node is null || link.Node == node)]));
 }

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Globalization;
 using Cluster.Api.Contract;
+using Cluster.Api.Planning;
 using Cluster.Api.Server.Access;
 using Cluster.Api.Server.Cluster;
 using Cluster.Membership;
@@ -51,11 +52,18 @@ internal static class NodeEndpoints
             .Submits(ProblemKinds.UnknownNode, ProblemKinds.Stale);
     }
 
-    private static async Task<Ok<NodeList>> GetNodesAsync(ICluster cluster, [AsParameters] PageQuery page, CancellationToken cancellation)
+    private static async Task<Ok<NodeList>> GetNodesAsync(
+        ICluster cluster,
+        [AsParameters] PageQuery page,
+        [AsParameters] FilterQuery filter,
+        [Description("Only the nodes with this label, as KEY=VALUE.")] string? label,
+        CancellationToken cancellation)
     {
         await cluster.RefreshOwnReadinessAsync(cancellation).ConfigureAwait(false);
         (IReadOnlyList<NodeDocument> nodes, string? next) = page.Cut(
-            (await cluster.ReadAsync(cancellation).ConfigureAwait(false)).Nodes, "nodes", node => node.Id.ToString("D10", CultureInfo.InvariantCulture));
+            filter.Apply(ListKinds.Nodes, (await cluster.ReadAsync(cancellation).ConfigureAwait(false)).Nodes, label: label),
+            "nodes",
+            node => node.Id.ToString("D10", CultureInfo.InvariantCulture));
         return TypedResults.Ok(new NodeList(nodes, next));
     }
 

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Runtime.CompilerServices;
 using Cluster.Api.Contract;
 using Cluster.Api.Planning.Supervision;
 using Cluster.Api.Server.Access;
@@ -19,9 +20,14 @@ internal static class ServiceEndpoints
     private const string ReportExample =
         """{"incarnation":12,"basedOn":0,"serviceVersion":40,"holds":false,"condition":{"phase":"stopped","revision":40}}""";
 
+    /// <summary>A list is one object for as long as it is current. Its index alone could recur after a restore.</summary>
+    private static readonly ConditionalWeakTable<ServiceList, string> s_tags = [];
+
     public static void MapServices(this IEndpointRouteBuilder routes)
     {
         routes.MapGet("/v1/services", ListAsync)
+            .Produces(StatusCodes.Status304NotModified)
+            .WithMetadata(new RequestHeaderMetadata("If-None-Match", "The ETag of the previous response."))
             .WithName("listServices").WithTags("services")
             .WithSummary("All services")
             .WithDescription("Each with its definition, its state and the nodes' reports, and the nodes that could run them.");
@@ -71,8 +77,16 @@ internal static class ServiceEndpoints
         .Accepts<ServiceOrderRequest>("application/json")
         .Submits(ProblemKinds.UnknownService, ProblemKinds.Conflict);
 
-    private static async Task<Ok<ServiceList>> ListAsync(ICluster cluster, CancellationToken cancellation) =>
-        TypedResults.Ok(await cluster.ReadServicesAsync(cancellation).ConfigureAwait(false));
+    private static async Task<Results<Ok<ServiceList>, StatusCodeHttpResult>> ListAsync(
+        HttpContext context, ICluster cluster, CancellationToken cancellation)
+    {
+        ServiceList list = await cluster.ReadServicesAsync(cancellation).ConfigureAwait(false);
+        string tag = s_tags.GetValue(list, static _ => $"\"{Guid.NewGuid():N}\"");
+        context.Response.Headers.ETag = tag;
+        return context.Request.Headers.IfNoneMatch == tag
+            ? TypedResults.StatusCode(StatusCodes.Status304NotModified)
+            : TypedResults.Ok(list);
+    }
 
     private static async Task<Ok<ServiceDocument>> GetAsync(
         [Description(NameText)] string name, ICluster cluster, CancellationToken cancellation) =>

@@ -44,6 +44,9 @@ internal sealed partial class FakeCluster
         };
     }
 
+    public async Task<OwnStatus> ReadOwnStatusAsync(CancellationToken cancellation) =>
+        new(Self, (await ReadAsync(cancellation)).Nodes.FirstOrDefault(node => node.Name == Self)?.State, Leader, LeaseHeld);
+
     public Task<(string Node, MachineReadings Readings, MembershipTiming Timing)> ReadMachineAsync(
         CancellationToken cancellation) =>
         Task.FromResult((Self, Readings, MembershipTiming.Lan with { Tolerance = TimeSpan.FromMilliseconds(ToleranceMs) }));
