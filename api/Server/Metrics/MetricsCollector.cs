@@ -62,6 +62,9 @@ internal sealed partial class MetricsCollector : IDisposable
     /// <summary>Every metric that an instrument has been made for, also while there is nothing to show of it.</summary>
     public IReadOnlyDictionary<string, MetricFamily> Known => _families;
 
+    /// <summary>Limits what observable instruments export; null for no limit. Set it between scrapes.</summary>
+    public LearnerScope? Scope { get; set; }
+
     /// <summary>Asks the observable instruments and writes everything.</summary>
     public void Expose(IBufferWriter<byte> output)
     {
@@ -69,6 +72,7 @@ internal sealed partial class MetricsCollector : IDisposable
         lock (_scrapeGate)
         {
             _scrape++;
+            Scope?.BeginScrape();
             try
             {
                 _listener.RecordObservableInstruments();
@@ -159,12 +163,12 @@ internal sealed partial class MetricsCollector : IDisposable
             return;
         }
 
-        listener.EnableMeasurementEvents(instrument, new Target(family, known.recording));
+        listener.EnableMeasurementEvents(instrument, new Target(instrument.Name, family, known.recording));
     }
 
     private void Record(double value, ReadOnlySpan<KeyValuePair<string, object?>> tags, object? state)
     {
-        if (state is Target target)
+        if (state is Target target && (!target.Family.Observed || Scope?.Takes(target.Instrument, value, tags) != false))
         {
             target.Family.Record(value, tags, target.Recording, _scrape);
         }
@@ -201,7 +205,7 @@ internal sealed partial class MetricsCollector : IDisposable
             : name.Text.EndsWith("_seconds", StringComparison.Ordinal) ? SecondsBounds : OtherBounds;
     }
 
-    private sealed record Target(MetricFamily Family, MetricRecording Recording);
+    private sealed record Target(string Instrument, MetricFamily Family, MetricRecording Recording);
 
     [LoggerMessage(5101, LogLevel.Warning, "instrument {Instrument} of meter {Meter} is not shown: {Metric} is taken by another kind, or there are too many")]
     private static partial void LogRefused(ILogger log, string meter, string instrument, string metric);

@@ -16,6 +16,7 @@ internal sealed class MetricsScrape(MetricsCollector collector, ClusterMetrics c
         {
             await cluster.RefreshAsync(cancellation).ConfigureAwait(false);
             await locks.RefreshAsync(cluster.Document, cancellation).ConfigureAwait(false);
+            collector.Scope = cluster.Document is { } view ? LearnerScope.Of(view) : collector.Scope;
             collector.Expose(output);
         }
         finally

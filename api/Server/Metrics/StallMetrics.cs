@@ -29,8 +29,10 @@ internal static class StallMetrics
         Gauge("cluster.group.stalled", Groups, "1 for why a group is stalled: hung, unreachable, holder; 0 otherwise");
     }
 
-    private static IEnumerable<Measurement<int>> Cuts(ClusterDocument now) => now.Nodes.Select(node =>
-        new Measurement<int>(now.Cuts?.Any(cut => cut.Node == node.Name) == true ? 1 : 0, Label("node", node.Name)));
+    private static IEnumerable<Measurement<int>> Cuts(ClusterDocument now) =>
+        from node in now.Nodes
+        join cut in now.Cuts ?? [] on node.Name equals cut.Node into cuts
+        select new Measurement<int>(cuts.Any() ? 1 : 0, Label("node", node.Name));
 
     private static IEnumerable<Measurement<int>> Commits(ClusterDocument now) => s_commitCauses.Select(cause =>
         new Measurement<int>(now.Quorum.Stall is { CommitsStopped: true } stall && stall.Cause == cause ? 1 : 0, Cause(cause)));
