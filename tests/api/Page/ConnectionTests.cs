@@ -61,6 +61,21 @@ public sealed class ConnectionTests(Browser browser)
     }
 
     [Fact]
+    public async Task A_failed_rack_is_one_problem_and_its_nodes_can_be_selected()
+    {
+        await using ApiFixture api = await ApiFixture.StartAsync(LargeClusters.Of(1000, dead: 333), anonymous: ApiRole.Operator);
+        await using OpenPage page = await OpenPage.OpenAsync(browser, api.Address);
+        await page.SeesHeadingAsync("Each of 333 nodes is down and could not be fenced.");
+        await page.SeesAsync("1 more problem");
+        Assert.Equal(0, await page.Button("It is off: confirm…").CountAsync());
+
+        await page.Tab.GetByText("All 1000").ClickAsync();
+        await page.Field("Name, state, role or label").FillAsync("rack=r6");
+        await page.Button("Down 33").ClickAsync();
+        await Assertions.Expect(page.Tab.Locator("a.node")).ToHaveCountAsync(33);
+    }
+
+    [Fact]
     public async Task Thousands_of_nodes_and_locks_are_shown_a_part_at_a_time()
     {
         FakeCluster cluster = Scenes.Healthy();

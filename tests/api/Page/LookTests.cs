@@ -16,6 +16,7 @@ public sealed class LookTests(Browser browser)
         ["failed"] = Scenes.FencingFailed,
         ["no-quorum"] = Scenes.WithoutQuorum,
         ["deadlock"] = Scenes.Deadlocked,
+        ["large"] = () => LargeClusters.Of(1000, dead: 333),
         ["service"] = Scenes.WithService,
     };
 
@@ -32,6 +33,10 @@ public sealed class LookTests(Browser browser)
         { "fencing", "failed", "fencing", "refused the password" },
         { "locks", "deadlock", "locks", "held" },
         { "space", "deadlock", "locks/accounts", "Deadlock" },
+        { "large-overview", "large", "", "Each of 333 nodes" },
+        { "large-nodes", "large", "nodes", "Down 333" },
+        { "large-fencing", "large", "fencing", "Not ready 333" },
+        { "large-locks", "large", "locks", "330 more" },
         { "events", "failed", "events", "is down" },
     };
 

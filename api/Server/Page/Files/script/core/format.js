@@ -17,6 +17,9 @@ export const sentence = text => ended(text.trim().charAt(0).toUpperCase() + text
 
 export const listed = words => (words.length < 2 ? words.join('') : `${words.slice(0, -1).join(', ')} and ${words.at(-1)}`);
 
+/** The first three, and how many more there are. */
+export const few = names => (names.length > 3 ? `${names.slice(0, 3).join(', ')} and ${names.length - 3} more` : listed(names));
+
 /** A length of time: "773 ms", "2.4 s", "5 min", "3 h", "12 days". */
 export function span(ms) {
   if (ms < 1000) return `${Math.round(ms)} ms`;

@@ -1,14 +1,12 @@
 // Quorum, leader, fencing and lock spaces at a glance.
 
 import { h } from '../core/dom.js';
-import { count, listed, many } from '../core/format.js';
+import { count, few, many } from '../core/format.js';
 import { grants, isLockSpace } from '../core/words.js';
 import { status } from './mark.js';
 import { fencingOf } from './nodes.js';
 
 const mostPips = 15;
-
-const few = names => (names.length > 3 ? `${names.slice(0, 3).join(', ')} and ${names.length - 3} more` : listed(names));
 
 export function facts({ cluster }) {
   return h('ul.facts', { key: 'facts' }, quorumFact(cluster), leaderFact(cluster), fencingFact(cluster), locksFact(cluster));

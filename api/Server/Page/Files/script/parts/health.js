@@ -3,6 +3,7 @@
 import { h } from '../core/dom.js';
 import { ended, listed, many, sentence } from '../core/format.js';
 import { grants, isLockSpace, stateOf } from '../core/words.js';
+import { bounded } from './list.js';
 import { mark } from './mark.js';
 import { nodeActions } from './actions.js';
 
@@ -10,7 +11,7 @@ const command = /clusterctl [^;,()]*?(?=\.? *$|\. |\s*[;,()])/g;
 
 /** Pure: the daemon's judgement as { tone, title, first, others }. */
 export function healthOf(cluster) {
-  const [first, ...others] = cluster.attention;
+  const [first, ...others] = cluster.summary ?? cluster.attention;
   const unknown = cluster.nodes.find(node =>
     node.state === 'up' && !node.arbiter && node.readiness === 'unknown' && node.fenceLevels.length > 0);
   if (!first && unknown) return { tone: 'warn', title: `It is unknown whether ${unknown.name} could be fenced.`, first, others };
@@ -41,14 +42,16 @@ export function health(state) {
   return h(`section.health.${tone}`, { 'aria-labelledby': 'health' },
     h('div.verdict', {}, mark(tone), h('div', {}, h('h1', { id: 'health' }, title), first && detail(first),
       h('p.remedy', {}, first ? [h('strong', {}, 'What to do: '), withCommands(sentence(first.remedy))] : wellBeing(cluster)))),
-    first && actionsOf(state, first.subject),
+    first && actionsOf(state, first),
     others.length > 0 && h('details.others', { open: true }, h('summary', {}, many(others.length, 'more problem')),
-      h('ul', {}, others.slice(0, 20).map(each => h('li', { key: `${each.subject} ${each.cause}` },
+      bounded('problems', others, each => h('li', { key: `${each.subject} ${each.cause}` },
         h('p', {}, h('strong', {}, sentenceIn(cluster, each.headline))), detail(each),
-        h('p.quiet', {}, withCommands(sentence(each.remedy))), actionsOf(state, each.subject))))));
+        h('p.quiet', {}, withCommands(sentence(each.remedy))), actionsOf(state, each)), { size: 20, what: 'ul' })));
 }
 
-function actionsOf(state, subject) {
+/** An item about many nodes has no button: it would act on only one of them. */
+function actionsOf(state, { subject, subjects }) {
+  if (subjects) return false;
   const node = state.cluster.nodes.find(each => each.name === subject && stateOf(each) !== 'up');
   const actions = node ? nodeActions(state, node, { urgent: true }) : [];
   return actions.length > 0 && h('div.actions', {}, actions);

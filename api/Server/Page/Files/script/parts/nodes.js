@@ -1,14 +1,24 @@
 // Nodes in a list.
 
 import { h } from '../core/dom.js';
-import { span } from '../core/format.js';
+import { count, span } from '../core/format.js';
 import { look, nodeStates, readiness, stateOf } from '../core/words.js';
 import { status } from './mark.js';
 
 const urgency = { down: 0, suspect: 0, fenced: 1, absent: 2, left: 3, up: 4 };
 
-/** Those that need a look first, otherwise by number. */
-export const byUrgency = nodes => [...nodes].sort((one, other) => (urgency[stateOf(one)] ?? 2) - (urgency[stateOf(other)] ?? 2) || one.id - other.id);
+export const nodeOrder = Object.keys(urgency);
+
+const isUnfenceable = node => Number(['not-ready', 'degraded'].includes(node.readiness));
+
+/** Those that need a look first, otherwise by number. In a large cluster, a broken fence path needs a look too. */
+export const byUrgency = ({ nodes, summary }) => [...nodes].sort((one, other) =>
+  (urgency[stateOf(one)] ?? 2) - (urgency[stateOf(other)] ?? 2)
+  || (summary ? isUnfenceable(other) - isUnfenceable(one) : 0) || one.id - other.id);
+
+/** Pure: "333 down, 667 up". */
+export const tally = nodes => nodeOrder.map(state => ({ state, number: nodes.filter(node => stateOf(node) === state).length }))
+  .filter(each => each.number > 0).map(each => `${count(each.number)} ${each.state}`).join(', ');
 
 export const nodeUrl = name => `#/nodes/${encodeURIComponent(name)}`;
 

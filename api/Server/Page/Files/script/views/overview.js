@@ -6,7 +6,7 @@ import { health } from '../parts/health.js';
 import { briefEventLine } from '../parts/event.js';
 import { failover } from '../parts/failover.js';
 import { nothing } from '../parts/list.js';
-import { byUrgency, nodeRow } from '../parts/nodes.js';
+import { byUrgency, nodeRow, tally } from '../parts/nodes.js';
 import { services } from '../parts/services.js';
 
 const mostNodes = 12;
@@ -16,14 +16,15 @@ export const overview = {
   title: 'Overview',
   wants: () => [],
   draw(state) {
-    const { nodes } = state.cluster;
+    const { nodes, summary, quorum } = state.cluster;
     return [
       health(state),
       facts(state),
       services(state),
       h('section.card', { key: 'nodes', 'aria-labelledby': 'nodes' },
         h('header', {}, h('h2', { id: 'nodes' }, 'Nodes'), h('a', { href: '#/nodes' }, nodes.length > mostNodes ? `All ${nodes.length}` : 'Details')),
-        h('ul.rows', {}, byUrgency(nodes).slice(0, mostNodes).map(nodeRow))),
+        summary && h('p.quiet', {}, `${quorum.stale ? 'Last known: ' : ''}${tally(nodes)}`),
+        h('ul.rows', {}, byUrgency(state.cluster).slice(0, mostNodes).map(nodeRow))),
       h('div.pair', { key: 'pair' },
         failover(state),
         h('section.card', { key: 'events', 'aria-labelledby': 'events' },

@@ -29,7 +29,8 @@ export const space = {
     return [
       h('header.page', { key: 'head' }, h('div', {}, h('a.back', { href: '#/locks' }, 'Lock spaces'), h('h1', {}, name),
         group && h('p', {}, status(groupStanding(group)), h('span.quiet', {}, ` generation ${count(group.generation)}`)),
-        waitsFor.length > 0 && h('ul.obstacles', {}, waitsFor.map(wait => h('li', {}, `Waits for ${ended(wait)}`))))),
+        waitsFor.length > 0 && bounded(`obstacles:${name}`, waitsFor, wait => h('li', {}, `Waits for ${ended(wait)}`),
+          { size: state.cluster.summary ? 5 : 100, what: 'ul.obstacles' }))),
       waitsCard(state.data.get(`${base(name)}/waits`)?.value, name, told?.members.some(member => member.report?.manager === 'kernel')),
       resourcesCard(state.data.get(resourcesPath(name)), name),
       h('section.card', { key: 'members', 'aria-labelledby': 'members' }, h('header', {}, h('h2', { id: 'members' }, 'Members')),
