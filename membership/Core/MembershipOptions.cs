@@ -105,6 +105,9 @@ public sealed record MembershipOptions
 
     /// <inheritdoc cref="Mutations"/>
     public ToleranceMutations ToleranceMutations { get; init; }
+
+    /// <summary>With more nodes than this, the duties do not run after every message. Only the simulator changes it.</summary>
+    public int MaxUnpacedNodes { get; init; } = 32;
 }
 
 /// <summary>A node as configured.</summary>

@@ -74,6 +74,7 @@ public sealed partial class RaftNode
         _handovers = 0;
         _promiseFloor = MonotonicTime.DistantPast;
         _noticeDue = MonotonicTime.DistantFuture;
+        _rounds.Begin(_log.LastIndex, TimeSpan.Zero, _now);
         foreach (Peer peer in _peers.All)
         {
             // Who granted has been keeping quiet since it was asked, as if it had answered a heartbeat sent then.
@@ -123,6 +124,11 @@ public sealed partial class RaftNode
         if (_now >= _heartbeatDue)
         {
             BroadcastHeartbeats();
+            if (_peers.HasPaced && _rounds.Through < _log.LastIndex)
+            {
+                // While the voters can't commit, the learners must not look as if their links had failed.
+                _rounds.Request(_heartbeatDue);
+            }
         }
 
         if (_now >= _noticeDue)
@@ -230,6 +236,11 @@ public sealed partial class RaftNode
 
     private void TellCommit()
     {
+        if (_peers.HasPaced)
+        {
+            _rounds.Request(_now + _options.CommitNoticeDelay);
+        }
+
         if (_options.CommitNoticeDelay == TimeSpan.Zero)
         {
             TellCommitNow();
@@ -244,12 +255,17 @@ public sealed partial class RaftNode
     private void TellCommitNow()
     {
         _noticeDue = MonotonicTime.DistantFuture;
-        foreach (Peer peer in _peers.All)
+        foreach (Peer peer in _peers.Unpaced)
         {
-            if (peer.Told < _commit && peer.Progress.SentThrough == _log.LastIndex)
-            {
-                SendHeartbeat(peer);
-            }
+            TellCommit(peer);
+        }
+    }
+
+    private void TellCommit(Peer peer)
+    {
+        if (peer.Told < _commit && peer.Progress.SentThrough == _log.LastIndex)
+        {
+            SendHeartbeat(peer);
         }
     }
 }

@@ -3,11 +3,23 @@ namespace Cluster.Consensus;
 // Bringing the log to followers and learners (Raft §5.3): pipelined, within limits for each of them.
 public sealed partial class RaftNode
 {
+    private readonly LearnerRounds _rounds = new();
+
     private void SendAppends()
     {
+        foreach (Peer peer in _peers.Unpaced)
+        {
+            SendAppends(peer);
+        }
+    }
+
+    private void SendRound()
+    {
+        _rounds.Begin(_log.LastIndex, _options.HeartbeatInterval, _now);
         foreach (Peer peer in _peers.All)
         {
             SendAppends(peer);
+            TellCommit(peer);
         }
     }
 
@@ -20,7 +32,8 @@ public sealed partial class RaftNode
             return;
         }
 
-        while (progress.CanSend && progress.Next <= _log.LastIndex)
+        LogIndex last = peer.IsPaced ? _rounds.Through : _log.LastIndex;
+        while (progress.CanSend && progress.Next <= last)
         {
             LogIndex prev = progress.Next - 1;
             EntryRange entries = _log.Slice(progress.Next, progress.Room, out long bytes);

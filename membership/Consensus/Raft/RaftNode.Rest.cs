@@ -4,7 +4,9 @@ namespace Cluster.Consensus;
 public sealed partial class RaftNode
 {
     /// <inheritdoc/>
-    public MonotonicTime TickDue => _role == LogRole.Leader ? MonotonicTime.Min(_noticeDue, _heartbeatDue) : MonotonicTime.DistantFuture;
+    public MonotonicTime TickDue => _role == LogRole.Leader
+        ? MonotonicTime.Min(_rounds.Due, MonotonicTime.Min(_noticeDue, _heartbeatDue))
+        : MonotonicTime.DistantFuture;
 
     /// <inheritdoc/>
     public bool IsAtRest => _commit == _log.LastIndex && !Configuration.IsJoint && (_role == LogRole.Leader ? LeaderIsAtRest : FollowerIsAtRest);

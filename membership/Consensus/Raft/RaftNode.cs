@@ -144,6 +144,10 @@ public sealed partial class RaftNode : IReplicatedLog
         }
 
         FlushProposals();
+        if (_role == LogRole.Leader && _now >= _rounds.Due)
+        {
+            SendRound();
+        }
     }
 
     /// <inheritdoc/>

@@ -97,6 +97,9 @@ public sealed partial record RaftOptions
     /// </summary>
     public TimeSpan CommitNoticeDelay { get; init; }
 
+    /// <summary>With more learners than this, they get new entries in rounds, and not one by one.</summary>
+    public int MaxUnpacedLearners { get; init; } = 32;
+
     /// <summary>Seed of the generator that randomises election timeouts; different on each node.</summary>
     public required ulong Seed { get; init; }
 

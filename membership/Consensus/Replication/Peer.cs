@@ -11,6 +11,9 @@ internal sealed class Peer(NodeId id, RaftOptions options)
     /// <summary>While this node leads: how far the peer is.</summary>
     public Progress Progress { get; } = new(options);
 
+    /// <summary>Whether it gets new entries in <see cref="LearnerRounds"/>.</summary>
+    public bool IsPaced { get; set; }
+
     /// <summary>While this node stands for election: the peer's answer.</summary>
     public Ballot Ballot { get; set; }
 

@@ -8,6 +8,11 @@ internal sealed class PeerSet(RaftOptions options)
     /// <summary>All of them, in order of their numbers. Replaced as a whole when it changes, so it can be walked meanwhile.</summary>
     public Peer[] All => _all;
 
+    /// <summary>Those that get each entry at once: all but the learners of a large cluster.</summary>
+    public Peer[] Unpaced { get; private set; } = [];
+
+    public bool HasPaced => Unpaced.Length < _all.Length;
+
     /// <summary>The voters among them, and this node's own part.</summary>
     public Electorate Electorate { get; private set; } = new([], []);
 
@@ -64,6 +69,12 @@ internal sealed class PeerSet(RaftOptions options)
             }
         }
 
+        bool isLarge = configuration.Learners.Length > options.MaxUnpacedLearners;
+        foreach (Peer peer in peers)
+        {
+            peer.IsPaced = isLarge && peer.RemovedBy is null && !configuration.IsVoter(peer.Id);
+        }
+
         Replace(peers);
         IEnumerable<Voter> incoming = configuration.Voters.Select(id => Known(id, configuration.VotesOf(id)));
         IEnumerable<Voter> outgoing = configuration.OutgoingVoters.Select(id => Known(id, configuration.OutgoingVotesOf(id)));
@@ -106,6 +117,7 @@ internal sealed class PeerSet(RaftOptions options)
     {
         peers.Sort((left, right) => left.Id.CompareTo(right.Id));
         _all = [.. peers];
+        Unpaced = Array.FindAll(_all, static peer => !peer.IsPaced);
         HasRemoved = RemovedCount > 0;
     }
 }

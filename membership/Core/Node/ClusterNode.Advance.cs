@@ -12,6 +12,7 @@ public sealed partial class ClusterNode
         IsCalm = false;
         Drain(now);
         ReplicatedLogStatus status = Log.Status;
+        _advanced = (now, status.Term, status.Leader);
         if (status.IsLeader && _leading != status.Term)
         {
             _leading = status.Term;

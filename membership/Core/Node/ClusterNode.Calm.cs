@@ -11,6 +11,9 @@ public sealed partial class ClusterNode
     /// <summary>After so long a calm the duties have done what followed from the last change, and have their turn only once in this time.</summary>
     private static readonly TimeSpan s_rest = TimeSpan.FromSeconds(1);
 
+    private static readonly TimeSpan s_dutyPause = TimeSpan.FromMilliseconds(10);
+
+    private (MonotonicTime At, Term Term, NodeId Leader) _advanced = (MonotonicTime.DistantPast, default, default);
     private (LogIndex Applied, Term Term, NodeId Leader) _calmAt;
     private MonotonicTime _calmSince;
     private MonotonicTime _restsUntil = MonotonicTime.DistantPast;
@@ -39,8 +42,29 @@ public sealed partial class ClusterNode
         }
         else
         {
-            Advance(now);
+            AdvancePaced(now);
         }
+    }
+
+    /// <summary>
+    /// For inputs whose number grows with the cluster. The duties look at all nodes, so a large cluster leaves them to a later
+    /// input or the next tick if they have just run. What is committed is applied at once, and a new leader never waits.
+    /// </summary>
+    private void AdvancePaced(MonotonicTime now)
+    {
+        Drain(now);
+        if (State.Nodes.Count <= _options.MaxUnpacedNodes
+            || now >= _advanced.At + s_dutyPause
+            || (Log.Status is var status && (status.Term, status.Leader) != (_advanced.Term, _advanced.Leader)))
+        {
+            Advance(now);
+            return;
+        }
+
+        IsCalm = false;
+        _holder.Tick(now, _dispatcher.LeaderSpokeAt, Incarnation, _grantor, Own, Effects.Messages);
+        _reads.Finish(State.AppliedIndex, Effects.Reads);
+        NoticePeers();
     }
 
     /// <summary>

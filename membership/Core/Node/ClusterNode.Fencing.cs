@@ -11,7 +11,7 @@ public sealed partial class ClusterNode
     {
         Begin(now);
         _evidence.Finished(operation, attempt, outcome, now);
-        Advance(now);
+        AdvancePaced(now);
     }
 
     /// <summary>Reports what each device of a level answered to a <see cref="PowerQuestion"/>; empty if that failed.</summary>
@@ -19,7 +19,7 @@ public sealed partial class ClusterNode
     {
         Begin(now);
         _inquiry.Answered(id, answers, SubmitInternal);
-        Advance(now);
+        AdvancePaced(now);
     }
 
     /// <summary>Reports that a kubelet has answered, or that its machine has refused the connection.</summary>

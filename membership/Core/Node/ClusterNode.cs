@@ -284,7 +284,7 @@ public sealed partial class ClusterNode
         Begin(now);
         _stalls.Disk.Persisted(ticket, now);
         Log.Persisted(ticket, now);
-        Advance(now);
+        AdvancePaced(now);
     }
 
     /// <summary>

@@ -170,6 +170,9 @@ internal sealed class SeedPlan
             ? [Voters[^1]]
             : [];
 
+    /// <summary>The size above which duties and learners are paced. Some small worlds act as large ones, by seed number.</summary>
+    public int MaxUnpaced => Seed % 13 == 12 ? 0 : 32;
+
     /// <summary>The highest feature level that the daemons understand.</summary>
     public uint FeatureLevel => Watchdog is null || HasTolerance ? FeatureLevels.Understood : FeatureLevels.Fencing;
 
