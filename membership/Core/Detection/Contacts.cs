@@ -87,6 +87,17 @@ internal sealed class Contacts
         /// <summary>When another member last said that it reached the node.</summary>
         public MonotonicTime ReachedByOthers { get; set; } = MonotonicTime.DistantPast;
 
+        /// <summary>The member that said so.</summary>
+        public NodeId ReachedBy { get; set; }
+
+        /// <summary>How often <see cref="Membership.Witnesses"/> were chosen for the node.</summary>
+        public long Probes { get; set; }
+
+        /// <summary>The members without a vote that are asked about it until <see cref="WitnessesUntil"/>.</summary>
+        public (NodeId First, NodeId Second) Witnesses { get; set; }
+
+        public MonotonicTime WitnessesUntil { get; set; } = MonotonicTime.DistantPast;
+
         /// <summary>For how long other members have reached the node since its last request.</summary>
         public TimeSpan ReachedIndirectlyFor { get; set; }
 

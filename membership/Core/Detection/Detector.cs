@@ -27,6 +27,7 @@ internal sealed class Detector(
 
     private static readonly TimeSpan s_proposeAgain = TimeSpan.FromSeconds(1);
     private readonly NodeMap<Silence> _silences = new();
+    private readonly Witnesses _witnesses = new(self, settings, state, contacts);
     private MonotonicTime? _countedUntil;
     private MonotonicTime _lookAgainAt = MonotonicTime.DistantPast;
     private ulong _probe;
@@ -91,7 +92,7 @@ internal sealed class Detector(
         if (state.FindNode(answer.Target) is { } node && node.Incarnation == answer.Incarnation)
         {
             Contacts.Contact contact = contacts.Of(node.Id);
-            (contact.ReachedByOthers, contact.AliveAt) = (now, now);
+            (contact.ReachedByOthers, contact.AliveAt, contact.ReachedBy) = (now, now, answer.From);
         }
     }
 
@@ -268,12 +269,9 @@ internal sealed class Detector(
         contact.ProbeAgainAt = now + (silence.Allowance.Length is null ? timing.Lease / 3 : timing.HeartbeatInterval);
         _probe++;
         SilenceCount? count = state.FeatureLevel >= FeatureLevels.Tolerance ? silence.ToCount() : null;
-        foreach (NodeRecord prober in state.Nodes)
+        foreach (NodeId witness in _witnesses.Next(target.Id, now))
         {
-            if (prober.State == NodeLifeState.Up && prober.Id != self && prober.Id != target.Id)
-            {
-                messages.Add(new ProbeRequest(self, prober.Id, target.Id, _probe) { Count = count });
-            }
+            messages.Add(new ProbeRequest(self, witness, target.Id, _probe) { Count = count });
         }
     }
 
