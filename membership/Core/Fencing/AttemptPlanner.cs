@@ -145,22 +145,23 @@ internal sealed class AttemptPlanner(
             return IsAlive(target, now, ownLife) ? target : null;
         }
 
-        IReadOnlyList<NodeRecord> ranked = state.ExecutorsFor(target, level, self);
-        List<NodeRecord> candidates = [.. ranked.Where(node => IsAlive(node, now, ownLife))];
-        if (candidates.Count == 0)
+        IEnumerable<NodeRecord> ranked = ExecutorRanking.Of(state, target, level, self).Where(node => IsAlive(node, now, ownLife));
+        if (ranked.FirstOrDefault() is not { } best)
         {
             // Letting itself in does a node no harm; nobody is stopped by what itself says.
             return on && IsAlive(target, now, ownLife) ? target : null;
         }
 
-        if (operation.Attempts.Count == 0 && candidates.Find(node => node.Id.Value == target.StopSign?.Reporter) is { } reporter)
+        if (operation.Attempts.Count == 0 && target.StopSign is { } sign
+            && ranked.FirstOrDefault(node => node.Id.Value == sign.Reporter) is { } reporter)
         {
             // It has just reached the devices.
             return reporter;
         }
 
-        bool isSound = state.CanCarryOut(candidates[0], level, target.Id) == true;
-        return candidates[ExecutorTurn.Of(FruitlessInARow(operation), levelCount, candidates.Count, isSound)];
+        int fruitless = FruitlessInARow(operation);
+        bool isSound = state.CanCarryOut(best, level, target.Id) == true;
+        return fruitless == 0 ? best : ranked.ElementAt(ExecutorTurn.Of(fruitless, levelCount, ranked.Count(), isSound));
     }
 
     /// <summary>Others go by their leases, and have none before the cluster is assembled. One that restarts is about to exit.</summary>

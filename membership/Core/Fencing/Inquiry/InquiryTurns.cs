@@ -21,16 +21,19 @@ internal static class InquiryTurns
         return seconds < FastRounds ? seconds : FastRounds + ((seconds - FastRounds) / SlowRoundSeconds);
     }
 
-    /// <returns><see cref="NodeId.None"/> if no member can ask.</returns>
-    public static NodeId Asker(ClusterState state, NodeRecord target, FenceLevel level, NodeId leader, long round)
+    public static bool IsAsker(NodeId self, ClusterState state, NodeRecord target, FenceLevel level, NodeId leader, long round)
     {
         List<NodeRecord> present =
-            [.. state.ExecutorsFor(target, level, leader).Where(node => !node.IsRestarting).Take(MaxAskers)];
+            [.. ExecutorRanking.Of(state, target, level, leader).Where(node => !node.IsRestarting).Take(MaxAskers)];
         List<NodeRecord> able = present.FindAll(node => state.CanCarryOut(node, level, target.Id) != false);
         List<NodeRecord> askers = able.Count > 0 ? able : present;
+        if (!askers.Exists(node => node.Id == self))
+        {
+            return false;
+        }
 
         // A member listens for one crash kernel at a time, so nodes that fail together start with different members.
         int earlier = state.Nodes.Count(node => node.IsSuspect && node.SuspectIndex < target.SuspectIndex);
-        return askers.Count == 0 ? NodeId.None : askers[(int)((round + earlier) % askers.Count)].Id;
+        return askers[(int)((round + earlier) % askers.Count)].Id == self;
     }
 }

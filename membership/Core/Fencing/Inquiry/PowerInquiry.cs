@@ -14,6 +14,7 @@ internal sealed class PowerInquiry(
 
     private readonly SignJudge _judge = new(options, state, witness);
     private readonly List<Watch> _watches = [];
+    private readonly HashSet<(NodeId Node, ulong SuspectIndex)> _known = [];
     private LogIndex _scanned;
     private NodeId _silentPeer;
     private Watch? _ofPeer;
@@ -45,6 +46,7 @@ internal sealed class PowerInquiry(
             if (node is null)
             {
                 _watches.RemoveAt(i);
+                _known.Remove((watch.Node, watch.SuspectIndex));
                 witness.Verify(watch.Sign, now);
                 continue;
             }
@@ -110,15 +112,12 @@ internal sealed class PowerInquiry(
         _scanned = state.AppliedIndex;
         foreach (NodeRecord node in state.Nodes)
         {
-            if (node.IsSuspect && node.Id != options.Self && !IsKnown(node))
+            if (node.IsSuspect && node.Id != options.Self && _known.Add((node.Id, node.SuspectIndex)))
             {
                 _watches.Add(new Watch(node, node.SuspectIndex, now));
             }
         }
     }
-
-    private bool IsKnown(NodeRecord node) =>
-        _watches.Exists(watch => watch.Node == node.Id && watch.SuspectIndex == node.SuspectIndex);
 
     /// <summary>The silent node; null once this silence is over.</summary>
     private NodeRecord? Subject(Watch watch) =>
@@ -136,7 +135,7 @@ internal sealed class PowerInquiry(
         {
             if (!watch.Questions.Exists(each => each.Level == level.Number)
                 && (watch == _ofPeer
-                    || InquiryTurns.Asker(state, node, level, log.Status.Leader, watch.Round) == options.Self))
+                    || InquiryTurns.IsAsker(options.Self, state, node, level, log.Status.Leader, watch.Round)))
             {
                 TimeSpan deadline = levels.DeadlineOf(level, AttemptAction.SwitchOff, NodeId.None);
                 watch.Questions.Add(new Question(++_lastQuestion, level.Number, now + deadline + s_reportGrace));

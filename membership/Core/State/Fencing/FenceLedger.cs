@@ -9,6 +9,7 @@ internal sealed class FenceLedger(StateContext context, SettingsTable settings)
     private readonly SortedDictionary<ulong, FenceOperation> _operations = [];
     private readonly SortedDictionary<ulong, FenceOperation> _openOperations = [];
     private readonly SortedDictionary<ulong, FenceOperation> _releases = [];
+    private readonly Dictionary<NodeId, FenceOperation[]> _openByNode = [];
 
     public IReadOnlyCollection<FenceOperation> All => _operations.Values;
 
@@ -22,15 +23,9 @@ internal sealed class FenceLedger(StateContext context, SettingsTable settings)
 
     public FenceOperation? OpenOperation(NodeId node, Incarnation incarnation)
     {
-        // Asked for every lease; a walk allocates, also through an empty tree.
-        if (_openOperations.Count == 0)
+        foreach (FenceOperation operation in OpenOn(node))
         {
-            return null;
-        }
-
-        foreach (FenceOperation operation in _openOperations.Values)
-        {
-            if (operation.Node == node && operation.Incarnation == incarnation && operation.Kind != FenceKind.On)
+            if (operation.Incarnation == incarnation && operation.Kind != FenceKind.On)
             {
                 return operation;
             }
@@ -41,9 +36,9 @@ internal sealed class FenceLedger(StateContext context, SettingsTable settings)
 
     public FenceOperation? OpenUnfencing(NodeId node)
     {
-        foreach (FenceOperation operation in _openOperations.Values)
+        foreach (FenceOperation operation in OpenOn(node))
         {
-            if (operation.Node == node && operation.Kind == FenceKind.On)
+            if (operation.Kind == FenceKind.On)
             {
                 return operation;
             }
@@ -68,7 +63,7 @@ internal sealed class FenceLedger(StateContext context, SettingsTable settings)
         }
 
         _operations.Add(operation.Id.Value, operation);
-        _openOperations.Add(operation.Id.Value, operation);
+        AddOpen(operation);
         Trim();
         context.Emit(new ClusterEvent
         {
@@ -165,6 +160,12 @@ internal sealed class FenceLedger(StateContext context, SettingsTable settings)
         operation.Hold = HoldCause.None;
         operation.HoldDetail = "";
         _openOperations.Remove(operation.Id.Value);
+        if (_openByNode.Remove(operation.Node, out FenceOperation[]? open)
+            && Array.FindAll(open, each => each != operation) is { Length: > 0 } others)
+        {
+            _openByNode.Add(operation.Node, others);
+        }
+
         context.Emit(new ClusterEvent
         {
             FenceClosed = new FenceClosedEvent
@@ -180,7 +181,7 @@ internal sealed class FenceLedger(StateContext context, SettingsTable settings)
     /// <summary>A node that has joined again needs nobody to switch it on.</summary>
     public void ClosePowerOns(NodeRecord node)
     {
-        foreach (FenceOperation waiting in _openOperations.Values.Where(operation => operation.Node == node.Id).ToArray())
+        foreach (FenceOperation waiting in OpenOn(node.Id))
         {
             Invariant.Check(
                 waiting.Phase == FencePhase.SwitchingOn,
@@ -257,6 +258,7 @@ internal sealed class FenceLedger(StateContext context, SettingsTable settings)
     {
         _operations.Clear();
         _openOperations.Clear();
+        _openByNode.Clear();
         _releases.Clear();
         foreach (SavedOperation form in saved.Operations)
         {
@@ -265,8 +267,17 @@ internal sealed class FenceLedger(StateContext context, SettingsTable settings)
             _operations.Add(operation.Id.Value, operation);
             if (operation.Phase != FencePhase.Closed)
             {
-                _openOperations.Add(operation.Id.Value, operation);
+                AddOpen(operation);
             }
         }
+    }
+
+    /// <summary>Oldest first. It is asked for every lease, also while the operations of a whole rack are open.</summary>
+    private FenceOperation[] OpenOn(NodeId node) => _openByNode.TryGetValue(node, out FenceOperation[]? open) ? open : [];
+
+    private void AddOpen(FenceOperation operation)
+    {
+        _openOperations.Add(operation.Id.Value, operation);
+        _openByNode[operation.Node] = [.. OpenOn(operation.Node), operation];
     }
 }

@@ -153,6 +153,7 @@ public sealed class PowerInquiryTests
     private uint[] Askers() =>
     [
         .. Enumerable.Range(0, 3)
-            .Select(round => InquiryTurns.Asker(_rig.State, _rig.Target, new FenceLevel(1, ["bmc"]), new NodeId(1), round).Value),
+            .Select(round => _rig.State.Nodes.Select(node => node.Id).SingleOrDefault(id =>
+                InquiryTurns.IsAsker(id, _rig.State, _rig.Target, new FenceLevel(1, ["bmc"]), new NodeId(1), round)).Value),
     ];
 }
