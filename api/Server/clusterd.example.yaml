@@ -96,7 +96,7 @@ fencing:
   retryMax: 30s               # ... up to this
   # attemptsMax: 20           # after this many failed attempts an operation waits for an operator; default: no limit
   window: 10m                 # within this period, at most ...
-  windowMax: 10               # ... this many nodes are fenced automatically; the next one waits
+  # windowMax: 10             # ... this many nodes are fenced automatically; default: two fifths of the nodes, at least 10
   rebootsMax: 3               # a node that fails again after this many reboots in a row is left off
   stableAfter: 30m            # a node that stays a member for this long starts a new count
   tries: 1                    # tries for an action within one attempt, unless the device sets it

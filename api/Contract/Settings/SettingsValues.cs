@@ -120,7 +120,7 @@ public sealed record FencingValues
     /// <summary>The period within which at most <c>windowMax</c> automatic fence operations start to act.</summary>
     public uint? WindowMs { get; init; }
 
-    /// <summary>How many automatic fence operations may start within the window; the next one waits for it to pass, or for an operator.</summary>
+    /// <summary>How many automatic fence operations may start within the window; the next one waits for it to pass, or for an operator. Unless it is set, it grows to two fifths of the nodes.</summary>
     public uint? WindowMax { get; init; }
 
     /// <summary>How many times in a row the cluster reboots one node; after its next failure, the node is left off.</summary>

@@ -70,7 +70,7 @@ internal static partial class ConfigurationFile
 
     private static ClusterSettings ReadRows(
         YamlMap map, SettingSection section, ClusterSettings defaults, List<NodeEntry> nodes) =>
-        section.Rows.Aggregate(defaults, (settings, row) => row.With(settings, row.Kind switch
+        section.Rows.Aggregate(defaults, (settings, row) => (object?)(row.Kind switch
         {
             SettingKind.Duration when row.IsPositive => Positive(map, row.Name, (TimeSpan)row.Get(defaults)),
             SettingKind.Duration => map.Duration(row.Name),
@@ -82,7 +82,7 @@ internal static partial class ConfigurationFile
                     ?.Value,
             SettingKind.Node => ReadNodeId(map, row.Name, nodes),
             _ => map.Text(row.Name),
-        } ?? row.Get(defaults)));
+        }) is { } value ? row.With(settings, value) : settings);
 
     private static NodeId? ReadNodeId(YamlMap map, string key, List<NodeEntry> nodes)
     {

@@ -15,7 +15,12 @@ internal sealed record SettingsView(ulong Version, ClusterSettings Values, Membe
     /// <param name="state">The state that is shown.</param>
     public static SettingsView Of(ClusterNode node, ClusterState state) => state.Settings.Version == 0
         ? new SettingsView(0, node.Settings, node.Settings.ToSettings(), "", 0)
-        : new SettingsView(state.Settings.Version, state.Settings.Values, state.Settings.Given, state.Settings.Who, state.Settings.ChangedAtUnixMs);
+        : new SettingsView(
+            state.Settings.Version,
+            state.Settings.Values with { Fencing = state.Settings.Values.Fencing with { WindowMax = state.FenceLimit } },
+            state.Settings.Given,
+            state.Settings.Who,
+            state.Settings.ChangedAtUnixMs);
 }
 
 /// <summary>Between names of nodes, as people write them, and numbers, as the log holds them.</summary>

@@ -38,7 +38,16 @@ public sealed record FencePolicy
     /// How many operations that the cluster opened by itself begin to act within <see cref="Window"/>; the next one waits for the window to pass, or for an operator. By
     /// default enough for every ordinary failure of a small cluster, and an end to storms.
     /// </summary>
-    public int WindowMax { get; init; } = 10;
+    /// <remarks>A value that is set is a fixed limit. The default grows with the cluster: see <see cref="LimitFor"/>.</remarks>
+    public int WindowMax { get => GivenWindowMax ?? 10; init => GivenWindowMax = value; }
+
+    internal int? GivenWindowMax { get; private init; }
+
+    /// <summary>
+    /// The limit for so many nodes. Two fifths cover one of three racks, also a larger one, and a runaway stops before it has
+    /// reached half of the machines.
+    /// </summary>
+    internal int LimitFor(int nodes) => GivenWindowMax ?? Math.Max(WindowMax, 2 * nodes / 5);
 
     /// <summary>How many times in a row the cluster reboots one node. After its next failure the node is left off.</summary>
     public int RebootsMax { get; init; } = 3;

@@ -91,6 +91,9 @@ public sealed partial class ClusterState
     /// </summary>
     public IReadOnlyCollection<ulong> FencesInWindow => _holds.FencesInWindow;
 
+    /// <summary>How many automatic operations may begin within a window, at the cluster's present size.</summary>
+    public int FenceLimit => _holds.Limit;
+
     /// <summary>Whether a node could be fenced now, as far as members have probed the ways to do it.</summary>
     public TargetReadiness ReadinessOf(NodeId node) => _devices.Readiness.Of(node);
 
@@ -100,7 +103,7 @@ public sealed partial class ClusterState
     /// first, then by number.
     /// </summary>
     public IReadOnlyList<NodeRecord> ExecutorsFor(NodeRecord target, FenceLevel level, NodeId preferred) =>
-        _devices.Readiness.ExecutorsFor(target, level, preferred);
+        [.. ExecutorRanking.Of(this, target, level, preferred)];
 
     /// <summary>The fence devices of the whole cluster, and who they can stop.</summary>
     public FenceTopology Topology => _devices.Topology;

@@ -52,6 +52,9 @@ public sealed record SettingRow(
     /// <summary>A rule that involves other settings or the feature level: what the value must be, or null if it is so.</summary>
     internal Func<ClusterSettings, uint, string?>? Rule { get; init; }
 
+    /// <summary>For a default that depends on the cluster: whether a value was set, and so is stored whatever it is.</summary>
+    internal Func<ClusterSettings, bool>? IsGiven { get; init; }
+
     /// <summary>A value as it is stored, rounded up.</summary>
     public static object Encode(object value) => value switch
     {
@@ -82,7 +85,7 @@ public sealed record SettingRow(
     public void Write(Settings form, ClusterSettings settings, ClusterSettings defaults)
     {
         object value = Get(settings);
-        if (!value.Equals(IsZeroUnlessStored ? TimeSpan.Zero : Get(defaults)))
+        if (IsGiven?.Invoke(settings) ?? !value.Equals(IsZeroUnlessStored ? TimeSpan.Zero : Get(defaults)))
         {
             // A stored 0 would mean the default.
             object stored = Encode(value);

@@ -127,7 +127,7 @@ public static class SettingTable
             with { Min = 0, Max = 100_000, Level = FeatureLevels.Fencing },
         s_fencing.Row("windowMax", "fence operations in a window",
             v => v.WindowMax, (v, x) => v with { WindowMax = x }, f => f.WindowMax, (f, x) => f.WindowMax = x)
-            with { Min = 1, Max = 100_000, Level = FeatureLevels.Fencing },
+            with { Min = 1, Max = 100_000, Level = FeatureLevels.Fencing, IsGiven = s => s.Fencing.GivenWindowMax is not null },
         s_fencing.Row("tries", "tries of a fence action",
             v => v.Tries, (v, x) => v with { Tries = x }, f => f.Tries, (f, x) => f.Tries = x)
             with { Min = 1, Max = 20, Level = FeatureLevels.Fencing },

@@ -49,8 +49,13 @@ internal sealed class FenceHolds(StateContext context, SettingsTable settings, N
             return false;
         }
 
-        return context.FeatureLevel >= FeatureLevels.Fencing && begun >= settings.Values.Fencing.WindowMax;
+        return context.FeatureLevel >= FeatureLevels.Fencing && begun >= settings.Values.Fencing.WindowMax && begun >= Limit;
     }
+
+    /// <inheritdoc cref="ClusterState.FenceLimit"/>
+    public int Limit => settings.Values.Fencing.LimitFor(context.FeatureLevel < FeatureLevels.Tolerance
+        ? 0
+        : nodes.All.Count(static node => node.State is NodeLifeState.Up or NodeLifeState.Down or NodeLifeState.Fenced));
 
     /// <summary>Whether an operation is one that the window counts, and has not begun to act.</summary>
     public static bool IsGoverned(FenceOperation operation) =>

@@ -18,7 +18,10 @@ internal sealed class LimitedFences(StateContext context, SettingsTable settings
                 "it is silent, restarting or draining",
             _ when ledger.OpenOperations.Any(each => each.Hold != HoldCause.Kubelet) => "another fence operation is open",
             _ when node.FencesInARow >= settings.Values.Fencing.RebootsMax => "it has reached fencing.rebootsMax",
-            _ when holds.IsFull(holds.CountAgainst(node.Id)) => "the cluster has reached fencing.windowMax",
+
+            // The limit grows for racks that fail, not for members that still work.
+            _ when holds.CountAgainst(node.Id) >= settings.Values.Fencing.WindowMax =>
+                "the cluster has reached fencing.windowMax",
             _ => null,
         };
         return reason is null ? null : context.Refused(OutcomeCode.WrongState, $"{node.Name} is not fenced: {reason}");
