@@ -1,166 +1,173 @@
 using System.Diagnostics;
+using Cluster.Benchmarks.Scale.Virtual;
 using Cluster.Consensus;
 using Cluster.Membership;
 using Cluster.Membership.Protocol;
 
 namespace Cluster.Benchmarks.Scale;
 
-/// <summary>Many members in this process: they are listed, start all at once, live a while, and one and then the leader die.</summary>
+/// <summary>Many members in this process: they start at once, get devices and locks, idle, and fail alone and as a rack.</summary>
 internal sealed class MemoryPart(ScaleOptions options, Action<string> tell)
 {
-    private const uint Founders = 5;
-    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(5);
-    private readonly MemoryWorld _world = new(options.Timing, options.Seed);
+    public const string Idle = "idle";
+    public const string OwnDevice = "adding a BMC";
+    public const string SharedDevice = "adding a device for all";
+    public const string OneFailure = "one failure";
+    public const string Rack = "a third fails";
+
+    private const int MinMembers = 7;
+
+    /// <summary>Costs are counted for at least so long, so that what follows a step is included.</summary>
+    private static readonly TimeSpan s_window = TimeSpan.FromSeconds(5);
+
+    private readonly VirtualWorld _world = new(
+        ClusterSettings.InitialTimingOf(options.Profile)!,
+        options.Seed,
+        static () => TimeSpan.FromTicks(NativeMethods.ThreadCpuNanoseconds() / 100) - GC.GetTotalPauseDuration());
+
     private readonly Dictionary<(ulong, uint), MonotonicTime> _firstSeen = [];
-    private readonly HashSet<uint> _killed = [];
-    private List<double> _delays = [];
-    private int _falseDowns;
+    private readonly List<MemoryStep> _steps = [];
+
+    private VirtualCluster Cluster => field ??= new VirtualCluster(_world);
 
     public MemoryReport Run()
     {
+        // The compiler's time would be charged to the first member that runs each method.
+        new MemoryPart(options with { Members = 40, Quick = true }, static _ => { }).RunAtOneSize();
+        MemoryReport? tenth = options.Members / 10 < MinMembers
+            ? null
+            : new MemoryPart(options with { Members = options.Members / 10 }, tell).RunAtOneSize();
+        return RunAtOneSize() with { Tenth = tenth };
+    }
+
+    private MemoryReport RunAtOneSize()
+    {
         long began = Stopwatch.GetTimestamp();
-        _world.EventSeen = Note;
-        ConfiguredNode[] founders = [.. Enumerable.Range(1, (int)Founders).Select(id => new ConfiguredNode(new NodeId((uint)id), MemoryMember.NameOf((uint)id)))];
-        for (uint id = 1; id <= Founders; id++)
-        {
-            _world.Start(id, founders);
-        }
+        VirtualCluster cluster = Cluster;
+        MonotonicTime start = _world.Now;
+        cluster.List(options.Members);
+        MonotonicTime listed = _world.Now;
+        Spread storm = Delivery(() => cluster.Boot(VirtualCluster.Voters + 1, options.Members));
+        double allUp = (_firstSeen.Values.Max() - listed).TotalSeconds;
+        double everywhere = (_world.Now - listed).TotalSeconds;
+        tell($"{options.Members} members start at once, and hold their leases after {everywhere:0.00} s");
 
-        _world.RunUntil("the initial members are up", s_limit, () => _world.Leader() is { } leader && AllUp(leader, Founders) && leader.Core.State.FeatureLevel >= FeatureLevels.Membership);
-        TimeSpan listed = List();
-        tell($"{options.Members} members are listed after {listed.TotalSeconds:0.00} s");
+        uint[] all = [.. _world.Machines.Keys.Order()];
+        Step(SharedDevice, () => cluster.AddSharedDevice("switch", all));
+        cluster.Commit([new Command { DeviceRemove = new() { Name = "switch", Who = "benchmark" } }]);
+        Step("adding a BMC for each", () => cluster.AddBmcs(all[..^1]));
+        Step(OwnDevice, () => cluster.AddBmcs(all[^1..]));
+        Step("starting the lock spaces", () => cluster.StartLockSpaces(options.SpaceMembers));
+        Step(Idle, () => _world.Run(2 * s_window));
+        Spread delivery = Delivery(() => Step("ten events a second", ChangeLabels));
+        MemoryStep steady = _steps[^1];
+        double heapMb = GC.GetTotalMemory(forceFullCollection: true) / 1048576.0;
+        tell($"  event delivery p99 {delivery.P99Ms:0.0} ms; {heapMb / options.Members:0.0} MB of heap for each member");
 
-        _delays = [];
-        for (uint id = Founders + 1; id <= options.Members; id++)
-        {
-            _world.Start(id, founders);
-        }
+        Spread member = Fail(OneFailure, [all[^1]]);
+        Spread leader = Fail("the leader fails", [_world.Leader!.Id]);
 
-        TimeSpan atLeader = _world.RunUntil("all are up", s_limit, () => _world.Leader() is { } leader && AllUp(leader, options.Members));
-        TimeSpan everywhere = atLeader + _world.RunUntil(
-            "all know it and hold their leases",
-            s_limit,
-            () => _world.Members.Values.All(member => member.Core.State.AppliedIndex >= _world.Leader()?.Core.State.AppliedIndex && member.Core.LeaseDeadline > _world.Now));
-        Spread storm = Take();
-        tell($"the join storm is over after {atLeader.TotalSeconds:0.00} s, {everywhere.TotalSeconds:0.00} s everywhere; event delivery p99 {storm.P99Ms:0.0} ms");
-
-        MemoryMember boss = _world.Leader()!;
-        TimeSpan busy = boss.Busy;
-        TimeSpan allBusy = Sum();
-        long messages = _world.Messages;
-        boss.LongestInput = TimeSpan.Zero;
-        Spread steady = Steady();
-        double load = (boss.Busy - busy) / options.SteadyTime;
-        double others = (Sum() - allBusy - (boss.Busy - busy)) / options.SteadyTime / (options.Members - 1);
-        double perSecond = (_world.Messages - messages) / options.SteadyTime.TotalSeconds;
-        tell($"steady: leader {load:P1} of a CPU, each other {others:P2}, {perSecond:0} messages/s, event delivery p99 {steady.P99Ms:0.0} ms");
-
-        double[] worst = [0, 0];
-        Spread[] deaths = new Spread[2];
-        foreach (int kind in new[] { 0, 1 })
-        {
-            MemoryMember leader = _world.Leader()!;
-            MemoryMember victim = kind == 0 ? _world.Members.Values.Last(member => member != leader) : leader;
-            deaths[kind] = Death(victim);
-            worst[kind] = deaths[kind].WorstMs;
-            tell($"{(kind == 0 ? "a member" : "the leader")} dies: event p50 {deaths[kind].P50Ms:0} ms, p99 {deaths[kind].P99Ms:0} ms, at the last survivor {worst[kind]:0} ms");
-        }
-
+        // The rack takes the next leader with it, and leaves a bare majority of the voters.
+        uint[] rack = [.. _world.Machines.Keys.Where(id => !cluster.State.Configuration.IsVoter(new NodeId(id))).Order()];
+        _world.Random.Shuffle(rack);
+        Fail(Rack, [_world.Leader!.Id, .. rack.Take((all.Length / 3) - 1)]);
+        _world.Run(_world.Timing.Tolerance);
+        cluster.FalseDowns.ForEach(verdict => tell($"false down: {verdict}"));
         return new MemoryReport(
             options.Members,
             options.Profile,
-            listed.TotalSeconds,
-            atLeader.TotalSeconds,
-            everywhere.TotalSeconds,
+            (listed - start).TotalSeconds,
+            allUp,
+            everywhere,
             storm,
-            steady,
-            load,
-            others,
-            boss.LongestInput.TotalMilliseconds,
-            perSecond,
-            deaths[0],
-            deaths[1],
-            _falseDowns,
-            GC.GetTotalMemory(forceFullCollection: true) / 1048576.0,
-            Stopwatch.GetElapsedTime(began).TotalSeconds);
-    }
-
-    /// <summary>An operator lists all further nodes, one command each.</summary>
-    private TimeSpan List()
-    {
-        MemoryMember leader = _world.Leader()!;
-        for (uint id = Founders + 1; id <= options.Members; id++)
+            delivery,
+            steady.BusiestCpuSeconds / steady.Seconds,
+            (steady.CpuSeconds - steady.BusiestCpuSeconds) / steady.Seconds / (options.Members - 1),
+            steady.LongestInputMs,
+            steady.Sent.Messages / steady.Seconds,
+            member,
+            leader,
+            cluster.FalseDowns.Count,
+            heapMb,
+            Stopwatch.GetElapsedTime(began).TotalSeconds)
         {
-            NodeAdd add = new() { Node = id, Name = MemoryMember.NameOf(id), Who = "benchmark" };
-            add.Addresses.Add($"{MemoryMember.NameOf(id)}:7100");
-            _world.Submit(leader, new Command { NodeAdd = add, RequiredLevel = FeatureLevels.Membership });
-        }
-
-        return _world.RunUntil(
-            "all take part in the log",
-            s_limit,
-            () => leader.Core.State.Nodes.Count == options.Members && leader.Core.Log.Configuration is { IsJoint: false } configuration
-                && configuration.Voters.Length + configuration.Learners.Length == options.Members);
+            Steps = _steps,
+        };
     }
 
-    /// <summary>Some events a second.</summary>
-    private Spread Steady()
+    private void Step(string name, Action action)
+    {
+        (MonotonicTime began, Traffic before, ulong index) = (_world.Now, _world.Sent, Cluster.State.AppliedIndex.Value);
+        List<(VirtualMachine Machine, TimeSpan Busy)> machines = [.. _world.Machines.Values.Select(each => (each, each.Busy))];
+        machines.ForEach(each => each.Machine.LongestInput = TimeSpan.Zero);
+        action();
+        TimeSpan done = _world.Now - began;
+        _world.Run(done < s_window ? s_window - done : TimeSpan.Zero);
+        double[] cpu = [.. machines.Select(each => (each.Machine.Busy - each.Busy).TotalSeconds)];
+        MemoryStep step = new(
+            name,
+            done.TotalSeconds,
+            (_world.Now - began).TotalSeconds,
+            _world.Sent.Since(before),
+            (long)(Cluster.State.AppliedIndex.Value - index),
+            cpu.Sum(),
+            cpu.Max(),
+            machines.Max(each => each.Machine.LongestInput.TotalMilliseconds));
+        _steps.Add(step);
+        tell($"  {name}: done after {step.DoneSeconds:0.00} s. In {step.Seconds:0.0} s: {step.Sent.Messages:N0} messages "
+            + $"({step.Sent.Messages - step.Sent.Periodic:N0} besides heartbeats and leases), {step.Sent.Bytes / 1000:N0} kB, "
+            + $"{step.LogEntries:N0} log entries, {step.Sent.DeviceRequests:N0} device requests, CPU {step.CpuSeconds:0.00} s "
+            + $"(busiest member {step.BusiestCpuSeconds:0.00} s, longest input {step.LongestInputMs:0} ms)");
+    }
+
+    private void ChangeLabels()
     {
         MonotonicTime end = _world.Now + options.SteadyTime;
-        Take();
         for (int i = 0; _world.Now < end; i++)
         {
+            MonotonicTime next = _world.Now + TimeSpan.FromMilliseconds(100);
             NodeConfigure configure = new() { Node = (uint)(i % options.Members) + 1, Who = "benchmark", SetLabels = true };
             configure.Labels.Add(new Label { Key = "round", Value = $"{i}" });
-            _world.Submit(_world.Leader()!, new Command { NodeConfigure = configure, RequiredLevel = FeatureLevels.Membership });
-            _world.Run(TimeSpan.FromMilliseconds(100));
+            Cluster.Commit([new Command { NodeConfigure = configure }]);
+            _world.Run(MonotonicTime.Max(next, _world.Now) - _world.Now);
         }
-
-        return Take();
     }
 
-    private Spread Death(MemoryMember victim)
+    /// <returns>The times from the power-off to each verdict's event at each survivor.</returns>
+    private Spread Fail(string name, uint[] nodes)
     {
-        Dictionary<uint, MonotonicTime> told = [];
-        _killed.Add(victim.Id);
-        MonotonicTime killed = _world.Now;
-        Action<MemoryMember, ClusterEvent, MonotonicTime> note = _world.EventSeen;
-        _world.EventSeen = (member, clusterEvent, at) =>
-        {
-            note(member, clusterEvent, at);
-            if (clusterEvent.KindCase == ClusterEvent.KindOneofCase.NodeDown && clusterEvent.NodeDown.Node == victim.Id)
+        tell($"  {nodes.Length} of {_world.Machines.Count} lose their power; others wait for {Cluster.QueueBehind(nodes)} locks");
+        MonotonicTime began = _world.Now;
+        return Observe(
+            (machine, change) => change.NodeDown is null ? null : machine.Now - began,
+            () => Step(name, () =>
             {
-                told.TryAdd(member.Id, at);
-            }
-        };
-        _world.Kill(victim);
-        _world.RunUntil("every survivor was notified", s_limit, () => told.Count == _world.Members.Count);
-        _world.EventSeen = note;
-        _world.Run(TimeSpan.FromSeconds(5));
-        return Spread.Of([.. told.Values.Select(at => (at - killed).TotalMilliseconds)]);
+                Array.ForEach(nodes, _world.PowerOff);
+                _world.RunUntil("all locks are granted again", () => Cluster.AreAllGranted);
+            }));
     }
 
-    private void Note(MemoryMember member, ClusterEvent clusterEvent, MonotonicTime at)
+    /// <returns>The times from the first member that saw an event to each other.</returns>
+    private Spread Delivery(Action action) => Observe(
+        (machine, change) => _firstSeen.TryAdd((change.Index, change.Ordinal), machine.Now)
+            ? TimeSpan.Zero
+            : machine.Now - _firstSeen[(change.Index, change.Ordinal)],
+        action);
+
+    private Spread Observe(Func<VirtualMachine, ClusterEvent, TimeSpan?> measure, Action action)
     {
-        if (_firstSeen.TryAdd((clusterEvent.Index, clusterEvent.Ordinal), at)
-            && clusterEvent.KindCase == ClusterEvent.KindOneofCase.NodeDown && !_killed.Contains(clusterEvent.NodeDown.Node))
+        List<double> times = [];
+        _world.EventSeen += Note;
+        action();
+        _world.EventSeen = (_world.EventSeen - Note)!;
+        return Spread.Of(times);
+
+        void Note(VirtualMachine machine, ClusterEvent change)
         {
-            _falseDowns++;
-            tell($"false down: {clusterEvent.NodeDown.Name}, {clusterEvent.NodeDown.Reason}");
+            if (measure(machine, change) is { } time)
+            {
+                times.Add(time.TotalMilliseconds);
+            }
         }
-
-        _delays.Add((at - _firstSeen[(clusterEvent.Index, clusterEvent.Ordinal)]).TotalMilliseconds);
     }
-
-    private Spread Take()
-    {
-        Spread spread = Spread.Of(_delays);
-        _delays = [];
-        return spread;
-    }
-
-    private TimeSpan Sum() => _world.Members.Values.Aggregate(TimeSpan.Zero, (sum, member) => sum + member.Busy);
-
-    private static bool AllUp(MemoryMember member, uint count) =>
-        member.Core.State.Nodes.Count(node => node.State == NodeLifeState.Up) == count;
 }

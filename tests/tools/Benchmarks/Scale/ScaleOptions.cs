@@ -1,5 +1,4 @@
 using Cluster.Benchmarks.Scale.Rigs;
-using Cluster.Membership;
 
 namespace Cluster.Benchmarks.Scale;
 
@@ -17,6 +16,7 @@ internal sealed record ScaleOptions
           --json FILE        write the results as JSON too (its form: tests/tools/Benchmarks/README.md)
           --quick            few of everything; the numbers mean nothing
           --members N        cores in one process (default 1000, at least 7)
+          --space-members N  members of each of their lock spaces (default 25)
           --subscribers N    subscribers (default 10000, at most what a daemon allows)
           --processes N      daemons at most (default 100, at least 3; no more than 150 are started)
           --seconds N        how long those run with their devices (default 600)
@@ -38,6 +38,8 @@ internal sealed record ScaleOptions
 
     public uint Members { get; init; } = 1000;
 
+    public int SpaceMembers { get; init; } = 25;
+
     public int Subscribers { get; init; } = 10_000;
 
     public int Processes { get; init; } = 100;
@@ -52,9 +54,7 @@ internal sealed record ScaleOptions
 
     public IReadOnlyList<string> Parts { get; init; } = s_parts;
 
-    public MembershipTiming Timing => Profile == "fast" ? MembershipTiming.Fast : MembershipTiming.Lan;
-
-    public TimeSpan SteadyTime => TimeSpan.FromSeconds(Quick ? 2 : 30);
+    public TimeSpan SteadyTime => TimeSpan.FromSeconds(Quick ? 2 : 10);
 
     public TimeSpan IdleTime => TimeSpan.FromSeconds(Quick ? 5 : 60);
 
@@ -71,6 +71,7 @@ internal sealed record ScaleOptions
                 "--json" => options with { JsonFile = Value() },
                 "--quick" => options with { Quick = true, Members = 50, Subscribers = 100, Processes = 5, Seconds = 20, Sizes = [3] },
                 "--members" => options with { Members = (uint)OptionValues.Number(name, Value(), 7) },
+                "--space-members" => options with { SpaceMembers = OptionValues.Number(name, Value(), 2) },
                 "--subscribers" => options with { Subscribers = OptionValues.Number(name, Value(), 1) },
                 "--processes" => options with { Processes = OptionValues.Number(name, Value(), 3) },
                 "--seconds" => options with { Seconds = OptionValues.Number(name, Value(), 10) },

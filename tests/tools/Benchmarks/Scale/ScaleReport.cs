@@ -31,41 +31,6 @@ internal sealed class ScaleReport
     public List<Verdict> Verdicts { get; } = [];
 }
 
-/// <summary>Members in one process.</summary>
-/// <param name="Members">How many.</param>
-/// <param name="Profile">The timing profile.</param>
-/// <param name="ListSeconds">From the first command that lists a node until all take part in the log.</param>
-/// <param name="StormSeconds">From the start of all daemons at once until all are up.</param>
-/// <param name="StormEverywhereSeconds">Until all know it and hold their leases.</param>
-/// <param name="StormDelivery">Meanwhile: from the first member that saw an event to each other.</param>
-/// <param name="SteadyDelivery">The same at ten events a second.</param>
-/// <param name="LeaderLoad">Share of one processor that the leader's core used meanwhile.</param>
-/// <param name="OthersLoad">The same of each other member, on average.</param>
-/// <param name="LongestLeaderInputMs">The longest that one input held the leader up meanwhile and after.</param>
-/// <param name="MessagesPerSecond">Messages delivered meanwhile, all members together.</param>
-/// <param name="MemberDeath">From the death of a member to the event at each survivor.</param>
-/// <param name="LeaderDeath">The same of the leader.</param>
-/// <param name="FalseDowns">Living members that were declared down in the whole run.</param>
-/// <param name="HeapMb">Managed memory of all members.</param>
-/// <param name="RealSeconds">How long the run took.</param>
-internal sealed record MemoryReport(
-    uint Members,
-    string Profile,
-    double ListSeconds,
-    double StormSeconds,
-    double StormEverywhereSeconds,
-    Spread StormDelivery,
-    Spread SteadyDelivery,
-    double LeaderLoad,
-    double OthersLoad,
-    double LongestLeaderInputMs,
-    double MessagesPerSecond,
-    Spread MemberDeath,
-    Spread LeaderDeath,
-    int FalseDowns,
-    double HeapMb,
-    double RealSeconds);
-
 /// <summary>Subscribers of one daemon's event stream.</summary>
 /// <param name="Subscribers">How many.</param>
 /// <param name="Processes">In how many processes.</param>
