@@ -46,8 +46,8 @@ internal static class ScaleBenchmark
 
     private static readonly string[] s_method =
     [
-        "memory: the daemon's core and engine, one each member, in one process; virtual clock, but each input costs its member the CPU time that it really took (garbage collection not counted); "
-            + "a message takes 0.2 ms, a sync 1 ms; links, TLS and their codecs are not in it; five initial members, the others are listed by an operator and then start all at once",
+        "memory: each member's core, engine, lock core and codecs in one process; virtual clock, but each input costs its member the CPU time that it really took (garbage collection not counted); "
+            + "a message takes 0.2 ms, a sync 1 ms, a request to a fence device 50 ms; sockets and TLS are not in it; five initial members, the others are listed by an operator and then start all at once",
         "fan-out: one daemon, the subscribers are readers of server-sent events on its Unix socket, some thousand in each of a few processes on the same CPUs; an event's time runs from the first "
             + "subscriber that has it; how long the daemon itself took to hand an event out is its own metric",
         "idle: three daemons on loopback, mutual TLS, a BMC each, no requests; CPU time of the process (proc_pid_stat) over a minute, of its threads by schedstat",

@@ -29,6 +29,7 @@ internal static class ScaleTargets
             return;
         }
 
+        report.Verdicts.AddRange(report.Memory is { } memory ? MemoryTargets.Judge(memory) : []);
         AtMost(report, "memory: p99 of event delivery at ten events a second", DeliveryP99Ms, "ms", report.Memory?.SteadyDelivery.P99Ms);
         AtMost(report, "fan-out: p99 of event delivery", DeliveryP99Ms, "ms", report.FanOut?.Delivery.P99Ms);
         AtMost(report, "processes: clusterctl status, the slowest", StatusMs, "ms", report.Processes?.Status?.WorstMs);
