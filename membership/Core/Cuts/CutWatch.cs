@@ -19,6 +19,7 @@ internal sealed class CutWatch(ClusterState state, SettingsInForce settings, Mem
 
     private SortedDictionary<(uint One, uint Other, bool IsKernel), Age> _ages = [];
     private MonotonicTime _lookedAt = MonotonicTime.DistantPast;
+    private LogIndex _countedAt;
     private PenaltyTurn? _turn;
     private uint[] _losers = [];
 
@@ -66,6 +67,12 @@ internal sealed class CutWatch(ClusterState state, SettingsInForce settings, Mem
 
     private void Count(TimeSpan passed, bool leads)
     {
+        if (_ages.Count == 0 && _countedAt == state.AppliedIndex)
+        {
+            return;
+        }
+
+        _countedAt = state.AppliedIndex;
         SortedDictionary<(uint One, uint Other, bool IsKernel), Age> ages = [];
         IsCounting = false;
         foreach (GroupRecord group in state.Groups)

@@ -22,6 +22,9 @@ internal sealed class Detector(
 {
     private const int LooksPerHeartbeat = 10;
 
+    /// <summary>Applying the verdicts on a whole rack in one step could stall the leader for longer than its election timeout.</summary>
+    private const int MaxVerdictsInALook = 32;
+
     /// <summary>A request for a lease that is late by so many heartbeats is no longer a message that took its time.</summary>
     private const int BeatsOfSilence = 2;
 
@@ -31,6 +34,7 @@ internal sealed class Detector(
     private MonotonicTime? _countedUntil;
     private MonotonicTime _lookAgainAt = MonotonicTime.DistantPast;
     private ulong _probe;
+    private int _verdicts;
 
     /// <summary>At the last look: whether this node leads and has just heard everybody who is up.</summary>
     public bool IsAllHeard { get; private set; }
@@ -61,6 +65,7 @@ internal sealed class Detector(
         _lookAgainAt = now + (settings.Timing.HeartbeatInterval / LooksPerHeartbeat);
         TimeSpan passed = now - (_countedUntil ?? now);
         _countedUntil = now;
+        _verdicts = 0;
         bool allHeard = true;
         foreach (NodeRecord node in state.Nodes)
         {
@@ -282,7 +287,7 @@ internal sealed class Detector(
     private void Declare(
         NodeRecord node, Contacts.Contact contact, string reason, MonotonicTime leaseOver, MonotonicTime now, long wallClockMs)
     {
-        if (contact.Condemned == node.Incarnation && now < contact.ProposeAgainAt)
+        if ((contact.Condemned == node.Incarnation && now < contact.ProposeAgainAt) || ++_verdicts > MaxVerdictsInALook)
         {
             return;
         }

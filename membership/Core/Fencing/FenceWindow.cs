@@ -9,18 +9,24 @@ namespace Cluster.Membership;
 internal sealed class FenceWindow(ClusterState state)
 {
     private readonly SortedDictionary<ulong, MonotonicTime> _since = [];
+    private LogIndex _notedAt;
 
     /// <summary>Begins to count anew.</summary>
-    public void Reset() => _since.Clear();
+    public void Reset()
+    {
+        _since.Clear();
+        _notedAt = default;
+    }
 
     /// <summary>Notes what began to act, and forgets what the cluster does not count any more.</summary>
     public void Tick(MonotonicTime now)
     {
-        if (state.FencesInWindow.Count + _since.Count == 0)
+        if (state.FencesInWindow.Count + _since.Count == 0 || _notedAt == state.AppliedIndex)
         {
             return;
         }
 
+        _notedAt = state.AppliedIndex;
         foreach (ulong index in state.FencesInWindow)
         {
             _since.TryAdd(index, now);

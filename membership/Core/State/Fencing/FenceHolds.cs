@@ -188,7 +188,7 @@ internal sealed class FenceHolds(StateContext context, SettingsTable settings, N
                 $"operation {operation.Id.Value} is held back ({Words.Of(operation.Hold)}): {operation.HoldDetail}");
         }
 
-        return IsGoverned(operation) && IsFull(CountAgainst(operation.Node))
+        return IsGoverned(operation) && IsFull(_fencesInWindow.Count) && IsFull(CountAgainst(operation.Node))
             ? context.Refused(
                 OutcomeCode.WrongState,
                 $"operation {operation.Id.Value} must wait: {_fencesInWindow.Count} operations have begun within the window")

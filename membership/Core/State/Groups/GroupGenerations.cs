@@ -48,7 +48,7 @@ internal sealed class GroupGenerations(StateContext context, GroupTable groups)
 
     public void StopGroupsOf(NodeRecord node)
     {
-        foreach (GroupRecord group in groups.All)
+        foreach (GroupRecord group in groups.Of(node.Id))
         {
             List<MemberId> departed = [];
             foreach (GroupMemberRecord record in group.MemberMap.Values)
@@ -98,7 +98,8 @@ internal sealed class GroupGenerations(StateContext context, GroupTable groups)
     /// </summary>
     public void ClearDepartedOf(NodeRecord node, Evidence evidence, Evidence latest)
     {
-        foreach (GroupRecord group in groups.All)
+        // Older builds try to start every group here.
+        foreach (GroupRecord group in context.FeatureLevel >= FeatureLevels.Tolerance ? groups.Of(node.Id) : groups.All)
         {
             bool isTooWeak = group.IsService
                 ? latest < group.RequiredEvidence || latest == Evidence.FabricCut
@@ -189,7 +190,8 @@ internal sealed class GroupGenerations(StateContext context, GroupTable groups)
         }
 
         DepartedMember[] unfenced = groups.Interim.UnfencedIfDue(group);
-        DepartedMember[] purged = [.. group.DepartedMap.Values.Where(departed => !unfenced.Contains(departed))];
+        DepartedMember[] purged =
+            [.. group.DepartedMap.Values.Except<DepartedMember>(unfenced, ReferenceEqualityComparer.Instance)];
         foreach (DepartedMember departed in purged)
         {
             if (Mutants.IsOn(context.Mutations, MembershipMutations.RestartGroupBeforeEvidence))

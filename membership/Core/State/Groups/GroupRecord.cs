@@ -53,9 +53,9 @@ public sealed class GroupRecord
     /// <summary>What holds it up, by the reports of its members and their daemons; null if they know of nothing.</summary>
     public GroupStall? Stall => GroupBlame.StallOf(this);
 
-    internal SortedDictionary<MemberId, GroupMemberRecord> MemberMap { get; } = [];
+    internal MemberMap<GroupMemberRecord> MemberMap { get; } = new(static record => record.Member.Node);
 
-    internal SortedDictionary<MemberId, DepartedMember> DepartedMap { get; } = [];
+    internal MemberMap<DepartedMember> DepartedMap { get; } = new(static gone => gone.Member.Node);
 }
 
 /// <summary>A member as the replicated state knows it.</summary>

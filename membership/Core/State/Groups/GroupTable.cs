@@ -18,13 +18,17 @@ internal sealed class GroupTable(StateContext context, NodeTable nodes)
 
     public GroupRecord? Find(string name) => _groups.GetValueOrDefault(name);
 
+    /// <summary>The groups in which a node has a present or a departed member, ordered by name.</summary>
+    public IEnumerable<GroupRecord> Of(NodeId node) =>
+        All.Where(group => group.MemberMap.HasAnyOn(node) || group.DepartedMap.HasAnyOn(node));
+
     public static bool IsGroupName(string name) =>
         name.Length is > 0 and <= NameLimit
         && name.All(c => c is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '.' or '_' or '-');
 
     public static int LowestFreeSlot(GroupRecord group)
     {
-        SortedSet<int> taken = [.. group.MemberMap.Values.Select(record => record.Member.Slot)];
+        HashSet<int> taken = [.. group.MemberMap.Values.Select(record => record.Member.Slot)];
         taken.UnionWith(group.DepartedMap.Values.Select(departed => departed.Member.Slot));
         int slot = 0;
         while (taken.Contains(slot))
@@ -43,7 +47,7 @@ internal sealed class GroupTable(StateContext context, NodeTable nodes)
         NodeId node,
         Incarnation incarnation)
     {
-        foreach (GroupRecord group in _groups.Values)
+        foreach (GroupRecord group in Of(node))
         {
             foreach (GroupMemberRecord record in group.MemberMap.Values)
             {
@@ -65,7 +69,7 @@ internal sealed class GroupTable(StateContext context, NodeTable nodes)
 
     public bool AnybodyWaitsFor(NodeRecord node)
     {
-        foreach (GroupRecord group in _groups.Values)
+        foreach (GroupRecord group in Of(node.Id))
         {
             foreach (DepartedMember departed in group.DepartedMap.Values)
             {

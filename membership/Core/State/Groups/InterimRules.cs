@@ -21,15 +21,17 @@ internal sealed class InterimRules(NodeTable nodes)
     /// </summary>
     public DepartedMember[] UnfencedOf(GroupRecord group)
     {
-        if (!AreTakenBy(group))
+        if (group.Departed.Count == 0 || !AreTakenBy(group))
         {
             return [];
         }
 
+        var unproven = group.Departed.Where(gone => !gone.Clean)
+            .Select(gone => (gone.Member.Node, gone.Member.Incarnation)).ToHashSet();
         return
         [
-            .. group.Departed.Where(gone => !IsAwaited(gone, group) && group.Departed.Any(other =>
-                !other.Clean && other.Member.Node == gone.Member.Node && other.Member.Incarnation == gone.Member.Incarnation)),
+            .. group.Departed.Where(gone =>
+                unproven.Contains((gone.Member.Node, gone.Member.Incarnation)) && !IsAwaited(gone, group)),
         ];
     }
 

@@ -16,6 +16,7 @@ internal sealed class VirtualMachine
     private readonly Dictionary<ulong, Action<CommandOutcome>> _requests = [];
     private MonotonicTime _tickAt = MonotonicTime.DistantFuture;
     private MonotonicTime _regularTickAt;
+    private TimeSpan _began;
     private ulong _written;
     private bool _isSyncing;
 
@@ -50,7 +51,7 @@ internal sealed class VirtualMachine
         };
         Core = new ClusterNode(options, new RaftNode(raft, RecoveredLog.Empty, Now), Now, WallClockMs);
         _agents = new VirtualAgents(world, this);
-        _prober = new VirtualProber(this, _agents);
+        _prober = new VirtualProber(world, this, _agents);
         _regularTickAt = Now + (timing.HeartbeatInterval * world.Random.NextDouble());
         ArmTick();
     }
@@ -83,10 +84,10 @@ internal sealed class VirtualMachine
         }
 
         Now = MonotonicTime.Max(Now, _world.Now);
-        TimeSpan began = _world.CpuClock();
+        _began = _world.CpuClock();
         input();
         CarryOut();
-        TimeSpan cost = TimeSpan.FromTicks(Math.Max((_world.CpuClock() - began).Ticks, 0));
+        TimeSpan cost = TimeSpan.FromTicks(Math.Max((_world.CpuClock() - _began).Ticks, 0));
         (Now, Busy, LongestInput) = (Now + cost, Busy + cost, cost > LongestInput ? cost : LongestInput);
         foreach (ClusterEvent change in Core.Effects.Events)
         {
@@ -102,6 +103,9 @@ internal sealed class VirtualMachine
         _caused.Clear();
         ArmTick();
     }
+
+    /// <summary>Adds CPU time to the present input.</summary>
+    public void Charge(TimeSpan cost) => _began -= cost;
 
     /// <summary>To be called during an input.</summary>
     public void After(TimeSpan delay, Action input) => _caused.Add((delay, this, input));

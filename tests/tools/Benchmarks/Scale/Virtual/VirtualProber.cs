@@ -5,7 +5,7 @@ using Cluster.Membership.Protocol;
 namespace Cluster.Benchmarks.Scale.Virtual;
 
 /// <summary>Probes the paths of one daemon's <see cref="ProbePlan"/> at the plan's pace, and reports what the plan selects.</summary>
-internal sealed class VirtualProber(VirtualMachine machine, VirtualAgents agents)
+internal sealed class VirtualProber(VirtualWorld world, VirtualMachine machine, VirtualAgents agents)
 {
     private readonly Dictionary<(string Device, string Target), PathState> _found = [];
     private readonly Dictionary<(string Device, string Target), MonotonicTime> _dueAt = [];
@@ -48,13 +48,28 @@ internal sealed class VirtualProber(VirtualMachine machine, VirtualAgents agents
         }
 
         _plannedFor = (state.Epoch, state.PathsVersion, state.Topology.Devices.Count);
-        _plan = ProbePlan.For(state, new NodeId(machine.Id));
+        _plan = Assign(state).PlanOf(new NodeId(machine.Id));
         IEnumerable<(string, string)> paths = _plan.Duties.SelectMany(duty => duty.Targets.Select(each => (duty.Device, each.Name)));
         foreach ((string, string) former in _dueAt.Keys.Except(paths).ToArray())
         {
             _dueAt.Remove(former);
             _found.Remove(former);
         }
+    }
+
+    /// <summary>Members with the same state compute the same. To shorten the run, one does so and all are charged.</summary>
+    private ProbeAssignment Assign(ClusterState state)
+    {
+        if (world.Assignment is { } known && known.Index == state.AppliedIndex && known.Index == known.State.AppliedIndex)
+        {
+            machine.Charge(known.Cost);
+            return known.Result;
+        }
+
+        TimeSpan began = world.CpuClock();
+        ProbeAssignment result = ProbeAssignment.Of(state);
+        world.Assignment = (state, state.AppliedIndex, result, world.CpuClock() - began);
+        return result;
     }
 
     private void Report()

@@ -33,6 +33,9 @@ internal sealed class VirtualWorld(MembershipTiming timing, int seed, Func<TimeS
 
     public Traffic Sent { get; set; }
 
+    /// <summary>The newest choice of probers that any member has computed.</summary>
+    public (ClusterState State, LogIndex Index, ProbeAssignment Result, TimeSpan Cost)? Assignment { get; set; }
+
     /// <summary>Whether the network drops what one node sends to another.</summary>
     public Func<uint, uint, bool> IsCut { get; set; } = static (_, _) => false;
 
