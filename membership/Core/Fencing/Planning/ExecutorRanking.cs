@@ -11,8 +11,8 @@ internal static class ExecutorRanking
     public static IEnumerable<NodeRecord> Of(ClusterState state, NodeRecord target, FenceLevel level, NodeId preferred)
     {
         NodeRecord? first = state.FindNode(preferred);
-        NodeRecord?[] reporters =
-            [.. state.PathsTo(target.Id).Select(path => path.Reporter).Distinct().Order().Select(state.FindNode)];
+        IEnumerable<PathRecord> paths = level.Devices.Count > 0 ? state.PathsTo(target.Id) : state.FilePathsTo(target.Id);
+        NodeRecord?[] reporters = [.. paths.Select(path => path.Reporter).Distinct().Order().Select(state.FindNode)];
         return Rank(reporters, true).Concat(Rank(state.Nodes, null)).Concat(Rank(reporters, false));
 
         IEnumerable<NodeRecord> Rank(IEnumerable<NodeRecord?> nodes, bool? canCarryOut) => nodes

@@ -16,25 +16,6 @@ internal sealed class ReadinessTable(
 
     public TargetReadiness Of(NodeId node) => _readiness.GetValueOrDefault(node, TargetReadiness.Unknown);
 
-    /// <inheritdoc cref="ClusterState.ExecutorsFor"/>
-    public IReadOnlyList<NodeRecord> ExecutorsFor(NodeRecord target, FenceLevel level, NodeId preferred)
-    {
-        List<NodeRecord> sound = [];
-        List<NodeRecord> untold = [];
-        List<NodeRecord> broken = [];
-        foreach (NodeRecord node in nodes.All)
-        {
-            if (node is { State: NodeLifeState.Up, IsSuspect: false } && node != target)
-            {
-                bool? can = CanCarryOut(node, level, target.Id);
-                List<NodeRecord> rank = can is null ? untold : can.Value ? sound : broken;
-                rank.Insert(node.Id == preferred ? 0 : rank.Count, node);
-            }
-        }
-
-        return [.. sound, .. untold, .. broken];
-    }
-
     /// <summary>
     /// Whether a member's present incarnation has found a level of a target healthy; null when it can't tell yet.
     /// </summary>
