@@ -82,8 +82,9 @@ public sealed record LinkOptions
     public bool PollsBriefly { get; init; }
 
     /// <summary>
-    /// On a listener: reader threads and the loop have TCP acknowledge several small frames at once. A connection carries no answers that could
-    /// take the acknowledgement along, so this nearly halves the packets. After a loss, a sender may wait 40 ms for it.
+    /// On a listener: reader threads and the loop have TCP acknowledge several small frames at once. A connection carries no
+    /// answers that could take the acknowledgement along, so this nearly halves the packets. After a loss, a sender may wait
+    /// 40 ms for it.
     /// </summary>
     public bool DefersAcks { get; init; }
 

@@ -69,7 +69,8 @@ internal sealed record ScaleOptions
             options = name switch
             {
                 "--json" => options with { JsonFile = Value() },
-                "--quick" => options with { Quick = true, Members = 50, Subscribers = 100, Processes = 5, Seconds = 20, Sizes = [3] },
+                "--quick" =>
+                    options with { Quick = true, Members = 50, Subscribers = 100, Processes = 5, Seconds = 20, Sizes = [3] },
                 "--members" => options with { Members = (uint)OptionValues.Number(name, Value(), 7) },
                 "--space-members" => options with { SpaceMembers = OptionValues.Number(name, Value(), 2) },
                 "--subscribers" => options with { Subscribers = OptionValues.Number(name, Value(), 1) },
