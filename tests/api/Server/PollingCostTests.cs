@@ -44,16 +44,20 @@ public sealed class PollingCostTests
     {
         await using LiveNode node = await LiveNode.StartAsync();
         await using ApiFixture api = await ApiFixture.ServeAsync(node.Cluster);
-        using HttpResponseMessage first = await api.Client.GetAsync("/v1/services");
-        api.Client.DefaultRequestHeaders.IfNoneMatch.Add(first.Headers.ETag!);
+        using var client = new Cli.Http.ApiClient(Cli.Http.Endpoint.Parse(api.Address.ToString()), new(null, null, null));
+        (ServiceList List, string Tag) first = await PollAsync(null);
+        Assert.Same(first.List, (await PollAsync(first)).List);
+        api.Client.DefaultRequestHeaders.IfNoneMatch.ParseAdd(first.Tag);
         using HttpResponseMessage same = await api.Client.GetAsync("/v1/services");
         Assert.Equal(HttpStatusCode.NotModified, same.StatusCode);
 
         await node.Cluster.SubmitAsync(
             new() { NodeConfigure = new() { Node = 2, Draining = true, Who = "ada" } }, CancellationToken.None);
 
-        JsonElement changed = await api.GetAsync("/v1/services");
-        Assert.False(changed.Deserialize(ApiJson.Default.ServiceList)!.Hosts[1].TakesServices);
+        Assert.False((await PollAsync(first)).List.Hosts[1].TakesServices);
+
+        Task<(ServiceList List, string Tag)> PollAsync((ServiceList, string)? known) =>
+            client.PollAsync("/v1/services", ApiJson.Default.ServiceList, known, CancellationToken.None);
     }
 
     /// <summary>Member 20 keeps an orphan, for which one of its own clients waits.</summary>
