@@ -86,9 +86,14 @@ internal sealed class MemberAbilities(LockSpaceView view)
     /// <summary>As the oldest member: makes the members leave that lack what another depends on.</summary>
     public void Dismiss(ReliableChannel channel)
     {
+        if (view.Self != view.MemberIds[0] || _needed == Abilities.None)
+        {
+            return;
+        }
+
         foreach (MemberId peer in view.Peers)
         {
-            if (view.Self == view.MemberIds[0] && MissingIn(peer) != Abilities.None && _dismissed.Add(peer))
+            if (MissingIn(peer) != Abilities.None && _dismissed.Add(peer))
             {
                 channel.Send(peer, new LockMessageBody.PhaseDone(RecoveryPhase.Directory, default, default, DismissingSize));
             }

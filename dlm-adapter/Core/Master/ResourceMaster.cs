@@ -297,7 +297,7 @@ internal sealed class ResourceMaster(
         }
     }
 
-    private bool Masters(ResourceName resource) =>
+    public bool Masters(ResourceName resource) =>
         view.Policy == MasteringPolicy.LowestSlot ? view.Server == view.Self : table.Contains(resource);
 
     // What is still below it was given up before it, and that is on its way.

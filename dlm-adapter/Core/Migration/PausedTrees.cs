@@ -33,6 +33,7 @@ internal sealed class PausedTrees(
         if (!route.IsPaused)
         {
             route.IsPaused = true;
+            route.IsFirstUse = false;
             _paused.Add(route);
         }
     }

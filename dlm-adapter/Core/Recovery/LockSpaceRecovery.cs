@@ -36,6 +36,7 @@ internal sealed class LockSpaceRecovery(
 {
     private RecoveryPhase _phase;
     private MonotonicTime _phaseSince;
+    private int _peersDone;
     private MemberId[] _departed = [];
 
     /// <summary>Why this member can't be one; null while it can.</summary>
@@ -249,23 +250,22 @@ internal sealed class LockSpaceRecovery(
     {
         _phase = phase;
         _phaseSince = view.Now;
+        _peersDone = 0;
     }
 
     // Its part of the current phase has arrived.
     private bool HasDone(MemberId peer) =>
         _phase == RecoveryPhase.Introduction ? directory.WeightOf(peer) is not null : peers.HasDone(peer, _phase);
 
+    // Called for each peer's message, so it goes on where it stopped. A need that was learned since may undo an earlier peer.
     private bool AllHaveDone()
     {
-        foreach (MemberId peer in view.Peers)
+        while (_peersDone < view.Peers.Length && HasDone(view.Peers[_peersDone]))
         {
-            if (!HasDone(peer))
-            {
-                return false;
-            }
+            _peersDone++;
         }
 
-        return true;
+        return _peersDone == view.Peers.Length && Array.TrueForAll(view.Peers, HasDone);
     }
 
     private void TellDirectory()

@@ -39,6 +39,12 @@ internal sealed class OperationSender(
         }
 
         MemberId master = view.Policy == MasteringPolicy.LowestSlot ? view.Server : route.Master;
+        if (master == MemberId.None && route is { LookupUnderWay: false, Waiting.Count: 0 } && ownMaster.Masters(route.Name))
+        {
+            master = view.Self;
+            route.Since = view.Generation;
+        }
+
         if (master == MemberId.None)
         {
             route.Waiting.Add(asking.Number);
@@ -191,6 +197,7 @@ internal sealed class OperationSender(
         {
             route.Master = master;
             route.Since = view.Generation;
+            route.IsFirstUse = master == view.Self && route.Locks == 1;
         }
 
         ulong[] waiting = [.. route.Waiting];

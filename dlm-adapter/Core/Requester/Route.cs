@@ -20,6 +20,12 @@ internal sealed class Route(ResourceName name)
     public int Locks;
     public bool LookupUnderWay;
 
+    /// <summary>
+    /// The directory made this member the master for the route's first lock, and nothing else has used the route since. Most such
+    /// names are never locked again, so the route ends with that lock. The table still shows who the master is.
+    /// </summary>
+    public bool IsFirstUse;
+
     /// <summary>How many of the local locks want the tree to stay with its master.</summary>
     public int Keepers;
 

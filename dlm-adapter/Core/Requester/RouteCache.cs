@@ -30,6 +30,7 @@ internal sealed class RouteCache(LockSpaceView view, LocalLocks locks)
             locks.AddRoute(route);
         }
 
+        route.IsFirstUse = false;
         if (route.IdleNode is { List: not null } idle)
         {
             _idle.Remove(idle);
@@ -45,7 +46,14 @@ internal sealed class RouteCache(LockSpaceView view, LocalLocks locks)
         locks.Remove(removed);
         removed.Route.Keepers -= removed.KeepsTree ? 1 : 0;
         removed.Route.Locks--;
-        ListIfIdle(removed.Route);
+        if (removed.Route is { IsFirstUse: true, Locks: 0, LookupUnderWay: false })
+        {
+            locks.RemoveRoute(removed.Route);
+        }
+        else
+        {
+            ListIfIdle(removed.Route);
+        }
     }
 
     public void ListIfIdle(Route route)

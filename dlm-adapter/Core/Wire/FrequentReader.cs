@@ -39,6 +39,8 @@ internal static class FrequentReader
                 2 << 3 => fields.TryRead(out sequence),
                 3 << 3 => fields.TryRead(out acknowledged),
                 RequestTag or UnlockTag or CompletedTag => fields.TryRead(out ReadOnlySpan<byte> inner) && (body = ReadBody(tag, inner)) is not null,
+                DirectoryCodec.LookupTag or DirectoryCodec.MasterIsTag or DirectoryCodec.ForgetTag =>
+                    fields.TryRead(out ReadOnlySpan<byte> inner) && (body = DirectoryCodec.TryRead(tag, inner)) is not null,
                 _ => false,
             };
             if (!isRead)

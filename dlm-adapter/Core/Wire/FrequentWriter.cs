@@ -4,7 +4,7 @@ namespace Cluster.Locks.Mastering.Wire;
 
 /// <summary>
 /// Writes what every lock at another member costs (its request, its grant, its release) and acknowledgements: the bytes that Protocol Buffers makes of
-/// them, without its objects. <see cref="BodyWriter"/> writes the rest.
+/// them, without its objects; also what <see cref="DirectoryCodec"/> knows. <see cref="BodyWriter"/> writes the rest.
 /// </summary>
 internal static class FrequentWriter
 {
@@ -22,7 +22,7 @@ internal static class FrequentWriter
             LockMessageBody.Unlock { Value.IsNone: true } unlock => head + FieldWriter.LengthOfMessage(FrequentReader.Unlock, LengthOf(unlock)),
             LockMessageBody.Completed { Value.IsNone: true, Deadlock: null, Range: null, Obstacles: null } completed =>
                 head + FieldWriter.LengthOfMessage(FrequentReader.Completed, LengthOf(completed)),
-            _ => null,
+            { } other => head + DirectoryCodec.LengthOf(other),
         };
     }
 
@@ -59,6 +59,9 @@ internal static class FrequentWriter
                 fields.Write(6, completed.Demoted ? 1UL : 0);
                 fields.Write(9, completed.ValueSequence);
                 fields.Write(10, completed.ValueNotValid ? 1UL : 0);
+                break;
+            case { } other:
+                DirectoryCodec.Write(other, ref fields);
                 break;
         }
     }

@@ -9,6 +9,10 @@ public sealed partial class LockTable
     // More than this many free objects are left to the garbage collector.
     private const int MaxFree = 65_536;
 
+    // A root keeps its place among the unused ones through a use that ends this soon. Otherwise every name that is locked once
+    // would be queued twice, and all those of ten seconds in one call.
+    private static readonly TimeSpan BriefUse = TimeSpan.FromMilliseconds(100);
+
     private readonly Stack<TableLock> _freeLocks = new();
     private readonly Stack<QueuedLocks> _freeQueues = new();
     private readonly Stack<TableResource> _freeSubResources = new();
@@ -47,9 +51,9 @@ public sealed partial class LockTable
         while (_idle.TryPeek(out IdleRoot first))
         {
             int place = _roots.Find(first.Name);
-            if (place >= 0 && _roots[place].IsIdle && _roots[place].IdleSince == first.Since)
+            if (place >= 0 && _roots[place].IsIdle && _roots[place].IdleSince - first.Since < BriefUse)
             {
-                (name, since) = first;
+                (name, since) = (first.Name, _roots[place].IdleSince);
                 return true;
             }
 
