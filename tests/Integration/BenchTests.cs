@@ -143,6 +143,7 @@ public class BenchTests
         using JsonDocument report = JsonDocument.Parse(await File.ReadAllTextAsync(folder["report.json"]));
         JsonElement[] rows = [.. report.RootElement.GetProperty("lockd").EnumerateArray()];
         Assert.Equal(6, rows.Count(row => row.GetProperty("kind").GetString() == "Lockd"));
+        Assert.Equal("LockdNewNames", rows[0].GetProperty("kind").GetString());
     }
 
     [Fact]

@@ -52,6 +52,12 @@ internal static class LocksBenchmark
 
     private static async Task MeasureAsync(LocksOptions options, string folder, LocksReport report)
     {
+        if (options.Has("lockd"))
+        {
+            report.Lockd = await ServersPart.RunAsync(options, folder);
+            Console.Write(string.Concat(report.Lockd.Select(row => row.ToText())));
+        }
+
         if (options.Has("local"))
         {
             report.Local = await LocalPart.RunAsync(options);
@@ -97,12 +103,6 @@ internal static class LocksBenchmark
         if (options.Has("others"))
         {
             report.Services = await OthersPart.RunAsync(options, folder, row => Console.Write(LocksText.Of(row)));
-        }
-
-        if (options.Has("lockd"))
-        {
-            report.Lockd = await ServersPart.RunAsync(options, folder);
-            Console.Write(string.Concat(report.Lockd.Select(row => row.ToText())));
         }
 
         if (options.Has("deaths"))

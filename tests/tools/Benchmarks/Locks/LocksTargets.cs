@@ -19,6 +19,7 @@ internal static class LocksTargets
     /// <summary>Judges what was measured.</summary>
     public static void Judge(LocksReport report)
     {
+        report.Verdicts.AddRange(Servers.ServerRow.Judge(report.Lockd ?? []));
         if (report.Local is { TryLock: { } quick })
         {
             report.Add("local lock + unlock", Inv($"<= {LocalNs:0} ns, 0 B"), Inv($"{quick.Ns:0} ns, {quick.Bytes:0.#} B"), quick.Ns <= LocalNs && quick.Bytes == 0);
@@ -64,7 +65,6 @@ internal static class LocksTargets
             }
         }
 
-        report.Verdicts.AddRange(Servers.ServerRow.Judge(report.Lockd ?? []));
         if (report.Deaths is { } deaths)
         {
             report.Add("deaths: violations, and locks lost", "0, 0", Inv($"{deaths.Violations}, {deaths.Lost}"), deaths.Violations + deaths.Lost == 0);

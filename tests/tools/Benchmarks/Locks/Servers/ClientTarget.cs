@@ -17,6 +17,12 @@ internal enum ClientKind
 
     /// <summary>Session advisory locks.</summary>
     Postgres,
+
+    /// <summary>As <see cref="Redis"/>, on a key that was never used before.</summary>
+    RedisNewNames,
+
+    /// <summary>As <see cref="RedisUnawaited"/>, on a key that was never used before.</summary>
+    RedisUnawaitedNewNames,
 }
 
 /// <summary>One line of the comparison.</summary>

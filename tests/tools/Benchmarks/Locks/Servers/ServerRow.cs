@@ -21,20 +21,22 @@ internal sealed record ServerRow(
 {
     public string ToText() => string.Create(
         CultureInfo.InvariantCulture,
-        $"{"lockd",-9} {Server,-32} {Clients,3} clients {PairsPerSecond,8:0} pairs/s   p50 {P50Us:0} us, p99 {P99Us:0} us\n");
+        $"{"lockd",-9} {Server,-42} {Clients,3} clients {PairsPerSecond,8:0} pairs/s   p50 {P50Us:0} us, p99 {P99Us:0} us\n");
 
-    /// <summary>The slowest node against Redis, for each number of clients.</summary>
+    /// <summary>lockd against Redis for each number of clients: on new names, and then the slowest node on one name.</summary>
     public static IEnumerable<Verdict> Judge(IReadOnlyList<ServerRow> rows)
     {
-        foreach (ServerRow redis in rows.Where(row => row.Kind == ClientKind.Redis))
+        foreach (ServerRow redis in rows.Where(row => row.Kind is ClientKind.Redis or ClientKind.RedisNewNames))
         {
             double Slowest(ClientKind kind) =>
                 rows.Where(row => row.Kind == kind && row.Clients == redis.Clients).Min(row => row.PairsPerSecond);
-            double wanted = redis.Clients == 1 ? 1.2 : 2;
-            double times = Slowest(ClientKind.Lockd) / redis.PairsPerSecond;
-            double timesUnawaited = Slowest(ClientKind.Lockd) / Slowest(ClientKind.RedisUnawaited);
+            (string what, ClientKind own, ClientKind unawaited, double wanted) = redis.Kind == ClientKind.RedisNewNames
+                ? ("new names", ClientKind.LockdNewNames, ClientKind.RedisUnawaitedNewNames, redis.Clients == 1 ? 0.7 : 1)
+                : ("the slowest node", ClientKind.Lockd, ClientKind.RedisUnawaited, redis.Clients == 1 ? 1.2 : 2);
+            double times = Slowest(own) / redis.PairsPerSecond;
+            double timesUnawaited = Slowest(own) / Slowest(unawaited);
             yield return new Verdict(
-                $"lockd on the slowest node with {redis.Clients} clients, times Redis",
+                $"lockd on {what} with {redis.Clients} clients, times Redis",
                 string.Create(CultureInfo.InvariantCulture, $">= {wanted:0.0}"),
                 string.Create(CultureInfo.InvariantCulture, $"{times:0.00}; {timesUnawaited:0.00} if DEL is not awaited"),
                 times >= wanted);

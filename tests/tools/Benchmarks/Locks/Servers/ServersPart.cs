@@ -15,7 +15,8 @@ internal static class ServersPart
     public const string Method =
         "lockd: three daemons and three lockds; client processes with a Unix socket and a lock of their own each, no cache; each "
         + "node's clients use their own names, so their lockd masters them; lockd's unlock has no answer, Redis is measured with "
-        + "and without waiting for that of DEL; the clients of Redis and PostgreSQL block; the median of three rounds";
+        + "and without waiting for that of DEL; the clients of Redis and PostgreSQL block; the median of three rounds; "
+        + "new names: lockd in its steady state, in which it also forgets a name for each lock, and Redis before and after it";
 
     private static readonly TimeSpan s_startLimit = TimeSpan.FromMinutes(1);
 
@@ -64,20 +65,13 @@ internal static class ServersPart
             }
         }
 
-        // Last and once: the resources that it leaves are forgotten later, which would disturb other rounds.
-        foreach (int count in counts)
-        {
-            ClientTarget fresh = targets[0] with { Name = $"{targets[0].Name}, new names", Kind = ClientKind.LockdNewNames };
-            rounds.Add(await MeasureAsync(fresh, count));
-        }
-
-        return
-        [
-            .. rounds.GroupBy(row => (row.Server, row.Clients))
-                .Select(same => same.OrderBy(row => row.PairsPerSecond).ElementAt(same.Count() / 2))
-                .OrderBy(row => row.Clients),
-        ];
+        return [.. Medians(await NewNameRounds.RunAsync(options, clients, counts, targets)), .. Medians(rounds)];
     }
+
+    private static IEnumerable<ServerRow> Medians(List<ServerRow> rounds) => rounds
+        .GroupBy(row => (row.Server, row.Clients))
+        .Select(same => same.OrderBy(row => row.PairsPerSecond).ElementAt(same.Count() / 2))
+        .OrderBy(row => row.Clients);
 
     private static async Task UntilGrantingAsync(NodeDefinition node, int members)
     {

@@ -23,8 +23,8 @@ internal static class SocketClients
         {
             ClientKind.Lockd or ClientKind.LockdNewNames => new OfLockd(
                 await LockdClient.ConnectAsync(address, LocalCluster.UserSpaceSpace), name, kind == ClientKind.LockdNewNames),
-            ClientKind.Redis or ClientKind.RedisUnawaited => new OfRedis(address, name, awaitsDelete: kind == ClientKind.Redis),
-            _ => new OfPostgres(address, key),
+            ClientKind.Postgres => new OfPostgres(address, key),
+            _ => new OfRedis(address, name, kind),
         };
     }
 
@@ -52,18 +52,36 @@ internal static class SocketClients
         private readonly byte[] _set;
         private readonly byte[] _delete;
         private readonly bool _awaitsDelete;
+        private readonly Memory<byte> _numberInSet;
+        private readonly Memory<byte> _numberInDelete;
         private bool _isDeleteUnread;
+        private long _taken;
 
-        public OfRedis(string path, string key, bool awaitsDelete)
+        public OfRedis(string path, string key, ClientKind kind)
         {
+            const string Number = "#########";
+            bool takesNewNames = kind is ClientKind.RedisNewNames or ClientKind.RedisUnawaitedNewNames;
+            key = takesNewNames ? $"{key}-{Number}" : key;
             _set = RedisLocks.Command("SET", key, "1", "NX", "PX", "30000");
             _delete = RedisLocks.Command("DEL", key);
-            _awaitsDelete = awaitsDelete;
+            _awaitsDelete = kind is ClientKind.Redis or ClientKind.RedisNewNames;
+            if (takesNewNames)
+            {
+                _numberInSet = _set.AsMemory(Array.IndexOf(_set, (byte)'#'), Number.Length);
+                _numberInDelete = _delete.AsMemory(Array.IndexOf(_delete, (byte)'#'), Number.Length);
+            }
+
             _socket.Connect(new UnixDomainSocketEndPoint(path));
         }
 
         public ValueTask UseAsync()
         {
+            if (!_numberInSet.IsEmpty)
+            {
+                _ = (++_taken).TryFormat(_numberInSet.Span, out _, "D9", CultureInfo.InvariantCulture);
+                _numberInSet.CopyTo(_numberInDelete);
+            }
+
             _socket.Send(_set);
             Expect(_isDeleteUnread ? ":1\r\n+OK\r\n"u8 : "+OK\r\n"u8);
             _socket.Send(_delete);
