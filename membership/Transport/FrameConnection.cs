@@ -48,6 +48,18 @@ public sealed class FrameConnection : IAsyncDisposable
         _inputEnd - _inputStart >= HeaderBytes
         && _inputEnd - _inputStart - HeaderBytes >= BinaryPrimitives.ReadUInt32LittleEndian(_input.AsSpan(_inputStart));
 
+    /// <summary>True when a part of a frame, or more, has arrived and is unread.</summary>
+    public bool HasInput => _inputEnd > _inputStart;
+
+    /// <summary>Takes what has arrived on its own stream, without waiting. False: neither data nor the end has.</summary>
+    /// <exception cref="IOException">The connection is gone.</exception>
+    public bool TryFill(Polling.LoopStream own)
+    {
+        int? read = own.TryReceive(RoomForInput().Span, default);
+        _inputEnd += read ?? 0;
+        return read is not null;
+    }
+
     /// <summary>Puts a frame into the output buffer; nothing is sent yet.</summary>
     /// <exception cref="ArgumentException">The body is larger than <see cref="MaxFrameBytes"/>.</exception>
     public void Buffer(ReadOnlySpan<byte> body)
@@ -85,8 +97,11 @@ public sealed class FrameConnection : IAsyncDisposable
     /// </returns>
     /// <exception cref="FrameException">What arrived is no frame.</exception>
     /// <exception cref="IOException">The connection is gone.</exception>
+    public ValueTask<ReadOnlyMemory<byte>?> ReadAsync(CancellationToken cancellation) =>
+        LendsFrames && HasFrame ? new(Lend()) : WaitAndReadAsync(cancellation);
+
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<ReadOnlyMemory<byte>?> ReadAsync(CancellationToken cancellation)
+    private async ValueTask<ReadOnlyMemory<byte>?> WaitAndReadAsync(CancellationToken cancellation)
     {
         while (_inputEnd - _inputStart < HeaderBytes)
         {
@@ -157,11 +172,16 @@ public sealed class FrameConnection : IAsyncDisposable
         return _output.AsSpan(_outputLength + HeaderBytes, length);
     }
 
-    private void Complete(ReadOnlySpan<byte> body)
+    /// <summary>Writes the <see cref="HeaderBytes"/> that go in front of a body.</summary>
+    public static void WriteHeader(Span<byte> header, ReadOnlySpan<byte> body)
     {
-        Span<byte> header = _output.AsSpan(_outputLength);
         BinaryPrimitives.WriteInt32LittleEndian(header, body.Length);
         BinaryPrimitives.WriteUInt32LittleEndian(header[4..], Crc32C.Of(body));
+    }
+
+    private void Complete(ReadOnlySpan<byte> body)
+    {
+        WriteHeader(_output.AsSpan(_outputLength), body);
         _outputLength += HeaderBytes + body.Length;
     }
 

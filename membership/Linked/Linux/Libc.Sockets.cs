@@ -6,7 +6,15 @@ namespace Cluster.Linux;
 internal static unsafe partial class Libc
 {
     public const int MSG_DONTWAIT = 0x40;
+    public const int MSG_PEEK = 2;
+    public const int MSG_NOSIGNAL = 0x4000;
     public const nuint SIOCGSTAMPNS = 0x8907;
+
+    public static nint recv(SafeHandle socket, byte* buffer, nuint length, int flags)
+    {
+        using var held = new HeldDescriptor(socket);
+        return recv(held.Number, buffer, length, flags);
+    }
 
     [LibraryImport(Library, SetLastError = true)]
     public static partial int socket(int domain, int type, int protocol);

@@ -1,5 +1,7 @@
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using Cluster.Linux;
 
 namespace Cluster.Transport.Polling;
 
@@ -10,6 +12,7 @@ namespace Cluster.Transport.Polling;
 public sealed class LoopStream : Stream
 {
     private readonly Socket _socket;
+    private readonly SafeHandle _handle;
     private readonly ReadSignal _readable = new();
     private volatile bool _isHungUp;
     private bool _hasMore;
@@ -17,7 +20,7 @@ public sealed class LoopStream : Stream
 
     internal LoopStream(SocketLoop loop, Socket socket, long key)
     {
-        (Loop, _socket, Key) = (loop, socket, key);
+        (Loop, _socket, _handle, Key) = (loop, socket, socket.SafeHandle, key);
         socket.Blocking = false;
     }
 
@@ -51,47 +54,64 @@ public sealed class LoopStream : Stream
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     internal async ValueTask<int> ReceiveAsync(Memory<byte> buffer, SocketFlags flags, CancellationToken cancellationToken)
     {
+        using CancellationTokenRegistration wake = WakeAt(cancellationToken);
+        while (true)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            await WhenReadableAsync().ConfigureAwait(false);
+            if (TryReceive(buffer.Span, flags) is { } read)
+            {
+                return read;
+            }
+        }
+    }
+
+    /// <summary>Has a cancellation end <see cref="WhenReadableAsync"/>, without an exception.</summary>
+    public CancellationTokenRegistration WakeAt(CancellationToken cancellation) =>
+        cancellation.UnsafeRegister(static signal => ((ReadSignal)signal!).Set(runsWaiter: false), _readable);
+
+    /// <summary>Waits until something may have arrived. <see cref="FrameConnection.TryFill"/> must follow.</summary>
+    public ValueTask WhenReadableAsync()
+    {
         // A peer that sends without a pause must not keep the loop from the others.
         if (_hasMore && Loop.TryWakeAgain(this))
         {
             (_hasMore, _awaitsRound) = (false, true);
         }
-        else if (_hasMore)
+
+        return _hasMore ? YieldAsync() : _readable.WaitAsync();
+
+        static async ValueTask YieldAsync() => await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+    }
+
+    /// <summary>Null when nothing has arrived; 0 at the end.</summary>
+    internal unsafe int? TryReceive(Span<byte> buffer, SocketFlags flags)
+    {
+        // Read before receiving: the end of the stream is reported once, perhaps together with the last data.
+        bool wasHungUp = _isHungUp;
+        bool peeks = flags == SocketFlags.Peek;
+        int? read;
+        fixed (byte* start = buffer)
         {
-            await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            read = Outcome(Libc.recv(_handle, start, (nuint)buffer.Length, Libc.MSG_DONTWAIT | (peeks ? Libc.MSG_PEEK : 0)));
         }
 
-        while (true)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            if (!_hasMore)
-            {
-                using (cancellationToken.UnsafeRegister(static signal => ((ReadSignal)signal!).Set(runsWaiter: false), _readable))
-                {
-                    await _readable.WaitAsync().ConfigureAwait(false);
-                }
-            }
-
-            // Read before receiving: the end of the stream is reported once, perhaps together with the last data.
-            bool wasHungUp = _isHungUp;
-            int read = _socket.Receive(buffer.Span, flags, out SocketError error);
-
-            // A short read has emptied the socket, so no second call is needed to learn that.
-            _hasMore = error != SocketError.WouldBlock && (wasHungUp || read == buffer.Length || flags == SocketFlags.Peek);
-            if (error != SocketError.WouldBlock)
-            {
-                return error == SocketError.Success ? read : throw Failure(new SocketException((int)error));
-            }
-        }
+        // A short read has emptied the socket, so no second call is needed to learn that.
+        _hasMore = read is not null && (wasHungUp || read == 0 || read == buffer.Length || peeks);
+        return read;
     }
 
     /// <inheritdoc/>
-    public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+    public override unsafe ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        int sent = _socket.Send(buffer.Span, SocketFlags.None, out SocketError error);
-        return error is not (SocketError.Success or SocketError.WouldBlock)
-            ? ValueTask.FromException(Failure(new SocketException((int)error)))
-            : sent == buffer.Length ? default : WriteRestAsync(buffer[sent..], cancellationToken);
+        int sent;
+        fixed (byte* start = buffer.Span)
+        {
+            sent = (int)Libc.sendto(_handle, start, (nuint)buffer.Length, Libc.MSG_DONTWAIT | Libc.MSG_NOSIGNAL, null, 0);
+        }
+
+        // After an error the framework's attempt fails too, and reports it.
+        return sent == buffer.Length ? default : WriteRestAsync(buffer[Math.Max(sent, 0)..], cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -146,6 +166,10 @@ public sealed class LoopStream : Stream
 
         base.Dispose(disposing);
     }
+
+    private static int? Outcome(nint result) => result >= 0 ? (int)result
+        : Marshal.GetLastPInvokeError() == Libc.EAGAIN ? null
+        : throw Failure(new SocketException());
 
     private static IOException Failure(SocketException cause) => new(cause.Message, cause);
 

@@ -16,6 +16,7 @@ internal sealed class MessageConnection<TSend, TReceive> : IAsyncDisposable
     private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(2);
 
     private readonly FrameConnection _frames;
+    private readonly LoopStream? _polled;
     private readonly MessageParser<TReceive> _parser;
     private readonly QueueBudget _budget;
     private readonly CancellationTokenSource _life = new();
@@ -29,7 +30,8 @@ internal sealed class MessageConnection<TSend, TReceive> : IAsyncDisposable
         _frames = new FrameConnection(stream, LockdProtocol.MaxMessageBytes) { LendsFrames = true };
         _parser = parser;
         _budget = budget ?? new QueueBudget(QueueBudget.DefaultBytesEach);
-        _sender = new MessageSender(_frames, (stream as LoopStream)?.Loop, _budget, _life.Token);
+        _polled = stream as LoopStream;
+        _sender = new MessageSender(stream, _polled?.Loop, _budget, _life.Token);
     }
 
     /// <summary>Whether this end stopped <see cref="ReadAllAsync"/>: for a protocol error, a full queue or an abort.</summary>
@@ -41,25 +43,25 @@ internal sealed class MessageConnection<TSend, TReceive> : IAsyncDisposable
     /// </summary>
     public bool TrySend(TSend message)
     {
-        byte[] body = message.ToByteArray();
-        if (body.Length > LockdProtocol.MaxMessageBytes)
+        int length = message.CalculateSize();
+        if (length > LockdProtocol.MaxMessageBytes)
         {
             // Found here, not by the writer: its failure would come out of the disposal and leave the stream open.
-            Abort($"a message of {body.Length} bytes was to be sent; at most {LockdProtocol.MaxMessageBytes} are allowed");
+            Abort($"a message of {length} bytes was to be sent; at most {LockdProtocol.MaxMessageBytes} are allowed");
             return false;
         }
 
         long queued = _sender.QueuedBytes;
-        if (!_budget.Allows(queued + body.Length))
+        if (!_budget.Allows(queued + length))
         {
             StopReading($"the other end does not read: {queued} bytes wait for it, which is the limit");
         }
 
-        return !_reading.IsCancellationRequested && _sender.TryAdd(body);
+        return !_reading.IsCancellationRequested && _sender.TryAdd(message, length);
     }
 
     /// <summary>Queues the one short message that says why the connection ends, even after it was cut off.</summary>
-    public void SendLast(TSend message) => _sender.TryAdd(message.ToByteArray());
+    public void SendLast(TSend message) => _sender.TryAdd(message, message.CalculateSize());
 
     /// <summary>The next message.</summary>
     /// <exception cref="IOException">The connection ended, or what arrived is no frame.</exception>
@@ -87,15 +89,26 @@ internal sealed class MessageConnection<TSend, TReceive> : IAsyncDisposable
     {
         try
         {
-            while (await _frames.ReadAsync(_reading.Token).ConfigureAwait(false) is { } body)
+            using CancellationTokenRegistration wake = _polled?.WakeAt(_reading.Token) ?? default;
+            while (true)
             {
+                // Waiting here, and not two calls further down, saves each message two suspended methods.
+                for (bool hasInput = _frames.HasInput; _polled is not null && !hasInput; hasInput = _frames.TryFill(_polled))
+                {
+                    _reading.Token.ThrowIfCancellationRequested();
+                    await _polled.WhenReadableAsync().ConfigureAwait(false);
+                }
+
+                if (await _frames.ReadAsync(_reading.Token).ConfigureAwait(false) is not { } body)
+                {
+                    return "the other end closed it";
+                }
+
                 if (!await handle(Parse(body)).ConfigureAwait(false))
                 {
                     return "closed normally";
                 }
             }
-
-            return "the other end closed it";
         }
         catch (Exception e) when (e is IOException or InvalidDataException or OperationCanceledException or ObjectDisposedException)
         {

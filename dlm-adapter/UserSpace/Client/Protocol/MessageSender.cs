@@ -1,5 +1,6 @@
 using Cluster.Transport;
 using Cluster.Transport.Polling;
+using Google.Protobuf;
 
 namespace Cluster.Locks.UserSpace.Protocol;
 
@@ -9,25 +10,28 @@ namespace Cluster.Locks.UserSpace.Protocol;
 /// </summary>
 internal sealed class MessageSender
 {
-    // What an array and its place in the queue take beyond the message.
+    private const int ChunkBytes = 4096;
+
+    // Bounds the number of small messages that may wait.
     private const int OverheadBytes = 40;
-    private const int CoalesceBytes = 64 * 1024;
 
     private readonly Lock _gate = new();
-    private readonly Queue<byte[]> _queue = new();
+    private readonly Queue<Chunk> _full = new();
     private readonly TaskCompletionSource _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly FrameConnection _frames;
+    private readonly Stream _stream;
     private readonly SocketLoop? _loop;
     private readonly QueueBudget _budget;
     private readonly CancellationToken _abort;
     private readonly Action _write;
+    private Chunk? _open;
+    private Chunk? _spare;
     private long _queuedBytes;
     private bool _isWriting;
     private bool _isClosed;
 
-    public MessageSender(FrameConnection frames, SocketLoop? loop, QueueBudget budget, CancellationToken abort)
+    public MessageSender(Stream stream, SocketLoop? loop, QueueBudget budget, CancellationToken abort)
     {
-        (_frames, _loop, _budget, _abort) = (frames, loop, budget, abort);
+        (_stream, _loop, _budget, _abort) = (stream, loop, budget, abort);
         _write = () => _ = WriteAsync();
     }
 
@@ -37,7 +41,7 @@ internal sealed class MessageSender
     public Task Done => _done.Task;
 
     /// <summary>False when it is closed, or a write has failed.</summary>
-    public bool TryAdd(byte[] body)
+    public bool TryAdd(IMessage message, int length)
     {
         lock (_gate)
         {
@@ -46,8 +50,8 @@ internal sealed class MessageSender
                 return false;
             }
 
-            _queue.Enqueue(body);
-            Count(body.Length + OverheadBytes);
+            ChunkWithRoom(FrameConnection.HeaderBytes + length).Add(message, length);
+            Count(length + OverheadBytes);
             if (_isWriting)
             {
                 return true;
@@ -81,10 +85,10 @@ internal sealed class MessageSender
     {
         try
         {
-            while (TryBuffer())
+            for (Chunk? chunk = Next(written: null); chunk is not null; chunk = Next(chunk))
             {
                 _abort.ThrowIfCancellationRequested();
-                await _frames.FlushAsync(_abort).ConfigureAwait(false);
+                await _stream.WriteAsync(chunk.Bytes.AsMemory(0, chunk.Length), _abort).ConfigureAwait(false);
             }
         }
         catch (Exception e) when (e is IOException or OperationCanceledException or ObjectDisposedException)
@@ -94,31 +98,57 @@ internal sealed class MessageSender
             lock (_gate)
             {
                 _isClosed = true;
-                _queue.Clear();
+                _full.Clear();
+                _open = null;
                 Count(-_queuedBytes);
                 _done.TrySetResult();
             }
         }
     }
 
-    // False: nothing waits, and this thread has stopped being the writer.
-    private bool TryBuffer()
+    private Chunk ChunkWithRoom(int bytes)
+    {
+        if (_open is not null && _open.Length + bytes > _open.Bytes.Length)
+        {
+            Array.Resize(ref _open.Bytes, _open.Length); // The budget does not count unused room.
+            _full.Enqueue(_open);
+            _open = null;
+        }
+
+        if (_open is null && bytes <= ChunkBytes)
+        {
+            (_open, _spare) = (_spare, null);
+        }
+
+        return _open ??= new Chunk(Math.Max(bytes, ChunkBytes));
+    }
+
+    // Null: nothing waits, and this thread has stopped being the writer.
+    private Chunk? Next(Chunk? written)
     {
         lock (_gate)
         {
-            while (_frames.BufferedBytes < CoalesceBytes && _queue.TryDequeue(out byte[]? body))
+            if (written?.Bytes.Length == ChunkBytes)
             {
-                _frames.Buffer(body);
-                Count(-body.Length - OverheadBytes);
+                (_spare, written.Length, written.Counted) = (written, 0, 0);
             }
 
-            _isWriting = _frames.BufferedBytes > 0;
-            if (!_isWriting && _isClosed)
+            if (!_full.TryDequeue(out Chunk? next))
+            {
+                (next, _open) = (_open, null);
+            }
+
+            _isWriting = next is not null;
+            if (next is not null)
+            {
+                Count(-next.Counted);
+            }
+            else if (_isClosed)
             {
                 _done.TrySetResult();
             }
 
-            return _isWriting;
+            return next;
         }
     }
 
@@ -126,5 +156,22 @@ internal sealed class MessageSender
     {
         Volatile.Write(ref _queuedBytes, _queuedBytes + bytes);
         _budget.Add(bytes);
+    }
+
+    /// <summary>Whole frames that go in one write.</summary>
+    private sealed class Chunk(int capacity)
+    {
+        public byte[] Bytes = new byte[capacity];
+        public int Length;
+        public int Counted;
+
+        public void Add(IMessage message, int length)
+        {
+            Span<byte> body = Bytes.AsSpan(Length + FrameConnection.HeaderBytes, length);
+            message.WriteTo(body);
+            FrameConnection.WriteHeader(Bytes.AsSpan(Length), body);
+            Length += FrameConnection.HeaderBytes + length;
+            Counted += length + OverheadBytes;
+        }
     }
 }
