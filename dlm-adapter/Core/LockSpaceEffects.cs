@@ -34,6 +34,9 @@ public sealed class LockSpaceEffects
 
     internal TryEffects Tries { get; } = new();
 
+    /// <summary>True when something waits for the member's users.</summary>
+    internal bool HasReports => Completions.Count > 0 || BlockingNotices.Count > 0 || !Tries.IsEmpty;
+
     /// <summary>True when there is nothing to do.</summary>
     public bool IsEmpty =>
         Messages.Count == 0 && Completions.Count == 0 && BlockingNotices.Count == 0 && Recovered.Count == 0 && Tries.IsEmpty;

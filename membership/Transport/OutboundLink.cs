@@ -60,6 +60,13 @@ public sealed class OutboundLink : IAsyncDisposable
         return Channel(priority).TryQueue(new QueuedFrame(default, frame));
     }
 
+    /// <summary>The same for a body that is written already. It is not copied, so it must never change.</summary>
+    public bool TryQueue(ReadOnlyMemory<byte> body, LinkPriority priority)
+    {
+        Check(body.Length);
+        return Channel(priority).TryQueue(new QueuedFrame(body, null));
+    }
+
     /// <summary>
     /// Sends what waits in the queue of a priority: on this thread when the connection takes it at once, which spares a change of
     /// threads, otherwise on one of the pool. Never waits.

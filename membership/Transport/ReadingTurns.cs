@@ -9,17 +9,25 @@ namespace Cluster.Transport;
 /// </summary>
 /// <remarks>
 /// Short work costs less than a change of threads, so the reader keeps its turn meanwhile, and the other thread takes over only if the work
-/// lasts for a millisecond or two. While work tends to be long, it takes over at once.
+/// lasts for a millisecond or two. While work tends to be long, it takes over at once. After a run of short works
+/// it looks only every 8 ms, because each look costs as much as a request.
 /// </remarks>
 /// <param name="read">Reads until there is work, and returns it; null at the end. Never called by both at once.</param>
-[SuppressMessage("Design", "CA1001", Justification = "A semaphore whose wait handle nobody asks for holds nothing that needs an end.")]
+[SuppressMessage("Design", "CA1001", Justification = "An event whose wait handle nobody asks for holds nothing that needs an end.")]
 internal sealed class ReadingTurns(Func<IThreadPoolWorkItem?> read)
 {
     private const int WatchMs = 1;
+    private const int RelaxedWatchMs = 8;
+    private const int WorksBeforeRelaxing = 32;
+    private const int TimedOneIn = 7;
+    private const int BriefWorkUs = 25;
     private const int LongWorkUs = 100;
-    private const int LongestCountedUs = 2000;
 
-    private readonly SemaphoreSlim _wake = new(0);
+    // A work over a limit outweighs this many below it. So it takes three in a row, or over one in nine, to change a verdict.
+    private const int Weight = 8;
+
+    // It must not spin: the reader may need the CPU.
+    private readonly ManualResetEventSlim _wake = new(false, spinCount: 0);
     private readonly TaskCompletionSource _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _hasOther;
     private volatile bool _isOtherFree;
@@ -28,11 +36,16 @@ internal sealed class ReadingTurns(Func<IThreadPoolWorkItem?> read)
 
     // The number of the work that keeps the reader from reading; 0: none. Whoever clears it has the turn.
     private long _busyWith;
+    private long _lastTakenOver;
 
-    // A moving average. Both threads write it; a lost update does no harm.
-    private volatile int _workUs;
+    // Counted, not averaged: one preemption would outweigh a hundred works. Both threads write them; a lost update does no harm.
+    private volatile int _overBrief;
+    private volatile int _overLong;
 
-    private bool IsWorkLong => _workUs > LongWorkUs;
+    /// <summary>Recent work took less time than handing it to another thread would.</summary>
+    public bool IsWorkBrief => _overBrief <= 2 * Weight;
+
+    private bool IsWorkLong => _overLong > 2 * Weight;
 
     /// <summary>Reads on one thread, and on two from the first work on. Completes with the end of reading, though work may still be under way.</summary>
     /// <exception cref="Exception">What reading threw.</exception>
@@ -51,7 +64,7 @@ internal sealed class ReadingTurns(Func<IThreadPoolWorkItem?> read)
             hasTurn = Run(work!);
         }
 
-        _wake.Release(); // the other one ends too
+        _wake.Set(); // the other one ends too
     }
 
     private bool TryRead(out IThreadPoolWorkItem? work)
@@ -91,14 +104,38 @@ internal sealed class ReadingTurns(Func<IThreadPoolWorkItem?> read)
         Interlocked.Exchange(ref _busyWith, number);
         if (Interlocked.Exchange(ref _isOtherAsleep, 0) == 1 || IsWorkLong)
         {
-            _wake.Release();
+            _wake.Set();
         }
 
+        bool hadTurn = Volatile.Read(ref _busyWith) == number; // False: it was preempted, which is not the work's fault.
+        if (_overBrief == 0 && number % TimedOneIn != 0)
+        {
+            work.Execute();
+        }
+        else
+        {
+            RunTimed(work);
+        }
+
+        bool hasTurn = Interlocked.CompareExchange(ref _busyWith, 0, number) == number;
+        if (hadTurn && !hasTurn)
+        {
+            _lastTakenOver = number;
+        }
+
+        return hasTurn;
+    }
+
+    private void RunTimed(IThreadPoolWorkItem work)
+    {
         long start = Stopwatch.GetTimestamp();
         work.Execute();
-        _workUs += ((int)Math.Min(Stopwatch.GetElapsedTime(start).TotalMicroseconds, LongestCountedUs) - _workUs) / 16;
-        return Interlocked.CompareExchange(ref _busyWith, 0, number) == number;
+        double tookUs = Stopwatch.GetElapsedTime(start).TotalMicroseconds;
+        _overBrief = Count(_overBrief, tookUs > BriefWorkUs);
+        _overLong = Count(_overLong, tookUs > LongWorkUs);
     }
+
+    private static int Count(int score, bool isOver) => Math.Clamp(score + (isOver ? Weight : -1), 0, 4 * Weight);
 
     /// <returns>False at the end of reading.</returns>
     private bool WaitForTurn()
@@ -125,7 +162,11 @@ internal sealed class ReadingTurns(Func<IThreadPoolWorkItem?> read)
                 Interlocked.Exchange(ref _isOtherAsleep, 1);
             }
 
-            _wake.Wait(works == seen && Volatile.Read(ref _busyWith) == 0 ? Timeout.Infinite : WatchMs);
+            _wake.Wait(Volatile.Read(ref _busyWith) != 0 ? WatchMs
+                : works == seen ? Timeout.Infinite
+                : works - _lastTakenOver > WorksBeforeRelaxing ? RelaxedWatchMs
+                : WatchMs);
+            _wake.Reset();
             seen = works;
         }
 

@@ -34,6 +34,21 @@ internal static class Completions
         return only;
     }
 
+    /// <summary>Like <see cref="Take"/>, for a caller that decides where each user goes on.</summary>
+    public static void TakeEach<T>(T state, Action<T, IThreadPoolWorkItem> queue)
+    {
+        t_isKeeping = false;
+        if (t_ended is { Count: > 0 } ended)
+        {
+            foreach (LockOperation each in ended)
+            {
+                queue(state, each);
+            }
+
+            ended.Clear();
+        }
+    }
+
     /// <summary>An operation that somebody waits for has ended.</summary>
     public static void Add(LockOperation ended)
     {

@@ -197,7 +197,7 @@ internal sealed class OperationSender(
         {
             route.Master = master;
             route.Since = view.Generation;
-            route.IsFirstUse = master == view.Self && route.Locks == 1;
+            route.IsFirstUse = master == view.Self && route is { Locks: 1, IsPaused: false };
         }
 
         ulong[] waiting = [.. route.Waiting];

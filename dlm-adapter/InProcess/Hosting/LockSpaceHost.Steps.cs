@@ -34,6 +34,7 @@ internal sealed partial class LockSpaceHost
     /// any more. After the end this does nothing.
     /// </summary>
     public void Step<TState>(TState state, Action<TState, MonotonicTime> input)
+        where TState : allows ref struct
     {
         if (_broken || IsEnded)
         {
@@ -156,7 +157,11 @@ internal sealed partial class LockSpaceHost
             return;
         }
 
-        Users.Reports.Deliver();
+        if (effects.HasReports)
+        {
+            Users.Reports.Deliver();
+        }
+
         for (int sent = 0; sent < effects.Messages.Count && !IsEnded; sent++)
         {
             Port.Queue(effects.Messages[sent]);

@@ -1,4 +1,6 @@
 using System.Runtime.InteropServices;
+using Cluster.Consensus;
+using Cluster.Locks.Mastering;
 using Cluster.Locks.Mastering.Wire;
 using Cluster.Membership;
 using Microsoft.Extensions.Logging;
@@ -35,7 +37,7 @@ internal sealed partial class MessageReceiver(LockSpaceHost host, ILogger logger
 
     void IMemberPortReceiver.Received(ClaimedSender from, ReadOnlyMemory<byte> message)
     {
-        Mastering.LockMessage decoded;
+        LockMessage decoded;
         try
         {
             decoded = LockMessageCodec.Decode(message.Span);
@@ -102,29 +104,47 @@ internal sealed partial class MessageReceiver(LockSpaceHost host, ILogger logger
     // Under the gate, like a start: no message is checked against one generation's members and taken in another's.
     private void Take(ReadOnlySpan<ArrivedMessage> messages)
     {
-        foreach (ref readonly ArrivedMessage arrived in messages)
+        while (!messages.IsEmpty && !host.IsEnded)
         {
-            if (host.IsEnded)
+            ref readonly ArrivedMessage first = ref messages[0];
+            ReadOnlySpan<ArrivedMessage> run = messages[..1];
+            if (host.Port.Check(first.Sender) is not SenderCheck.Matches and var check)
             {
-                return;
+                SetAside(first, check);
+            }
+            else
+            {
+                run = RunAtStartOf(messages);
+                foreach (ref readonly ArrivedMessage arrived in run)
+                {
+                    if (arrived.Message.Body is LockMessageBody.Request request)
+                    {
+                        host.Observer?.OnRequest(request.Resource);
+                    }
+                }
+
+                host.Step(new Run(host, run), static (run, now) => run.Receive(now));
             }
 
-            SenderCheck check = host.Port.Check(arrived.Sender);
-            if (check != SenderCheck.Matches)
-            {
-                SetAside(arrived, check);
-                continue;
-            }
-
-            if (arrived.Message.Body is Mastering.LockMessageBody.Request request)
-            {
-                host.Observer?.OnRequest(request.Resource);
-            }
-
-            host.Step(
-                (host.Core, From: arrived.Sender.Member, arrived.Message),
-                static (s, now) => s.Core.Receive(s.From, s.Message, now));
+            messages = messages[run.Length..];
         }
+    }
+
+    // One sender's everyday messages share a step. All had arrived before it read the clock and the lease, so it is as if they
+    // were all served at that moment. While the group is stopped or recovers, each message may need its own testimony saved.
+    private ReadOnlySpan<ArrivedMessage> RunAtStartOf(ReadOnlySpan<ArrivedMessage> messages)
+    {
+        int count = 0;
+        while (count < Math.Min(messages.Length, MostAtOnce)
+            && host.Core.State == LockSpaceState.Granting
+            && messages[count].Sender == messages[0].Sender
+            && messages[count].Message.Body is LockMessageBody.Request or LockMessageBody.Completed or LockMessageBody.Unlock
+                or LockMessageBody.Lookup or LockMessageBody.MasterIs or LockMessageBody.Forget)
+        {
+            count++;
+        }
+
+        return messages[..Math.Max(count, 1)];
     }
 
     private void SetAside(in ArrivedMessage arrived, SenderCheck check)
@@ -149,4 +169,21 @@ internal sealed partial class MessageReceiver(LockSpaceHost host, ILogger logger
         Level = LogLevel.Warning,
         Message = "Lock space {Space}: dropped an unreadable message from member {From}{Skipped}")]
     private partial void LogBadMessage(Exception exception, string space, ulong from, string skipped);
+
+    private readonly ref struct Run(LockSpaceHost host, ReadOnlySpan<ArrivedMessage> messages)
+    {
+        private readonly ReadOnlySpan<ArrivedMessage> _messages = messages;
+
+        public void Receive(MonotonicTime now)
+        {
+            for (int index = 0; index < _messages.Length && !host.IsEnded; index++)
+            {
+                host.Core.Receive(_messages[index].Sender.Member, _messages[index].Message, now);
+                if (index + 1 < _messages.Length && host.Core.Effects.HasReports)
+                {
+                    host.Users.Reports.Deliver();
+                }
+            }
+        }
+    }
 }

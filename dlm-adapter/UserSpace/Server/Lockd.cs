@@ -106,7 +106,7 @@ public sealed class Lockd : IAsyncDisposable
             lockd._succession = new Succession(membership, settings, lockd._spaces, lockd._replay, lockd._grants, logger);
             Reception reception = new(lockd._spaces, lockd._open, limits, releases, lockd._replay, logger);
             lockd._sessions = new SessionListener(
-                settings.ClientSocket, settings.SocketMode, reception, settings.FarewellTimeout, logger);
+                settings.ClientSocket, settings.SocketMode, lockd._network.Loop!, reception, settings.FarewellTimeout, logger);
             RemoteAdmission remote = new(
                 name => lockd._spaces.SettingsOf(name).RequiredEvidence, name => lockd._spaces.Find(name)?.Host);
             lockd._grpc = await GrpcServer.StartAsync(settings, reception, remote, limits.Queues, logger).ConfigureAwait(false);

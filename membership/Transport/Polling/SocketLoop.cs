@@ -14,6 +14,7 @@ public sealed class SocketLoop : IDisposable
     private readonly Lock _gate = new();
     private readonly Func<Action, IThreadPoolWorkItem?>? _collectWork;
     private readonly Action _wakeReaders;
+    private readonly ReadingTurns _turns;
     private readonly BriefPolling _polling = new();
 
     // Filled by readers, and so touched only by the thread that has the turn.
@@ -37,9 +38,10 @@ public sealed class SocketLoop : IDisposable
     {
         _collectWork = collectWork;
         _wakeReaders = WakeReaders;
+        _turns = new ReadingTurns(RunUntilWork);
 
         // A loop that failed would leave every reader waiting in silence.
-        _ = new ReadingTurns(RunUntilWork).RunAsync().ContinueWith(
+        _ = _turns.RunAsync().ContinueWith(
             static ended => Environment.FailFast("the socket loop has failed", ended.Exception),
             CancellationToken.None,
             TaskContinuationOptions.OnlyOnFaulted,
@@ -49,7 +51,11 @@ public sealed class SocketLoop : IDisposable
     /// <summary>Whether it waits with <see cref="BriefPolling"/>, trading CPU time for latency.</summary>
     public bool PollsBriefly { get; init; }
 
-    private bool IsInReader => _readingThread == Environment.CurrentManagedThreadId;
+    /// <summary>True on the loop's thread, where <see cref="TryDefer"/> is likely to succeed.</summary>
+    public bool HasTurn => Volatile.Read(ref _loopThread) == Environment.CurrentManagedThreadId;
+
+    /// <summary>True within a reader on the loop's thread. Unlike work, it never blocks.</summary>
+    public bool IsInReader => _readingThread == Environment.CurrentManagedThreadId;
 
     /// <summary>Takes over a connected socket.</summary>
     /// <exception cref="IOException">The kernel refused to watch it; the socket is closed.</exception>
@@ -104,7 +110,7 @@ public sealed class SocketLoop : IDisposable
     }
 
     /// <summary>Runs work that may block: from a reader, on its thread after this round; from elsewhere, on the pool.</summary>
-    internal void Run(IThreadPoolWorkItem work)
+    public void Run(IThreadPoolWorkItem work)
     {
         if (IsInReader)
         {
@@ -159,6 +165,11 @@ public sealed class SocketLoop : IDisposable
         if (left is null)
         {
             _poll.Dispose();
+        }
+
+        while (!_turns.IsWorkBrief && _work.TryDequeue(out IThreadPoolWorkItem? other))
+        {
+            ThreadPool.UnsafeQueueUserWorkItem(other, preferLocal: false);
         }
 
         return left;

@@ -13,8 +13,9 @@ public readonly record struct LockId(MemberId Owner, ulong Number) : IComparable
     /// <summary>A fixed hash: the same on every machine and in every run.</summary>
     public override int GetHashCode()
     {
-        ulong mixed = (Number + (Owner.Value * 0x9E3779B97F4A7C15UL)) * 0xBF58476D1CE4E5B9UL;
-        return (int)(mixed >> 32);
+        // Runs of 256 numbers get adjacent buckets, so locks that are in flight together rarely collide or miss the cache.
+        ulong mixed = ((Number >> 8) + (Owner.Value * 0x9E3779B97F4A7C15UL)) * 0xBF58476D1CE4E5B9UL;
+        return (int)(mixed >> 32) + (byte)Number;
     }
 
     /// <inheritdoc/>

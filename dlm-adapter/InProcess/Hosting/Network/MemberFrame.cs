@@ -10,7 +10,9 @@ internal sealed class MemberFrame(MemberId to, MemberId from, EncodedMessage mes
 {
     public override int Length => MemberNetwork.HeaderBytes + message.Length;
 
-    public override void Write(Span<byte> body)
+    public override void Write(Span<byte> body) => Write(to, from, message, body);
+
+    public static void Write(MemberId to, MemberId from, in EncodedMessage message, Span<byte> body)
     {
         BinaryPrimitives.WriteUInt64LittleEndian(body, to.Value);
         BinaryPrimitives.WriteUInt64LittleEndian(body[8..], from.Value);

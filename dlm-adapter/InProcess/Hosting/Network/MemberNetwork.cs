@@ -243,7 +243,8 @@ internal sealed class MemberNetwork : IAsyncDisposable, ILinkReceiver
     IThreadPoolWorkItem? ILinkReceiver.TakeWork()
     {
         CaughtUp(); // nobody was told when the connection ended before its time
-        return Completions.Take();
+        Completions.TakeEach(Loop!, static (loop, ended) => loop.Run(ended));
+        return null;
     }
 
     void ILinkReceiver.Connected(LinkPeer peer) => _admission.Connected(peer);

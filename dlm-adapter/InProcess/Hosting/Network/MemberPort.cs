@@ -8,15 +8,21 @@ namespace Cluster.Locks.Hosting;
 /// the host's gate.</summary>
 internal sealed class MemberPort(MemberNetwork network, MemberId self, IMemberPortReceiver receiver)
 {
-    private readonly SortedDictionary<MemberId, SharedLink> _links = [];
+    // Short messages are written side by side into a block, which takes half the bytes of an object for each.
+    private const int MaxPackedBytes = 160;
+    private const int BlockBytes = 2048;
+
+    private readonly Dictionary<MemberId, SharedLink> _links = [];
 
     // The members on the same in-memory link. They have no entry above.
     private readonly Dictionary<MemberId, Inbox> _inboxes = [];
 
-    // What was queued for them has still to be sent. There are few, mostly one.
+    // What was queued for them has still to be sent. A link may be listed again, and its second flush finds nothing.
     private readonly List<SharedLink> _unsent = [];
 
     private Dictionary<MemberId, LinkAddress> _peers = [];
+    private byte[] _block = [];
+    private int _packed;
 
     // Member numbers are log positions: a member that joins later has a greater one.
     private ulong _newestMember;
@@ -94,28 +100,45 @@ internal sealed class MemberPort(MemberNetwork network, MemberId self, IMemberPo
     /// <summary>
     /// Queues a message to a member, to be sent with the next <see cref="Flush"/>; false when it was dropped: no such member, or too much waits.
     /// </summary>
-    public bool TryQueue(MemberId to, EncodedMessage message)
+    public bool TryQueue(MemberId to, in EncodedMessage message)
     {
         if (!_links.TryGetValue(to, out SharedLink? link))
         {
             return false;
         }
 
-        if (!_unsent.Contains(link))
+        if (_unsent.Count == 0 || _unsent[^1] != link)
         {
             _unsent.Add(link);
         }
 
-        return link.TryQueue(new MemberFrame(to, Self, message));
+        int length = MemberNetwork.HeaderBytes + message.Length;
+        if (length > MaxPackedBytes)
+        {
+            return link.TryQueue(new MemberFrame(to, Self, message));
+        }
+
+        if (_packed + length > _block.Length)
+        {
+            (_block, _packed) = (GC.AllocateUninitializedArray<byte>(BlockBytes), 0);
+        }
+
+        MemberFrame.Write(to, Self, message, _block.AsSpan(_packed, length));
+        _packed += length;
+        return link.TryQueue(_block.AsMemory(_packed - length, length));
     }
 
-    /// <summary>Sends what is queued.</summary>
+    /// <summary>Sends what is queued; the network's readers leave that to the end of their loop's turn.</summary>
     /// <param name="now">On this thread as far as that needs no waiting; else by another, together with what comes until then.</param>
     public void Flush(bool now)
     {
         foreach (SharedLink link in _unsent)
         {
-            if (now)
+            if (network.Loop is { HasTurn: true } loop && (!now || loop.IsInReader))
+            {
+                link.FlushAfterTurn(loop);
+            }
+            else if (now)
             {
                 link.Flush();
             }
@@ -152,6 +175,7 @@ internal sealed class MemberPort(MemberNetwork network, MemberId self, IMemberPo
         foreach ((MemberId id, SharedLink link) in _links.Where(l => peers.GetValueOrDefault(l.Key) != l.Value.Address).ToList())
         {
             _links.Remove(id);
+            link.Flush(); // The end of the turn would come too late.
             network.Return(link, this, id);
         }
 

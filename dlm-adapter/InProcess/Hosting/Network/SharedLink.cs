@@ -1,6 +1,7 @@
 using System.Net;
 using Cluster.Membership;
 using Cluster.Transport;
+using Cluster.Transport.Polling;
 
 namespace Cluster.Locks.Hosting;
 
@@ -10,9 +11,15 @@ internal sealed class SharedLink : IAsyncDisposable
     // Far fewer than a link's queue takes.
     private const int MostUnsent = 1024;
 
+    // The peer starts on so many while the loop makes the next ones.
+    private const int MaxDeferred = 256;
+
     private readonly OutboundLink _link;
+    private readonly Action _flushDeferred;
     private int _queued;
     private int _queuedAtSweep;
+    private int _flushedAt;
+    private bool _isDeferred;
 
     /// <summary>Makes a link; nothing is connected before the first frame.</summary>
     /// <param name="options">Settings.</param>
@@ -23,6 +30,11 @@ internal sealed class SharedLink : IAsyncDisposable
     public SharedLink(LinkOptions options, LinkAddress address, Action<SharedLink> reconnected, long ownScope = 0)
     {
         Address = address;
+        _flushDeferred = () =>
+        {
+            Interlocked.Exchange(ref _isDeferred, false);
+            Flush();
+        };
         long seen = 1;
         bool wasConnected = false;
         _link = new OutboundLink(options, address.Node.Value, address.Within(ownScope).ToEndPoint(), status =>
@@ -56,10 +68,14 @@ internal sealed class SharedLink : IAsyncDisposable
     /// Queues a frame, to be sent with the next <see cref="Flush"/>; false when it was dropped. When many are queued, as in a recovery, they begin to go
     /// before that: the queue would overflow.
     /// </summary>
-    public bool TryQueue(OutgoingFrame frame)
+    public bool TryQueue(OutgoingFrame frame) => Count(_link.TryQueue(frame, LinkPriority.Bulk));
+
+    /// <summary>The same for a body that is written already, and never changes.</summary>
+    public bool TryQueue(ReadOnlyMemory<byte> body) => Count(_link.TryQueue(body, LinkPriority.Bulk));
+
+    private bool Count(bool isQueued)
     {
-        bool isQueued = _link.TryQueue(frame, LinkPriority.Bulk);
-        if (Interlocked.Increment(ref _queued) % MostUnsent == 0)
+        if ((Interlocked.Increment(ref _queued) - _flushedAt) % MostUnsent == 0)
         {
             FlushSoon();
         }
@@ -68,7 +84,24 @@ internal sealed class SharedLink : IAsyncDisposable
     }
 
     /// <summary>Sends what is queued, on this thread as far as that needs no waiting.</summary>
-    public void Flush() => _link.Flush(LinkPriority.Bulk);
+    public void Flush()
+    {
+        _flushedAt = _queued;
+        _link.Flush(LinkPriority.Bulk);
+    }
+
+    /// <summary>On the loop's thread: sends what is queued before the loop waits again, so that it takes one write.</summary>
+    public void FlushAfterTurn(SocketLoop loop)
+    {
+        if (_queued - _flushedAt >= MaxDeferred)
+        {
+            Flush();
+        }
+        else if (!Interlocked.Exchange(ref _isDeferred, true) && !loop.TryDefer(_flushDeferred))
+        {
+            _flushDeferred();
+        }
+    }
 
     /// <summary>Has what is queued sent soon by another thread, together with what comes until then.</summary>
     public void FlushSoon() => _link.FlushSoon(LinkPriority.Bulk);

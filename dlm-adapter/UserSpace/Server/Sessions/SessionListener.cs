@@ -6,6 +6,7 @@ using Microsoft.Extensions.Logging;
 namespace Cluster.Locks.UserSpace.Server;
 
 /// <summary>Accepts clients on the Unix socket, and owns the tasks that serve them.</summary>
+/// <remarks>It shares the loop of the lock links, so a request that needs another member changes no thread.</remarks>
 internal sealed class SessionListener : IAsyncDisposable
 {
     private readonly Reception _reception;
@@ -18,13 +19,14 @@ internal sealed class SessionListener : IAsyncDisposable
     private readonly RunningTasks _serving = new();
     private readonly Task _accepting;
 
-    public SessionListener(string path, UnixFileMode? mode, Reception reception, TimeSpan farewellTimeout, ILogger logger)
+    public SessionListener(
+        string path, UnixFileMode? mode, SocketLoop loop, Reception reception, TimeSpan farewellTimeout, ILogger logger)
     {
         _reception = reception;
         _farewellTimeout = farewellTimeout;
         _logger = logger;
         _listener = SocketFileAt(path, mode).Listen(backlog: 512);
-        _loop = new SocketLoop();
+        _loop = loop;
         _accepting = new AcceptLoop(_listener) { Failed = e => Log.AcceptFailed(logger, e), Pause = TimeSpan.FromSeconds(0.1) }
             .RunAsync(socket => _serving.Add(Task.Run(() => ServeAsync(socket))), _stopAccepting.Token);
     }
@@ -55,7 +57,6 @@ internal sealed class SessionListener : IAsyncDisposable
         await _accepting.ConfigureAwait(false);
         _stop.CancelAfter(_farewellTimeout);
         await _serving.AllAsync().ConfigureAwait(false);
-        _loop.Dispose();
         _stop.Dispose();
         _stopAccepting.Dispose();
     }
