@@ -154,6 +154,10 @@ internal sealed class MemberPort(MemberNetwork network, MemberId self, IMemberPo
     /// <summary>Why a member cannot be reached; null when nothing is known against it.</summary>
     public string? TroubleWith(MemberId member) => _links.TryGetValue(member, out SharedLink? link) ? link.LastError : null;
 
+    /// <summary>The silent members whose silence no <see cref="LinkReopening"/> explains.</summary>
+    public IReadOnlyList<MemberId> UnreachableAmong(IReadOnlyList<MemberId> silent) =>
+        silent.Count == 0 ? silent : [.. silent.Where(member => _links.GetValueOrDefault(member) is not { IsReopening: true })];
+
     /// <summary>Ends receiving and returns the links.</summary>
     public void Close()
     {

@@ -15,6 +15,7 @@ internal sealed class SharedLink : IAsyncDisposable
     private const int MaxDeferred = 256;
 
     private readonly OutboundLink _link;
+    private readonly LinkReopening _reopening = new();
     private readonly Action _flushDeferred;
     private int _queued;
     private int _queuedAtSweep;
@@ -37,9 +38,11 @@ internal sealed class SharedLink : IAsyncDisposable
         };
         long seen = 1;
         bool wasConnected = false;
+        options = options with { Upgrade = options.Upgrade is { } upgrade ? _reopening.Watch(upgrade) : null };
         _link = new OutboundLink(options, address.Node.Value, address.Within(ownScope).ToEndPoint(), status =>
         {
             // Reports of one connection come one after the other.
+            _reopening.Changed(status);
             if (status.Priority == LinkPriority.Bulk && status.IsConnected && status.Connects > seen)
             {
                 seen = status.Connects;
@@ -60,6 +63,9 @@ internal sealed class SharedLink : IAsyncDisposable
 
     /// <summary>The other end of the last connection.</summary>
     public IPEndPoint? Path => _link.StatusOf(LinkPriority.Bulk).RemoteEndPoint;
+
+    /// <summary>See <see cref="LinkReopening"/>.</summary>
+    public bool IsReopening => _reopening.IsUnderWay;
 
     /// <summary>Why the link last failed; null while it never did.</summary>
     public string? LastError => _link.StatusOf(LinkPriority.Bulk) is { IsConnected: false } status ? status.LastError : null;

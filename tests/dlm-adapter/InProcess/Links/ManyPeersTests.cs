@@ -17,6 +17,7 @@ public sealed class ManyPeersTests : IMemberPortReceiver, IAsyncDisposable
     private readonly MemberNetwork[] _networks;
     private readonly MemberPort[] _ports;
     private int _reconnects;
+    private volatile ManualResetEventSlim? _resumed;
 
     public ManyPeersTests()
     {
@@ -58,10 +59,43 @@ public sealed class ManyPeersTests : IMemberPortReceiver, IAsyncDisposable
         Assert.Equal(0, _reconnects);
     }
 
+    [Fact]
+    public async Task A_slow_handshake_of_a_closed_link_is_not_reported_as_a_cut_but_silence_after_it_is()
+    {
+        await CloseSecondOfTwoLinksAsync();
+        using ManualResetEventSlim resumed = new();
+        _resumed = resumed;
+        await SendAsync(_ports[1]); // Holds the listener's loop, and so its handshakes.
+
+        Task arrival = SendAsync(_ports[2]);
+
+        await Eventually.Holds(() => !ReportsSilence(_ports[2]), "the handshake to explain the silence");
+        Assert.True(ReportsSilence(_ports[1]));
+        resumed.Set();
+        await arrival;
+        await Eventually.Holds(() => ReportsSilence(_ports[2]), "the first answer to be due");
+    }
+
+    [Fact]
+    public async Task A_closed_link_that_can_not_connect_again_is_reported()
+    {
+        await CloseSecondOfTwoLinksAsync();
+        await _networks[0].DisposeAsync();
+        _networks[0] = MemberNetwork.WithoutSockets(new NodeId(1), NullLogger.Instance);
+
+        Send(_ports[2]);
+
+        await Eventually.Holds(() => _ports[2].TroubleWith(_ports[0].Self) is not null, "a failed attempt");
+        Assert.True(ReportsSilence(_ports[2]));
+    }
+
     public async ValueTask DisposeAsync() => await Task.WhenAll(_networks.Select(network => network.DisposeAsync().AsTask()));
 
-    void IMemberPortReceiver.Received(ClaimedSender from, ReadOnlyMemory<byte> message) =>
+    void IMemberPortReceiver.Received(ClaimedSender from, ReadOnlyMemory<byte> message)
+    {
         _arrivals.Enqueue((Thread.CurrentThread, Thread.CurrentThread.IsThreadPoolThread));
+        _resumed?.Wait(Eventually.Deadline);
+    }
 
     void IMemberPortReceiver.Reconnected(MemberId member) => Interlocked.Increment(ref _reconnects);
 
@@ -73,15 +107,26 @@ public sealed class ManyPeersTests : IMemberPortReceiver, IAsyncDisposable
     {
     }
 
+    private bool ReportsSilence(MemberPort port) => port.UnreachableAmong([_ports[0].Self]).Count == 1;
+
+    private async Task CloseSecondOfTwoLinksAsync()
+    {
+        await SendAsync(_ports[1], _ports[2]);
+        _networks[2].CloseUnusedLinks();
+        _networks[2].CloseUnusedLinks();
+        await Eventually.Holds(() => _networks[0].Peers is [{ Node: 2 }], "the link to close");
+    }
+
+    private void Send(MemberPort port)
+    {
+        port.Queue(new OutgoingMessage(_ports[0].Self, new LockMessage(new Generation(1), 0, 0, null)));
+        port.Flush(now: true);
+    }
+
     private Task SendAsync(params MemberPort[] senders)
     {
         int expected = _arrivals.Count + senders.Length;
-        foreach (MemberPort port in senders)
-        {
-            port.Queue(new OutgoingMessage(_ports[0].Self, new LockMessage(new Generation(1), 0, 0, null)));
-            port.Flush(now: true);
-        }
-
+        Array.ForEach(senders, Send);
         return Eventually.Holds(() => _arrivals.Count == expected, "a message of each sender");
     }
 }
