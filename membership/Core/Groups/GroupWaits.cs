@@ -10,7 +10,7 @@ internal static class GroupWaits
         List<GroupWait> reasons = [];
         foreach (NodeRecord node in state.Nodes)
         {
-            if (node.IsSuspect && group.Members.Any(each => each.Member.Node == node.Id))
+            if (node.IsSuspect && group.MemberMap.HasAnyOn(node.Id))
             {
                 reasons.Add(new(GroupWaitKinds.Suspect, node.Name));
             }

@@ -4,7 +4,7 @@ using Cluster.Membership.Protocol;
 
 namespace Cluster.Membership.Tests;
 
-/// <summary>Whole clusters of real cores, in the world of the scale benchmark. Inputs take no time, so counts are exact.</summary>
+/// <summary>Whole clusters in the world of the scale benchmark. Inputs take no time, so counts are exact.</summary>
 public sealed class LargeClusterTests
 {
     private static readonly TimeSpan s_second = TimeSpan.FromSeconds(1);
@@ -47,7 +47,7 @@ public sealed class LargeClusterTests
     {
         const uint Node = 40;
         (VirtualWorld world, VirtualCluster cluster) = Start(Node);
-        uint voter = (world.Leader!.Id % VirtualCluster.Voters) + 1;
+        uint voter = (world.Leader!.Id % VirtualCluster.InitialMembers) + 1;
         bool Reaches(uint other) => isVoter ? other == voter : other > 20;
         world.IsCut = (from, to) => (from == Node && !Reaches(to)) || (to == Node && !Reaches(from));
 
@@ -97,13 +97,15 @@ public sealed class LargeClusterTests
         cluster.AddBmcs([.. world.Machines.Keys]);
         Settings settings = cluster.State.Settings.Given.Clone();
         settings.Fencing = new() { WindowMax = limit };
-        cluster.Commit([new() { SettingsChange = new() { BasedOn = cluster.State.Settings.Version, Settings = settings, Who = "a" } }]);
+        SettingsChange change = new() { BasedOn = cluster.State.Settings.Version, Settings = settings, Who = "test" };
+        cluster.Commit([new() { SettingsChange = change }]);
 
-        world.IsCut = static (from, to) => Math.Max(from, to) > VirtualCluster.Voters;
+        world.IsCut = static (from, to) => Math.Max(from, to) > VirtualCluster.InitialMembers;
         world.Run(12 * s_second);
 
         Assert.Equal(size - fenced, world.Machines.Count);
-        Assert.Equal(size - VirtualCluster.Voters - fenced, cluster.State.OpenOperations.Count(each => each.Hold == HoldCause.Window));
+        int held = cluster.State.OpenOperations.Count(each => each.Hold == HoldCause.Window);
+        Assert.Equal(size - VirtualCluster.InitialMembers - fenced, held);
     }
 
     [Fact]
@@ -127,7 +129,7 @@ public sealed class LargeClusterTests
         VirtualWorld world = new(ClusterSettings.InitialTimingOf("lan")!, seed: 1, static () => TimeSpan.Zero);
         VirtualCluster cluster = new(world);
         cluster.List(size);
-        cluster.Boot(VirtualCluster.Voters + 1, size);
+        cluster.Boot(VirtualCluster.InitialMembers + 1, size);
         world.Run(s_second);
         return (world, cluster);
     }

@@ -6,7 +6,7 @@ using Cluster.Membership.Protocol;
 
 namespace Cluster.Benchmarks.Scale;
 
-/// <summary>Many members in this process: they start at once, get devices and locks, idle, and fail alone and as a rack.</summary>
+/// <summary>Many members in this process: they start, get devices and locks, idle, and fail alone and as a rack.</summary>
 internal sealed class MemoryPart(ScaleOptions options, Action<string> tell)
 {
     public const string Idle = "idle";
@@ -47,7 +47,7 @@ internal sealed class MemoryPart(ScaleOptions options, Action<string> tell)
         MonotonicTime start = _world.Now;
         cluster.List(options.Members);
         MonotonicTime listed = _world.Now;
-        Spread storm = Delivery(() => cluster.Boot(VirtualCluster.Voters + 1, options.Members));
+        Spread storm = Delivery(() => cluster.Boot(VirtualCluster.InitialMembers + 1, options.Members));
         double allUp = (_firstSeen.Values.Max() - listed).TotalSeconds;
         double everywhere = (_world.Now - listed).TotalSeconds;
         tell($"{options.Members} members start at once, and hold their leases after {everywhere:0.00} s");
@@ -67,7 +67,7 @@ internal sealed class MemoryPart(ScaleOptions options, Action<string> tell)
         Spread member = Fail(OneFailure, [all[^1]]);
         Spread leader = Fail("the leader fails", [_world.Leader!.Id]);
 
-        // The rack takes the next leader with it, and leaves a bare majority of the voters.
+        // The rack takes the next leader with it, but no other voter.
         uint[] rack = [.. _world.Machines.Keys.Where(id => !cluster.State.Configuration.IsVoter(new NodeId(id))).Order()];
         _world.Random.Shuffle(rack);
         Fail(Rack, [_world.Leader!.Id, .. rack.Take((all.Length / 3) - 1)]);

@@ -11,12 +11,12 @@ namespace Cluster.Benchmarks.Scale.Virtual;
 /// </summary>
 internal sealed class VirtualCluster
 {
-    public const int Voters = 5;
+    public const int InitialMembers = 5;
     public const int LocksOfAMember = 10;
 
     private readonly VirtualWorld _world;
     private readonly ConfiguredNode[] _initialMembers =
-        [.. Enumerable.Range(1, Voters).Select(id => new ConfiguredNode(new NodeId((uint)id), VirtualMachine.NameOf((uint)id)))];
+        [.. Enumerable.Range(1, InitialMembers).Select(id => new ConfiguredNode(new NodeId((uint)id), $"n{id}"))];
 
     private readonly Dictionary<string, (uint Node, FencingToken Token)> _holders = [];
     private readonly HashSet<ulong> _verdicts = [];
@@ -31,7 +31,7 @@ internal sealed class VirtualCluster
                 FalseDowns.Add($"{down.Name}: {down.Reason}");
             }
         };
-        Boot(1, Voters);
+        Boot(1, InitialMembers);
         world.RunUntil("the newest feature level is reached", () => State.FeatureLevel == FeatureLevels.Understood);
     }
 
@@ -46,7 +46,7 @@ internal sealed class VirtualCluster
     /// <summary>Lists further nodes, with one command each.</summary>
     public void List(uint members)
     {
-        Commit(Enumerable.Range(Voters + 1, (int)members - Voters).Select(id => new Command
+        Commit(Enumerable.Range(InitialMembers + 1, (int)members - InitialMembers).Select(id => new Command
         {
             NodeAdd = new() { Node = (uint)id, Name = $"n{id}", Who = "benchmark", Addresses = { $"n{id}:7100" } },
         }));
@@ -89,8 +89,8 @@ internal sealed class VirtualCluster
             machine.Run(machine.Locks.Join);
         }
 
-        _world.RunUntil("all lock spaces are ready", () =>
-            State.Groups.Where(group => group.Phase == GroupPhase.Ready).Sum(group => group.Members.Count) == _world.Machines.Count);
+        _world.RunUntil("all lock spaces are ready", () => _world.Machines.Count
+            == State.Groups.Where(group => group.Phase == GroupPhase.Ready).Sum(group => group.Members.Count));
         foreach (VirtualMachine machine in _world.Machines.Values)
         {
             Request(machine, LocksOf(machine.Id));

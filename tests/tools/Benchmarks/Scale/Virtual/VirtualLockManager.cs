@@ -7,7 +7,7 @@ using Cluster.Membership.Protocol;
 
 namespace Cluster.Benchmarks.Scale.Virtual;
 
-/// <summary>The real lock core and its codec as a member of one lock space. It shares its machine's CPU with the daemon.</summary>
+/// <summary>The real lock core and its codec as a member of one lock space. It shares one CPU with the daemon.</summary>
 /// <param name="machine">Its machine. All methods are called during an input of it.</param>
 /// <param name="space">The lock space.</param>
 /// <param name="granted">Takes the name and the fencing token of each grant.</param>

@@ -4,7 +4,7 @@ using Cluster.Membership.Protocol;
 
 namespace Cluster.Benchmarks.Scale.Virtual;
 
-/// <summary>Probes the paths of one daemon's <see cref="ProbePlan"/> at the plan's pace, and reports what the plan selects.</summary>
+/// <summary>Probes the paths of one daemon's <see cref="ProbePlan"/> at its pace, and reports what it selects.</summary>
 internal sealed class VirtualProber(VirtualWorld world, VirtualMachine machine, VirtualAgents agents)
 {
     private readonly Dictionary<(string Device, string Target), PathState> _found = [];
@@ -49,7 +49,8 @@ internal sealed class VirtualProber(VirtualWorld world, VirtualMachine machine, 
 
         _plannedFor = (state.Epoch, state.PathsVersion, state.Topology.Devices.Count);
         _plan = Assign(state).PlanOf(new NodeId(machine.Id));
-        IEnumerable<(string, string)> paths = _plan.Duties.SelectMany(duty => duty.Targets.Select(each => (duty.Device, each.Name)));
+        IEnumerable<(string, string)> paths =
+            _plan.Duties.SelectMany(duty => duty.Targets.Select(each => (duty.Device, each.Name)));
         foreach ((string, string) former in _dueAt.Keys.Except(paths).ToArray())
         {
             _dueAt.Remove(former);
@@ -113,8 +114,13 @@ internal sealed class VirtualProber(VirtualWorld world, VirtualMachine machine, 
             Core.DeviceProbed(start, agents.IsOn(target), machine.Now);
             if (_dueAt.ContainsKey((device.Name, target)))
             {
-                _found[(device.Name, target)] =
-                    new() { Device = device.Name, DeviceVersion = device.Version, Target = target, Verdict = PathVerdict.PathSound };
+                _found[(device.Name, target)] = new()
+                {
+                    Device = device.Name,
+                    DeviceVersion = device.Version,
+                    Target = target,
+                    Verdict = PathVerdict.PathSound,
+                };
             }
         });
     }
