@@ -43,7 +43,15 @@ internal sealed class OrphanWatch(ICluster cluster, Func<uint, CancellationToken
     public async Task<string> AnswerAsync(CancellationToken cancellation)
     {
         await RefreshAsync(cancellation).ConfigureAwait(false);
-        return JsonSerializer.Serialize([.. Found.Take(MaxAnswered)], ApiJson.Default.IReadOnlyListAttentionDocument);
+        IReadOnlyList<AttentionDocument> found = Found;
+        AttentionDocument[] answered = [.. found.Take(MaxAnswered)];
+        if (found.Count > MaxAnswered)
+        {
+            string more = $"the leader's status lists {found.Count - MaxAnswered} more such lock spaces";
+            answered[^1] = answered[^1] with { Problem = $"{answered[^1].Problem}; {more}" };
+        }
+
+        return JsonSerializer.Serialize(answered, ApiJson.Default.IReadOnlyListAttentionDocument);
     }
 
     /// <summary>Starts a search if one is due. A reader that polls does not wait for it: its next read has the result.</summary>

@@ -33,7 +33,9 @@ internal sealed class LearnerScope
         // Only the prober knows its result. The cluster's paths have few probers each; a file may list any number of paths.
         if (instrument.StartsWith("cluster.fence.path.", StringComparison.Ordinal))
         {
-            return Find(labels, "source") == "cluster" || HasRoom(instrument);
+            // Healthy paths must not crowd out the one that raises an alert.
+            bool isFault = (instrument, value) is ("cluster.fence.path.sound", 0) or ("cluster.fence.path.wrong", 1);
+            return Find(labels, "source") == "cluster" || HasRoom(isFault ? $"{instrument} faults" : instrument);
         }
 
         if (instrument == "cluster.fence.device.trouble")

@@ -115,7 +115,9 @@ public sealed class LargeClusterTests
         Assert.Equal(4, await terminal.RunAsync("doctor", "--match", "n9"));
 
         Assert.Matches("(serious|warning) +clock .*n9", terminal.Out);
-        Assert.InRange((await other.Client.GetStringAsync("/v1/cluster?own=true")).Length, 1, 3000);
+        string own = await other.Client.GetStringAsync("/v1/cluster?own=true");
+        Assert.InRange(own.Length, 1, 3500);
+        Assert.Contains("wrong password", own, StringComparison.Ordinal);
     }
 
     private static Task<ApiFixture> StartAsync()

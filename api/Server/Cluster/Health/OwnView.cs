@@ -1,4 +1,5 @@
 using Cluster.Api.Contract;
+using Cluster.Api.Planning;
 
 namespace Cluster.Api.Server.Cluster;
 
@@ -13,14 +14,22 @@ internal static class OwnView
         Groups = [],
         Cuts = null,
         Services = null,
-        Attention = [.. view.Attention.Where(item => item.Subject == view.AnsweredBy || !IsKnownToAll(item.Cause))],
+        Attention =
+        [
+            .. view.Attention.Where(item => item.Subject == view.AnsweredBy || !(IsKnownToAll(item.Cause) || IsReadiness(item))),
+
+            // For the devices of a file, only this daemon's probes show these. A sample is enough to raise the problem.
+            .. view.Attention.Where(item => item.Subject != view.AnsweredBy && IsReadiness(item)).Take(LargeCluster.MaxSmall),
+        ],
         Summary = null,
     };
+
+    private static bool IsReadiness(AttentionDocument item) =>
+        item.Cause is AttentionCauses.FenceDegraded or AttentionCauses.FenceNotReady;
 
     private static bool IsKnownToAll(string? cause) => cause
         is AttentionCauses.NeverJoined or AttentionCauses.NodeSuspect or AttentionCauses.NodeDown or AttentionCauses.NodeFenced
         or AttentionCauses.RebootLoop or AttentionCauses.ReleasePending or AttentionCauses.Restarting or AttentionCauses.CutOff
         or AttentionCauses.FencingFailed or AttentionCauses.FencingHeld or AttentionCauses.AwaitsUnfencing
-        or AttentionCauses.FenceDegraded or AttentionCauses.FenceNotReady or AttentionCauses.LogStalled
-        or AttentionCauses.GroupWaiting or AttentionCauses.GroupStalled;
+        or AttentionCauses.LogStalled or AttentionCauses.GroupWaiting or AttentionCauses.GroupStalled;
 }
