@@ -13,7 +13,7 @@ namespace Cluster.Membership;
 /// </remarks>
 internal sealed class Witnesses(NodeId self, SettingsInForce settings, ClusterState state, Contacts contacts)
 {
-    private const int MaxNodesAskingAll = 8;
+    private const int MaxNodesAskingAll = 16;
     private const int OfEachKind = 2;
     private const int VoterTurns = 3;
 

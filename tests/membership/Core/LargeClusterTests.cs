@@ -12,7 +12,7 @@ public sealed class LargeClusterTests
     [Fact]
     public void A_silent_node_costs_the_same_probes_at_any_size()
     {
-        Assert.InRange(ProbesInASecond(120), 1, 1.2 * ProbesInASecond(12));
+        Assert.InRange(ProbesInASecond(120), 1, 1.2 * ProbesInASecond(20));
 
         static long ProbesInASecond(uint size)
         {
@@ -43,7 +43,7 @@ public sealed class LargeClusterTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_node_stays_up_that_only_one_voter_or_only_members_without_a_vote_reach(bool isVoter)
+    public void A_node_stays_up_that_only_one_voter_or_only_half_of_the_other_members_reach(bool isVoter)
     {
         const uint Node = 40;
         (VirtualWorld world, VirtualCluster cluster) = Start(Node);

@@ -10,9 +10,9 @@ namespace Cluster.Benchmarks.Scale;
 /// <param name="StormEverywhereSeconds">Until all know it and hold their leases.</param>
 /// <param name="StormDelivery">Meanwhile: from the first member that saw an event to each other.</param>
 /// <param name="SteadyDelivery">The same at ten events a second.</param>
-/// <param name="LeaderLoad">Share of one CPU that the leader's core used meanwhile.</param>
+/// <param name="LeaderLoad">Share of one CPU that the busiest member used meanwhile.</param>
 /// <param name="OthersLoad">The same of each other member, on average.</param>
-/// <param name="LongestLeaderInputMs">The longest that one input held the leader up meanwhile.</param>
+/// <param name="LongestLeaderInputMs">The longest that one input held any member up meanwhile.</param>
 /// <param name="MessagesPerSecond">Messages sent meanwhile, all members together.</param>
 /// <param name="MemberDeath">From the death of a member to the event at each survivor.</param>
 /// <param name="LeaderDeath">The same of the leader.</param>

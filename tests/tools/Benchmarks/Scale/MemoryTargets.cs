@@ -26,6 +26,10 @@ internal static class MemoryTargets
         {
             (MemoryStep before, MemoryStep after) = (StepOf(small, name), StepOf(large, name));
             yield return Growth($"{name}, messages", before.Sent.Messages, after.Sent.Messages);
+            yield return Growth(
+                $"{name}, messages besides heartbeats and leases",
+                before.Sent.Messages - before.Sent.Periodic,
+                after.Sent.Messages - after.Sent.Periodic);
             yield return Growth($"{name}, log entries", before.LogEntries, after.LogEntries);
         }
 
