@@ -107,6 +107,7 @@ public sealed class LargeClusterTests
     {
         FakeCluster learner = LargeClusters.Of(1200, dead: 400);
         (learner.Self, learner.Condition) = ("n9", new() { ClockRate = 1.1 });
+        learner.Nodes[499] = learner.Nodes[499] with { Readiness = FenceReadiness.NotReady, ReadinessBecause = "wrong password" };
         await using ApiFixture other = await ApiFixture.StartAsync(learner);
         await using ApiFixture api = await ApiFixture.StartAsync(LargeClusters.Of(1200, dead: 400));
         api.Cluster.Nodes[8] = api.Cluster.Nodes[8] with { ApiUrl = other.Address.ToString() };
